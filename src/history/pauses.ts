@@ -3,8 +3,9 @@
  * blocked or short of CPU time. Each is a `gap` line in the history. The judge uses them to tell a
  * slow machine from a faulty lock.
  *
- * Pauses are recorded for contenders (the processes that compete for the lock), for the programs
- * that they run, and for the tap (the proxy that all their requests pass).
+ * Pauses are recorded for contenders (the processes that compete for the lock), and for the tap
+ * (the proxy that all their requests pass). A contender may run the user's lock as a child program.
+ * A pause of that program is listed under the contender's name, and is marked with `program`.
  */
 
 import { TAP } from '../model/conversation.ts';
@@ -13,8 +14,8 @@ import type { Nanos } from '../model/time.ts';
 import { lengthWithin, longestWithin } from './time-span.ts';
 
 /**
- * The share of time above which a pausing tap counts as starved. Short pauses are not recorded, so
- * this share stands for a much slower link.
+ * The tap counts as starved of CPU time if its pauses fill more than this share of a time span.
+ * Short pauses are not recorded, so the real share is higher.
  */
 const STARVED_SHARE = 1 / 5;
 
@@ -22,16 +23,17 @@ const STARVED_SHARE = 1 / 5;
 export const isIdle = ({ cpu, from, to }: EventOf<'gap'>): boolean => cpu < (to - from) / 2;
 
 export class Pauses {
-  readonly #byContender = new Map<string, EventOf<'gap'>[]>();
+  readonly #byProcess = new Map<string, EventOf<'gap'>[]>();
 
   add(gap: EventOf<'gap'>): void {
-    const gaps = this.#byContender.get(gap.writer);
+    const gaps = this.#byProcess.get(gap.writer);
     if (gaps) gaps.push(gap);
-    else this.#byContender.set(gap.writer, [gap]);
+    else this.#byProcess.set(gap.writer, [gap]);
   }
 
+  /** The pauses of the contender and of its program. */
   of(contender: string): readonly EventOf<'gap'>[] {
-    return this.#byContender.get(contender) ?? [];
+    return this.#byProcess.get(contender) ?? [];
   }
 
   /** The longest part of a single pause that lies between `from` and `to`. */

@@ -12,7 +12,10 @@ import { endedIncarnation, incarnationOf } from '../model/life.ts';
 import { type Millis, type Nanos, nanos } from '../model/time.ts';
 import { BUSY_DELAY } from '../model/tolerances.ts';
 
-/** A contender that pauses for longer than this between two attempts begins a new wait. */
+/**
+ * A contender that pauses for longer than this between two attempts has not kept asking. It may
+ * sleep for one lease (`ttl`), and `BUSY_DELAY` allows for a slow machine.
+ */
 const longestPause = (ttl: Millis | undefined): Nanos =>
   ttl === undefined ? Number.POSITIVE_INFINITY : Math.max(nanos(ttl), BUSY_DELAY) + BUSY_DELAY;
 
@@ -24,11 +27,12 @@ export interface PendingAcquire {
   readonly contender: string;
   /** The key of its last attempt. */
   readonly key: string;
-  /** Its first attempt since its last grant. */
+  /** The start of the whole wait: its first attempt since its last grant, for any key. */
   readonly from: Nanos;
   /**
-   * Since when it has kept asking for this key, moved forward by the time in which its process did
-   * not run.
+   * Since when it has kept asking for `key`. Unlike `from`, this starts again with another key or
+   * after a long pause between two attempts. It also moves forward by any time in which the process
+   * did not run.
    */
   readonly since: Nanos;
   /** The end of its last attempt; undefined while one is in progress. */
@@ -56,10 +60,10 @@ interface Slot {
 }
 
 export class PendingAcquires {
+  /** By incarnation, such as `c1#2`: a restarted contender is a new process with a new slot. */
   readonly #slots = new Map<string, Slot>();
   readonly #longestPause: Nanos;
-  /** How many slots are pending. */
-  #count = 0;
+  #pendingCount = 0;
 
   constructor(ttl: Millis | undefined) {
     this.#longestPause = longestPause(ttl);
@@ -70,6 +74,8 @@ export class PendingAcquires {
    * @returns the wait that this line ends, if any
    */
   observe(event: HistoryEvent): AcquireWait | undefined {
+    // `f` names an operation. Each has an `invoke` line, and then `ok`, `fail` or `info` (outcome
+    // unknown).
     if ('f' in event && event.f !== 'acquire') return undefined;
     if (
       event.type === 'ok' ||
@@ -78,6 +84,7 @@ export class PendingAcquires {
     ) {
       return this.#ended(event);
     }
+    // A `gap` is a pause of the contender's process, or with `program`, only of its child program.
     if (event.type === 'invoke') this.#invoked(event);
     else if (event.type === 'fail' || event.type === 'info') this.#failed(event);
     else if (event.type === 'gap' && !event.program) this.#paused(event);
@@ -87,7 +94,7 @@ export class PendingAcquires {
 
   /** Whether any contender wants a lock now. */
   get any(): boolean {
-    return this.#count > 0;
+    return this.#pendingCount > 0;
   }
 
   get all(): readonly PendingAcquire[] {
@@ -107,7 +114,7 @@ export class PendingAcquires {
     const processName = incarnationOf(event);
     const slot = this.#slots.get(processName);
     if (!slot) {
-      this.#count += 1;
+      this.#pendingCount += 1;
       this.#slots.set(processName, {
         contender: writer,
         isPending: true,
@@ -121,7 +128,7 @@ export class PendingAcquires {
     const startsAnew = slot.answeredAt !== undefined && at - slot.answeredAt > this.#longestPause;
     if (!slot.isPending || slot.key !== key || startsAnew) slot.since = at;
     if (!slot.isPending) {
-      this.#count += 1;
+      this.#pendingCount += 1;
       slot.isPending = true;
       slot.from = at;
     }
@@ -142,7 +149,7 @@ export class PendingAcquires {
   #ended(event: EventOf<'ok' | 'gate' | 'stopped'>): AcquireWait | undefined {
     const slot = this.#slots.get(incarnationOf(event));
     if (!slot?.isPending) return undefined;
-    this.#count -= 1;
+    this.#pendingCount -= 1;
     slot.isPending = false;
     return waitOf(slot, event.at, event.type === 'ok');
   }
@@ -150,7 +157,7 @@ export class PendingAcquires {
   /** A death ends a wait at an unknown time, so the wait is dropped and not measured. */
   #died(event: EventOf<'death'>): void {
     const processName = endedIncarnation(event);
-    if (this.#slots.get(processName)?.isPending) this.#count -= 1;
+    if (this.#slots.get(processName)?.isPending) this.#pendingCount -= 1;
     this.#slots.delete(processName);
   }
 

@@ -19,8 +19,8 @@ export interface ProgramLine extends StatedClaim, Safeguards {
 /** @returns undefined if the line is not a valid `enter` or `exit` */
 export const readProgramLine = (line: string): ProgramLine | undefined => {
   const fields: Readonly<Record<string, unknown>> = { ...parseObject(line) };
+  // The claim is the line's `permits` and `shared`, or an error text if `permits` is invalid.
   const claim = statedClaim(fields);
-  // A string describes an invalid detail, such as `permits=0`.
   if (typeof claim === 'string') return undefined;
   const { who, type, key } = fields;
   const worker = nameIn(who);

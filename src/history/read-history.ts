@@ -42,6 +42,7 @@ export class HistoryReader {
       typeof this.#source === 'string'
         ? createReadStream(this.#source, { highWaterMark: CHUNK_BYTES })
         : this.#source;
+    // Rewrites the lines of older releases into the present format.
     const upgrade = createLineUpgrader();
     await eachLine(asUtf8(chunks), (bytes, from, to, end) => {
       this.#line += 1;
@@ -49,7 +50,7 @@ export class HistoryReader {
       if (!event) return;
       const isFirst = !this.#begun;
       this.#begun = true;
-      if (this.#isInPlace(event, isFirst)) see(upgrade(event), this.#line);
+      if (this.#checkPosition(event, isFirst)) see(upgrade(event), this.#line);
     });
     if (!this.#begun && this.#damage.all.length === 0) {
       this.#addDamage('empty', 'the history is empty');
@@ -59,6 +60,7 @@ export class HistoryReader {
         'the history has no `end`: the run was interrupted, or the file was cut off',
       );
     }
+    // Each process numbers its own lines, so the numbers that never came reveal lost lines.
     for (const damage of this.#sequenceNumbers.conclude(this.#end)) this.#damage.add(damage);
   }
 
@@ -66,7 +68,7 @@ export class HistoryReader {
    * Records duplicated and moved lines, a missing `begin`, and lines after `end`.
    * @returns false if the line must be ignored
    */
-  #isInPlace(event: HistoryEvent, isFirst: boolean): boolean {
+  #checkPosition(event: HistoryEvent, isFirst: boolean): boolean {
     const misplaced = this.#sequenceNumbers.check(event, this.#line);
     if (misplaced) this.#damage.add(misplaced);
     const { type } = event;
@@ -100,7 +102,10 @@ export class HistoryReader {
     return this.#line;
   }
 
-  /** Undefined for an empty line, and for an unreadable one, which is recorded as damage. */
+  /**
+   * Undefined for an empty line, and for an unreadable one, which is recorded as damage. `end` is
+   * `cut` if the file ended before the line's newline.
+   */
   #parse(bytes: Buffer, end: LineEnd): HistoryEvent | undefined {
     if (end === 'too-long') return this.#unreadable('too long for a line of a history');
     const text = textOf(bytes);

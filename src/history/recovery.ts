@@ -28,9 +28,8 @@ const FORM = /^(\d+) of (\d+) grants(?: within (\d+(?:\.\d+)?) ms)?/;
 
 /** Undefined if this line is not about a missed recovery. */
 export const missedRecovery = ({ step, what, detail }: Milestone): MissedRecovery | undefined => {
-  const [found, seen, wanted, within = 0] =
-    (step === RECOVERY && what === 'missed' && FORM.exec(detail)) || [];
-  return found === undefined
-    ? undefined
-    : { seen: Number(seen), wanted: Number(wanted), within: Number(within) };
+  const match = step === RECOVERY && what === 'missed' && FORM.exec(detail);
+  if (!match) return undefined;
+  const [, seen, wanted, within = 0] = match;
+  return { seen: Number(seen), wanted: Number(wanted), within: Number(within) };
 };

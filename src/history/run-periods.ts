@@ -25,7 +25,8 @@ export class RunPeriods {
   }
 
   /**
-   * The period of an `enter`. If its line was read late and may belong to an earlier period, the
+   * The period in which a process entered the critical section. If the `enter` line was read late,
+   * it was written at some time between `since` and `at`. If those lie in different periods, the
    * result is `NaN`, which equals no other period.
    */
   numberOf({ at, since = at }: EventOf<'enter'>): number {

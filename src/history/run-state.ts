@@ -30,7 +30,10 @@ import { Traffic } from './traffic.ts';
 import { Turns } from './turns.ts';
 import { WorkRecord } from './work-record.ts';
 
-/** What one line changed. `waited`: a contender stopped waiting for a lock. */
+/**
+ * What one line changed. It may grant the lock, or open or close a hold (a stay in the critical
+ * section). `waited`: a contender stopped waiting for a lock.
+ */
 export type StateChange = HoldChange & { readonly waited?: AcquireWait };
 
 /** Stands in for the first line of a history that lacks it. */
@@ -54,17 +57,22 @@ const UNKNOWN_RUN: Begin = {
 
 export class RunState {
   readonly begin: Begin;
+  /** How the lock ends: with a lease, a session or a connection. */
   readonly lock: LockModel;
+  /** How many holders the lock allows at once, for example one for a mutex. */
   readonly contract: Contract;
   readonly faults: FaultSpans;
   readonly pauses = new Pauses();
   readonly servers: ServerState;
+  /** Who is waiting for the lock. */
   readonly acquires: PendingAcquires;
   readonly holds: Holds;
   readonly turns = new Turns();
   /** The jobs of an application. Empty unless the contenders have work of their own. */
   readonly work: WorkRecord;
+  /** The rounds of a repeated experiment, such as timing the takeover from a killed holder. */
   readonly rounds = new Rounds();
+  /** The recorded requests to the servers, with their replies. */
   readonly traffic = new Traffic();
   readonly entries: Entries;
   readonly snapshots = new Snapshots();
@@ -108,7 +116,9 @@ export class RunState {
     if (event.type === 'milestone' && event.what === 'ready') this.readyAt = event.at;
     if (event.type === 'milestone') this.rounds.see(event);
     this.turns.see(event, line);
-    if (this.begin.work || this.begin === UNKNOWN_RUN) this.work.see(event, line);
+    const mayHaveJobs = this.begin.work || this.begin === UNKNOWN_RUN;
+    if (mayHaveJobs) this.work.see(event, line);
+    // `entries` looks up the request behind each change, so `traffic` comes first.
     this.traffic.see(event, line);
     this.entries.see(event, line);
     if (event.type === 'change' && event.ttl !== undefined) this.#followRenewal(event);
@@ -122,6 +132,8 @@ export class RunState {
   finish(at: Nanos): void {
     const { foundLock, contenders } = this.begin;
     this.entries.finish(at);
+    // An application reports no attempts. If the test has detected its lock on the servers, they
+    // are reconstructed from its requests.
     if (foundLock) inferTurns(foundLock, contenders, this);
   }
 
@@ -129,6 +141,7 @@ export class RunState {
   #followRenewal({ key, by, request, at }: EventOf<'change'>): void {
     for (const hold of this.holds.open(key)) {
       if (!hold.grant || processOf(hold.contender) !== by) continue;
+      // Undefined unless the holder has replaced the value that it was granted.
       const end = rewrittenLeaseEndOf(hold, this);
       if (end !== undefined) {
         this.holds.renewed(hold.grant, {
@@ -140,6 +153,7 @@ export class RunState {
     }
   }
 
+  /** Fills in `answeredBefore`. `opened` is the hold that this line began, if any. */
   #followAnswers(event: HistoryEvent, opened: Hold | undefined): void {
     if (event.type === 'reply') this.#answeredAt.set(event.by, event.at);
     if (opened) {
@@ -150,7 +164,10 @@ export class RunState {
     }
   }
 
-  /** Whether the kill is part of the clean-up, and not of a fault. */
+  /**
+   * Whether the kill is part of the clean-up: it comes from the process that leads the run (the
+   * conductor), and no unhealed fault is aimed at that contender.
+   */
   #isFinalKill({ writer, contender }: EventOf<'kill'>): boolean {
     return (
       writer === 'conductor' &&

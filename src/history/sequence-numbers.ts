@@ -24,6 +24,7 @@ interface WriterState {
   last: number;
   /** The line of the file with that number. */
   lastLine: number;
+  /** How many of its lines were read, including duplicates. */
   lines: number;
   /** Skipped numbers, each with the line that revealed it. */
   readonly missing: Map<number, number>;
@@ -42,6 +43,10 @@ export class SequenceNumbers {
   /** The writer of the last line, which usually writes the next one too. */
   #latest: WriterState | undefined;
 
+  /**
+   * `holes` receives the ranges of the file in which lines are missing, so that the judge can
+   * discount findings there.
+   */
   constructor(holes: Holes) {
     this.#holes = holes;
   }
@@ -120,6 +125,7 @@ export class SequenceNumbers {
       if (missingDropped > 0) {
         damage.push({
           kind: 'lost',
+          // Their place in the file was not remembered.
           line: 0,
           text: `${missingDropped} more lines of ${name} are missing`,
         });
@@ -137,7 +143,8 @@ export class SequenceNumbers {
         line: end.line,
         text: `${name} wrote ${counted} lines, and ${found} are here`,
       });
-      if (counted > (state?.last ?? 0)) {
+      const lacksLastLines = counted > (state?.last ?? 0);
+      if (lacksLastLines) {
         this.#holes.add({
           writer: name.slice(0, name.lastIndexOf('#')),
           from: state?.lastLine ?? 0,

@@ -24,7 +24,7 @@ export interface Promotion {
 
 export class ServerState {
   readonly nodes: readonly string[];
-  /** Which servers must be up. */
+  /** Which servers must be up: the only `one`, the `primary`, or a `majority`. */
   readonly needs: QuorumRule['needs'];
   /** How many nodes must grant a lock or an extension. */
   readonly grantsNeeded: number;
@@ -43,7 +43,10 @@ export class ServerState {
    * one does.
    */
   enoughSince: Nanos | undefined = 0;
-  /** Since when proved faults have stopped too many servers; undefined while enough may run. */
+  /**
+   * Since when too many servers have certainly been killed or frozen; undefined while enough may
+   * run.
+   */
   tooFewSince: Nanos | undefined;
   readonly #faults: FaultSpans;
 
@@ -82,8 +85,9 @@ export class ServerState {
   }
 
   /**
-   * The nodes that a fault affects. A fault of the sentinels affects every node, since clients
-   * cannot find the primary without them.
+   * The nodes that a fault affects. A fault that names no node, and is not aimed only at clients,
+   * affects every node. An example is a fault of the Redis sentinels, without which clients cannot
+   * find the primary.
    */
   hitBy({ nodes, targets }: FaultSpan): readonly string[] {
     return nodes.length === 0 && !targets.every(isContenderName) ? this.nodes : nodes;
@@ -117,12 +121,15 @@ export class ServerState {
   }
 
   #areEnoughUntouched(): boolean {
+    // `lasting` are the faults that are not healed yet.
     const hit = this.#faults.lasting.flatMap((fault) => this.hitBy(fault));
     if (this.needs === 'majority') return this.#countExcept(hit) > this.nodes.length / 2;
     return this.primary === undefined ? hit.length === 0 : !hit.includes(this.primary);
   }
 
   #areTooManyStopped(): boolean {
+    // A fault certainly acts from when the test has confirmed it (`provedAt`) until the test begins
+    // to undo it (`healAt`). Each time is infinite until it has come.
     const isStopping = ({ kind, provedAt, healAt }: FaultSpan): boolean =>
       effectsOf(kind).stopsNode === true && Number.isFinite(provedAt) && !Number.isFinite(healAt);
     const stopped = this.#faults.lasting.filter(isStopping).flatMap(({ nodes }) => nodes);

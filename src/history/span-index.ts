@@ -4,7 +4,7 @@
  *
  * The spans are sorted by their start, and divided into blocks. A search finds its first block by
  * binary search, and adds the earlier spans that reach into that block. A span may be added while
- * its end is still `NEVER`, and be closed later.
+ * its end is still infinite, and be closed later.
  */
 
 import type { Nanos } from '../model/time.ts';
@@ -38,7 +38,8 @@ export class SpanIndex<T extends TimeSpan> {
   touching(name: string, from: Nanos, to: Nanos = from): T[] {
     const spans = this.#byName.get(name);
     if (!spans) return [];
-    const block = Math.floor(Math.max(0, countBefore(spans.all, from) - 1) / BLOCK_SIZE);
+    const lastBeforeWindow = Math.max(0, countBefore(spans.all, from) - 1);
+    const block = Math.floor(lastBeforeWindow / BLOCK_SIZE);
     const found = reachingInto(block, spans).filter((span) => span.to >= from && span.from <= to);
     for (let position = block * BLOCK_SIZE; position < spans.all.length; position += 1) {
       const span = spans.all[position] as T;
@@ -67,6 +68,7 @@ const reachingInto = <T extends TimeSpan>(
   { all, reaching }: Spans<T>,
 ): readonly T[] => {
   for (let next = reaching.length; next <= block; next += 1) {
+    // A span can reach into a block only if it reached into the previous block, or began in it.
     const earlier =
       next === 0
         ? []

@@ -17,6 +17,7 @@ export type StoredFields = Readonly<Record<string, unknown>>;
 export interface StoredTime {
   /** How far the time lies in the future. Negative for a time in the past. */
   readonly ahead: Millis;
+  /** The time was stored without a fraction of a second. */
   readonly isWholeSeconds: boolean;
 }
 
@@ -114,6 +115,8 @@ export const decodeLock = (fields: StoredFields, now: number): StoredLock => {
   const duration: Millis = 1_000 * Number(textsOf(DURATION)[0]);
   const statedEnds =
     renewed && duration > 0 ? [{ ...renewed, ahead: renewed.ahead + duration }] : timesOf(ends);
+  // A release clears the holder's field. A record without one is released by setting its end to 0
+  // or to nothing.
   const holderMarks = owners.length > 0 ? owners : ends.map((end) => (end === '0' ? '' : end));
   // Times and counters change with each renewal. But without a field for the holder, a number may
   // be all that identifies it.
@@ -125,8 +128,9 @@ export const decodeLock = (fields: StoredFields, now: number): StoredLock => {
       .flatMap((field) => (isChanging(field) ? [field.name] : [field.name, field.text]))
       .join(' '),
     isFree: holderMarks.length > 0 && holderMarks.every((text) => text === ''),
-    // A time in any other field counts as the end only if it is too far ahead to be the time of the
-    // grant.
+    // A field that is named like an end comes first. A time in any other field may be the time of
+    // the grant, so it counts only if it is further ahead than the error of our own timing
+    // (`RECORDING_LAG`).
     end:
       statedEnds.find(({ ahead }) => ahead > 0) ??
       times.find((time) => certainlyAhead(time) > millis(RECORDING_LAG)),
@@ -135,8 +139,9 @@ export const decodeLock = (fields: StoredFields, now: number): StoredLock => {
 };
 
 /**
- * Whether the stored end is the lock's lease. Otherwise it only repeats the time to live, which
- * renewals may move without it.
+ * Whether the end in the record is the lock's real lease. It is if the key lives much longer, as
+ * with an end in 3 s and a time to live of 60 s. If both are 3 s, the record only repeats the time
+ * to live, and a renewal may extend the key without updating the record.
  */
 export const isLease = (
   { ahead }: StoredTime,

@@ -28,7 +28,7 @@ export interface Change extends EventOf<'change'> {
 
 /**
  * The shapes of the requests that made these changes. A shape is a request without its values, such
- * as `SET NX`.
+ * as `SET NX`. The shapes in `except` are left out.
  */
 export const shapesOf = (
   changes: readonly (Change | undefined)[],

@@ -6,7 +6,8 @@
  * A turn is one attempt to take the lock, followed by the hold (the time in the critical section)
  * and the release if the attempt succeeds. An asker is the thread or task that takes turns: `c1/2`
  * is the second asker of the process c1. A self-driven program takes its locks by itself and
- * reports only its holds, so its turns have no `asked`, unless inferred/ supplies that afterwards.
+ * reports only its holds, so its turns have no `asked`. After the run, inferred/infer-turns.ts may
+ * replace them by complete turns, which it infers from the recorded requests.
  */
 
 import { blockersOf, type Claim, type Contract } from '../model/contract.ts';
@@ -25,8 +26,8 @@ export interface Turn {
   readonly process: string;
   readonly key: string;
   /**
-   * Its program has reported only the hold, and inferred/ has supplied the rest. `key` is then the
-   * key on the servers.
+   * The program has reported only the hold, and the rest was inferred from its requests. `key` is
+   * then the key on the servers.
    */
   readonly isInferred?: true;
   /**
@@ -36,7 +37,9 @@ export interface Turn {
   readonly grantedAt?: Nanos;
   /** The request that released the lock, or tried to. Only inferred turns have it. */
   readonly release?: Exchange;
-  /** Absent for a hold whose attempt was neither reported nor inferred. */
+  /**
+   * The start of the attempt. Absent for a hold whose attempt was neither reported nor inferred.
+   */
   readonly asked?: Moment;
   /**
    * The earliest possible time of its grant: the time of its request, or else of its process's
@@ -73,7 +76,7 @@ export interface Turn {
   lateReport?: Moment & Pick<EventOf<'late-report'>, 'said'>;
   died?: Moment | undefined;
   readonly from: Nanos;
-  /** When it was refused, finished its release, or died. */
+  /** When the asker was refused, finished its release, or died. `NEVER` until then. */
   to: Nanos;
 }
 
@@ -83,7 +86,8 @@ export const wasHeld = (turn: Turn): turn is HeldTurn => turn.entered !== undefi
 
 /**
  * Whether the turn is about this key on the servers. A self-driven program has its own name for a
- * key, such as `7` for `lock:job:7`, and older histories do not record the mapping.
+ * key, such as `7` for `lock:job:7`, and older histories do not record the mapping. So for its
+ * turns, `namingsIn` looks for that name as a word of the server's key.
  */
 export const isKeyOf = ({ key: ownName, asker, asked, isInferred }: Turn, key: string): boolean =>
   ownName === key ||
@@ -124,6 +128,7 @@ export class Turns {
     return [...new Set(this.#byEnterLine.values())];
   }
 
+  /** The turn that contains this hold. */
   of({ enterLine }: Hold): HeldTurn {
     return this.#byEnterLine.get(enterLine) as HeldTurn;
   }
@@ -168,7 +173,8 @@ export class Turns {
 
   /**
    * The holders that must keep this asker out now, in a run with one key. Empty if there is room
-   * for it.
+   * for it. `contract` says how many holders the lock allows, and `claim` whether the asker is only
+   * a reader.
    */
   blockersOf(name: string, contract: Contract, claim: Claim = {}): readonly Turn[] {
     return blockersOf(
@@ -181,17 +187,17 @@ export class Turns {
   /** Whether some key has no room left now. */
   isFull(contract: Contract): boolean {
     const { inside } = this;
-    return inside.some(
-      ({ key }) =>
-        blockersOf(
-          contract,
-          {},
-          inside.filter((turn) => turn.key === key),
-        ).length > 0,
-    );
+    const ordinaryClaim: Claim = {};
+    return inside.some(({ key }) => {
+      const holders = inside.filter((turn) => turn.key === key);
+      return blockersOf(contract, ordinaryClaim, holders).length > 0;
+    });
   }
 
-  /** Applies the next line of the history. */
+  /**
+   * Applies the next line of the history. An operation (`f`: acquire, extend or release) has an
+   * `invoke` line, and then `ok`, `fail` or `info`, which means that its outcome is unknown.
+   */
   see(event: HistoryEvent, line: number): void {
     const { type } = event;
     if (type === 'invoke') this.#invoked(event, line);
@@ -207,9 +213,12 @@ export class Turns {
   #invoked(event: EventOf<'invoke'>, line: number): void {
     const turn = this.#turnOf(event);
     this.hasExtensions ||= event.f === 'extend';
+    // An extension that the lock made by itself was either `seen` on the servers or `reported` by
+    // the program.
     if (turn && event.f === 'extend' && !event.seen && !event.reported) {
       turn.isExtendedOnDemand = true;
     }
+    // An acquire during an open attempt is a retry, and belongs to the same turn.
     if (event.f === 'acquire' && (!turn || turn.entered)) {
       this.#begin(event, { at: event.at, line });
     }
@@ -222,7 +231,9 @@ export class Turns {
     if (f === 'extend' && type !== 'ok') turn.wasRefusedExtension = true;
     if (f === 'extend' && type === 'ok' && turn.asked) turn.extendedAt = at;
     if (f === 'release' && type === 'info' && event.cancelled) turn.gaveUpRelease = true;
-    if (f === 'release' || (f === 'acquire' && type === 'fail' && !event.waits)) this.#end(event);
+    // With `waits`, the lock goes on trying by itself.
+    const isFinalRefusal = f === 'acquire' && type === 'fail' && !event.waits;
+    if (f === 'release' || isFinalRefusal) this.#end(event);
   }
 
   #entered(event: EventOf<'enter'>, line: number): void {
@@ -244,6 +255,8 @@ export class Turns {
       since: event.since,
       how: exitKindOf(event),
     };
+    // A turn normally ends with its release. A self-driven program reports none, and neither does a
+    // program that has already left.
     if (!turn.asked || event.left) this.#end(event);
   }
 

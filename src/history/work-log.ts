@@ -4,8 +4,12 @@
  * adds the sequence numbers and times for them.
  *
  * The holds come from one of two sources. The programs may append `enter` and `exit` lines to a
- * shared events file, which is polled here. Or a witness, such as a parser of the service's log,
- * passes them to `record`. A contender is the test's process that runs one instance of the program.
+ * shared events file, which is polled here. Or another observer, such as a parser of the service's
+ * log, passes them to `record`.
+ *
+ * A contender, such as `c1`, is the test's process that runs one instance of the program. A writer
+ * is the name under which lines appear in the history, such as `c1/job-7`, and its incarnation is 1
+ * until a restart makes it 2.
  */
 
 import { closeSync, openSync, writeFileSync } from 'node:fs';
@@ -23,13 +27,17 @@ import { writeLine } from './writer.ts';
 const POLL_INTERVAL: Millis = millis(OUTPUT_DELAY) / 5;
 
 interface ProgramHold {
-  /** The fields that all history lines of this hold share. */
+  /** The fields that all history lines of this hold share. `op` is the number of the hold. */
   readonly line: { readonly writer: string; readonly incarnation: number; readonly op: number };
   /** The inner hold of a reentrant lock. The history has only the outer one. */
   readonly isInner: boolean;
 }
 
 interface LineDetails {
+  /**
+   * For an `exit`: the work took no effect, because a fault failed it or its fencing token was too
+   * old.
+   */
   readonly rejected?: Exit['rejected'];
   /** Default: now. */
   readonly at?: Nanos | undefined;
@@ -69,7 +77,7 @@ export class WorkLog implements Disposable {
   readonly #timer: Disposable | undefined;
   /** The lines read so far, so that `finish` can notice if one was overwritten. */
   readonly #copied: string[] = [];
-  #ops = 0;
+  #holdCount = 0;
   #polledAt: Nanos | undefined;
   #isFinished = false;
   /** The first line that could not be understood, or an `exit` without its `enter`. */
@@ -116,7 +124,8 @@ export class WorkLog implements Disposable {
     { at = this.#options.clock.now(), left, since, rejected }: LineDetails = {},
   ): boolean {
     const event = this.#eventOf(program, at);
-    // A line that was read late also states the earliest time at which it may have been written.
+    // A line is normally read within `OUTPUT_DELAY`. One that may be much older also states the
+    // earliest time at which it may have been written.
     const late = since !== undefined && at - since > 2 * OUTPUT_DELAY && { since };
     if (event.type === 'enter') {
       this.#enter({ ...event, ...late });
@@ -137,8 +146,12 @@ export class WorkLog implements Disposable {
     return hold !== undefined;
   }
 
-  /** Writes a line about an open hold. */
+  /**
+   * Writes a line about an open hold. `inside` confirms that the holder has not left. `kept` says
+   * that the test will not let the holder leave, because a fault is aimed at it.
+   */
   note({ who, key }: Pick<ProgramLine, 'who' | 'key'>, type: 'inside' | 'kept', at: Nanos): void {
+    // `exit` is only a placeholder, which `type` replaces below.
     const event = this.#eventOf({ who, key, type: 'exit' }, at);
     const hold = this.#holds.get(holdKeyOf(event))?.at(-1);
     if (hold) this.#write({ ...event, ...hold.line, type });
@@ -146,9 +159,10 @@ export class WorkLog implements Disposable {
 
   #eventOf(program: ProgramLine, at: Nanos): EventOf<'enter' | 'exit'> {
     const contender = processOf(program.who);
-    // The contender itself also writes to the history, under its own name.
+    // The contender itself writes to the history as `c1`, so a program of that name becomes
+    // `c1/work`.
     const writer = contender === program.who ? `${contender}/work` : program.who;
-    // The program's own time is ignored: the history uses the time of reading.
+    // `writer` replaces `who`. `seq` and `op` are filled in when the line is written.
     const { who: _, ...body } = program;
     return {
       writer,
@@ -163,7 +177,7 @@ export class WorkLog implements Disposable {
   #enter(event: EventOf<'enter'>): void {
     const holds = this.#holds.get(holdKeyOf(event)) ?? [];
     this.#holds.set(holdKeyOf(event), holds);
-    this.#ops += 1;
+    this.#holdCount += 1;
     const { writer, incarnation } = event;
     const isInner = holds.length > 0 && this.#options.isReentrant === true;
     const line = {
@@ -171,7 +185,7 @@ export class WorkLog implements Disposable {
       // overlap.
       writer: holds.length === 0 || isInner ? writer : `${writer}/${holds.length + 1}`,
       incarnation,
-      op: this.#ops,
+      op: this.#holdCount,
     };
     holds.push({ line, isInner });
     if (!isInner) this.#write({ ...event, ...line });
@@ -195,6 +209,7 @@ export class WorkLog implements Disposable {
    * @returns their `death` lines for the history
    */
   died({ contender, of, code, signal }: EventOf<'death'>): readonly Body[] {
+    // `of` is the incarnation that has died.
     this.#incarnations.set(contender, of + 1);
     const deaths = new Set<string>();
     for (const holds of this.#holds.values()) {

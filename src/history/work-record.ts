@@ -44,7 +44,9 @@ export class WorkRecord {
   /** When the test stopped waiting for jobs. */
   drained: Moment | undefined;
   readonly #faults: FaultSpans;
-  /** By `op` number: the attempts that have not ended. */
+  /**
+   * The attempts that have not ended, by `op`, the number that an `enter` shares with its `exit`.
+   */
   readonly #open = new Map<number, JobAttempt>();
   readonly #byLine = new Map<number, JobAttempt>();
 
@@ -70,18 +72,25 @@ export class WorkRecord {
     if (event.type === 'enter') {
       this.#begin(event, moment);
     } else if (event.type === 'exit') {
+      // `rejected` is `failed` or `fenced`. `left` means that the instance hung up before the work
+      // was done.
       this.#end(event.op, event.rejected ?? (event.left ? 'interrupted' : 'done'), moment);
     } else if (event.type === 'submit') {
       this.submissions.push({ ...moment, job: event.job });
     } else if (event.type === 'milestone' && event.what === 'drained') {
       this.drained = moment;
     } else if (event.type === 'reply' && event.injected && this.#isWorkBeingFailed()) {
+      // The test's proxy has answered a SQL statement of the instance `by` with an error.
       this.failures.push({ ...moment, copy: event.by });
     } else if (event.type === 'death') {
       this.#interruptAllOf(event.contender, moment);
     }
   }
 
+  /**
+   * Whether a fault that fails the work is active. Other faults inject errors too, but into the
+   * lock's requests.
+   */
   #isWorkBeingFailed(): boolean {
     return this.#faults.lasting.some(({ kind }) => effectsOf(kind).failsWork);
   }
@@ -122,6 +131,7 @@ export class WorkRecord {
  */
 export const withEffect = (attempts: readonly JobAttempt[]): JobAttempt[] => {
   const finished = attempts.filter(({ outcome }) => outcome === 'done');
+  // An attempt without an idempotency key forms a group of its own.
   const groups = grouped(finished, (attempt) => attempt.idempotency ?? attempt);
   return [...groups.values()].map(([first]) => first);
 };

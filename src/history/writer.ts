@@ -11,7 +11,7 @@ import type { Clock, Nanos } from '../model/time.ts';
 
 export interface HistoryWriterOptions {
   readonly file: string;
-  /** The name under which this process writes, such as `c1` or `nemesis`. */
+  /** The name under which this process writes, such as `c1` for the first client. */
   readonly writer: string;
   /** 1 for the first process of that name, 2 after a restart, and so on. */
   readonly incarnation: number;

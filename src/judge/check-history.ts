@@ -51,8 +51,9 @@ export interface Judged
 }
 
 /**
- * A run with trials of the data does not follow who holds the lock, so it gets only the check of
- * the data.
+ * `begin.data` is set if the run checks the user's invariants on their data. With `trials`, that is
+ * all it does: it does not record who holds the lock, so the checks of the lock are left out.
+ * `begin.jobs` is set for a job queue, which must also deliver its jobs.
  */
 const checkersOf = (run: RunState): Checker[] => [
   ...(run.begin.data?.trials
@@ -68,9 +69,11 @@ const checkersOf = (run: RunState): Checker[] => [
 const readersOf = (begin: Begin | undefined) => {
   const run = new RunState(begin);
   const dispatcher = new EventDispatcher(run);
+  // The evidence with which a failure is explained, and that with which a pass is.
   const facts = new Facts(run);
   const passFacts = new PassFacts(run);
   const inconclusiveReasons = new InconclusiveReasons(run);
+  // Notices when the test's proxy stops recording requests. Findings after that are unreliable.
   const blindSpot = new BlindSpot(run);
   for (const { on } of [
     blindSpot,
@@ -94,6 +97,7 @@ export const checkHistory = async (
 ): Promise<Judged> => {
   const reader = new HistoryReader(source);
   let begin: EventOf<'begin'> | undefined;
+  // These readers take any lines that come before `begin`, and are replaced when it arrives.
   let readers = readersOf(undefined);
   await reader.read((event, line) => {
     if (event.type === 'begin' && !begin) {
@@ -105,7 +109,8 @@ export const checkHistory = async (
   const { dispatcher, checkers, facts, passFacts, inconclusiveReasons, blindSpot } = readers;
   dispatcher.end(reader.count);
   // A breach may be proved by the absence of a line, such as a release that never came. So breaches
-  // are sought only if no line is missing before the last one.
+  // are sought only if the file is undamaged, or merely ends early (`no-end`) or in the middle of a
+  // line (`torn`).
   const isWhole = reader.damage.every(({ kind }) => kind === 'no-end' || kind === 'torn');
   const breaches = blindSpot.before(isWhole && !begin?.data?.trials ? breachesIn(facts.run) : []);
   const observed: CheckResult[] = [];
@@ -113,13 +118,14 @@ export const checkHistory = async (
   // A checker knows nothing of missing lines, duties or causes. They are added here, and the
   // results are final from then on.
   const checks = observed.map((result) => {
-    const check = withBreaches(
-      blindSpot.limit(withoutRefutableFindings(result, reader.holes)),
-      breaches,
-    );
+    // Discount the findings that a missing line or an unrecorded request could refute.
+    const reliable = blindSpot.limit(withoutRefutableFindings(result, reader.holes));
+    const check = withBreaches(reliable, breaches);
     return {
       ...check,
+      // What a failure of this check means for the run, such as `safety` or `availability`.
       decides: CHECKS[check.name].decides,
+      // Adds the cause of each overlap (two holders at once), and marks what no fault caused.
       findings: check.findings.map((finding) => diagnose(finding, facts)),
     };
   });
@@ -128,11 +134,14 @@ export const checkHistory = async (
     input,
     expectation ?? begin?.expectation ?? NOTHING_VIOLATED,
   );
+  // The reference is our own correct lock of the same kind. Mistakes are the failures that such a
+  // lock can avoid.
   const mistakes = failures &&
     begin?.reference && {
       mistakes: mistakesAmong(failures, checks, begin.reference.expectation, facts),
     };
   const narrator = new Narrator(facts);
+  // Of all overlaps, the explanation and the advice are about the most serious one.
   const decisive = decisiveOverlap(checks);
   const overlap = decisive && isDiagnosed(decisive) ? decisive : undefined;
   const judged = {
@@ -155,6 +164,7 @@ export const checkHistory = async (
     ...explanation,
     outcome: [
       ...explanation.outcome,
+      // Some findings fail no check, but the user should hear of them, such as an overdue job.
       ...[...caveatsIn(checks), ...discountedFailuresIn(checks)].map(
         ({ text, why }) => `${text} That does not count: ${why}.`,
       ),
@@ -166,7 +176,8 @@ export const checkHistory = async (
 
 /**
  * A finding as it is stored and reported: without the fields that only the judge needs, and with
- * the moment from which the times in its proof are counted.
+ * the moment from which the times in its proof are counted (`zero`, by default the start of the
+ * workload).
  */
 const published = (
   {

@@ -5,7 +5,8 @@
  *
  * An attempt is a series of requests without a pause between them. For example, `SETNX` followed at
  * once by `EXPIRE` is one attempt, while two `SETNX` to the same server are two. An entry is what a
- * request has stored on a server, such as a key or a place in a queue.
+ * request has stored on a server, such as a key or a place in a queue. An `Exchange` is a request
+ * with its reply.
  */
 
 import { grouped } from '../../model/grouped.ts';
@@ -46,13 +47,16 @@ const continues = (attempt: Attempt, request: Exchange, createdBy: EntriesByRequ
     attempt.entries.some((entry) => entry.created.queued && entry.to > request.at) &&
     !createdBy.has(request);
   if (isQueued) return true;
+  // A retry sends the attempt's first request again, or one that had stored an entry. A `shape` is
+  // a request without its values, such as `SET NX`.
   const isRepeat = attempt.requests.some(
     (earlier, index) =>
       (index === 0 || createdBy.has(earlier)) &&
       earlier.shape === request.shape &&
       earlier.node === request.node,
   );
-  return !isRepeat && request.at - attempt.to < ROUND_TRIP;
+  const followsAtOnce = request.at - attempt.to < ROUND_TRIP;
+  return !isRepeat && followsAtOnce;
 };
 
 /** Begins an attempt with this request. The previous attempt ends there at the latest. */
@@ -68,7 +72,8 @@ export const attemptsIn = (
   traffic: Traffic,
 ): Attempt[] => {
   const createdBy = grouped(entries, ({ created }) => created.exchange);
-  // No attempt spans the start or the end of a hold. The next such time is last in this list.
+  // No attempt spans the start or the end of a hold (a stay in the critical section). These times
+  // are sorted latest first, so that `pop` removes the earliest.
   const bounds = holds.flatMap(({ from, to }) => [from, to]).toSorted((a, b) => b - a);
   const nextBound = (): Nanos => bounds.at(-1) ?? NEVER;
   const attempts: Attempt[] = [];
@@ -88,6 +93,8 @@ export const attemptsIn = (
       continue;
     }
     open.entries.push(...created);
+    // The attempt lasts until its requests are answered and its places in a queue are gone, but not
+    // into a hold.
     const waitsUntil = created.flatMap((entry) => (entry.created.queued ? entry.to : []));
     open.to = Math.min(nextBound(), Math.max(open.to, settledAt(request, traffic), ...waitsUntil));
   }

@@ -32,13 +32,27 @@ import {
 } from './key-activity.ts';
 import { serverKeysOf } from './server-keys.ts';
 
-/** Whether the process had received this grant by that time, and had not released it. */
+/**
+ * Whether the process could believe at that time that it had this grant. Either the entry was still
+ * on the server, or the process had got the reply and had not released it, although it may have
+ * expired.
+ */
 const mayRelyOn = (entry: Entry, at: Nanos): boolean =>
   entry.created.earliestAt <= at &&
   (entry.to >= at ||
     (entry.created.exchange?.reply !== undefined && (releaseOf(entry)?.earliestAt ?? NEVER) > at));
 
+/**
+ * A `SpanIndex` groups its spans by name, and the turns of one process and key need only one group.
+ */
+const ONLY_GROUP = '';
+
 class TurnInference {
+  /**
+   * What a first run has learnt about the lock. Its `tenure` says how long an instance keeps it:
+   * for one hold (`work`), beyond that hold on purpose (`period`), or for many holds, as a leader
+   * does (`term`).
+   */
   readonly #lock: FoundLock;
   readonly #evidence: Evidence;
   /**
@@ -56,6 +70,7 @@ class TurnInference {
   constructor(lock: FoundLock, evidence: Evidence) {
     this.#lock = lock;
     this.#evidence = evidence;
+    // A shape that also takes the lock (`lock.acquires`) is left out of both sets.
     this.#releases = shapesOf(evidence.entries.all.map(releaseOf), lock.acquires);
     this.#renewals = shapesOf(evidence.entries.all.flatMap(renewalsOf), lock.acquires);
   }
@@ -72,7 +87,8 @@ class TurnInference {
   /** Matches each hold with the attempt that led to it, and returns the resulting turns. */
   #addHeldTurns(attempts: readonly Attempt[], activity: KeyActivity): SpanIndex<Turn> {
     const held: HeldTurn[] = [];
-    let earlier: Attempt[] = [];
+    // The attempts that may have led to the present hold.
+    let candidates: Attempt[] = [];
     let seen = 0;
     for (const hold of activity.holds) {
       const count = Math.max(seen, countBefore(attempts, hold.from));
@@ -80,16 +96,16 @@ class TurnInference {
       // enters. A refused attempt can only explain the next hold.
       const isSpare = (attempt: Attempt): boolean =>
         !this.#used.has(attempt) && attempt.entries.some((entry) => mayRelyOn(entry, hold.from));
-      earlier = [...earlier.filter(isSpare), ...attempts.slice(seen, count)];
+      candidates = [...candidates.filter(isSpare), ...attempts.slice(seen, count)];
       seen = count;
-      const turn = this.#turnOf(hold, held.at(-1), earlier, activity);
+      const turn = this.#turnOf(hold, held.at(-1), candidates, activity);
       if (turn !== held.at(-1)) held.push(turn);
       this.ofHold.set(hold, turn);
     }
     const spans = new SpanIndex<Turn>();
     for (const [index, turn] of held.entries()) {
-      this.#end(turn, turn.entered.at, held[index + 1]?.from ?? NEVER, activity);
-      spans.add('', turn);
+      this.#addGranted(turn, turn.entered.at, held[index + 1]?.from ?? NEVER, activity);
+      spans.add(ONLY_GROUP, turn);
     }
     return spans;
   }
@@ -103,7 +119,7 @@ class TurnInference {
     const unused = attempts.filter((attempt) => !this.#used.has(attempt));
     for (const { requests, entries, to } of unused) {
       const [{ at, line }] = requests;
-      if (held.touching('', at).length > 0) continue;
+      if (held.touching(ONLY_GROUP, at).length > 0) continue;
       const { process, key } = activity;
       const turn: Turn = {
         asker: process,
@@ -115,12 +131,13 @@ class TurnInference {
         from: at,
         to,
       };
-      // An instance may take the lock, and then find no work to do.
+      // An instance may take the lock, and then find no work to do. Its entry then outlasts the
+      // attempt, and is more than a place in a queue.
       const isGranted = entries.some(
         (entry) => !entry.created.queued && entry.to > to && entry.created.exchange?.reply,
       );
       if (isGranted) {
-        this.#end(
+        this.#addGranted(
           Object.assign(turn, { grantedAt: to }),
           to,
           Math.max(...entries.map((entry) => entry.to)),
@@ -133,19 +150,22 @@ class TurnInference {
   }
 
   /**
-   * The turn of a hold. `earlier` are the attempts that may have led to it.
+   * The turn of a hold. `candidates` are the attempts that may have led to it.
    * @returns `previous`, extended, if the hold is further work of that turn
    */
   #turnOf(
     hold: HeldTurn,
     previous: HeldTurn | undefined,
-    earlier: readonly Attempt[],
+    candidates: readonly Attempt[],
     activity: KeyActivity,
   ): HeldTurn {
     const { process, key } = activity;
     const { at } = hold.entered;
-    const grants = earlier.filter(({ entries }) => entries.some((entry) => mayRelyOn(entry, at)));
+    const grants = candidates.filter(({ entries }) =>
+      entries.some((entry) => mayRelyOn(entry, at)),
+    );
     const overlapsPrevious = previous !== undefined && previous.to > at;
+    // A grant that is still on the server is preferred to one that has expired.
     const grant =
       grants.findLast(({ entries }) => entries.some(({ to }) => to >= at)) ?? grants.at(-1);
     const isUnreleased =
@@ -167,7 +187,7 @@ class TurnInference {
     // Without a release, the hold may be further work under a grant that has expired. Then the
     // holder has overrun its lease, and has made no new attempt.
     const isNewAttempt = (!isUnreleased || overlapsPrevious) && !this.#isHandedOver(hold, key);
-    const attempt = grant ?? (isNewAttempt ? earlier.at(-1) : undefined);
+    const attempt = grant ?? (isNewAttempt ? candidates.at(-1) : undefined);
     const turn: HeldTurn = {
       ...hold,
       asker: overlapsPrevious ? hold.asker : process,
@@ -177,6 +197,8 @@ class TurnInference {
     if (!attempt) return turn;
     this.#used.add(attempt);
     const [{ at: from, line }] = attempt.requests;
+    // If no entry shows the grant, the application gets the benefit of the doubt: it may have come
+    // up to `BACKOFF` (a few seconds) before the hold.
     const grantedAt =
       attempt.entries.find(({ created }) => !created.queued)?.from ?? Math.max(from, at - BACKOFF);
     return { ...turn, asked: { at: from, line }, earliestGrant: from, from, grantedAt };
@@ -192,12 +214,14 @@ class TurnInference {
     const overlapsSameWork = turns
       .ofProcess(process, at, at)
       .some((turn) => turn.key === work && turn.from < at && turn.to > at);
+    // The same work twice at once needs two grants.
     if (overlapsSameWork) return false;
     const present = entries.ofKey(key, at);
     const keepsEarlierGrant = present.some(
       ({ owner, from }) => owner === process && from <= previous.entered.at + RECORDING_LAG,
     );
     if (keepsEarlierGrant) return true;
+    // Whether every change on every server has been recorded since the previous turn began.
     const isWatched = entries.stores.every(
       (store) => entries.watchedSince(store, at) <= previous.from,
     );
@@ -239,14 +263,16 @@ class TurnInference {
     const grant = lastGrantOf(activity, heldAt);
     const removal = grant && releaseOf(grant)?.exchange;
     if (removal && removal.at <= before && removal.at >= heldAt) return removal;
-    // Any transaction ends with COMMIT, and only the lock's own releases it.
+    // A PostgreSQL lock may end with its transaction, so that its release is a COMMIT. Other
+    // transactions end in the same way, so only a request on the lock's own connection counts.
+    const isPostgresLock = lockNameOf(turn.key) !== undefined;
     const ownConnection =
-      lockNameOf(turn.key) && grant?.created.ephemeral
-        ? grant.created.exchange?.connection
-        : undefined;
+      isPostgresLock && grant?.created.ephemeral ? grant.created.exchange?.connection : undefined;
     const isRelease = ({ shape, unlocks, connection }: Exchange): boolean =>
       unlocks === true ||
       (this.#releases.has(shape) && connection === (ownConnection ?? connection));
+    // The release follows the end of the hold, which is recorded up to `OUTPUT_DELAY` late. With
+    // `left`, that end is unknown.
     const since = turn.exited?.how === 'left' ? heldAt : turn.to - OUTPUT_DELAY;
     return firstRequestOf(activity, Math.max(heldAt, since), before, isRelease);
   }
@@ -256,7 +282,7 @@ class TurnInference {
    * `next` at the latest. Without a release, the instance may still be busy under its lock, or keep
    * it on purpose.
    */
-  #end(turn: Turn, heldAt: Nanos, next: Nanos, activity: KeyActivity): void {
+  #addGranted(turn: Turn, heldAt: Nanos, next: Nanos, activity: KeyActivity): void {
     const release = this.#releaseAfter(turn, heldAt, next, activity);
     const keptUntil = lastGrantOf(activity, heldAt)?.to ?? turn.to;
     const endWithoutRelease = Math.min(
@@ -298,10 +324,12 @@ export const inferTurns = (
   const { held } = turns;
   const serverKeys = serverKeysOf(held, lock, entries);
   const inference = new TurnInference(lock, evidence);
+  // A job queue hands out its keys, so there are no attempts at a particular key to infer.
   if (!lock.isQueue) {
     for (const activity of activitiesOf(processes, serverKeys, evidence)) inference.add(activity);
   }
   const { all, ofHold } = inference;
+  // A hold for which nothing was inferred becomes a turn without an attempt.
   for (const hold of held.filter((turn) => !ofHold.has(turn))) {
     const turn = { ...hold, key: serverKeys.get(hold) ?? hold.key, isInferred: true } as const;
     all.push(turn);

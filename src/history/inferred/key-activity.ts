@@ -16,6 +16,7 @@ import type { HeldTurn, Turns } from '../turns.ts';
 export interface KeyActivity {
   readonly process: string;
   readonly key: string;
+  /** Each request comes with its reply, and with the changes that it made. */
   readonly requests: Exchange[];
   readonly entries: Entry[];
   readonly holds: HeldTurn[];
@@ -64,7 +65,8 @@ export const activitiesOf = (
   const keys = new Set([...serverKeys.values(), ...entries.all.map(({ key }) => key)]);
   // A PostgreSQL statement, or a request about a session, names no key. If all holds use the same
   // key, every request of the lock must be about that key.
-  const hasOneKey = keys.size === 1 && serverKeys.size === turns.held.length;
+  const hasKeyForEveryHold = serverKeys.size === turns.held.length;
+  const hasOneKey = keys.size === 1 && hasKeyForEveryHold;
   for (const [hold, key] of serverKeys) activityOf(hold.process, key).holds.push(hold);
   for (const entry of entries.all) {
     if (entry.owner !== undefined) activityOf(entry.owner, entry.key).entries.push(entry);
@@ -82,6 +84,8 @@ export const activitiesOf = (
  * later.
  */
 export const lastGrantOf = ({ entries }: KeyActivity, at: Nanos): Entry | undefined => {
+  // Count the entries that were recorded before `at`, and then those whose request was sent by
+  // then.
   let count = countBefore(entries, at);
   while ((entries[count]?.created.earliestAt ?? NEVER) <= at) count += 1;
   return entries[count - 1];

@@ -13,6 +13,10 @@ import { BACKOFF, RECORDING_LAG } from '../../model/tolerances.ts';
 import { type Entries, type Entry, endedWithoutRequest } from '../entries.ts';
 import type { HeldTurn } from '../turns.ts';
 
+/**
+ * `keys` has the known pairs of names, and `pattern` is a key such as `lock:order:*`. `entries` are
+ * the keys that were recorded on the servers, each with its owner and its lifetime (`from`, `to`).
+ */
 export const serverKeysOf = (
   holds: readonly HeldTurn[],
   { keys, pattern }: FoundLock,
@@ -33,6 +37,8 @@ export const serverKeysOf = (
     key: workName,
     entered: { at },
   }: HeldTurn): string | undefined => {
+    // The grant may be a few seconds older than the hold (`BACKOFF`), or be recorded just after it
+    // (`RECORDING_LAG`). In any case its request was sent before the hold (`earliestAt`).
     const own = entries
       .ofProcess(process, at - BACKOFF, at + RECORDING_LAG)
       .filter(
@@ -41,6 +47,7 @@ export const serverKeysOf = (
           (entry.to >= at || endedWithoutRequest(entry)) &&
           !claimed.has(entry),
       );
+    // Keys that contain the name of the work or job as a word are preferred.
     const named = own.filter(
       ({ key }) => namingsIn([key], { writer: asker, key: workName }).length > 0,
     );
@@ -57,6 +64,7 @@ export const serverKeysOf = (
       (pattern && grantedKeyOf(hold));
     if (!key) continue;
     serverKeys.set(hold, key);
+    // The grants of this hold must not be taken for those of a later one.
     for (const entry of entries.ofKey(key, hold.from - BACKOFF, hold.from + RECORDING_LAG)) {
       if (entry.owner === hold.process && entry.created.earliestAt <= hold.from) claimed.add(entry);
     }

@@ -93,8 +93,8 @@ export interface BuiltIns {
  * - `covered`: the scenario existed when the file was written. Only the file's entries are
  *   accepted.
  * - `newer`: it came with an upgrade, and fails nothing.
- * - `undated`: the file has no record, and may be older than the scenario. A holder that outlives
- *   its lease is accepted, and so are failures that every lock of that kind has, but no bug.
+ * - `undated`: the file has no record, and may be older than the scenario. As a compromise, a bug
+ *   fails the job, but the limits of a lock do not, such as a holder that outlives its lease.
  */
 export type ScenarioAge = 'covered' | 'newer' | 'undated';
 

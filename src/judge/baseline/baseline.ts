@@ -5,8 +5,9 @@
  * idempotent.
  *
  * Before a run, `withAccepted` widens the run's expected outcome by the matching entries. After the
- * runs, `outgrown` and `strays` find entries that are obsolete or mistyped, and `updated` computes
- * the new entries. The reference lock is our own correct lock of the same kind as the user's.
+ * runs, `obsoleteEntries` and `entriesWithUnknownNames` find entries to remove or correct, and
+ * `baselineChanges` computes the new entries. The reference lock is our own correct lock of the
+ * same kind as the user's.
  */
 import { UsageError } from '../../model/errors.ts';
 import type { AcceptedByFault, Expectation, Violation } from '../../model/expectation.ts';
@@ -24,8 +25,8 @@ export interface Accepted {
   /** Undefined: on all servers. */
   readonly topology?: string;
   /**
-   * The accepted results, in the words of `--expect`. Older files have an empty list for a scenario
-   * that is only known.
+   * The accepted results, in the words of `--expect`, such as `violated:ledger` or `unavailable`.
+   * Older files use an empty list to record that a scenario existed.
    */
   readonly accepts: readonly string[];
   /** Empty until the user writes one. */
@@ -61,7 +62,10 @@ interface PlannedOutcome {
   readonly reference?: { readonly expectation: Expectation };
 }
 
-/** Further failures to accept. */
+/**
+ * Further failures to accept. `violations` and `unavailable` are accepted only if a fault caused
+ * them.
+ */
 interface Addition extends AcceptedByFault {
   /** The lock may be unavailable, even without a fault. */
   readonly orUnavailable?: true;
@@ -76,7 +80,12 @@ const UNAVAILABLE: ViolationsExpectation = {
   orUnavailable: true,
 };
 
-/** The expectation with these failures accepted as well, for the reason `why`. */
+/**
+ * The expectation with these failures accepted as well, for the reason `why`. An expectation lists
+ * violations in three ways: `required` ones must appear, `allowed` ones may appear, and `accepted`
+ * ones may appear if a fault caused them. Its kind can also be `unavailable` (the lock must stop
+ * granting) or `any`.
+ */
 const widenExpectation = (original: Expectation, addition: Addition, why: string): Expectation => {
   if (original.kind === 'any') return original;
   // Required violations become optional, since the accepted result may replace them.
@@ -115,6 +124,7 @@ export const acceptingLimits = (
   { expectation, reference }: PlannedOutcome,
   why: string,
 ): Expectation => {
+  // `avoidable` means that the reference lock fails here, but a better lock of its kind would not.
   const isAvoidable =
     !reference || (reference.expectation.kind === 'violations' && reference.expectation.avoidable);
   const limits = isAvoidable ? { violations: [] } : failuresOfEveryLock(reference.expectation);
@@ -127,7 +137,8 @@ export const acceptingLimits = (
 
 const violationsOfEveryLock = ({ reference, story }: PlannedOutcome): readonly Violation[] => [
   ...failuresOfEveryLock(reference?.expectation ?? { kind: 'any' }).violations,
-  // Contenders with short work need not renew their lease, so long work overruns it.
+  // A lock that is meant for short work need not renew its lease. So an overrun is normal in a
+  // scenario whose work outlasts the lease.
   ...(story && isLongWork(story) ? [OVERRUN] : []),
 ];
 
@@ -141,6 +152,7 @@ const accepting = (planned: PlannedOutcome, words: string, why: string): Expecta
   if (named.kind === 'unavailable') {
     return widenExpectation(planned.expectation, { violations: [], orUnavailable: true }, why);
   }
+  // A bare `violated` is parsed as `anyOf`, and `violated:ledger` as one `required` violation.
   return widenExpectation(
     planned.expectation,
     { violations: named.anyOf ? violationsOfEveryLock(planned) : named.required },
@@ -180,8 +192,9 @@ export const withAccepted = (
 };
 
 /**
- * The violations that count. Those that only follow from an overlap of two holders are left out
- * beside it.
+ * The safety violations that count against the lock. If two holders overlapped, the consequences of
+ * that (`ofOverlap`), such as a lost update, are not listed separately. A failed check without such
+ * findings is listed by its name.
  */
 const violationsIn = (
   checks: readonly CheckResult[],
@@ -206,6 +219,8 @@ export const failsWithoutFault = ({ verdict, checks }: CheckedRun): boolean =>
 export const acceptableFailuresOf = ({ verdict, checks }: CheckedRun): string[] => {
   if (verdict === 'unavailable') return ['unavailable'];
   if (verdict !== 'violated') return [];
+  // A run with a violation may have been unavailable too: it missed one of the user's thresholds,
+  // or a proved bug (`breach`) failed a check of availability.
   const isOutage = ({ name, verdict, findings }: CheckResult): boolean =>
     verdict === 'fail' &&
     (name === 'thresholds' || (!isSafetyCheck(name) && findings.some(({ breach }) => breach)));
@@ -216,6 +231,7 @@ export const acceptableFailuresOf = ({ verdict, checks }: CheckedRun): string[] 
   ];
 };
 
+/** `failure` is an error of the test's infrastructure, and not of the lock. */
 const isConclusive = ({ verdict, failure }: RunResult): boolean =>
   failure === undefined &&
   (verdict === 'holds' || verdict === 'violated' || verdict === 'unavailable');
@@ -268,14 +284,20 @@ export const entriesWithUnknownNames = (
   const onlyBuiltIns = requestedScenarios.every((name) => includesName(scenarios, name));
   return baseline.filter((entry) => {
     if (runs.some((run) => matchesEntry(run, entry))) return false;
-    const ofItsLock = runs.filter((run) => matchesEntry(run, { ...entry, scenario: run.scenario }));
-    const ofItsScenario = runs.filter((run) => matchesEntry(run, { ...entry, lock: run.lock }));
+    const runsOfSameLock = runs.filter((run) =>
+      matchesEntry(run, { ...entry, scenario: run.scenario }),
+    );
+    const runsOfSameScenario = runs.filter((run) =>
+      matchesEntry(run, { ...entry, lock: run.lock }),
+    );
+    // A user who runs only built-in scenarios probably meant one of them. Likewise, a lock's name
+    // that looks built-in is not a custom command.
     const hasUnknownScenario =
       !includesName([...scenarios, ...requestedScenarios], entry.scenario) &&
-      ofItsLock.some((run) => onlyBuiltIns || failsUnlisted(run));
+      runsOfSameLock.some((run) => onlyBuiltIns || failsUnlisted(run));
     const hasUnknownLock =
       !includesName(locks, entry.lock) &&
-      ofItsScenario.some((run) => BUILT_IN_NAME.test(entry.lock) || failsUnlisted(run));
+      runsOfSameScenario.some((run) => BUILT_IN_NAME.test(entry.lock) || failsUnlisted(run));
     return hasUnknownScenario || hasUnknownLock;
   });
 };

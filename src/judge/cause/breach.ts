@@ -30,15 +30,23 @@ const endedLockOf = (
 ): boolean => {
   const { asker, isInferred, from } = turns.of(hold);
   if (!breach || !BREACHES[breach.name].endsLock || contenders.at(-1) !== asker) return false;
+  // A lock that was given up at shutdown needs no comparison of times.
   if (breach.name === 'continuity:dropped-at-shutdown') return true;
+  // Otherwise the faulty request must lie between the holder's attempt and the next entry. The
+  // lines of the proof that name a server (`node`) are its requests.
   const lastRequestAt = Math.max(
     ...breach.proof.filter(({ node }) => node !== undefined).map(({ at }) => at),
   );
+  // An application's attempt is inferred from its requests. Other holders record it in their grant,
+  // or in `keylessSince` if they entered without one.
   const askedAt = isInferred ? from : (hold.grant?.askedAt ?? hold.keylessSince ?? hold.enterAt);
   return lastRequestAt >= askedAt && lastRequestAt <= next.enterAt;
 };
 
-/** The first of `breaches` that explains the overlap, if any. */
+/**
+ * The first of `breaches` that explains the overlap, if any. `inside` is the hold that was under
+ * way when `entering` began.
+ */
 export const breachBehind = (
   { overlap: { inside, entering } }: OverlapFinding,
   breaches: readonly Finding[],

@@ -6,7 +6,7 @@
  * The search starts from the overlap's class, which the mutual-exclusion check has set. In an
  * `overrun` the earlier lease had ended, in `chained` another contender had touched a holder's key,
  * and in `split-brain` both leases were running. `earlier` and `later` follow the order of the
- * grants.
+ * grants. A hold is one stay in the critical section, and a node is a server.
  */
 
 import { type FaultSpan, longestOf } from '../../history/fault-spans.ts';
@@ -131,13 +131,14 @@ export const reconnectionIn = (cause: Cause): Reconnection | undefined =>
   hasHolders(cause) ? cause.reconnection : undefined;
 
 export const causeOf = (finding: OverlapFinding, facts: Facts): Cause => {
+  // Programs that take their locks by themselves record no grants to compare.
   if (facts.run.lock.evidence === 'self-driven') return { kind: 'self-driven' };
   const { overlap } = finding;
   const holderIn = (hold: Hold): Holder | undefined => {
     if (!hold.grant) return undefined;
     const leaseEnd = leaseEndAt(hold.grant, overlap.entering.enterAt);
-    // The key's time to live may be a mere clean-up behind a shorter lease that is stored in its
-    // value.
+    // A lock may store a shorter lease in its key's value than the key's time to live. `lapseOf` is
+    // when such a lease ran out, and is infinite otherwise.
     return holderOf(
       hold,
       hold.grant,
@@ -150,11 +151,14 @@ export const causeOf = (finding: OverlapFinding, facts: Facts): Cause => {
   if (!earlier || !later) return causeWithoutGrants(finding, facts);
   const reconnection = reconnectionOf(earlier.hold, facts.run);
   const closedAt = reconnection?.closedAt ?? Number.POSITIVE_INFINITY;
+  // A closed connection matters only if it preceded the later grant. It may be recorded a little
+  // late.
+  const closedBeforeLaterGrant = closedAt < later.grant.okAt + RECORDING_LAG;
   const holders = {
     earlier,
     later,
     keyFate: keyFateOf(earlier, later, facts),
-    reconnection: closedAt < later.grant.okAt + RECORDING_LAG ? reconnection : undefined,
+    reconnection: closedBeforeLaterGrant ? reconnection : undefined,
   };
   return { ...holders, ...causeWithGrants(finding, holders, facts) };
 };
@@ -164,10 +168,12 @@ const causeWithoutGrants = (
   facts: Facts,
 ): CauseWithoutGrants => {
   for (const hold of [inside, entering]) {
+    // The proof, if there is one, that no server can have granted this holder the lock.
     const entry = facts.ungrantedEntries.of(hold);
     if (entry) return { kind: 'error-as-grant', contender: hold.contender, entry };
   }
   if (name === 'overrun') return { kind: 'late-entry' };
+  // `keylessSince` is set for a holder that entered without a key, and is the start of its attempt.
   const { contender, keylessSince, enterAt } =
     inside.keylessSince === undefined ? entering : inside;
   return keylessSince === undefined
@@ -181,23 +187,28 @@ const causeWithoutGrants = (
  */
 const keyFateOf = (earlier: Holder, later: Holder, facts: Facts): KeyFate | undefined => {
   if (facts.run.servers.isReplicatedQuorum) return undefined;
+  // The nodes that granted the lock to both holders.
   const shared = [...earlier.nodes.keys()].filter((node) => later.nodes.has(node));
   if (shared.length === 0) return failoverBetween(earlier, later, facts);
   const losses = shared.map((node) => keyLossOf(node, earlier, grantedOn(node, later), facts));
-  // A node may let another holder into a shared key, or replace a leader's record, although the key
-  // is still there.
+  // `gone` means that no fault explains the loss. Then the key may never have been lost: a node may
+  // add a holder to a semaphore's key, or replace a leader's record, while the key stays.
   const { contract } = facts.run;
   const mayHaveKey =
     (!hasOneHolder(contract) || contract.leader) && losses.every(({ how }) => how === 'gone');
   return mayHaveKey ? undefined : { kind: 'keys-lost', losses };
 };
 
-/** Whether a fault removed the key, or replaced the server that had it. */
+/**
+ * Whether a fault removed the key, or replaced the server that had it. That excludes an unexplained
+ * loss (`gone`), and an expiry on a node that a renewal had `missed`.
+ */
 export const wasKeyLostByFault = ({ keyFate }: Holders): boolean =>
   keyFate !== undefined &&
   (keyFate.kind === 'failover' ||
     keyFate.losses.some(({ how }) => how !== 'gone' && how !== 'missed'));
 
+/** Whether one of the holders entered with the grants of too few servers. */
 const hasMinority = ({ earlier, later }: Holders): boolean =>
   earlier.votes !== 'enough' || later.votes !== 'enough';
 
@@ -209,16 +220,15 @@ const causeWithGrants = (
   if (name === 'expired-grant') return { kind: 'expired-grant' };
   const { earlier, later } = holders;
   const { token, releaseInvokedAt = Number.POSITIVE_INFINITY, releaseConfirmedAt } = earlier.grant;
-  if (
+  const releasedWhileInside =
     Number.isFinite(releaseConfirmedAt) &&
-    releaseInvokedAt < Math.min(earlier.leaseEnd, later.grant.okAt)
-  ) {
-    return { kind: 'early-release', at: releaseInvokedAt };
-  }
+    releaseInvokedAt < Math.min(earlier.leaseEnd, later.grant.okAt);
+  if (releasedWhileInside) return { kind: 'early-release', at: releaseInvokedAt };
   if (name === 'overrun') return overrunOf(holders, facts);
   if (name !== 'chained' && name !== 'split-brain') return { kind: 'undetermined' };
   const deletion = deletionOf(holders, facts);
-  // Equal tokens are named as the cause only if nothing else explains the overlap.
+  // A token is the value that identifies a holder in its key. Equal tokens are named as the cause
+  // only if nothing else explains the overlap.
   const isExplained = deletion !== undefined || wasKeyLostByFault(holders) || hasMinority(holders);
   if (token !== '' && token === later.grant.token && !isExplained) {
     return {
@@ -233,7 +243,9 @@ const causeWithGrants = (
 
 const overrunOf = ({ earlier, later }: Holders, { run }: Facts): Overrun => {
   const { contender, incarnation, okAt, firstLeaseEnd } = earlier.grant;
-  // A session had ended when the other holder was granted the lock.
+  // A lock that is tied to a session has no lease end. It was lost by the later grant at the
+  // latest, or sooner if a lease in its value (`lapseOf`) or a measured one (`timedExpiryOf`) ran
+  // out.
   const lostAt = Number.isFinite(firstLeaseEnd)
     ? earlier.leaseEnd
     : Math.min(lapseOf(earlier.hold, run), timedExpiryOf(earlier.hold, run), later.grant.okAt);
@@ -243,6 +255,8 @@ const overrunOf = ({ earlier, later }: Holders, { run }: Facts): Overrun => {
   const minPause = renewalInterval(
     run.lock.lease ?? run.lock.session ?? run.lock.hiddenLease ?? ASSUMED_LEASE,
   );
+  // The pause must be long enough to cost a renewal, and end too late for the holder to leave in
+  // time.
   const holderPause = pauses.find(
     ({ from, to }) =>
       to - Math.max(from, okAt) > minPause && from <= lostAt && to > lostAt - WAKING_TIME,
@@ -256,9 +270,10 @@ const overrunOf = ({ earlier, later }: Holders, { run }: Facts): Overrun => {
  */
 const freezeBefore = (lostAt: Nanos, grantedAt: Nanos, run: RunState): FaultSpan | undefined => {
   const { timeout, renews, lease, evidence } = run.lock;
-  if (timeout === undefined || (!renews && (lease !== undefined || evidence === 'unseen'))) {
-    return undefined;
-  }
+  // `timeout` is the length of the lease or session. A session that the servers show is always kept
+  // alive by heartbeats. Any other lock must have been seen to renew.
+  const isVisibleSession = lease === undefined && evidence !== 'unseen';
+  if (timeout === undefined || !(renews || isVisibleSession)) return undefined;
   const since = Math.max(grantedAt, lostAt - 2 * nanos(timeout));
   return serverFreezes(run).findLast(
     (freeze) => longestOf([freeze], since, lostAt) > renewalInterval(nanos(timeout)),
@@ -290,11 +305,10 @@ const splitBrainOf = (holders: Holders, facts: Facts): CauseWithGrants => {
   const { isReplicatedQuorum, grantsNeeded } = facts.run.servers;
   if (isReplicatedQuorum) return causeFromCircumstances(holders, facts);
   if (keyFate?.kind === 'failover') return keyFate;
-  // Too few servers are the cause, unless a node that granted both had lost a key. That node may
-  // have lost keys of the later holder too, so their number proves nothing.
-  if (hasMinority(holders) && !(keyFate && earlier.nodes.size >= grantsNeeded)) {
-    return { kind: 'minority' };
-  }
+  // If the earlier holder had a majority and a node lost its key, that loss is the better
+  // explanation. Keys of the later holder may have been lost too, so their number proves nothing.
+  const lostKeyOfMajority = keyFate !== undefined && earlier.nodes.size >= grantsNeeded;
+  if (hasMinority(holders) && !lostKeyOfMajority) return { kind: 'minority' };
   // The earlier holder had lost its own key, and extended another contender's.
   const { contender, key, okAt } = earlier.grant;
   const theft = facts.keyThefts.find(
@@ -307,6 +321,7 @@ const splitBrainOf = (holders: Holders, facts: Facts): CauseWithGrants => {
 
 /** For an overlap in which no single server lost the key. */
 const causeFromCircumstances = ({ earlier, later }: Holders, facts: Facts): CauseWithGrants => {
+  // If no server shows the lock, only the timing of the two grants can hint at a cause.
   if (facts.run.lock.evidence === 'unseen') {
     const from = earlier.grant.okAt;
     const to = later.grant.okAt;
@@ -319,6 +334,7 @@ const causeFromCircumstances = ({ earlier, later }: Holders, facts: Facts): Caus
   }
   const removals = removalsOf(earlier.hold, later.grant.okAt, facts.run);
   if (removals.length > 0) return { kind: 'key-removed', removals };
+  // A reading of all servers that found no key during one of the leases.
   const observation = keyNowhere([earlier, later], facts);
   return observation
     ? { kind: 'key-never-set', observedAt: observation.at }

@@ -12,8 +12,11 @@ import type { CheckResult, Finding } from '../../model/verdict.ts';
 import { isDiagnosed } from './cause.ts';
 import type { Facts } from './facts.ts';
 
-/** The line of the history at which the failure had happened. */
-const firstLineOf = (finding: Finding): number =>
+/**
+ * The line of the history (the run's event log) at which the failure was complete. A diagnosed
+ * finding is an overlap of two holders, which is complete when the second one enters.
+ */
+const failureLineOf = (finding: Finding): number =>
   isDiagnosed(finding) ? finding.overlap.entering.enterLine : Math.max(...finding.lines);
 
 /** Whether both holders of an overlap are in one process, so that no skew can explain it. */
@@ -35,8 +38,11 @@ export const skewBehind = (
   const failures = checks.flatMap(({ name, findings }) =>
     isSafetyCheck(name) ? findings.filter(({ counts }) => counts) : [],
   );
+  // A `breach` is a bug that the recorded requests prove, whatever the clocks did.
   if (failures.length === 0 || failures.some(({ breach }) => breach)) return [];
-  const first = Math.min(...failures.map(firstLineOf));
-  if (failures.some((failure) => firstLineOf(failure) === first && sharesClock(failure))) return [];
+  const first = Math.min(...failures.map(failureLineOf));
+  if (failures.some((failure) => failureLineOf(failure) === first && sharesClock(failure))) {
+    return [];
+  }
   return faults.filter(({ injectLine }) => injectLine < first);
 };

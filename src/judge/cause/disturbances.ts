@@ -16,12 +16,14 @@ import type { Facts } from './facts.ts';
 
 /**
  * When the attempt began that led to this hold (a stay in the critical section), as far as is
- * known.
+ * known. A holder that entered without a grant has that time in `keylessSince`.
  */
 export const attemptedAt = ({ grant, keylessSince, enterAt }: Hold): Nanos =>
   grant?.start ?? keylessSince ?? enterAt;
 
-/** These faults can end any lock at once. */
+/**
+ * Restarts, changes of the primary and steps of a clock can end any lock, however short they are.
+ */
 const changesServersOrClocks = ({ kind }: FaultSpan): boolean => {
   const { losesKeys, deposesPrimary, handsOver, movesNodeClock, movesContenderClock } =
     effectsOf(kind);
@@ -29,29 +31,32 @@ const changesServersOrClocks = ({ kind }: FaultSpan): boolean => {
 };
 
 /**
- * The longest fault that cannot end the lock. Clients renew a lease after a third of it. A lock
- * without a lease may end with its connection, so no fault is harmless, and the result is negative.
+ * The duration up to which a fault cannot end the lock. That is the usual time between two
+ * renewals, a third of the lease, and `ASSUMED_LEASE` caps it for long leases. A lock without a
+ * lease may end with its connection, so no fault is harmless, and the result is negative.
  */
 const longestHarmless = ({ run: { lock } }: Facts): Nanos =>
   lock.lease === undefined ? -1 : renewalInterval(Math.min(lock.lease, ASSUMED_LEASE));
 
+/** For the other faults: whether this one acted for long enough between `from` and `to`. */
 const canEndLock = (fault: FaultSpan, from: Nanos, to: Nanos, facts: Facts): boolean => {
   const { killsContender, cancels, cutsReplication } = effectsOf(fault.kind);
+  // A dead or cancelled client does not work on, and a primary without replication keeps its keys.
   if (killsContender || cancels || cutsReplication) return false;
   return longestOf([fault], from, to) > longestHarmless(facts);
 };
 
-/**
- * The faults that can have ended the lock of one of these contenders between `from` and `to`. An
- * old primary may grant long after its fault.
- */
+/** The faults that can have ended the lock of one of these contenders between `from` and `to`. */
 export const disturbancesOf = (
   contenders: readonly string[],
   from: Nanos,
   to: Nanos,
   facts: Facts,
 ): FaultSpan[] => {
+  // A replaced primary may go on granting long after its fault. So once a replica has been
+  // promoted, such faults count from the start of the run.
   const since = facts.promotions.some(({ at }) => at <= to) ? 0 : from;
+  // The faults of these contenders, of their network links, or of the servers.
   const faultsNearby = contenders.flatMap((contender) =>
     facts.run.faults.disturbing(contender, 'servers', from, to),
   );
@@ -84,12 +89,17 @@ const hasSurvivedRestart = (
     .some((snapshot) => hasKey(snapshot, node, grant.token));
 };
 
-/** The holds that may have been granted the lock first. */
+/**
+ * The holds that may have been granted the lock first. `inside` was under way when `entering`
+ * began, and `earlier` is the one with the earlier recorded grant. For a semaphore, `crowd` has all
+ * holds that were under way.
+ */
 const firstGrantedOf = (
   { inside, entering, earlier, crowd }: OverlapFinding['overlap'],
   facts: Facts,
 ): readonly Hold[] => {
-  if (facts.run.lock.evidence === 'grants' && inside.grant && entering.grant) return [earlier];
+  const serversShowGrants = facts.run.lock.evidence === 'grants';
+  if (serversShowGrants && inside.grant && entering.grant) return [earlier];
   const holders = crowd?.pairs.map((pair) => pair.inside) ?? [inside];
   // The servers do not show both grants, so a contender that was already waiting may have been
   // granted the lock first.
@@ -107,8 +117,8 @@ export const disturbancesBefore = (
       (fault) => !hasSurvivedRestart(hold, fault, facts),
     ),
   );
-  // A slow link ends no connection. It can end only the lease, and the overlap's class is then
-  // `overrun`.
+  // Latency closes no connection and removes no key. It can only make a holder outlive its lease,
+  // so it counts only for that class of overlap (`overrun`).
   return [...new Set(faults)].filter(
     ({ kind }) => name === 'overrun' || !effectsOf(kind).delaysLinks,
   );

@@ -41,6 +41,7 @@ export class Facts {
     this.ungrantedEntries = new UngrantedEntries(run);
   }
 
+  /** In the order of the history. The thefts of one request have the same line. */
   get keyThefts(): readonly KeyTheft[] {
     if (this.#keyThefts) return this.#keyThefts;
     const joined: KeyTheft[] = [];
@@ -57,6 +58,7 @@ export class Facts {
     return this.run.faults.all;
   }
 
+  /** Each time that a replica became the primary. */
   get promotions(): readonly Promotion[] {
     return this.run.servers.promotions;
   }
@@ -67,6 +69,8 @@ export class Facts {
    */
   get renews(): boolean {
     const { run } = this;
+    // There are three signs: the lock reported an extension, the test saw the key after its first
+    // lease had ended, or the recorded changes of the key include a renewal.
     const wasRenewed = (hold: Hold): boolean =>
       (hold.grant !== undefined &&
         (hold.grant.extensions.length > 0 ||
@@ -78,14 +82,17 @@ export class Facts {
 
   /** The servers that a fault had killed, and not yet started again. */
   downAt(moment: Nanos): string[] {
+    // The faults that lose keys are the kills of a server. `healAt` is when its restart begins.
     return this.faults.flatMap(({ kind, injectAt, healAt, nodes }) =>
       effectsOf(kind).losesKeys && injectAt < moment && moment < healAt ? nodes : [],
     );
   }
 
   /**
-   * A fault of servers that began or ended between `from` and `to`. A planned failover counts
-   * throughout, because the old primary stops at a moment that no line records.
+   * A fault of servers that began or ended between `from` and `to`. A fault begins between
+   * `injectAt` and `provedAt`, and ends between `healAt` and `healedAt`. A planned failover
+   * (`handsOver`) counts throughout, because the old primary stops at a moment that no line
+   * records.
    */
   changeOfServers(from: Nanos, to: Nanos): FaultSpan | undefined {
     const isWithin = (at: Nanos): boolean => at >= from && at <= to;

@@ -28,7 +28,7 @@ export interface Failover {
 
 /**
  * Undefined if both grants came from the same server, a server is unknown, or the new primary had
- * the key.
+ * the key. `earlier` and `later` are the holders in the order of their grants.
  */
 export const failoverBetween = (
   earlier: Holder,
@@ -39,23 +39,26 @@ export const failoverBetween = (
   const second = onlyNode(later);
   if (first === undefined || second === undefined || first === second) return undefined;
   const servers = { kind: 'failover', first, second } as const;
-  const { okAt } = later.grant;
-  const lastPromotion = facts.promotions.findLast(({ at }) => at <= okAt);
+  const laterGrantAt = later.grant.okAt;
+  const lastPromotion = facts.promotions.findLast(({ at }) => at <= laterGrantAt);
   // A promotion may be recorded only after the new primary has granted the lock.
-  const nextPromotion = facts.promotions.find(({ at }) => at > okAt);
-  const isReplacing =
-    nextPromotion?.node === second && deposingFault(first, earlier, okAt, facts) !== undefined;
-  if (lastPromotion?.node === first && !isReplacing) return { ...servers, how: 'second-stale' };
+  const nextPromotion = facts.promotions.find(({ at }) => at > laterGrantAt);
+  const wasSecondTakingOver =
+    nextPromotion?.node === second &&
+    deposingFault(first, earlier, laterGrantAt, facts) !== undefined;
+  // The first server was the rightful primary, so the second granted the lock after its
+  // replacement.
+  if (lastPromotion?.node === first && !wasSecondTakingOver) {
+    return { ...servers, how: 'second-stale' };
+  }
+  // The second server was the primary already when the first granted the lock.
   if (lastPromotion?.node === second && lastPromotion.at < earlier.grant.okAt) {
     return { ...servers, how: 'first-stale' };
   }
   // If the new primary had the key, the failover did not cause the overlap.
   const { key, start, token } = earlier.grant;
-  if (
-    facts.run.snapshots.within(key, start, okAt).some((snapshot) => hasKey(snapshot, second, token))
-  ) {
-    return undefined;
-  }
+  const readingsOfKey = facts.run.snapshots.within(key, start, laterGrantAt);
+  if (readingsOfKey.some((snapshot) => hasKey(snapshot, second, token))) return undefined;
   return {
     ...servers,
     how:
@@ -67,7 +70,11 @@ export const failoverBetween = (
 export const onlyNode = ({ nodes }: Holder): string | undefined =>
   nodes.size === 1 ? [...nodes.keys()][0] : undefined;
 
-/** The fault that cost the holder's primary its place before `until`. */
+/**
+ * The fault that made the holder's server lose its role as primary: an outage (`deposesPrimary`) or
+ * a planned failover (`handsOver`). It began before `until`, and was not healed before the holder's
+ * grant.
+ */
 export const deposingFault = (
   primary: string,
   holder: Holder,

@@ -13,25 +13,30 @@ import { faultsHoldingUp } from '../checkers/hold-ups.ts';
 import type { DiagnosedOverlap } from './cause.ts';
 import type { Facts } from './facts.ts';
 
-/** The holder froze during its work, and its lock ended meanwhile. */
+/**
+ * Whether the holder that was granted the lock first (`earlier`) froze during its work, and its
+ * lock ended meanwhile.
+ */
 const followsFreeze = (
   { class: name, overlap: { earlier, later } }: DiagnosedOverlap,
   { run }: Facts,
 ): boolean => {
+  // The server enforces a `timeout`. A `hiddenLease` is stored in the key's value, and only the
+  // clients enforce it.
   const { timeout, hiddenLease } = run.lock;
   const lease = timeout === undefined ? hiddenLease : nanos(timeout);
+  // The faults that stopped or blocked the holder's own process between the two entries.
   const freezes = faultsHoldingUp(earlier.contender, run).filter(({ kind, injectAt }) => {
     const { hitsContender, stallsHolder } = effectsOf(kind);
     return hitsContender && stallsHolder && injectAt > earlier.enterAt && injectAt < later.enterAt;
   });
-  // The freeze must be long enough to end the lease. If it lasted until the next holder entered,
-  // half a lease will do: the lease was renewed some time before the freeze, and a scenario ends
-  // the freeze soon after that entry.
-  const isLongEnough = freezes.some(({ injectAt, healedAt }) =>
-    healedAt > later.enterAt
-      ? later.enterAt - injectAt > leastRemaining(lease ?? 0)
-      : healedAt - injectAt > (lease ?? Number.POSITIVE_INFINITY),
-  );
+  const isLongEnough = freezes.some(({ injectAt, healedAt }) => {
+    // If the holder was still frozen when the next one entered, half a lease is enough, since the
+    // last renewal may have been half a lease old when the freeze began.
+    if (healedAt > later.enterAt) return later.enterAt - injectAt > leastRemaining(lease ?? 0);
+    // A holder that woke up sooner must have been frozen for a whole lease.
+    return healedAt - injectAt > (lease ?? Number.POSITIVE_INFINITY);
+  });
   return name === 'overrun' && isLongEnough;
 };
 

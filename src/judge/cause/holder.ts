@@ -17,7 +17,10 @@ import type { Facts } from './facts.ts';
 export interface Holder {
   readonly hold: Hold;
   readonly grant: Grant;
-  /** With the extensions confirmed when the overlap began, or when the lock was lost. */
+  /**
+   * The end of the lease, with the extensions that were confirmed when the second holder entered,
+   * or when the lock was lost.
+   */
   readonly leaseEnd: Nanos;
   /**
    * Nodes that had its key, with the time of their answer, or of an observation if the lock reports
@@ -25,8 +28,11 @@ export interface Holder {
    */
   readonly nodes: ReadonlyMap<string, Nanos>;
   /**
-   * Whether a majority of independent nodes had granted the lock. `expired`: too few had, because
-   * the other grants had expired while it waited for these nodes.
+   * For a lock such as Redlock, which needs the grants of a majority of nodes:
+   * - `enough`: it had a majority, or nothing proves otherwise. All other locks have this value.
+   * - `too-few`: it had no majority.
+   * - `expired`: it had no majority, but a fault had delayed its nodes for longer than a lease, so
+   *   that the grants of the other nodes had expired meanwhile.
    */
   readonly votes: 'enough' | 'too-few' | 'expired';
 }
@@ -36,6 +42,10 @@ export const holderOf = (hold: Hold, grant: Grant, leaseEnd: Nanos, facts: Facts
   return { hold, grant, leaseEnd, nodes, votes: votesOf(grant, [...nodes.keys()], facts) };
 };
 
+/**
+ * `token` is the value that identifies the holder in its key, and is empty if unknown. `okAt` is
+ * when the acquire returned.
+ */
 const nodesOf = ({ key, token, okAt, answers }: Grant, { run }: Facts): Map<string, Nanos> => {
   const granted = answers.filter(({ said }) => said === 'granted');
   if (granted.length > 0) return new Map(granted.map(({ node, at }) => [node, at]));
@@ -62,14 +72,16 @@ const wasSilentForLease = (
   node: string,
   { contender, askedAt, okAt, start, firstLeaseEnd }: Grant,
   { faults }: Facts,
-): boolean =>
-  faults.some(
-    ({ targets, injectAt, healAt }) =>
-      [node, ...linksOf(contender, [node])].some((target) => targets.includes(target)) &&
-      healAt > askedAt &&
-      healAt <= okAt &&
-      okAt - Math.max(askedAt, injectAt) > firstLeaseEnd - start,
-  );
+): boolean => {
+  const lease = firstLeaseEnd - start;
+  const nodeAndItsLinks = [node, ...linksOf(contender, [node])];
+  return faults.some(({ targets, injectAt, healAt }) => {
+    const hitsNode = nodeAndItsLinks.some((target) => targets.includes(target));
+    const endedDuringAcquire = healAt > askedAt && healAt <= okAt;
+    const waited = okAt - Math.max(askedAt, injectAt);
+    return hitsNode && endedDuringAcquire && waited > lease;
+  });
+};
 
 /** When this node granted the lock, at the latest. */
 export const grantedOn = (node: string, { nodes, grant }: Holder): Nanos =>

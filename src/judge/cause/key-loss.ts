@@ -3,9 +3,9 @@
  * running. That loss is what lets a second holder in, so cause.ts needs it, and explain/key-loss.ts
  * puts it into words.
  *
- * There are two sources. A watch records each removal of the key, with the request that did it.
- * Snapshots, the test's occasional readings of the key, show only when it was last there, and the
- * first fault after that is then taken as the cause.
+ * There are two sources. Where the test can watch a node, it records each removal of the key, with
+ * the request that did it. Snapshots, the test's occasional readings of the key, show only when it
+ * was last there, and the first fault after that is then taken as the cause.
  */
 import type { FaultSpan } from '../../history/fault-spans.ts';
 import { leaseEndWith } from '../../history/holds.ts';
@@ -42,6 +42,7 @@ export const keyLossOf = (node: string, earlier: Holder, until: Nanos, facts: Fa
   const removal = removalsOf(earlier.hold, until, facts.run).find(
     (candidate) => candidate.node === node,
   );
+  // A client's request removed the key.
   if (removal?.by !== undefined) {
     return (
       takeoverAfterStep(node, earlier, removal, facts) ?? {
@@ -53,7 +54,7 @@ export const keyLossOf = (node: string, earlier: Holder, until: Nanos, facts: Fa
     );
   }
   const lastSeenAt = lastSeen(node, earlier, until, facts);
-  // The first event after the last observation of the key removed it.
+  // Otherwise the first restart or clock step after the key was last seen is taken as the cause.
   const [firstEvent] = facts.faults
     .filter(({ nodes }) => nodes.includes(node))
     .flatMap((fault) =>
@@ -71,18 +72,14 @@ export const keyLossOf = (node: string, earlier: Holder, until: Nanos, facts: Fa
   }
   const replaced = replacedAt(node, lastSeenAt, until, facts);
   if (replaced !== undefined) return { node, how: 'replaced', at: replaced };
-  return {
-    node,
-    how: !removal && leaseEndOn(node, earlier, until) <= until ? 'missed' : 'gone',
-    at: lastSeenAt,
-    removal,
-  };
+  const expiredUnextended = !removal && leaseEndOn(node, earlier, until) <= until;
+  return { node, how: expiredUnextended ? 'missed' : 'gone', at: lastSeenAt, removal };
 };
 
 /**
  * Attributes another contender's removal of the key to a step of the node's clock. If the lease is
- * a time in the key's value, no server expires it: after such a step, the next holder takes the key
- * over.
+ * a time in the key's value (`hiddenLease`), no server expires it: after such a step, the next
+ * holder takes the key over.
  */
 const takeoverAfterStep = (
   node: string,
@@ -103,8 +100,8 @@ const takeoverAfterStep = (
 
 /**
  * Whether it is certain that the restart lost the key, and no request removed it. On Redis, the
- * watch would show such a request. Elsewhere the node must have been seen without the key before
- * any contender reached it.
+ * watch would show such a request, and a lock that is tied to a connection cannot survive a
+ * restart. Elsewhere the node must have been seen without the key before any contender reached it.
  */
 const hasRestartedWithout = (
   node: string,
@@ -136,6 +133,7 @@ const leaseEndOn = (
   { grant: { extensions, firstLeaseEnd } }: Holder,
   moment: Nanos,
 ): Nanos => {
+  // A node answers `1` to an extension that took effect there.
   const applied = extensions.filter(({ answers }) =>
     answers.every((answer) => answer.node !== node || answer.said === '1'),
   );
@@ -172,6 +170,10 @@ interface RemovalEvent {
   readonly reportedAt: Nanos;
 }
 
+/**
+ * A fault takes effect between `injectAt` and `provedAt`, and is undone between `healAt` and
+ * `healedAt`.
+ */
 const removalEventsOf = ({
   kind,
   injectAt,
@@ -179,8 +181,9 @@ const removalEventsOf = ({
   healAt,
   healedAt,
 }: FaultSpan): readonly RemovalEvent[] => {
-  // A node that still answers has not been killed yet. A killed node answers again only after its
-  // restart.
+  // The fault kills the node. A snapshot just after `injectAt` may still show the key, because the
+  // kill has not arrived yet. So the loss is placed at the restart, and only reported with the time
+  // of the kill.
   if (effectsOf(kind).losesKeys) {
     return [{ how: 'restarted', from: healAt, to: healAt, reportedAt: injectAt }];
   }

@@ -6,6 +6,8 @@
  * - `no-lost-signal`: the holder could not renew its lease, and was not told to stop in time.
  *
  * Most of these overlaps have the class `overrun`, which means that the earlier lease had ended.
+ * `earlier` and `later` are the two holds (stays in the critical section), in the order of their
+ * grants.
  */
 
 import { leaseOf } from '../../history/held-key.ts';
@@ -29,7 +31,11 @@ export const precautionBehind = (
   facts: Facts,
 ): PrecautionName | undefined => {
   const { cause, overlap } = finding;
+  // In both of these, the lease was over before the work began.
   if (cause.kind === 'late-entry' || cause.kind === 'expired-grant') return 'no-validity-check';
+  // A user's service records no grants. Its holds are read from a `witness`, such as its log, or it
+  // is an `application` that is judged by its work alone. A late entry then shows only in the lease
+  // that the test saw on the servers.
   const { application, witness } = facts.run.begin;
   const isLateEntry = (hold: Hold): boolean =>
     (application ? hasWatchedLease(hold, facts.run) : witness !== undefined) &&
@@ -40,16 +46,20 @@ export const precautionBehind = (
   if (application) {
     return finding.class === 'overrun' ? precautionOfApplication(finding, facts) : undefined;
   }
+  // These programs report only when they enter and leave, so the second entry stands for the end of
+  // the lease.
   if (cause.kind === 'self-driven' && finding.class === 'overrun') {
     return precautionAfterLapse(finding, overlap.later.enterAt, facts);
   }
   if (cause.kind !== 'overrun') return undefined;
   const { hold, grant } = cause.earlier;
   const { lease = 0 } = facts.run.lock;
+  const leaseLeftAtEntry = grant.firstLeaseEnd - hold.enterAt;
+  const workTime = hold.certainAt - hold.enterAt;
   // Most of the lease had gone before the work began, and a whole lease would have been enough.
-  const isLate =
-    grant.firstLeaseEnd - hold.enterAt < lease / 2 && hold.certainAt - hold.enterAt < lease;
+  const isLate = leaseLeftAtEntry < lease / 2 && workTime < lease;
   if (hold.enterAt >= cause.lostAt || (isLate && !facts.renews)) return 'no-validity-check';
+  // While all servers are frozen, no renewal can succeed, and the holder can only be told to stop.
   return cause.serverFreeze ? 'no-lost-signal' : precautionAfterLapse(finding, cause.lostAt, facts);
 };
 
@@ -61,16 +71,17 @@ const precautionOfApplication = (
   { overlap: { earlier, later } }: DiagnosedOverlap,
   { run }: Facts,
 ): PrecautionName | undefined => {
+  // The faults under which a holder may have lost its lock while it worked on.
   const holdUpFaults = holdUpsOf(earlier, later, run);
   if (holdUpFaults.length > 0) {
     return holdUpFaults.every(({ kind }) => effectsOf(kind).cutsLinks)
       ? 'no-lost-signal'
       : undefined;
   }
-  const { session } = run.lock;
-  if (session === undefined) return undefined;
+  const { session: measuredLease } = run.lock;
+  if (measuredLease === undefined) return undefined;
   if (run.faults.all.length === 0) return 'no-renewal';
-  return hasLostRenewal(earlier, later.enterAt, renewalInterval(session), run)
+  return hasLostRenewal(earlier, later.enterAt, renewalInterval(measuredLease), run)
     ? 'no-lost-signal'
     : undefined;
 };
@@ -85,16 +96,19 @@ const hasLostRenewal = (
   grace: Nanos,
   { faults, pauses }: Facts['run'],
 ): boolean => {
-  const copy = processOf(contender);
+  const instance = processOf(contender);
+  // The reach `links` covers faults of this instance and its network links, and `servers` adds
+  // those of the servers.
   const obstacles = faults
-    .disturbing(copy, 'servers', enterAt, lostAt)
+    .disturbing(instance, 'servers', enterAt, lostAt)
     .filter(({ kind }) => isBlocking(kind));
-  const ofOwnLinks = faults.disturbing(copy, 'links', enterAt, lostAt);
-  // A rival can ask only once the servers are back.
+  const ofOwnLinks = faults.disturbing(instance, 'links', enterAt, lostAt);
+  // After a fault of the holder's own links, a rival can ask at once. After a fault of the servers,
+  // it can ask only from their healing on.
   const wasOutlived = obstacles.every(
     (fault) => lostAt - (ofOwnLinks.includes(fault) ? fault.injectAt : fault.healAt) > grace,
   );
-  return obstacles.length > 0 && wasOutlived && pauses.longest(copy, enterAt, lostAt) < grace;
+  return obstacles.length > 0 && wasOutlived && pauses.longest(instance, enterAt, lostAt) < grace;
 };
 
 /** For a holder that entered in time, and whose lock ended at `lostAt`. */
@@ -104,13 +118,15 @@ const precautionAfterLapse = (
   facts: Facts,
 ): PrecautionName | undefined => {
   const { timeout, hiddenLease } = facts.run.lock;
+  // The faults of the holder, its links or the servers during its work.
   const obstacles = facts.run.faults.disturbing(
     earlier.contender,
     'servers',
     earlier.enterAt,
     lostAt,
   );
-  const needsRenewal = !facts.renews && (timeout !== undefined || hiddenLease !== undefined);
+  const canExpire = timeout !== undefined || hiddenLease !== undefined;
+  const needsRenewal = !facts.renews && canExpire;
   // A renewal would not have helped against a fault that lasts until the lease ends.
   if (
     needsRenewal &&

@@ -29,13 +29,20 @@ const OWN_MISTAKES: readonly Cause['kind'][] = [
   'minority',
 ];
 
-/** Whether the history shows the lock's own mistake, whatever the faults did. */
+/**
+ * Whether the history shows the lock's own mistake, whatever the faults did. `key-never-set` is one
+ * only if no server is known to have had the key of one of the holders. It is also a mistake to
+ * reconnect and work on, if the lock ended with the old connection.
+ */
 const isOwnMistake = (cause: Cause): boolean =>
   cause.kind === 'key-never-set'
     ? cause.earlier.nodes.size === 0 || cause.later.nodes.size === 0
     : OWN_MISTAKES.includes(cause.kind) || reconnectionIn(cause) !== undefined;
 
-/** Whether no server was running at both grants, so that one of the grants had no majority. */
+/**
+ * Whether each server was down at exactly one of the two grants. For example, A and B were down at
+ * the first, and C at the second. One of the grants then had no majority.
+ */
 const lacksQuorum = (cause: Cause, facts: Facts): boolean => {
   if (cause.kind !== 'server-killed') return false;
   const { nodes } = facts.run.servers;
@@ -59,7 +66,9 @@ const hasExpired = (cause: Cause): boolean =>
 
 /**
  * Whether an application's lease may simply have ended. No server shows that, so it is ruled out
- * only if the hold was young and no fault held its process up.
+ * only if the lock was granted recently, compared with the measured lease (`session`), and no fault
+ * held a holder up. `overrun` is the class of overlaps in which the earlier lease seems to have
+ * ended.
  */
 const mayHaveOutlivedLease = (
   { class: name, overlap: { earlier, later } }: DiagnosedOverlap,
@@ -101,8 +110,8 @@ const hasIndependentJobs = ({ work: { attempts } }: Facts['run']): boolean =>
   );
 
 /**
- * Whether a fault that was still on, or a dead contender's lock of unknown length, can have kept
- * the others out.
+ * For a time without grants: whether something other than a bug can have kept the contenders (the
+ * competing processes) out.
  */
 const mayBeHindered = (
   { lines }: Finding,
@@ -111,10 +120,15 @@ const mayBeHindered = (
 ): boolean => {
   const { begin, faults, lock } = run;
   const end = Math.max(...lines);
+  // A fault was still active on the last line of the finding. The kill of a contender hinders no
+  // other.
   if (faults.between(end, end).some(({ kind }) => !effectsOf(kind).killsContender)) return true;
-  // A scheduler may put failed work off for minutes. A queue must go on with its other jobs.
+  // The test made some work fail. A scheduler may then wait for minutes, but a job queue
+  // (`begin.jobs`) must go on with its other jobs.
   if (faults.all.some(({ kind }) => effectsOf(kind).failsWork)) return !begin.jobs;
   if (begin.jobs && run.turns.deaths.length === 0 && hasIndependentJobs(run)) return false;
+  // A fault may have left a lock behind. If no server shows it and its lease is unknown, it may
+  // still be running. That doubt ends if the check `residue` has reported a leftover key.
   const hasUnknownEnd =
     (lock.evidence === 'unseen' || begin.application !== undefined) && lock.timeout === undefined;
   return (
@@ -139,6 +153,7 @@ const isOverlapProved = (finding: DiagnosedOverlap, facts: Facts): boolean => {
   if (mayBeExiting(finding, facts)) return false;
   if (isOwnMistake(finding.cause) || lacksQuorum(finding.cause, facts)) return true;
   return (
+    // No fault can have ended the first holder's lock, and it did not simply expire.
     disturbancesBefore(finding, facts).length === 0 &&
     !hasExpired(finding.cause) &&
     !mayHaveOutlivedLease(finding, facts)
@@ -148,6 +163,7 @@ const isOverlapProved = (finding: DiagnosedOverlap, facts: Facts): boolean => {
 const isProved = (finding: Finding, failures: readonly Finding[], facts: Facts): boolean => {
   // A breach is a bug that comes with the requests that prove it.
   if (finding.breach) return true;
+  // Only overlaps are diagnosed, that is, given a cause.
   if (isDiagnosed(finding)) return isOverlapProved(finding, facts);
   switch (finding.check) {
     // These checks observe the mistake itself.
@@ -155,11 +171,14 @@ const isProved = (finding: Finding, failures: readonly Finding[], facts: Facts):
     case 'release':
     case 'continuity':
       return true;
+    // The lock must have stayed unavailable until the test gave up.
     case 'liveness':
       return isLasting(finding) && !mayBeHindered(finding, failures, facts);
     // A lock may keep its key on purpose. The key is a bug only if it blocks the lock.
     case 'residue':
       return false;
+    // A mere consequence of an overlap (`ofOverlap`), such as a lost update, is judged with that
+    // overlap.
     default:
       return !finding.ofOverlap && isUndisturbed(finding, facts);
   }

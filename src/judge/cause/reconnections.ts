@@ -19,7 +19,8 @@ export interface Reconnection {
 
 /**
  * Undefined if the lock has a lease or session, or if the holder did not reconnect. Also undefined
- * if it left soon afterwards, not counting a pause of its process.
+ * if it left the critical section soon after reconnecting, since a correct holder needs a moment to
+ * react. `certainAt` is the last time at which it was certainly inside.
  */
 export const reconnectionOf = (
   { contender, enterAt, certainAt }: Hold,
@@ -32,7 +33,6 @@ export const reconnectionOf = (
     .connectionsOf(process, closedAt ?? NEVER, certainAt)
     .find(({ state }) => state === 'open')?.at;
   if (closedAt === undefined || reopenedAt === undefined) return undefined;
-  return certainAt - reopenedAt - pauses.longest(process, reopenedAt, certainAt) > REACTION_TIME
-    ? { closedAt, reopenedAt }
-    : undefined;
+  const workedOn = certainAt - reopenedAt - pauses.longest(process, reopenedAt, certainAt);
+  return workedOn > REACTION_TIME ? { closedAt, reopenedAt } : undefined;
 };

@@ -15,10 +15,10 @@ export interface Removal {
   /** Undefined where the servers keep one store by consensus. */
   readonly node: string | undefined;
   readonly what: ChangeKind;
-  /** The contender whose request did it, if the tap can tell. */
+  /** The client whose request removed the key, if that is known. */
   readonly by: string | undefined;
   readonly at: Nanos;
-  /** The entry belonged to a session. */
+  /** The entry was tied to its owner's session, and had no lease of its own. */
   readonly wasEphemeral: boolean;
 }
 
@@ -30,6 +30,8 @@ export const removalsOf = (hold: Hold, until: Nanos, run: RunState): Removal[] =
   const lastEntryByNode = new Map(grantedEntriesOf(hold, run).map((entry) => [entry.node, entry]));
   const removals: Removal[] = [];
   for (const { created, ended } of lastEntryByNode.values()) {
+    // A change happened between `earliestAt` and `at`, when it was recorded. It counts if it can
+    // have happened by `until`.
     if (!ended || ended.earliestAt > until) continue;
     removals.push({
       node: ended.node,

@@ -26,6 +26,7 @@ export type UngrantedEntry =
 const wasGrantedBy = (node: string | undefined, { answers }: Grant): boolean =>
   answers.some((answer) => answer.node === node && answer.said === 'granted');
 
+/** Whether the lock was neither being released nor expired at that time. */
 const isRunning = ({ releaseInvokedAt, leaseEnd }: Grant, at: Nanos): boolean =>
   releaseInvokedAt === undefined && leaseEnd > at;
 
@@ -46,6 +47,7 @@ export class UngrantedEntries {
     this.#run = run;
   }
 
+  /** Called while the history is read. `opened` means that a holder has entered. */
   readonly on: Handlers = {
     granted: (grant) => {
       this.#latestGrant = grant;
@@ -82,26 +84,32 @@ export class UngrantedEntries {
   #examine({ contender, key, keylessSince, enterAt }: Hold): UngrantedEntry | undefined {
     if (keylessSince === undefined) return undefined;
     const { servers, holds, lock } = this.#run;
+    // The attempt began when too many servers were already down, and they still are.
     if (keylessSince > (servers.tooFewSince ?? Number.POSITIVE_INFINITY)) {
       return { proof: 'too-few-servers' };
     }
+    // The other two proofs are for a failover, and rule out the old and the new primary.
     const primary = this.#promoted;
     if (primary === undefined || !this.#latestGrant) return undefined;
     const { lease = Number.POSITIVE_INFINITY } = lock;
     const open = holds.open(key);
+    // Another holder without a key, whose lease cannot have ended. The old primary can have granted
+    // the lock to only one of the two.
     const rival = open.find(
       (hold) =>
         hold.contender !== contender &&
         hold.keylessSince !== undefined &&
         enterAt - hold.keylessSince < lease,
     );
-    // If the new primary had granted the lock, only another mistake could have lost that key.
+    // That is a proof only while the latest grant is not the new primary's.
     if (rival && !wasGrantedBy(primary, this.#latestGrant)) {
       return { proof: 'old-primary-taken', holder: rival.contender };
     }
+    // The old primary is ruled out only if another contender had its lock until its demotion.
     if (!this.#wasTakenAtDemotion || this.#latestGrantOfOldPrimary?.contender === contender) {
       return undefined;
     }
+    // The new primary is ruled out if it has granted the lock to somebody who is still inside.
     const holder = open.find(
       ({ grant }) => grant && wasGrantedBy(primary, grant) && isRunning(grant, enterAt),
     );

@@ -5,7 +5,7 @@
  * Most findings count as caused by any earlier fault. An overlap (two holders at once) gets a
  * closer look, by its class: if a lease had ended (`overrun`, `expired-grant`), a fault must have
  * delayed the holder. If both leases were running (`split-brain`), a fault must have changed the
- * servers.
+ * servers. In an overlap, the hold `inside` was under way when the hold `entering` began.
  */
 
 import type { Hold } from '../../history/holds.ts';
@@ -26,8 +26,8 @@ import type { Facts } from './facts.ts';
 import { keyNowhere } from './holder.ts';
 
 /**
- * Gives an overlap that counts its `cause`, and marks a finding with `withoutFault` if no fault
- * caused it.
+ * Adds the `cause` to an overlap, and marks any finding with `withoutFault` if no fault caused it.
+ * A finding that does not count against the lock is returned as it is.
  */
 export const diagnose = (original: Finding, facts: Facts): Finding => {
   if (!original.counts) return original;
@@ -38,19 +38,23 @@ export const diagnose = (original: Finding, facts: Facts): Finding => {
   return isByFault ? finding : { ...finding, withoutFault: true };
 };
 
+/**
+ * Whether a fault was injected before this line of the history. Without a line, any fault counts.
+ */
 const followsFault = (line: number | undefined, { faults }: Facts): boolean =>
   faults.some(({ injectLine }) => line === undefined || injectLine < line);
 
 const isOverlapByFault = (finding: DiagnosedOverlap, facts: Facts): boolean => {
   const { class: name, cause, overlap } = finding;
   const holds = [overlap.inside, overlap.entering];
-  // Long work is the test's way to provoke an overrun, so it counts like a fault.
+  // The test provokes an overrun by making the work outlast the lease, so that counts like a fault.
   if (name === 'overrun' && (facts.run.begin.longWork || wasProlonged(overlap, facts))) return true;
   // A fault may have caused the error, but not that the program treats it as a grant.
   if (cause.kind === 'error-as-grant' || !followsFault(overlap.entering.enterLine, facts)) {
     return false;
   }
-  // For programs that report no grants, and for stolen keys, any earlier fault may be the cause.
+  // Any earlier fault may be the cause if the programs report no grants (`self-driven`), or if
+  // another contender had removed or extended a holder's key (`chained`).
   if (cause.kind === 'self-driven' || name === 'chained') return true;
   if (
     name === 'split-brain' &&
@@ -60,6 +64,8 @@ const isOverlapByFault = (finding: DiagnosedOverlap, facts: Facts): boolean => {
     return true;
   }
   if (name === 'split-brain') return isSplitBrainByFault(finding, facts);
+  // A lease had ended. In `expired-grant` it was over when it was granted, which can be true of
+  // either holder. Otherwise it is the lease of the holder with the earlier grant.
   const began = Math.max(...holds.map(({ enterAt }) => enterAt));
   return (name === 'expired-grant' ? holds : [overlap.earlier]).some((hold) =>
     wasDelayed(hold, began, facts),
@@ -104,6 +110,8 @@ const isSplitBrainByFault = (
   { cause, overlap: { inside, entering } }: DiagnosedOverlap,
   facts: Facts,
 ): boolean => {
+  // At least one holder has no recorded grant. The servers must have changed during the attempt of
+  // each such holder.
   if (!hasHolders(cause)) {
     return [inside, entering].every(
       (hold) => hold.grant || haveServersChanged(attemptedAt(hold), hold.enterAt, facts),
@@ -112,7 +120,11 @@ const isSplitBrainByFault = (
   if (wasKeyLostByFault(cause)) return true;
   const { earlier, later } = cause;
   const areNodesKnown = earlier.nodes.size > 0 && later.nodes.size > 0;
+  // If the granting servers are known, the test above was conclusive, except in a consensus cluster
+  // such as etcd.
   if (areNodesKnown && !facts.run.servers.isReplicatedQuorum) return false;
+  // Otherwise any change of the servers between the grants will do, unless a reading during a lease
+  // found the key on no server at all.
   return (
     !keyNowhere([earlier, later], facts) &&
     haveServersChanged(earlier.grant.start, later.grant.okAt, facts)

@@ -28,7 +28,10 @@ export interface OverlapFinding extends Finding {
   readonly overlap: Overlap;
 }
 
-/** A holder lost its lock, but no rival happened to enter, so there is no overlap. */
+/**
+ * A holder lost its lock while it was inside, but no rival happened to enter, so there is no
+ * overlap.
+ */
 export interface UnmetLoss extends Loss {
   readonly hold: Hold;
   readonly grant: Grant;
@@ -58,8 +61,9 @@ export const isLasting = ({ lasts }: StallFinding): boolean => lasts === true;
 export const isOverlap = (finding: Finding): finding is OverlapFinding => 'overlap' in finding;
 
 /**
- * Whether the earlier checks (`before`) found an overlap that counts against the lock, or one whose
- * harm the application absorbed.
+ * Whether the earlier checks (`before`) found an overlap that counts against the lock. An
+ * `absorbed` overlap is included: it was real, but an idempotency key or a fencing token prevented
+ * any harm.
  */
 export const hasCountingOverlap = (before: readonly CheckResult[]): boolean =>
   before.some(

@@ -19,21 +19,27 @@ export const faultsHoldingUp = (contender: string, { faults }: RunState): readon
 /** Faults that froze all servers, so no holder could renew its lease. */
 export const serverFreezes = ({ faults, servers }: RunState): readonly FaultSpan[] =>
   faults.all.filter(({ kind, nodes }) => {
+    // A server that is stopped and keeps its keys is frozen. One that loses them was killed.
     const { stopsNode, losesKeys } = effectsOf(kind);
     return stopsNode && !losesKeys && servers.nodes.every((node) => nodes.includes(node));
   });
 
-/** Whether a fault hit the contender during its attempt at the lock or during its hold. */
+/**
+ * Whether a fault hit the contender during its attempt at the lock or during its hold (its stay in
+ * the critical section, which certainly lasted until `certainAt`).
+ */
 export const metFault = (
   { contender, grant, keylessSince, enterAt, certainAt }: Hold,
   { faults }: RunState,
 ): boolean => {
-  // It entered without a running lease. A fault of a link may have delayed the reply with the
-  // grant.
+  // `keylessSince` is the start of the attempt, and is set only if the contender entered without a
+  // running lease. A fault of a link may have delayed the grant's reply until the lease was over.
   if (keylessSince !== undefined) {
     return faults.disturbing(contender, 'links', keylessSince, enterAt).length > 0;
   }
-  // A lock without a lease needs its connection.
-  const reach = grant?.firstLeaseEnd === Number.POSITIVE_INFINITY ? 'links' : 'process';
+  // A lease survives a fault of the links, so only faults of the `process` count. A lock without a
+  // lease needs its connection, so faults of the `links` count too.
+  const hasNoLease = grant?.firstLeaseEnd === Number.POSITIVE_INFINITY;
+  const reach = hasNoLease ? 'links' : 'process';
   return faults.disturbing(contender, reach, grant?.invokedAt ?? enterAt, certainAt).length > 0;
 };

@@ -19,10 +19,10 @@ const LONG_AGO = Number.NEGATIVE_INFINITY;
 export class BlockingKeys {
   readonly #run: RunState;
   /**
-   * Times of possible elections in a replicated quorum. A new leader restarts every lease and
-   * session.
+   * The times at which the servers may have started every lease and session anew. A consensus
+   * cluster (a replicated quorum, such as etcd) does that when it elects a leader.
    */
-  readonly #elections: Nanos[] = [];
+  readonly #leaseRestarts: Nanos[] = [];
   /** The last death of a contender, apart from the kills that end the run. */
   #diedAt: Nanos = LONG_AGO;
   /** The time of the last event of any fault. */
@@ -35,8 +35,8 @@ export class BlockingKeys {
    */
   #observedKey: 'endless' | 'session' | undefined;
   /**
-   * A server's clock went back, so older keys may live longer than a lease. The next observation
-   * shows how long.
+   * Until when older keys may live, after a server's clock went back. It is infinite until the next
+   * reading of the servers shows their real time to live.
    */
   #prolongedUntil: Nanos = LONG_AGO;
 
@@ -48,7 +48,7 @@ export class BlockingKeys {
     fault: (event) => this.#fault(event),
     observed: (event) => this.#observed(event),
     milestone: ({ what, at }) => {
-      if (what === 'promoted') this.#noteLeaseRestart(at);
+      if (what === 'promoted' && this.#run.servers.isReplicatedQuorum) this.#leaseRestarts.push(at);
     },
     death: ({ contender, at }) => {
       if (!this.#run.killedAtEnd.has(contender)) this.#diedAt = at;
@@ -61,30 +61,32 @@ export class BlockingKeys {
   #fault({ fault, phase, nodes, at }: EventOf<'fault'>): void {
     const { losesKeys, movesNodeClock } = effectsOf(fault);
     this.faultAt = at;
-    // A dead server has no clients. If the others went on without it, its return cuts no client
-    // off.
+    // `losesKeys` means that a server was killed, and the phases `heal` and `healed` are its
+    // restart. If enough other servers were running before (`enoughSince`), the clients use those,
+    // and the restart cuts none off.
     const isHarmlessRestart =
       losesKeys && phase.startsWith('heal') && (this.#run.servers.enoughSince ?? at) < at;
     if (!isHarmlessRestart) this.#orphanedAt = at;
-    // A server that restarts with its sessions counts them anew, as a new leader does.
-    if (nodes.length > 0) {
-      this.#noteLeaseRestart(
-        at,
-        losesKeys === true &&
-          this.#run.lock.session !== undefined &&
-          this.#run.lock.evidence === 'grants',
-      );
+    const { lock, servers } = this.#run;
+    // A server that restarts with its sessions counts them anew, as a new leader does. `grants`
+    // means that the session was read from the servers, and is no estimate.
+    const restartsSessions =
+      losesKeys === true && lock.session !== undefined && lock.evidence === 'grants';
+    const hitsServer = nodes.length > 0;
+    if (hitsServer && (servers.isReplicatedQuorum || restartsSessions)) {
+      this.#leaseRestarts.push(at);
     }
-    // A leader whose clock goes back prolongs every lease.
-    if (movesNodeClock && (phase === 'healed' || this.#run.servers.isReplicatedQuorum)) {
+    // A clock that goes back prolongs every lease. The healing steps it back. In a consensus
+    // cluster, every phase of the fault counts.
+    if (movesNodeClock && (phase === 'healed' || servers.isReplicatedQuorum)) {
       this.#prolongedUntil = Number.POSITIVE_INFINITY;
     }
   }
 
-  #noteLeaseRestart(at: Nanos, isRestart = false): void {
-    if (this.#run.servers.isReplicatedQuorum || isRestart) this.#elections.push(at);
-  }
-
+  /**
+   * Applies a reading of the key. Each server gives `null` (no key), an `error`, or a `value` with
+   * its time to live (`pttl`), which the key of a session lacks.
+   */
   #observed({ nodes, from, at }: EventOf<'observed'>): void {
     const keys = Object.values(nodes);
     // Servers that do not answer show no change.
@@ -105,10 +107,11 @@ export class BlockingKeys {
    * before that end may have restarted its lease.
    */
   endAfter(lastSign: Nanos): Nanos {
+    // The longest time for which the servers keep a key after its owner has vanished.
     const { outlivesOwner } = this.#run.lock;
     const endAfterElection = (end: Nanos, election: Nanos): Nanos =>
       election < end ? Math.max(end, election + outlivesOwner + SERVER_DELAY) : end;
-    return this.#elections.reduce(endAfterElection, lastSign + outlivesOwner);
+    return this.#leaseRestarts.reduce(endAfterElection, lastSign + outlivesOwner);
   }
 
   /**

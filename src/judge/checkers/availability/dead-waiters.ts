@@ -27,8 +27,13 @@ export class DeadWaiters {
     this.#run = run;
   }
 
+  /**
+   * Call it with each reading of the servers. `nodes` has the lock's key on each server, or `null`
+   * if it is absent.
+   */
   observed({ from, nodes, deadInQueue = [] }: EventOf<'observed'>): void {
-    // The kills at the end of the run leave entries too.
+    // The test kills the remaining contenders at the end of the run, and their entries mean
+    // nothing.
     if (this.#run.killedAtEnd.size > 0) return;
     this.#entries = deadInQueue;
     if (deadInQueue.length > 0 && Object.values(nodes).every((key) => key === null)) {

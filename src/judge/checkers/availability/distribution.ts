@@ -56,6 +56,8 @@ export class Distribution {
     for (const [index, bucket] of buckets) {
       shorter += bucket.exact;
       longer -= bucket.atLeast;
+      // This bucket is the answer once the share is reached among the durations that can be
+      // compared with it. Its upper edge is returned.
       if (shorter > 0 && shorter >= Math.ceil(share * (exactCount + longer))) {
         return Math.min(this.#max, Math.exp((index + 0.5) * LOG_BUCKET_WIDTH));
       }

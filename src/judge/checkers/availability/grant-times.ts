@@ -36,6 +36,10 @@ export class GrantTimes {
     this.#run = run;
   }
 
+  /**
+   * Called for the events of the run. An acquire begins with `invoke`, and ends as `ok`, `fail` or
+   * `info` (outcome unknown). One that never ends is `unanswered`.
+   */
   readonly on: Handlers = {
     granted: (grant) => this.#granted(grant),
     'invoke acquire': ({ at }) => {
@@ -43,6 +47,7 @@ export class GrantTimes {
     },
     'ok acquire': ({ at }) => {
       this.#measureWait(at);
+      // If other contenders (competing processes) still want the lock, a new wait begins at once.
       this.#waitingSince = this.#run.acquires.any ? at : undefined;
     },
     'fail acquire': (event) => this.#failed(event),
@@ -50,10 +55,10 @@ export class GrantTimes {
     unanswered: ({ event }) => {
       this.#hasUnansweredAcquire ||= event.f === 'acquire';
     },
-    // A contender no longer waits once the test holds it at a gate, or it stops or dies.
-    gate: () => this.#noteIdle(),
-    stopped: () => this.#noteIdle(),
-    death: () => this.#noteIdle(),
+    // A contender no longer waits once the test holds it back (`gate`), or it stops or dies.
+    gate: () => this.#endWaitIfNobodyAsks(),
+    stopped: () => this.#endWaitIfNobodyAsks(),
+    death: () => this.#endWaitIfNobodyAsks(),
     milestone: (event) => this.#milestone(event),
     fault: ({ phase, step, at }) => {
       if (phase !== 'healed') return;
@@ -70,7 +75,7 @@ export class GrantTimes {
     return this.#lastGrant !== undefined;
   }
 
-  #noteIdle(): void {
+  #endWaitIfNobodyAsks(): void {
     if (!this.#run.acquires.any) this.#waitingSince = undefined;
   }
 
@@ -89,7 +94,9 @@ export class GrantTimes {
     const { okAt, answers } = grant;
     const { isReplicatedQuorum, promotion } = this.#run.servers;
     this.#lastGrant = grant;
-    // The old primary may go on granting.
+    // The old primary may go on granting, so only a grant of the new one ends the wait. Any grant
+    // counts in a consensus cluster such as etcd, or if the lock does not report which servers
+    // answered.
     const byPromoted =
       isReplicatedQuorum ||
       answers.length === 0 ||
@@ -113,7 +120,10 @@ export class GrantTimes {
         : { since: at, took: undefined };
   }
 
-  /** Call it after the last line. */
+  /**
+   * Call it after the last line of the history. `measured` is the headline figure, `values` has all
+   * figures, and `by` has one for each healed step.
+   */
   conclude(lastAt: Nanos) {
     if (this.#hasUnansweredAcquire) this.#measureWait(lastAt);
     // A recovery without a grant counts until the last failed attempt.

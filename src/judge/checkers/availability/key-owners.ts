@@ -28,18 +28,18 @@ interface OwnershipEvent extends Stamp {
 /** The owner of a key by one grant. */
 interface Owner {
   readonly contender: string;
-  /** The start of the attempt that led to the grant. */
   readonly incarnation: string;
   readonly grant: Grant;
+  /** The start of the attempt that led to the grant. */
   readonly acquiringSince: Nanos;
   /**
-   * When it released the key or was refused. Undefined during its hold, its release and its next
-   * attempt.
+   * When its release or a refused attempt ended, so that no key of it should be left. Undefined
+   * while it holds the lock, releases it, or tries to take it again.
    */
   doneAt: Nanos | undefined;
   /** The start of a release with an unknown outcome. */
   unconfirmedReleaseAt: Nanos | undefined;
-  /** When it released the key. */
+  /** When its release succeeded. Unlike `doneAt`, a new attempt does not reset this. */
   releasedAt: Nanos | undefined;
 }
 
@@ -170,14 +170,15 @@ export class KeyOwners {
     if (owner) owner.doneAt = undefined;
   }
 
-  /** A release got its outcome. */
+  /** A release got its outcome: `ok`, `fail`, or `info` if it is unknown. */
   released(event: Outcome): void {
-    const answered = this.#run.holds.endedOperation;
-    const owner = this.#releasingOwner(answered?.event ?? event);
+    // The line with which this release began. It has the token and the start time.
+    const invoked = this.#run.holds.endedOperation;
+    const owner = this.#releasingOwner(invoked?.event ?? event);
     if (!owner) return;
     owner.doneAt = event.at;
     owner.unconfirmedReleaseAt =
-      event.type === 'info' ? (answered?.event.at ?? event.at) : undefined;
+      event.type === 'info' ? (invoked?.event.at ?? event.at) : undefined;
     if (event.type === 'ok') owner.releasedAt ??= event.at;
   }
 
@@ -188,18 +189,17 @@ export class KeyOwners {
   answered(event: Outcome): void {
     const { type, key, at, answers = [] } = event;
     const incarnation = incarnationOf(event);
-    if (type === 'info' || (type === 'fail' && answers.some(({ said }) => UNANSWERED.has(said)))) {
+    const mayBeAppliedLater =
+      type === 'info' || (type === 'fail' && answers.some(({ said }) => UNANSWERED.has(said)));
+    if (mayBeAppliedLater) {
       const startedAt = this.#run.holds.endedOperation?.event.at ?? at;
       this.#unansweredSince.set(key, Math.min(this.#unansweredSince.get(key) ?? at, startedAt));
     }
     const owner = type === 'ok' ? undefined : this.#ownerOf(event);
-    if (
-      owner &&
-      !this.#run.holds.open(key).some((hold) => holderIncarnation(hold) === incarnation)
-    ) {
-      owner.doneAt = at;
-    }
-    // A lock that retries internally may keep its keys between two tries.
+    const isInside = (): boolean =>
+      this.#run.holds.open(key).some((hold) => holderIncarnation(hold) === incarnation);
+    if (owner && !isInside()) owner.doneAt = at;
+    // A lock that retries internally (`waits`) may keep its keys between two tries.
     if (type === 'fail' && event.waits) return;
     this.#attempts.delete(incarnation);
     if (this.#strays.size === 0) return;
@@ -234,6 +234,7 @@ export class KeyOwners {
     }
     for (const { value } of values) {
       const id = idOf(key, value);
+      // After a death during an attempt, any unknown value may be the dead contender's.
       if (this.#owners.has(id) || this.#strays.has(id) || this.#anyDiedAcquiring) continue;
       const suspects = new Set(
         [...this.#attempts.entries()].flatMap(([incarnation, attempt]) =>
@@ -295,6 +296,8 @@ export class KeyOwners {
     const isBeingAcquired = [...this.#attempts.values()].some(
       (attempt) => attempt.key === key && attempt.since <= setAt,
     );
+    // A holder may change its key's value for as long as it has neither released the key nor lost
+    // it.
     const mayBeRewritten = [...this.#ownersByIncarnation.values()].some((owners) => {
       const owner = owners.get(key);
       if (!owner) return false;

@@ -22,10 +22,16 @@ import { type Nanos, nanos } from '../../../model/time.ts';
 import { BACKOFF, CLEANUP_TIME, CLOCK_ERROR, nearlyAll } from '../../../model/tolerances.ts';
 import type { Finding } from '../../../model/verdict.ts';
 
-/** A copy may keep its lock for this long before it tries the work again. */
+/**
+ * A copy may keep its lock for this long before it tries the work again. It is a little less than
+ * the test's longest wait for work (`WORK_LIMIT`).
+ */
 export const LONGEST_RETRY_WAIT = nearlyAll(nanos(WORK_LIMIT));
 
-/** The entry (the lock's key or row on the server) that the copy had when its work failed. */
+/**
+ * The entry (the lock's key or row on the server) that the copy had when its work failed. It must
+ * belong to a use of the lock (a turn) that was under way then.
+ */
 export const entryUnder = (
   { copy, at }: WorkFailure,
   { entries, turns }: RunState,
@@ -39,14 +45,22 @@ const endOfLeftEntry = (
   run: RunState,
 ): Nanos | undefined => {
   // Only a lock that is taken and released for each piece of work is due to be released.
-  const entry = hasPhases(run.begin.foundLock) ? entryUnder(failure, run) : undefined;
+  const isReleasedAfterWork = hasPhases(run.begin.foundLock);
+  const entry = isReleasedAfterWork ? entryUnder(failure, run) : undefined;
   if (!entry) return undefined;
+  // A copy that still renews its lock some seconds (`BACKOFF`) after the failure keeps it on
+  // purpose.
   const isStillRenewed =
     !entry.ended && renewalsOf(entry).some(({ at }) => at > failure.at + BACKOFF);
   if (isStillRenewed) return undefined;
+  // The lease is the key's time to live, or an end that is written in its value.
   const end = Math.min(expiryOf(entry), storedEndOf(entry) ?? NEVER);
+  // The copy never released the entry. Either the entry ended in another way, or it stayed for
+  // longer than any retry may take.
   const isLeft =
     !releaseOf(entry) && (entry.ended !== undefined || entry.to - failure.at > LONGEST_RETRY_WAIT);
+  // The work was not begun again before the lease ended, and that was later than a release would
+  // have come (`CLEANUP_TIME`).
   const delayedNextWork = end < nextWorkAt + CLOCK_ERROR && end - failure.at > CLEANUP_TIME;
   return isLeft && delayedNextWork ? end : undefined;
 };
@@ -60,9 +74,12 @@ const leaseLeftBy = (failure: WorkFailure, run: RunState): Nanos | undefined => 
   const nextWorkAt =
     work.attempts.find(({ key, began }) => began.at > failure.at && key === (failure.key ?? key))
       ?.began.at ?? NEVER;
+  // `foundLock` is set if the test has detected the application's lock on the servers.
   if (begin.foundLock) return endOfLeftEntry(failure, nextWorkAt, run);
   // If the lock cannot be seen, the only evidence is a break in the work that lasts for a lease.
   // The lease must be too long to be mistaken for the application's usual pause between attempts.
+  // `session` is the measured lease, and `earliestExpiry` is the least that it can really be. In a
+  // job queue (`begin.jobs`), a break is not taken as evidence.
   const { interval = 0, backOff = interval } = begin.application ?? {};
   const isLeaseLong =
     lock.session !== undefined && lock.earliestExpiry > 2 * nanos(backOff) + CLEANUP_TIME;

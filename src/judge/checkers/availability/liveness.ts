@@ -35,6 +35,8 @@ import { stoppedWork } from './stopped-work.ts';
  */
 const leasedTime = (holds: readonly Hold[], from: Nanos, to: Nanos): Nanos =>
   holds.reduce((sum, { grant, enterAt, end, certainAt }) => {
+    // A hold (a stay in the critical section) is still `open`, or certainly lasted until
+    // `certainAt`.
     const until = Math.min(to, end === 'open' ? to : certainAt, grant?.leaseEnd ?? to);
     return sum + Math.max(0, until - Math.max(from, grant?.okAt ?? enterAt));
   }, 0);
@@ -50,13 +52,11 @@ const mayHaveDrained = ({
   holds,
   faults,
 }: RunState): boolean => {
-  if (
-    !application ||
-    hasPhases(foundLock) ||
-    (faults.all.length > 0 && nanos(application.interval) > ROUND_TRIP)
-  ) {
-    return false;
-  }
+  if (!application) return false;
+  // A lock that is taken and released around each piece of work is not a job queue.
+  if (hasPhases(foundLock)) return false;
+  const pausesBetweenJobs = nanos(application.interval) > ROUND_TRIP;
+  if (faults.all.length > 0 && pausesBetweenJobs) return false;
   const jobs = [...grouped(holds.all, ({ key }) => key).values()];
   return (
     jobs.length > 1 &&
@@ -70,7 +70,9 @@ export class Liveness implements Checker {
   readonly name = 'liveness';
   readonly on: Handlers;
   readonly #run: RunState;
+  /** Knows how long the key of a dead holder may rightly block the lock. */
   readonly #blockingKeys: BlockingKeys;
+  /** Knows when the servers did not answer, which excuses missing grants. */
   readonly #silentServers: SilentServers;
   readonly #stalls: Stalls;
   readonly #grantTimes: GrantTimes;
@@ -85,8 +87,8 @@ export class Liveness implements Checker {
   #workedAt: Nanos = Number.NEGATIVE_INFINITY;
   #missedRecovery: StallFinding | undefined;
   /**
-   * The excuse for the missed recovery expires. The run may wait until then, and try the recovery
-   * again.
+   * The missed recovery has a temporary excuse, such as a dead holder's key. The run may wait until
+   * that is gone and try again, and the new result then replaces the finding.
    */
   #mayRecoverYet = false;
 
@@ -114,9 +116,11 @@ export class Liveness implements Checker {
         death: (event) => {
           this.#deaths.push(event);
         },
+        // An application has stopped with work left, before any fault.
         standstill: (event, line) => {
           this.#missedRecovery = stoppedWork(event, line);
         },
+        // A milestone reports whether something that the test waited for has come.
         milestone: (event, line) => {
           if (event.step === RECOVERY && this.#mayRecoverYet) this.#missedRecovery = undefined;
           const missed = missedRecovery(event);
@@ -146,15 +150,17 @@ export class Liveness implements Checker {
     if (wasMostlyHeld && this.#workedAt > this.#blockingKeys.faultAt) return;
     const { why, isTemporary = false } = this.#excuse(wasMostlyHeld, from, at);
     this.#mayRecoverYet = isTemporary;
+    // The stall is taken as permanent if the test waited for at least a waiter's longest sleep
+    // (`BACKOFF`), and nobody has entered for longer than this lock may stay unused.
+    const sinceLastEntry = at - (this.#run.holds.all.at(-1)?.enterAt ?? 0);
+    const lasts = nanos(within) >= BACKOFF && sinceLastEntry > this.#run.lock.longestWait;
     this.#missedRecovery = {
       check: this.name,
       text: this.#missedRecoveryText({ seen, wanted, within }, detail, why !== undefined),
       contenders: [],
       lines: [...this.#missedSteps, line],
       counts: why === undefined,
-      lasts:
-        nanos(within) >= BACKOFF &&
-        at - (this.#run.holds.all.at(-1)?.enterAt ?? 0) > this.#run.lock.longestWait,
+      lasts,
       ...(why !== undefined && { why }),
     };
   }
@@ -172,7 +178,8 @@ export class Liveness implements Checker {
   }
 
   /**
-   * Another possible reason for the missing grants. There is none if too few servers were running.
+   * Another possible reason for the missing grants. If too few servers were running, the lock was
+   * certainly unavailable, so nothing is in doubt.
    */
   #excuse(
     wasMostlyHeld: boolean,
