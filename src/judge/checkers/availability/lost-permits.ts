@@ -17,6 +17,7 @@ import { PolledRefusals } from './polled-refusals.ts';
 
 export class LostPermits {
   readonly #run: RunState;
+  /** Knows until when the key of a dead or cut-off holder may rightly stay on the servers. */
   readonly #blockingKeys: BlockingKeys;
   /** Only for programs that do not report their refused attempts, which must then be inferred. */
   readonly #polls: PolledRefusals | undefined;
@@ -35,9 +36,12 @@ export class LostPermits {
   constructor(run: RunState, blockingKeys: BlockingKeys) {
     this.#run = run;
     this.#blockingKeys = blockingKeys;
-    this.#polls = run.begin.work && run.contract.permits ? new PolledRefusals(run) : undefined;
+    const reportsOnlyEntryAndExit = run.begin.work;
+    this.#polls =
+      reportsOnlyEntryAndExit && run.contract.permits ? new PolledRefusals(run) : undefined;
   }
 
+  /** `opened` and `closed`: a holder has entered or left the critical section. */
   readonly on: Handlers = {
     opened: (hold) => {
       this.#polls?.opened(hold);
@@ -48,11 +52,12 @@ export class LostPermits {
     'fail acquire': ({ key, at }, line) => this.#refused(key, at, line),
     closed: (hold) => this.#polls?.closed(hold),
     request: (event, line) => {
-      const key = this.#polls?.requested(event);
-      if (key !== undefined) this.#refused(key, event.at, line);
+      const refusedKey = this.#polls?.requested(event);
+      if (refusedKey !== undefined) this.#refused(refusedKey, event.at, line);
     },
     milestone: (event, line) => {
       if (event.step !== ALL_PERMITS) return;
+      // `triggered`: the step has begun. `missed`: it gave up before the semaphore was full.
       if (event.what === 'triggered') this.#start = { at: event.at, line };
       if (event.what === 'missed') this.#neverFull(event, line);
     },
@@ -73,6 +78,7 @@ export class LostPermits {
       this.#blockingKeys.until,
       this.#blockingKeys.endAfter(this.#blockingKeys.faultAt),
     );
+    // A waiter may sleep for `BACKOFF` between two attempts, so a shorter time proves nothing.
     if (refusal.at - Math.max(start.at, blockedUntil) < BACKOFF) return;
     const lost = plural(permits - this.#mostInside, 'permit', 'permits');
     this.finding = {

@@ -16,7 +16,9 @@ import { FirstFindings } from '../first-findings.ts';
 
 /**
  * A lock is lost when its lease ends during the hold, or when another contender is granted the
- * lock. The holder is told by a refused extension, or by a signal of the lock.
+ * lock. The holder is told by a refused extension, or by a signal of the lock (`lossReported`),
+ * which ends its hold. A hold is one stay in the critical section, and its grant is the successful
+ * acquire before it.
  */
 export class LostSignal implements Checker {
   readonly name = 'lost-signal';
@@ -55,6 +57,8 @@ export class LostSignal implements Checker {
   #takenAt({ grant, key, enterLine }: Hold): Nanos {
     const { holds, contract } = this.#run;
     if (!grant || !hasOneHolder(contract)) return NEVER;
+    // Positions in the history give the order: `okLine` is where an acquire succeeded, and
+    // `invokeLine` where it began.
     const laterGrants = holds.grants.slice(
       holds.grants.findLastIndex(({ okLine }) => okLine < enterLine) + 1,
     );
@@ -68,14 +72,18 @@ export class LostSignal implements Checker {
     const toldAt = this.#toldAt.get(hold) ?? (hold.lossReported ? hold.endAt : undefined);
     this.#toldAt.delete(hold);
     if (!hold.grant) return;
-    const until = hold.lossReported ? hold.endAt : hold.certainAt;
-    const lostAt = Math.min(
-      possibleLeaseEnd(hold.grant, until),
-      this.#takenAt(hold),
-      earlyLossOf(hold, this.#run)?.at ?? NEVER,
-    );
-    if (hold.lossReported && lostAt >= until) this.#addFalseAlarm(hold, lostAt);
-    if (lostAt >= until) return;
+    // Without a signal, only the time in which the holder was provably inside is measured.
+    const insideUntil = hold.lossReported ? hold.endAt : hold.certainAt;
+    const leaseEnd = possibleLeaseEnd(hold.grant, insideUntil);
+    const takenAt = this.#takenAt(hold);
+    // The servers may also lose the key while its lease is running, as in a failover.
+    const keyVanishedAt = earlyLossOf(hold, this.#run)?.at ?? NEVER;
+    const lostAt = Math.min(leaseEnd, takenAt, keyVanishedAt);
+    const keptLockToTheEnd = lostAt >= insideUntil;
+    if (keptLockToTheEnd) {
+      if (hold.lossReported) this.#addFalseAlarm(hold, lostAt);
+      return;
+    }
     if (toldAt === undefined) {
       this.#addNeverTold(hold, lostAt);
     } else {

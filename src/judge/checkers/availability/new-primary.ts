@@ -17,7 +17,7 @@ export interface UnusedPrimary {
   readonly old: string | undefined;
   /** Since when no fault has kept contenders from reaching it. Undefined while one does. */
   servesSince: Nanos | undefined;
-  /** When it was last seen without a key. */
+  /** When it was last seen without the lock's key; 0 if it never was. */
   freeAt: Nanos;
 }
 
@@ -34,20 +34,22 @@ export class NewPrimary {
 
   readonly on: Handlers = {
     milestone: ({ what, node, at }, line) => {
-      if (what !== 'promoted' || node === undefined || this.#run.servers.needs !== 'primary') {
-        return;
-      }
+      const dependsOnPrimary = this.#run.servers.needs === 'primary';
+      if (what !== 'promoted' || node === undefined || !dependsOnPrimary) return;
       this.unused = { node, line, old: this.#grantingNode, servesSince: undefined, freeAt: 0 };
       this.#serversChanged(at);
     },
     fault: ({ at }) => {
+      // Once a fault has hit the promoted node, it is unknown which node is the primary.
       if (this.#run.servers.primary === undefined) this.unused = undefined;
       this.#serversChanged(at);
     },
+    // The test has read the key from each node. A reading is null if the key is absent, and has no
+    // `value` if the node did not answer.
     observed: ({ nodes, from }) => {
-      const key = this.unused && nodes[this.unused.node];
-      if (this.unused && key === null) this.unused.freeAt = from;
-      else if (key && 'value' in key) this.unused = undefined;
+      const reading = this.unused && nodes[this.unused.node];
+      if (this.unused && reading === null) this.unused.freeAt = from;
+      else if (reading && 'value' in reading) this.unused = undefined;
     },
     'ok acquire': ({ answers = [] }) => {
       const nodes = grantingNodes({ answers });
@@ -59,6 +61,7 @@ export class NewPrimary {
       }
     },
     'fail acquire': (event) => this.#refused(event),
+    // `info`: the outcome of the attempt is unknown.
     'info acquire': (event) => this.#refused(event),
   };
 

@@ -28,7 +28,7 @@ export class PolledRefusals {
   /** By copy: the shape of its latest request. */
   readonly #latestShapes = new Map<string, string>();
   /** By shape: how often it came last before an `enter`. */
-  readonly #grants = new Map<string, number>();
+  readonly #entriesAfterShape = new Map<string, number>();
   #acquireShape: string | undefined;
   /** By copy: its acquires since it last entered. */
   readonly #attempts = new Map<string, number>();
@@ -41,6 +41,7 @@ export class PolledRefusals {
     this.#run = run;
   }
 
+  /** Call it when a holder enters the critical section, which begins its hold. */
   opened({ contender, key, enterAt }: Hold): void {
     const copy = processOf(contender);
     this.#key = this.#key === undefined || this.#key === key ? key : null;
@@ -49,11 +50,17 @@ export class PolledRefusals {
     if (enterAt < this.#promptUntil) this.#promptHoldCount += 1;
     const shape = this.#latestShapes.get(copy);
     if (shape === undefined) return;
-    const grants = (this.#grants.get(shape) ?? 0) + 1;
-    if (grants > (this.#grants.get(this.#acquireShape ?? '') ?? 0)) this.#acquireShape = shape;
-    this.#grants.set(shape, grants);
+    const entries = (this.#entriesAfterShape.get(shape) ?? 0) + 1;
+    if (entries > (this.#entriesAfterShape.get(this.#acquireShape ?? '') ?? 0)) {
+      this.#acquireShape = shape;
+    }
+    this.#entriesAfterShape.set(shape, entries);
   }
 
+  /**
+   * Call it when a hold ends. "Right after" a regular exit means within a quarter of that hold's
+   * length.
+   */
   closed({ end, enterAt, endAt }: Hold): void {
     if (end === 'exit') this.#promptUntil = endAt + (endAt - enterAt) / 4;
   }
@@ -73,10 +80,10 @@ export class PolledRefusals {
     }
     const attempts = (this.#attempts.get(copy) ?? 0) + 1;
     this.#attempts.set(copy, attempts);
-    // The threads of one copy may release and take every permit before the first `enter` is read.
+    // A few acquires without an entry need not have been refused. The test reads a program's
+    // reports late, and meanwhile the threads of one copy may release and take every permit.
     const isWaiting = attempts > 2 * (contract.permits ?? 1);
-    return isWaiting && this.#promptHoldCount > PROMPT_SHARE_OF_WAITERS * this.#holdCount
-      ? key
-      : undefined;
+    const waitsAreForPermits = this.#promptHoldCount > PROMPT_SHARE_OF_WAITERS * this.#holdCount;
+    return isWaiting && waitsAreForPermits ? key : undefined;
   }
 }

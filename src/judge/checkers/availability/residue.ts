@@ -77,6 +77,7 @@ export class Residue implements Checker {
     this.#staysWhenFree = run.begin.staysWhenFree === true;
   }
 
+  /** An operation begins with `invoke`, and ends with `ok`, `fail` or `info` (outcome unknown). */
   readonly on: Handlers = {
     granted: (grant) => {
       this.#keyOwners.granted(grant);
@@ -104,7 +105,8 @@ export class Residue implements Checker {
     const { key, from } = observed;
     const copies = copiesIn(observed);
     this.#keyOwners.observed(observed, copies);
-    // Replicas may lag behind, so the primary decides whether the key is free.
+    // Replicas may lag behind, so the primary decides whether the key is free. A reading of null
+    // means that the node does not have the key.
     const isFreed =
       this.#run.servers.needs === 'primary' &&
       this.#primaryNodes.some((node) => observed.nodes[node] === null);
@@ -138,7 +140,8 @@ export class Residue implements Checker {
   #withdrawFindings({ key, token, invokedAt }: Grant): void {
     const copies = this.#reported.get(idOf(key, token));
     for (const [node, { from, finding }] of copies ?? []) {
-      if (invokedAt > from) continue;
+      const wasSeenBeforeAttempt = invokedAt > from;
+      if (wasSeenBeforeAttempt) continue;
       copies?.delete(node);
       this.#leftCount -= 1;
       if (finding) this.#findings.remove(finding);
@@ -154,6 +157,8 @@ export class Residue implements Checker {
     { node, value, pttl }: ObservedCopy,
     from: Nanos,
   ): string | undefined {
+    // The owner began its attempt at `done.since`, and had released the key or been refused by
+    // `done.at`.
     const done = this.#keyOwners.doneWith(key, value);
     if (!done || from - done.at <= CLEANUP_TIME || !this.#isHealthySince(node, done.since)) {
       return undefined;
@@ -163,6 +168,8 @@ export class Residue implements Checker {
     if (this.#run.pauses.starvedTap(done.since, from) || this.#lackedLeader(done.at)) {
       return undefined;
     }
+    // A release whose outcome is unknown. A key that outlives a whole lease after that must have
+    // been renewed.
     const unconfirmed = this.#keyOwners.unconfirmedReleaseOf(key, value);
     if (unconfirmed) {
       const isRenewed =
@@ -194,13 +201,16 @@ export class Residue implements Checker {
   #isHealthySince(node: string, moment: Nanos): boolean {
     const { faults, servers } = this.#run;
     const recentFaults = faults.all.filter(({ healedAt }) => healedAt >= moment);
-    // A consensus cluster deletes nothing while it lacks its majority.
+    // A consensus cluster deletes nothing while it lacks its majority. `enoughSince` is since when
+    // a majority has been free of faults.
     if (servers.isReplicatedQuorum && (servers.enoughSince ?? Number.POSITIVE_INFINITY) > moment) {
       return false;
     }
     if (servers.areIndependent || servers.isReplicatedQuorum) {
       return !recentFaults.some(({ nodes }) => nodes.includes(node));
     }
+    // With a primary or a single server, every recent fault counts, except one that hits no server
+    // and has not been healed.
     return !recentFaults.some(
       ({ nodes, healedAt }) => nodes.length > 0 || Number.isFinite(healedAt),
     );
@@ -231,7 +241,9 @@ export class Residue implements Checker {
     const { key, from } = observed;
     for (const value of new Set(copiesLeft.map((copy) => copy.value))) {
       const copies = copiesLeft.filter((copy) => copy.value === value);
-      const age = nanos((this.#ttl ?? 0) - Math.max(...copies.map(({ pttl = FOR_EVER }) => pttl)));
+      const longestRemaining = Math.max(...copies.map(({ pttl = FOR_EVER }) => pttl));
+      // With a lease of 3 s and 1 s remaining, the key was set 2 s ago.
+      const age = nanos((this.#ttl ?? 0) - longestRemaining);
       const id = idOf(key, value);
       const hasEndlessCopy = copies.some(({ pttl = FOR_EVER }) => pttl === FOR_EVER);
       if (this.#ttl === undefined || hasEndlessCopy || age <= CLEANUP_TIME) continue;

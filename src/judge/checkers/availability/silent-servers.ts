@@ -34,7 +34,11 @@ const wereMostSilent = (samples: readonly Sample[], from: Nanos, to: Nanos): boo
 
 export class SilentServers {
   readonly #run: RunState;
+  /**
+   * Failed attempts at the lock, as the lock reported them. One attempt may ask several servers.
+   */
   readonly #attempts: Sample[] = [];
+  /** Single requests to a server, as the tap saw them. */
   readonly #requests: Sample[] = [];
   /** By connection: when the request was sent that waits for its reply. */
   readonly #pending = new Map<number, Nanos>();
@@ -49,6 +53,7 @@ export class SilentServers {
     'fail acquire': (event) => this.#refused(event),
     'info acquire': (event) => this.#refused(event),
     request: (event) => {
+      // A request that listens, such as SUBSCRIBE or a blocking read, is not due a prompt reply.
       if (!event.listens) this.#pending.set(event.connection, event.at);
     },
     reply: (event) => {
@@ -63,8 +68,8 @@ export class SilentServers {
   /** An attempt has failed. Silence is the reason if too few servers answered to grant the lock. */
   #refused({ writer, at, answers = [] }: EventOf<'fail' | 'info'>): void {
     const { faults, servers } = this.#run;
-    // A fault may have broken the lock's connection, which the lock must restore by itself. A later
-    // reply shows that it has.
+    // A timeout is no excuse on a node that a fault has hit since its last reply to this contender
+    // (`writer`). The fault may have broken the connection, which the lock must restore by itself.
     const wasHit = (node: string): boolean =>
       faults.all.some(
         (fault) =>
@@ -101,8 +106,10 @@ export class SilentServers {
    * answering.
    */
   excuse(from: Nanos, to: Nanos): string | undefined {
+    // If the tap itself got too little CPU time, every request was delayed.
     if (this.#run.pauses.starvedTap(from, to)) return STARVATION;
     const { contenders } = this.#run.begin;
+    // A ZooKeeper that is starting may accept a connection, and neither answer nor close it.
     if (
       contenders.length > 0 &&
       contenders.every((name) => awaitsHandshake(processOf(name), from, to, this.#run))

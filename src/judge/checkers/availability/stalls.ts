@@ -106,8 +106,13 @@ export interface StallSummary {
 export class Stalls {
   readonly on: Handlers;
   readonly #run: RunState;
+  /** Excuses a stall in which healthy servers did not answer in time. */
   readonly #silentServers: SilentServers;
+  /**
+   * Knows until when a key without a live holder, such as that of a killed one, may rightly stay.
+   */
   readonly #blockingKeys: BlockingKeys;
+  /** Describes what dead contenders have left in the lock's queue, for the text of a finding. */
   readonly #deadWaiters: DeadWaiters;
   readonly #newPrimary: NewPrimary;
   /**
@@ -124,6 +129,7 @@ export class Stalls {
   readonly #openStalls = new Map<string | UnusedPrimary, Stall>();
   readonly #standstills: Standstill[] = [];
   readonly #hanging: Finding[] = [];
+  /** The acquires that had no outcome when the history ended. */
   readonly #unanswered: InvokedOperation[] = [];
   readonly #missed: MissedStep[] = [];
 
@@ -137,6 +143,7 @@ export class Stalls {
       observed: (event) => this.#deadWaiters.observed(event),
       milestone: (event, line) => this.#milestone(event, line),
       'fail acquire': (event, line) => this.#refused(event, line),
+      // `info`: the outcome is unknown.
       'info acquire': (event, line) => this.#refused(event, line),
       // Until its grant, the contender had waited in vain.
       waited: (wait, line) => {
@@ -160,6 +167,7 @@ export class Stalls {
   }
 
   #milestone(event: EventOf<'milestone'>, line: number): void {
+    // The scenario has given up waiting for some event, perhaps because of a standstill.
     if (event.what !== 'missed') return;
     this.#missed.push({ step: missedRecovery(event) ? undefined : event.step, at: event.at, line });
     for (const pending of this.#run.acquires.all) {
@@ -170,7 +178,9 @@ export class Stalls {
   #refused(event: EventOf<'fail' | 'info'>, line: number): void {
     const { key, at, answers } = event;
     this.#answered(key, at, line);
-    if (answers?.length !== 0) this.#unheldSince.delete(key);
+    // An empty list of answers means that the servers were checked, and none had a blocking key.
+    const foundNoKey = answers?.length === 0;
+    if (!foundNoKey) this.#unheldSince.delete(key);
     else if (!this.#unheldSince.has(key)) this.#unheldSince.set(key, at);
     const pending = this.#run.acquires.of(event);
     if (!pending) return;
@@ -180,6 +190,7 @@ export class Stalls {
 
   #answered(key: string, at: Nanos, line: number): void {
     const { holds } = this.#run;
+    // `endedOperation` is the acquire that the present line answers.
     if (holds.endedOperation && holds.isFree(key)) {
       this.#checkHanging(holds.endedOperation, at, line);
     }
@@ -192,13 +203,11 @@ export class Stalls {
     const { key, since } = pending;
     const { lock, servers, holds } = this.#run;
     // Without a lease, nothing shows when a released lock is free.
-    if (
-      lock.lease === undefined ||
-      at - since <= lock.longestWait ||
-      servers.enoughSince === undefined
-    ) {
-      return;
-    }
+    if (lock.lease === undefined) return;
+    // `longestWait` allows for one leftover lease, and for the sleep between two attempts.
+    if (at - since <= lock.longestWait) return;
+    // A fault is acting on servers that the lock needs, so it may refuse everybody.
+    if (servers.enoughSince === undefined) return;
     // A holder keeps others out, unless its lease has ended and no server has its key.
     const unheldSince =
       holds.open(key).length > 0 ? (this.#unheldSince.get(key) ?? Number.POSITIVE_INFINITY) : 0;
@@ -212,7 +221,8 @@ export class Stalls {
       leaseEnd,
     );
     if (at - from <= lock.longestWait) return;
-    if ((this.#openStalls.get(key)?.to ?? from) < from) this.#endStandstill(key);
+    const isSeparateStall = (this.#openStalls.get(key)?.to ?? from) < from;
+    if (isSeparateStall) this.#endStandstill(key);
     const standstill = this.#openStalls.get(key);
     this.#openStalls.set(
       key,
@@ -251,6 +261,10 @@ export class Stalls {
     });
   }
 
+  /**
+   * Starts or extends the wait for a new primary, if that has been reachable for longer than
+   * clients need to find it.
+   */
   #checkUnusedPrimary(pending: PendingAcquire, at: Nanos, line: number): void {
     const { unused } = this.#newPrimary;
     const from = Math.max(pending.since, unused?.servesSince ?? at);
@@ -265,6 +279,8 @@ export class Stalls {
   #unusedPrimaryFinding(): Standstill | undefined {
     const { unused } = this.#newPrimary;
     const stall = unused && this.#openStalls.get(unused);
+    // The primary must have been seen without the key (`freeAt`) after the clients' time to find it
+    // was over.
     if (!stall || unused.freeAt - stall.from <= TIME_TO_FOLLOW) return undefined;
     const { node, old = 'the old one', line } = unused;
     const circumstances = `${node} had become the primary and was free: ${waitersIn(stall)} did not take it there, and may still be connected to ${old}.`;
@@ -286,9 +302,11 @@ export class Stalls {
   ): void {
     const { lock, holds, pauses } = this.#run;
     const limit = HANGING_LEASES * (lock.lease ?? Number.POSITIVE_INFINITY);
+    // Time in which the contender's own process did not run is not the lock's delay.
     const isTooLong = (since: Nanos): boolean =>
       until - since > limit && until - since - pauses.total(writer, since, until) > limit;
-    // The record is searched only for the rare attempt that still looks too long.
+    // The start of the free time is moved forward in two steps: past the last lease of another
+    // attempt, and past the last holder. Both need a search, so the cheap test comes first.
     if (!isTooLong(at)) return;
     const grant = holds.grants.findLast((other) => other.key === key && other.invokeLine !== line);
     // An unanswered extension may have been applied.
@@ -319,7 +337,8 @@ export class Stalls {
   conclude(lastAt: Nanos): StallSummary {
     for (const invoked of this.#unanswered) this.#checkHanging(invoked, lastAt, invoked.line);
     for (const key of [...this.#openStalls.keys()]) {
-      if (typeof key === 'string') this.#endStandstill(key, true);
+      const isStandstill = typeof key === 'string';
+      if (isStandstill) this.#endStandstill(key, true);
     }
     const unused = this.#unusedPrimaryFinding();
     // An unused primary explains the standstills of its time.

@@ -51,6 +51,10 @@ export class ThresholdsCheck implements Checker {
     this.#thresholds = begin.thresholds.map(parseThreshold);
   }
 
+  /**
+   * An acquire ends with `ok`, `fail` or `info` (outcome unknown). One wait may span many refused
+   * acquires.
+   */
   readonly on: Handlers = {
     waited: (wait) => this.#waited(wait),
     'ok acquire': ({ at }) => {
@@ -70,6 +74,7 @@ export class ThresholdsCheck implements Checker {
   #waited({ contender, from, to, granted }: AcquireWait): void {
     const ownWaits = this.#waitsByContender.get(contender) ?? new Distribution();
     this.#waitsByContender.set(contender, ownWaits);
+    // A wait that was not `granted` was broken off, and would have lasted longer.
     for (const waits of [ownWaits, this.#waits]) waits.add(millis(to - from), granted);
   }
 
@@ -95,6 +100,8 @@ export class ThresholdsCheck implements Checker {
       value: measuredBy(threshold.metric, measured),
     }));
     const findings = limits.flatMap(({ threshold, value }) => findingsOf(threshold, value));
+    // Each limit that is not met has one finding. That finding does not count if there was nothing
+    // to measure.
     const missed = findings.filter(({ counts }) => counts).length;
     const met = limits.length - findings.length;
     const values = rounded(figures);
@@ -163,7 +170,8 @@ const findingsOf = (
       },
     ];
   }
-  if (below ? value < limit : value > limit) return [];
+  const isMet = below ? value < limit : value > limit;
+  if (isMet) return [];
   const actual = Number.isFinite(value)
     ? `it was ${inWords(metric, value)}`
     : 'a holder was never told';

@@ -7,6 +7,9 @@
  * known to be an attempt to take it. So a pass rests on time: the holder stayed through the faults
  * for long enough that a rival would have entered, and a rival was talking to the servers
  * meanwhile.
+ *
+ * A fault begins at `injectAt`, and certainly acts from `provedAt` until `healAt`, when the test
+ * begins to undo it.
  */
 
 import { type FaultSpan, ownersOfLinks } from '../../../history/fault-spans.ts';
@@ -43,6 +46,8 @@ const victimsOf = (fault: FaultSpan): readonly string[] => [
 /** Whether the fault acted during this hold, and concerned its holder. */
 const faultMeetsHold = (fault: FaultSpan, hold: Hold): boolean => {
   const victims = victimsOf(fault);
+  // A slow network also tests holds that begin while it lasts. Any other fault must find the holder
+  // inside.
   const acts =
     hold.endAt > fault.injectAt &&
     hold.enterAt < (effectsOf(fault.kind).delaysLinks ? fault.healAt : fault.provedAt);
@@ -110,6 +115,7 @@ export class ApplicationCoverage implements CoverageRule {
   }
 
   readonly on: Handlers = {
+    // The scenario has chosen this hold for its fault, and keeps the holder from leaving.
     kept: ({ op }) => {
       const hold = this.#run.holds.all.findLast((candidate) => candidate.op === op);
       if (hold) this.#detained.push(hold);
@@ -123,9 +129,9 @@ export class ApplicationCoverage implements CoverageRule {
   };
 
   outcomeOf(fault: FaultSpan): FaultOutcome {
-    const met = (effectsOf(fault.kind).silencesNode ? this.#detained : this.#run.holds.all).some(
-      (hold) => faultMeetsHold(fault, hold),
-    );
+    // The loss of a server tests something only if a holder is kept inside through it.
+    const candidates = effectsOf(fault.kind).silencesNode ? this.#detained : this.#run.holds.all;
+    const met = candidates.some((hold) => faultMeetsHold(fault, hold));
     return { met, gap: met ? undefined : `"${fault.words}" came while no copy was working.` };
   }
 
@@ -138,26 +144,29 @@ export class ApplicationCoverage implements CoverageRule {
     successors: ReadonlyMap<Hold, Hold>,
     before: readonly CheckResult[],
   ): string | undefined {
+    // A run that has found two holders at once needs no further proof.
     if (hasCountingOverlap(before)) return undefined;
     const faultsDuring = this.#run.faults.all.filter(
       ({ injectAt, healedAt }) => injectAt < hold.endAt && healedAt > hold.enterAt,
     );
     const ownFaults = faultsDuring.filter((fault) => victimsOf(fault).includes(copyOf(hold)));
-    // These scenarios end only when the work has gone on, or the delayed copy has had its turn.
+    // A scenario that makes the work fail ends only when the work has gone on. One that delays a
+    // copy ends only when that copy has asked for the lock.
     if (this.#run.work.of(hold)?.outcome === 'failed' || this.#hasSlowCopy) return undefined;
     if (ownFaults.some(({ kind }) => effectsOf(kind).killsContender)) {
+      // After a kill, the question is whether the work goes on. A failed liveness check or a
+      // successor answers it, and so does a run that follows each job (`begin.jobs`).
       const isOutcomeKnown =
         hasCheckFailed(before, 'liveness') || this.#run.begin.jobs || successors.has(hold);
       if (isOutcomeKnown) return undefined;
       return `No other copy took over ${keyInProse(hold.key)}, although other work went on.`;
     }
     const tested = { hold, successors, faultsDuring, ownFaults };
-    // If rivals ask only seldom, another run would end in the same way. Such a run passes, and the
-    // value `leftFirst` keeps the report from counting it as an answer.
-    if (
-      this.#hasLeftFirst(hold) &&
-      this.#takeoverInterval < renewalInterval(this.#run.lock.session ?? 0)
-    ) {
+    // If the holder left before a rival asked, the run is worth repeating only if rivals ask more
+    // often than the holder renews. Otherwise another run would end in the same way, so this one
+    // passes, and the value `leftFirst` tells the report that it proved little.
+    const rivalsAskOften = this.#takeoverInterval < renewalInterval(this.#run.lock.session ?? 0);
+    if (this.#hasLeftFirst(hold) && rivalsAskOften) {
       return `${copyOf(hold)} gave up its work before a rival asked, so only luck may have kept them apart. Use a longer lease.`;
     }
     if (this.#hasYielded(tested) || this.#hasPromptHandover(tested)) return undefined;
@@ -172,6 +181,8 @@ export class ApplicationCoverage implements CoverageRule {
     const { hold } = tested;
     const from = this.#testBeganAt(tested);
     const { session, earliestExpiry } = this.#run.lock;
+    // The hold must last until a rival asks, and in some scenarios for a whole lease. `session` is
+    // the lease as it was measured before the run.
     const needed = Math.max(
       this.#sawRefusal(hold, from) ? 0 : this.#takeoverInterval,
       this.#mustOutlastLease(tested) ? (session ?? earliestExpiry) : 0,
@@ -182,12 +193,23 @@ export class ApplicationCoverage implements CoverageRule {
       : `No server answered another copy while ${copyOf(hold)} held ${hold.key}, so none could have taken the lock.`;
   }
 
+  /**
+   * Whether the application's work calls the test's HTTP endpoint (the work address). The test
+   * keeps a holder inside by delaying the answer.
+   */
+  get #callsWorkAddress(): boolean {
+    return this.#run.begin.witness === 'work';
+  }
+
   /** Whether the scenario delayed a copy's request on its way to the lock. */
   get #hasSlowCopy(): boolean {
     return this.#run.faults.all.some(({ kind }) => effectsOf(kind).slowsApproach);
   }
 
-  /** The holder noticed a fault, and gave up its work. No overlap can follow. */
+  /**
+   * The holder noticed a fault, and gave up its work. No overlap can follow. Latency and a cut of
+   * the replication do not count as such a fault.
+   */
   #hasYielded({ hold, faultsDuring }: TestedHold): boolean {
     return (
       this.#endOf(hold) !== 'finished' &&
@@ -206,12 +228,12 @@ export class ApplicationCoverage implements CoverageRule {
     const effects = faults.all
       .filter((fault) => faultMeetsHold(fault, hold))
       .map(({ kind }) => effectsOf(kind));
-    const hadHeadStart =
+    const rivalHadHeadStart =
       effects.some(({ stallsHolder }) => stallsHolder) &&
       effects.some((effect) => effect.losesKeys || effect.movesNodeClock);
     const next = holds.all.find(({ key, enterAt }) => key === hold.key && enterAt > hold.enterAt);
     return (
-      hadHeadStart &&
+      rivalHadHeadStart &&
       this.#endOf(hold) === 'left' &&
       next !== undefined &&
       next.enterAt > hold.endAt
@@ -242,7 +264,10 @@ export class ApplicationCoverage implements CoverageRule {
     );
   }
 
-  /** Long work and a stalled holder test what happens when the lease ends. */
+  /**
+   * Two kinds of scenario test what happens when the lease ends: work that is longer than the
+   * lease, and a fault that keeps the holder from renewing it.
+   */
   #mustOutlastLease({ ownFaults }: TestedHold): boolean {
     return (
       this.#run.begin.longWork === true ||
@@ -256,7 +281,7 @@ export class ApplicationCoverage implements CoverageRule {
    * and only if there was no fault other than latency.
    */
   #hasPromptHandover(tested: TestedHold): boolean {
-    if (this.#mustOutlastLease(tested) || this.#run.begin.witness === 'work') return false;
+    if (this.#mustOutlastLease(tested) || this.#callsWorkAddress) return false;
     const isPrompt = ([hold, next]: [Hold, Hold]): boolean =>
       isPromptHandover(hold.enterAt, hold.endAt, next.enterAt);
     return (
@@ -289,6 +314,8 @@ export class ApplicationCoverage implements CoverageRule {
    */
   #sawRefusal(hold: Hold, since: Nanos): boolean {
     const { turns, traffic } = this.#run;
+    // A turn is one attempt at the lock, with the hold that may follow. `asked` is set if the
+    // attempt itself is known. A rival's turn that began and ended within this hold was refused.
     const { key, process } = turns.of(hold);
     const isAnswered = (rival: Turn): boolean =>
       traffic
@@ -312,7 +339,8 @@ export class ApplicationCoverage implements CoverageRule {
     const hasLostServer = faultsDuring.some(({ kind }) => effectsOf(kind).silencesNode);
     // A reply in an unknown protocol may be an error. Only work shows that the servers were able to
     // grant a lock.
-    if (hasLostServer && this.#run.begin.topology === 'other') {
+    const isProtocolUnknown = this.#run.begin.topology === 'other';
+    if (hasLostServer && isProtocolUnknown) {
       return this.#run.holds.all.some(
         ({ enterAt }) =>
           enterAt > from && enterAt < hold.endAt + this.#takeoverInterval + BUSY_DELAY,
@@ -352,7 +380,7 @@ export class ApplicationCoverage implements CoverageRule {
   }
 
   #remedyForShortHold(hold: Hold): string {
-    if (this.#run.begin.witness !== 'work') {
+    if (!this.#callsWorkAddress) {
       return 'Let its work call $WORK_URL/KEY, so that the test can prolong it.';
     }
     if (this.#endOf(hold) !== 'finished') {
@@ -363,17 +391,18 @@ export class ApplicationCoverage implements CoverageRule {
 
   assess(faults: FaultCoverage, before: readonly CheckResult[]): Assessment {
     const { all } = this.#run.holds;
+    // A scenario that delays a copy may keep nobody inside. Its first hold is judged then.
     const testedHold = this.#detained.at(-1) ?? (this.#hasSlowCopy ? all[0] : undefined);
     const successors = successorsIn(all);
     const faultGaps = [...faults.gaps, ...faults.neverInjected];
     const serverLosses = this.#run.faults.all.filter(({ kind }) => effectsOf(kind).silencesNode);
-    const tested = this.#detained.filter(
+    const judgedHolds = this.#detained.filter(
       (hold) => hold === testedHold || serverLosses.some((fault) => faultMeetsHold(fault, hold)),
     );
-    const untested = testedHold
-      ? tested.flatMap((hold) => this.#whyUntested(hold, successors, before) ?? [])
+    const holdGaps = testedHold
+      ? judgedHolds.flatMap((hold) => this.#whyUntested(hold, successors, before) ?? [])
       : ['No holder was tested.'];
-    const gaps = faultGaps.length > 0 ? faultGaps : untested;
+    const gaps = faultGaps.length > 0 ? faultGaps : holdGaps;
     const successor = testedHold && successors.get(testedHold);
     const length = testedHold ? testedHold.endAt - testedHold.enterAt : 0;
     return {
@@ -400,9 +429,9 @@ export class ApplicationCoverage implements CoverageRule {
   }
 
   /**
-   * `finished` if the hold ended as planned, and `left` if its holder gave up early. For a leader
-   * the signs are reversed: one that stays is abandoned at the end of the run, and one that steps
-   * down logs its exit.
+   * `finished` if the hold ended as planned, and `left` if its holder gave up early. A worker that
+   * gives up leaves its work `abandoned`. For a leader the signs are reversed: one that stays is
+   * abandoned at the end of the run, and one that steps down logs its exit.
    */
   #endOf({ end, abandoned }: Hold): 'died' | 'left' | 'finished' {
     if (end === 'death') return 'died';

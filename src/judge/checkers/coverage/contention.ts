@@ -13,6 +13,9 @@ import { blockersOf, type Contract } from '../../../model/contract.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { endedIncarnation, holderIncarnation } from '../../../model/life.ts';
 
+/** What an attempt claims unless it is a reader's, which claims `shared` access. */
+const EXCLUSIVE_CLAIM = {};
+
 /**
  * The latest blocking holds of a key. Two are kept, because a contender's own hold does not count
  * against its attempt.
@@ -22,7 +25,7 @@ interface LastHolds {
   contender: string;
   /** The last line of its hold. */
   line: number;
-  /** The last line of any other contender's hold. */
+  /** The last line of any other contender's hold; 0 if there was none. */
   othersLine: number;
 }
 
@@ -59,13 +62,15 @@ export class Contention {
   /** Remembers a hold that has ended, if the lock was full with it. */
   closed(hold: Hold): void {
     const holders = [hold, ...this.#holds.open(hold.key).filter((open) => open !== hold)];
-    if (blockersOf(this.#contract, {}, holders).length === 0) return;
+    const hadRoom = blockersOf(this.#contract, EXCLUSIVE_CLAIM, holders).length === 0;
+    if (hadRoom) return;
     this.#remember(hold, this.#lastHolds.exclusive);
     if (this.#contract.readWrite && !hold.shared) this.#remember(hold, this.#lastHolds.shared);
   }
 
   #remember(hold: Hold, lastHolds: Map<string, LastHolds>): void {
     const { key, contender } = hold;
+    // A killed holder blocked others only until the last line that proves that it was alive.
     const line = this.#isKilled(hold) ? hold.certainLine : hold.endLine;
     const last = lastHolds.get(key);
     if (!last) {
@@ -84,14 +89,14 @@ export class Contention {
   /**
    * Whether this attempt was contended. Call it at the attempt's outcome, or after the last line.
    */
-  wasContended({ event: { writer, key, shared }, line }: InvokedOperation): boolean {
+  wasContended({ event: { writer: asker, key, shared }, line }: InvokedOperation): boolean {
     const last = this.#lastHolds[shared ? 'shared' : 'exclusive'].get(key);
-    const othersLine = last?.contender === writer ? last.othersLine : last?.line;
+    const othersLine = last?.contender === asker ? last.othersLine : last?.line;
+    const wasBlockedByEndedHold = (othersLine ?? 0) > line;
+    if (wasBlockedByEndedHold) return true;
+    // A killed holder counts only if it was still alive after the attempt began.
     const isRival = (hold: Hold): boolean =>
-      hold.contender !== writer && (hold.certainLine > line || !this.#isKilled(hold));
-    return (
-      (othersLine ?? 0) > line ||
-      blockersOf(this.#contract, { shared }, this.#holds.open(key).filter(isRival)).length > 0
-    );
+      hold.contender !== asker && (hold.certainLine > line || !this.#isKilled(hold));
+    return blockersOf(this.#contract, { shared }, this.#holds.open(key).filter(isRival)).length > 0;
   }
 }

@@ -17,9 +17,14 @@ import type { Handlers } from '../checker.ts';
 export type CoverageGap = string | Finding;
 
 export interface FaultOutcome {
-  /** The fault hit the rule's `target`. */
+  /**
+   * The fault came at the right moment: it hit the rule's `target`, such as a lock that was in use.
+   */
   readonly met: boolean;
-  /** Why it tested nothing, whether or not it met its target. */
+  /**
+   * Why the fault tested nothing. Even one that met its target may have a gap, as when no rival
+   * asked for the lock afterwards.
+   */
   readonly gap?: CoverageGap | undefined;
 }
 
@@ -56,7 +61,10 @@ export interface CoverageRule {
   assess(faults: FaultCoverage, before: readonly CheckResult[]): Assessment;
 }
 
-/** Whether the scenario demands that the fault of this step meets its target. */
+/**
+ * Whether the scenario demands that the fault of this step meets its target. The demand is a
+ * boolean for all faults, or a list of step names.
+ */
 export const mustMeet = (
   { faultsMeetLiveLock: required }: CoverageDemand,
   step: string,

@@ -19,10 +19,13 @@ const ruleFor = (run: RunState): CoverageRule => {
   const { begin, holds } = run;
   // Scheduled work, such as a job that is due once a minute.
   if (holds.periods) return new PeriodCoverage(run, holds.periods);
-  // An application whose holder the test keeps in the critical section.
+  // An application whose holder the test keeps in the critical section. `unkept` marks a scenario
+  // that keeps nobody there.
   if (begin.application && !begin.application.unkept) return new ApplicationCoverage(run);
-  // Programs that report only their holds, or else a lock whose every attempt is recorded.
-  return begin.work ? new WorkCoverage(run) : new LockCoverage(run);
+  // Programs that take the lock by themselves, and report only when they enter and leave.
+  if (begin.work) return new WorkCoverage(run);
+  // A lock whose every attempt is recorded.
+  return new LockCoverage(run);
 };
 
 export class Coverage implements Checker {
@@ -56,6 +59,8 @@ export class Coverage implements Checker {
         faults: faults.required,
         met: faults.met,
         injected,
+        // Holders that lost their lock without meeting a rival. A rule that counts them overrides
+        // this.
         lostUnmet: 0,
         ...otherValues,
       },
@@ -63,19 +68,26 @@ export class Coverage implements Checker {
     };
   }
 
+  /**
+   * Asks the rule about each fault that the scenario depends on. `before`: the results of the other
+   * checks.
+   */
   #faultCoverage(before: readonly CheckResult[]): FaultCoverage {
     const { begin, faults } = this.#run;
     const outcomes = faults.all
       .filter(({ step }) => mustMeet(begin.coverage, step))
       .map((fault) => this.#rule.outcomeOf(fault, before));
-    const { faultsMeetLiveLock: steps } = begin.coverage;
+    // The scenario demands this of all faults or none (a boolean), or of the steps that it names.
+    // Only a named step can be missed.
+    const { faultsMeetLiveLock: demand } = begin.coverage;
+    const namedSteps = typeof demand === 'boolean' ? [] : demand;
     return {
       required: outcomes.length,
       met: outcomes.filter(({ met }) => met).length,
       gaps: outcomes
         .toSorted((one, other) => Number(one.met) - Number(other.met))
         .flatMap(({ gap }) => gap ?? []),
-      neverInjected: (typeof steps === 'boolean' ? [] : steps)
+      neverInjected: namedSteps
         .filter((step) => !faults.of(step))
         .map(
           (step) =>

@@ -7,6 +7,8 @@
  *
  * For example, a server that is killed and restarted during a hold has met the lock. It has tested
  * the lock only if a rival reached the restarted server before the holder left.
+ *
+ * The fault begins at `injectAt`, and certainly acts from `provedAt` until `healAt`.
  */
 
 import { type FaultSpan, ownersOfLinks } from '../../../history/fault-spans.ts';
@@ -30,8 +32,11 @@ interface ServerAnswer {
   readonly node: string;
   readonly at: Nanos;
   readonly granted: boolean;
-  /** The answer came after the fault was proved, or from a node that it does not hit. */
-  readonly counts: boolean;
+  /**
+   * The answer shows how the lock behaves under the fault: it came after the fault was proved, or
+   * from a node that the fault does not hit.
+   */
+  readonly isEvidence: boolean;
 }
 
 /** A hold that the fault may have hit, and the keys that it left on the servers. */
@@ -55,7 +60,12 @@ export class FaultOnLock {
   readonly #leavesEnoughServers: boolean;
   /** A lease that the fault can affect was running or granted while it acted. */
   #metLease = false;
+  /**
+   * For a fault of some contenders' network links: those contenders, until one of them uses the
+   * lock.
+   */
   #bystanders: readonly string[];
+  /** The holds that later attempts can still test. */
   #hitHolds: HitHold[] = [];
   /** Set once it is certain that the lock was tested. */
   #isTested = false;
@@ -111,6 +121,7 @@ export class FaultOnLock {
   #canAffect({ answers }: Grant): boolean {
     const { nodes, kind } = this.fault;
     const { isReplicatedQuorum, primary } = this.#servers;
+    // A fault of a contender names no nodes, and in a consensus cluster every node has every key.
     if (nodes.length === 0 || isReplicatedQuorum) return true;
     if (answers.length === 0) {
       return !effectsOf(kind).silencesNode || primary === undefined || nodes.includes(primary);
@@ -123,7 +134,9 @@ export class FaultOnLock {
     this.noteUse(hold.contender, hold.enterAt);
     const isHit =
       hold.enterAt < this.fault.healAt && hold.grant !== undefined && this.#canAffect(hold.grant);
-    if (this.#isTested || !(this.#leavesEnoughServers || isHit)) return;
+    // If the remaining servers can grant the lock, any later hold tests it under the fault.
+    const canBeTested = this.#leavesEnoughServers || isHit;
+    if (this.#isTested || !canBeTested) return;
     this.#hitHolds.push({ hold, keys: new LeftoverKeys() });
     const forgotten = this.#hitHolds.length > HOLDS_COMPARED ? this.#hitHolds.shift() : undefined;
     if (forgotten && this.#keptOut(forgotten)) this.#setTested();
@@ -148,32 +161,39 @@ export class FaultOnLock {
     for (const { hold, keys } of this.#hitHolds) {
       if (hold.key !== event.key) continue;
       // The holder's own attempts do not test its lock.
-      const counted = hold.contender === event.writer ? [] : answers.filter(({ counts }) => counts);
-      const duringHold = counted.filter(({ at }) => at >= hold.enterAt && at <= endOf(hold)).length;
+      const evidence =
+        hold.contender === event.writer ? [] : answers.filter(({ isEvidence }) => isEvidence);
+      const duringHold = evidence.filter(
+        ({ at }) => at >= hold.enterAt && at <= endOf(hold),
+      ).length;
       if (duringHold > 0 && this.#wasDecided(event, duringHold)) {
         this.#setTested();
         return;
       }
-      if (this.#servers.areIndependent || this.#wasDecided(event, counted.length)) {
-        noteRefusals(hold, keys, counted);
+      // Refusals by independent servers add up over several attempts. Where the servers decide as
+      // one, a refusal counts only if it decided the attempt.
+      if (this.#servers.areIndependent || this.#wasDecided(event, evidence.length)) {
+        noteRefusals(hold, keys, evidence);
       }
       noteGrants(keys, event, answers, since);
     }
   }
 
   /**
-   * Whether this many answers were enough to decide the attempt. Servers without a recorded answer
-   * had no key that could refuse it. If that is true of most servers, they refused nobody, whatever
-   * a program reports. `refusalsToBlock` is the number of refusals that prevents a majority.
+   * Whether `answerCount` of the attempt's answers were enough to decide it. For example, with five
+   * servers, three refusals prevent a majority (`refusalsToBlock`). If three answers lie outside
+   * the count, those alone may have decided the attempt.
    */
   #wasDecided({ type, answers = [] }: Outcome, answerCount: number): boolean {
     const { areIndependent, refusalsToBlock } = this.#servers;
+    // The lock needs no majority, or it does not report which servers answered.
     if (refusalsToBlock === undefined || answers.length === 0) return true;
-    const withoutGrant = answers.filter(({ said }) => said !== 'granted').length;
-    return (
-      answers.length - answerCount < refusalsToBlock &&
-      (!areIndependent || type === 'ok' || withoutGrant >= refusalsToBlock)
-    );
+    const otherAnswerCount = answers.length - answerCount;
+    if (otherAnswerCount >= refusalsToBlock) return false;
+    if (!areIndependent || type === 'ok') return true;
+    // A server without a recorded answer had no key that could refuse the attempt. If that is true
+    // of most servers, they refused nobody, whatever the program reports.
+    return answers.filter(({ said }) => said !== 'granted').length >= refusalsToBlock;
   }
 
   #setTested(): void {
@@ -190,11 +210,12 @@ export class FaultOnLock {
     const { type, at, answers = [] } = event;
     if (answers.length === 0) {
       return type === 'ok' || this.#isRefusal(event)
-        ? [{ node: EVERYWHERE, at, granted: type === 'ok', counts: true }]
+        ? [{ node: EVERYWHERE, at, granted: type === 'ok', isEvidence: true }]
         : [];
     }
     const { nodes, provedAt } = this.fault;
     const { isReplicatedQuorum, areIndependent } = this.#servers;
+    // A refusal with a `detail` was a server error, and says nothing about the key.
     return answers
       .filter(
         ({ said, detail }) => said === 'granted' || (said === 'refused' && detail === undefined),
@@ -204,19 +225,21 @@ export class FaultOnLock {
         at,
         granted: said === 'granted',
         // Before the fault was proved, the nodes that it hits may have answered normally.
-        counts: at > provedAt || !(isReplicatedQuorum || nodes.includes(node)),
+        isEvidence: at > provedAt || !(isReplicatedQuorum || nodes.includes(node)),
       }));
   }
 
   /** Whether a failed attempt without recorded answers was refused by the servers. */
   #isRefusal(event: Outcome): boolean {
-    // A program that is still waiting without a blocking key may hang on a dead connection.
+    // No refusal can be assumed if the outcome is unknown, if too few servers are up, or if the
+    // program still waits: it may hang on a dead connection.
     if (event.type !== 'fail' || event.waits || !this.#servers.enough) return false;
-    // So may a program that gave up. An empty list of answers means that the servers were checked
-    // and had no blocking key.
-    return (
-      event.answers === undefined ||
-      !this.#hitHolds.some(({ hold }) => hold.grant !== undefined && hold.grant.answers.length > 0)
+    // Nobody has looked at the servers, so the program's report is all that there is.
+    if (event.answers === undefined) return true;
+    // An empty list means that the servers were checked and showed no blocking key. If they did
+    // show the holder's key at its grant, then something else made the program give up.
+    return !this.#hitHolds.some(
+      ({ hold }) => hold.grant !== undefined && hold.grant.answers.length > 0,
     );
   }
 

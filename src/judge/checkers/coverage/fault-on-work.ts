@@ -6,6 +6,9 @@
  * The fault has `met` the lock if it came while a copy (an instance of the program) was at work in
  * a hold. It has tested the lock if another copy could then have taken over that work. The evidence
  * is that another copy took new work meanwhile, waited for the same key, or asked a server for it.
+ *
+ * The fault begins at `injectAt`, certainly acts from `provedAt` until `healAt`, and is over at
+ * `healedAt`.
  */
 
 import { type FaultSpan, ownersOfLinks } from '../../../history/fault-spans.ts';
@@ -27,7 +30,10 @@ interface Situation {
   readonly hasEnoughServers: boolean;
   /** Contenders whose programs have not been started. */
   readonly unstarted: ReadonlySet<string>;
-  /** Only a rival can show that a lock was lost, as for a service. */
+  /**
+   * The copies choose their own keys, and no queue hands out jobs. Only another copy's request for
+   * a held key can then show whether that lock was lost.
+   */
   readonly needsRival: boolean;
   /** The locks have a lease, and the history does not show their keys. */
   readonly isUnwatched: boolean;
@@ -46,14 +52,18 @@ export class FaultOnWork {
    * loss stays unnoticed.
    */
   readonly #mayLoseUnseen: boolean;
+  /** The fault may have removed keys, and only a rival's request for the same key can show that. */
   readonly #needsRival: boolean;
   /** An outage tests the copies that ask during it, whether or not one was at work. */
   readonly #isOutage: boolean;
-  /** The contenders whose own links the fault hit, until one of their programs has started. */
+  /**
+   * For a fault of network links: the contenders that own them, as long as none of their programs
+   * has started.
+   */
   #unstartedTargets: readonly string[];
   /** The contenders that the fault hit, until one of them is known to have been at work. */
   #idleTargets: readonly string[];
-  /** The jobs that the fault hit. */
+  /** The jobs that the fault hit, by their holder's name, such as `c1/job-7`. */
   readonly #hitJobs = new Set<string>();
   readonly #newWork = new NewWork();
   /** Keys whose last holder was hit, and left while the servers could have let another copy in. */
@@ -82,6 +92,10 @@ export class FaultOnWork {
     this.#idleTargets = fault.targets.filter(isContenderName);
   }
 
+  /**
+   * The fault hit work, or was an outage. If it was aimed at particular copies, one of them must
+   * have been running and at work.
+   */
   get met(): boolean {
     return (
       (this.#isOutage || this.#hitJobs.size + this.#orphanedKeys.size > 0) &&
@@ -96,6 +110,7 @@ export class FaultOnWork {
     }
   }
 
+  /** A hold (a stay in the critical section) has begun. */
   opened({ key }: Hold): void {
     this.#isTested ||= this.#orphanedKeys.has(key);
   }
@@ -118,6 +133,8 @@ export class FaultOnWork {
   askedDuring(rival: AnsweredRival): void {
     const { hold, at } = rival;
     if (at <= this.fault.provedAt || !this.#mayHaveHit(hold)) return;
+    // If the key may be gone, the answer need not have been a refusal. `weighRivals` decides that
+    // later.
     if (!this.#needsRival) this.#isTested = true;
     else if (!this.#rivals.has(hold)) this.#rivals.set(hold, rival);
   }
@@ -136,8 +153,9 @@ export class FaultOnWork {
   }
 
   /**
-   * A hold has ended. `showsRivals`: the history has the requests for the hold's key, so a prompt
-   * handover is not needed as a sign of a rival.
+   * A hold has ended. `showsRivals`: the history has the requests for the hold's key, so a rival
+   * can be seen directly. Otherwise a handover has to do, in which another copy takes the key right
+   * after its release (see `waitedFor`).
    */
   closed(hold: Hold, hasEnoughServers: boolean, showsRivals: boolean): void {
     this.#leftKeys.delete(hold.key);
@@ -154,8 +172,9 @@ export class FaultOnWork {
     // Only an `exit` proves that a program had worked until then.
     if (hold.end !== 'exit') return;
     this.#hitJobs.add(hold.contender);
-    const couldAdmit = hold.endAt > provedAt && (hasEnoughServers || !this.#silencesServer);
-    if (couldAdmit && !(this.#needsRival && showsRivals)) this.#leftKeys.add(hold.key);
+    const couldAdmitRival = hold.endAt > provedAt && (hasEnoughServers || !this.#silencesServer);
+    const acceptsHandover = !(this.#needsRival && showsRivals);
+    if (couldAdmitRival && acceptsHandover) this.#leftKeys.add(hold.key);
     this.#isTested ||= !this.#needsRival && this.#newWork.wasTakenDuring(hold);
   }
 

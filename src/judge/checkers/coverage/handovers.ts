@@ -22,7 +22,8 @@ export interface KeyHolders {
 }
 
 /**
- * Whether the next holder came so soon, for the length of the hold, that it must have been waiting.
+ * Whether the next holder came so soon that it must have been waiting: within half the length of
+ * the previous hold.
  */
 export const isPromptHandover = (enterAt: Nanos, exitAt: Nanos, nextEnterAt: Nanos): boolean =>
   nextEnterAt - exitAt < (exitAt - enterAt) / 2;
@@ -39,8 +40,9 @@ export class Handovers {
   mostShared: KeyHolders | undefined;
 
   /**
-   * The number of holds that another copy waited for. Timers may follow each other by chance. So if
-   * no copy has held a key twice, at least half of the handovers must be prompt for any to count.
+   * The number of holds (stays in the critical section) that another copy waited for. If no copy
+   * has held a key twice, the copies may run on timers that follow each other by chance. Then at
+   * least half of the handovers must be prompt for any to count.
    */
   get contended(): number {
     return this.#hasRepeats || 2 * this.#promptCount >= this.#handoverCount ? this.#promptCount : 0;
@@ -66,6 +68,8 @@ export class Handovers {
     const holders = this.#keys.get(key) ?? { key, copies: new Set(), holds: 0, last: undefined };
     const { last, copies } = holders;
     const isHandover = last !== undefined && last.copy !== copy;
+    // A copy that enters before the previous holder's exit is recorded has also wanted the key
+    // meanwhile.
     const isPrompt =
       isHandover && (last.exitAt === undefined || isPromptHandover(last.enterAt, last.exitAt, at));
     if (isHandover) this.#handoverCount += 1;

@@ -3,7 +3,9 @@
  * period has tested the lock only if one copy (instance) of the scheduler began the work, and a
  * second copy wanted it too. That copy either entered as well, or was refused.
  *
- * A self-driven program reports no refusals, so any request that it sends to the servers counts.
+ * A self-driven program takes the lock by itself, and reports only when it begins and ends its
+ * work. Its refusals are unknown, so any request that it sends to the servers counts as wanting the
+ * work.
  */
 import type { RunPeriods } from '../../../history/run-periods.ts';
 import type { HistoryEvent } from '../../../model/event.ts';
@@ -30,7 +32,10 @@ export class LateCopies {
     this.#byPeriod.set(number, period);
   }
 
-  /** The contender that this event shows to want the work, if any. */
+  /**
+   * Who this event shows to want the work, if anybody. The name may be that of a thread, such as
+   * `c1/2` in the copy `c1`.
+   */
   #askerOf(event: HistoryEvent): string | undefined {
     if (event.type === 'request') return this.#isSelfDriven ? event.by : undefined;
     return event.type === 'enter' || (event.type === 'fail' && event.f === 'acquire')

@@ -19,7 +19,8 @@ export const whyLateGrantIsUntested = ({
   lock: { lease = NEVER },
 }: RunState): string | undefined => {
   if (faults.all.some(({ kind }) => effectsOf(kind).killsContender)) return undefined;
-  // The requests that created a key with an expiry while replies were held back.
+  // The requests that created a key with an expiry while replies were held back. An entry is a key
+  // as it was stored on a server, and `exchange` is the request that created it, with its reply.
   const withheld = entries.all.flatMap(({ created: { exchange, what, ttl, line, at } }) => {
     const isWithheld =
       what === 'created' &&
@@ -36,6 +37,7 @@ export const whyLateGrantIsUntested = ({
     const closed = traffic
       .connectionsOf(by, at, NEVER)
       .find((event) => event.connection === connection && event.state === 'closed');
+    // The client closed its connection without the reply, but had waited for longer than a lease.
     if (!reply && closed && closed.at - at > lease) {
       return `${by} gave up waiting for its grant after ${span(at, closed.at)}, before a rival had the key. That is longer than its lease, so nothing shows whether it would use a late grant. Run it again, or give the client a timeout below the lease.`;
     }

@@ -51,11 +51,16 @@ export class LockCoverage implements CoverageRule {
   readonly #faults = new Map<FaultSpan, FaultOnLock>();
   /** The faults for which it is still open whether they test the lock. */
   #unsettledFaults: readonly FaultOnLock[] = [];
+  /** Decides whether other holders were in the way of an attempt. */
   readonly #contention: Contention;
+  /** Demands that a semaphore was full, and that a read-write lock had readers and writers. */
   readonly #contractUse: ContractUse;
   readonly #sharedReads = new SharedReads();
+  /** Finds holders that worked past the end of their lease. */
   readonly #outlivedLeases: OutlivedLeases;
+  /** Finds holders that left because a slow machine made their renewal time out. */
   readonly #spoiledRenewals: SpoiledRenewals;
+  /** Finds holders that left before a restarted cluster was seen to be ready. */
   readonly #unreadyServers = new UnreadyServers();
   /**
    * Steps before which the lock refused every acquire, so that their faults could hit no live lock.
@@ -72,6 +77,10 @@ export class LockCoverage implements CoverageRule {
     this.#spoiledRenewals = new SpoiledRenewals(run);
   }
 
+  /**
+   * `opened` and `closed` are about holds. An operation ends with `ok`, `fail` or `info` (outcome
+   * unknown).
+   */
   readonly on: Handlers = {
     closed: (hold, line) => {
       this.#contention.closed(hold);
@@ -138,15 +147,12 @@ export class LockCoverage implements CoverageRule {
   }
 
   #answered(event: Outcome): void {
+    // The acquire that this event answers.
     const { endedOperation } = this.#run.holds;
     const isContended = this.#countAttempt(endedOperation);
-    // A grant beside other holders tests nothing while the contract has room for it.
-    if (
-      this.#unsettledFaults.length === 0 ||
-      (event.type === 'ok' && !isContended && !hasOneHolder(this.#run.contract))
-    ) {
-      return;
-    }
+    if (this.#unsettledFaults.length === 0) return;
+    // A semaphore or a read-write lock that grants a place while it has room has not been tested.
+    if (event.type === 'ok' && !isContended && !hasOneHolder(this.#run.contract)) return;
     const since = endedOperation?.event.at ?? event.at;
     for (const fault of this.#unsettledFaults) {
       fault.noteAttempt(this.#withRefusedStatement(event, since), since);
@@ -155,9 +161,9 @@ export class LockCoverage implements CoverageRule {
   }
 
   /**
-   * Adds the refusal that the reply to a SQL statement shows, if the attempt has no recorded
-   * answers. By the server's clock a row may look free, while a lock that goes by its clients'
-   * clocks is still refused.
+   * For a lease that is stored in a PostgreSQL row: adds the refusal that the reply to a SQL
+   * statement shows. The test records no answer if the row looks free by the server's clock. But a
+   * lock that uses its clients' clocks may still be refused then.
    */
   #withRefusedStatement(event: Outcome, since: Nanos): Outcome {
     if (
@@ -199,9 +205,13 @@ export class LockCoverage implements CoverageRule {
       fault.noteUse(request.writer, request.at);
     }
     this.#faults.set(span, fault);
-    if (begin.unseen && (hasOneHolder(begin.contract) || begin.topology === 'other')) {
-      // The lock is not visible on its servers. Nothing shows which server granted a later lock, so
-      // later holds say nothing about a fault before which the lock was refused.
+    // `unseen` is also set for a key with several holders, which a server of a known protocol still
+    // shows.
+    const isInvisibleOnServers =
+      begin.unseen && (hasOneHolder(begin.contract) || begin.topology === 'other');
+    if (isInvisibleOnServers) {
+      // Nothing shows which server granted a later lock. So if the lock was refused before the
+      // fault, later holds say nothing about that fault.
       if (this.#refusedSteps.has(event.step)) return;
       this.#unreadyServers.injected(span, unfinished.holds);
     }
@@ -218,10 +228,11 @@ export class LockCoverage implements CoverageRule {
     { fault, met, bystanders, tested, unchallenged }: FaultOnLock,
     before: readonly CheckResult[],
   ): string | undefined {
+    // A fault cannot meet a lock that refuses everybody, so that is no gap.
     if (!met) return this.#hasRefusedStep ? undefined : unmetInWords(fault.words, bystanders);
     // A lock that lets nobody in, and an unproved fault, are reported elsewhere.
     if (hasCheckFailed(before, 'liveness') || !Number.isFinite(fault.provedAt)) return undefined;
-    // A holder may die at once, before any rival has asked.
+    // After a SIGTERM, a holder may die at once, before any rival has asked.
     if (effectsOf(fault.kind).terminates) return undefined;
     const early = this.#unreadyServers.releasedEarly(fault);
     if (early !== undefined) return unreadyInWords(fault.words, early);
@@ -245,6 +256,7 @@ export class LockCoverage implements CoverageRule {
     if (grants.length === 0) {
       return "Nobody was ever granted the lock, so nothing was tested. Run `baseline`, and read `logs` in the run's folder.";
     }
+    // A holder that left when a fault threatened its lock has passed the test without any rival.
     if (
       this.#contendedCount > 0 ||
       [...this.#faults.values()].some(({ leftInTime }) => leftInTime)
@@ -258,6 +270,7 @@ export class LockCoverage implements CoverageRule {
   }
 
   assess(faults: FaultCoverage, before: readonly CheckResult[]): Assessment {
+    // Holders that worked on without their lock, although no rival happened to enter.
     const losses = [
       ...unmetLossesOfGrants(this.#run, before),
       ...this.#outlivedLeases.findings(before),
@@ -314,7 +327,11 @@ const isLive = (
   { releasedAt, firstLeaseEnd, leaseEnd, hold }: Grant,
   at: Nanos,
   run: RunState,
-): boolean =>
-  releasedAt === undefined &&
-  leaseEnd > at &&
-  !(firstLeaseEnd === NEVER && hold && (lossOf(hold, run)?.at ?? NEVER) <= at);
+): boolean => {
+  const isRunning = releasedAt === undefined && leaseEnd > at;
+  if (!isRunning) return false;
+  const hasLease = firstLeaseEnd !== NEVER;
+  if (hasLease || !hold) return true;
+  const isKeyGone = (lossOf(hold, run)?.at ?? NEVER) <= at;
+  return !isKeyGone;
+};

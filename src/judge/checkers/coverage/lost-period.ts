@@ -37,8 +37,10 @@ export class LostPeriod {
   }
 
   readonly on: Handlers = {
+    // A copy begins a job.
     enter: ({ at, writer }) => {
       const { begin, faults, traffic } = this.#run;
+      // Only a cut that the scenario depends on (`mustMeet`) matters.
       const isCut = faults.all.some(
         ({ kind, step }) => effectsOf(kind).cutsReplication && mustMeet(begin.coverage, step),
       );
@@ -54,19 +56,16 @@ export class LostPeriod {
       this.#isPromoted ||= what === 'promoted';
     },
     'fail acquire': ({ at }) => this.#noteAttempt(at),
-    // A program that runs by itself reports no refusal, and also sends requests as it starts. So
-    // only an acquire counts that comes when the test's delayed timer is due.
+    // A program that takes the lock by itself (`begin.work`) reports no refusals, so its attempts
+    // are read from its requests. It also sends requests as it starts. The test sets one copy's
+    // timer to fire in the middle of the period, so only an acquire at about that time counts.
     request: ({ at, shape }) => {
       if (!this.#run.begin.work || this.#period === undefined) return;
-      const delay =
+      const sinceTimer =
         at - this.#periods.startOf(this.#period) - nanos(lateTimerOf(this.#periods.period));
-      if (
-        delay >= 0 &&
-        delay < BUSY_DELAY &&
-        (this.#acquireShapes.length === 0 || this.#acquireShapes.includes(shape))
-      ) {
-        this.#noteAttempt(at);
-      }
+      const isTimerDue = sinceTimer >= 0 && sinceTimer < BUSY_DELAY;
+      const mayBeAcquire = this.#acquireShapes.length === 0 || this.#acquireShapes.includes(shape);
+      if (isTimerDue && mayBeAcquire) this.#noteAttempt(at);
     },
   };
 

@@ -1,21 +1,32 @@
 /**
- * Remembers when each copy (instance) of a queue worker last took a new job. work-coverage.ts uses
- * that as a sign of contention: a queue prefers released jobs to new ones, so a copy that took a
- * new job during another's hold would have taken the held job if its lock had been free.
+ * Finds evidence that a queue's lock on a job has kept other workers out. Workers do not report
+ * their attempts at the lock, so work-coverage.ts has to infer that they competed for it.
+ *
+ * A queue hands out a job whose lock is free before it hands out a new one. Suppose that worker c1
+ * is doing job 7, and c2 takes the new job 8 meanwhile. Then c2 was looking for work, and would
+ * have got job 7 if its lock had failed.
+ *
+ * A `Hold` is the time for which one worker has one job. Its `contender` is a name such as
+ * `c1/job-7`, and `processOf` gives the worker, `c1`.
  */
 import type { Hold } from '../../../history/holds.ts';
 import { processOf } from '../../../model/life.ts';
 import type { Nanos } from '../../../model/time.ts';
 
 export class NewWork {
-  readonly #takenAt = new Map<string, Nanos>();
+  /** By worker: when it last began a new job. */
+  readonly #lastNewJobAt = new Map<string, Nanos>();
 
+  /** Records that a worker has begun a new job with this hold. */
   taken({ contender, enterAt }: Hold): void {
-    this.#takenAt.set(processOf(contender), enterAt);
+    this.#lastNewJobAt.set(processOf(contender), enterAt);
   }
 
-  /** Whether another copy took new work during this hold. Call it when the hold has just ended. */
+  /**
+   * Whether another worker began a new job during this hold. Call it when the hold has just ended.
+   */
   wasTakenDuring({ contender, enterAt }: Hold): boolean {
-    return [...this.#takenAt].some(([copy, at]) => copy !== processOf(contender) && at > enterAt);
+    const holder = processOf(contender);
+    return [...this.#lastNewJobAt].some(([worker, at]) => worker !== holder && at > enterAt);
   }
 }

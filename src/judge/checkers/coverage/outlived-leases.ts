@@ -35,6 +35,7 @@ export class OutlivedLeases {
   constructor(run: RunState) {
     const { longWork, ttl = 0, expectation, reference } = run.begin;
     this.#run = run;
+    // `reference` is what the same scenario expects of the built-in lock of the same kind.
     const mustLeaveInTime = reference !== undefined && isAvoidableOverrun(reference.expectation);
     this.#isLongWork = longWork === true;
     this.#appliesToRun = (this.#isLongWork || mustLeaveInTime) && !allowsOverrun(expectation);
@@ -44,26 +45,35 @@ export class OutlivedLeases {
     );
   }
 
+  /**
+   * Call it when a hold (a stay in the critical section) has ended. `certainAt` is the last moment
+   * at which the holder was provably inside.
+   */
   closed(hold: Hold, line: number): void {
-    const { grant, certainAt, endAt, leaseEnd } = hold;
+    const { grant, certainAt, endAt, leaseEnd: leaseEndReadAtExit } = hold;
+    // If a rival is inside, the check `mutual-exclusion` reports the overlap.
     if (!this.#appliesToRun || !grant || this.#run.holds.rivalsOf(hold).length > 0) return;
-    if (leaseEnd !== undefined) {
-      if (leaseEnd < endAt) {
-        this.#reportOutlived(hold, line, { from: leaseEnd, to: endAt }, 'at least ');
+    if (leaseEndReadAtExit !== undefined) {
+      if (leaseEndReadAtExit < endAt) {
+        this.#reportOutlived(hold, line, { from: leaseEndReadAtExit, to: endAt }, 'at least ');
       }
       return;
     }
-    const end = Math.max(possibleLeaseEnd(grant, certainAt), lastSeenAlive(hold, this.#run));
-    if (
+    // A lock may renew its lease without reporting it, so the lease lasted at least until its key
+    // was last seen.
+    const estimatedEnd = Math.max(
+      possibleLeaseEnd(grant, certainAt),
+      lastSeenAlive(hold, this.#run),
+    );
+    // The lock reported a loss, but the key had not vanished, and its lease had long to run.
+    const wasStoppedEarly =
       this.#isLongWork &&
       hold.lossReported &&
       !earlyLossOf(hold, this.#run) &&
-      end - endAt > this.#tolerance
-    ) {
-      this.#reportStoppedEarly(hold, line);
-    }
-    if (certainAt - end > this.#tolerance) {
-      this.#reportOutlived(hold, line, { from: end, to: certainAt });
+      estimatedEnd - endAt > this.#tolerance;
+    if (wasStoppedEarly) this.#reportStoppedEarly(hold, line);
+    if (certainAt - estimatedEnd > this.#tolerance) {
+      this.#reportOutlived(hold, line, { from: estimatedEnd, to: certainAt });
     }
   }
 
@@ -106,7 +116,9 @@ export class OutlivedLeases {
   }
 }
 
-/** Whether our own lock outlives its lease in this scenario, although a better lock would not. */
+/**
+ * Whether the built-in lock outlives its lease in this scenario, although a better lock would not.
+ */
 const isAvoidableOverrun = (expectation: Expectation): boolean =>
   expectation.kind === 'violations' &&
   expectation.avoidable === true &&
@@ -114,7 +126,8 @@ const isAvoidableOverrun = (expectation: Expectation): boolean =>
 
 /**
  * Whether the run may have an overrun: a second holder that enters after the first one's lease has
- * ended.
+ * ended. The scenario may allow any outcome or that violation, or the user may have `accepted` it
+ * as a known failure. A violation without a class stands for every kind of overlap.
  */
 export const allowsOverrun = (expectation: Expectation): boolean =>
   expectation.kind === 'any' ||

@@ -29,7 +29,9 @@ export class PeriodCoverage implements CoverageRule {
   readonly target = 'a job';
   readonly on: Handlers;
   readonly #run: RunState;
+  /** Counts the periods in which a second copy wanted work that another had begun. */
   readonly #lateCopies: LateCopies;
+  /** Checks that a copy asked the new primary in the period whose lock a failover lost. */
   readonly #lostPeriod: LostPeriod;
   readonly #periods: RunPeriods;
   #attempts = 0;
@@ -37,7 +39,9 @@ export class PeriodCoverage implements CoverageRule {
   constructor(run: RunState, periods: RunPeriods) {
     this.#run = run;
     this.#periods = periods;
-    this.#lateCopies = new LateCopies(periods, run.begin.work === true);
+    // Such programs take the lock by themselves, and do not report their attempts.
+    const isSelfDriven = run.begin.work === true;
+    this.#lateCopies = new LateCopies(periods, isSelfDriven);
     this.#lostPeriod = new LostPeriod(run, periods);
     this.on = inOrder(this.#lostPeriod.on, {
       enter: (event) => this.#lateCopies.see(event),
@@ -49,7 +53,10 @@ export class PeriodCoverage implements CoverageRule {
     });
   }
 
-  /** A job began while the fault acted, or earlier in the period in which it came. */
+  /**
+   * Whether a job began while the fault acted, or earlier in the period in which the fault came.
+   * Each job is one of the run's `holds`.
+   */
   #hasMetWork({ injectAt, healAt }: FaultSpan): boolean {
     const from = Math.min(
       this.#periods.startOf(this.#periods.numberAt(injectAt)),
@@ -59,9 +66,10 @@ export class PeriodCoverage implements CoverageRule {
   }
 
   /**
-   * The earliest time at which the job of the period around `at` can have begun. An application's
-   * timer need not follow the calendar, and it stands still while an earlier fault holds its copy
-   * back.
+   * The earliest time at which the job of the period around `at` can have begun. The timer of a
+   * user's application need not follow the calendar, so its period may have begun a whole period
+   * earlier. That timer also stands still while a fault holds its copy back. For all other
+   * programs, the calendar decides.
    */
   #scheduledSince(at: Nanos): Nanos {
     const { begin, faults } = this.#run;
@@ -76,10 +84,12 @@ export class PeriodCoverage implements CoverageRule {
     if (!this.#hasMetWork(fault)) {
       return { met: false, gap: `"${fault.words}" came in a period without work.` };
     }
+    // The test may see a killed copy abandon its work before it sees the death.
     const wasKilled = ({ end, abandoned }: Hold): boolean =>
       end === 'death' || abandoned === 'killed';
-    const hasMissed = effectsOf(fault.kind).killsContender && !this.#run.holds.all.some(wasKilled);
-    if (hasMissed) {
+    const killedNoWorker =
+      effectsOf(fault.kind).killsContender && !this.#run.holds.all.some(wasKilled);
+    if (killedNoWorker) {
       return {
         met: true,
         gap: `"${fault.words}" came while no copy was working: is the work too short?`,

@@ -31,20 +31,25 @@ export class ServiceKeys {
   /** By the id of the request. */
   readonly #rivalRequests = new Map<number, RivalRequest>();
   readonly #contendedHolds = new Set<Hold>();
-  /** When the first request was sent that got a hold's key for another copy. */
+  /** For each hold whose key another copy has taken over: when that copy sent the request. */
   readonly #takenAt = new WeakMap<Hold, Nanos>();
 
   constructor(run: RunState) {
     this.#run = run;
   }
 
+  /** Call it for each request to a server. `by` is the copy that sent it. */
   requested({ id, by, keys = [], at }: EventOf<'request'>): void {
     const holds = keys.flatMap((key) => this.#run.holds.open(key));
     const hold = holds.find(({ contender }) => processOf(contender) !== by);
     if (hold) this.#rivalRequests.set(id, { hold, at });
   }
 
-  /** @returns the request, if it was a rival's and the hold still lasts */
+  /**
+   * Call it for each reply. One that answers no known request gets the id -1, which matches
+   * nothing.
+   * @returns the request, if it was a rival's and the hold still lasts
+   */
   answered({ request = -1, error, at }: EventOf<'reply'>): AnsweredRival | undefined {
     const rival = this.#rivalRequests.get(request);
     if (!rival || error || rival.hold.end !== 'open') return undefined;
@@ -52,6 +57,10 @@ export class ServiceKeys {
     return { ...rival, answeredAt: at };
   }
 
+  /**
+   * Call it for each change of a key on a server. If a rival's request created the held key, the
+   * holder had lost it.
+   */
   changed({ what, key, request = -1 }: EventOf<'change'>): void {
     const rival = this.#rivalRequests.get(request);
     // A lock that needs several servers is not granted by one of them.
@@ -76,6 +85,8 @@ export class ServiceKeys {
   get values(): Readonly<Record<string, number>> {
     const { begin, faults, holds } = this.#run;
     const { ttl } = begin;
+    // From the grant to the exit. 0 unless the hold ended regularly, and the servers showed a lease
+    // without renewals.
     const unrenewedLength = (hold: Hold): Nanos => {
       const lease = hold.end === 'exit' && !hold.abandoned ? leaseOf(hold, this.#run) : undefined;
       return lease?.renewals.length === 0 ? hold.certainAt - lease.grantedAt : 0;

@@ -22,12 +22,15 @@ export class SpoiledRenewals {
     this.#run = run;
   }
 
-  /** Call it with the outcome of each renewal. */
+  /**
+   * Call it with the outcome of each renewal. `writer` is the holder, and `answers` has the reply
+   * of each server.
+   */
   answered({ type, writer, answers = [] }: Outcome): void {
     const { faults, servers } = this.#run;
-    const hit = faults.all.flatMap((fault) => servers.hitBy(fault));
+    const faultyNodes = faults.all.flatMap((fault) => servers.hitBy(fault));
     const silent = answers.flatMap(({ node, said }) =>
-      said === 'timeout' && !hit.includes(node) ? [node] : [],
+      said === 'timeout' && !faultyNodes.includes(node) ? [node] : [],
     );
     this.#silentServersByHolder.set(writer, type === 'ok' ? [] : silent);
   }
@@ -37,22 +40,14 @@ export class SpoiledRenewals {
     const { begin, faults, servers } = this.#run;
     const silent = this.#silentServersByHolder.get(contender) ?? [];
     this.#silentServersByHolder.delete(contender);
+    if (silent.length === 0 || begin.asked?.question !== 'holder-cut-off') return;
     // In a cluster, a healthy server may be silent because of the others' fault, so only
     // independent servers count.
-    if (
-      silent.length === 0 ||
-      !servers.areIndependent ||
-      begin.asked?.question !== 'holder-cut-off'
-    ) {
-      return;
-    }
-    if (
-      !grant ||
-      endAt >= grant.leaseEnd ||
-      faults.disturbing(contender, 'links', enterAt, endAt).length === 0
-    ) {
-      return;
-    }
+    if (!servers.areIndependent) return;
+    // A holder that stayed until the end of its lease did not leave because of the timeout.
+    if (!grant || endAt >= grant.leaseEnd) return;
+    const wasCutOff = faults.disturbing(contender, 'links', enterAt, endAt).length > 0;
+    if (!wasCutOff) return;
     const text = `${contender} left after its renewal had timed out on ${list(silent)}, which had no fault. So the cut tested nothing. Run it again with --jobs 1, or raise the lock's timeout.`;
     this.gaps.push(gapAt([enterLine, line], text));
   }

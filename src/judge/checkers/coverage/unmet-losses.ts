@@ -4,7 +4,8 @@
  * The loss is called "unmet" because no rival met the holder.
  *
  * There is one function for locks whose grants are recorded, and one for programs that report only
- * their work. `before` is always the results of the other checks.
+ * their work. `before` is always the results of the other checks. A hold is one stay in the
+ * critical section, and `certainAt` is the last moment at which its holder was provably inside.
  */
 
 import { leaseOf } from '../../../history/held-key.ts';
@@ -43,11 +44,13 @@ const findingOf = (
 
 const lossOfGrant = (hold: Hold, run: RunState): LossFinding | undefined => {
   const { contender, key, grant, lossReported, endAt, certainAt, certainLine } = hold;
+  // Only a key that vanished while its lease was running.
   const loss = earlyLossOf(hold, run);
   if (!grant || !loss) return undefined;
   const hasLeftInTime = lossReported && endAt - loss.at <= TIME_TO_LEAVE;
-  // It may also have left and released the lock before the loss was recorded.
-  if (hasLeftInTime || certainLine < loss.line || certainAt < loss.at) return undefined;
+  // The missing key may also be the holder's own release.
+  const mayHaveLeftBefore = certainLine < loss.line || certainAt < loss.at;
+  if (hasLeftInTime || mayHaveLeftBefore) return undefined;
   const how = loss.promoted
     ? `${list(loss.without)} had become the primary without its key`
     : `its key was gone from ${list(loss.without)}`;
@@ -67,12 +70,15 @@ export const unmetLossesOfGrants = (
   before: readonly CheckResult[],
 ): readonly Finding[] => {
   const overlaps = findingsOf('mutual-exclusion', before);
+  // An overrun is an overlap after the lease had ended, and so is not due to a lost lock.
   if (
     allowsOverlaps(run.begin.expectation) ||
     overlaps.some((overlap) => overlap.counts && overlap.class !== 'overrun')
   ) {
     return [];
   }
+  // A hold that has met a rival is reported as an overlap. An overlap without a class is not
+  // certain, so it does not count here.
   const overlappingEnterLines = new Set(
     overlaps
       .filter(isOverlap)
@@ -95,15 +101,22 @@ const lossOfWork = (hold: Hold, run: RunState): Finding | undefined => {
   const loss = end === 'exit' && !hold.abandoned ? lossOf(hold, run) : undefined;
   // The line of its `exit` may be read after its own release, which is no loss.
   const isRelease = loss?.how === 'removed' && loss.entry?.ended?.by === processOf(contender);
+  // A key with several holders has no one owner, so its end need not be this holder's loss.
   const isShared = loss?.entry !== undefined && !hasOneHolder(run.contract);
-  if (!loss || isRelease || isShared || loss.at + ROUND_TRIP >= certainAt) return undefined;
-  if (!run.begin.witness) {
+  if (!loss || isRelease || isShared) return undefined;
+  const hasLeftAtOnce = loss.at + ROUND_TRIP >= certainAt;
+  if (hasLeftAtOnce) return undefined;
+  // For a service that is tested unchanged, the finding also says whether its lease ran out.
+  const isService = Boolean(run.begin.witness);
+  if (!isService) {
     const text = `${contender} lost the lock of ${key} while it worked: its key was gone after ${span(enterAt, loss.at)}. It worked for another ${span(loss.at, certainAt)}, and only luck kept everybody else out. Treat it as an overlap.`;
     return findingOf(hold, loss, text);
   }
   const grantedAt = leaseOf(hold, run)?.grantedAt ?? enterAt;
+  // `expired`: the server ended the lease. `lapsed`: a lease that only the lock knows had ended.
   const hasRunOut = loss.how === 'expired' || loss.how === 'lapsed';
   const text = `${contender} held ${key} for ${span(grantedAt, certainAt)}, and ${hasRunOut ? 'its lease ended' : 'its key was gone'} after ${span(grantedAt, loss.at)}. Only luck kept everybody else out.`;
+  // A pause of the holder's process excuses a lease that ran out.
   const why = hasRunOut ? pauseBehindOverrun(hold, run) : undefined;
   if (why !== undefined) return { ...findingOf(hold, loss, text), counts: false, why };
   return findingOf(
@@ -129,15 +142,15 @@ export const unmetLossesOfWork = (
 };
 
 /**
- * Whether the standstill lasted for most of the time in which a rival could have entered beside the
- * holder.
+ * Whether the standstill (a time in which nobody could get the lock) lasted for most of the time in
+ * which a rival could have entered beside the holder.
  */
 const isDuring = (loss: Finding, standstill: Finding): boolean => {
   const { from = 0, to = from } = loss;
   return 2 * (Math.min(to, standstill.to ?? 0) - Math.max(from, standstill.from ?? 0)) > to - from;
 };
 
-/** Whether the run allows overlaps without requiring one. */
+/** Whether the run allows overlaps during a running lease, without requiring any violation. */
 const allowsOverlaps = (expectation: Expectation): boolean =>
   expectation.kind === 'any' ||
   (expectation.kind === 'violations' &&

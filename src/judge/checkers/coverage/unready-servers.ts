@@ -21,7 +21,7 @@ interface HitHold {
   readonly hold: Hold;
   /** Since the latest change to the servers, the lock has refused another contender. */
   wasRefused: boolean;
-  /** When the next hold began. */
+  /** When the next hold began; `Infinity` until one does. */
   nextEnterAt: Nanos;
 }
 
@@ -30,7 +30,8 @@ export class UnreadyServers {
 
   /** `holds`: the holds that are open when the fault begins. */
   injected(fault: FaultSpan, holds: readonly Hold[]): void {
-    if (!effectsOf(fault.kind).losesKeys) return;
+    const killsServer = effectsOf(fault.kind).losesKeys;
+    if (!killsServer) return;
     for (const hold of holds) {
       this.#hitHolds.push({
         fault,
@@ -66,6 +67,7 @@ export class UnreadyServers {
    * any.
    */
   releasedEarly(fault: FaultSpan): string | undefined {
+    // A holder that left because its lock reported a loss was not released by the test.
     const isEarly = ({ hold, wasRefused, nextEnterAt }: HitHold): boolean =>
       hold.end === 'exit' &&
       !hold.lossReported &&

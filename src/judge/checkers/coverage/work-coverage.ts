@@ -47,8 +47,14 @@ export class WorkCoverage implements CoverageRule {
   /** Contenders whose programs the test has not started yet. */
   readonly #unstarted = new Set<string>();
   readonly #seenKeys = new Set<string>();
+  /** Finds keys that passed promptly from one copy to another. */
   readonly #handovers = new Handovers();
+  /**
+   * Finds requests for a held key. Only for a service that is tested unchanged, which
+   * `begin.witness` marks.
+   */
   readonly #serviceKeys: ServiceKeys | undefined;
+  /** Demands that a semaphore was full, and that a read-write lock had readers and writers. */
   readonly #contractUse: ContractUse;
   #finishedHoldCount = 0;
   /** Holds during which another copy took new work. */
@@ -64,7 +70,8 @@ export class WorkCoverage implements CoverageRule {
     opened: (hold) => this.#opened(hold),
     closed: (hold) => this.#closed(hold),
     enter: (event) => {
-      if (this.#handovers.entered(event)) {
+      const hadWaited = this.#handovers.entered(event);
+      if (hadWaited) {
         for (const fault of this.#faults) fault.waitedFor(event.key);
       }
     },
@@ -78,11 +85,17 @@ export class WorkCoverage implements CoverageRule {
     },
     change: (event) => this.#serviceKeys?.changed(event),
     fault: (event) => this.#fault(event),
+    // A gate is where the test holds a contender back before it starts its program.
     gate: ({ writer, state, at }) => {
       if (state === 'waiting') this.#unstarted.add(writer);
       else this.#started(writer, at);
     },
   };
+
+  /** Each copy decides which key it locks. Otherwise a queue is taken to hand out the jobs. */
+  get #copiesChooseKeys(): boolean {
+    return this.#run.begin.lockPer === 'key';
+  }
 
   #started(contender: string, at: Nanos): void {
     this.#unstarted.delete(contender);
@@ -93,26 +106,25 @@ export class WorkCoverage implements CoverageRule {
     this.#contractUse.opened(hold);
     for (const fault of this.#faults) fault.opened(hold);
     // Where copies choose their keys, new work is no evidence.
-    const isNew = this.#run.begin.lockPer !== 'key' && !this.#seenKeys.has(hold.key);
+    const isNew = !this.#copiesChooseKeys && !this.#seenKeys.has(hold.key);
     if (isNew) {
       this.#seenKeys.add(hold.key);
       this.#newWork.taken(hold);
     }
-    // A copy that takes over work under way has tested its lock too. Where copies choose their
-    // keys, any grant shows that the servers answer.
+    // A fault needs evidence that the servers were granting locks. Besides a new job, that is the
+    // takeover of a job that another copy is still doing, or any grant where copies choose their
+    // keys.
     const isTakeover = this.#run.holds.rivalsOf(hold).length > 0;
-    if (isNew || isTakeover || this.#run.begin.lockPer === 'key') {
+    if (isNew || isTakeover || this.#copiesChooseKeys) {
       for (const fault of this.#faults) fault.tookNewWork(hold);
     }
   }
 
   #closed(hold: Hold): void {
     for (const fault of this.#faults) {
-      fault.closed(
-        hold,
-        this.#run.servers.enough,
-        this.#serviceKeys !== undefined && leaseOf(hold, this.#run) !== undefined,
-      );
+      // If the servers showed the hold's lease, the requests of rivals for its key are known too.
+      const showsRivals = this.#serviceKeys !== undefined && leaseOf(hold, this.#run) !== undefined;
+      fault.closed(hold, this.#run.servers.enough, showsRivals);
     }
     if (hold.end !== 'exit') return;
     this.#finishedHoldCount += 1;
@@ -129,7 +141,7 @@ export class WorkCoverage implements CoverageRule {
     this.#faults.push(
       new FaultOnWork(fault, {
         isOutage: begin.expectation.kind === 'unavailable',
-        needsRival: begin.witness !== undefined && begin.lockPer === 'key',
+        needsRival: begin.witness !== undefined && this.#copiesChooseKeys,
         hasEnoughServers: servers.enough,
         unstarted: this.#unstarted,
         isUnwatched,
@@ -143,7 +155,7 @@ export class WorkCoverage implements CoverageRule {
    * hold may be seen by several, so they are not added up.
    */
   get #contendedHoldCount(): number {
-    const besideNewWork = this.#run.begin.lockPer === 'key' ? 0 : this.#holdsBesideNewWork;
+    const besideNewWork = this.#copiesChooseKeys ? 0 : this.#holdsBesideNewWork;
     return Math.max(this.#handovers.contended, this.#serviceKeys?.contended ?? 0, besideNewWork);
   }
 
@@ -160,13 +172,15 @@ export class WorkCoverage implements CoverageRule {
     ) {
       return `Each copy took a key of its own, again and again: ${list(ownKeys)}. If they got the same request, that is probably a bug: the key must not depend on the process.`;
     }
-    return this.#run.begin.lockPer === 'key'
+    return this.#copiesChooseKeys
       ? 'No two copies ever wanted the same key, so nothing was tested. Let them work on fewer keys.'
       : 'Only one copy was at work at a time, and no two had the same lock, so nothing was tested.';
   }
 
   outcomeOf(span: FaultSpan, before: readonly CheckResult[]): FaultOutcome {
     const fault = this.#faults.find((candidate) => candidate.fault === span);
+    // A rival's request has tested the fault if the held key refused it, or if the run found an
+    // overlap.
     fault?.weighRivals(
       (rival) => hasCountingOverlap(before) || this.#serviceKeys?.wasKeptOut(rival) === true,
     );
@@ -176,6 +190,8 @@ export class WorkCoverage implements CoverageRule {
   #gaps(faults: FaultCoverage, before: readonly CheckResult[]): readonly CoverageGap[] {
     if (this.#finishedHoldCount === 0) return ['Nobody finished any work, so nothing was tested.'];
     if (this.#contendedHoldCount === 0) return [this.#uncontendedInWords()];
+    // A scenario may hold back the reply with a grant until its lease is over. The client must then
+    // have seen that reply, or have a timeout that rules it out.
     const lateGrant =
       this.#run.begin.witness && !hasCountingOverlap(before) && whyLateGrantIsUntested(this.#run);
     return [
@@ -187,11 +203,11 @@ export class WorkCoverage implements CoverageRule {
   }
 
   assess(faults: FaultCoverage, before: readonly CheckResult[]): Assessment {
+    // Holders that worked on without their lock, although no rival happened to enter.
     const losses = unmetLossesOfWork(this.#run, before);
-    const what =
-      this.#run.begin.lockPer === 'key'
-        ? 'holds that another copy waited for'
-        : 'holds while another copy took new work';
+    const what = this.#copiesChooseKeys
+      ? 'holds that another copy waited for'
+      : 'holds while another copy took new work';
     return {
       measured: {
         what,

@@ -5,7 +5,8 @@
  *
  * The main question is whether the earlier holder's lease can have ended (`overrun`), or was still
  * running (`split-brain`). If the test cannot watch the lease on the servers, it uses the length
- * that it measured before the run, `lock.session`.
+ * that it measured before the run, `lock.session`. That is an estimate, and `lock.earliestExpiry`
+ * is the shortest that the lease can be.
  */
 
 import type { FaultSpan } from '../../../history/fault-spans.ts';
@@ -38,6 +39,7 @@ const faultsLeavingStale = ({ contender, enterAt }: Hold, run: RunState): readon
   const { session } = run.lock;
   if (session === undefined) return [];
   const copy = processOf(contender);
+  // The copy stayed inside under the fault for long enough to miss a renewal.
   const workedThrough = ({ provedAt, healAt }: FaultSpan): boolean =>
     run.holds.all.some(
       (hold) =>
@@ -80,30 +82,34 @@ const followsLongWork = (
 
 /**
  * Whether the slow start of the application may explain the overlap. A job may have been locked
- * when it was queued, and have waited longer than its lease for a copy to start. If such jobs have
- * overlapped, their backlog gets one more lease.
+ * when it was queued, and have waited longer than its lease for a copy to start. That covers the
+ * holds before `readyAt`, when all copies had started. If one of those has overlapped, it also
+ * covers the backlog, for one more lease.
  */
 export const isOfSlowStart = (
   later: Hold,
   { readyAt, holds, lock: { session, earliestExpiry } }: RunState,
 ): boolean => {
   if (session === undefined || later.enterAt > readyAt + session) return false;
-  const isEarly = ({ enterAt }: Hold): boolean => enterAt > earliestExpiry && enterAt < readyAt;
-  const metHolder = ({ key, enterAt }: Hold): boolean =>
+  const beganDuringStart = ({ enterAt }: Hold): boolean =>
+    enterAt > earliestExpiry && enterAt < readyAt;
+  const enteredBesideHolder = ({ key, enterAt }: Hold): boolean =>
     holds.all.some((hold) => hold.key === key && hold.enterAt < enterAt && enterAt < hold.endAt);
-  return isEarly(later) || holds.all.filter(isEarly).some(metHolder);
+  return beganDuringStart(later) || holds.all.filter(beganDuringStart).some(enteredBesideHolder);
 };
 
 /**
- * Whether the test saw the lease of this hold on the servers. A leader's lease covers many holds,
- * so it does not count.
+ * Whether the test saw the lease of this hold on the servers. A leader's lease (the tenure `term`)
+ * covers many holds, so it does not count.
  */
 export const hasWatchedLease = (hold: Hold, run: RunState): boolean =>
   run.begin.application?.isLeaseSeen === true &&
   run.begin.foundLock?.tenure !== 'term' &&
   leaseOf(hold, run) !== undefined;
 
+/** `earlier` and `later` are the overlapping holds, in the order of their grants. */
 export const classOfApplication = (earlier: Hold, later: Hold, run: RunState): OverlapClass => {
+  // The recorded changes of the key decide. Everything below is inferred from times.
   if (hasWatchedLease(earlier, run)) return classOfService(earlier, later, run);
   if (isOfSlowStart(later, run) || followsLongWork(later, run)) return 'overrun';
   // A lock without a lease may have ended with its connection, between the grant and the work.
@@ -111,11 +117,15 @@ export const classOfApplication = (earlier: Hold, later: Hold, run: RunState): O
     return 'overrun';
   }
   if ([earlier, later].some((hold) => faultsLeavingStale(hold, run).length > 0)) return 'overrun';
+  // The general rule for a lock that no server shows goes by how long the holders were held up.
   const unseenClass = classOfUnseen(earlier, later, run);
-  // The earlier lease may have ended all the same. One experiment has shown that it is renewed,
-  // which does not prove that it always is. If it is not renewed, it counts from the claim of the
-  // job, which may come long before the work, so half of its length is enough. That shorter limit
-  // does not apply after a fault that takes locks away, which is then the likelier cause.
+  // Before the lock is blamed, ask whether the earlier lease was old enough to have ended anyway.
+  // - A lease that is renewed may end after `earliestExpiry`. One experiment has shown a renewal,
+  //   which does not prove that it always happens.
+  // - A lease that is not renewed may end after half its length. It counts from the claim of the
+  //   job, which may come long before the work.
+  // - After a fault that takes locks away, the longer limit applies, because that fault is the
+  //   likelier cause.
   const { session, renews, earliestExpiry } = run.lock;
   const mayBeTakenAway = run.faults
     .between(earlier.enterLine, later.enterLine)
@@ -137,20 +147,26 @@ export const excuseOfApplication = (
   run: RunState,
 ): string | undefined => {
   const { begin, lock } = run;
+  // The hold whose lease had ended, if the servers showed that.
   const late = hasWatchedLease(earlier, run) ? lateHoldOf([earlier, later], run) : undefined;
   if (!late && isOfSlowStart(later, run)) {
     return 'a lease may have ended while the copies were starting';
   }
-  // Where the watch shows whose lease had ended, a fault of the other copy explains nothing.
+  // If that hold is known, only the faults of its copy matter, from the start of its attempt (its
+  // turn) on.
   const holdUps = late
     ? run.faults
         .disturbing(processOf(late.contender), 'links', run.turns.of(late).from, later.enterAt)
         .filter(({ kind }) => effectsOf(kind).stallsHolder)
     : [...holdUpsOf(earlier, later, run), ...holdUpsAt(later, earlier.enterAt, run)];
+  // The test prolongs a hold if the work calls the test's HTTP endpoint. A lease that is not
+  // renewed may end meanwhile.
+  const canTestProlongHolds = begin.witness === 'work';
   const isKeptTooLong =
-    begin.witness === 'work' && !begin.longWork && !lock.renews && holdUps.length === 0;
+    canTestProlongHolds && !begin.longWork && !lock.renews && holdUps.length === 0;
   if (isKeptTooLong) {
     return `the test kept ${processOf(earlier.contender)} inside until its lease may have ended`;
   }
+  // A lock that renews its lease is still excused if its process was paused for long enough.
   return late && lock.renews ? excuseOfService(earlier, later, run) : undefined;
 };

@@ -25,47 +25,49 @@ const mayHaveDelayedGrant = (
   hold: Hold,
   run: RunState,
 ): boolean => {
-  if (
-    !effectsOf(kind).stallsHolder ||
-    hold.enterAt < healAt ||
-    hold.enterAt > healedAt + (healAt - injectAt)
-  ) {
-    return false;
-  }
+  if (!effectsOf(kind).stallsHolder) return false;
+  // The test begins to undo a fault at `healAt`, and has finished at `healedAt`.
+  const faultLength = healAt - injectAt;
+  if (hold.enterAt < healAt || hold.enterAt > healedAt + faultLength) return false;
   const copy = processOf(hold.contender);
-  const hadLock = run.holds.all.some(
+  const heldLockAtFault = run.holds.all.some(
     ({ contender, key, enterAt, endAt }) =>
       processOf(contender) === copy && key === hold.key && enterAt < injectAt && provedAt <= endAt,
   );
-  // A holder has no next grant on its way, unless a request for it is already waiting in a server.
+  // A copy that already held the lock had no further grant on its way, unless one of its requests
+  // was still unanswered when the fault began.
   return (
-    !hadLock ||
+    !heldLockAtFault ||
     run.traffic.sentBy(copy, 0, injectAt).some(({ reply }) => (reply?.at ?? NEVER) > injectAt)
   );
 };
 
 /**
- * The earliest time at which the lock can have been granted for this hold. The grant came with the
- * last reply to the holder's process, or before a delay that ended just before the hold began. Such
- * a delay is a fault, a pause of the process, or a pause of the test itself (the `conductor`), if
- * that records the holds from the application's calls.
+ * The earliest time at which the lock can have been granted for this hold. Normally the grant came
+ * with the last reply to the holder's process. But if a fault or a pause ended just before the hold
+ * began, the grant may be as old as the start of that delay. It is never older than the call of the
+ * lock.
  */
 export const earliestGrantOf = (hold: Hold, run: RunState): Nanos => {
   const { contender, enterAt, grant } = hold;
   const copy = processOf(contender);
+  // After a pause, a process gets as long again to enter, up to `BUSY_DELAY`.
   const precedesEntry = ({ from, to }: TimeSpan): boolean =>
     from < enterAt && enterAt < to + Math.min(to - from, BUSY_DELAY);
+  // If holds are calls to the test's own HTTP endpoint, a pause of the test (the `conductor`) also
+  // makes them begin late.
+  const isRecordedByTest = run.begin.witness === 'work';
   const pauses = [
     ...run.pauses.of(copy),
-    ...(run.begin.witness === 'work' ? run.pauses.of('conductor') : []),
+    ...(isRecordedByTest ? run.pauses.of('conductor') : []),
   ].filter(precedesEntry);
   const faults = faultsHoldingUp(copy, run).filter((fault) =>
     mayHaveDelayedGrant(fault, hold, run),
   );
-  const askedAt = grant?.askedAt ?? -NEVER;
+  const askedAt = grant?.askedAt ?? Number.NEGATIVE_INFINITY;
   const answeredAt = run.answeredBefore.get(hold) ?? enterAt;
   const earliest = Math.min(
-    // An attempt that got no reply has no grant, however long it took.
+    // A reply from before the call of the lock cannot have been the grant.
     answeredAt < askedAt ? enterAt : answeredAt,
     ...pauses.map(({ from }) => from),
     ...faults.map(({ injectAt }) => injectAt),

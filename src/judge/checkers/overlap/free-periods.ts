@@ -5,7 +5,8 @@
  *
  * Where the test watched the key, the record shows such an expired lease directly. Otherwise the
  * evidence is a free period: a whole lease in which nobody else had the lock, since the program
- * began to acquire it (`keylessSince`).
+ * began to acquire it (`keylessSince`, which is set only for a holder that entered without a
+ * running lease). A hold is one stay in the critical section, and a grant is a successful acquire.
  */
 
 import { leaseOf } from '../../../history/held-key.ts';
@@ -39,12 +40,16 @@ export const mayHaveHadLease = (hold: Hold, run: RunState): boolean =>
   undefined;
 
 /**
- * The time of this hold's grant, if a watch saw the grant and its expiry. A place in a queue is a
- * grant only once it is the first.
+ * The time of this hold's grant, if the test saw on the servers that its key was created and then
+ * ran out.
  */
 const expiredGrantOf = (hold: Hold, run: RunState): Nanos | undefined => {
+  // `entry` is the holder's key as a server stored it, from `entry.from` to `entry.to`. `expired`:
+  // the server ended it. `lapsed`: a lease that only the lock knows had ended.
   const { how, entry } = lossOf(hold, run) ?? {};
   if (!entry || (how !== 'expired' && how !== 'lapsed')) return undefined;
+  // A place in a queue is a grant only once it is the first. This one never was, if an older entry
+  // outlasted it.
   const wasBehind =
     entry.created.queued &&
     run.entries
@@ -75,6 +80,9 @@ const lastFreePeriodStart = (
   return enterAt - freeSince > length - CLOCK_ERROR ? freeSince : periodStart;
 };
 
-/** The end of this lease, as of `moment`. */
+/**
+ * When this grant ended, by its release or by the end of its lease. Extensions after `moment` do
+ * not count.
+ */
 const endOf = (grant: Grant, moment: Nanos): Nanos =>
   Math.min(possibleLeaseEnd(grant, moment), grant.releaseInvokedAt ?? NEVER);

@@ -6,6 +6,8 @@
  * - `undetermined`: the history allows both readings.
  *
  * `earlier` and `later` are the two holds (stays in the critical section), and a copy is a process.
+ * A fault is injected by the test, while a pause is any time in which a process was seen not to
+ * run. `renewalInterval` is a third of a lease: a longer delay can cost a renewal.
  */
 import { longestOf } from '../../../history/fault-spans.ts';
 import { lastSightingOf, leaseOf } from '../../../history/held-key.ts';
@@ -19,12 +21,7 @@ import { leastRemaining, ROUND_TRIP, renewalInterval } from '../../../model/tole
 import { faultsHoldingUp, serverFreezes } from '../hold-ups.ts';
 import { earliestGrantOf } from './earliest-grant.ts';
 
-/**
- * For a self-driven program, which reports only when it enters and leaves. Most such programs renew
- * their lease at half time. So the lease ends during a pause or fault of about that length, or if
- * it is not renewed. If the later holder was delayed for most of a lease before it entered, it may
- * have been granted the lock first.
- */
+/** For a program that takes its lock by itself, and reports only when it enters and leaves. */
 export const classOfSelfDriven = (earlier: Hold, later: Hold, run: RunState): OverlapClass => {
   const { lease = Number.POSITIVE_INFINITY } = run.lock;
   const earlierCopy = processOf(earlier.contender);
@@ -34,11 +31,15 @@ export const classOfSelfDriven = (earlier: Hold, later: Hold, run: RunState): Ov
     longestOf(faultsHoldingUp(laterCopy, run), ...leaseBeforeEntry),
     run.pauses.longest(laterCopy, ...leaseBeforeEntry),
   );
+  // A holder that was delayed for most of a lease before it entered may have been granted the lock
+  // first.
   if (laterDelayedFor > lease - renewalInterval(lease)) return 'undetermined';
   const betweenEntries = [earlier.enterAt, later.enterAt] as const;
+  // A fault kept the earlier holder from renewing.
   if (longestOf(faultsHoldingUp(earlierCopy, run), ...betweenEntries) > renewalInterval(lease)) {
     return 'overrun';
   }
+  // A pause may have done the same, or the lock may have failed.
   if (run.pauses.longest(earlierCopy, ...betweenEntries) > renewalInterval(lease)) {
     return 'undetermined';
   }
@@ -52,12 +53,15 @@ export const classOfSelfDriven = (earlier: Hold, later: Hold, run: RunState): Ov
 const hasRunOut = (hold: Hold, later: Hold, run: RunState): boolean => {
   const { lock, faults, begin } = run;
   const { enterAt, enterLine } = hold;
+  // The best evidence first: the expiry at the last reading of the key, then its recorded changes.
+  // If the key is unknown (`unwatched`), one lease from the start of the hold is assumed.
   const end =
     lastSightingOf(hold)?.expiry ??
     leaseOf(hold, run)?.end ??
     (begin.unwatched
       ? enterAt + (lock.lease ?? Number.POSITIVE_INFINITY)
       : Number.POSITIVE_INFINITY);
+  // A lease is seen up to a round trip late. Only faults of servers have `nodes`.
   return (
     end - ROUND_TRIP <= later.enterAt &&
     !faults.between(enterLine, later.enterLine).some(({ nodes }) => nodes.length > 0)
@@ -76,6 +80,8 @@ export const mayHaveExpired = (age: Nanos, timeout: Nanos): boolean =>
  * or worked for long without renewing it.
  */
 export const classOfUnseen = (earlier: Hold, later: Hold, run: RunState): OverlapClass => {
+  // `timeout` is the lease as it was measured before the run. It is an estimate, and
+  // `earliestExpiry` is the shortest that the lease can be.
   const { session: timeout = Number.POSITIVE_INFINITY, renews, earliestExpiry } = run.lock;
   const earlierCopy = processOf(earlier.contender);
   const betweenEntries = [earlier.enterAt, later.enterAt] as const;
@@ -91,8 +97,11 @@ export const classOfUnseen = (earlier: Hold, later: Hold, run: RunState): Overla
     return 'undetermined';
   }
   if (!renews && later.enterAt - earlier.enterAt > earliestExpiry) return 'overrun';
-  // Either holder may have entered on an old grant. A lock that renews does so from the start of
-  // the hold, but its session may be older than its grant.
+  // A grant may be much older than its hold, as when its reply was delayed, and so may have expired
+  // unnoticed.
+  // - A lock that renews is safe from the start of its hold on, so each grant only had to last
+  //   until then. Its session may be older than the grant, so only half of the timeout is certain.
+  // - Without renewals, both grants had to last until the later holder entered.
   const lifetime = renews ? Math.min(earliestExpiry, leastRemaining(timeout)) : earliestExpiry;
   const mayBeStale = (hold: Hold): boolean =>
     (renews ? hold : later).enterAt - earliestGrantOf(hold, run) > lifetime;

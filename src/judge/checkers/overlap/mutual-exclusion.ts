@@ -88,15 +88,21 @@ export class MutualExclusion implements Checker {
    * stands for.
    */
   #judge(pair: HoldPair, crowd?: Crowd): void {
+    // The holds of a service may be read from its log, where a late line can feign an overlap. Such
+    // pairs are dropped.
     if (!isWitnessed(pair, this.#run)) return;
+    // `inside` entered first, but `earlier` was granted the lock first. They differ if a holder was
+    // delayed between its grant and its entry.
     const { inside, entering } = pair;
     const [earlier, later] = inGrantOrder(inside, entering, this.#run);
     const kind = this.#kindOf(pair);
     const certain = kind !== 'indeterminate';
     const from = entering.enterAt;
+    // `certainAt` is the last moment at which a holder was provably inside.
     const to = Math.max(from, Math.min(inside.certainAt, entering.certainAt));
     const holds = [earlier, later] as const;
     const unfinished = this.#unfinishedHoldOf(holds);
+    // In words, if an idempotency key or a fencing token made the overlap harmless.
     const absorption = absorptionOf(holds, this.#run);
     const excuse =
       absorption ??
@@ -144,6 +150,8 @@ export class MutualExclusion implements Checker {
    * that exist at that moment, and no later ones.
    */
   #clockMovedDuring(holds: readonly Hold[], until: Nanos): boolean {
+    // When the holder asked for the lock. If that is not recorded, its key may be as old as a key
+    // can get without renewal.
     const askedAt = ({ grant, keylessSince, enterAt }: Hold): Nanos =>
       grant?.askedAt ?? keylessSince ?? enterAt - this.#run.lock.outlivesOwner;
     const since = Math.min(...holds.map(askedAt));
@@ -157,9 +165,14 @@ export class MutualExclusion implements Checker {
   }
 
   #kindOf(pair: HoldPair): OverlapKind {
-    return isLongEnough(pair, this.#run) ? this.#classOf(pair) : 'indeterminate';
+    const isCertain = isLongEnough(pair, this.#run);
+    return isCertain ? this.#classOf(pair) : 'indeterminate';
   }
 
+  /**
+   * Each kind of evidence has its own classifier: recorded grants, a lock that no server shows, or
+   * programs that report only their holds.
+   */
   #classOf({ inside, entering }: HoldPair): OverlapClass {
     return CLASSIFIERS[this.#run.lock.evidence](
       ...inGrantOrder(inside, entering, this.#run),
@@ -168,22 +181,24 @@ export class MutualExclusion implements Checker {
   }
 
   /**
-   * Whether an excused overlap makes the run inconclusive. It does not if the test itself must lead
-   * to it.
+   * Whether an excused overlap makes the run inconclusive. It does not if even a correct lock would
+   * show that overlap in this scenario.
    */
   #leavesDoubt(kind: OverlapKind, holds: readonly Hold[]): boolean {
-    // The scenario begins only once the application has started.
+    // Leases may run out while an application starts, and the scenario begins only afterwards
+    // (`readyAt`).
     if (
       holds.every((hold) => hold.enterAt < this.#run.readyAt) &&
       holds.some((hold) => isOfSlowStart(hold, this.#run))
     ) {
       return false;
     }
-    // A death is always recorded after the lock that it frees can be granted again.
+    // The test records a death late, when the lock may already have its next holder. So that
+    // apparent overlap is normal, unless the end of a hold is missing as well.
     if (kind === 'indeterminate' && holds.some(hasDied)) {
       return this.#unfinishedHoldOf(holds) !== undefined;
     }
-    // The same holds for the end of an instance that exits at SIGTERM.
+    // The end of an instance that exits at SIGTERM is recorded late too.
     if (
       kind === 'indeterminate' &&
       holds.some(({ contender, endAt }) => this.#run.faults.shutdownOf(processOf(contender), endAt))
@@ -224,6 +239,8 @@ export class MutualExclusion implements Checker {
 
   /** Why it is not certain that both were inside at once. */
   #excuseOfIndeterminate(holds: readonly [Hold, Hold]): string {
+    // Only a service has a witness, which is the source of its holds: its log, for example, or its
+    // calls to the test's HTTP endpoint (`work`).
     const { witness } = this.#run.begin;
     const isSelfDriven = this.#run.lock.evidence === 'self-driven';
     const unfinished = this.#unfinishedHoldOf(holds);
@@ -232,7 +249,8 @@ export class MutualExclusion implements Checker {
         ? `${unfinished.contender} never reported that it had finished`
         : `${unfinished.contender} entered in line ${unfinished.enterLine}, and no line says that it left or died: add that line if it was lost`;
     }
-    if (witness && holds.every(({ certainLine, endLine }) => certainLine === endLine)) {
+    const areBothEndsKnown = holds.every(({ certainLine, endLine }) => certainLine === endLine);
+    if (witness && areBothEndsKnown) {
       return 'it is so short that a late line could explain it';
     }
     if (holds.some(hasDied)) {
@@ -296,7 +314,8 @@ export class MutualExclusion implements Checker {
     const seen = OVERLAP_CLASSES.filter((name) => this.#countsByKind[name] > 0).map((name) =>
       countInWords(name, this.#countsByKind[name]),
     );
-    const overlong =
+    // The report then blames the busy machine for the inconclusive run.
+    const isDueToOverlongFault =
       this.#inconclusiveCount > 0 &&
       findings.every(({ from = 0 }) => this.#overlongFaultAt(from) !== undefined);
     return {
@@ -311,7 +330,7 @@ export class MutualExclusion implements Checker {
         ...this.#countsByKind,
         longestMillis: Math.round(this.#longestNanos / 1e6),
         ...(this.#absorbedCount > 0 && { absorbed: this.#absorbedCount }),
-        ...(overlong && { overlongFault: 1 }),
+        ...(isDueToOverlongFault && { overlongFault: 1 }),
       },
       findings,
     } as const;

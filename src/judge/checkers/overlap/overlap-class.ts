@@ -7,7 +7,9 @@
  * 4. `chained`: another contender had released or extended a holder's key (a "theft").
  * 5. `split-brain`: both leases were running, so the lock itself failed.
  *
- * This file handles locks whose grants are recorded. `CLASSIFIERS` passes the others on.
+ * This file handles locks whose grants (successful acquires) are recorded. A grant's attempt began
+ * at `invokeLine` of the history and succeeded at `okLine` and `okAt`. Its `token` is the value of
+ * its key. `CLASSIFIERS` passes the others on.
  */
 
 import { longestOf } from '../../../history/fault-spans.ts';
@@ -48,7 +50,8 @@ import { classOfService } from './service-overlaps.ts';
  */
 export const inGrantOrder = (one: Hold, other: Hold, run: RunState): readonly [Hold, Hold] => {
   // A program that entered only after its lease had expired was granted the lock first. One that
-  // never had a lease is the intruder, however long it had waited.
+  // never had a lease is the intruder, however long it had waited. `leaseBefore` finds such an
+  // expired lease, and the position 0 sorts its holder first.
   const position = (hold: Hold): number =>
     leaseBefore(hold, run) === undefined ? (hold.grant?.okLine ?? hold.enterLine) : 0;
   return position(one) <= position(other) ? [one, other] : [other, one];
@@ -60,7 +63,9 @@ type Classifier = (earlier: Hold, later: Hold, run: RunState) => OverlapClass;
 const classWithoutGrant: Classifier = (earlier, later, run) => {
   if (leaseBefore(earlier, run) !== undefined) return 'overrun';
   if (run.lock.lease === undefined) return 'split-brain';
-  // Without an earlier lease, the contender entered without a grant, or its server lost the key.
+  // `keylessSince` marks a holder that is known to have entered without a running lease. It had no
+  // expired one either, so it was never granted the lock, or its server lost the key. Without that
+  // mark, the grant may only be missing from the history.
   return earlier.keylessSince === undefined && later.keylessSince === undefined
     ? 'undetermined'
     : 'split-brain';
@@ -81,12 +86,17 @@ const classByGrants: Classifier = (earlierHold, laterHold, run) => {
   const possibleExtensions = earlier.extensions.filter((extension) =>
     mayHaveTakenEffect(extension, earlier, later, run),
   );
+  // Some locks end without a ttl on the server: by a lease that only the lock knows (a lapse), or
+  // with their session or connection.
   const lostAt = Math.min(
     lapseOf(earlierHold, run),
     run.lock.lease === undefined ? endWithoutLease(earlierHold, earlier, later, run) : NEVER,
   );
   // If both write the same value, the observed key may belong to the other.
   const aliveAt = earlier.token === later.token ? 0 : lastSeenAlive(earlierHold, run);
+  // The earlier lease is at its shortest if only confirmed extensions took effect, and its release
+  // did so when it was sent. It is at its longest if all extensions took effect, and the release
+  // only when it was confirmed.
   const shortest: LeaseCourse = {
     extensions: possibleExtensions.filter(({ confirmed }) => confirmed),
     aliveAt,
@@ -97,8 +107,9 @@ const classByGrants: Classifier = (earlierHold, laterHold, run) => {
     aliveAt,
     endedAt: Math.min(lostAt, earlier.releaseConfirmedAt),
   };
-  // A pause during acquire, or an unconfirmed extension or release, makes the class undetermined
-  // only if it would change the class.
+  // If a process was paused during its acquire, the moment of the grant is uncertain too. So the
+  // overlap is classified four times: for the earliest and the latest such moment, each with the
+  // shortest and the longest lease. The class is known only if all four agree.
   const [firstClass, ...otherClasses] = (['earliest', 'latest'] as const).flatMap((when) => {
     const decided = [
       { grant: earlier, ...decisionOf(earlier, when) },
@@ -114,6 +125,8 @@ const classByGrants: Classifier = (earlierHold, laterHold, run) => {
 /** For programs that run by themselves, and report only when they enter and leave. */
 const classWithoutAttempts: Classifier = (earlier, later, run) => {
   if (run.begin.application) return classOfApplication(earlier, later, run);
+  // Only a service that is tested unchanged has a witness, such as its log, from which its holds
+  // are read.
   if (run.begin.witness) return classOfService(earlier, later, run);
   return classOfSelfDriven(earlier, later, run);
 };
@@ -175,11 +188,12 @@ const classAsDecided = (
  * failed.
  */
 const endWithoutLease = (hold: Hold, earlier: Grant, later: Grant, run: RunState): Nanos => {
+  // `hiddenLease` is the lease in the key's value, which the server does not enforce.
   const { hiddenLease = NEVER, session } = run.lock;
   const closedAt = connectionEndOf(earlier, later, run);
   if (closedAt !== undefined) return Math.min(closedAt, later.okAt);
-  // If a fault came before the first observation, the grant of a session is the last sight of its
-  // key.
+  // When the earlier holder's key was last seen. A fault may come before the test first reads the
+  // key. For a lock with a session, the grant then counts as that sighting.
   const sighting = lastSightingOf(hold);
   const isSessionGrant = !sighting && session !== undefined && grantingNodes(earlier).length > 0;
   const seenAt = isSessionGrant ? earlier.okAt : sighting?.at;
@@ -189,10 +203,13 @@ const endWithoutLease = (hold: Hold, earlier: Grant, later: Grant, run: RunState
   if (leasedAt + nearlyAll(hiddenLease) <= later.okAt) {
     return Math.min(leasedAt + hiddenLease, later.okAt);
   }
+  // A key that was stolen, or that the servers may have lost, did not end legitimately.
   if (earlier.thefts.length > 0 || mayHaveForgotten(earlier.invokeLine, later.okLine, run)) {
     return NEVER;
   }
   const isLost = lossOf(hold, run) !== undefined;
+  // The key of a session has no expiry. A key with an expiry has ended legitimately if it is gone
+  // after a fault kept its holder from renewing it.
   const hasEnded =
     sighting?.expiry === undefined
       ? hasSessionEnded(earlier, later, { seenAt, isLost }, run)
@@ -215,6 +232,7 @@ export const connectionEndOf = (earlier: Grant, later: Grant, run: RunState): Na
   ) {
     return undefined;
   }
+  // The test's proxy (`TAP`) records a closed connection late, and later still if it was paused.
   const until =
     later.okAt + RECORDING_LAG + run.pauses.longest(TAP, earlier.start, later.okAt + RECORDING_LAG);
   return run.traffic.disconnectsOf(processOf(earlier.contender), earlier.start, until)[0];
@@ -222,7 +240,7 @@ export const connectionEndOf = (earlier: Grant, later: Grant, run: RunState): Na
 
 /**
  * Whether the earlier holder's session had ended before the later grant. `seenAt`: the last sight
- * of its key.
+ * of its key. `isLost`: the servers were seen without that key.
  */
 const hasSessionEnded = (
   earlier: Grant,
@@ -232,7 +250,7 @@ const hasSessionEnded = (
 ): boolean => {
   const { session = 0 } = run.lock;
   const isHit = didFaultHitHolder(earlier, later, run);
-  // No session ends so early by itself.
+  // Without a fault, no session ends within half of its length.
   if (!isHit && later.okAt - earlier.start <= leastRemaining(session)) return false;
   if (isLost) return true;
   // On a busy machine the next observation may come after the holder has left. Then the later grant
@@ -276,6 +294,8 @@ const mayHaveTakenEffect = (
   const nodes = grantingNodes(earlier);
   if (confirmed || nodes.length === 0) return true;
   const granted = grantingNodes(later);
+  // The nodes that granted the later lock no longer had the earlier key. In a consensus cluster,
+  // one grant speaks for all nodes.
   const nodesWithoutKey = (
     servers.isReplicatedQuorum && granted.length > 0 ? servers.nodes : granted
   ).filter(

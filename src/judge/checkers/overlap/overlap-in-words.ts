@@ -29,7 +29,11 @@ const WITHOUT_LEASE: Readonly<Partial<Record<OverlapKind | 'unfinished', string>
   'split-brain': 'both had been given the lock',
 };
 
-/** Undefined if the history has no grants, so that nothing is known about the leases. */
+/**
+ * The explanation after the colon. A hold is one stay in the critical section, and its `grant` is
+ * the acquire before it. Undefined if a `split-brain` has no recorded grants, so that nothing is
+ * known about the leases.
+ */
 const meaningOf = (
   kind: OverlapKind | 'unfinished',
   earlier: Hold,
@@ -41,6 +45,7 @@ const meaningOf = (
   }
   if (kind === 'split-brain') {
     if (!earlier.grant && !later.grant) return undefined;
+    // `keylessSince` is set for a holder that entered without a running lease.
     const intruder = holds.find(({ keylessSince }) => keylessSince !== undefined);
     if (intruder) return `${intruder.contender} had no key of its own`;
   }
@@ -71,7 +76,10 @@ export const forSpan = (from: Nanos, to: Nanos): string =>
 const nameOf = ({ contender, shared }: Hold, hasReader = false): string =>
   hasReader ? `${contender} (${shared ? 'reading' : 'writing'})` : contender;
 
-/** The sentence about a holder that entered a semaphore whose permits were all taken. */
+/**
+ * The sentence about a holder that entered a semaphore whose permits were all taken. The crowd has
+ * one pair for each holder that was already inside.
+ */
 export const crowdInWords = ({ permits, pairs }: Crowd, { key, contender }: Hold): string =>
   `${contender} entered ${keyInProse(key)} while ${list(pairs.map(({ inside }) => inside.contender))} were inside, and it has ${permits} permits.`;
 

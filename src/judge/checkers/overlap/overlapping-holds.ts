@@ -27,8 +27,9 @@ export interface Crowd {
 }
 
 /**
- * `holds` must be in the order in which they began. A broken lock may have millions of pairs, so
- * they are yielded and not collected.
+ * Yields each forbidden pair, or for a semaphore a `Crowd` for each holder too many. `holds` must
+ * be in the order in which they began. A broken lock may have millions of pairs, so they are
+ * yielded and not collected.
  */
 export function* overlapsAmong(
   holds: readonly Hold[],
@@ -36,48 +37,66 @@ export function* overlapsAmong(
 ): Generator<HoldPair | Crowd> {
   const openByKey = new Map<string, Hold[]>();
   for (const entering of holds) {
-    const open =
+    // The holds of this key that were still running when this one began. `open`: the hold never
+    // ended.
+    const stillInside =
       openByKey
         .get(entering.key)
         ?.filter(({ end, endLine }) => end === 'open' || endLine > entering.enterLine) ?? [];
+    // 1 for a mutex and for a read-write lock.
     const permits = permitsFor(contract, entering);
+    // For a semaphore, `blockersOf` is empty while a permit is free, and otherwise has all
+    // competing holders. Two holds conflict unless both are readers, or they are scheduled work of
+    // different periods.
     const rivals =
       permits > 1
-        ? blockersOf(contract, entering, open)
-        : open.filter((inside) => conflicts(inside, entering));
+        ? blockersOf(contract, entering, stillInside)
+        : stillInside.filter((inside) => conflicts(inside, entering));
     const pairs = rivals.map((inside) => ({ inside, entering }));
     if (permits === 1) yield* pairs;
     else if (pairs.length > 0) yield { permits, pairs };
-    openByKey.set(entering.key, [...open, entering]);
+    openByKey.set(entering.key, [...stillInside, entering]);
   }
 }
 
-/**
- * `indeterminate`: it is not certain that the holds overlapped. `undetermined`: they did, but the
- * class is not known.
- */
+/** How an overlap came about. `KINDS_BY_HARM` explains the values. */
 export type OverlapKind = OverlapClass | 'indeterminate';
 
-/** The most harmless first. */
+/** From the kind that says least against the lock to the kind that says most. */
 const KINDS_BY_HARM: readonly OverlapKind[] = [
+  // It is not certain that the holds overlapped at all.
   'indeterminate',
+  // The earlier holder worked on after its lease had ended.
   'overrun',
+  // A lease was already over when the lock reported it as granted.
   'expired-grant',
+  // The holds overlapped, and the history does not show why.
   'undetermined',
+  // Another contender had released or extended a holder's key.
   'chained',
+  // Both leases were running.
   'split-brain',
 ];
 
-/** Whether a server that granted the hold inside did not grant the entering one. */
+/**
+ * Whether `inside` got its permit from a server that did not grant `entering`, as from the old
+ * primary before a failover.
+ */
 const hasOtherGrantingNode = ({ inside, entering }: HoldPair): boolean => {
   const nodesOf = ({ grant }: Hold): string[] => (grant ? grantingNodes(grant) : []);
   return nodesOf(inside).some((node) => !nodesOf(entering).includes(node));
 };
 
 /**
- * The pair whose class stands for the whole crowd. With n holders too many, n holders must have
- * lost their permits, so the n-th most harmless pair decides. Among pairs of one kind, a hold that
- * another server granted comes first, and then the oldest hold, whose lease ends first.
+ * Chooses the one pair by which a crowd is judged, and gives the lock the benefit of the doubt.
+ *
+ * For example, a semaphore has 2 permits, and d enters while a, b and c are inside. That is two
+ * holders too many, so two of a, b and c must have lost their permits. Assume that these are the
+ * two with the most harmless explanation. The worse of those two decides. In the sorted list, it is
+ * followed by the `permits - 1` holders that kept their permits.
+ *
+ * Among pairs of one kind, a hold that another server granted is taken to have lost its permit
+ * first, and then the oldest hold, whose lease ends first.
  */
 export const decidingPair = (
   { permits, pairs }: Crowd,

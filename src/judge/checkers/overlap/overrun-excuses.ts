@@ -5,7 +5,8 @@
  * holder's process for as long as the holder was late.
  *
  * Each excuse needs evidence in the history, and covers only a limited time. The functions return
- * it as a phrase for the report, or undefined if it does not apply.
+ * it as a phrase for the report, or undefined if it does not apply. A hold is one stay in the
+ * critical section, and its `grant` is the successful acquire before it.
  */
 
 import type { Hold } from '../../../history/holds.ts';
@@ -41,12 +42,15 @@ interface Overrun {
 export const excuseOfOverrun = (earlier: Hold, later: Hold, run: RunState): string | undefined => {
   const overlong = overlongFaultExcuse(earlier, later.enterAt, run);
   if (overlong !== undefined) return overlong;
+  // A user's application has its own rules, and so has a service whose holds are read from a
+  // `witness` such as its log.
   if (run.begin.application) return excuseOfApplication(earlier, later, run);
   if (run.begin.witness) return excuseOfService(earlier, later, run);
   // A fault that held the holder up is what the scenario tests. For a program that runs by itself,
   // the classification has already ruled out a pause.
   if (run.lock.evidence === 'self-driven' || metFault(earlier, run)) return undefined;
-  // A hold ends when its holder reports the loss.
+  // A hold ends when its holder reports the loss, and the test reads that report up to
+  // `OUTPUT_DELAY` late. So a shorter overlap may not be real.
   if (
     earlier.lossReported &&
     earlier.certainAt - Math.max(earlier.enterAt, later.enterAt) < OUTPUT_DELAY
@@ -72,6 +76,7 @@ const overlongFaultExcuse = (
 ): string | undefined => {
   const { timeout } = lock;
   if (timeout === undefined) return undefined;
+  // The faults of the holder and its network links, since it asked for the lock.
   const during = faults.disturbing(contender, 'links', grant?.invokedAt ?? keylessSince ?? enterAt);
   return during.flatMap((fault) => overlongInWords(fault, timeout, until) ?? [])[0];
 };
@@ -83,10 +88,14 @@ const overlongFaultExcuse = (
 const overrunOf = (hold: Hold, later: Hold, run: RunState): Overrun => {
   const { grant, enterAt, certainAt } = hold;
   const { lease } = run.lock;
+  // `timedExpiryOf` is the end of a lease that no server shows, if its length was measured before
+  // the run.
   const lostAt = Math.min(later.grant?.okAt ?? later.enterAt, timedExpiryOf(hold, run));
   if (lease === undefined) {
     return { hold, leaseStart: grant?.okAt ?? enterAt, leaseEnd: lostAt, until: certainAt };
   }
+  // `lapseOf` is the end of a lease that only the lock knows. A holder without a grant entered
+  // after its lease had expired, and `leaseBefore` is the start of that lease.
   const leaseEnd = grant
     ? Math.min(grant.leaseEnd, lostAt, lapseOf(hold, run))
     : (leaseBefore(hold, run) ?? enterAt) + lease;
@@ -101,7 +110,10 @@ const overrunOf = (hold: Hold, later: Hold, run: RunState): Overrun => {
 /** All contenders use the same lock, so one extension shows that all of them renew. */
 const renews = ({ lock, turns }: RunState): boolean => lock.renews || turns.hasExtensions;
 
-/** How long a pause must be to explain that a holder was late by this much. */
+/**
+ * How long a pause must be to explain that a holder was late by this much. A lock without a ttl can
+ * end as soon as one heartbeat of its session is missed.
+ */
 const explainingPauseOf = (lateBy: Nanos, { lock: { lease, session } }: RunState): Nanos => {
   if (lease !== undefined) return lateBy;
   if (session !== undefined) return renewalInterval(session);
@@ -118,6 +130,8 @@ const slowMachineExcuse = (
 ): string | undefined => {
   const { lease } = run.lock;
   const lateBy = until - leaseEnd;
+  // An idle pause used little CPU time, so the holder's own work did not cause it. Pauses below
+  // `SHORTEST_GAP` are not recorded, so that much is added below.
   const pausedFor = run.pauses.longestIdle(contender, leaseStart, until);
   const enough = explainingPauseOf(lateBy, run);
   const missedRenewal =
@@ -137,14 +151,19 @@ const detentionExcuse = (
   run: RunState,
 ): string | undefined => {
   const { lease, session = NEVER } = run.lock;
-  // No excuse applies in a scenario that asks whether a holder leaves by itself when it cannot
-  // reach its servers.
+  // Some scenarios keep a holder inside on purpose, to see whether it leaves by itself when it
+  // cannot reach its servers. They expect the built-in lock (the `reference`) to fail, and mark
+  // that as avoidable.
   const reference = run.begin.reference?.expectation;
   const isCutOff = run.faults.disturbing(hold.contender, 'servers', leaseEnd, leaseEnd).length > 0;
   if (isCutOff && reference?.kind === 'violations' && reference.avoidable) return undefined;
+  // The time in which the test kept the holder from leaving. It ends at `NEVER` if the test never
+  // let it go.
   const { detained } = run.turns.of(hold);
   const detainedFor =
     detained && detained.to < NEVER ? lengthWithin(detained, leaseStart, until) : 0;
+  // A lock without a ttl must have lasted for half of its session, or else it did not simply run
+  // out.
   const endsUnrenewed =
     !renews(run) && (lease !== undefined || leaseEnd - leaseStart > leastRemaining(session));
   return endsUnrenewed && detainedFor > 0 && detainedFor + SHORTEST_GAP >= until - leaseEnd
@@ -161,9 +180,11 @@ const unrecordedPauseExcuse = (
   { hold, leaseEnd, until }: Overrun,
   { begin, turns }: RunState,
 ): string | undefined => {
-  if (begin.allGaps || until - leaseEnd > SAMPLING_DELAY) return undefined;
-  // A holder that extends its lease on request, or releases it while inside, is no separate
-  // program.
+  const areAllPausesRecorded = begin.allGaps;
+  if (areAllPausesRecorded || until - leaseEnd > SAMPLING_DELAY) return undefined;
+  // The excuse is only for separate programs. A holder whose lease the test extends, or that
+  // releases its lock while it is inside, runs in the test's own process, whose pauses are
+  // recorded.
   const isExtended = turns.all.some(
     ({ asker, isExtendedOnDemand }) => isExtendedOnDemand && asker === hold.contender,
   );

@@ -2,9 +2,10 @@
  * Judges an overlap (two holders of one lock at once) in a service, for the mutual-exclusion check.
  *
  * A service does not report its holds (stays in the critical section) to the test. They are read
- * from a "witness": its calls to the test's work address, an events file, its log, or its requests
- * to Redis. Those lines may be late, so times decide whether two holds really overlapped. The
- * recorded changes of the key then decide why. A copy is one instance of the service.
+ * from a "witness": its calls to the test's work address (an HTTP endpoint that stands for the
+ * work), an events file, its log, or its requests to Redis. Those lines may be late, so times
+ * decide whether two holds really overlapped. The recorded changes of the key then decide why. A
+ * copy is one instance of the service.
  */
 import { longestOf } from '../../../history/fault-spans.ts';
 import { leaseOf } from '../../../history/held-key.ts';
@@ -42,6 +43,8 @@ const TOLERANCES: Readonly<Partial<Record<Witness, Nanos>>> = { log: OUTPUT_DELA
 export const isWitnessed = (pair: HoldPair, run: RunState): boolean => {
   // Jobs of two periods may leave a queue together. The check `once-per` counts them instead.
   if (run.begin.application && run.contract.oncePer) return false;
+  // Without a witness the run is not about a service, and the test records the calls to its work
+  // address itself.
   if (run.begin.witness === undefined || run.begin.witness === 'work' || isLongEnough(pair, run)) {
     return true;
   }
@@ -57,6 +60,7 @@ export const isLongEnough = (
   { begin: { witness } }: RunState,
 ): boolean => {
   const tolerance = witness && TOLERANCES[witness];
+  // `certainLine` and `certainAt` are the last proof that a holder was inside.
   if (inside.certainLine <= entering.enterLine) return false;
   return (
     tolerance === undefined ||
@@ -67,10 +71,13 @@ export const isLongEnough = (
 
 /** The hold whose lease had run its course when both were inside, if any. */
 export const lateHoldOf = (holds: readonly Hold[], run: RunState): Hold | undefined => {
-  const from = Math.max(...holds.map(({ enterAt }) => enterAt));
+  const bothInsideAt = Math.max(...holds.map(({ enterAt }) => enterAt));
   return holds.find((hold) => {
-    const end = Math.min(leaseOf(hold, run)?.end ?? NEVER, lapseOf(hold, run));
-    return end - ROUND_TRIP <= from && (lossOf(hold, run)?.at ?? end) + ROUND_TRIP >= end;
+    // A lease ends with its ttl on the server, or at a time that only the lock knows (a lapse).
+    const leaseEnd = Math.min(leaseOf(hold, run)?.end ?? NEVER, lapseOf(hold, run));
+    const hadEnded = leaseEnd - ROUND_TRIP <= bothInsideAt;
+    // A key that vanished before the end of its lease was lost, and did not run out.
+    return hadEnded && (lossOf(hold, run)?.at ?? leaseEnd) + ROUND_TRIP >= leaseEnd;
   });
 };
 
@@ -78,15 +85,15 @@ export const lateHoldOf = (holds: readonly Hold[], run: RunState): Hold | undefi
  * `overrun` if a lease had ended, `chained` if another copy removed a key, and else `split-brain`.
  */
 export const classOfService = (earlier: Hold, later: Hold, run: RunState): OverlapClass => {
+  // If the servers showed neither lease, the class can only be inferred from times.
   if (!leaseOf(earlier, run) && !leaseOf(later, run)) return classOfUnseen(earlier, later, run);
   if (lateHoldOf([earlier, later], run)) return 'overrun';
   const isStolen = (hold: Hold): boolean => {
     const { how, entry, at = NEVER } = lossOf(hold, run) ?? {};
-    return (
-      how === 'removed' &&
-      (entry?.ended?.by ?? entry?.owner) !== entry?.owner &&
-      at <= later.enterAt
-    );
+    // `entry` is the key as a server stored it. If it is unknown who removed it, its owner is
+    // assumed.
+    const removedBy = entry?.ended?.by ?? entry?.owner;
+    return how === 'removed' && removedBy !== entry?.owner && at <= later.enterAt;
   };
   return [earlier, later].some(isStolen) ? 'chained' : 'split-brain';
 };
@@ -100,11 +107,13 @@ export const pauseBehindOverrun = (hold: Hold, run: RunState): string | undefine
   if (!lease) return undefined;
   const copy = processOf(hold.contender);
   const pausedFor = run.pauses.longestIdle(copy, lease.grantedAt, hold.certainAt);
+  // An application has no configured ttl. Its lease was measured before the run, as `session`.
+  const leaseLength = run.lock.lease ?? (run.begin.application && run.lock.session) ?? 0;
   const hasMissedRenewal =
-    (lease.renewals.length > 0 || run.lock.renews) &&
-    pausedFor > renewalInterval(run.lock.lease ?? (run.begin.application && run.lock.session) ?? 0);
-  const isEnough =
-    pausedFor > 0 && (pausedFor + SHORTEST_GAP >= hold.certainAt - lease.end || hasMissedRenewal);
+    (lease.renewals.length > 0 || run.lock.renews) && pausedFor > renewalInterval(leaseLength);
+  const lateBy = hold.certainAt - lease.end;
+  // Pauses below `SHORTEST_GAP` are not recorded, so that much is added.
+  const isEnough = pausedFor > 0 && (pausedFor + SHORTEST_GAP >= lateBy || hasMissedRenewal);
   return isEnough
     ? `${copy} did not run for ${duration(millis(pausedFor))}: the test kept it inside, or the machine was too slow. Run it again with --jobs 1`
     : undefined;

@@ -73,10 +73,13 @@ export class ContinuityCheck implements Checker {
       holds.all.findLastIndex(({ enterLine }) => enterLine < grant.okLine) + 1,
     );
     for (const { grant: other, key, enterLine } of laterHolds) {
+      // An attempt that began before this grant may have been granted first, so it proves nothing.
       if (!other || key !== grant.key || other.invokeLine <= grant.okLine || other === grant) {
         continue;
       }
-      // Of two primaries, the old one still has the key, and rightly extends it.
+      // If a new primary granted the other hold, the old primary still has this key, and rightly
+      // extends it. The nodes of a consensus cluster share one state, so there the node does not
+      // matter.
       if (servers.isReplicatedQuorum || !haveNoNodeInCommon(grant, other)) {
         return {
           words: `${other.contender} had held it`,
@@ -94,6 +97,8 @@ export class ContinuityCheck implements Checker {
    * its key on some servers, but cannot rightly extend a key that none has.
    */
   #absenceOf({ hold }: Grant): Interruption | undefined {
+    // A snapshot is one reading of the key from all servers. An empty one counts only if the holder
+    // is known to have lost its key by then.
     const empty = hold?.snapshots.find(isEmpty);
     if (!hold || !empty || (lossOf(hold, this.#run)?.at ?? NEVER) > empty.at) return undefined;
     return {
@@ -109,6 +114,7 @@ export class ContinuityCheck implements Checker {
     const { holds } = this.#run;
     const grant = holds.latestGrantOf(event);
     this.#extensionCount += 1;
+    // Once the holder has left or begun to release, it no longer relies on the extension.
     if (
       !grant ||
       grant.releaseInvokedAt !== undefined ||
@@ -116,6 +122,7 @@ export class ContinuityCheck implements Checker {
     ) {
       return;
     }
+    // The line that began this extension.
     const invoked = holds.endedOperation;
     // The line after which the extension certainly began. If a program only reports its renewals,
     // that is its previous report, since it may be stopped between a valid renewal and its report.

@@ -45,7 +45,9 @@ export class GrantCheck implements Checker {
 
   #judge(grant: Grant): void {
     if (this.#ttl === undefined) return;
-    // If the process was paused during its acquire, the lock decided at an unknown time in between.
+    // If the process was paused during its acquire, the lock decided at an unknown time during that
+    // pause. If the lease was over at the latest possible time but not at the earliest, the grant
+    // cannot be judged.
     const leaseLeft = timeLeft(decisionOf(grant, 'latest'));
     if (leaseLeft <= 0 && timeLeft(decisionOf(grant, 'earliest')) > 0) {
       this.#undeterminedCount += 1;
@@ -59,10 +61,12 @@ export class GrantCheck implements Checker {
         `${grant.contender} was granted ${grant.key} when its lease had been over for ${duration(-leaseLeft)}.`,
       );
     }
+    // `until` is the end of the lease as the lock claims it, and `start` is when its attempt began.
     const excess =
       grant.until === undefined ? 0 : millis(grant.until - (grant.start + nanos(this.#ttl)));
-    // Unless the lock reports when its attempt began, a pause may have made that later than the
-    // call.
+    // If the lock does not report its `start`, that is the time at which the test called it. The
+    // attempt may have begun later, after a recorded pause or one too short to be recorded
+    // (`SHORTEST_GAP`).
     const tolerance = grant.pausedInAcquire ? Number.POSITIVE_INFINITY : millis(SHORTEST_GAP);
     if (excess <= (grant.startReported ? 0 : tolerance)) return;
     this.#overstatedCount += 1;

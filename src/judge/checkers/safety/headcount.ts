@@ -44,18 +44,21 @@ export class Headcount implements Checker {
    */
   #countUsers({ key, value = '' }: EventOf<'ok'>, line: number): void {
     const names = value.split(' ');
-    const readLine = this.#run.holds.endedOperation?.line ?? line;
+    // The line at which this read was sent. A hold (a stay in the critical section) must have
+    // lasted for the whole read.
+    const sentLine = this.#run.holds.endedOperation?.line ?? line;
     const users = this.#run.holds
       .open(key)
-      .filter((hold) => hold.enterLine < readLine && names.includes(holderIncarnation(hold)));
+      .filter((hold) => hold.enterLine < sentLine && names.includes(holderIncarnation(hold)));
     this.#readCount += 1;
     if (users.length <= this.#permits) this.#mostUsers = Math.max(this.#mostUsers, users.length);
     else if (this.#crowds.length < CROWDS_KEPT) this.#crowds.push({ key, users, line });
   }
 
   conclude(_: Nanos, before: readonly CheckResult[]) {
-    // A crowd counts only beside a proven overlap, and only with users that were certainly still
-    // inside.
+    // A crowd counts only if the check `mutual-exclusion` has proved an overlap. A user may also
+    // have died before its death was recorded, so each needs a proof of being inside
+    // (`certainLine`) at or after the read.
     const crowds = (hasCountingOverlap(before) ? this.#crowds : [])
       .map((crowd) => ({
         ...crowd,

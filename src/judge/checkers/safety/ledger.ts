@@ -60,7 +60,12 @@ interface Write {
 export class LedgerCheck implements Checker {
   readonly name = 'ledger';
   readonly #holds: Holds;
+  /** The ledger checks fencing tokens, and refuses the requests of an outdated holder. */
   readonly #fenced: boolean;
+  /**
+   * Set if the data is in the lock's own database. With `commit`, the lock and the writes are one
+   * transaction, which the release commits.
+   */
   readonly #stores: Begin['stores'];
   /** By value; values are unique. */
   readonly #writes = new Map<string, Write>();
@@ -75,6 +80,7 @@ export class LedgerCheck implements Checker {
   #unsettled: Write[] = [];
   /** Stale writes that wait until the write they replaced is settled, by its value. */
   readonly #waitingStaleWrites = new Map<string, Write[]>();
+  /** Finds readers of a read-write lock whose data changed during their hold. */
   readonly #tornReads: TornReads;
   readonly #findings = new FirstFindings();
   readonly #counts = {
@@ -112,9 +118,10 @@ export class LedgerCheck implements Checker {
       this.#tornReads.read(event, line);
     },
     'ok write': (event, line) => this.#answered(event, line, this.#answeredWrite()),
-    'fail write': () => this.#refused(this.#answeredWrite()),
+    'fail write': () => this.#writeFailed(this.#answeredWrite()),
     // A contender whose read was rejected does not write.
-    'fail read': () => this.#rejected(),
+    'fail read': () => this.#countRejection(),
+    // The outcome of the write is unknown.
     'info write': () => this.#settle((write) => write === this.#answeredWrite()),
     death: (event) =>
       this.#settle(({ writerIncarnation }) => writerIncarnation === endedIncarnation(event)),
@@ -158,17 +165,17 @@ export class LedgerCheck implements Checker {
     if (!write.duringHold) this.#settle((other) => other === write);
   }
 
-  #refused(write: Write | undefined): void {
+  #writeFailed(write: Write | undefined): void {
     this.#unsettled = this.#unsettled.filter((other) => other !== write);
     if (write) this.#writes.delete(write.value);
-    this.#rejected();
+    this.#countRejection();
   }
 
   /**
    * Counts a refused read or write. Only a resource that checks fencing tokens, or one that commits
    * with the lock, rejects stale requests. Failures of other resources mean nothing.
    */
-  #rejected(): void {
+  #countRejection(): void {
     if (this.#fenced) this.#counts.fencedOff += 1;
     else if (this.#stores === 'commit') this.#counts.rolledBack += 1;
   }
@@ -205,7 +212,8 @@ export class LedgerCheck implements Checker {
   }
 
   #settleWrite(write: Write, hold: Hold | undefined): void {
-    // A program may have left before its contender wrote.
+    // If the holder is a separate program, the test writes on its behalf, and the program may have
+    // left by then. `certainLine` is the last line that proves that it was inside.
     const isCertain =
       write.okLine !== undefined &&
       (hold ? hold.end === 'exit' && hold.certainLine >= write.line : !write.duringHold);
@@ -214,16 +222,19 @@ export class LedgerCheck implements Checker {
     if (!isCertain) this.#counts.indeterminate += 1;
     this.#resumeWaiting(write);
     if (!isCertain) return;
-    if (this.#wentBack(write)) this.#reportForgotten(write);
+    const ledgerWentBack = this.#noteReplacement(write);
+    if (ledgerWentBack) this.#reportForgotten(write);
     else if (write.replaced !== write.basis) this.#findLostUpdates(write);
   }
 
   /**
-   * Whether the ledger had gone back to an earlier value, which shows when a value is replaced a
-   * second time. It also notes that this write has replaced its value.
+   * Notes that this write has replaced a value.
+   * @returns whether that value was replaced before. Values are unique, so the ledger must then
+   *   have gone back to an earlier state.
    */
-  #wentBack({ key, basis, replaced }: Write): boolean {
+  #noteReplacement({ key, basis, replaced }: Write): boolean {
     if (replaced === undefined) return false;
+    // The ledger was empty, which is right only for the first write of a key.
     if (replaced === '') {
       const filled = basis !== '' || this.#filledKeys.has(key);
       this.#filledKeys.add(key);
@@ -254,6 +265,7 @@ export class LedgerCheck implements Checker {
       value !== undefined && value !== stale.basis && value !== '';
     ) {
       const overwritten = this.#writes.get(value);
+      // It is not known yet whether that update counts. `#resumeWaiting` comes back to it.
       if (overwritten?.state === 'open') {
         this.#waitingStaleWrites.set(value, [
           ...(this.#waitingStaleWrites.get(value) ?? []),
@@ -281,7 +293,8 @@ export class LedgerCheck implements Checker {
       contenders: [lost.contender, stale.contender],
       lines: [lost.line, stale.line, stale.okLine ?? stale.line].sort((one, other) => one - other),
       counts: true,
-      // A resource that checks tokens must be safe even during an overlap.
+      // A lost update during an overlap of two holders is part of that failure. But a resource that
+      // checks tokens must be safe even then.
       ofOverlap: !this.#fenced && !holdsAreApart,
     });
   }

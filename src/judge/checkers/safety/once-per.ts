@@ -6,6 +6,9 @@
  * A job is a hold (a stay in the critical section). It counts once it has finished, and belongs to
  * the period in which it began. Because a job may have been delayed, it can often belong to several
  * periods, and the check assumes the reading that is kindest to the lock.
+ *
+ * If `begin.application` is set, the scheduler is a user's application, whose jobs may wait in a
+ * queue for any time.
  */
 
 import type { Hold } from '../../../history/holds.ts';
@@ -37,7 +40,10 @@ export class OncePer implements Checker {
   readonly #periods: RunPeriods;
   /** All holds in the order in which they began. The list is short, so it is simply searched. */
   readonly #holds: Hold[] = [];
-  /** By line: the earliest time of an `enter` that was read late. */
+  /**
+   * For each `enter` line that the test read late: the earliest time at which that job can have
+   * begun.
+   */
   readonly #enteredSince = new Map<number, Nanos>();
   /** The last refused attempt of each period. */
   readonly #refusals = new Map<number, { readonly contender: string; readonly line: number }>();
@@ -60,10 +66,12 @@ export class OncePer implements Checker {
   };
 
   /**
-   * The earliest period that a job of this key may belong to. The job of an application may have
-   * waited in a queue, so it may belong to any earlier period in which its key had none. A timer
-   * that fires late in its period may have had its first job begin in the next one. Such a timer
-   * shows in a job that begins in the second half of a period.
+   * The earliest period that an application's jobs of this key may belong to. That is usually the
+   * period of the first job.
+   *
+   * It is one period earlier if the timer fires in the second half of a period, and the first two
+   * jobs are more than half a period apart. For example, a timer fires at 0:55, the first job
+   * begins only at 1:02, and the second at 1:55. The first job then belongs to minute 0.
    */
   #firstPeriodOf(holdsOfKey: readonly Hold[]): number {
     const [first = 0, second = first] = holdsOfKey.map(({ enterAt }) => enterAt);
@@ -71,12 +79,13 @@ export class OncePer implements Checker {
     const firesLate = this.#holds.some(
       ({ enterAt }) => enterAt - this.#periods.startOf(this.#periods.numberAt(enterAt)) > half,
     );
-    return this.#periods.numberAt(first) - Number(firesLate && second - first > half);
+    const mayHaveSlipped = firesLate && second - first > half;
+    return this.#periods.numberAt(first) - (mayHaveSlipped ? 1 : 0);
   }
 
   /**
-   * A job that began at the very start of a period, or was held up since, may have been granted in
-   * the period before, if that had no job.
+   * Works out the periods that this hold may belong to. It may have been granted the lock in the
+   * previous period, if that period had no finished job, and a delay explains the late start.
    */
   #jobOf(hold: Hold, firstPeriod: number): Job {
     const { enterAt, enterLine, contender, grant } = hold;
@@ -87,27 +96,28 @@ export class OncePer implements Checker {
     const period = this.#periods.numberAt(since);
     const start = this.#periods.startOf(period);
     const copy = processOf(contender);
+    // A fault of the copy or of its network links acted between the start of the period and the
+    // job.
     const wasHeldUp = faultsHoldingUp(copy, this.#run).some(
       ({ injectAt, healedAt }) => injectAt < since && healedAt > start,
     );
-    // A program that has just started loads code between its first grant and its job.
+    // A program that takes the lock by itself (`begin.work`) loads code between its first grant and
+    // its first job. The evidence is a request just before the period began.
     const isCold =
       this.#run.begin.work === true &&
       hold === this.#holds[0] &&
       since - start < Math.min(BUSY_DELAY, nanos(this.#periods.period.length) / 2) &&
       this.#run.traffic.sentBy(copy, start - BUSY_DELAY, start).length > 0;
-    const isEarly =
-      wasHeldUp ||
-      isCold ||
+    const beganAtOnce =
       since - start - this.#run.pauses.total(copy, start, since) < ROUND_TRIP + SHORTEST_GAP;
     const wasAskedBefore = (grant?.askedAt ?? Number.NEGATIVE_INFINITY) < start;
-    const mayBeLate =
-      isEarly &&
+    const mayBelongToPrevious =
+      (wasHeldUp || isCold || beganAtOnce) &&
       wasAskedBefore &&
       !this.#holds.some((other) => other.period === period - 1 && other.end === 'exit');
     return {
       hold,
-      earliest: mayBeLate ? period - 1 : period,
+      earliest: mayBelongToPrevious ? period - 1 : period,
       latest: this.#periods.numberAt(enterAt),
     };
   }
@@ -121,8 +131,8 @@ export class OncePer implements Checker {
     for (const { hold, earliest, latest } of finishedJobs) {
       let period = earliest;
       while (period < latest && byPeriod.has(`${period} ${hold.key}`)) period += 1;
-      // Jobs may pile up while an application starts, so such a job may belong to a period before
-      // the first one.
+      // Jobs may pile up while an application starts, which lasts until `readyAt`. Such a job may
+      // belong to a period before the first one, so a later job does not repeat it.
       const others =
         byPeriod
           .get(`${period} ${hold.key}`)
@@ -167,6 +177,8 @@ export class OncePer implements Checker {
       const from = this.#periods.startOf(period);
       const to = this.#periods.startOf(period + 1);
       const refusal = this.#refusals.get(period);
+      // Some copy must have wanted the work. A self-driven program reports no refusals, so that is
+      // assumed for it.
       const couldHaveWorked = refusal !== undefined || this.#run.lock.evidence === 'self-driven';
       const mayHaveBegun = jobs.some(
         ({ earliest, latest }) => earliest <= period && period <= latest,
@@ -187,23 +199,33 @@ export class OncePer implements Checker {
     return findings;
   }
 
+  /**
+   * Whether something other than the lock may have prevented the job of the period from `from` to
+   * `to`.
+   */
   #isDisturbed(from: Nanos, to: Nanos): boolean {
     const { faults, lock, pauses, begin } = this.#run;
-    // The lease of a job that met a fault may last on, and a client needs up to a period to connect
-    // again.
-    const aftermath = lock.outlivesOwner + (to - from);
+    const periodLength = to - from;
+    // After a fault or a death, the servers may keep the lock for `outlivesOwner`, and a client
+    // needs up to a period to connect again.
+    const recoveryTime = lock.outlivesOwner + periodLength;
+    const hadFault = faults.all.some(
+      ({ injectAt, healedAt }) => injectAt < to && healedAt + recoveryTime > from,
+    );
+    const wasInTheWay = ({ enterAt, end, endAt }: Hold): boolean =>
+      enterAt < to && (end === 'open' || endAt + (end === 'death' ? recoveryTime : 0) > from);
+    const wasPausedLong = (process: string): boolean =>
+      pauses.longest(process, from - periodLength, to) > periodLength / 4;
+    // `TAP` is the test's proxy, which every request passes.
     return (
-      faults.all.some(({ injectAt, healedAt }) => injectAt < to && healedAt + aftermath > from) ||
-      this.#holds.some(
-        ({ enterAt, end, endAt }) =>
-          enterAt < to && (end === 'open' || endAt + (end === 'death' ? aftermath : 0) > from),
-      ) ||
-      [...begin.contenders, TAP].some(
-        (name) => pauses.longest(name, from - (to - from), to) > (to - from) / 4,
-      )
+      hadFault || this.#holds.some(wasInTheWay) || [...begin.contenders, TAP].some(wasPausedLong)
     );
   }
 
+  /**
+   * Whether a kill or a SIGTERM of the test broke the job off. `abandoned` is set if the program
+   * left before its work was over.
+   */
   #wasEndedByTest({ end, abandoned, contender, endAt }: Hold): boolean {
     const { faults } = this.#run;
     if (end === 'death' || abandoned === 'killed') return faults.all.length > 0;
@@ -218,6 +240,8 @@ export class OncePer implements Checker {
     const { work } = this.#run;
     const effective = new Set(withEffect(work.attempts));
     return jobs.filter(({ hold }) => {
+      // Undefined unless the programs have work of their own. `interrupted`: the copy hung up or
+      // died during that work.
       const attempt = work.of(hold);
       return (
         hold.end === 'exit' &&
@@ -231,15 +255,14 @@ export class OncePer implements Checker {
   #lostJobFindings(jobs: readonly Job[], finishedJobs: readonly Job[]): Finding[] {
     if (!this.#run.begin.application) return [];
     const lost = jobs.filter(({ hold, latest }) => {
-      const periods = finishedJobs
+      const periodsDoneSince = finishedJobs
         .filter((other) => other.hold.key === hold.key && other.latest >= latest)
         .map((other) => other.latest);
-      return (
-        this.#wasEndedByTest(hold) &&
-        periods.length > 0 &&
-        !periods.includes(latest) &&
-        new Set(periods).size === periods.length
-      );
+      // The job was made up for if its own period has a finished job, or a later period has two.
+      const wasMadeUp =
+        periodsDoneSince.includes(latest) ||
+        new Set(periodsDoneSince).size < periodsDoneSince.length;
+      return this.#wasEndedByTest(hold) && periodsDoneSince.length > 0 && !wasMadeUp;
     });
     return lost.map(({ hold: { key, contender, enterLine, endAt } }) => ({
       check: this.name,
