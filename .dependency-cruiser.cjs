@@ -21,16 +21,48 @@ const LEVELS = {
     ['cli'],
   ],
   'src/servers': [['runtime'], ['links'], ['kinds']],
-  'src/judge': [['checkers'], ['duties'], ['data'], ['cause'], ['verdict'], ['baseline'], ['explain']],
+  'src/judge': [
+    ['checkers'],
+    ['duties'],
+    ['data'],
+    ['cause'],
+    ['verdict'],
+    ['baseline'],
+    ['explain'],
+  ],
   'src/testbed': [['drivers'], ['contender']],
   'src/run': [['nemesis'], ['planning'], ['conductor']],
   // An application is a lock that takes no orders, so it builds on the lock's workload.
   'src/workloads': [['lock', 'data'], ['application']],
   'src/workloads/lock': [['planning', 'trials'], ['preflight', 'hunt'], ['sweep']],
   'src/workloads/application': [['stories', 'witness', 'trials'], ['stage'], ['preflight']],
-  'src/logs': [['time', 'wording'], ['events', 'sources'], ['formats'], ['files'], ['reading'], ['overlaps'], ['verdict'], ['questions']],
-  'src/report': [['text'], ['timeline', 'outcome', 'scenarios'], ['scorecard'], ['terminal', 'formats', 'html']],
-  'src/cli': [['server-host'], ['api'], ['external-servers', 'stored-runs', 'completion'], ['selection', 'custom-lock', 'output'], ['baseline', 'logs'], ['run', 'watch'], ['hunt'], ['test'], ['commands']],
+  'src/logs': [
+    ['time', 'wording'],
+    ['events', 'sources'],
+    ['formats'],
+    ['files'],
+    ['reading'],
+    ['overlaps'],
+    ['verdict'],
+    ['questions'],
+  ],
+  'src/report': [
+    ['text'],
+    ['timeline', 'outcome', 'scenarios'],
+    ['scorecard'],
+    ['terminal', 'formats', 'html'],
+  ],
+  'src/cli': [
+    ['server-host'],
+    ['api'],
+    ['external-servers', 'stored-runs', 'completion'],
+    ['selection', 'custom-lock', 'output'],
+    ['baseline', 'logs'],
+    ['run', 'watch'],
+    ['hunt'],
+    ['test'],
+    ['commands'],
+  ],
 };
 
 /** Each kind of server describes itself in plain data, which every level may read. */
@@ -40,10 +72,20 @@ const levelRules = Object.entries(LEVELS).flatMap(([parent, levels]) => {
   const folder = (names) => `^${parent}/(${names.join('|')})/`;
   return levels.flatMap((level, index) =>
     level.flatMap((name) => {
-      const forbidden = levels.slice(index).flat().filter((other) => other !== name);
+      const forbidden = levels
+        .slice(index)
+        .flat()
+        .filter((other) => other !== name);
       if (forbidden.length === 0) return [];
       const rule = `${parent}/${name}-imports-only-lower-folders`;
-      return [{ name: rule, severity: 'error', from: { path: folder([name]) }, to: { path: folder(forbidden), pathNot: LAYOUTS } }];
+      return [
+        {
+          name: rule,
+          severity: 'error',
+          from: { path: folder([name]) },
+          to: { path: folder(forbidden), pathNot: LAYOUTS },
+        },
+      ];
     }),
   );
 });
@@ -64,9 +106,24 @@ module.exports = {
       from: { path: '^src/workloads/application/' },
       to: { path: '^src/workloads/data/' },
     },
-    { name: 'layouts-are-plain-data', severity: 'error', from: { path: LAYOUTS }, to: { pathNot: [LAYOUTS, '^src/model/layout\\.ts$'] } },
-    { name: 'src-imports-no-index-chaos-or-bin', severity: 'error', from: { path: '^src/', pathNot: '\\.test\\.ts$' }, to: { path: '^(src/index\\.ts|chaos/|bin/)' } },
-    { name: 'chaos-imports-only-the-public-api', severity: 'error', from: { path: '^chaos/' }, to: { pathNot: '^(src/index\\.ts$|chaos/)' } },
+    {
+      name: 'layouts-are-plain-data',
+      severity: 'error',
+      from: { path: LAYOUTS },
+      to: { pathNot: [LAYOUTS, '^src/model/layout\\.ts$'] },
+    },
+    {
+      name: 'src-imports-no-index-chaos-or-bin',
+      severity: 'error',
+      from: { path: '^src/', pathNot: '\\.test\\.ts$' },
+      to: { path: '^(src/index\\.ts|chaos/|bin/)' },
+    },
+    {
+      name: 'chaos-imports-only-the-public-api',
+      severity: 'error',
+      from: { path: '^chaos/' },
+      to: { pathNot: '^(src/index\\.ts$|chaos/)' },
+    },
     home('dockerode', '^src/servers/runtime/docker/'),
     home('toxiproxy-node-client', '^src/servers/links/'),
     home('ioredis', '^src/(servers|locks)/'),
@@ -81,11 +138,24 @@ module.exports = {
     {
       name: 'no-orphans',
       severity: 'error',
-      from: { orphan: true, pathNot: ['\\.test\\.ts$', '\\.d\\.ts$', '^src/testbed/contender/main\\.ts$', '^src/logs/log-thread\\.ts$'] },
+      from: {
+        orphan: true,
+        pathNot: [
+          '\\.test\\.ts$',
+          '\\.d\\.ts$',
+          '^src/testbed/contender/main\\.ts$',
+          '^src/logs/log-thread\\.ts$',
+        ],
+      },
       to: {},
     },
     { name: 'no-unresolved', severity: 'error', from: {}, to: { couldNotResolve: true } },
-    { name: 'tests-are-not-imported', severity: 'error', from: { pathNot: ['\\.(test|fixture)\\.ts$', '^tests/'] }, to: { path: '\\.(test|fixture)\\.ts$' } },
+    {
+      name: 'tests-are-not-imported',
+      severity: 'error',
+      from: { pathNot: ['\\.(test|fixture)\\.ts$', '^tests/'] },
+      to: { path: '\\.(test|fixture)\\.ts$' },
+    },
   ],
   options: {
     doNotFollow: { path: 'node_modules' },
@@ -94,6 +164,9 @@ module.exports = {
     skipAnalysisNotInRules: true,
     tsPreCompilationDeps: true,
     tsConfig: { fileName: 'tsconfig.json' },
-    enhancedResolveOptions: { exportsFields: ['exports'], conditionNames: ['import', 'node', 'default', 'types'] },
+    enhancedResolveOptions: {
+      exportsFields: ['exports'],
+      conditionNames: ['import', 'node', 'default', 'types'],
+    },
   },
 };
