@@ -38,6 +38,7 @@ export const applicationWorkload = (
   program: customLock,
   lock,
   plan(scenario, overrides, seed) {
+    // A replay brings its stored story, which has been fitted to the application already.
     const ownPlan = isReplay(overrides) ? undefined : planOwnStory(scenario, lock, overrides);
     return ownPlan ?? planLockRun(lock, { scenario, overrides, seed, adaptSteps: forSteering });
   },
@@ -48,7 +49,10 @@ export const applicationWorkload = (
 
 const openRun = async (customLock: CustomLock, context: WorkloadContext): Promise<WorkloadRun> => {
   const { history, signal } = context;
+  // Undefined if the program reports its own holds, and needs nothing set up for it.
   const service = await openServiceRun(customLock, context);
+  // Its work is a call to WORK_URL, which this process answers and records. If this process stalls,
+  // the times of those calls are wrong, so such pauses go into the history.
   const callsWork = history.begin.witness === 'work';
   const ownPauses = callsWork
     ? watchOwnPauses(history.clock, (gap) => history.writer.append(gap, gap.to))
@@ -62,7 +66,9 @@ const openRun = async (customLock: CustomLock, context: WorkloadContext): Promis
         hasStoryBegun = true;
         return withTrials(stage ?? {}, callsWork);
       } catch (error) {
-        // An application that stops working without any fault may never get ready for its story.
+        // An application that stops working without any fault may never get ready for its story. If
+        // `noteStandstill` confirms and records that, the story is left out and the judge reports
+        // it.
         if (error instanceof TooLateError && (await service?.noteStandstill?.())) return undefined;
         throw error;
       }
@@ -82,9 +88,12 @@ const openRun = async (customLock: CustomLock, context: WorkloadContext): Promis
 };
 
 /**
- * Adds the player of trials, each of which injects one fault at one request. A trial can keep a
- * holder inside only if the application calls its work address (WORK_URL), whose answer the test
- * delays. Otherwise it just waits for the application to take its lock.
+ * Adds support for trials, which are steps that inject one fault at one request of the lock. The
+ * "moves" say what the instances do around that fault.
+ *
+ * If the application calls WORK_URL, the stage's `detainer` can keep a holder in its critical
+ * section by delaying the answer. Otherwise a trial just waits for the application to take its
+ * lock.
  */
 const withTrials = (stage: ServiceStage, callsWork: boolean): Stage => ({
   ...stage,

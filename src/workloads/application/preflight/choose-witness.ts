@@ -44,15 +44,18 @@ const HANDOVER_HOLDS = 12;
 const HANDOVER_LIMIT = 15_000;
 
 /**
- * Whether a program that was started as a lock that takes orders is really an application. It is if
+ * A program is first assumed to be a small test program, which prints `try` and waits for the
+ * test's permission before each attempt. This tells whether it is an application instead. It is if
  * it has called the work address. It also is if, without printing `try`, it has taken a lock twice
  * or has logged that it leads.
  */
 export const actsAsApplication = async (bed: PreflightBed): Promise<boolean> => {
   if (bed.hasCalls) return true;
-  if ((await bed.contenders.traits(FIRST_COPY)).asks) return false;
+  const { asks: printsTry } = await bed.contenders.traits(FIRST_COPY);
+  if (printsTry) return false;
   if (keyUsesIn(bed.events).filter(looksLikeLock).length > 1) return true;
   const lines = bed.linesOf(FIRST_COPY).slice(-MOST_LINES);
+  // Only the number of holds matters here, so the lines need no real time of reading (`wall`).
   const log = await seenLogOf(
     lines.map((text) => ({ text, wall: 0 })),
     {},
@@ -72,32 +75,37 @@ export type Choice =
    */
   | { readonly service: ServiceTraits; readonly isReadable: boolean };
 
+/**
+ * Describes the log for later runs. Its names for locks are used as keys, without a prefix or
+ * suffix.
+ */
 const logOf = ({ sample, usualHold, repeatsEntry }: SeenLog, isLeader: boolean): ServiceLog => {
   const log = { sample, prefix: '', suffix: '' };
   if (!isLeader) return { ...log, usualHold: Math.ceil(usualHold) };
+  // A leader either says again and again that it leads, or logs only when that changes.
   return { ...log, leader: repeatsEntry ? 'repeating' : 'silent' };
 };
 
 /**
- * Makes the log the witness. On known servers other than Redis, a service that works only on
- * request can then be directed by starting and stopping its `--load`, so its lock is worth reading.
+ * Makes the log the witness.
+ *
+ * The lock is worth reading from the servers only if the test can direct the service by starting
+ * and stopping `--load`, the user's command that makes it work. So the service must work only under
+ * that load, always on the same key, and not by a timer (`oncePer`).
  */
 const chooseLog = (
-  { on, contract }: ServiceContext,
+  { on: topology, contract }: ServiceContext,
   seen: SeenLog,
   { loadedAt, linesBeforeLoad, isLeader }: Sighting,
 ): Choice => {
   const hasOwnWork = loadedAt === undefined || seen.firstLine < linesBeforeLoad;
   const hasOneKey = new Set(seen.holds).size === 1;
+  // Redis is left out, since `observeOnRedis` is what reads a lock there.
+  const canReadServers = can(topology, 'protocol') && !can(topology, 'redis');
+  const followsLoad = !hasOwnWork && hasOneKey && !contract?.oncePer;
   return {
     service: { hasOwnWork, log: logOf(seen, isLeader) },
-    isReadable:
-      !hasOwnWork &&
-      hasOneKey &&
-      seen.hasTimes &&
-      can(on, 'protocol') &&
-      !can(on, 'redis') &&
-      !contract?.oncePer,
+    isReadable: followsLoad && seen.hasTimes && canReadServers,
   };
 };
 
@@ -109,6 +117,8 @@ const isReleasedByOtherCopy = async (
   { bed }: ServiceContext,
   { pattern, uses }: KeyFamily,
 ): Promise<boolean> => {
+  // A "use" is one key from its creation to its release. If any use began and ended on the same
+  // connection, one process does both.
   if (!uses.every(changesConnection)) return false;
   await bed.startCopy(SECOND_COPY);
   const usesSince = (since: number) =>
@@ -138,6 +148,7 @@ const whyNoWitnessWithTwoCopies = async (
     ? `takes ${family.pattern} in one copy and releases it in another, so its requests do not show who is at work`
     : undefined;
 
+/** A log with a `flaw`, such as buffered lines, does not count. */
 const showsHolds = (log: SeenLog | undefined): boolean =>
   log !== undefined && log.flaw === undefined && log.holds.length > 0;
 
@@ -153,14 +164,17 @@ const observeOnRedis = async (
 ): Promise<LockTraits | undefined> => {
   const { name, options, contract, say } = context;
   const traits = serviceOnRedis(family, sighting);
-  const { log, busiestKey } = traits.service ?? {};
+  const { log, busiestKey: recurringKey } = traits.service ?? {};
+  const logNamesKeys = log !== undefined;
   const hasLog = showsHolds(sighting.log);
-  // `log` is set if the log names these keys. Without a key that recurs, or if the user's `--enter`
-  // names something else, the log is used alone.
-  const prefersLogAlone = log ? busiestKey === undefined : options.enter !== undefined;
+  // The log is used alone in two cases. It names these keys, but none of them recurs, so there is
+  // no key to direct the copies to. Or it names other things, and the user has chosen its messages
+  // with `--enter`.
+  const prefersLogAlone = logNamesKeys ? recurringKey === undefined : options.enter !== undefined;
   if (hasLog && prefersLogAlone) return undefined;
-  const otherLocks =
-    log || options.key !== undefined ? [] : otherLockFamiliesOf(family, sighting.uses);
+  // Unless the log or `--key` says which lock is meant, the user must choose among several.
+  const isLockNamed = logNamesKeys || options.key !== undefined;
+  const otherLocks = isLockNamed ? [] : otherLockFamiliesOf(family, sighting.uses);
   if (otherLocks.length > 0) throw whichLock(name, [family, ...otherLocks]);
   const reason = whyNoWitness(family, traits) ?? (await whyNoWitnessWithTwoCopies(context, family));
   if (reason !== undefined && hasLog) return undefined;
@@ -169,10 +183,13 @@ const observeOnRedis = async (
   return { ...traits, ...(contract && { contract }) };
 };
 
-/** @throws UsageError if it shows no hold that can be judged */
+/**
+ * Watches the first copy until it has shown holds, and chooses the witness.
+ * @throws UsageError if the application shows no hold that can be judged
+ */
 export const chooseWitness = async (context: ServiceContext): Promise<Choice> => {
-  const { bed, name, on, options } = context;
-  if (options.key !== undefined && !can(on, 'redis')) {
+  const { bed, name, on: topology, options } = context;
+  if (options.key !== undefined && !can(topology, 'redis')) {
     throw new UsageError('--key names keys on Redis', {
       hint: 'Leave it out: on other servers, the work names the lock.',
     });
@@ -185,11 +202,15 @@ export const chooseWitness = async (context: ServiceContext): Promise<Choice> =>
     if (processOf(firstEnter.writer) !== FIRST_COPY) {
       throw wrongName(name, processOf(firstEnter.writer), FIRST_COPY);
     }
+    // A program that calls the work address always gets the experiments, which can keep its holder
+    // inside. So does one on `other` servers, whose protocol the test does not know.
     return {
       service: { hasOwnWork, ...(bed.hasCalls && { callsWork: true }) },
-      isReadable: !bed.hasCalls && on !== 'other',
+      isReadable: !bed.hasCalls && topology !== 'other',
     };
   }
+  // `family` is the most likely lock among its keys on Redis. A leader keeps its lock for good, so
+  // its holds come from its log.
   const traits = family && !isLeader ? await observeOnRedis(context, family, sighting) : undefined;
   if (traits) return { traits };
   if (!log) throw new Error('the service has shown no hold');

@@ -39,6 +39,7 @@ export type LongWork =
 
 /** An experiment that was not made has no result. */
 export interface Results {
+  /** How it shows its work: by calls to WORK_URL (`callsWork`), or in its `log`. */
   readonly service: ServiceTraits;
   /** Its work is done only once on the same servers, as a migration is. */
   readonly worksOnce: boolean;
@@ -46,8 +47,9 @@ export interface Results {
   readonly period?: Millis;
   /** Its command has ended, and was started again. */
   readonly hasRerun?: boolean;
-  /** The longest pause of a refused copy. */
+  /** The longest pause of an instance between a refusal and its next attempt. */
   readonly longestSleep?: Millis;
+  /** How often and how long the instances worked without a fault. */
   readonly pace?: Pace | undefined;
   /** The lock, if it was found on the servers. */
   readonly seen?: SeenLock | undefined;
@@ -72,12 +74,22 @@ export const intervalOf = (results: Results): Millis =>
   results.pace?.interval ??
   (isLeader(results) ? FOLLOWER_INTERVAL : SHORTEST_LEASE);
 
-const usualHoldOf = ({ service: { callsWork, log }, pace, period }: Results): Millis =>
-  callsWork || log?.leader
-    ? USUAL_WORK
-    : Math.max(1, pace?.usualHold ?? log?.usualHold ?? (period === undefined ? 0 : USUAL_WORK));
+/**
+ * How long one piece of work takes. `USUAL_WORK` is the time that the test lets a call to WORK_URL
+ * last.
+ */
+const usualHoldOf = ({ service: { callsWork, log }, pace, period }: Results): Millis => {
+  // Such work has no length of its own: the test ends a call, and a leader stays inside for good.
+  if (callsWork || log?.leader) return USUAL_WORK;
+  const unmeasured = period === undefined ? 0 : USUAL_WORK;
+  return Math.max(1, pace?.usualHold ?? log?.usualHold ?? unmeasured);
+};
 
-/** Whether a lock that was free after this time has a lease, rather than ending with its holder. */
+/**
+ * Whether a lock that another instance got after this time has a lease, rather than ending with its
+ * holder. The time must be longer than the wait for that instance's next attempt. For example, with
+ * an attempt every 3 s, a takeover after 3.2 s shows no lease, and one after 10 s does.
+ */
 const isLease = (time: Millis, results: Results): boolean =>
   time > Math.max(SHORTEST_LEASE, (isLeader(results) ? 0 : intervalOf(results)) + LEASE_MARGIN);
 
@@ -92,14 +104,17 @@ const expiryOf = ({ seen }: Results): Nanos | undefined =>
 const leaseOf = (takeover: Millis, results: Results): Lease => {
   const { seen, longWork } = results;
   const hasExpired = expiryOf(results) !== undefined;
-  const timed = isLease(takeover, results) && !seen?.endsWithConnection ? takeover : null;
-  const ownTtl = hasExpired ? (seen?.lease ?? null) : timed;
+  const leaseByTakeover = isLease(takeover, results) && !seen?.endsWithConnection ? takeover : null;
+  // If the key was seen to expire, its time to live is more exact than the time of the takeover.
+  const ownTtl = hasExpired ? (seen?.lease ?? null) : leaseByTakeover;
+  // Without long work, only a leader has shown that it keeps its lock.
   if (!longWork) return { ownTtl, ...(isLeader(results) && { renews: true }) };
-  // A lock that lasts without any request has no lease. The takeover was late only because the
-  // rival slept.
+  // The holder kept its lock. If it needed no request for that, the lock has no lease, and the
+  // takeover was late only because the heir slept.
   if ('wasSilent' in longWork) {
     return { ownTtl: longWork.wasSilent && !hasExpired ? null : ownTtl, renews: true };
   }
+  // A holder that hung up tells nothing about the lease, and a seen expiry needs no correction.
   if ('hangsUpAfter' in longWork || hasExpired) return { ownTtl };
   return { ownTtl: leaseAfterLoss(ownTtl, longWork, results) };
 };
@@ -123,13 +138,19 @@ interface Conclusion {
   readonly behaviour: Partial<ApplicationTraits>;
 }
 
-/** Without experiments, only the key's time to live can show a lease. */
+/**
+ * Without experiments, only the key's time to live can show a lease. A very long one may only be
+ * there to remove abandoned keys.
+ */
 const concludeWithoutKill = ({ seen }: Results): Conclusion =>
   seen?.lease !== undefined && seen.lease <= LONGEST_LEASE
     ? { lease: { ownTtl: seen.lease }, behaviour: { isLeaseSeen: true } }
     : { lease: { ownTtl: null }, behaviour: {} };
 
-/** Nobody took over from the killed holder, so only the long work can show a lease. */
+/**
+ * Nobody took over from the killed holder, so only the long work can show a lease. A takeover time
+ * of 0 makes `leaseOf` ignore the kill.
+ */
 const leaseWithoutTakeover = (results: Results): Lease =>
   results.longWork && 'lostAfter' in results.longWork
     ? leaseOf(0, results)
@@ -139,8 +160,10 @@ const conclusionOf = (results: Results): Conclusion => {
   const { seen, kill, longWork, longestSleep = 0 } = results;
   if (!kill) return concludeWithoutKill(results);
   const { victimAt, heirAt } = kill;
+  // `{ hangsUpAfter }` if the holder gave up its call, and otherwise nothing to spread.
   const hangUp = longWork && 'hangsUpAfter' in longWork && longWork;
   if (heirAt === undefined) {
+    // `takeover: null` says that none came. An absent `takeover` says that no holder was killed.
     return { lease: leaseWithoutTakeover(results), behaviour: { takeover: null, ...hangUp } };
   }
   const takeover = Math.ceil(millis(heirAt - victimAt));
@@ -175,12 +198,17 @@ export const conclude = (results: Results): Measured => {
   };
 };
 
+/** By how long an instance keeps the lock: for one piece of work, beyond it, or for many. */
 const TENURE_WORDS: Readonly<Record<Tenure, string>> = {
   work: '',
   period: ' It stays taken after the work.',
   term: ' A copy keeps it from one piece of work to the next.',
 };
 
+/**
+ * @param askedTtl the lease that the preflight asked for, which decided how long it waited for a
+ *   takeover
+ */
 export const measuredInWords = (
   measured: Measured,
   { seen, service, worksOnce }: Results,

@@ -46,9 +46,14 @@ const PACE_TIME = 4_000;
  */
 const LEAST_FORECAST_LEASE: Millis = 4_000;
 
+/**
+ * The context's `bed` runs the servers and the copies, and collects their events. `bed.next` waits
+ * for a matching event since the last `bed.mark()`.
+ */
 export interface Experiment extends ServiceContext {
   /** Reports the holds, and can keep a holder inside. */
   readonly witness: ServiceWitness;
+  /** On PostgreSQL, finds the rows that may be the lock, and has their changes recorded. */
   readonly scout: RowScout;
   readonly service: ServiceTraits;
   /**
@@ -130,9 +135,11 @@ export class ApplicationExperiments {
 
   async #experiment(): Promise<Results> {
     const { bed, witness, service, contract, worksOnce, earlierKill } = this.#options;
-    // The period says all that the stories need, and each experiment would take a whole one.
+    // For work that is due once per period, the scenarios need only the period's length. Each
+    // experiment would also take a whole period.
     if (contract?.oncePer) return { service, worksOnce, period: contract.oncePer.length };
     const isLeader = service.log?.leader !== undefined;
+    // Neither a leader nor work that is done only once has a series of holds to measure.
     const pace = worksOnce || isLeader ? undefined : await this.#watchPace();
     if (isLeader) await this.#start(SECOND_COPY);
     if (worksOnce) await bed.startCopy(SECOND_COPY);
@@ -140,6 +147,7 @@ export class ApplicationExperiments {
     // Two copies were inside at once without a fault. The runs will report that, and no experiment
     // could tell more.
     if (pace?.overlaps) return { ...beforeKill, seen: await this.#findLock() };
+    // The kill on earlier servers blocked all takeovers. Only the long work is left to do on these.
     if (earlierKill) {
       const timing = { lease: undefined, interval: intervalOf(beforeKill) };
       return this.#watchLongWork(
@@ -158,25 +166,29 @@ export class ApplicationExperiments {
       });
     }
     const heir = await this.#kill(victim, intervalOf(beforeKill));
+    // The heir is the last holder of such work, so it must stay inside for the long work.
     if (heir && worksOnce) witness.keep(heir);
     const killed = {
       ...beforeKill,
       kill: { victimAt: victim.at, heirAt: heir?.at },
       seen: await this.#findLock(),
     };
+    // The long work needs a call to the work address that the test can leave unanswered.
     if (!service.callsWork) return killed;
     if (!heir && !worksOnce && this.#mayBlockTakeovers(victim)) {
       throw new TakeoverIsBlocked(killed.kill);
     }
     if (!heir) return killed;
 
-    const { ownTtl, application } = conclude({
+    // The lease that the kill suggests (`null` for none) decides how long the long work must last.
+    const { ownTtl: lease, application } = conclude({
       ...killed,
       longestSleep: backOffIn(bed.events, bed.history.watch.run),
     });
-    return this.#runLongWork(killed, victim, heir, { ...application, lease: ownTtl ?? undefined });
+    return this.#runLongWork(killed, victim, heir, { ...application, lease: lease ?? undefined });
   }
 
+  /** Whether a copy's command has ended, and was started again. */
   get #hasRerun(): boolean {
     return this.#options.bed.events.some(({ type }) => type === 'rerun');
   }
@@ -233,7 +245,9 @@ export class ApplicationExperiments {
     );
     if (!again || !isEnter(again)) throw new WorkIsDone(this.#options.service);
     await this.#start(SECOND_COPY);
-    await this.#readiness.afterTurns([SECOND_COPY], 0, this.#options.signal);
+    // The second copy gets some time for a hold of its own. No interval between holds is known yet.
+    const interval = 0;
+    await this.#readiness.afterTurns([SECOND_COPY], interval, this.#options.signal);
     bed.mark();
     const since = bed.now;
     let holds = 0;
@@ -251,18 +265,21 @@ export class ApplicationExperiments {
   async #keepNextHolder(): Promise<Enter | undefined> {
     const { bed, witness, service, worksOnce } = this.#options;
     const isOpen = ({ op }: Enter): boolean => bed.history.workLog.inside.has(op);
-    const present = service.log?.leader ? bed.events.filter(isEnter).findLast(isOpen) : undefined;
+    const leader = service.log?.leader ? bed.events.filter(isEnter).findLast(isOpen) : undefined;
     bed.mark();
+    // For work that is done only once, the copies have waited until now, so that it is not missed.
     if (worksOnce) bed.contenders.go();
-    const enter = present ?? (await this.#nextEnter('a holder', isOpen, SERVICE_START_LIMIT));
+    const enter = leader ?? (await this.#nextEnter('a holder', isOpen, SERVICE_START_LIMIT));
     if (!enter) return undefined;
     witness.keep(enter);
-    return { ...enter, at: present ? bed.now : enter.at };
+    // A leader entered long ago. The experiments measure from the moment at which they begin.
+    return { ...enter, at: leader ? bed.now : enter.at };
   }
 
   /** @returns the `enter` of the copy that takes over */
   async #kill(victim: Enter, interval: Millis): Promise<Enter | undefined> {
     const { bed, scout, askedTtl, options } = this.#options;
+    // By itself, the scout looks only at work that has recurred, which this work never does.
     if (this.#options.worksOnce || this.#options.service.log?.leader) await scout.look(victim);
     bed.mark();
     await bed.contenders.kill(copyOf(victim), 'the preflight killed it');
@@ -328,7 +345,9 @@ export class ApplicationExperiments {
         .some((entry) =>
           renewalsOf(entry).some(({ earliestAt }) => earliestAt > holder.at + BUSY_DELAY),
         );
-    const ends = (event: HistoryEvent): boolean =>
+    // `op` numbers the holds in order. So this is a later hold of the same key, or the holder's
+    // exit.
+    const endsLongWork = (event: HistoryEvent): boolean =>
       isEnter(event)
         ? event.key === holder.key && event.op > holder.op
         : event.type === 'exit' && event.op === holder.op;
@@ -336,16 +355,17 @@ export class ApplicationExperiments {
     const until = bed.now + nanos(longWorkOf(timing));
     const { lease = 0 } = timing;
     if (lease >= LEAST_FORECAST_LEASE) {
+      // A holder that has renewed its lease, or has outlasted it, will most likely keep its lock.
       const first = await bed.next(
         what,
-        (event) => ends(event) || hasRenewed(),
+        (event) => endsLongWork(event) || hasRenewed(),
         lease + millis(BUSY_DELAY),
       );
-      if (!first || !ends(first)) {
+      if (!first || !endsLongWork(first)) {
         await onForecast(this.#withRerunsAndSleep(await resultsWith(keptLock())));
       }
     }
-    const end = await bed.next(what, ends, Math.max(0, millis(until - bed.now)));
+    const end = await bed.next(what, endsLongWork, Math.max(0, millis(until - bed.now)));
     if (!end) return resultsWith(keptLock());
     const after = Math.ceil(millis(end.at - holder.at));
     return resultsWith(

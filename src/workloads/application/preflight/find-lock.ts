@@ -40,12 +40,17 @@ import { commonPatternOf, mayExclude } from './lock-forms.ts';
 interface Candidate {
   readonly sightings: readonly Sighting[];
   /**
-   * The pattern by which all its keys are named after their work. It is set only if `trustsNames`.
+   * The pattern by which all its keys are named after their work, such as `lock:*`. It is set only
+   * if the search has the option `trustsNames`.
    */
   readonly naming: string | undefined;
 }
 
-/** An entry that a holder had at the start of its hold. */
+/**
+ * An entry that a holder had at the start of its hold. Both last `from` one time `to` another. The
+ * changes of an entry are `created`, `updates` and `ended`. A change has the request that caused it
+ * in `exchange`, and that request's `shape` is its command without values, such as `SET NX`.
+ */
 interface Sighting {
   readonly hold: HeldTurn;
   readonly entry: Entry;
@@ -83,25 +88,30 @@ const ID = /[\p{L}\p{N}]*\p{N}[\p{L}\p{N}]*(?:-[\da-f]+\b)*/gu;
 
 /** The entry's key, with `*` for the name of the work and for IDs. */
 const formOf = ({ hold: { asker, key: work }, entry: { key } }: Sighting): string => {
+  // For the work `order-7`, the key `lock:order-7` has the prefix `lock:` and an empty suffix.
   const naming = namingsIn([key], { writer: asker, key: work }).find(
     ({ namedBy }) => namedBy === 'key',
   );
   return (naming ? `${naming.prefix}*${naming.suffix}` : key).replaceAll(ID, '*');
 };
 
-const sightingsOf = (hold: HeldTurn, { entries }: RunState): Sighting[] =>
-  [
-    ...entries
-      .ofProcess(hold.process, hold.from, hold.from + RECORDING_LAG)
-      .filter(({ created }) => created.earliestAt <= hold.from + OUTPUT_DELAY),
-    // If recording began during a leader's hold, its lock is listed without the request that
-    // created it, and perhaps without an owner.
-    ...(hold.died
-      ? [hold.process, '']
-          .flatMap((owner) => entries.ofProcess(owner, hold.to))
-          .filter(({ created }) => !created.exchange)
-      : []),
-  ].map((entry) => ({ hold, entry }));
+/** The owner under which entries are listed if it is not known who wrote them. */
+const UNKNOWN_OWNER = '';
+
+const sightingsOf = (hold: HeldTurn, { entries }: RunState): Sighting[] => {
+  // A change may be recorded late, so an entry counts if it can have been created before the hold.
+  const createdBefore = entries
+    .ofProcess(hold.process, hold.from, hold.from + RECORDING_LAG)
+    .filter(({ created }) => created.earliestAt <= hold.from + OUTPUT_DELAY);
+  // If recording began during a leader's hold, its lock is listed without the request that created
+  // it, and perhaps without an owner. Such entries are taken from the moment of its death.
+  const listedAtDeath = hold.died
+    ? [hold.process, UNKNOWN_OWNER]
+        .flatMap((owner) => entries.ofProcess(owner, hold.to))
+        .filter(({ created }) => !created.exchange)
+    : [];
+  return [...createdBefore, ...listedAtDeath].map((entry) => ({ hold, entry }));
+};
 
 /**
  * The end of a hold may be recorded after its release, so lasting through its first half is enough.
@@ -111,9 +121,11 @@ const lastsThroughWork = ({ hold, entry }: Sighting): boolean =>
   entry.to >= hold.from + Math.min((hold.to - hold.from) / 2, BUSY_DELAY);
 
 /**
- * Drops the entries that do not guard their work. A lock that a bug ends early shows as two
- * overlapping holds. An entry that ends early without such harm to most of its work guards
- * something else.
+ * Drops the entries that do not guard their work. An entry that lasts through the work is kept.
+ *
+ * One that ends early may be a lock with a bug, and then two holds overlap. It is kept only if they
+ * do, and if its key has lasted or caused an overlap for at least half of the work that it was seen
+ * with. Otherwise the key guards something else.
  */
 const guardingAmong = (
   sightings: readonly Sighting[],
@@ -127,6 +139,7 @@ const guardingAmong = (
   const plausible = sightings.filter(
     (sighting) => lastsThroughWork(sighting) || overlaps(sighting),
   );
+  // With how many different pieces of work the sighting's key was seen.
   const countWork = ({ entry: { key } }: Sighting, among: readonly Sighting[]): number =>
     new Set(among.filter(({ entry }) => entry.key === key).map(({ hold }) => hold.key)).size;
   return plausible.filter(
@@ -186,7 +199,7 @@ const isConfirmed = (candidate: Candidate, { turns: { held }, entries }: RunStat
   const agreeing = new Set(candidate.sightings.map(({ hold }) => hold));
   // If different work has had the same key, that key must guard all work.
   const [commonKey] = keys.size > 1 && new Set(keys.values()).size === 1 ? keys.values() : [];
-  // Holds that can say nothing about the key are left out.
+  // The holds that count against the key. Those that can say nothing about it are left out.
   const holdsWithoutKey = held.flatMap((hold) => {
     const key = commonKey ?? keys.get(hold.key);
     const earlierHolds = held.filter(
@@ -203,27 +216,29 @@ const isConfirmed = (candidate: Candidate, { turns: { held }, entries }: RunStat
       return [{ contradicts: false }];
     }
     const owners = entries.ofKey(key, hold.from).map(({ owner }) => owner);
-    // The recording of keys may have begun late, or have been restarted.
     const isWatched = candidate.sightings.some(
       ({ entry }) => entries.watchedSince(entry.node, hold.from) < hold.from,
     );
-    if (
-      !isWatched ||
-      !earlierHolds.some((other) => agreeing.has(other)) ||
-      owners.includes(undefined)
-    ) {
-      return [];
-    }
-    return [{ contradicts: owners.length > 0 || earlierHolds.at(-1)?.died !== undefined }];
+    // The key may have been missed if its recording began late, or was restarted.
+    if (!isWatched) return [];
+    // Holds count against the key only after an earlier hold has had it.
+    if (!earlierHolds.some((other) => agreeing.has(other))) return [];
+    // An entry whose writer is not known may be the holder's.
+    if (owners.includes(undefined)) return [];
+    const followsDeadHolder = earlierHolds.at(-1)?.died !== undefined;
+    return [{ contradicts: owners.length > 0 || followsDeadHolder }];
   });
-  const needed = Math.max(
-    candidate.naming && held.length === 1 ? 1 : 2,
-    AGREEING_SHARE * (agreeing.size + holdsWithoutKey.length),
-  );
+  // One hold may agree by chance. It is enough only if it is the only one, and the key has its
+  // name.
+  const fewestHolds = candidate.naming && held.length === 1 ? 1 : 2;
+  const needed = Math.max(fewestHolds, AGREEING_SHARE * (agreeing.size + holdsWithoutKey.length));
   return agreeing.size >= needed && !holdsWithoutKey.some(({ contradicts }) => contradicts);
 };
 
-/** The word that each statement about this lock on PostgreSQL contains. */
+/**
+ * The word that each statement about this lock on PostgreSQL contains: the name of its table, or
+ * `advisory`. Undefined for a key of another server.
+ */
 export const wordOfLock = (key: string): string | undefined => {
   const lock = lockNameOf(key);
   return (
@@ -242,7 +257,10 @@ const isContested = ({ hold, entry: { key } }: Sighting, { traffic }: RunState):
     .some((request) => asks(request) && request.changes.length === 0);
 };
 
-/** The first change that gave the entry a time to live. The entry of a session has none. */
+/**
+ * The first change that gave the entry a time to live. An `ephemeral` entry has none: it ends with
+ * its owner's session.
+ */
 const firstExpiryOf = ({ created, updates }: Entry): Change | undefined =>
   created.ephemeral ? undefined : [created, ...updates].find(({ ttl }) => ttl !== undefined);
 
@@ -262,10 +280,9 @@ const isTakenAsLock = ({ entry }: Pick<Sighting, 'entry'>): boolean =>
 const mayBeLock = (sighting: Sighting, run: RunState): boolean => {
   const { created, ended } = sighting.entry;
   const hasEnd = firstExpiryOf(sighting.entry) !== undefined || ended?.what === 'deleted';
-  return (
-    isTakenAsLock(sighting) ||
-    (created.entry === undefined && !created.adds && hasEnd && isContested(sighting, run))
-  );
+  // `entry` would name a field or a member, and `adds` marks a write such as INCR or RPUSH.
+  const isPlainKey = created.entry === undefined && !created.adds;
+  return isTakenAsLock(sighting) || (isPlainKey && hasEnd && isContested(sighting, run));
 };
 
 /**
@@ -288,10 +305,14 @@ const isRecordOfJobs = (candidate: Candidate): boolean => {
     sightings.every(isTakenAsLock) && sightings.some(({ entry }) => releaseOf(entry));
   const hasKeyPerHold =
     new Set(keysOf(candidate).values()).size > Math.max(2, sightings.length / 2);
-  return hasKeyPerHold && !isGivenBack && 2 * sightings.filter(isLeased).length < sightings.length;
+  const areMostUnleased = 2 * sightings.filter(isLeased).length < sightings.length;
+  return hasKeyPerHold && !isGivenBack && areMostUnleased;
 };
 
-/** How soon after the work an entry must end, to count as given up with it. */
+/**
+ * How soon after the work an entry must end, to count as given up with it. The surer it is that the
+ * holder ended the entry, the longer the limit.
+ */
 const releaseLimitOf = (entry: Entry): Nanos => {
   if (releaseOf(entry)) return BACKOFF;
   return entry.ended?.what === 'deleted' || entry.created.ephemeral ? BUSY_DELAY : ROUND_TRIP;
@@ -303,6 +324,7 @@ const releaseLimitOf = (entry: Entry): Nanos => {
  * last.
  */
 const tenureOf = ({ sightings }: Candidate): Tenure => {
+  // Each grant is one entry, with the holds that it covered.
   const grants = [...grouped(sightings, ({ entry }) => entry).values()];
   const finished = grants.filter((holds) =>
     holds.every(({ hold, entry }) => hold.exited?.how === 'done' && entry.ended),
@@ -311,9 +333,9 @@ const tenureOf = ({ sightings }: Candidate): Tenure => {
     ([{ hold, entry }]) => entry.to - hold.to < releaseLimitOf(entry),
   );
   const coversSeveral = grants.length < AGREEING_SHARE * sightings.length;
-  if (released.length >= Math.max(coversSeveral ? 2 : 1, AGREEING_SHARE * finished.length)) {
-    return 'work';
-  }
+  // If grants cover several holds each, one prompt release is not enough to count as `work`.
+  const fewestReleases = coversSeveral ? 2 : 1;
+  if (released.length >= Math.max(fewestReleases, AGREEING_SHARE * finished.length)) return 'work';
   return coversSeveral || finished.length === 0 ? 'term' : 'period';
 };
 
@@ -343,7 +365,7 @@ const leaseOf = ({ sightings }: Candidate): Millis | undefined => {
  * later ones. The last two prefer the outer one of nested locks, and the earliest of the times in a
  * database row.
  */
-const signsOf = (candidate: Candidate, run: RunState): number[] => {
+const scoresOf = (candidate: Candidate, run: RunState): number[] => {
   const { sightings } = candidate;
   return [
     Number(sightings.some(isTakenAsLock)),
@@ -365,12 +387,15 @@ const describeLock = (candidate: Candidate, run: RunState): SeenLock => {
   const keys = keysOf(candidate);
   const serverKeys = [...new Set(keys.values())];
   const [first = ''] = serverKeys;
-  const row = lockNameOf(first);
-  // Rows get no common pattern, since PostgreSQL can only be watched for locks that are known by
-  // name.
+  const postgresLock = lockNameOf(first);
+  // The pattern tells later runs the key for work that the preflight has not seen. A single key is
+  // its own pattern if it has guarded different work. Several keys get a common one, except on
+  // PostgreSQL, which can only be watched for locks that are known by name.
   const pattern =
     candidate.naming ??
-    (serverKeys.length === 1 ? keys.size > 1 && first : !row && commonPatternOf(serverKeys));
+    (serverKeys.length === 1
+      ? keys.size > 1 && first
+      : !postgresLock && commonPatternOf(serverKeys));
   const recurs = (work: string): boolean =>
     run.turns.held.filter(({ key, died }) => key === work && !died).length > 1;
   const requests = sightings.flatMap(({ entry }) => entry.created.exchange ?? []);
@@ -381,6 +406,7 @@ const describeLock = (candidate: Candidate, run: RunState): SeenLock => {
     2 * [...keys.keys()].filter(recurs).length < keys.size;
   return {
     lock: {
+      // Keys are listed by name only for work that recurs, or if no pattern covers them.
       keys: isQueue
         ? []
         : [...keys].filter(([work]) => !pattern || recurs(work)).slice(0, MOST_EXACT_KEYS),
@@ -388,6 +414,7 @@ const describeLock = (candidate: Candidate, run: RunState): SeenLock => {
       acquires: [...new Set(requests.map(({ shape }) => shape))],
       tenure: tenureOf(candidate),
       ...(isQueue && { isQueue }),
+      // The lock is then one field of a hash, whose other fields may be the user's data.
       ...(requests.some(({ shape }) => shape === 'HSETNX') && { isField: true }),
     },
     name: pattern || list(serverKeys.map(keyInWords)),
@@ -395,13 +422,13 @@ const describeLock = (candidate: Candidate, run: RunState): SeenLock => {
     expiredAt: sightings.find(
       ({ hold, entry }) => hold.died && entry.ended?.what === 'expired' && firstExpiryOf(entry),
     )?.entry.to,
-    endsWithConnection: row !== undefined && belongsToSession(row),
+    endsWithConnection: postgresLock !== undefined && belongsToSession(postgresLock),
   };
 };
 
-/** Sorts the better candidate first. The first sign that differs decides. */
-const compareSigns = (a: readonly number[], b: readonly number[]): number =>
-  b.map((sign, index) => sign - (a[index] ?? 0)).find(Boolean) ?? 0;
+/** Sorts the better candidate first. The first score that differs decides. */
+const compareScores = (a: readonly number[], b: readonly number[]): number =>
+  b.map((score, index) => score - (a[index] ?? 0)).find(Boolean) ?? 0;
 
 /** Whether a dead copy still has some lock, which need not be that of its work. */
 export const hasLeftLock = (copy: string, { entries }: RunState): boolean =>
@@ -438,18 +465,18 @@ export const findLock = (
   const records = new Set(
     candidates.filter(isRecordOfJobs).flatMap((candidate) => [...keysOf(candidate).values()]),
   );
+  // No rival confirms a key in the record of a single copy, so its name or its release must.
+  const isNamedOrReleased = ({ naming, sightings }: Candidate): boolean =>
+    naming !== undefined || sightings.some(({ entry }) => releaseOf(entry));
   const [best] = candidates
-    .filter(
-      ({ naming, sightings }) =>
-        !trustsNames || naming !== undefined || sightings.some(({ entry }) => releaseOf(entry)),
-    )
+    .filter((candidate) => !trustsNames || isNamedOrReleased(candidate))
     .filter(
       (candidate) =>
         isConfirmed(candidate, run) &&
         !candidate.sightings.some(({ entry }) => records.has(entry.key)),
     )
     .filter(({ sightings }) => sightings.some((sighting) => mayBeLock(sighting, run)))
-    .map((candidate) => ({ candidate, signs: signsOf(candidate, run) }))
-    .toSorted((a, b) => compareSigns(a.signs, b.signs));
+    .map((candidate) => ({ candidate, scores: scoresOf(candidate, run) }))
+    .toSorted((a, b) => compareScores(a.scores, b.scores));
   return best && describeLock(best.candidate, run);
 };

@@ -24,10 +24,12 @@ export const mayExclude = (shape: string, hasLease: boolean): boolean =>
  * `:1:order:7`.
  */
 export const commonPatternOf = (keys: readonly string[]): string => {
+  // The parts include the separators: `order:7` has `order`, `:` and `7`.
   const splitKeys = [...new Set(keys)].map(partsOf);
   const [first = []] = splitKeys;
   const idIndex = splitKeys.length === 1 ? first.findLastIndex((part) => /\d/.test(part)) : -1;
   if (idIndex >= 0) return first.with(idIndex, '*').join('');
+  // How many parts all keys share, counted from the end at which `partAt` starts.
   const countCommonParts = (
     partAt: (parts: readonly string[], index: number) => string | undefined,
   ): number =>
@@ -35,6 +37,7 @@ export const commonPatternOf = (keys: readonly string[]): string => {
       splitKeys.some((parts) => partAt(parts, index) !== partAt(first, index)),
     ) ?? first.length;
   const prefixLength = countCommonParts((parts, index) => parts[index]);
+  // All keys begin with the whole first key: they are the same, or others go on after it.
   if (prefixLength === first.length) {
     return splitKeys.every((parts) => parts.length === prefixLength)
       ? first.join('')

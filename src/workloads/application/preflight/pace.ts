@@ -23,6 +23,7 @@ export interface Pace {
 
 /** Measures the holds that began at or after `since`. */
 export const paceOf = (events: readonly HistoryEvent[], since: Nanos): Pace => {
+  // The holds that have not ended, by `op`, the number that an `enter` shares with its `exit`.
   const open = new Map<number, EventOf<'enter'>>();
   const lengths: Nanos[] = [];
   let restingSince: Nanos | undefined;
@@ -65,6 +66,7 @@ const isRequestOrReply = (
 
 /** Whether other copies, and only they, were inside at this time. */
 const isLockedOut = (copy: string, at: Nanos, { turns }: RunState): boolean => {
+  // `turns.held` lists all holds, each with its copy in `process`.
   const holders = turns.held.filter(({ from, to }) => from <= at && at <= to);
   return holders.length > 0 && holders.every(({ process }) => process !== copy);
 };
@@ -74,7 +76,9 @@ const isLockedOut = (copy: string, at: Nanos, { turns }: RunState): boolean => {
  * blocks, or is notified, does not sleep.
  */
 export const backOffIn = (events: readonly HistoryEvent[], run: RunState): Millis => {
-  // Any exchange of a copy that is locked out counts as a refusal.
+  // The lock's protocol is not known here. So any request or reply of a copy counts as a refusal,
+  // if another copy is inside at that time. The sleep lasts from then until the copy's next
+  // request.
   const refusedAt = new Map<string, Nanos>();
   let longest = 0;
   for (const event of events) {

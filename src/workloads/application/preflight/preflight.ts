@@ -63,6 +63,7 @@ interface ObservedService {
 
 /** What an earlier start of the program has shown. */
 interface EarlierFindings {
+  /** It reports its holds in the events file. */
   readonly writesEvents?: boolean;
   /**
    * Is set if the work is done only once on the same servers. It says which witness showed that
@@ -73,8 +74,8 @@ interface EarlierFindings {
   readonly kill?: Results['kill'];
 }
 
-/** These traits only mean something for a lock that the test can direct. */
-const TRAITS_WITHOUT_ORDERS = { key: '', extends: false, sameValue: false, fenced: false } as const;
+/** Every custom lock must have these traits, but they mean nothing for an application. */
+const UNUSED_TRAITS = { key: '', extends: false, sameValue: false, fenced: false } as const;
 
 /** Starts writing the holds of both copies into the history of the preflight. */
 const openWitnessOn = (
@@ -108,6 +109,7 @@ const factsFromExperiments = (
 ): LockFacts => {
   const { application, ...lease } = conclude(results);
   return {
+    // The program's own name for its lock is the key of its first hold.
     word: bed.events.find((event) => event.type === 'enter')?.key ?? '',
     askedTtl,
     ...lease,
@@ -120,11 +122,14 @@ const factsFromExperiments = (
 /** @throws WorkIsDone, TakeoverIsBlocked, NoMoreWork */
 const measureByExperiments = async (experiment: Experiment): Promise<LockFacts> => {
   const { name, contract, service, worksOnce, earlierKill, askedTtl, say } = experiment;
+  // The experiments assume a lock with one holder, which a semaphore or a read-write lock is not.
   if (contract?.permits || contract?.readWrite) throw needsClaims();
-  if (!worksOnce && !earlierKill) say(`${name} is judged by its work: ${witnessInWords(service)}.`);
+  const isFirstAttempt = !worksOnce && !earlierKill;
+  if (isFirstAttempt) say(`${name} is judged by its work: ${witnessInWords(service)}.`);
   const results = await new ApplicationExperiments(experiment).run();
   for (const line of measuredInWords(conclude(results), results, askedTtl)) say(line);
   const work = workTraitsOf(results, experiment);
+  // `promise` is the value of `--delivery`, such as at-least-once.
   if (work.jobs && !work.jobs.promise && !worksOnce) {
     say(
       'No key recurs, so each counts as a job. Add --delivery to fail the test if one is lost or repeated. If its copies should compete for a key, use one that recurs.',
@@ -141,19 +146,27 @@ const measureByExperiments = async (experiment: Experiment): Promise<LockFacts> 
 const findFacts = async (
   context: ServiceContext & Pick<Experiment, 'onForecast'>,
   firstWitness: ServiceWitness,
-  { done, kill }: EarlierFindings,
+  { done: oneTimeWork, kill }: EarlierFindings,
 ): Promise<LockFacts> => {
   const { bed, name, options, say } = context;
-  const choice: Choice = done ? { service: done, isReadable: false } : await chooseWitness(context);
+  const choice: Choice = oneTimeWork
+    ? { service: oneTimeWork, isReadable: false }
+    : await chooseWitness(context);
+  // The user wants lost or repeated jobs reported. Only the experiments prepare for that.
   const countsJobs = options.delivery !== undefined || options.load?.includes(JOB);
+  // A choice with `traits` comes from the requests to Redis, which have shown the lock completely.
   if ('traits' in choice && countsJobs) {
     throw needsWitness(name, 'shows its locks, but not which jobs it finishes');
   }
   if ('traits' in choice) return choice.traits;
   const { service, isReadable } = choice;
-  using logWitness = service.log && !done ? await openWitnessOn(bed, service, options) : undefined;
+  // For work that is done only once, `firstWitness` is the right witness already.
+  using logWitness =
+    service.log && !oneTimeWork ? await openWitnessOn(bed, service, options) : undefined;
   const witness = logWitness ?? firstWitness;
+  // On PostgreSQL, the scout finds the rows that may be the lock, and has their changes recorded.
   using scout = new RowScout(bed, witness);
+  // The witness of a log has only just been opened, so its holds count from now on.
   const facts =
     isReadable && !countsJobs && (await readLock(context, scout, logWitness ? bed.now : 0));
   if (!facts) {
@@ -162,7 +175,7 @@ const findFacts = async (
       service,
       witness,
       scout,
-      worksOnce: done !== undefined,
+      worksOnce: oneTimeWork !== undefined,
       earlierKill: kill,
     });
   }
@@ -170,10 +183,16 @@ const findFacts = async (
   say(
     `${name} logs its holds of ${facts.word}, which take about ${facts.jobDuration} ms. Its log shows who holds the lock.`,
   );
+  // `word` is the key of its holds, and as `busiestKey` it becomes the key that scenarios are
+  // about.
   return { ...facts, service: { ...service, busiestKey: facts.word } };
 };
 
-/** One attempt at the preflight, on servers of its own. */
+/**
+ * One attempt at the preflight, on servers of its own.
+ * @param on the kind of servers, such as `sentinel`. `other` stands for the user's own, of any
+ *   kind.
+ */
 const observe = async (
   program: Program,
   on: TopologyKind,
@@ -185,6 +204,7 @@ const observe = async (
   const source = { ...program, service: serviceOptions };
   const { contract, environment, say, signal, deployment, ttl: askedTtl = PREFLIGHT_TTL } = options;
   const name = shortLockName(sourceInWords(source));
+  // The bed runs the servers and the copies, and collects their events.
   await using bed = await PreflightBed.open(options);
   const { usersServers } = deployment;
   const serverFacts = on === 'other' && {
@@ -192,13 +212,16 @@ const observe = async (
     ...(sharesLinks(usersServers) && { sharesLinks: true as const }),
   };
   const lockWith = (facts: LockFacts): CustomLock => ({
+    // A program that reports its holds and whose lock was read has no `service`, and stays as
+    // named.
     source: facts.service ? source : program,
     on,
-    traits: { ...TRAITS_WITHOUT_ORDERS, ...facts, ...serverFacts },
+    traits: { ...UNUSED_TRAITS, ...facts, ...serverFacts },
   });
   let witness: ServiceWitness | undefined;
   try {
-    // The witness must be there before the first call.
+    // The callback runs before the first copy starts, so that the witness misses no call. The times
+    // for `hold`, `think` and `retry` are 0, so that the test adds no delay of its own.
     await bed.prepare(
       source,
       on,
@@ -224,6 +247,7 @@ const observe = async (
       say,
       signal,
     };
+    // Both checks throw if the program does not reach its servers through the test's proxies.
     const checkLinks = async (warn: typeof say): Promise<void> => {
       await checkLinksAreUsed(bed, name, warn);
       checkBytesWereSent(bed, name, options);
@@ -256,6 +280,7 @@ const observe = async (
       },
     );
     await checkLinks(say);
+    // With `undefined` for the key, a server counts as used if it has had any key.
     return { customLock: lockWith(facts), servers: await bed.servers.serversInUse(undefined) };
   } catch (error) {
     const isRefusal = error instanceof RedlockChaosError && !(error instanceof StoppedWorkError);
@@ -267,6 +292,7 @@ const observe = async (
 };
 
 /**
+ * Runs the preflight, and repeats it on fresh servers if the experiments ask for that.
  * @throws UsageError if the service shows no hold that can be judged, InfrastructureError if it
  *   does not run, StoppedWorkError
  */

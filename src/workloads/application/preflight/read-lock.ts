@@ -40,6 +40,7 @@ const FURTHER_HOLDS = 3;
 interface Snapshot {
   readonly enter: Enter;
   readonly exitAt: Nanos;
+  /** The keys that may be a lock, each with its state on every server that has it. */
   readonly keys: Keys;
   /** Everything that each server stores. It is read only on Redis, and is empty elsewhere. */
   readonly data: readonly LockEntries[];
@@ -82,18 +83,17 @@ const takeSnapshot = async (
   enter: Enter,
   tries = MOST_SNAPSHOTS,
 ): Promise<Snapshot> => {
-  const { bed, on } = context;
+  const { bed, on: topology } = context;
   const [keys, data] = await Promise.all([
     bed.servers.keys(),
-    can(on, 'redis') ? bed.servers.entries() : undefined,
+    can(topology, 'redis') ? bed.servers.entries() : undefined,
   ]);
   const readAt = bed.now;
+  // PostgreSQL reports no changes by itself. This has the rows recorded that may be the lock now.
   await scout.look(enter);
   const exitAt = await awaitExit(context, enter);
-  const later =
-    exitAt <= readAt + nanos(SHORTEST_HOLD) &&
-    tries > 1 &&
-    (await awaitHoldAfter(context, bed.now));
+  const mayHaveMissedHold = exitAt <= readAt + nanos(SHORTEST_HOLD);
+  const later = mayHaveMissedHold && tries > 1 && (await awaitHoldAfter(context, bed.now));
   return later
     ? takeSnapshot(context, scout, later, tries - 1)
     : { enter, exitAt, keys, data: [...(data?.values() ?? [])] };
@@ -101,7 +101,8 @@ const takeSnapshot = async (
 
 /**
  * A snapshot shows only what is left of a lease. The recorded changes of the key, if there are any,
- * show all of it.
+ * show all of it. The result is -1 for a key that never expires. An `ephemeral` change belongs to a
+ * session, and shows no lease of the key.
  */
 const longestLeaseOf = (key: string, keys: Keys, events: readonly HistoryEvent[]): Millis =>
   Math.max(
@@ -114,6 +115,8 @@ const longestLeaseOf = (key: string, keys: Keys, events: readonly HistoryEvent[]
 /**
  * A job queue may store other keys that expire. The lock's lease is the one that the preflight
  * asked for, or else the longest.
+ * @returns `{}` if the lock uses the lease that it is asked for, `ownTtl: null` if it has no lease,
+ *   and otherwise its fixed lease in `ownTtl`
  */
 const leaseIn = async (
   { bed, askedTtl }: ServiceContext,
@@ -123,14 +126,18 @@ const leaseIn = async (
   const expiring = [...keys.keys()].filter((key) => expires(keys, key));
   // An ordinary lock is one of the keys that go away at the release. But a key stays while it has
   // other holders, or for the rest of its period.
-  const isRemoved = expiring.length > 0 && hasOneHolder(contract) && !contract.leader;
-  const leases = (isRemoved ? await removedKeys(bed, expiring) : expiring).map(
+  const isRemovedAtRelease = expiring.length > 0 && hasOneHolder(contract) && !contract.leader;
+  const lockKeys = isRemovedAtRelease ? await removedKeys(bed, expiring) : expiring;
+  // `roundedLease` gives undefined for a lease that is about the one that was asked for.
+  const leases = lockKeys.map(
     (key) => roundedLease(longestLeaseOf(key, keys, bed.events), askedTtl).ownTtl,
   );
   if (leases.length === 0) return { ownTtl: null };
   if (leases.includes(undefined)) return {};
   return {
     ownTtl: Math.max(...leases.map((lease) => lease ?? 0)),
+    // The program may compute its lease from the one asked for, so later runs must ask for the
+    // same.
     ...(askedTtl !== PREFLIGHT_TTL && { askedTtl }),
   };
 };
@@ -141,12 +148,14 @@ const findLockAfter = async (
   since: Nanos,
   holds = FURTHER_HOLDS,
 ): Promise<FoundLock | undefined> => {
-  const { bed, on, options, contract } = context;
+  const { bed, on: topology, options, contract } = context;
   const next = await awaitHoldAfter(context, since);
   await bed.catchUp();
   const lock = findLock(bed.history.watch.run, {
     pattern: options.key,
-    trustsNames: can(on, 'redis'),
+    // Only one copy is running, so no rival can confirm a key. On Redis, a key that is named after
+    // the work, such as `lock:order-7` for `order-7`, is accepted without that.
+    trustsNames: can(topology, 'redis'),
   })?.lock;
   // A key that outlasts all holds (the tenure `term`) may only be the copy's own registration.
   // Without a second copy, it counts only if the user has said that there is a leader.
@@ -170,6 +179,7 @@ const isFromQueue = (
   const isMember = (name: string): boolean => stored.some(([place]) => place.endsWith(` ${name}`));
   const isStored = (name: string): boolean =>
     isMember(name) || stored.some(([place, value]) => `${place} ${value}`.includes(`"${name}"`));
+  // For the holder `c1/job-7`, the names of the job are `job-7` and `7`.
   return (
     namesOfJob(enter).some(isMember) ||
     (next?.type === 'enter' && next.key !== enter.key && isStored(next.key))
@@ -181,7 +191,8 @@ export type LockFacts = Omit<LockTraits, 'key' | 'extends' | 'sameValue' | 'fenc
 
 /**
  * Reads the holds from `since` on. Undefined if the servers store no key during a hold.
- * @throws UsageError for a mistake in its lines
+ * @throws UsageError if the application's `exit` is missing or unreadable, or follows its `enter`
+ *   at once
  */
 export const readLock = async (
   context: ServiceContext,
@@ -203,9 +214,11 @@ export const readLock = async (
   const claims = bed.events.flatMap((event) =>
     event.type === 'enter' ? contractOfClaim(event) : [],
   );
+  // The contract says what kind of lock it is, such as a semaphore. The user's options come last,
+  // and so win.
   const contract: Contract = Object.assign({}, ...claims, context.contract);
-  // The judge can infer attempts and releases from requests only for a key with one holder, so no
-  // other is searched for.
+  // The lock's key is searched for only if it has one holder at a time. With several holders, later
+  // runs could not tell attempts and releases from the requests for it.
   const isExclusive = hasOneHolder(contract);
   const [lease, foundLock] = await Promise.all([
     leaseIn(context, snapshot, contract),
@@ -213,6 +226,7 @@ export const readLock = async (
   ]);
   const queue = isExclusive && isFromQueue(snapshot, bed.events) && { isQueue: true as const };
   return {
+    // The program's own name for its lock.
     word: first.key,
     jobDuration,
     ...(!isMutex(contract) && { contract }),

@@ -31,6 +31,7 @@ export interface KeyUse {
   readonly releases: readonly Request[];
   readonly lease: Millis | undefined;
   readonly isRenewed: boolean;
+  /** Its whole value was replaced during the use, as that of a cache or a session is. */
   readonly isOverwritten: boolean;
   /** The key has several entries, or is a sorted set: it may admit several holders. */
   readonly mayBeShared: boolean;
@@ -51,17 +52,18 @@ const finishedUse = ({ created, acquire, changes, requests }: OpenUse, last: Req
   const renewals = changes.filter(
     ({ what, at }) => what === 'renewed' && at - created.at > ONE_OPERATION,
   );
-  const otherShapes = [
+  const nonReleaseShapes = [
     acquire,
     ...requests.filter(({ id }) => renewals.some(({ request }) => request === id)),
   ].map(({ shape }) => shape);
-  // A release may take several requests, such as GET and then DEL.
+  // A release may take several requests, such as GET and then DEL. So it includes those just before
+  // the last one, unless they belong to the grant or look like an acquire or a renewal.
   const isOfRelease = ({ id, at, shape }: Request): boolean =>
     id === last.id ||
     (id < last.id &&
       last.at - at < ONE_OPERATION &&
       at - created.at > ONE_OPERATION &&
-      !otherShapes.includes(shape));
+      !nonReleaseShapes.includes(shape));
   const releases = requests.filter(isOfRelease);
   return {
     key: created.key,
@@ -71,6 +73,7 @@ const finishedUse = ({ created, acquire, changes, requests }: OpenUse, last: Req
     releases,
     lease: [created, ...changes].find(({ ttl }) => ttl !== undefined)?.ttl,
     isRenewed: renewals.length > 0,
+    // A change with an `entry` concerns only one field or member of the key.
     isOverwritten: changes.some(({ what, entry }) => what === 'overwritten' && entry === undefined),
     mayBeShared: created.scored === true || changes.some(({ what }) => what === 'created'),
   };
@@ -135,7 +138,9 @@ class UseCollector {
 
   #begin(created: EventOf<'change'>, acquire: Request): void {
     const isNamed = this.#pattern !== undefined && matchesPattern(this.#pattern, created.key);
-    if (!isNamed && !mayExclude(acquire.shape, true)) return;
+    // The lease may be set by a later change, so one is assumed here. `looksLikeLock` checks it.
+    const mayGetLease = true;
+    if (!isNamed && !mayExclude(acquire.shape, mayGetLease)) return;
     this.#open.set(created.key, { created, acquire, changes: [], requests: [], hasExpired: false });
   }
 
@@ -164,6 +169,9 @@ export const keyUsesIn = (events: readonly HistoryEvent[], pattern?: string): Ke
   return collector.uses;
 };
 
+/**
+ * Whether the key was created by a request that can refuse an existing key, and was never replaced.
+ */
 export const looksLikeLock = ({ acquire: { shape }, lease, isOverwritten }: KeyUse): boolean =>
   mayExclude(shape, lease !== undefined) && !isOverwritten;
 
@@ -181,8 +189,8 @@ const nameIn = (key: string): string | undefined =>
   partsOf(key).find((part) => /^[a-z]\D*$/i.test(part));
 
 /**
- * Groups uses by their request, their lease, and the first word and the length of their key. The
- * family that was held for the longest time comes first.
+ * Groups uses by the shape of their acquire, their lease to the nearest 500 ms, and the first word
+ * and the number of parts of their key. The family that was held for the longest time comes first.
  */
 export const keyFamiliesOf = (uses: readonly KeyUse[]): KeyFamily[] => {
   const groups = new Map<string, KeyUse[]>();

@@ -28,6 +28,12 @@ export class RowScout implements Disposable {
   readonly #scouted = new Set<string>();
   #looks = 0;
 
+  /**
+   * From now on, looks at the database whenever a piece of work is entered for the second time or
+   * later.
+   * @param bed runs the servers and the application, and records their events
+   * @param witness records the application's holds, for example from its log
+   */
   constructor(bed: PreflightBed, witness: ServiceWitness) {
     this.#bed = bed;
     this.#witness = witness;
@@ -46,15 +52,17 @@ export class RowScout implements Disposable {
    */
   async look({ key, op }: EventOf<'enter'>): Promise<void> {
     const { servers, history } = this.#bed;
+    // `hasRecords`: a lock may hide among ordinary rows on these servers, as on PostgreSQL.
     if (!servers.hasRecords || this.#scouted.has(key)) return;
     this.#looks += 1;
     if (this.#looks > MOST_LOOKS) return;
     this.#scouted.add(key);
     const names = await servers.possibleLocks().catch(() => []);
+    // Brings the record of the holds up to date. `op` is the number of this hold.
     this.#witness.look();
-    if (!history.workLog.inside.has(op)) {
-      // The hold has ended meanwhile, so its lock may have been missed. A later one gets another
-      // look.
+    const hasHoldEnded = !history.workLog.inside.has(op);
+    if (hasHoldEnded) {
+      // Its lock may have been missed, so a later hold of this work gets another look.
       this.#scouted.delete(key);
       return;
     }

@@ -48,7 +48,10 @@ export interface SeenLog {
   readonly flaw: string | undefined;
 }
 
-/** Recognises the format from `sample`, and reads the lines that are about a lock. */
+/**
+ * Recognises the format from `sample`, and reads the lines that are about a lock. A message's `age`
+ * is how long before its reading it was logged, and is undefined if the line has no exact time.
+ */
 const readAll = async (
   lines: readonly TimedLine[],
   sample: readonly string[],
@@ -64,9 +67,15 @@ const readAll = async (
   });
   return {
     messages,
+    // The wording is recognised by the known libraries (`sources`) whose messages it matches.
     isOfLeader: reading?.wording.sources.some(({ kind }) => kind === 'leader') === true,
   };
 };
+
+/**
+ * Whether the message says that its writer has got the lock (`enter`), or still has it (`holds`).
+ */
+const saysInside = (type: LockMessage['type']): boolean => type === 'enter' || type === 'holds';
 
 /** Pairs each message that begins a hold with the one that ends it. */
 const pairMessages = (
@@ -80,11 +89,12 @@ const pairMessages = (
     // The whole process leads, whichever of its threads says so.
     const holder = isOfLeader ? '' : `${who} ${key}`;
     const since = enteredAt.get(holder);
-    if (type === 'enter' || type === 'holds') {
+    if (saysInside(type)) {
       repeatsEntry ||= since !== undefined;
       enteredAt.set(holder, since ?? loggedAt);
     } else if (since !== undefined) {
       enteredAt.delete(holder);
+      // The only other message says that the instance does not lead, which shows no time of an end.
       if (isEnd(type)) holds.push({ key, length: loggedAt - since });
     }
   }
@@ -99,14 +109,15 @@ export const seenLogOf = async (
   lines: readonly TimedLine[],
   options: ServiceOptions,
 ): Promise<SeenLog | undefined> => {
+  // The first pass recognises the format from all lines, only to pick those that are about a lock.
   const texts = lines.map(({ text }) => text);
   const sample = (await readAll(lines, texts, options)).messages
     .slice(0, SAMPLE_LINES)
     .map(({ text }) => text);
   if (sample.length === 0) return undefined;
-  // A run has only the sample to recognise the log by.
+  // A later run has only the sample to recognise the format by, so the second pass does the same.
   const { messages, isOfLeader } = await readAll(lines, sample, options);
-  const first = messages.find(({ type }) => type === 'enter' || type === 'holds');
+  const first = messages.find(({ type }) => saysInside(type));
   if (!first) return undefined;
   const { holds, insideSince, repeatsEntry } = pairMessages(messages, isOfLeader);
   const usualHold =

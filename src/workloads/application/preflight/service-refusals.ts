@@ -99,6 +99,7 @@ const diagnoseCalls = ({
       hint: 'HTTPS and gRPC are not supported there.',
     };
   }
+  // `--call` names the route that counts as work, and `--call-key` the field that has its key.
   if (options.call === undefined || calls.length === 0) return undefined;
   const andKey = options.callKey === undefined ? '' : ` and has ${options.callKey}`;
   return { reason: `no call matches --call '${options.call}'${andKey}`, hint: proposedCall(calls) };
@@ -125,8 +126,8 @@ const diagnoseLog = ({ options, log }: Observation): Diagnosis | undefined => {
 const diagnose = (observation: Observation): Diagnosis => {
   const { options, namesWork, variable, hasRequests } = observation;
   const loadHint = options.load === undefined ? ` ${LOAD_HINT}` : '';
-  const ofCalls = diagnoseCalls(observation);
-  if (ofCalls) return ofCalls;
+  const callMistake = diagnoseCalls(observation);
+  if (callMistake) return callMistake;
   if (!hasRequests) {
     return {
       reason: 'it sent nothing to its servers',
@@ -134,8 +135,8 @@ const diagnose = (observation: Observation): Diagnosis => {
     };
   }
   if (namesWork) return { reason: 'it did not call $WORK_URL', hint: `${WORK_HINT}${loadHint}` };
-  const ofLog = diagnoseLog(observation);
-  if (ofLog) return ofLog;
+  const logMistake = diagnoseLog(observation);
+  if (logMistake) return logMistake;
   if (options.enter) {
     return {
       reason: `--enter ${quoted(options.enter)} matches no line of its output`,
@@ -165,6 +166,7 @@ const proposedCall = (calls: readonly SeenCall[]): string => {
   const { route = '', fields = [] } =
     calls.findLast((call) => !call.route.startsWith('GET ')) ?? calls.at(-1) ?? {};
   const withKey = route.replace(/\/(?!v\d)[^/]*\d[^/]*(?=(?:\/\D*)?$)/, '/{key}');
+  // If the path has no key, a field of the call may have one.
   const field =
     withKey === route ? (fields.find((name) => /id$|key$/i.test(name)) ?? fields[0]) : undefined;
   return `Name the call that it makes under its lock, such as --call '${withKey}'${field === undefined ? '' : ` --call-key ${field}`}.`;
@@ -195,6 +197,7 @@ export const needsWitness = (name: string, reason: string): UsageError =>
     hint: `${WORK_HINT} Or name its log messages for the start and the end of the work: --enter 'BEGIN {key}' --exit 'END {key}'.`,
   });
 
+/** A line of the events file begins with another name than that of the copy which wrote it. */
 export const wrongName = (name: string, stated: string, copy: string): UsageError =>
   new UsageError(
     `${name} calls itself ${stated} in REDLOCK_CHAOS_EVENTS, but its name is ${copy}`,
@@ -203,6 +206,10 @@ export const wrongName = (name: string, stated: string, copy: string): UsageErro
     },
   );
 
+/**
+ * For a semaphore or a read-write lock, each holder must state what it claims: a permit, or shared
+ * access.
+ */
 export const needsClaims = (): UsageError =>
   new UsageError(
     '--permits and --read-write need to know how each holder entered, and its work does not show that',

@@ -58,6 +58,7 @@ const namingOf = (
   { uses }: KeyFamily,
 ): Pick<ServiceLog, 'prefix' | 'suffix'> | undefined => {
   const keys = new Set(uses.map(({ key }) => key));
+  // The candidates are the keys that contain the whole name of the first logged hold.
   const namings = namingsIn([...keys], { writer: '', key: holds[0] ?? '' }).filter(
     ({ namedBy, lastWord }) => namedBy === 'key' && !lastWord,
   );
@@ -102,10 +103,12 @@ export const hasSeenEnough = ({ uses }: KeyFamily, since: Nanos, now: Nanos): bo
   const recent = uses.filter(({ from }) => from >= since);
   const [first] = recent;
   if (!first) return now - since > RARE_LIMIT;
-  // The key of `--load` must stand out from those of the service's own work.
+  // The most used key must lead the next one by this many uses. Among several keys the lead must be
+  // greater, so that the key of `--load` stands out from those of the service's own work.
   const isOneKey = recent.every(({ key }) => key === first.key);
   const neededLead = isOneKey ? REPEATS : REPEATS + 1;
   if ((busiestOf(recent)?.lead ?? 0) >= neededLead) return true;
+  // Otherwise the wait ends after a limit, plus the time for two more uses like the first.
   const limit = recent.length < REPEATS || isOneKey ? RARE_LIMIT : REPEAT_LIMIT;
   return now - first.to > limit + 2 * (first.to - first.from);
 };
@@ -128,6 +131,7 @@ const logOf = (family: KeyFamily, log: SeenLog | undefined): ServiceLog | undefi
       ? namingOf(log, family)
       : undefined;
   if (!log || !naming) return undefined;
+  // If the logged holds are longer than the key is held, the work goes on after the release.
   const outlastsRelease = log.usualHold > usualHoldOf(family.uses) + LOG_DELAY;
   return { sample: log.sample, ...naming, ...(outlastsRelease && { outlastsRelease }) };
 };
@@ -149,6 +153,7 @@ export const whyNoWitness = (
     : `takes ${pattern}, and its requests do not show when it releases such a key`;
 };
 
+/** The traits with which later runs test the service, if this family is its lock. */
 export const serviceOnRedis = (
   family: KeyFamily,
   { log: seenLog, loadedAt }: Sighting,
@@ -157,13 +162,18 @@ export const serviceOnRedis = (
   const log = logOf(family, seenLog);
   const releases = [...new Set(uses.flatMap((use) => use.releases.map(({ shape }) => shape)))];
   const acquires = [...new Set(uses.map(({ acquire }) => acquire.shape))];
+  // A shape is a command without its values, such as `SET NX`. If one shape both acquires and
+  // releases, a later run could not tell the two apart.
   const showsReleases = releases.length > 0 && !releases.some((shape) => acquires.includes(shape));
   const busiest = busiestOf(uses.filter(({ from }) => from >= (loadedAt ?? 0)));
   // A queue's script chooses the job, so the request does not name its key.
   const isQueue = !uses.some(({ acquire, key }) => namesKey(acquire, key));
+  // The scenarios make the copies compete for this key.
   const busiestKey = busiest && busiest.count >= REPEATS && !isQueue ? busiest.key : undefined;
   return {
+    // The name of the lock in reports.
     word: pattern,
+    // These four apply only to a lock that the test calls itself.
     key: '',
     extends: false,
     sameValue: false,
@@ -176,9 +186,12 @@ export const serviceOnRedis = (
     ...leaseOf(family),
     ...(uses.some(({ isRenewed }) => isRenewed) && { renews: true }),
     ...(isQueue && { isQueue }),
+    // What later runs record on the servers. The tenure `work` means a release after each piece of
+    // work.
     foundLock: { keys: [], pattern, acquires, tenure: 'work', ...(isQueue && { isQueue }) },
     service: {
       hasOwnWork: loadedAt === undefined || uses.some(({ from }) => from < loadedAt),
+      // How later runs recognise the lock's requests.
       locks: {
         pattern,
         parts: [...new Set(uses.map(({ key }) => countParts(key)))],

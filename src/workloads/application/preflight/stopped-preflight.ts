@@ -51,7 +51,8 @@ export class StoppedWorkError extends RedlockChaosError {
 }
 
 /**
- * It needs no stories (steps), since an application has its own story for a scenario of this name.
+ * The scenario that the stored run claims to be. `stories`, which would have its steps, can stay
+ * empty: the plan for an application looks the steps up by the scenario's name.
  */
 const BASELINE: Scenario = {
   name: 'baseline',
@@ -62,11 +63,21 @@ const BASELINE: Scenario = {
   stories: {},
 };
 
+/** An event that the test itself writes. Its `seq` is set when the history is numbered. */
+const eventOfTest = (body: Body, at: Nanos): HistoryEvent => ({
+  writer: 'conductor',
+  incarnation: 1,
+  seq: 0,
+  at,
+  ...body,
+});
+
 /**
  * Turns the preflight's events into the text of a history file that ends with `last`.
  *
- * A preflight records the changes of every key, and no values. Those lines are left out, so that
- * the judge does not take other data for the lock.
+ * A preflight records the changes of every key, and no values. The judge could take other data for
+ * the lock, so those events (`watch` and `change`) are left out. So are the two fields of the first
+ * line that say whether the lock was found among them.
  */
 const historyOf = (
   { foundLock: _, notFound: __, ...begin }: Begin,
@@ -74,30 +85,29 @@ const historyOf = (
   last: Body,
   now: Nanos,
 ): string => {
-  const counts: Record<string, number> = {};
-  const ofConductor = (body: Body, at: Nanos): HistoryEvent => ({
-    writer: 'conductor',
-    incarnation: 1,
-    seq: 0,
-    at,
-    ...body,
-  });
-  const unwatched = events.filter(({ type }) => type !== 'watch' && type !== 'change');
-  const lines = [
-    ofConductor(begin, 0),
-    ...unwatched,
-    ofConductor(last, now),
-    ofConductor({ type: 'end', counts }, now),
-  ].map((event) => {
-    const seq = (counts[incarnationOf(event)] ?? 0) + 1;
-    counts[incarnationOf(event)] = seq;
-    return `${JSON.stringify({ ...event, seq })}\n`;
-  });
-  return lines.join('');
+  // Each process numbers its lines from 1, and the `end` line states how many each has written. The
+  // loop below fills this object, and so completes it just before it writes the `end` line.
+  const linesByWriter: Record<string, number> = {};
+  const withoutKeyChanges = events.filter(({ type }) => type !== 'watch' && type !== 'change');
+  const history = [
+    eventOfTest(begin, 0),
+    ...withoutKeyChanges,
+    eventOfTest(last, now),
+    eventOfTest({ type: 'end', counts: linesByWriter }, now),
+  ];
+  let text = '';
+  for (const event of history) {
+    const writer = incarnationOf(event);
+    const seq = (linesByWriter[writer] ?? 0) + 1;
+    linesByWriter[writer] = seq;
+    text += `${JSON.stringify({ ...event, seq })}\n`;
+  }
+  return text;
 };
 
 /**
  * Writes the run's folder, and judges it.
+ * @param bed has run the preflight's servers and copies (instances), and has their events
  * @returns undefined if nothing shows that work is left, so that the application may simply have
  *   finished
  */
@@ -106,6 +116,7 @@ export const judgeStoppedWork = async (
   customLock: CustomLock,
   { deployment, compose }: PreflightOptions,
 ): Promise<RunResult | undefined> => {
+  // Only the names of all servers are needed, so no key of the lock is passed.
   const { all: nodes } = await bed.servers.serversInUse(undefined);
   const { events, now, origin } = bed;
   const { clock, watch } = bed.history;
@@ -115,13 +126,16 @@ export const judgeStoppedWork = async (
   const progress = new WorkProgress(watch.run, {
     copies: COPIES,
     worksOnce: application?.worksOnce === true,
+    // `external` servers are the user's own, and may remember work from before the test.
     hasNewServers: infra !== 'external',
     foundLock,
   });
   for (const event of events) progress.see(event);
+  // A standstill is the event that says: work is left, and nobody does it.
   const standstill = progress.standstillAt(now);
   if (!standstill) return undefined;
 
+  // A stored run needs a plan, so this makes the one that `baseline` would have had.
   const lock = { ...customLockDefinition(customLock), topologies: [customLock.on] };
   const plan = planRun(
     BASELINE,
@@ -130,6 +144,7 @@ export const judgeStoppedWork = async (
     SEED,
   );
   const folder = createRunFolder(process.cwd(), clock, [BASELINE.name, SEED]);
+  // The line that the copies printed most often is usually the error that stops them.
   const printed = commonestLine(linesPrintedBy(COPIES, bed.keepLogs(folder.logs)));
   const startedAt = isoDate(clock.wall() - millis(now));
   const begin = {
@@ -140,6 +155,7 @@ export const judgeStoppedWork = async (
     'history.jsonl',
     historyOf(begin, events, { ...standstill, ...(printed && { printed }) }, now),
   );
+  // The recipe is what a replay of the run starts from.
   writeRecipe(folder, plan, { seed: SEED, infra, version: packageVersion(), compose });
   const judged = await checkHistory(folder.history);
   const result: RunResult = {

@@ -51,8 +51,11 @@ const MOST_LINES = 5_000;
 
 /** What the steps of an application's preflight share. */
 export interface ServiceContext {
+  /** Runs the servers and the copies (`bed.contenders`), and collects their events. */
   readonly bed: PreflightBed;
+  /** The program's name in messages. */
   readonly name: string;
+  /** The kind of servers, such as `sentinel`. `other` stands for the user's own, of any kind. */
   readonly on: TopologyKind;
   readonly options: ServiceOptions;
   /** What the user says that its lock promises. */
@@ -121,6 +124,8 @@ const isApi = ({ bed, texts, options }: ServiceContext): boolean => {
   if (options.call !== undefined || !texts.some((text) => /\{work\}\/?(?:$|[\s"'])/.test(text))) {
     return false;
   }
+  // A service under `--load` is taken for a client of an API. So is one whose calls have fields, or
+  // a path of several parts, which a plain `WORK_URL/KEY` does not have.
   return (
     options.load !== undefined ||
     [...bed.work.seen.values()].some(
@@ -162,6 +167,7 @@ class WatchDeadline {
   readonly #context: ServiceContext;
   readonly #began: Nanos;
   #readyAt: Nanos | undefined;
+  /** The copy's total CPU time at the last check. */
   #last: { readonly at: Nanos; readonly cpu: Millis };
   #linesWhenReady = 0;
 
@@ -175,6 +181,7 @@ class WatchDeadline {
   isOver(lines: number, sighting: Sighting): boolean {
     const { bed, writesEvents } = this.#context;
     const { now } = bed;
+    // A program that is known to write the events file gets the whole time for a start.
     if (writesEvents) return millis(now - this.#began) > SERVICE_START_LIMIT;
     if (this.#readyAt === undefined && millis(now - this.#last.at) > 1_000) {
       this.#checkReadiness(now, lines);
@@ -196,6 +203,7 @@ class WatchDeadline {
     this.#linesWhenReady = lines;
   }
 
+  /** The short limit is for a copy that visibly works, and yet is in no hold. */
   #limit(lines: number, { uses, log }: Sighting): Millis {
     const { bed, options, contract } = this.#context;
     // A hold that has begun and not ended may just be a long one.
@@ -207,10 +215,12 @@ class WatchDeadline {
       rerunsIn(bed) > 1 ||
       uses.length > 1 ||
       lines - this.#linesWhenReady > 5;
+    // A periodic job may first have to wait for its next period.
     const period = Math.min(contract?.oncePer?.length ?? 0, LIMITS.idle);
     return isAtWork && !isInHold ? period + LIMITS.atWork : LIMITS.idle;
   }
 
+  /** Whether the copy has created a key, and only its requests are expected to show its holds. */
   get #holdsKey(): boolean {
     const { bed, options } = this.#context;
     return (
@@ -241,6 +251,7 @@ const checkObservable = (context: ServiceContext, hasEntered: boolean): void => 
     );
   }
   if (hasEntered || awaitsReport(context) || options.enter || !can(on, 'redis')) return;
+  // Such an event says that the proxy cannot follow the copy's requests or their effects.
   const blindness = bed.events.find(isBlindness);
   if (blindness) throw new BlindTapError(blindnessInWords(blindness));
 };
@@ -266,7 +277,8 @@ const hasEnoughHolds = (
     return isOver || hasSeenEnough(family, began, bed.now);
   }
   const expectsNoFurtherHold = isOver || contract?.oncePer !== undefined || rerunsIn(bed) > 2;
-  return loggedHolds > (expectsNoFurtherHold ? 0 : 1);
+  const neededHolds = expectsNoFurtherHold ? 1 : 2;
+  return loggedHolds >= neededHolds;
 };
 
 /** Searches the copy's requests and its log for holds. `readTime` is how long that took. */

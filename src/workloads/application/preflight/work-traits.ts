@@ -30,6 +30,7 @@ const LONGEST_APPROACH = { once: 8, periodic: 4 };
  * experiment has kept a holder of it inside, since that may cause a repetition.
  */
 const hasRecurringKeys = ({ work }: RunState, events: readonly HistoryEvent[]): boolean => {
+  // A `kept` event marks such a holder, and `work.attempts` lists each piece of work that began.
   const kept = events.filter((event) => event.type === 'kept');
   const undisturbed = work.attempts.filter(
     ({ key, began }) => !kept.some((hold) => hold.key === key && hold.at < began.at),
@@ -39,7 +40,8 @@ const hasRecurringKeys = ({ work }: RunState, events: readonly HistoryEvent[]): 
 
 /**
  * The "approach": the last requests that a copy sent before its first work. For a periodic job they
- * count from when its timer fires, and for a command from its start.
+ * count from when its timer fires, and for a command from its latest start (`rerun`). Each is given
+ * as the `count`-th request of its shape.
  */
 const approachOf = (
   {
@@ -56,6 +58,8 @@ const approachOf = (
   const startedAt =
     events.findLast(({ type, writer, at }) => type === 'rerun' && writer === copy && at < began.at)
       ?.at ?? 0;
+  // The timer is assumed to have fired at most BUSY_DELAY before the work. Only requests about a
+  // lock count, and those of a protocol that the proxy cannot read (`burst`).
   const shapes = traffic
     .sentBy(copy, isPeriodic ? began.at - BUSY_DELAY : startedAt, began.at)
     .flatMap(({ topic, shape }) => (topic === 'lock' || topic === 'burst' ? shape : []));
@@ -76,11 +80,14 @@ const workStatementOf = (
   { entries, traffic }: RunState,
   events: readonly HistoryEvent[],
 ): string | undefined => {
+  // `errors` lists the errors that the test could answer this request with.
   const canFail = new Set(
     events.flatMap((event) =>
       event.type === 'request' && event.errors?.includes('statement-timeout') ? event.shape : [],
     ),
   );
+  // Each entry is one time for which the lock was stored on the server. A statement is about the
+  // lock if it changes it, or contains `wordOfLock`: the name of its table, or `advisory`.
   const [earlier = [], later = []] = entries.all
     .filter((entry) => exactKeysOf(lock).includes(entry.key) && releaseOf(entry))
     .slice(-2)
@@ -105,6 +112,7 @@ export const workTraitsOf = (
 ): Partial<ApplicationTraits> => {
   const { events } = bed;
   const { run } = bed.history.watch;
+  // A submission is a job that `--load` has sent, with its number in place of JOB (`{job}`).
   const { attempts, submissions } = run.work;
   if (
     options.load?.includes(JOB) &&
@@ -122,16 +130,21 @@ export const workTraitsOf = (
   const deadline = timeIn('--job-deadline', options.jobDeadline);
   const grace = timeIn('--grace', options.grace);
   const promise = options.delivery;
+  // The work consists of jobs if the user says so, if it is done only once, or if no key has
+  // recurred.
   const hasJobs =
     promise ||
     submissions.length > 0 ||
     worksOnce ||
     (pace && !contract?.leader && !hasRecurringKeys(run, events));
+  // `seen` is the lock as found on the servers. A statement can be tied to the work only if that
+  // lock is acquired and released around each piece of work (`hasPhases`).
   const workStatement = seen && hasPhases(seen.lock) && workStatementOf(seen.lock, run, events);
+  const isPeriodic = !worksOnce && period !== undefined;
   return {
     ...(hasJobs && { jobs: { ...(promise && { promise }), ...(deadline && { deadline }) } }),
     ...(grace && { grace }),
     ...(workStatement && { workStatement }),
-    ...((worksOnce || period !== undefined) && { approach: approachOf(run, events, !worksOnce) }),
+    ...((worksOnce || isPeriodic) && { approach: approachOf(run, events, isPeriodic) }),
   };
 };

@@ -1,7 +1,8 @@
 /**
  * Lets the steps of a scenario keep ("detain") an application's lock holder in its critical
  * section. The holder's work is a call to the work address (WORK_URL), and it stays inside for as
- * long as the test does not answer. The witness, which records the holds, does the actual keeping.
+ * long as the test does not answer. The witness, which records these calls, does the actual
+ * keeping: `keep` withholds the answer, and `finish` sends it.
  *
  * A holder that only its log shows cannot be kept, and a leader stays inside by itself. Either is
  * just marked in the history as the holder under test.
@@ -21,7 +22,11 @@ const OVERLAP_TIME: Millis = 1_200;
 
 interface Detained {
   readonly enter: EventOf<'enter'>;
+  /** The first of these to fire releases the holder. */
   readonly timers: NodeJS.Timeout[];
+  /**
+   * With `done`, the holder stays even if another instance enters. Any other value lets it go then.
+   */
   readonly until: Detain['until'];
 }
 
@@ -51,16 +56,18 @@ export class ApplicationDetention implements Detainer {
   }
 
   /**
-   * A leader entered long ago, so a step that waits for any holder is given its `enter`. Undefined
-   * if the step must wait.
+   * A leader entered long ago and will not enter again. So a step that wants to detain the next
+   * holder is given the leader's old `enter` event. Undefined if the step must wait for a new one.
    */
   presentHolder({ when, detain }: Step): HistoryEvent | undefined {
+    // With `held`, a step waits for a second instance to enter beside the holder.
     const waitsForAny =
       detain !== undefined && when.on === 'event' && when.type === 'enter' && !when.held;
     return this.#isLeader && waitsForAny ? [...this.#inside.values()].at(-1) : undefined;
   }
 
-  async detain(_: string, holder: string, { atMost, until }: Detain): Promise<void> {
+  /** Keeps the holder inside for up to `atMost`. A second call for it starts that time anew. */
+  async detain(_step: string, holder: string, { atMost, until }: Detain): Promise<void> {
     const enter = this.#inside.get(holder);
     if (!enter) return;
     for (const timer of this.#detained.get(holder)?.timers ?? []) clearTimeout(timer);

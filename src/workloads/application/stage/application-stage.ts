@@ -22,12 +22,16 @@ import { settleWork } from './settle-work.ts';
 import { WorkProgress } from './work-progress.ts';
 
 /**
- * If work is overdue by the time `suspect`, the run waits for it. At `certain`, it counts as having
- * stopped.
+ * Once work is overdue by `suspect`, the run waits to see whether it comes. Once it is overdue by
+ * `certain`, the application counts as having stopped.
  */
 const OVERDUE = { suspect: 20_000, certain: 90_000 } as const satisfies Record<string, Millis>;
 
 interface StageOptions {
+  /**
+   * What the preflight has found out. Without `hasOwnWork`, it works only under the user's
+   * `--load`.
+   */
   readonly service: ServiceTraits;
   /** The copies that start at once. */
   readonly copies: readonly string[];
@@ -35,10 +39,12 @@ interface StageOptions {
   readonly isPeriodic: boolean;
   /** The run consists of trials, each of which injects one fault at one request. */
   readonly isTrial: boolean;
+  /** Shows a status line to the user. */
   readonly progress: (text: string) => void;
   readonly history: LiveHistory;
   /** Records when each copy is in its critical section. */
   readonly witness: ServiceWitness;
+  /** Controls the copies' processes. */
   readonly contenders: Contenders;
   /** The folder of the copies' output. */
   readonly logs: string;
@@ -62,14 +68,14 @@ export const applicationStage = ({
   const detainer = new ApplicationDetention(witness, log?.leader !== undefined);
   const readiness = new Readiness({ contenders, clock, isUnannounced: witness.isUnannounced });
   const { infra, foundLock } = watch.run.begin;
-  const progress = new WorkProgress(watch.run, {
+  const workProgress = new WorkProgress(watch.run, {
     copies,
     worksOnce: application?.worksOnce === true,
     hasNewServers: infra !== 'external',
     foundLock,
   });
   watch.onEvent((event) => {
-    progress.see(event);
+    workProgress.see(event);
     detainer.follow(event);
     readiness.see(event);
   });
@@ -84,6 +90,8 @@ export const applicationStage = ({
           signal,
         );
         onStarted();
+        // If the copies are known to share the work, each gets time for a hold of its own. Periodic
+        // work only gets time to finish the jobs that piled up during the start.
         if (application.takesTurns && hasOwnWork) {
           await readiness.afterTurns(copies, application.interval, signal);
         } else if (isPeriodic) {
@@ -98,20 +106,25 @@ export const applicationStage = ({
         if (watch.run.begin.jobs) showProgress('waiting for unfinished jobs');
         return settleWork({ history: { watch, clock, writer }, contenders, isTrial, signal });
       };
+      // The steps aim at whichever key the next holder has, so none is named.
       return { key: '', detainer, settle, failWork: witness.failWork };
     },
     async noteStandstill() {
-      const { from = clock.now() } = progress.standstillAt(clock.now()) ?? {};
+      // Without a standstill, nothing is overdue. Otherwise two usual pauses between holds are
+      // allowed.
+      const { from = clock.now() } = workProgress.standstillAt(clock.now()) ?? {};
       const overdue = millis(clock.now() - from) - 2 * (application?.interval ?? 0);
       if (overdue < OVERDUE.suspect) return false;
+      // Only an `enter` after this mark counts.
       watch.mark();
       const nextHold = watch.next(
         ({ type }) => type === 'enter',
         Math.max(1, OVERDUE.certain - overdue),
         signal,
       );
-      if (await unlessLate(nextHold, undefined, signal)) return false;
-      const standstill = progress.standstillAt(clock.now());
+      const hasResumed = (await unlessLate(nextHold, undefined, signal)) !== undefined;
+      if (hasResumed) return false;
+      const standstill = workProgress.standstillAt(clock.now());
       if (!standstill) return false;
       const printed = commonestLine(linesPrintedBy(copies, logs));
       writer.append({ ...standstill, ...(printed && { printed }) }, clock.now());

@@ -56,12 +56,10 @@ export const commonestLine = (lines: readonly string[]): Standstill['printed'] =
       times: alike.length,
     }))
     .toSorted((a, b) => b.times - a.times);
-  const [first] = counted;
-  return (
-    first &&
-    (counted.find(
-      ({ line, times }) => times >= NEARLY_AS_OFTEN * first.times && LOOKS_LIKE_ERROR.test(line),
-    ) ??
-      first)
+  const [commonest] = counted;
+  if (!commonest) return undefined;
+  const commonError = counted.find(
+    ({ line, times }) => times >= NEARLY_AS_OFTEN * commonest.times && LOOKS_LIKE_ERROR.test(line),
   );
+  return commonError ?? commonest;
 };

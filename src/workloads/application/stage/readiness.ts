@@ -36,6 +36,7 @@ const LEAST_TIME_FOR_TURNS = 4_000;
 export const BACKLOG_TIME: Millis = 1_000;
 
 export interface ReadinessOptions {
+  /** The copies' processes. `cpu` is the total CPU time that one has used. */
   readonly contenders: Pick<Contenders, 'cpu' | 'failures' | 'isRunnable' | 'lastLines'>;
   readonly clock: Clock;
   /** Whether the copy's log has yet to say that it follows a leader. */
@@ -44,6 +45,7 @@ export interface ReadinessOptions {
 
 export class Readiness {
   readonly #options: ReadinessOptions;
+  /** The copies that have entered their critical section, or whose command has ended (`rerun`). */
   readonly #working = new Set<string>();
   /** When each copy first reached a server. */
   readonly #connectedAt = new Map<string, Nanos>();
@@ -88,6 +90,8 @@ export class Readiness {
       await pause(LOOK_INTERVAL, signal);
       const [failure] = contenders.failures;
       if (failure !== undefined) throw new CrashError(`contender ${failure}`, contenders.lastLines);
+      // Until some copy has worked, an idle copy is not taken to be ready. Under a load that would
+      // wait forever, since no copy works before all are ready.
       const mayBeReady = hasLoad || this.#startCost !== undefined;
       starting = starting.filter(
         (copy, index) =>
@@ -106,8 +110,8 @@ export class Readiness {
   }
 
   /**
-   * For copies that are known to take turns: gives each a while to prove by a hold that it is
-   * ready. It goes on even if some do not. Call it after `waitFor`.
+   * For copies that are known to take turns: gives each a while to prove that it is ready, by a
+   * hold (a stay in the critical section). It goes on even if some do not. Call it after `waitFor`.
    * @param interval the time between two holds
    */
   async afterTurns(
@@ -135,6 +139,7 @@ export class Readiness {
     if (connectedAt === undefined) return false;
     if (isUnannounced(copy) && millis(clock.now() - connectedAt) < ANNOUNCEMENT_LIMIT) return false;
     const cpu = contenders.cpu(copy);
+    // On a busy machine, a starting copy may use little CPU time because it waits for a processor.
     const isResting =
       cpu - cpuBefore < RESTING_SHARE * LOOK_INTERVAL && !contenders.isRunnable(copy);
     return isResting || cpu >= (this.#startCost ?? Number.POSITIVE_INFINITY);

@@ -1,15 +1,15 @@
 /**
- * Makes the copies (instances) of an unmodified service look like contenders that take orders, so
- * that the usual scenarios can run on it. Such a contender waits at two gates, and reports each
- * attempt. This class imitates both for one key, towards the nemesis, which plays the scenario's
- * steps.
+ * Lets the usual scenarios run on the copies (instances) of an unmodified service. Their steps are
+ * written for test programs that report each attempt, and that wait at two "gates" while those are
+ * closed: before an acquire, and before leaving the critical section. This class imitates all that
+ * for one key:
  *
- * - A closed acquire gate stops `--load`. Before a copy's first grant it also holds back the
- *   requests of its own work, with a trap in the tap, the relay to its servers.
+ * - A closed acquire gate stops `--load`, the command that gives the service work. A copy with work
+ *   of its own is held back at its first request, by a "trap" in the proxy to its servers.
  * - A closed exit gate "detains" a holder by stopping its processes, which looks like slow work.
  *   They are resumed in time to finish within their leases.
- * - The requests for the key are shown to the nemesis as the events `invoke`, `ok`, `fail`, `enter`
- *   and `exit`. These are never written to the history.
+ * - The requests for the key are "shown" to the steps as the events of a test program: `invoke`,
+ *   `ok`, `fail`, `enter` and `exit`. These are never written to the history.
  */
 
 import { expiryOf } from '../../../history/entries.ts';
@@ -37,13 +37,14 @@ const SPARE_LEASE = 0.1;
  */
 const SESSION_SHARE = 0.3;
 /**
- * If a fault has stopped a holder and another copy enters, the nemesis learns of that only after
+ * If a fault has stopped a holder and another copy enters, the steps learn of that only after
  * this time. The first holder is thus resumed later, since a log cannot prove a shorter overlap.
  */
 const OVERLAP_TIME: Millis = 120;
 
 export interface ServiceGatesOptions {
   readonly service: ServiceTraits;
+  /** How long the service usually stays in its critical section. */
   readonly usualHold: Millis;
   /** The scenario holds back the reply that grants a key, until another copy has that key. */
   readonly withholdsGrants: boolean;
@@ -59,9 +60,9 @@ export interface ServiceGatesOptions {
 export class ServiceGates implements Disposable {
   readonly #options: ServiceGatesOptions;
   readonly #unread: HistoryEvent[] = [];
-  /** The history as the nemesis sees it. */
+  /** The events that the steps wait for: the real ones, and the imitated ones. */
   readonly watch: Watch;
-  /** The key that the story is about. */
+  /** The key that the scenario is about. */
   key: string;
   readonly #traps = new Map<string, Trap>();
   /** Closed exit gates, and how long each keeps a holder at most. */
@@ -69,10 +70,11 @@ export class ServiceGates implements Disposable {
   /** The copies that an exit gate has stopped, each with the timer that resumes it. */
   readonly #detained = new Map<string, NodeJS.Timeout>();
   readonly #stoppedByFault = new Set<string>();
-  /** For each copy, the `op` of the hold that the nemesis has seen. */
-  readonly #shown = new Map<string, number>();
-  /** What each request that the nemesis has seen was for, by its ID. */
+  /** For each copy, the number (`op`) of its open hold that the steps have been shown. */
+  readonly #shownHolds = new Map<string, number>();
+  /** What each request that the steps have been shown was for, by its ID. */
   readonly #requests = new Map<number, 'acquire' | 'release'>();
+  /** The IDs of the requests whose reply has been delivered. */
   readonly #answered = new Set<number>();
   /** The keys that a server has created, by their requests, until the reply is delivered. */
   readonly #withheld = new Map<number, EventOf<'change'>>();
@@ -109,16 +111,17 @@ export class ServiceGates implements Disposable {
    */
   async firstRequests(): Promise<string | undefined> {
     const { service, signal } = this.#options;
-    const sprung = [...this.#traps].map(([copy, trap]) =>
+    const caughtRequests = [...this.#traps].map(([copy, trap]) =>
       within(SERVICE_START_LIMIT, `${copy} asking for its lock`, trap.sprung, signal),
     );
-    const [first] = await Promise.all(sprung);
+    const [first] = await Promise.all(caughtRequests);
     // A word that ends in an ellipsis was cut short when it was recorded.
     return first?.keys.find(
       (word) => !word.endsWith('…') && matchesPattern(service.locks?.pattern ?? '', word),
     );
   }
 
+  /** Removes the traps of these copies, which lets their requests through. */
   async #lift(copies: readonly string[]): Promise<void> {
     const traps = copies.flatMap((copy) => this.#traps.get(copy) ?? []);
     for (const copy of copies) this.#traps.delete(copy);
@@ -130,7 +133,9 @@ export class ServiceGates implements Disposable {
     return this.#lift([...this.#traps.keys()].filter((copy) => !waiting.includes(copy)));
   }
 
-  /** The contenders as faults and the nemesis may use them. */
+  /**
+   * The control of the copies for steps and faults, with the imitated gates in place of real ones.
+   */
   get contenders(): ContenderControl {
     const { contenders } = this.#options;
     const overrides: Partial<ContenderControl> = {
@@ -187,7 +192,7 @@ export class ServiceGates implements Disposable {
     } else if (event.type === 'exit') {
       this.#exited(event);
     } else {
-      if (event.type === 'death') this.#shown.delete(event.contender);
+      if (event.type === 'death') this.#shownHolds.delete(event.contender);
       this.#show(event);
       if (event.type === 'request' || event.type === 'reply') this.#showAsOperation(event);
     }
@@ -206,8 +211,10 @@ export class ServiceGates implements Disposable {
     } else if (
       event.type === 'enter' &&
       this.#exitGates.has(processOf(event.writer)) &&
-      this.#shown.size + this.#detained.size === 0
+      this.#shownHolds.size + this.#detained.size === 0
     ) {
+      // This copy is to be detained, and no holder has been chosen yet, so the key may still
+      // change.
       const isWithheldFromOther = [...this.#withheld.values()].some(
         ({ key, by }) => key === event.key && by !== processOf(event.writer),
       );
@@ -237,6 +244,7 @@ export class ServiceGates implements Disposable {
   #showAsOperation(event: EventOf<'request' | 'reply'>): void {
     const { key } = this;
     if (event.type === 'request') {
+      // `locks` describes the lock's requests on Redis, and is undefined on other servers.
       const { locks } = this.#options.service;
       const f = locks && isRelease(locks, event, key) ? 'release' : 'acquire';
       // A rival's threads may all wait for other keys of the detained copy.
@@ -247,8 +255,10 @@ export class ServiceGates implements Disposable {
       const isAboutKey = locks
         ? [key, ...heldKeys].some((heldKey) => namesKey(event, heldKey))
         : event.topic !== 'heartbeat';
-      // A holder's other threads may ask too, and its lock may renew.
-      if (!isAboutKey || (f === 'acquire' && this.#shown.has(event.by))) return;
+      // A holder's further requests are renewals, or come from its other threads. They are no
+      // attempts.
+      const isFromHolder = f === 'acquire' && this.#shownHolds.has(event.by);
+      if (!isAboutKey || isFromHolder) return;
       this.#requests.set(event.id, f);
       this.#showAs(event.by, { type: 'invoke', op: event.id, f, key });
       return;
@@ -259,23 +269,24 @@ export class ServiceGates implements Disposable {
     if (f === 'acquire') this.#showAs(event.by, { type: 'fail', op, f, key, reason: 'answered' });
   }
 
+  /** Detains the new holder if its exit gate is closed, and then shows its grant to the steps. */
   async #entered({ writer, op, key }: EventOf<'enter'>): Promise<void> {
     const copy = processOf(writer);
-    if (this.#shown.has(copy) || this.#detained.has(copy)) return;
+    if (this.#shownHolds.has(copy) || this.#detained.has(copy)) return;
     const atMost = this.#exitGates.get(copy);
     if (atMost !== undefined && !(await this.#detain(copy, writer, atMost))) return;
     if (this.#options.service.log && this.#stoppedByFault.size > 0 && this.#detained.has(copy)) {
       await pause(OVERLAP_TIME);
     }
-    this.#shown.set(copy, op);
+    this.#shownHolds.set(copy, op);
     this.#showAs(copy, { type: 'ok', op, f: 'acquire', key });
     this.#showAs(copy, { type: 'enter', op, key });
   }
 
   #exited({ writer, op, key }: EventOf<'exit'>): void {
     const copy = processOf(writer);
-    if (this.#shown.get(copy) !== op) return;
-    this.#shown.delete(copy);
+    if (this.#shownHolds.get(copy) !== op) return;
+    this.#shownHolds.delete(copy);
     this.#showAs(copy, { type: 'exit', op, key });
   }
 
@@ -285,6 +296,7 @@ export class ServiceGates implements Disposable {
    */
   async #detain(copy: string, writer: string, atMost: Millis): Promise<boolean> {
     const { contenders, witness } = this.#options;
+    // `writer` names one of the copy's simultaneous holds by its lane, as in `c1/2`.
     const hold = witness.holds
       .of(copy)
       .find(({ key, lane }) => key === this.key && writer === `${copy}/${lane}`);
@@ -298,6 +310,8 @@ export class ServiceGates implements Disposable {
       contenders.states(copy).every((state) => state === 'T') || undefined;
     await until(STOP_LIMIT, copy, standsStill).catch(() => {});
     await pause(IN_FLIGHT);
+    // The holder may have left just before it stopped, so the record of holds is brought up to
+    // date.
     witness.look();
     const isInside = witness.holds.of(copy).includes(hold);
     if (!isInside) this.#release(copy);
@@ -311,6 +325,7 @@ export class ServiceGates implements Disposable {
     const lease = begin.ttl ?? Number.POSITIVE_INFINITY;
     const now = history.clock.now();
     const keys = witness.holds.of(copy).map(({ key }) => key);
+    // When each of these keys expires on the servers.
     const ends = history.watch.run.entries.open
       .filter(({ owner, key }) => owner === copy && keys.includes(key))
       .map(expiryOf);
@@ -326,7 +341,9 @@ export class ServiceGates implements Disposable {
   #release(copy: string): void {
     clearTimeout(this.#detained.get(copy));
     if (!this.#detained.delete(copy)) return;
-    if (this.#shown.has(copy)) this.#showAs(copy, { type: 'gate', gate: 'exit', state: 'passed' });
+    if (this.#shownHolds.has(copy)) {
+      this.#showAs(copy, { type: 'gate', gate: 'exit', state: 'passed' });
+    }
     if (!this.#stoppedByFault.has(copy)) this.#options.contenders.resume(copy);
   }
 

@@ -46,8 +46,10 @@ export const openServiceRun = async (
     logs,
     quorum: grantsNeeded(begin),
   });
+  // The copies that start at once. The `waiting` ones are started later, by a step.
   const copies = begin.contenders.filter((copy) => !story.workload.waiting?.includes(copy));
   const isPeriodic = begin.contract?.oncePer !== undefined;
+  // `application` has the results of the preflight's experiments, if it made any.
   if (service.application) {
     return applicationStage({
       isTrial: hasTrials(story),
@@ -63,23 +65,26 @@ export const openServiceRun = async (
     });
   }
   const withholdsGrants = faultsOf(story).some(({ kind }) => effectsOf(kind).holdsReplies);
-  const gates =
-    steeringOf(customLock.traits) === 'gates'
-      ? new ServiceGates({
-          service,
-          usualHold,
-          withholdsGrants,
-          begin,
-          history,
-          witness,
-          contenders,
-          signal,
-        })
-      : undefined;
+  // The gates imitate the two points at which a test program waits for the test: before an acquire,
+  // and before a release. They need a key that the service takes again and again.
+  const hasRecurringKey = steeringOf(customLock.traits) === 'gates';
+  const gates = hasRecurringKey
+    ? new ServiceGates({
+        service,
+        usualHold,
+        withholdsGrants,
+        begin,
+        history,
+        witness,
+        contenders,
+        signal,
+      })
+    : undefined;
   const close = (): void => {
     gates?.[Symbol.dispose]();
     witness[Symbol.dispose]();
   };
+  // A service that works without `--load` would begin at once, so the proxy (`tap`) holds it back.
   if (hasOwnWork) {
     await gates?.holdFirstRequests(tap).catch((error: unknown) => {
       close();
@@ -90,15 +95,17 @@ export const openServiceRun = async (
     async stage() {
       if (!gates) return undefined;
       const firstKey = await gates.firstRequests();
-      // The steps are about the busiest key, unless they need one that is certain to be asked for:
-      // without `--load`, or if a step waits for the key while replies are held back.
+      // By default, the steps are about the key that was used most in the preflight. The key of the
+      // first request is certain to be asked for, so it is taken instead if no `--load` asks for
+      // the usual key, or if a step waits for the key to appear on the servers.
       const needsFirstKey =
         options.load === undefined || story.steps.some(({ when }) => when.on === 'key');
       if (firstKey !== undefined && needsFirstKey) gates.key = firstKey;
       return {
         key: gates.key,
         contenders: gates.contenders,
-        // A trial injects its fault at a request for any key, so it must see all events.
+        // `gates.watch` shows the holds of one key only. A trial, which injects a fault at a single
+        // request, may hit any key and must see all events.
         watch: hasTrials(story) ? history.watch : gates.watch,
         go: () => gates.go(story.workload.waiting ?? []),
       };

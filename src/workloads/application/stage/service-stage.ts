@@ -7,13 +7,17 @@
 
 import type { Stage } from '../../../run/stage.ts';
 
-/** A stage without the player of trials (faults at single requests), which the workload adds. */
+/**
+ * A stage without `trialsOf`, which runs the steps that inject a fault at one single request.
+ * application-workload.ts adds that.
+ */
 export type ServiceStage = Omit<Stage, 'trialsOf'>;
 
 export interface ServiceRun extends Disposable {
   /**
    * Waits until every instance is ready.
-   * @param onStarted may be called earlier, when only waiting is left
+   * @param onStarted may be called before this resolves: when the instances have started, and only
+   *   the wait for their first work is left
    * @returns undefined if the test has no way to direct the instances
    */
   stage(onStarted: () => void): Promise<ServiceStage | undefined>;

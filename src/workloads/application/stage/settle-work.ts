@@ -38,13 +38,16 @@ interface SettleOptions {
  * breaks no promise, so it gets only a short wait instead of its deadline.
  */
 const isAwaited = (job: QueuedJob, now: Nanos, patience: Millis, run: RunState): boolean => {
-  // A job whose work failed breaks no promise either. It is awaited briefly, since the report says
-  // whether it was tried again.
+  // A job whose work failed breaks no promise either. It is awaited only for as long as a worker
+  // may sleep (BACKOFF), since the report says whether it was tried again.
   const [first, retry] = job.tries;
   if (first?.outcome === 'failed' && !retry) return now - (first.ended?.at ?? 0) <= BACKOFF;
+  // `waitOf` says since when the job has been waiting for a try. It is undefined while a try is
+  // running.
   const wait = hasOutcome(job, 'done') ? undefined : waitOf(job, now, run);
   if (!wait) return false;
-  const limit = dataLossIn(job.known.at, now, run)
+  const mayBeLostByServers = dataLossIn(job.known.at, now, run);
+  const limit = mayBeLostByServers
     ? Math.max(BACKOFF, nanos(patience))
     : nanos(run.begin.jobs?.deadline ?? 0);
   return now - wait.from <= limit;
@@ -57,10 +60,15 @@ export const settleWork = async ({
   signal,
 }: SettleOptions): Promise<void> => {
   const { run } = watch;
-  const { jobs, application, session, foundLock } = run.begin;
-  const patience = patienceOf({ interval: 0, ...application, lease: session });
+  // What the preflight has found out. `jobs` is set if the work consists of jobs, and `foundLock`
+  // if the servers show the lock.
+  const { jobs, application, session: lease, foundLock } = run.begin;
+  // The time within which another instance takes over a lock that has ended.
+  const patience = patienceOf({ interval: 0, ...application, lease });
   const failure = run.work.failures.at(-1);
-  // If the servers show the lock, or the work consists of jobs, the judge has other evidence.
+  // No other instance has worked since the failure (`successorOf`), although work must have been
+  // due by now. The kill is not needed if the servers show the lock, or the work consists of jobs:
+  // the judge then has other evidence.
   const mayHaveKeptLock =
     failure &&
     !jobs &&
@@ -75,14 +83,15 @@ export const settleWork = async ({
       signal,
     );
   }
-  // Jobs that may be lost are not awaited, unless none has been done at all. No promise allows all
-  // work to stop, as it does behind the stuck lock of a migration.
-  const hasWorked = run.work.attempts.some(({ outcome }) => outcome === 'done');
   if (!jobs) return;
+  // There is no need to wait for jobs whose loss would not be reported.
   const mayLoseJobs = (isTrial || jobs.promise) && !forbidsLoss(jobs.promise);
+  // But no promise allows all work to stop, as it does behind the stuck lock of a migration. So the
+  // run still waits if no job has been done at all.
+  const hasWorked = run.work.attempts.some(({ outcome }) => outcome === 'done');
   if (mayLoseJobs && hasWorked) return;
-  // Closing these gates stops `--load` from submitting further jobs, even for an instance that is
-  // being restarted.
+  // If `--load` submits the jobs, it must stop now. Closing an instance's `acquire` gate does that,
+  // even while the instance is being restarted.
   if (run.work.submissions.length > 0) {
     await Promise.all(
       run.begin.contenders.map((copy) => contenders.gate(copy, 'acquire', 'closed')),

@@ -47,7 +47,8 @@ export class WorkProgress {
   see(event: HistoryEvent): void {
     if (event.type === 'rerun') this.#reruns.push(event);
     if (event.type === 'request') this.#firstRequestAt ??= event.at;
-    // A holder that the test has kept inside may have lost its lock by that.
+    // In a run with `longWork`, the test keeps a holder in its critical section (`kept`) for longer
+    // than its lease. That can cost it its lock, as a fault can.
     const isKeptTooLong = event.type === 'kept' && this.#run.begin.longWork;
     if (event.type === 'fault' || event.type === 'death' || isKeptTooLong) this.#isDisturbed = true;
   }
@@ -58,6 +59,7 @@ export class WorkProgress {
    */
   standstillAt(now: Nanos): Standstill | undefined {
     if (this.#isDisturbed || this.#firstRequestAt === undefined) return undefined;
+    // The silence began when the last holder left, or with the first request if nobody has worked.
     const from = this.#run.turns.held.reduce(
       (latest, { to }) => Math.max(latest, to),
       this.#firstRequestAt,
@@ -71,9 +73,11 @@ export class WorkProgress {
   #signOfWork(from: Nanos, to: Nanos): Standstill['sign'] | undefined {
     const { worksOnce, hasNewServers } = this.#work;
     const isUnstarted = hasNewServers && this.#run.turns.held.length === 0;
+    // Such work has been done, in this run or an earlier one, so silence is normal.
     if (worksOnce && !isUnstarted) return undefined;
     if (this.#isLockedOut(from, to)) return 'locked';
     const ends = this.#reruns.filter(({ at }) => at >= from);
+    // A command that ends with success has found nothing to do.
     if (ends.some(({ code }) => code === 0)) return undefined;
     if (ends.length > 1) return 'failing';
     return isUnstarted ? 'unstarted' : undefined;
@@ -82,16 +86,21 @@ export class WorkProgress {
   /** Whether the lock was taken for this whole time, while a copy asked for it. */
   #isLockedOut(from: Nanos, to: Nanos): boolean {
     const { foundLock, copies } = this.#work;
+    // Some locks stay taken by design, such as a leader's. So this applies only to a lock that is
+    // normally released after each piece of work (`hasPhases`).
     if (!foundLock || !hasPhases(foundLock)) return false;
     const { entries, traffic } = this.#run;
     const isLock = (key: string): boolean =>
       exactKeysOf(foundLock).includes(key) || matchesPattern(foundLock.pattern ?? '', key);
+    // A shape is a command without its values, such as `SET NX`.
     const attempts = copies
       .flatMap((copy) => traffic.lockRequestsOf(copy, from, to))
       .filter(({ shape }) => foundLock.acquires.includes(shape));
     // A statement to PostgreSQL names no key, so any attempt counts there.
+    const isOnPostgres = (key: string): boolean => lockNameOf(key) !== undefined;
     const isWanted = (key: string): boolean =>
-      attempts.some((request) => lockNameOf(key) !== undefined || namesKey(request, key));
+      attempts.some((request) => isOnPostgres(key) || namesKey(request, key));
+    // An entry is one key on a server, from its creation to its removal.
     return entries.all.some(
       (entry) => entry.from < from && entry.to >= to && isLock(entry.key) && isWanted(entry.key),
     );

@@ -37,6 +37,8 @@ const BEFORE_TIMERS = 3_000;
  */
 export const safeHoldTimeOf = (application: Application): number => {
   const { renews, hangsUpAfter = Number.POSITIVE_INFINITY, period } = application;
+  // A lock that is renewed, or is taken for a whole period, does not end under its holder. The
+  // holder then stays for as long as a takeover could take (`patienceOf`).
   const holdTime =
     renews || period !== undefined ? patienceOf(application) : 0.9 * certainLeaseOf(application);
   return Math.round(Math.min(holdTime, 0.8 * hangsUpAfter));
@@ -106,10 +108,13 @@ export const storyOf = (
   // from a leader's log, from work that is done only once, or soon enough from rare work.
   const expectsNoFurtherHold =
     worksOnce || (isLeader && !application.callsWork) || (period ?? interval) > SHORT_PERIOD;
+  // `longestHold` is infinite if the test decides when the work ends.
   const hold = Number.isFinite(longestHold) ? Math.min(longestHold, lease) : USUAL_WORK;
   return {
+    // An application sets its own pace, so `think` and `retry` add no pause between attempts.
     workload: { contenders: copies, ttl: lease, hold: [hold, hold], think: [0, 0], retry: [0, 0] },
     steps,
+    // After the steps, the lock must be granted this many times within this time.
     recovery: {
       grants: expectsNoFurtherHold ? 0 : 2,
       within: takeoverLimit + 2 * interval,
@@ -140,16 +145,15 @@ export interface AroundFault extends Omit<Outline, 'steps'> {
 /** Proving and healing a cut would use up a shorter lease. */
 const LEAST_LEASE_FOR_CUT = 2_000;
 
-/**
- * How long the holder can be cut off without losing its lease. One that has just taken over has a
- * whole lease. A leader may be due to renew, and a measured lease may be too long by the rival's
- * wait.
- */
+/** How long the holder can be cut off without losing its lease. */
 const headStartOf = (application: Application, hasTakenOver: boolean): number => {
   const { lease = 0, isLeader } = application;
   const longest = (2 * lease) / 3;
+  // A holder that has just taken over has a whole lease.
   if (hasTakenOver) return Math.round(longest);
+  // A leader may be due to renew, with part of its lease gone.
   if (isLeader) return Math.round(lease / 3);
+  // A measured lease may be too long, since it includes the wait for the rival's attempt.
   return Math.round(Math.min(longest, 0.9 * certainLeaseOf(application)));
 };
 
@@ -169,11 +173,14 @@ export const faultDuringHold = (
   }: AroundFault & { readonly holder?: Pick<Step, 'when'> },
 ): Story => {
   const holdTime = safeHoldTimeOf(application);
+  // If neither its lease nor its client's timeout limits the holder, it also stays while a slow
+  // fault takes effect.
   const atMost = application.renews && !application.hangsUpAfter ? holdTime + 2 * SLACK : holdTime;
   const { renews, lease = 0 } = application;
   const inside = { ...onHolder(application, fault.name, atMost), ...holder };
   let faults: Step[] = [{ ...inside, ...fault }];
   if (headStart && renews && lease >= LEAST_LEASE_FOR_CUT) {
+    // Without `for`, the cut lasts to the end of the story.
     const cutLength = headStart === 'within-lease' && {
       for: headStartOf(application, holder !== undefined),
     };
@@ -222,8 +229,8 @@ export const withLateCopies = (
 ): Story => {
   const { interval, longestHold } = application;
   const jobTime = Number.isFinite(longestHold) ? longestHold : USUAL_WORK;
-  // A late copy may be the one that schedules the jobs. To wait for its successor would cut off a
-  // leader, which is another question.
+  // A late copy may be the one that schedules the jobs, and c1 then gets none. So the wait for c1
+  // ends after two periods. Waiting until c1 takes over would test a cut-off leader instead.
   const done = {
     when: { on: 'event', type: 'exit', by: 'c1' },
     atLatest: 2 * interval + jobTime,

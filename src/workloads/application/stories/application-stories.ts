@@ -8,7 +8,8 @@
  * holder's process until a rival has entered, or until its lease must be over.
  *
  * All times follow from `Application`, which is what the preflight has measured. There, `period` is
- * set for work that is due once per period, and `worksOnce` for work such as a migration.
+ * set for work that is due once per period, and `worksOnce` for work such as a migration. A story's
+ * `expect` is its normal outcome: `holds` for no violation, or else `violates` or `mayViolate`.
  */
 
 import {
@@ -89,6 +90,10 @@ const whyCannotHold = (
     : undefined;
 };
 
+/**
+ * No fault. A holder stays inside until a rival must have asked, and twice the usual number of
+ * further holds must follow.
+ */
 const baseline: ForApplication = (application) => {
   const { period, interval, backOff = 0 } = application;
   const holdTime =
@@ -96,6 +101,7 @@ const baseline: ForApplication = (application) => {
       ? Math.min(safeHoldTimeOf(application), 2 * interval + backOff + 2_000)
       : USUAL_WORK;
   const steps = [
+    // `let: []` is the action of a step that injects no fault.
     { ...onHolder(application, 'inside', holdTime), let: [] },
     watchForRival(Math.max(holdTime, 2_000)),
     LET_OVERLAP_SHOW,
@@ -104,6 +110,7 @@ const baseline: ForApplication = (application) => {
   return { ...base, recovery: { ...base.recovery, grants: 2 * base.recovery.grants } };
 };
 
+/** No fault, but the holder's work outlasts its lease. */
 const longWork: ForApplication = (application) => {
   const time = longWorkOf(application);
   const steps = [
@@ -154,11 +161,15 @@ const killHolder: ForApplication = (application) => {
   const { takeover, takeoverLimit } = application;
   const kill = killOfHolder(application);
   const expect = holds('the lock of a dead holder ends by itself');
+  // `unhealed`: the work must go on while the holder is still dead. `meeting`: only these faults
+  // must hit while the lock is held.
   if (hitsBothCopies(application)) {
     const steps = [kill, afterHandover(kill.name), { name: 'other', when: NOW, inject: KILL }];
     return storyOf(application, { steps, expect, unhealed: true, meeting: [kill.name] });
   }
-  // Some queues look for abandoned jobs only when a worker starts. The run then waits for the job.
+  // `takeover` is null if nobody took over from the holder that the preflight killed. That is
+  // normal for a queue that looks for abandoned jobs only when a worker starts, so the run just
+  // waits for the job.
   if (takeover === null && application.jobs && !application.worksOnce) {
     return storyOf(application, { steps: [kill], expect });
   }
@@ -181,6 +192,7 @@ const killHolder: ForApplication = (application) => {
  * If its log is what shows its holds, the wait ends as soon as it has.
  */
 const stepDown = ({ isLeader, callsWork, lease, isLeaseSeen }: Application): Step[] => {
+  // The wait is only known if the lease was read from the key's time to live (`isLeaseSeen`).
   if (!isLeader || !isLeaseSeen || lease === undefined) return [];
   const time = Math.round(
     leastRemaining(lease) + millis(timeToStepDown(nanos(lease)) + BUSY_DELAY),
@@ -198,6 +210,7 @@ const holderIsHeldUp = (
   inject: FaultSpec,
   expect: Expectation,
 ): Story => {
+  // If the holder's lock can end at all, a rival has it within this time.
   const time = patienceOf(application);
   const first: Step = { ...onHolder(application, name, time + SLACK), inject };
   if (!hitsBothCopies(application)) {
@@ -223,6 +236,10 @@ const holderIsHeldUp = (
   return storyOf(application, { steps, expect, meeting: [name] });
 };
 
+/**
+ * The expected `overrun` is an overlap in which the first holder has outlasted its lease. A
+ * periodic job may also be repeated (`once-per`).
+ */
 const pauseHolder: ForApplication = (application) =>
   holderIsHeldUp(
     application,
@@ -235,6 +252,10 @@ const pauseHolder: ForApplication = (application) =>
     ),
   );
 
+/**
+ * Unlike a stopped holder, this one can notice that its renewals fail, so the overlap is
+ * `avoidable`.
+ */
 const cutOffHolder: ForApplication = (application) =>
   whyCannotHold(application, patienceOf(application)) ??
   holderIsHeldUp(application, 'cut', CUT, {
@@ -407,8 +428,12 @@ const faultOnServers = (
   );
 };
 
+/** Whether another server can take the place of the primary or leader. */
+const hasFailover = (topology: TopologyKind): boolean => can(topology, 'succession');
+
 const crashRestart: ForApplication = (application, topology) => {
-  const nodes = can(topology, 'succession') ? 'primary' : 'all';
+  const nodes = hasFailover(topology) ? 'primary' : 'all';
+  // A lock in a row survives a restart. One that ends with its holder's connection does not.
   const keepsRows = topology.startsWith('postgresql') && !endsWithHolder(application);
   const expect = keepsRows
     ? holds('PostgreSQL keeps its rows')
@@ -428,7 +453,8 @@ const crashRestart: ForApplication = (application, topology) => {
 };
 
 const failover: ForApplication = (application, topology) => {
-  if (!can(topology, 'succession') && topology !== 'independent') return undefined;
+  const isRedlock = topology === 'independent';
+  if (!hasFailover(topology) && !isRedlock) return undefined;
   const replicates = can(topology, 'replication');
   // A lock that never ends would stay on the replicas for good, if they were cut off during a hold.
   const isEndless = application.takeover === null && !application.isLeader;
@@ -447,7 +473,6 @@ const failover: ForApplication = (application, topology) => {
     limit: SLACK,
   };
   const promotion: Step = { name: 'promotion', when: NOW, await: 'promotion', limit: SLACK };
-  const isRedlock = topology === 'independent';
   const replacement = replicates ? [takeover, promotion] : [promotion];
   const sequel = isRedlock ? [] : replacement;
   const expect = isRedlock
@@ -464,7 +489,8 @@ const failover: ForApplication = (application, topology) => {
     expect,
     unhealed: true,
   } as const;
-  if (around.before.length === 0 || lease === undefined || period !== undefined) {
+  const cutsReplication = around.before.length > 0;
+  if (!cutsReplication || lease === undefined || period !== undefined) {
     return faultOnServers(application, crash, around);
   }
   // If replication were cut at just any moment, the replicas might keep an earlier holder's lock,
@@ -488,6 +514,8 @@ const failover: ForApplication = (application, topology) => {
  * down until the work has gone on without it, or could have.
  */
 const eachInTurn: ForApplication = (application, topology) => {
+  // `other` stands for the user's own servers. Only work that keeps coming can be tested once for
+  // each.
   if (topology !== 'other' || application.worksOnce || application.period !== undefined) {
     return undefined;
   }
@@ -517,10 +545,11 @@ const eachInTurn: ForApplication = (application, topology) => {
   );
 };
 
+/** Moves the servers' clocks ahead, far beyond the end of the holder's lease. */
 const clockJump: ForApplication = (application, topology) => {
   if (!can(topology, 'protocol') || topology === 'kubernetes') return undefined;
   const withoutPrimary = topology === 'independent' ? 'majority' : 'all';
-  const nodes = can(topology, 'succession') ? 'primary' : withoutPrimary;
+  const nodes = hasFailover(topology) ? 'primary' : withoutPrimary;
   // The lock of a period is not measured, and may last far longer than the period: Laravel keeps
   // that of a minute for an hour.
   const by = Math.max(
@@ -529,7 +558,8 @@ const clockJump: ForApplication = (application, topology) => {
     100 * Math.min(application.period ?? 0, WORK_LIMIT),
   );
   const jump = { name: 'jump', inject: { kind: 'step-clock', nodes, by } } as const;
-  // A holder may still renew its lease before a rival that asks seldom, so one pass says little.
+  // A holder that renews may do so before any rival asks, so a violation is possible but not
+  // certain.
   const expect = afterLossOfServer(
     topology,
     "a lease ends by the server's wall clock",

@@ -43,17 +43,23 @@ export const deployStory = (
     callsWork,
     grace = DEFAULT_GRACE,
   } = application;
+  // Without calls to WORK_URL, the test sees only what the application logs.
   if (isLeader && !callsWork) {
     return needsWorkAddress(
       'must see when the work of a leader ends, and a log need not show that',
     );
   }
-  // The preflight measures no takeover if two instances were inside at once without any fault.
+  // `takeover` is how soon another instance replaced a killed holder in the preflight, the first
+  // exploring run. It is not measured for work that is due once per `period`. For other work, it is
+  // missing if two instances were inside at once without any fault.
   if (period === undefined && takeover === undefined) {
     return { why: 'needs a lock that keeps rivals out without a fault' };
   }
+  // How long the test may keep the holder at work, by not answering its call.
   const holdTime =
     period === undefined ? safeHoldTimeOf(application) : Math.min(period / 2, 2 * DEFAULT_GRACE);
+  // If its lease or its client's timeout (`hangsUpAfter`) limits the work, SIGKILL must come before
+  // that.
   const untilKill = renews && !hangsUpAfter ? grace : Math.min(grace, Math.round(holdTime / 2));
   const isInTime = end === 'within-grace';
   const inject = {
@@ -62,7 +68,9 @@ export const deployStory = (
     exitWithin: isInTime ? EXIT_LIMIT : untilKill,
   } as const;
   const steps: Step[] = [
+    // The next holder gets SIGTERM. It is kept at work for `holdTime`, or else until after SIGKILL.
     { ...onHolder(application, 'sigterm', isInTime ? holdTime : untilKill + SLACK), inject },
+    // c3 is the new instance. It must not get the lock while the old holder still works.
     { name: 'new-copy', when: NOW, let: ['c3'] },
     ...(isInTime ? [watchForRival(holdTime)] : []),
     { name: 'gone', when: NOW, heal: ['sigterm'], limit: untilKill + SLACK },
@@ -72,8 +80,9 @@ export const deployStory = (
     copies: 3,
     expect: holds('a holder keeps its lock until its work has ended'),
   });
-  // However rare the work is, only its next hold shows that the lock is free again. Work that is
-  // done once is awaited as a job.
+  // `grants` is how often the lock must be taken after the steps. However rare the work is, one
+  // grant is needed to show that the lock is free again. Only work that is done once, such as a
+  // migration, needs none: the run waits for that job instead.
   const recovery = {
     ...base.recovery,
     grants: application.worksOnce ? 0 : Math.max(1, base.recovery.grants),

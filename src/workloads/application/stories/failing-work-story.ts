@@ -20,16 +20,18 @@ const FAILING_TIME: Millis = 10_000;
 export const failingWorkStory = (application: Application): Story | Objection => {
   const { callsWork, handsOver, workStatement: shape, takeoverLimit, interval } = application;
   if (!callsWork) return needsWorkAddress('needs work that the test can make fail');
+  // A step that waits for the next holder, and makes its calls fail.
   const failWork = (how: 'reset' | 'status'): Step => ({
     ...onHolder(application, how, SLACK),
     inject: { kind: 'fail-work', contender: 'the holder', how, atMost: FAILING_TIME },
   });
   // The instance that has failed may be able to re-enter its own lock. So if instances normally
-  // take turns, only another one shows that the lock is free.
+  // take turns with the same key (`handsOver`), only another instance shows that the lock is free.
   const untilNextHolder = {
     when: handsOver ? RIVAL_ENTERS : ({ on: 'event', type: 'enter' } as const),
     limit: takeoverLimit + FAILING_TIME + interval,
   };
+  // `shape` is the text, without values, of an SQL statement that the work was seen to send.
   const statementFailure: Step[] =
     shape && handsOver
       ? [
@@ -40,8 +42,10 @@ export const failingWorkStory = (application: Application): Story | Objection =>
           },
         ]
       : [];
-  // Work that is rare, or is done only once, gets only the first failure.
-  const sequel: Step[] = startsWithStory(application)
+  // Work that is rare, or is done only once, gets only the first failure. The step `next-holder`
+  // injects nothing (`let: []`), and just waits.
+  const isRareOrOnce = startsWithStory(application);
+  const sequel: Step[] = isRareOrOnce
     ? [
         {
           name: 'next-holder',
@@ -59,8 +63,11 @@ export const failingWorkStory = (application: Application): Story | Objection =>
       ];
   const base = storyOf(application, {
     steps: [failWork('reset'), ...sequel],
+    // The run counts only if this step's fault hits while the lock is held.
     meeting: ['reset'],
     expect: holds('failed work frees the lock, as successful work does'),
   });
+  // A story normally ends by demanding further grants of the lock. Here only a job queue must show
+  // those, since `next-holder` has already waited for the lock to be taken again.
   return application.jobs ? base : { ...base, recovery: { ...base.recovery, grants: 0 } };
 };

@@ -41,11 +41,13 @@ const ownStoryOf = (
   { name }: Scenario,
   lock: LockDefinition,
 ): ApplicationStory | Objection | undefined => {
+  // What the preflight has measured. Undefined if the lock is no such application.
   const application = applicationOf(lock.customLock?.traits);
   for (const topology of lock.topologies.toReversed()) {
     const story =
       application &&
       (APPLICATION_STORIES[name]?.(application, topology) ?? slowCopyStory(name, application));
+    // An object with `why` is an objection: the reason why the story cannot be run.
     if (story !== undefined) return 'why' in story ? story : { topology, story };
   }
   return undefined;
@@ -58,8 +60,9 @@ export const asksApplication = (scenario: Scenario, lock: LockDefinition): boole
   ownStoryOf(scenario, lock) !== undefined;
 
 /**
- * Undefined if the scenario's usual story is to be adapted. That is done only if
- * the user has named the scenario, since such a run often proves nothing.
+ * The application's own story, or undefined if the scenario's usual story is to be adapted.
+ * @param chosen whether the user has named this built-in scenario, or runs all of them. Undefined
+ *   for a scenario that is not built in.
  * @throws UsageError if the application cannot be tested with this scenario
  */
 const applicationStoryOf = (
@@ -71,13 +74,17 @@ const applicationStoryOf = (
   if (!application || chosen === undefined) return undefined;
   const own = ownStoryOf(scenario, lock);
   if (own && 'story' in own) return own;
-  if (chosen === 'by-name' && (own === undefined || !application.callsWork)) return undefined;
+  // The usual story is the fallback if there is no story for applications. It also is if that story
+  // was refused for an application that does not call WORK_URL.
+  const canFallBack = own === undefined || !application.callsWork;
+  // Such a run often proves nothing, so it is made only if the user has named the scenario.
+  if (chosen === 'by-name' && canFallBack) return undefined;
   throw new UnfitError(scenario.name, own ?? NEEDS_PROGRAM);
 };
 
 /**
  * Plans a run with the application's own story. That story was written for what the preflight has
- * measured, so it needs no adapter. An application is always expected to hold.
+ * measured, so it needs no adapter. An application is always expected to show no violation.
  * @returns undefined if the scenario's usual story is to be adapted instead
  * @throws UsageError if the application cannot be tested with this scenario
  */
@@ -93,21 +100,24 @@ export const planOwnStory = (
   const { externalServers } = overrides;
   checkServers(scenario.name, { story: base, topology, lock, externalServers });
   const { contract } = lock;
-  const expected: Story = {
-    // Spreading the base keeps its `inTurn`, which decides the question that the story answers.
+  const forThisLock: Story = {
+    // For a story with `inTurn`, `withTurns` repeats the steps for each of the user's servers, and
+    // drops that flag. Spreading `base` first keeps the flag, by which reports classify the story.
     ...base,
     ...withTurns(base, lock.customLock?.traits.serverNames ?? []),
     workload: { ...base.workload, ...(contract && { contract }) },
     expect: holds('nothing else is known of it'),
   };
   const story = withThresholds(
-    withContenders(expected, overrides.contenders),
+    withContenders(forThisLock, overrides.contenders),
     overrides.thresholds,
   );
   return {
     topology,
     story,
     expectation: overrides.expect ?? story.expect,
+    // What a correct built-in lock is expected to do here. It tells a bug from a limit of such
+    // locks.
     reference: referenceOf(base, topology, lock),
     lockOptions: {},
   };

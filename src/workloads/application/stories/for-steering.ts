@@ -24,6 +24,7 @@ import { holdsAwaited, withLongerLimits } from '../../lock/planning/limits.ts';
 
 /** @param story it must already have the lock's lease */
 export const forSteering = (story: Story, lock: LockProfile): Story => {
+  // Roles give single contenders their own timing or threads. Such a program decides that itself.
   const { roles: _, ...workload } = story.workload;
   const withoutRoles = { ...story, workload };
   return lock.steering === 'gates'
@@ -50,18 +51,22 @@ const withTimeForWork = (story: Story, usualHold: Millis, holdsOf: (step: Step) 
 const ATTEMPTS_LIMIT: Millis = 1_500;
 const ATTEMPT_EVENTS = ['invoke', 'ok', 'fail', 'info', 'done'] as const;
 
+/** For a service whose gates the test imitates. */
 const forGates = (story: Story, lock: LockProfile): Story => {
   const { usualHold } = lock;
-  const patient = withTimeForWork(story, usualHold, (step) => holdsAwaited(step, story));
-  const paced = mapSteps(patient, (step) =>
+  const lengthened = withTimeForWork(story, usualHold, (step) => holdsAwaited(step, story));
+  // With `atLatest`, a step begins after that time even if its event has not come.
+  const paced = mapSteps(lengthened, (step) =>
     ATTEMPT_EVENTS.some((type) => waitsFor(step, type))
       ? { atLatest: ATTEMPTS_LIMIT + usualHold, ...step }
       : step,
   );
+  // A service that `fallsIdle` stops asking when its load stops, so it can be made to wait at any
+  // time.
   const gathered = lock.fallsIdle ? paced : gatheredFromStart(paced);
-  return lock.hasLease && story.workload.ttl < FAILOVER_TIME && lock.canHandOver
-    ? withPromptTakeover(gathered)
-    : gathered;
+  const failoverOutlastsLease = lock.hasLease && story.workload.ttl < FAILOVER_TIME;
+  // `canHandOver`: its servers replace their primary on request.
+  return failoverOutlastsLease && lock.canHandOver ? withPromptTakeover(gathered) : gathered;
 };
 
 /** Servers may need this long to notice that the primary is gone, and to replace it. */
@@ -74,6 +79,8 @@ const FAILOVER_TIME: Millis = 5_000;
 const withPromptTakeover = (story: Story): Story => {
   const { steps, coverage } = story;
   const promotionIndex = steps.findIndex(awaitsPromotion);
+  // This applies only if the step before the promotion takes the primary away, and keeps a holder
+  // inside until another one has been in too.
   const deposing = steps[promotionIndex - 1];
   if (deposing?.detain?.until !== 'another-exit' || !injects(deposing, 'deposesPrimary')) {
     return story;
@@ -86,6 +93,8 @@ const withPromptTakeover = (story: Story): Story => {
       when: { on: 'previous' },
       inject: { kind: 'planned-failover' },
     }),
+    // `true` demands that every fault hits while the lock is held. The added step is exempted from
+    // that by listing the original ones.
     coverage:
       coverage.faultsMeetLiveLock === true ? { ...coverage, faultsMeetLiveLock: faults } : coverage,
   };
@@ -100,6 +109,7 @@ const gatheredFromStart = (story: Story): Story => {
   if (first?.when.on !== 'gate') return story;
   const { contenders, waiting = [] } = story.workload;
   const names = contenderNames(contenders);
+  // These were to go on after the gathering, so a new step lets them start.
   const free = names.filter((name) => !waiting.includes(name) && !keptBy(first).includes(name));
   const steps: Step[] = [
     { ...first, when: { on: 'previous' } },
@@ -116,6 +126,7 @@ const gatheredFromStart = (story: Story): Story => {
 const forUnsteered = (story: Story, { usualHold }: LockProfile): Story => {
   const steps = withTimeToStart(withTimeToFinish(story, usualHold), usualHold).map(
     ({ detain: _, ...step }, index): Step => {
+      // An earlier step that waited for an event, such as `enter`, has picked a holder.
       const hasHolder = story.steps.slice(0, index).some((before) => before.when.on === 'event');
       return { ...step, when: unsteeredTrigger(step, hasHolder) };
     },
@@ -134,6 +145,8 @@ const withTimeToFinish = ({ steps, workload }: Story, usualHold: Millis): readon
   const sigterm = steps.find((step) => injects(step, 'terminates'));
   if (!sigterm || !('inject' in sigterm)) return steps;
   const atLatest = Math.round(usualHold + 2 * workload.ttl);
+  // If the work is to end in time, the story has a step that heals the SIGTERM when the holder
+  // leaves.
   const end = steps.find(
     (step) => 'heal' in step && step.heal.includes(sigterm.name) && waitsFor(step, 'exit'),
   );
@@ -149,6 +162,7 @@ const withTimeToFinish = ({ steps, workload }: Story, usualHold: Millis): readon
       },
     ];
   }
+  // `exitWithin` is the time between SIGTERM and SIGKILL.
   const exitWithin = Number(sigterm.inject['exitWithin'] ?? 0) + Math.round(2 * usualHold);
   return steps
     .with(steps.indexOf(sigterm), { ...sigterm, inject: { ...sigterm.inject, exitWithin } })
@@ -162,17 +176,21 @@ const withTimeToFinish = ({ steps, workload }: Story, usualHold: Millis): readon
 const unsteeredTrigger = (step: Step, hasHolder: boolean): Trigger => {
   const { when } = step;
   if (when.on === 'gate') {
+    // The gate was to close after `after` exits, so the step waits for just those.
     return when.after > 0 ? { on: 'event', type: 'exit', count: when.after } : { on: 'previous' };
   }
-  if (when.on === 'event' && when.by !== undefined && hasHolder && !onlyAwaitsExit(step)) {
+  const waitsForNamedCopy = when.on === 'event' && when.by !== undefined;
+  if (waitsForNamedCopy && hasHolder && !onlyAwaitsExit(step)) {
+    // `held`: any other copy enters with the holder's key.
     return { on: 'event', type: 'enter', held: true };
   }
   return when;
 };
 
 /**
- * Faults last while a holder is detained. Without the detention, a story that ends with `let` would
- * heal them before that copy has started.
+ * A story may end with a step that lets a waiting copy start. Normally the detained holder then
+ * keeps the story, and its faults, going. Without that, the faults would be healed before the copy
+ * has started. So a step is added that only waits (`let: []`) for a holder to leave.
  */
 const withTimeToStart = (steps: readonly Step[], usualHold: Millis): readonly Step[] =>
   letsIn(steps.at(-1)) && steps.some(({ detain }) => detain)

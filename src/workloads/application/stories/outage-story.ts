@@ -14,19 +14,23 @@ import { after, onHolder, SLACK, safeHoldTimeOf, storyOf } from './application-s
 /** ioredis gives up a request after 10.5 s, and most other clients sooner. */
 const OUTAGE_TIME: Millis = 13_000;
 
-/** Undefined unless the application is a queue on servers without a failover. */
+/**
+ * Undefined unless the application is a busy queue whose jobs call WORK_URL, on servers without a
+ * failover.
+ */
 export const outageStory = (
   application: Application,
   topology: TopologyKind,
 ): Story | undefined => {
   const { jobs, callsWork, interval } = application;
-  if (!jobs || !callsWork || startsWithStory(application) || can(topology, 'succession')) {
-    return undefined;
-  }
+  const worksRarelyOrOnce = startsWithStory(application);
+  const hasFailover = can(topology, 'succession');
+  if (!jobs || !callsWork || worksRarelyOrOnce || hasFailover) return undefined;
+  // Long enough for two more jobs to begin, but not so long that the job outlasts its lock.
   const holdTime = Math.min(safeHoldTimeOf(application), 2 * interval + 1_000);
   const steps: Step[] = [
-    // First one job is kept running. Other jobs that pass it show that no single job can block the
-    // queue.
+    // First, without a fault (`let: []`), the test keeps one job running by not answering its call.
+    // Other jobs that run meanwhile show that no single job can block the queue.
     { ...onHolder(application, 'inside', holdTime), let: [] },
     {
       name: 'restart',
@@ -38,6 +42,7 @@ export const outageStory = (
   ];
   return {
     ...storyOf(application, { steps, expect: holds('its workers connect again') }),
+    // The server is killed after that job, so the run counts even if no lock is held at that time.
     coverage: { faultsMeetLiveLock: false },
   };
 };

@@ -21,6 +21,10 @@ const SCENARIO_NAME = /^slow-copy-(\d+)$/;
  */
 const COMMAND_LIMIT: Millis = 15_000;
 
+/**
+ * One scenario for each of those requests. They have no `stories` (lists of steps), since
+ * `slowCopyStory` builds one from the name.
+ */
 export const slowCopyScenarios = (application: Application | undefined): Scenario[] =>
   (application?.approach ?? []).map((_, index) => ({
     name: `slow-copy-${index + 1}`,
@@ -43,7 +47,10 @@ const inOnePeriod = (slow: Step, application: Application): Step[] => {
     heal: [slow.name],
   };
   const rest = [late, { ...LET_OVERLAP_SHOW, when: after(2_000) }];
-  if (startsWithStory(application)) return [...beforeTimers(application), slow, ...rest];
+  // With a long period, the request is held back from just before the timers fire.
+  const isPeriodLong = startsWithStory(application);
+  if (isPeriodLong) return [...beforeTimers(application), slow, ...rest];
+  // With a short one, it is held back after the end of a job, and so in the following period.
   const done: Step = { name: 'done', when: { on: 'event', type: 'exit' }, limit: SLACK, let: [] };
   return [done, { ...slow, when: after(USUAL_WORK), limit: 4 * interval }, ...rest];
 };
@@ -53,7 +60,8 @@ const inOnePeriod = (slow: Step, application: Application): Step[] => {
  * `slow-copy-2` the one before that. Undefined for any other scenario.
  */
 export const slowCopyStory = (scenario: string, application: Application): Story | undefined => {
-  const request = application.approach?.toReversed()[Number(SCENARIO_NAME.exec(scenario)?.[1]) - 1];
+  const number = Number(SCENARIO_NAME.exec(scenario)?.[1]);
+  const request = application.approach?.toReversed()[number - 1];
   if (!request) return undefined;
   const slow: Step = {
     name: 'slow',
@@ -62,6 +70,7 @@ export const slowCopyStory = (scenario: string, application: Application): Story
     inject: { kind: 'hold-request', contender: 'c2', ...request },
   };
   const outline = {
+    // No fault has to hit while the lock is held, since the request comes before the lock.
     meeting: [],
     expect: holds('a copy checks under its lock whether the work is done'),
   };
@@ -71,6 +80,8 @@ export const slowCopyStory = (scenario: string, application: Application): Story
   // A `rerun` event says that a copy's command has ended.
   const untilEndOf = (by: string) =>
     ({ when: { on: 'event', type: 'rerun', by }, atLatest: COMMAND_LIMIT }) as const;
+  // Both copies wait at first. c2 starts with the fault, and c1 when c2's request has been caught.
+  // Healing the fault then lets that request through.
   const steps: Step[] = [
     slow,
     { name: 'rival', when: NOW, let: ['c1'] },

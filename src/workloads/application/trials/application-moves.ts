@@ -35,11 +35,16 @@ import { type ApplicationTrialStage, Copies } from './copies.ts';
 /** A copy that gets any work at all gets some within this many holds of all copies. */
 const MOST_HOLDS_UNTIL_TURN = 8;
 
-/** Whether the victim is a copy that waits for the lock, rather than its holder. */
+/**
+ * Whether the victim is a copy that waits for the lock, rather than its holder. In the phase
+ * `waking`, it waits while the holder releases. In `working`, which stands for an unknown phase, it
+ * waits if the trial wants a rival `inside`.
+ */
 const victimWaits = ({ phase, rival }: Trial): boolean =>
   phase === 'waiting' || phase === 'waking' || (phase === 'working' && rival === 'inside');
 
 export class ApplicationMoves implements Moves {
+  /** Its `cast` follows what each copy does, and its `detainer` keeps and releases holders. */
   readonly #stage: ApplicationTrialStage;
   readonly #copies: Copies;
   /** The lock has a lease, and its holder renews it. */
@@ -64,6 +69,7 @@ export class ApplicationMoves implements Moves {
     this.#hold = await this.#copies.keepNext();
     const waiter = victimWaits(trial) ? this.#mostActiveWaiter() : undefined;
     this.#victim = waiter ?? processOf(this.#hold);
+    // The victim must find the lock free, so the holder is let go while the rivals are held back.
     if (trial.phase === 'acquiring') await this.#copies.freeFor(this.#victim, this.#hold);
   }
 
@@ -82,10 +88,14 @@ export class ApplicationMoves implements Moves {
     const { detainer, ttl } = this.#stage;
     const copies = this.#copies;
     const { phase, heartbeat } = trial;
+    // A trial without a fault may just ask the victim to hold or to wait for a certain time.
     const requestedLength = requestedLengthOf(trial);
     if (phase === 'working') return this.#playAllPhases(trial);
+    // The holder works until it must have sent a renewal.
     if (phase === 'holding') return copies.letWork(requestedLength ?? LAST_RENEWAL_SHARE * ttl);
     if (phase === 'waiting') {
+      // It works until the waiter has asked again, or for a whole lease if the trial aims at a
+      // heartbeat.
       await copies.letWork(
         requestedLength ?? Math.max(copies.attemptInterval, heartbeat ? ttl : 0),
       );
@@ -107,6 +117,8 @@ export class ApplicationMoves implements Moves {
     // A trial without a fault only lists the requests, and two renewals are enough for that.
     const hasShownAll = (): boolean =>
       trial.fault === undefined && cast.count('renewals', this.#victim) >= renewals + 2;
+    // The holder first works until the waiters have asked. If it is the victim, it works on until
+    // it has renewed.
     if (victimWaits(trial) || !this.#takesOrEndsJob(trial)) {
       await copies.letWork(copies.attemptInterval);
       if (watch.run.lock.renews && !victimWaits(trial)) {
@@ -164,12 +176,17 @@ export class ApplicationMoves implements Moves {
     }
   }
 
-  /** Lets the fault last, and gives a rival the chance to enter. */
+  /**
+   * Lets the fault last, and gives a rival the chance to enter. `lasts` is `moment` for a fault
+   * that is shorter than usual timeouts. Any other value is a time, or stands for a whole lease.
+   */
   async duringFault(trial: Trial): Promise<void> {
     const { phase, lasts = 'moment', rival, race } = trial;
     const copies = this.#copies;
+    // A holder whose renewal is held up for long must stay inside, even beyond its lease.
     if (phase === 'holding' && lasts !== 'moment') await copies.keep(this.#hold, copies.patience);
-    // In a race, the holder's release is to overtake its renewal.
+    // In a race, the holder's release is to overtake its renewal. For a waiting victim, `gone`
+    // means that the holder has left by the end of the fault.
     const holderLeaves = race || (phase === 'waiting' && rival === 'gone');
     if (holderLeaves) await this.#stage.detainer.release(this.#hold);
     if (lasts === 'moment') await this.#duringBriefFault(trial);
@@ -178,6 +195,7 @@ export class ApplicationMoves implements Moves {
 
   async #duringBriefFault(trial: Trial): Promise<void> {
     const { cast, ttl, signal } = this.#stage;
+    // A rival can enter only if the holder has left, and the servers store nothing of the victim's.
     const mayBeFree =
       trial.phase !== 'working' && !cast.is(this.#hold, 'inside') && !cast.hasEntry(this.#victim);
     await Promise.all([
@@ -217,10 +235,15 @@ export class ApplicationMoves implements Moves {
     const { cast, aftermath, detainer } = this.#stage;
     const copies = this.#copies;
     const isRenewing = phase === 'holding' && this.#renewsLease && !race;
+    // A fault that is named by a string has hit one request. Others, such as a kill, are objects.
+    const hitOneRequest = typeof fault === 'string';
     if (isRenewing && lasts !== 'moment') {
+      // The holder has lost its lease, and gets two more renewals to notice that.
       await awaitTwoRenewals(this.#stage, this.#hold);
-    } else if (isRenewing && typeof fault === 'string' && cast.hasEntry(this.#victim)) {
-      // If the victim stops renewing, a rival that takes over shows how often a holder renews.
+    } else if (isRenewing && hitOneRequest && cast.hasEntry(this.#victim)) {
+      // The victim still has its lock, and should renew it again. If it does not, a rival takes
+      // over and is kept inside, which shows how often a holder normally renews. `endWaits` cancels
+      // the wait for that rival.
       copies.keepEntering(aftermath.patience).catch(() => {});
       await awaitNextRenewal(this.#stage, this.#hold);
       cast.endWaits();
@@ -236,7 +259,8 @@ export class ApplicationMoves implements Moves {
     const { cast, detainer, watch, ttl } = this.#stage;
     const copies = this.#copies;
     const nextHold = await copies.keepNext();
-    if (!hasPhases(watch.run.begin.foundLock)) {
+    const showsEachRelease = hasPhases(watch.run.begin.foundLock);
+    if (!showsEachRelease) {
       // The servers show no acquire and release for each hold. So only a rival that enters too can
       // reveal what the fault has left behind.
       await copies.letWork(copies.attemptInterval);

@@ -2,13 +2,13 @@
  * Directs the copies (instances) of an application during a trial, which tests one fault at one
  * request of its lock. The test cannot make a copy ask for the lock, but it has two means:
  *
- * - It can keep a holder in its critical section, by not answering its call to WORK_URL. The
- *   `detainer` does that. A hold is named after its copy, as in `c1/1`.
- * - It can delay a copy's next attempt with a trap in the tap, the relay between the copy and its
- *   servers.
+ * - It can keep a holder in its critical section, by not answering its call to WORK_URL. A "hold"
+ *   is one such stay, and is named after its copy, as in `c1/1`.
+ * - It can delay a copy's next attempt with a "trap", which catches one request in the proxy
+ *   between the copy and its servers.
  */
 
-import { expiryOf, renewalsOf } from '../../../history/entries.ts';
+import { type Entry, expiryOf, renewalsOf } from '../../../history/entries.ts';
 import { NEVER } from '../../../history/time-span.ts';
 import { takeoverLimitOf } from '../../../model/application.ts';
 import { hasPhases } from '../../../model/found-lock.ts';
@@ -21,11 +21,26 @@ import type { Watch } from '../../../testbed/watch.ts';
 import { StuckError } from '../../lock/trials/aftermath.ts';
 import { MOMENT, type TrialStage } from '../../lock/trials/moves.ts';
 
+/** From `TrialStage` comes `cast`, which counts what the copies do and waits for conditions. */
 export interface ApplicationTrialStage extends TrialStage {
+  /** Keeps holders inside, and lets them go. */
   readonly detainer: Detainer;
+  /** The proxy. */
   readonly tap: TapControl;
+  /**
+   * Its `run` is the present state of the run, and `run.begin` has what the preflight has measured.
+   */
   readonly watch: Watch;
 }
+
+/**
+ * Whether a key is still on its server and will not expire, since it has no expiry or is being
+ * renewed.
+ */
+const staysForGood = (entry: Entry): boolean => {
+  const isStillOnServer = entry.to === NEVER;
+  return isStillOnServer && (expiryOf(entry) === NEVER || renewalsOf(entry).length > 1);
+};
 
 export class Copies {
   /** Within this time, each waiting copy asks for the lock again. */
@@ -35,18 +50,20 @@ export class Copies {
    * not renewed.
    */
   readonly longestHold: Millis;
-  /** The longest wait for the next hold. */
+  /** The longest wait for the next hold. It covers even a takeover after a long lease. */
   readonly patience: Millis;
   readonly #stage: ApplicationTrialStage;
-  #heldAttempts: Trap[] = [];
+  #trapsOnRivals: Trap[] = [];
   #timer: NodeJS.Timeout | undefined;
 
   constructor(stage: ApplicationTrialStage) {
     const { begin, lock } = stage.watch.run;
+    // The longest pause between two holds, and the longest sleep of a copy after a refusal.
     const { interval = 0, backOff = interval } = begin.application ?? {};
+    const measuredLease = begin.session;
     this.#stage = stage;
     this.attemptInterval = backOff + 2 * MOMENT;
-    this.patience = takeoverLimitOf(begin.session) + backOff;
+    this.patience = takeoverLimitOf(measuredLease) + backOff;
     this.longestHold = lock.renews ? this.patience : 0.9 * millis(lock.earliestExpiry);
   }
 
@@ -77,15 +94,18 @@ export class Copies {
   async keepNext(): Promise<string> {
     const { detainer, aftermath, watch } = this.#stage;
     await detainer.releaseAll();
-    const blockers = hasPhases(watch.run.begin.foundLock) ? watch.run.entries.open : [];
-    // An entry on the servers, such as a key, that blocks everyone for this long is proof enough
-    // for the judge. One that is going to expire is waited for longer.
+    // Some locks stay on the servers by design, such as a leader's. A remaining key is suspect only
+    // if the lock is normally released after each piece of work.
+    const isReleasedAfterWork = hasPhases(watch.run.begin.foundLock);
+    const suspectKeys = isReleasedAfterWork ? watch.run.entries.open : [];
+    // `aftermath.patience` is how long a correct lock may keep a waiter out while nobody holds it.
+    // A key that blocks everyone for longer is proof of a bug.
     const proofTime = aftermath.patience + 2 * this.attemptInterval;
     const promptHold = await this.keepEntering(proofTime);
-    const isBlocked = blockers.some(
-      (entry) => entry.to === NEVER && (expiryOf(entry) === NEVER || renewalsOf(entry).length > 1),
-    );
-    const limit = isBlocked ? proofTime + millis(BUSY_DELAY) : Math.max(proofTime, this.patience);
+    // If such a key will never go, a short margin is enough. Otherwise a copy may still take over.
+    const limit = suspectKeys.some(staysForGood)
+      ? proofTime + millis(BUSY_DELAY)
+      : Math.max(proofTime, this.patience);
     const hold = promptHold ?? (await this.keepEntering(limit - proofTime));
     if (hold === undefined) throw new StuckError(`no copy entered within ${duration(limit)}`);
     return hold;
@@ -98,34 +118,36 @@ export class Copies {
 
   /**
    * Lets this holder go, and keeps the lock free for `copy`: the next attempt of each other copy
-   * waits at the tap, until `admitRivals`.
+   * waits in the proxy, until `admitRivals`.
    */
   async freeFor(copy: string, hold: string): Promise<void> {
     const { tap, names, watch, detainer, cast, ttl } = this.#stage;
     const { begin, lock } = watch.run;
+    // One trap for each other copy and each command (`shape`) that was seen to take the lock.
     const specs = names
       .filter((name) => name !== copy)
       .flatMap(
         (contender) => begin.foundLock?.acquires.map((shape) => ({ contender, shape })) ?? [],
       );
     await this.admitRivals();
-    this.#heldAttempts = await Promise.all(
+    this.#trapsOnRivals = await Promise.all(
       specs.map((spec) =>
         tap.setTrap({ ...spec, topics: ['lock'], count: 1, holds: 'request', scope: 'connection' }),
       ),
     );
     // The history records no fault for this delay. So it must end before it can cost a copy a
     // renewal that waits behind the attempt on the same connection.
-    const harmlessDelay =
-      lock.renews && lock.session !== undefined ? renewalInterval(ttl) : this.attemptInterval;
+    const renewsLease = lock.renews && lock.session !== undefined;
+    const harmlessDelay = renewsLease ? renewalInterval(ttl) : this.attemptInterval;
     this.#timer = setTimeout(() => this.admitRivals().catch(() => {}), harmlessDelay).unref();
     await detainer.release(hold);
+    // Waits briefly for the holder's key to leave the servers.
     await cast.until(() => !cast.hasEntry(hold), MOMENT);
   }
 
-  /** Lets through the attempts that `freeFor` holds back. */
+  /** Lets through the attempts that `freeFor` has delayed. */
   async admitRivals(): Promise<void> {
     clearTimeout(this.#timer);
-    await Promise.all(this.#heldAttempts.splice(0).map((trap) => trap.lift()));
+    await Promise.all(this.#trapsOnRivals.splice(0).map((trap) => trap.lift()));
   }
 }

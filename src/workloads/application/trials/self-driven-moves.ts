@@ -11,7 +11,14 @@ import type { Millis } from '../../../model/time.ts';
 import { VICTIM } from '../../../model/trial.ts';
 import { MOMENT, type Moves, type TrialStage } from '../../lock/trials/moves.ts';
 
+/**
+ * The trial calls the returned methods in the order in which they are written, and injects its
+ * fault when the request comes during `play`. `cast` counts what the instances do, and `ttl` is the
+ * lease.
+ */
 export const selfDrivenMoves = ({ cast, aftermath, names, ttl, signal }: TrialStage): Moves => {
+  // How long a correct lock may keep a waiter out while nobody holds it.
+  const { patience } = aftermath;
   // Waits until the named instance, or any, has entered `count` more times.
   const awaitHolds = async (count: number, limit: Millis, name?: string): Promise<boolean> => {
     const wanted = cast.count('enters', name) + count;
@@ -26,17 +33,18 @@ export const selfDrivenMoves = ({ cast, aftermath, names, ttl, signal }: TrialSt
     },
     victim: () => victim,
     async play() {
-      await awaitHolds(3, aftermath.patience, victim);
+      await awaitHolds(3, patience, victim);
     },
     async duringFault({ lasts = 'moment' }) {
-      // A brief fault ends during the victim's next hold, so that the delayed request arrives then.
+      // A brief fault (`moment`) ends during the victim's next hold, so that the delayed request
+      // arrives then. Any other lasts for its stated time, or until the lease is over.
       if (lasts === 'moment') await awaitHolds(1, Math.min(ttl / 2, 3 * MOMENT), victim);
       else await pause(typeof lasts === 'number' ? lasts : 1.2 * ttl, signal);
     },
     afterFault: async () => {},
     // Further holds show that the lock still works.
     async aftermath() {
-      await awaitHolds(names.length + 1, 2 * aftermath.patience);
+      await awaitHolds(names.length + 1, 2 * patience);
     },
   };
 };

@@ -31,15 +31,23 @@ import {
   UNNAMED_LOCK,
 } from './service-log.ts';
 
+/** The owner of a hold that belongs to a whole copy. */
+const NO_THREAD = undefined;
+
 export interface LogWitnessOptions {
   readonly copies: readonly string[];
   /** The folder of their output. */
   readonly logs: string;
+  /** What the preflight, a first exploring run, has learnt about the log. */
   readonly log: ServiceLog;
   /** The format and wording of the log. */
   readonly reading: LogReading;
   /** The lock's keys and requests on Redis. Undefined on other servers. */
   readonly locks: ServiceLocks | undefined;
+  /**
+   * Records the holds. `exit` ends one at a known time, and `abandon` at an unknown time. `confirm`
+   * notes that its holder was still inside.
+   */
   readonly holds: ServiceHolds;
   readonly clock: Clock;
 }
@@ -71,9 +79,12 @@ export class LogWitness implements Disposable {
       return { copy, tail: new Tail(file), read: messageReader(reading) };
     });
     const read = messageReader(reading);
+    // Only the types of the sample's messages matter here, so the time of reading is 0.
     const exits = log.sample
       .flatMap((line) => read(line, 0) ?? [])
       .filter(({ type }) => isEnd(type));
+    // Either the preflight has seen logged holds outlast their release, or every end is logged
+    // before the release (`releasing`) and none after it.
     this.#logsEndOfWork = log.outlastsRelease ?? exits.every(({ type }) => type === 'releasing');
   }
 
@@ -89,6 +100,8 @@ export class LogWitness implements Disposable {
       return lines.flatMap((line) => {
         const message = read(line, wall);
         if (!message) return [];
+        // `age` is how long ago the line was logged, by its own time. Without one, it was logged
+        // between the previous poll (`earliest`) and now (`at`).
         const at = message.age === undefined ? readAt : Math.max(0, readAt - nanos(message.age));
         return [{ copy, message, at, earliest: message.age === undefined ? unreadSince : at }];
       });
@@ -104,13 +117,15 @@ export class LogWitness implements Disposable {
 
   /**
    * A whole copy leads, whichever of its threads says so, and not all of its lines name the lock.
+   * The message `holds` says that it still leads, and `outside` that it does not. A term is one
+   * hold of a leader.
    */
   #applyToLeader(copy: string, { type }: LockMessage, at: Nanos, earliest: Nanos): void {
     const { holds } = this.#options;
     const [term] = holds.of(copy);
     this.#announced.add(copy);
     if (!term) {
-      if (type === 'enter' || type === 'holds') holds.enter(copy, UNNAMED_LOCK, undefined, at);
+      if (type === 'enter' || type === 'holds') holds.enter(copy, UNNAMED_LOCK, NO_THREAD, at);
     } else if (type === 'outside') {
       holds.abandon(term);
     } else if (isEnd(type)) {
@@ -140,8 +155,10 @@ export class LogWitness implements Disposable {
     for (const hold of holds.of(copy)) holds.abandon(hold);
   }
 
+  /** Begins or ends a hold of an ordinary lock. `who` is the thread that the line names. */
   #apply(copy: string, { type, key: name, who }: LockMessage, at: Nanos): void {
     const { log, locks, holds } = this.#options;
+    // The log may say `order-7` for the key `lock:order-7`.
     const key = `${log.prefix}${name}${log.suffix}`;
     if (locks && !isLockKey(locks, key)) return;
     const ofKey = holds.of(copy).filter((hold) => hold.key === key);

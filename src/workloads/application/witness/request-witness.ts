@@ -32,6 +32,7 @@ interface Vote {
   readonly key: string;
   readonly node: string | undefined;
   readonly value: string | undefined;
+  /** The ID of the request that created it. IDs grow with time. */
   readonly request: number;
   /** When the key expires. */
   readonly end: Nanos;
@@ -44,6 +45,7 @@ export const isRelease = (
   key: string,
 ): boolean => releases.includes(request.shape) && namesKey(request, key);
 
+/** Without a list of `acquires`, as in runs of older versions, every request may. */
 const mayAcquire = ({ acquires }: ServiceLocks, shape: string): boolean =>
   acquires?.includes(shape) ?? true;
 
@@ -101,12 +103,17 @@ export class RequestWitness {
     }
   }
 
+  /**
+   * Handles a change of a key on the server `node`, caused by the copy `by`. A change that grants
+   * the key becomes a vote. It may be recorded before or after the reply to its request.
+   */
   #changed({ what, node, key, value, by, request, replicated, ttl, at }: EventOf<'change'>): void {
     if (what === 'deleted' || what === 'expired' || what === 'dropped') {
       this.#forgetVotes(key, (vote) => vote.node === node);
     }
     if (by === undefined || request === undefined || replicated) return;
     if (!this.#acquires.has(request) || !isLockKey(this.#locks, key)) return;
+    // Overwriting a key that the copy does not hold takes it from its previous owner.
     const isTakeover =
       what === 'overwritten' && !this.#holds.of(by).some((hold) => hold.key === key);
     const vote = this.#unanswered.get(request);
@@ -133,7 +140,10 @@ export class RequestWitness {
     for (const hold of this.#holds.of(copy)) {
       if (hold.key === key) this.#holds.abandon(hold);
     }
-    this.#holds.enter(copy, key, undefined, at);
+    // Requests do not show which thread owns the hold.
+    const thread = undefined;
+    this.#holds.enter(copy, key, thread, at);
+    // If the grant was recorded late, its release may have come already.
     const release = this.#earlyReleases.find(
       (early) => early.by === copy && early.id > request && namesKey(early, key),
     );
@@ -173,6 +183,7 @@ export class RequestWitness {
     }
   }
 
+  /** Handles every request that is no release. */
   #asked(request: EventOf<'request'>): void {
     const { id, by, shape, at } = request;
     if (mayAcquire(this.#locks, shape)) this.#acquires.add(id);
@@ -189,6 +200,7 @@ export class RequestWitness {
     }
     const hold = this.#holds.of(request.by).find(({ key }) => namesKey(request, key));
     if (!hold) {
+      // One release without a hold may just be early. Several show that failed attempts send them.
       this.#releasesAfterFailure ||= this.#earlyReleases.length > 0;
       if (this.#earlyReleases.push(request) > RELEASES_REMEMBERED) this.#earlyReleases.shift();
       return;
@@ -196,10 +208,9 @@ export class RequestWitness {
     // If the copy has asked again after losing a connection, the hold's real release may have been
     // lost, and this one may belong to the new attempt.
     const askedAt = this.#askedAgainAt.get(hold);
-    if (
-      askedAt !== undefined &&
-      (this.#releasesAfterFailure || request.at - askedAt < CLEAN_UP_TIME)
-    ) {
+    const mayBelongToNewAttempt =
+      askedAt !== undefined && (this.#releasesAfterFailure || request.at - askedAt < CLEAN_UP_TIME);
+    if (mayBelongToNewAttempt) {
       this.#holds.abandon(hold);
     } else {
       this.#holds.exit(hold, request.at);
