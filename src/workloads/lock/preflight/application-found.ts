@@ -1,8 +1,9 @@
 /**
- * What the lock's preflight needs to know about applications. It expects a program that takes
- * orders: one that waits for a line on standard input before each acquire and each release. An
- * application takes locks on its own instead. When the preflight meets one, it throws
- * `ApplicationFound`, and src/workloads/preflight.ts starts the program again as an application.
+ * How the lock's preflight, a first run without faults, gives way to that of an application. The
+ * lock's preflight expects a program that takes orders: one that waits for a line on standard input
+ * before each acquire and each release. An application takes locks on its own instead. When the
+ * preflight meets one, it throws `ApplicationFound`, and src/workloads/preflight.ts starts the
+ * program again as an application.
  *
  * The hints here appear in the errors of both preflights.
  */
@@ -22,6 +23,7 @@ export class ApplicationFound extends Error {}
 /** The application reports its holds in the events file that REDLOCK_CHAOS_EVENTS names. */
 export class EventsFound extends ApplicationFound {}
 
+/** `LISTEN` is the placeholder for the port that each instance of a service gets. */
 export const LOAD_HINT = `If it is a service that works on request, add --load 'curl http://127.0.0.1:${LISTEN}/…', and let it listen on ${LISTEN}.`;
 
 export const EVENTS_HINT =

@@ -1,7 +1,8 @@
 /**
- * Two checks by which a preflight refuses a lock that bypasses its links. A link is the proxy
- * between a copy (an instance of the user's program) and a server. Network faults act on links, so
- * a lock that connects to a server directly would pass without having been tested.
+ * Two checks by which a preflight, the first run without faults, refuses a lock that bypasses its
+ * links. A link is the proxy between a copy (an instance of the user's program) and a server.
+ * Network faults act on links, so a lock that connects to a server directly would pass without
+ * having been tested.
  */
 
 import { BypassError } from '../../../model/errors.ts';
@@ -23,10 +24,10 @@ export const checkLinksAreUsed = async (
       'Without lsof, nothing shows whether the lock reaches a server past the link where a fault is.',
     );
   }
-  const node = servers.reachedDirectly(connections?.get(FIRST_COPY));
-  if (node === undefined) return;
+  const directServer = servers.reachedDirectly(connections?.get(FIRST_COPY));
+  if (directServer === undefined) return;
   throw new BypassError(
-    `${name} is connected to ${node}, but not by the address that it was given: no fault would reach it`,
+    `${name} is connected to ${directServer}, but not by the address that it was given: no fault would reach it`,
     {
       hint: 'Let its client use only the addresses in its environment. Some clients ask servers for the addresses of others: with --server, let each server announce {announce}.',
     },
@@ -43,6 +44,7 @@ export const checkBytesWereSent = (
   { environment }: PreflightOptions,
 ): void => {
   if (usedServers.size > 0) return;
+  // `blocked` lists the servers whose links the preflight has closed on purpose.
   const closed =
     blocked.size === 0 ? '' : ` while its links to ${list([...blocked])} were closed, and`;
   throw new BypassError(

@@ -32,6 +32,7 @@ export const describeModule = async (
     child.once('close', () => resolve(undefined));
     child.send({ type: 'describe', file } satisfies ToContender, () => {});
   });
+  // So far, only the timeout of `fork` can have killed the child.
   const hasTimedOut = child.killed;
   child.kill('SIGKILL');
   if (answer?.type === 'described') return answer.on;

@@ -1,7 +1,8 @@
 /**
- * The basic steps by which a lock's preflight directs its first copy (the first running instance of
- * the user's code): wait for its first grant, read what it reports, let it release, and let it
- * acquire again. Each step explains to the user what the program did wrong, if it fails.
+ * A lock's preflight is a first run without faults. These are the basic steps by which it directs
+ * the first copy (running instance) of the user's code: wait for its first grant, read what it
+ * reports, let it release, and let it acquire again. A step that fails tells the user what the
+ * program did wrong.
  *
  * A copy has two gates at which the test can make it wait: `acquire` before each attempt, and
  * `exit` at the end of a hold, which is its stay in the critical section. A program prints
@@ -40,7 +41,9 @@ export const FIRST_GRANT = 'its first copy to get the lock, and to print `enter`
 export const isEnter = ({ type }: HistoryEvent): boolean => type === 'enter';
 export const isExit = ({ type }: HistoryEvent): boolean => type === 'exit';
 
-/** What the lock and the user state about it, once its reports have been checked. */
+/**
+ * What the program and the user state about the lock, without the fields that only show mistakes.
+ */
 export type StatedTraits = Omit<ReportedTraits, 'asks' | 'unreadable'>;
 
 /**
@@ -53,8 +56,9 @@ export const reportedTraits = async (
   name: string,
   stated?: Contract,
 ): Promise<StatedTraits> => {
-  const { asks, unreadable, ...reported } = await contenders.traits(FIRST_COPY);
+  const { asks: printsTry, unreadable, ...reported } = await contenders.traits(FIRST_COPY);
   const { word } = reported;
+  // `unreadable` is a malformed detail of the `enter` line, such as `fencing=none`.
   if (unreadable !== undefined) {
     throw new UsageError(
       `${name} entered ${word} with ${unreadable}, and that is no whole number`,
@@ -63,11 +67,13 @@ export const reportedTraits = async (
       },
     );
   }
-  if (!asks) {
+  if (!printsTry) {
     throw new UsageError(`${name} printed \`enter ${word}\` without \`try ${word}\` before it`, {
       hint: 'Print `try` before each attempt, and then read a line from standard input.',
     });
   }
+  // A contract lists promises such as several permits. The user's take precedence, and a plain
+  // mutex needs none.
   const contract = { ...reported.contract, ...stated };
   return { ...reported, ...(!isMutex(contract) && { contract }) };
 };
@@ -83,8 +89,10 @@ export const firstEnter = async (
   source: Source,
   { say, actsAsApplication }: LockPreflightOptions,
 ): Promise<EventOf<'enter'>> => {
+  // An application takes locks on its own, and has a preflight of its own. A module is never one.
   const mayBeApplication = source.kind === 'program';
   let hasWarned = false;
+  // Runs about once a second during the wait, and ends the wait by throwing.
   const check = async (): Promise<void> => {
     await checkConfined(bed, name);
     if (bed.unreadableWorkLine !== undefined) throw unreadableWorkLog(name, bed.unreadableWorkLine);
@@ -122,6 +130,7 @@ const noGrantError = (
     );
   }
   const change = bed.events.findLast((event) => event.type === 'change');
+  // An attempt (`invoke`) has begun, and the last thing that the servers saw was a key's deletion.
   if (
     change?.type === 'change' &&
     change.what === 'deleted' &&
@@ -153,7 +162,8 @@ export const endHold = async (bed: PreflightBed, name: string, word: string): Pr
   await bed.contenders.gate(FIRST_COPY, 'acquire', 'closed');
   await bed.contenders.gate(FIRST_COPY, 'exit', 'open');
   await bed.next('its holder to leave', isExit, RELEASE_LIMIT);
-  if (bed.events.some((event) => event.type === 'exit' && event.left)) throw didNotWait(name, word);
+  const hadLeftByItself = bed.events.some((event) => event.type === 'exit' && event.left);
+  if (hadLeftByItself) throw didNotWait(name, word);
 };
 
 export const didNotWait = (name: string, word: string): UsageError =>
@@ -182,6 +192,7 @@ export const checkConfined = async (bed: PreflightBed, name: string): Promise<vo
  */
 export const holdAgain = async (bed: PreflightBed, limit = RELEASE_LIMIT): Promise<Keys> => {
   await bed.contenders.gate(FIRST_COPY, 'exit', 'closed', HOLD_LIMIT);
+  // The mark makes `next` ignore the `enter` of the earlier hold.
   bed.mark();
   await bed.contenders.gate(FIRST_COPY, 'acquire', 'open');
   await bed.next('its first copy to get the lock again', isEnter, limit);

@@ -1,7 +1,7 @@
 /**
- * Finds the key of a custom lock, in the first part of its preflight. One copy (an instance of the
- * user's code) takes the lock and releases it. The lock's key is one that changed on the servers
- * with the acquire, and again with the release.
+ * Finds the key of a custom lock, in the first part of its preflight, a run without faults. One
+ * copy (an instance of the user's code) takes the lock and releases it. The lock's key is one that
+ * changed on the servers with the acquire, and again with the release.
  *
  * For example, a program sets `lock:orders` and increments `stats`, and deletes only the former
  * when it releases. Its key is `lock:orders`. In this file, `word` is the program's own name for
@@ -46,6 +46,7 @@ import { shortLeaseOn } from './seen-lease.ts';
 import type { Keys } from './server-inspector.ts';
 
 export interface FirstHold {
+  /** What the program and the user state about the lock. */
   readonly reported: StatedTraits;
   /** The lock's key on the servers. */
   readonly key: string;
@@ -59,10 +60,11 @@ export interface FirstHold {
 
 /** The keys on the servers while the first copy has the lock. */
 interface HeldKeys {
+  /** A snapshot of all keys. */
   readonly held: Keys;
   /** The keys that may be the lock. */
   readonly candidates: readonly string[];
-  /** They are ordinary records of a database, since nothing there looked like a lock. */
+  /** The candidates are ordinary rows of a database, since nothing there looked like a lock. */
   readonly areRecords: boolean;
 }
 
@@ -83,7 +85,8 @@ export const inspectFirstHold = async (
   const invokedAt = bed.events.find((event) => event.type === 'invoke')?.at ?? enter.at;
   const acquireTime = millis(enter.at - invokedAt);
   const keysAtEntry = await servers.keys();
-  const eventsAtEntry = await servers.keyEvents();
+  const keyEventsAtEntry = await servers.keyEvents();
+  // A program that does not wait for the order to release gets the time to show that.
   await bed.rest(UNGATED_HOLD);
   let reported = await reportedTraits(contenders, name, stated);
   const { word } = reported;
@@ -93,17 +96,22 @@ export const inspectFirstHold = async (
   if (candidates.length > 0) bed.startSecondCopy(leaseOfSecondCopy(on, word, heldKeys, ttl));
   await endHold(bed, name, word);
   if (candidates.length === 0) {
-    throw keyGoneBeforeEnter(name, word, eventsAtEntry) ?? noKeyFound(name, on);
+    throw keyGoneBeforeEnter(name, word, keyEventsAtEntry) ?? noKeyFound(name, on);
   }
 
   let released = mayKeepKey(reported) ? candidates : await awaitRelease(bed, word, heldKeys);
   if (released.length === 0) {
+    // The release has changed no key. On some kinds of server, locks are mostly leader elections,
+    // whose winners never release.
     const hasElections = clientsOf(on)?.hasElections;
     if (!hasElections && (await blocksSecondCopy(bed, name, word))) {
+      // The lock stays taken. That is a bug for a run to prove, so the preflight accepts the lock.
       say(keepsLockInWords(name));
       const key = keyOfLock(word, held, candidates);
       return { reported, key, keysDuringHold: held, acquireTime, keepsLock: true };
     }
+    // In a database, the real lock may be some other row. The caller then measures the lock by its
+    // behaviour.
     if (servers.hasRecords) throw new UnseenLock();
     if (!hasElections) throw keyStays(name, candidates[0]);
     say(`${name} does not release its record, so it is tested as an election (--leader).`);
@@ -115,8 +123,8 @@ export const inspectFirstHold = async (
 };
 
 /**
- * A lock that takes its lease from LOCK_TTL_MS gets a short one. Undefined means the same as for
- * the first copy.
+ * A lock that takes its lease from LOCK_TTL_MS, and has no session, gets a short lease, so that it
+ * renews sooner. Undefined means the same as for the first copy.
  */
 const leaseOfSecondCopy = (
   on: TopologyKind,
@@ -124,6 +132,7 @@ const leaseOfSecondCopy = (
   { held, candidates }: HeldKeys,
   requested: Millis | undefined,
 ): Millis | undefined => {
+  // `ownTtl` is absent if the key's lease is the one that the first copy was asked for.
   const readsTtl =
     observedLeaseOf([held], keyOfLock(word, held, candidates)).ownTtl === undefined &&
     !clientsOf(on)?.sessions;
@@ -134,12 +143,15 @@ const leaseOfSecondCopy = (
 const mayKeepKey = ({ contract }: StatedTraits): boolean =>
   Boolean(contract?.leader ?? contract?.oncePer);
 
-/** On a busy machine, a short lease may end before its key is seen. So many holds are tried. */
+/**
+ * On a busy machine, a short lease may end before its key is seen. Up to this many holds are tried.
+ */
 const MOST_HOLDS = 3;
 
 /**
- * Finds the keys that may be the lock. The first copy must have it.
- * @throws UnseenLock
+ * Finds the keys that may be the lock, which are those that the acquire has changed. The first copy
+ * must hold the lock.
+ * @throws UnseenLock if only ordinary rows are left to look at, and they cannot show the lock
  */
 const findCandidates = async (
   bed: PreflightBed,
@@ -164,7 +176,8 @@ const findCandidates = async (
   }
   const areRecords = candidates.length === 0 && servers.hasRecords && bed.usedServers.size > 0;
   if (!areRecords) return { held, candidates, areRecords };
-  // Only its removal at the release tells such a lock from other data.
+  // The program has used a database, but nothing there looks like a lock. From now on, `keys` lists
+  // ordinary rows. Only its removal at the release tells the lock's row from other data.
   servers.turnToRecords();
   const records = await servers.keys();
   if (records.size === 0 || mayKeepKey(reported)) throw new UnseenLock();
@@ -223,10 +236,8 @@ const blocksSecondCopy = async (
 ): Promise<boolean> => {
   if (!bed.events.some((event) => event.type === 'ok' && event.f === 'release')) return false;
   await checkSecondCopyAsks(bed, name, word);
-  return (
-    (await handTo(bed, SECOND_COPY, FREE_GRANT)) === undefined ||
-    hasExpired(word, await bed.servers.keyEvents())
-  );
+  const secondEnteredAt = await handTo(bed, SECOND_COPY, FREE_GRANT);
+  return secondEnteredAt === undefined || hasExpired(word, await bed.servers.keyEvents());
 };
 
 /**

@@ -1,6 +1,6 @@
 /**
- * The preflight's experiments on the lease of a custom lock. They use two copies (instances) of the
- * user's code, and work on any server:
+ * Experiments on the lease of a custom lock, for the preflight (a first run that explores the
+ * lock). They use two copies (instances) of the user's code, and work on any server:
  *
  * 1. The holder is killed. The time until the other copy, its rival, gets the lock shows the lease.
  * 2. A holder works for longer than that. If the rival stays out, the lease is renewed.
@@ -25,6 +25,7 @@ import {
 } from './preflight-bed.ts';
 import type { Keys } from './server-inspector.ts';
 
+/** A closed exit gate keeps a holder in its critical section for at most this long. */
 const HOLD_LIMIT: Millis = 300_000;
 /**
  * If the lock does not keep the second copy out, that copy enters within this time, plus twice the
@@ -62,9 +63,11 @@ const awaitEntry = async (
   copy: string,
   limit: Millis,
 ): Promise<Nanos | undefined> => {
+  // Undefined unless the copy is in its critical section now.
   const enteredAt = () =>
     bed.history.watch.run.turns.inside.find(({ asker }) => asker === copy)?.entered?.at;
   await bed.contenders.gate(copy, 'exit', 'closed', HOLD_LIMIT);
+  // `next` finds only events after the mark, so an earlier entry does not count.
   bed.mark();
   await bed.contenders.gate(copy, 'acquire', 'open');
   return (
@@ -75,6 +78,8 @@ const awaitEntry = async (
 
 /** Lets the copy release the lock, if it has it, and keeps it from another attempt. */
 export const release = async (bed: PreflightBed, copy: string): Promise<void> => {
+  // A turn is one attempt to take the lock. If it succeeds, it stays open until the release is
+  // over.
   const hasReleased = (): boolean =>
     !bed.history.watch.run.turns.open.some(({ asker, entered }) => asker === copy && entered);
   await bed.contenders.gate(copy, 'acquire', 'closed');
@@ -129,7 +134,11 @@ interface Experiment {
   readonly key?: string;
 }
 
-/** The bounds of a lease that began at `from`, if the rival got the lock at `to`. */
+/**
+ * The bounds of a lease that began at `from`, if the rival got the lock at `to`. The rival's
+ * requests just before `to` belong to its successful attempt. Its last request before those was
+ * refused, so the lease was still running then.
+ */
 const leaseBetween = ({ events }: PreflightBed, rival: string, from: Nanos, to: Nanos) => {
   const refused = events.findLast(
     (event) => event.type === 'request' && event.by === rival && event.at < to - REACTION_TIME,
@@ -167,7 +176,7 @@ export const measureEnd = async (
   bed: PreflightBed,
   { name, askedTtl, limit, key }: Experiment,
 ): Promise<LockEnd> => {
-  const isSeen = key !== undefined;
+  const isKeyVisible = key !== undefined;
   const { contenders } = bed;
   // A wait or a renewal may change a lease, so each experiment begins with a new hold of a free
   // lock.
@@ -183,8 +192,9 @@ export const measureEnd = async (
   };
   const askedAt = bed.now;
   const enteredAt = await freshHold(FIRST_COPY);
+  // The experiments mean something only if the lock keeps the second copy out.
   const intrusionLimit = Math.min(askedTtl / 2, INTRUSION_LIMIT + 2 * millis(enteredAt - askedAt));
-  const refusalWait = isSeen ? LOOK_INTERVAL : intrusionLimit;
+  const refusalWait = isKeyVisible ? LOOK_INTERVAL : intrusionLimit;
   const intrudedAt = await awaitEntry(
     bed,
     'its second copy to be refused',
@@ -196,22 +206,24 @@ export const measureEnd = async (
   // First experiment: kill the holder.
   const killedAt = bed.now;
   await contenders.kill(FIRST_COPY, 'the preflight killed it');
-  const hasOutlived = isSeen && (await outlivesHolder(bed, key));
+  const hasOutlived = isKeyVisible && (await outlivesHolder(bed, key));
   const takenAt = await awaitEntry(bed, 'the lock of a killed holder to end', SECOND_COPY, limit);
   if (takenAt === undefined) return { by: 'nothing' };
   const timedLease = leaseBetween(bed, SECOND_COPY, enteredAt, takenAt);
+  // If the key has outlived its holder, the lease is taken to be at least half of the time until
+  // the rival entered (`leastRemaining`), even if no refusal shows that.
   const leaseAfterKill = hasOutlived
     ? {
         ...timedLease,
         minLease: Math.max(timedLease.minLease, leastRemaining(timedLease.maxLease)),
       }
     : timedLease;
-  // A rival that asks seldom enters late even if the lock was free at once. The time of its last
-  // refusal does not have that flaw.
-  const endsWithHolder = isSeen
+  // If the rival asks only now and then, it enters late even though the lock was free at once. So
+  // where the key is visible, the time of the rival's last refusal is used instead.
+  const endsWithHolder = isKeyVisible
     ? leaseAfterKill.minLease < CONNECTION_CLOSE_TIME
     : millis(takenAt - killedAt) < CONNECTION_CLOSE_TIME;
-  if (endsWithHolder && isSeen) return { by: 'connection' };
+  if (endsWithHolder && isKeyVisible) return { by: 'connection' };
 
   // Second experiment: let a holder work for longer than the lease.
   await Promise.all([FIRST_COPY, SECOND_COPY].map((copy) => release(bed, copy)));
@@ -222,6 +234,7 @@ export const measureEnd = async (
     ({ writer, type }) => writer === FIRST_COPY && type === 'gate',
   );
   const workedFrom = await freshHold(SECOND_COPY);
+  // The lease, the time for the rival to enter, and a margin for a server that ends leases late.
   const longWork =
     leaseAfterKill.maxLease +
     intrusionLimit +
@@ -239,6 +252,7 @@ export const measureEnd = async (
       renews: false,
     };
   }
+  // The lock outlasted a lease while its holder lived, and ended some time after its holder died.
   if (!endsWithHolder) return { ...leaseAfterKill, renews: true };
 
   // The lock ends with its holder's connection. A server may also close a connection that is silent
@@ -258,7 +272,9 @@ export const measureEnd = async (
 
 interface ShownLease {
   readonly key: string;
-  /** Set if the lease is in the key's value. */
+  /**
+   * The length of the lease, if the key's value stores its end. A renewal then changes that value.
+   */
   readonly inValue: Millis | undefined;
   /** The servers round the time that is left down to a multiple of this. */
   readonly step: Millis;
@@ -277,9 +293,11 @@ export const isLeaseRenewed = async (
   const keysAtStart = await bed.servers.keys();
   // Independent servers get a key at different times, so a renewal must move the end beyond the
   // latest one, and on most of them.
+  // `pttl` is the key's remaining time on one server, and is negative if the key never expires.
   const timesLeft = (keys: Keys): Millis[] =>
     (keys.get(key) ?? []).map(({ pttl = FOR_EVER }) => pttl).filter((pttl) => pttl >= 0);
   const left = inValue ?? Math.max(...timesLeft(keysAtStart));
+  // No server has the key with a time to live.
   if (!Number.isFinite(left)) return false;
   const end = bed.now + nanos(left + step) + CLOCK_ERROR;
   for (const limit = Math.min(end, bed.now + nanos(LONGEST_LEASE)); bed.now < limit; ) {
@@ -302,8 +320,10 @@ export const keepsLockInWords = (name: string): string =>
   `${name} has finished its release, and a second copy stays blocked. If it is meant to keep its lock, add --leader or --once-per.`;
 
 /**
- * Whether any story that will be run depends on when the lock ends without its holder. If none
- * does, the slow experiments are skipped.
+ * Whether any scenario that will be run depends on when the lock ends without its holder. If none
+ * does, the slow experiments are skipped. A scenario depends on it if its work outlasts the lease,
+ * if it has faults at single requests (trials), if its holders renew, or if it has any fault other
+ * than latency. `stories` is undefined while the scenarios are not known.
  */
 export const isLeaseNeeded = ({ stories }: PreflightOptions): boolean =>
   stories?.some(

@@ -1,7 +1,7 @@
 /**
- * Recognises, in a preflight, a Redis lock that keeps its lease in the value of its key. The old
- * recipe with SETNX and GETSET does that: the value is the time at which the lock ends, and a
- * waiter that reads a time in the past takes the key over.
+ * Recognises, in the first run without faults, a Redis lock that keeps its lease in the value of
+ * its key. The old recipe with SETNX and GETSET does that: the value is the time at which the lock
+ * ends, and a waiter that reads a time in the past takes the key over.
  */
 
 import { decodeLock, fieldsOf, isLease } from '../../../history/stored-lock.ts';
@@ -15,14 +15,16 @@ const BLIND_ATTEMPT = /^SET ?NX$/i;
 
 /**
  * @param now the time in Unix milliseconds
- * @returns undefined if the value has no time in the near future, or if the key expires at about
- *   that time anyway
+ * @returns the length of the lease as `ownTtl`, which is left out if it is the length that the lock
+ *   was asked for. Undefined if the value has no time in the near future, or if the key expires at
+ *   about that time anyway
  */
 export const leaseInValue = (
   value: string | undefined,
   now: number,
   timeToLive: Millis = Number.POSITIVE_INFINITY,
 ): Pick<LockTraits, 'ownTtl' | 'leaseInValue'> | undefined => {
+  // `end` is a time that was found in the value, and `end.ahead` is how far it lies in the future.
   const { end } = decodeLock(fieldsOf(value ?? ''), now);
   if (!end || !isLease(end, timeToLive)) return undefined;
   // If the value is in whole seconds, the lease varies by up to a second. Only its shortest length

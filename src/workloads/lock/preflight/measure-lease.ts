@@ -1,8 +1,9 @@
 /**
- * The preflight of a custom lock that the test cannot see on its servers, because their protocol is
- * unknown or because no key there shows the holder. The lock's traits then come only from what the
- * program reports, and from experiments on two copies (instances) of it. For example, one copy is
- * killed while it has the lock, and the time until the other gets it is the lease.
+ * The preflight (a first run that explores the lock) of a custom lock that the test cannot see on
+ * its servers, because their protocol is unknown or because no key there shows the holder. The
+ * lock's traits then come only from what the program reports, and from experiments on two copies
+ * (instances) of it. For example, one copy is killed while it has the lock, and the time until the
+ * other gets it is the lease.
  */
 
 import { MUTEX } from '../../../model/contract.ts';
@@ -50,6 +51,7 @@ const SHORTEST_TTL: Millis = 4_000;
  * holder inside for less than half of its lease.
  */
 const CONTAINER_RESTART_TTL: Millis = 20_000;
+/** The test keeps a holder in its critical section for at most this long. */
 const HOLD_LIMIT: Millis = 300_000;
 
 /**
@@ -64,11 +66,14 @@ const NO_LEASE: LeaseBehaviour = { ownTtl: null };
 const roundedUp = (time: Millis): Millis => Math.ceil(time / 100) * 100;
 
 /**
- * The lease to ask for without `--ttl`. All later runs get the same one. So if a story kills each
- * of the user's servers in turn, the lease must be that story's, which outlasts a failover.
+ * The lease to ask for without `--ttl`. All later runs get the same one. So if a scenario (one of
+ * `stories`) kills each of the user's servers in turn, the lease must be that scenario's, which
+ * outlasts a failover.
  */
 const defaultLease = ({ stories = [], deployment: { usersServers } }: PreflightOptions): Millis => {
+  // External servers were running before the test, and are never killed.
   const canKillInTurn = usersServers?.kind !== 'external' && serverNamesOf(usersServers).length > 1;
+  // A fault that `losesKeys` kills a server, and starts it again from its disk.
   const restartsContainers =
     usersServers?.kind === 'compose' &&
     stories.flatMap(faultsOf).some(({ kind }) => effectsOf(kind).losesKeys);
@@ -87,6 +92,7 @@ const awaitReadiness = async (
   name: string,
   say: (line: string) => void,
 ): Promise<void> => {
+  // An application prints no `enter`. It shows its hold by calling WORK_URL.
   const isEntered = (event: HistoryEvent): boolean => isEnter(event) || bed.hasCalls;
   if (await bed.next(FIRST_GRANT, isEntered, SILENT_WAIT)) return;
   const lastLine = bed.lastLineOf(FIRST_COPY);
@@ -118,6 +124,7 @@ export const measureUnseenLock = async (
   options.say(
     `The lock of ${sourceInWords(source)} was not found on its server, so it is tested by its behaviour.`,
   );
+  // `serverNames` is only for servers that the user supplies, and these are the test's own.
   const { serverNames: _, ...traits } = (await findTraits(source, on, options)).traits;
   return { source, on, traits: { ...traits, unseen: true } };
 };
@@ -147,6 +154,7 @@ const findTraits = async (
   const name = sourceInWords(source);
   const { contract, say } = options;
   const { usersServers } = options.deployment;
+  // False if no planned scenario depends on the lease, which then need not be measured.
   const needsLease = isLeaseNeeded(options);
   const askedTtl = chooseLease(name, needsLease, options);
   if (
@@ -190,9 +198,11 @@ const findTraits = async (
   checkBytesWereSent(bed, name, options);
   // Only a program that writes the events file names its holds after jobs, as in `c1/job-7`.
   if (processOf(enter.writer) !== enter.writer) throw new EventsFound();
+  // A program that does not wait for the order to release gets the time to show that.
   await bed.rest(UNGATED_HOLD);
   const reported = await reportedTraits(contenders, name, options.contract);
   const { word } = reported;
+  // Whether a grant came with a fencing token.
   const fenced = bed.events.some((event) => event.type === 'ok' && event.fencing !== undefined);
   const lease = await measureLease(bed, name, reported, { askedTtl, needsLease, say });
   // `word` is the program's name for its lock. It is stored only if it is the one in LOCK_KEY, a
@@ -233,15 +243,19 @@ const measureLease = async (
       `The lease of ${name} cannot be measured. It is taken to be ${duration(askedTtl)}, without renewal.`,
       { ownTtl: askedTtl },
     );
+  // A lock for periodic work is not granted again before the next period.
   if (contract.oncePer) return needsLease ? assumeAskedLease() : NO_LEASE;
   await endHold(bed, name, word);
   bed.startSecondCopy();
   await checkSecondCopyAsks(bed, name, word);
   const limit = Math.max(LONGEST_LEASE, 1.5 * askedTtl);
+  // `handTo` gives undefined if the second copy does not get the released lock. Only a leader may
+  // keep its lock like that.
   if (!contract.leader && (await handTo(bed, SECOND_COPY, limit)) === undefined) {
     return announce(keepsLockInWords(name), { ...NO_LEASE, keepsLock: true });
   }
   if (!needsLease) return NO_LEASE;
+  // `end.by` says what ends the lock of a killed holder, or that the lock let both copies in.
   const end = await bed.restartingPrograms(() => measureEnd(bed, { name, askedTtl, limit }));
   switch (end.by) {
     case 'unexclusive':

@@ -37,6 +37,10 @@ import { checkSecondCopyAsks } from './second-copy.ts';
 import { inspectSecondHold } from './second-hold.ts';
 import type { Keys, ServersInUse } from './server-inspector.ts';
 
+/**
+ * The preflight itself decides when a copy acquires and releases, so `hold` and `think` take no
+ * time.
+ */
 const CONTENDER_SETTINGS: ContenderSettings = {
   contenders: 1,
   ttl: PREFLIGHT_TTL,
@@ -47,12 +51,14 @@ const CONTENDER_SETTINGS: ContenderSettings = {
 
 export interface ObservedLock {
   readonly customLock: CustomLock;
+  /** All servers, and those that have had the lock's key. */
   readonly servers: ServersInUse;
 }
 
 /**
  * @throws UsageError naming a mistake in the lock, InfrastructureError if the lock does not run,
- *   ApplicationFound if the program takes no orders, UnseenLock if its servers do not show its lock
+ *   ApplicationFound if the program takes locks without waiting for the test, UnseenLock if its
+ *   servers do not show its lock
  */
 export const observeLock = async (
   source: Source,
@@ -69,22 +75,24 @@ export const observeLock = async (
     await contenders.gate(FIRST_COPY, 'exit', 'closed', HOLD_LIMIT);
     contenders.go();
     const enter = await firstEnter(bed, name, source, options);
+    // A lock that connects to a server past the test's proxies would meet no network fault.
     await checkLinksAreUsed(bed, name, options.say);
     // Only a program that writes the events file names its holds after jobs, as in `c1/job-7`.
     if (processOf(enter.writer) !== enter.writer) throw new EventsFound();
-    const releasedEarly =
+    const traitsIfReleasedEarly =
       options.contract?.reentrant &&
       (await inspectInnerRelease(bed, name, keysBefore, enter, options));
-    if (releasedEarly) {
+    if (traitsIfReleasedEarly) {
       return {
-        customLock: { source, on, traits: releasedEarly },
-        servers: await servers.serversInUse(releasedEarly.key),
+        customLock: { source, on, traits: traitsIfReleasedEarly },
+        servers: await servers.serversInUse(traitsIfReleasedEarly.key),
       };
     }
     const hold = await inspectFirstHold(bed, name, on, keysBefore, enter, options);
     const traits = await completeTraits(bed, name, on, hold, options);
     return { customLock: { source, on, traits }, servers: await servers.serversInUse(hold.key) };
   } catch (error) {
+    // Adds a hint if the program has crashed without reaching any server.
     const cause = bed.explained(error);
     // A program that calls the work address (WORK_URL) is an application, whatever went wrong.
     if (bed.hasCalls && !options.signal.aborted) throw new ApplicationFound();
@@ -104,7 +112,11 @@ const withLockName = (cause: unknown, name: string): unknown => {
   });
 };
 
-/** Finds the remaining traits. Only a lock that can be taken again gets a second hold. */
+/**
+ * Finds the remaining traits. Only a lock that can be taken again gets a second hold. Without that
+ * hold, two traits stay false: `sameValue` (all holders write the same value) and `fenced` (grants
+ * have fencing tokens).
+ */
 const completeTraits = async (
   bed: PreflightBed,
   name: string,
@@ -130,7 +142,10 @@ const inspectInnerRelease = async (
   enter: EventOf<'enter'>,
   { contract }: PreflightOptions,
 ): Promise<LockTraits | undefined> => {
+  // A key that is new or changed shows that the lock is still held.
   if (changedKeys(keysBefore, await bed.servers.keys()).length > 0) return undefined;
+  // A program that does not wait for the test leaves within this time. That explains a missing key
+  // too.
   await bed.rest(UNGATED_HOLD);
   if (bed.events.some(isExit)) return undefined;
   const reported = await reportedTraits(bed.contenders, name, contract);
@@ -145,6 +160,7 @@ const inspectInnerRelease = async (
 const traitsOfKeptLock = ({ reported, key, keysDuringHold }: FirstHold): LockTraits => ({
   ...reported,
   key,
+  // The lease is fixed at the preflight's, unless the key has shown a different one.
   ownTtl: PREFLIGHT_TTL,
   ...observedLeaseOf([keysDuringHold], key),
   keepsLock: true,

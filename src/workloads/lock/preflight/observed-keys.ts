@@ -1,6 +1,6 @@
 /**
- * Helpers with which a preflight reads snapshots of the servers, to find out which key belongs to
- * the user's lock and how long its lease is.
+ * Helpers with which a preflight (a first run without faults) reads snapshots of the servers, to
+ * find out which key belongs to the user's lock and how long its lease is.
  *
  * Two terms recur. `word` is the program's own name for its lock, which it prints as in
  * `enter orders`. `ownTtl` is the lease as the traits store it: absent if the lock uses the one
@@ -22,12 +22,16 @@ import type { EventsByNode, Keys } from './server-inspector.ts';
 export const RELEASE_LIMIT: Millis = 5_000;
 const KEY_POLL_INTERVAL: Millis = 20;
 
+/**
+ * A snapshot has a key's state on each server that stores it. These four functions read the first.
+ */
 export const valueIn = (keys: Keys, key: string): string | undefined => keys.get(key)?.[0]?.value;
 
 /** Everything that the key stores, including the times that a renewal changes. */
 export const contentIn = (keys: Keys, key: string): string | undefined =>
   keys.get(key)?.[0]?.content ?? valueIn(keys, key);
 
+/** Infinite for a key that is missing or never expires. */
 export const remainingTtl = (keys: Keys, key: string): Millis => {
   const { pttl = FOR_EVER } = keys.get(key)?.[0] ?? {};
   return pttl === FOR_EVER ? Number.POSITIVE_INFINITY : pttl;
@@ -67,6 +71,7 @@ export const keyOfLock = (word: string, held: Keys, released: readonly string[])
   return released.toSorted(compare)[0] ?? '';
 };
 
+/** The servers' events that remove a key, each with the words that complete "the key had". */
 const REMOVAL_WORDS: Readonly<Record<string, string>> = { del: 'been deleted', expired: 'expired' };
 
 /** The latest removal of a key: one that contains the lock's word, or else any. */
@@ -79,6 +84,7 @@ const lastRemovalIn = (word: string, events: EventsByNode) => {
   return removals.findLast(({ key }) => key.includes(word)) ?? removals.at(-1);
 };
 
+/** Whether the lock's key was last removed by its expiry, rather than by a deletion. */
 export const hasExpired = (word: string, events: EventsByNode): boolean =>
   lastRemovalIn(word, events)?.how === REMOVAL_WORDS['expired'];
 
@@ -113,21 +119,19 @@ export const releasedBeforeEnter = (
   enter: EventOf<'enter'>,
 ): Pick<LockTraits, 'key' | 'ownTtl'> | undefined => {
   // A change of a key may be recorded late, so it is dated by the request that caused it.
-  const requests = new Set(
+  const requestsBeforeEnter = new Set(
     events.flatMap((event) => (event.type === 'request' && event.at <= enter.at ? event.id : [])),
   );
   const changes = events.flatMap((event) =>
-    event.type === 'change' && requests.has(event.request ?? -1) ? event : [],
+    event.type === 'change' && requestsBeforeEnter.has(event.request ?? -1) ? event : [],
   );
   const removed = changes.flatMap(({ key, what }) => (what === 'deleted' ? key : []));
   const key = removed.findLast((name) => name.includes(word)) ?? removed.at(-1);
   if (key === undefined) return undefined;
-  return {
-    key,
-    ...roundedLease(
-      Math.max(...changes.map((change) => (change.key === key ? (change.ttl ?? -1) : -1))),
-    ),
-  };
+  const longestTtl = Math.max(
+    ...changes.map((change) => (change.key === key ? (change.ttl ?? FOR_EVER) : FOR_EVER)),
+  );
+  return { key, ...roundedLease(longestTtl) };
 };
 
 /**
@@ -166,18 +170,22 @@ export const removedKeys = (
  * Derives the lease from the longest time to live that was seen, which is negative for a key that
  * never expires. The servers show only what is left a moment after the grant. Libraries use round
  * numbers, so the lease is rounded up to 100 ms, or taken for the requested one if it is just
- * below.
+ * below. For example, if 7,000 ms were asked for, 6,950 gives `{}` and 2,950 gives
+ * `{ ownTtl: 3000 }`.
  */
 export const roundedLease = (
   longestTtl: Millis,
   asked = PREFLIGHT_TTL,
 ): Pick<LockTraits, 'ownTtl'> => {
   if (longestTtl < 0) return { ownTtl: null };
-  return longestTtl <= asked && longestTtl > asked - Math.min(900, asked / 4)
-    ? {}
-    : { ownTtl: Math.ceil(longestTtl / 100) * 100 };
+  const isAsAsked = longestTtl <= asked && longestTtl > asked - Math.min(900, asked / 4);
+  return isAsAsked ? {} : { ownTtl: Math.ceil(longestTtl / 100) * 100 };
 };
 
+/**
+ * The lease that these snapshots show. Some servers report its full length (`lease`), and the
+ * others only what is left of it (`pttl`).
+ */
 export const observedLeaseOf = (
   snapshots: readonly Keys[],
   key: string,
@@ -204,6 +212,7 @@ export const leaseOfSession = async (
   key: string,
   { ttl, delay, renewals }: LockSession,
 ): Promise<Pick<LockTraits, 'ownTtl' | 'delay' | 'renews'>> => {
+  // `delay` is how long the servers block the lock after its session has ended.
   const lockDelay = delay > 0 ? { delay } : {};
   if (ttl === undefined) return { ownTtl: null, ...lockDelay };
   let renews = renewals === undefined;

@@ -1,5 +1,6 @@
 /**
- * Runs the preflight of a custom lock, and works out how many servers to test it on.
+ * Runs the preflight of a custom lock, which is a first run without faults, and works out how many
+ * servers to test it on.
  *
  * A Redlock may use fewer independent servers than it is given, such as three of five. It is then
  * tested on only those. Otherwise faults would hit servers that do not matter to it, and a majority
@@ -22,6 +23,7 @@ type Observe = (options: LockPreflightOptions) => Promise<ObservedLock>;
 
 const majorityOf = (servers: number): number => Math.floor(servers / 2) + 1;
 
+/** Whether the used servers are the first ones of the list, such as redis-1 to redis-3 of five. */
 const usesFirstServers = ({ all, used }: ServersInUse): boolean =>
   used.every((node, index) => node === all[index]);
 
@@ -51,13 +53,16 @@ export const observeOnUsedServers = async (
   if (!observed) return measureUnseenLock(source, on, options);
   const { customLock, servers } = observed;
   const { all, used } = servers;
+  // The number matters only for a Redlock that has left some of its independent servers unused.
   if (on !== 'independent' || used.length === 0 || used.length === all.length) return customLock;
   const name = sourceInWords(source);
   if (used.length < majorityOf(all.length)) {
     throw unusedServersError(name, servers, ', and that is no majority');
   }
   if (!usesFirstServers(servers)) {
-    // A lock that uses the servers that answer first uses others the next time.
+    // A smaller cluster has only the first servers, so it cannot stand in for these. A second
+    // preflight tells whether the choice is fixed, which is refused. If it differs, the lock just
+    // uses whichever servers answer first, and is tested on all.
     if (usesSameServers(servers, (await observe(options)).servers)) {
       throw unusedServersError(name, servers);
     }
@@ -66,6 +71,8 @@ export const observeOnUsedServers = async (
   const withFewer = await observeOnFewerServers(observe, options, name, servers);
   // If it again uses fewer than it is given, it just stops asking as soon as it has a majority.
   if (withFewer.servers.used.length < used.length) return customLock;
+  // `confinedOn` is set if the runs will use the user's own servers, whose number the test does not
+  // choose.
   if (options.confinedOn !== undefined) {
     throw new UsageError(
       `${name} uses ${used.length} of the ${all.length} servers that --own-redis names`,

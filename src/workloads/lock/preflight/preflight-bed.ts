@@ -46,12 +46,13 @@ import { withAddressHint } from './wrong-address.ts';
 
 export interface PreflightOptions {
   readonly compose: ComposeFile;
+  /** How the servers are run, and which of them the user supplies. */
   readonly deployment: Deployment;
   /** Variables that the user passes to the program. */
   readonly environment: Readonly<Record<string, string>>;
   /** The lease of `--ttl`. */
   readonly ttl?: Millis | undefined;
-  /** The stories that will be run, if they fit. Undefined if they are not known yet. */
+  /** The scenarios that will be run, if they fit the lock. Undefined if they are not known yet. */
   readonly stories?: readonly Story[] | undefined;
   /** What the user says that the lock promises. */
   readonly contract?: Contract | undefined;
@@ -85,6 +86,7 @@ const LONGEST_WAIT: Millis = 120_000;
  * machine may get no more.
  */
 const WORKING_SHARE = 0.01;
+/** The thing that the lock guards. Its name ends the lock's name. */
 const RESOURCE = 'orders';
 
 export const FIRST_COPY = 'c1';
@@ -98,7 +100,9 @@ export class PreflightBed implements AsyncDisposable {
   readonly #options: PreflightOptions;
   readonly #runtime: Runtime;
   readonly #folder: string;
+  /** The file in REDLOCK_CHAOS_EVENTS, in which a program may report its holds. */
   readonly #workLog: string;
+  /** The moment from which the times of all events are counted. */
   readonly #origin: Origin;
   readonly #history: LiveHistory;
   #testbed: Testbed | undefined;
@@ -113,7 +117,7 @@ export class PreflightBed implements AsyncDisposable {
   #hasKeptLogs = false;
   #ttlOfSecondCopy: Millis | undefined;
   #tapFailure: InfrastructureError | undefined;
-  /** The links to these servers refuse connections. Must be set before `prepare`. */
+  /** The links (proxies) to these servers refuse connections. Must be set before `prepare`. */
   blocked: ReadonlySet<string> = new Set();
   /**
    * All events so far, including those of the tap, which treats every key as a key of the lock
@@ -207,6 +211,7 @@ export class PreflightBed implements AsyncDisposable {
    * connections, and our probes too.
    */
   get usedServers(): ReadonlySet<string> {
+    // `look` reads the newest lines of the history, which adds them to `events`.
     this.#history.watch.look();
     return new Set(this.events.flatMap((event) => (event.type === 'request' ? [event.node] : [])));
   }
@@ -250,6 +255,8 @@ export class PreflightBed implements AsyncDisposable {
     this.#on = on;
     const isConfined = confinedOn !== undefined;
     const { lockName } = this;
+    // A preflight has no network faults, so no server needs links of its own (`apart`), and no link
+    // needs simulated outages.
     const requirements = {
       topologies: [serversToPlan(on)],
       apart: [],
@@ -277,6 +284,7 @@ export class PreflightBed implements AsyncDisposable {
       doing: (text) => this.doing(text),
       logs: this.#folder,
       clockSteps: false,
+      // A program that may end is started again. Any other end counts as a crash.
       mayEnd: (wasAcquiring) => this.#restartsPrograms || (wasAcquiring && this.#wasAcquired),
     });
     this.#testbed = testbed;
@@ -288,6 +296,7 @@ export class PreflightBed implements AsyncDisposable {
     );
     this.#inspector = new ServerInspector(cluster, isConfined ? lockName : undefined);
     await this.#inspector.start();
+    // `CONFINED` has the credentials of a Redis user that may use only the lock's key.
     const confinedServersFor = (name: string): LockServers => {
       const servers = cluster.serversFor(name);
       return {
@@ -299,10 +308,12 @@ export class PreflightBed implements AsyncDisposable {
       };
     };
     await beforeCopy?.();
-    const isLoaded = source.kind === 'program' && source.service?.load?.includes(LISTEN);
-    this.doing(`waiting for its first copy to ${isLoaded ? `listen on ${LISTEN}` : 'start'}`);
+    // If the `--load` command has the placeholder for a port, the program must listen on that port.
+    const mustListen = source.kind === 'program' && source.service?.load?.includes(LISTEN);
+    this.doing(`waiting for its first copy to ${mustListen ? `listen on ${LISTEN}` : 'start'}`);
     const assigned = testbed.assign({
       seed: 'preflight',
+      // No built-in lock is used: `customLock` below takes its place.
       lock: '',
       lockOptions: {},
       resource: RESOURCE,
@@ -431,9 +442,10 @@ export class PreflightBed implements AsyncDisposable {
     check = async () => {},
   ): Promise<HistoryEvent | undefined> {
     const interval = IDLE_LIMIT / 10;
-    // A scheduled job sleeps until its next period.
-    const { length = 0 } = this.#options.contract?.oncePer ?? {};
-    const idleLimit = IDLE_LIMIT + (length > LONGEST_AWAITED_PERIOD ? 0 : length);
+    // A scheduled job sleeps until its next period, so it may be idle for that much longer. A very
+    // long period is not awaited.
+    const { length: period = 0 } = this.#options.contract?.oncePer ?? {};
+    const idleLimit = IDLE_LIMIT + (period > LONGEST_AWAITED_PERIOD ? 0 : period);
     let activity = this.#activityOf(copy);
     let idle = 0;
     for (let waited = 0; waited < LONGEST_WAIT && idle < idleLimit; waited += interval) {

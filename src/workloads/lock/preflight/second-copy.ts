@@ -1,7 +1,8 @@
 /**
- * The preflight's checks with a second copy (instance) of the user's code. It asks for the lock
- * while the first copy holds it, without any fault. That shows whether both ask for the same lock,
- * whether the second is kept out, and whether it gives up or joins a queue.
+ * The checks of a preflight (a first run that explores a lock) with a second copy (instance) of the
+ * user's code. That copy asks for the lock while the first copy holds it, without any fault. That
+ * shows whether both ask for the same lock, whether the second is kept out, and whether it gives up
+ * or joins a queue.
  *
  * The test directs a copy by two gates: `acquire` before each attempt, and `exit` before a release.
  */
@@ -18,14 +19,16 @@ import { valueIn } from './observed-keys.ts';
 import { FIRST_COPY, type PreflightBed, SECOND_COPY } from './preflight-bed.ts';
 import { entriesOfHolders, type LockEntries } from './shared-lock.ts';
 
+/** The longest time for which the second copy is kept inside, or is awaited after a release. */
 const HOLD_LIMIT: Millis = 120_000;
 /**
  * A lock that does not keep the second copy out lets it in within this time, plus twice the time
  * that the first copy took.
  */
 const GRANT_MARGIN: Millis = 300;
+/** The upper limit for that sum. */
 const GRANT_LIMIT: Millis = 10_000;
-const QUEUE_INTERVAL: Millis = 20;
+const QUEUE_POLL_INTERVAL: Millis = 20;
 
 /** Whether an acquire has ended without the lock, rather than going on waiting. */
 export const isRefusedAcquire = (event: HistoryEvent): boolean =>
@@ -63,6 +66,7 @@ export const checkSecondCopyAsks = async (
 
 export const SEMAPHORE_QUESTION = 'Is this a semaphore? Give its number of permits: --permits 2.';
 
+/** What each server stores for locks: keys, and members or fields of keys, with their values. */
 type EntriesByNode = ReadonlyMap<string, LockEntries>;
 
 /**
@@ -82,6 +86,8 @@ const checkOneHolder = async (
   const nobody = await bed.servers.entries();
   for (const [node, entries] of both) {
     const entriesIn = (snapshot: EntriesByNode): LockEntries => snapshot.get(node) ?? new Map();
+    // Gives one entry that counts the holders, or two entries with one holder each. It gives none
+    // for a mutex that has failed.
     const shared = entriesOfHolders({
       first: entriesIn(first),
       both: entries,
@@ -113,6 +119,7 @@ interface Competition {
   readonly handOver: boolean;
   /** The least time for which the preflight watches whether the second copy gives up. */
   readonly patience: Millis;
+  /** What the lock promises, such as several permits. */
   readonly contract: Contract;
   readonly say: (line: string) => void;
 }
@@ -134,7 +141,7 @@ const joinsQueue = async (
       [...entries.keys()].some((entry) => !before.get(node)?.has(entry)),
     );
     if (hasNewEntry) return true;
-    await pause(QUEUE_INTERVAL, signal).catch(() => {});
+    await pause(QUEUE_POLL_INTERVAL, signal).catch(() => {});
   }
   return false;
 };
@@ -146,11 +153,12 @@ export const competeForLock = async (
   { acquireTime, key, handOver, patience, contract, say }: Competition,
 ): Promise<SecondCopyTraits> => {
   const { contenders } = bed;
-  const first = await bed.servers.entries();
+  const entriesOfFirstHolder = await bed.servers.entries();
+  // The mark makes `next` ignore all earlier events.
   bed.mark();
   await contenders.gate(SECOND_COPY, 'exit', 'closed', HOLD_LIMIT);
   const answered = new AbortController();
-  const queued = joinsQueue(bed, first, answered.signal);
+  const queued = joinsQueue(bed, entriesOfFirstHolder, answered.signal);
   await contenders.gate(SECOND_COPY, 'acquire', 'open');
   const answer = await bed
     .next(
@@ -162,14 +170,18 @@ export const competeForLock = async (
     .finally(() => answered.abort());
   const queues = await queued;
   if (answer?.type === 'enter') {
+    // Two holders are fine for a semaphore or a read lock. In a mutex they are a bug for the runs
+    // to prove.
     if (!hasOneHolder(contract)) return {};
-    await checkOneHolder(bed, name, first);
+    await checkOneHolder(bed, name, entriesOfFirstHolder);
     say(`${name} let two copies in at once without a fault. ${SEMAPHORE_QUESTION}`);
     return {};
   }
+  // An answer is now a refusal. Without one, the second copy is still waiting.
   const traits = { ...(answer && { givesUp: true as const }), ...(queues && { queues }) };
   if (!handOver) return traits;
-  if ((await handTo(bed, SECOND_COPY, HOLD_LIMIT)) === undefined) {
+  const secondEnteredAt = await handTo(bed, SECOND_COPY, HOLD_LIMIT);
+  if (secondEnteredAt === undefined) {
     throw new InfrastructureError(
       `${name}: the second copy did not get the lock within ${HOLD_LIMIT / 1_000} s after the first released it`,
     );

@@ -1,7 +1,8 @@
 /**
- * The second part of a custom lock's preflight, when its key is known. The first copy (an instance
- * of the user's code) takes the lock again, and a second copy asks for it meanwhile. That shows the
- * lease, whether a waiter gives up or queues, and whether each holder writes a value of its own.
+ * The second part of a custom lock's preflight (a first run that explores the lock), when its key
+ * is known. The first copy (an instance of the user's code) takes the lock again, and a second copy
+ * asks for it meanwhile. That shows the lease, whether a waiter gives up or queues, and whether
+ * each holder writes a value of its own.
  */
 
 import { type Contract, hasOneHolder, MUTEX } from '../../../model/contract.ts';
@@ -36,47 +37,56 @@ const QUEUE_PATIENCE: Millis = 2_500;
 
 /**
  * @returns all traits of the lock
- * @throws UnseenLock if its row in a database turns out not to show who has the lock
+ * @throws UnseenLock if its row in a database turns out not to show who has the lock. The caller
+ *   then measures the lock by its behaviour.
  */
 export const inspectSecondHold = async (
   bed: PreflightBed,
   name: string,
   on: TopologyKind,
-  { reported, key, keysDuringHold: held, acquireTime }: FirstHold,
+  { reported, key, keysDuringHold: keysInFirstHold, acquireTime }: FirstHold,
   options: PreflightOptions,
 ): Promise<LockTraits> => {
   const { confinedOn, say } = options;
   const { servers } = bed;
+  // The contract says what the lock promises, such as several permits or a leader.
   const { contract = MUTEX } = reported;
+  // A lock that will run on the user's own Redis is confined: it may use no key but its own.
   const isConfined = confinedOn !== undefined;
   await checkSecondCopyAsks(bed, name, reported.word);
   const keysWhenFree = await servers.keys();
   // A leader may have to wait for its own lease.
-  const heldAgain = await holdAgain(bed, contract.leader ? HOLD_LIMIT : RELEASE_LIMIT);
-  const value = valueIn(heldAgain, key);
+  const keysInSecondHold = await holdAgain(bed, contract.leader ? HOLD_LIMIT : RELEASE_LIMIT);
+  const value = valueIn(keysInSecondHold, key);
   // A row is only the lock if it is written again. Otherwise each hold, or each copy, has a row of
   // its own.
   const isRow = isExclusiveRow(key, contract);
   if (isRow && !isTakenAgain(value, valueIn(keysWhenFree, key), contract)) throw new UnseenLock();
-  const keepsValue = value === valueIn(held, key);
+  const repeatsValue = value === valueIn(keysInFirstHold, key);
   const session = await servers.session(key);
-  const storedLease = leaseStoredIn(heldAgain, key, bed.wall, on, contract);
-  const lease = session
+  const leaseOfValue = leaseStoredIn(keysInSecondHold, key, bed.wall, on, contract);
+  const leaseOfServer = session
     ? await leaseOfSession(bed, key, session)
-    : observedLeaseOf([held, heldAgain], key);
+    : observedLeaseOf([keysInFirstHold, keysInSecondHold], key);
   // After a hand-over the second copy holds the lock too. This shows whether it writes the same
   // value, and which keys it uses.
   const competition = {
     acquireTime,
     key,
-    handOver: keepsValue || isConfined,
+    handOver: repeatsValue || isConfined,
     patience: patienceOn(on),
     contract,
     say,
   };
-  const { value: secondValue, ...secondCopy } = await competeForLock(bed, name, competition);
-  if (isRow && keepsValue && secondValue === undefined && !contract.leader) throw new UnseenLock();
-  const shownLease = storedLease && mayReadValue(bed.events, SECOND_COPY) ? storedLease : lease;
+  const { value: secondValue, ...waiterTraits } = await competeForLock(bed, name, competition);
+  // The first copy wrote the same value twice, and the second was not seen to write this row. So
+  // the row belongs to one copy, and is not the lock.
+  if (isRow && repeatsValue && secondValue === undefined && !contract.leader) {
+    throw new UnseenLock();
+  }
+  // A time in the key's value is a lease only if waiters read that value.
+  const shownLease =
+    leaseOfValue && mayReadValue(bed.events, SECOND_COPY) ? leaseOfValue : leaseOfServer;
   const lock = {
     name,
     on,
@@ -86,6 +96,8 @@ export const inspectSecondHold = async (
     free: keysWhenFree,
     hasSession: session !== undefined,
   };
+  // The slow experiments run only if a planned scenario depends on the lease, or if the lock has
+  // several holders, whose further keys they find.
   const needsExperiments = isLeaseNeeded(options) || !hasOneHolder(contract);
   const measuredLease = needsExperiments
     ? await bed.restartingPrograms(() => completeLease(bed, lock, shownLease))
@@ -97,9 +109,10 @@ export const inspectSecondHold = async (
     key,
     ...measuredLease,
     ...(isPermanent(keysWhenFree, key) && { staysWhenFree: true }),
-    sameValue: keepsValue && (secondValue === undefined || secondValue === value),
-    ...secondCopy,
+    sameValue: repeatsValue && (secondValue === undefined || secondValue === value),
+    ...waiterTraits,
     ...durability,
+    // Whether a grant came with a fencing token.
     fenced: bed.events.some((event) => event.type === 'ok' && event.fencing !== undefined),
     ...(isConfined && { confined: true }),
   };
@@ -130,6 +143,7 @@ const leaseStoredIn = (
     ? leaseInValue(contentIn(keys, key), now, remainingTtl(keys, key))
     : undefined;
 
+/** Only on servers where locks commonly have a queue is a waiter watched for longer. */
 const patienceOn = (on: TopologyKind): Millis => (can(on, 'queues') ? QUEUE_PATIENCE : 0);
 
 const isPermanent = (keys: Keys, key: string): boolean => keys.has(key) && !expires(keys, key);

@@ -1,7 +1,8 @@
 /**
- * The last step of the preflight of a lock whose key the servers show. A snapshot of the key gives
- * its time to live. This file finds out the rest by experiments: whether the holder renews its
- * lease, and when the lock ends if the key's time to live does not say.
+ * The last step of the preflight (a first run that explores the lock) of a lock whose key the
+ * servers show. A snapshot of the key gives its time to live. This file finds out the rest by
+ * experiments: whether the holder renews its lease, and when the lock ends if the key's time to
+ * live does not say.
  *
  * Such a "hidden" lease exists, for example, if the key never expires but stores a deadline, after
  * which the next client takes it over. A copy is one running instance of the user's code.
@@ -21,6 +22,11 @@ import { changedKeys, keyOfLock } from './observed-keys.ts';
 import { type PreflightBed, SECOND_COPY } from './preflight-bed.ts';
 import type { Keys } from './server-inspector.ts';
 
+/**
+ * `ownTtl` is the length of a fixed lease. It is absent if the lock uses the lease that it was
+ * asked for (`PREFLIGHT_TTL`), and `null` if the lock has none. `leaseInValue` marks a hidden
+ * lease.
+ */
 type Lease = Pick<LockTraits, 'ownTtl' | 'leaseInValue' | 'renews' | 'delay'>;
 
 /** How long the preflight waits for a hidden lease to end. */
@@ -28,7 +34,8 @@ const HIDDEN_LEASE_LIMIT: Millis = 2 * PREFLIGHT_TTL + 1_000;
 
 /**
  * The lease for the second copy. A lock that reads LOCK_TTL_MS shows its renewal sooner with a
- * short lease. Servers that count in whole seconds need at least three.
+ * short lease. It is at least three of the units in which the servers count (`leaseStep`, in
+ * milliseconds), since they round down.
  */
 export const shortLeaseOn = (on: TopologyKind, requested: Millis = 0): Millis =>
   Math.max(RENEWAL_TTL, Math.min(requested, PREFLIGHT_TTL), 3 * (clientsOf(on)?.leaseStep ?? 1));
@@ -39,6 +46,7 @@ interface SeenLock {
   /** The program's own name for its lock. */
   readonly word: string;
   readonly key: string;
+  /** What the lock promises, such as several permits. */
   readonly contract: Contract;
   /** The keys on the servers while nobody has the lock. */
   readonly free: Keys;
@@ -54,12 +62,13 @@ const otherKeysOf = async (bed: PreflightBed, { word, key, free }: SeenLock) => 
   const held = await bed.servers.keys();
   const changed = changedKeys(free, held);
   const holderKey = changed.includes(key) ? key : keyOfLock(word, held, changed) || key;
-  const queues = bed.events.flatMap((event) =>
+  // An ephemeral key ends with its owner's session.
+  const sessionKeys = bed.events.flatMap((event) =>
     event.type === 'change' && event.ephemeral ? event.key : [],
   );
   return {
     holderKey,
-    otherKeys: [...new Set([holderKey, ...queues])].filter((other) => other !== key),
+    otherKeys: [...new Set([holderKey, ...sessionKeys])].filter((other) => other !== key),
   };
 };
 
@@ -73,7 +82,9 @@ const hiddenLeaseOf = async (
   limit = HIDDEN_LEASE_LIMIT,
 ): Promise<Lease> => {
   const end = await measureEnd(bed, { name, askedTtl: PREFLIGHT_TTL, limit, key });
+  // Otherwise the lock ended with its connection, stayed taken, or let both copies in.
   if (end.by !== 'lease') return {};
+  // The lease lies between the last refusal (`minLease`) and the next grant (`maxLease`).
   const isAsAsked = end.minLease <= PREFLIGHT_TTL && end.maxLease >= nearlyAll(PREFLIGHT_TTL);
   return {
     leaseInValue: true,
@@ -94,13 +105,17 @@ export const completeLease = async (
   const { on, key, contract, hasSession } = lock;
   const { ownTtl = PREFLIGHT_TTL, leaseInValue } = shown;
   const isExclusive = hasOneHolder(contract);
+  // A session has already shown its lease and its renewals. Only a lock with several holders goes
+  // on, to show its other keys.
   if (hasSession && isExclusive) return shown;
-  if ((await handTo(bed, SECOND_COPY, LONGEST_LEASE)) === undefined) return shown;
+  const secondEnteredAt = await handTo(bed, SECOND_COPY, LONGEST_LEASE);
+  if (secondEnteredAt === undefined) return shown;
   const { holderKey, otherKeys } = isExclusive
     ? { holderKey: key, otherKeys: [] }
     : await otherKeysOf(bed, lock);
   const known = { ...shown, ...(otherKeys.length > 0 && { otherKeys }) };
   if (hasSession) return known;
+  // The key never expires, or too late to wait for. Any real lease is then a hidden one.
   if (ownTtl === null || ownTtl > LONGEST_LEASE) {
     return { ...known, ...(isExclusive && (await hiddenLeaseOf(bed, lock))) };
   }
@@ -108,6 +123,7 @@ export const completeLease = async (
     key: holderKey,
     quorum: await quorumOf(bed, on, holderKey),
     inValue: leaseInValue && ownTtl,
+    // The servers round the remaining time down to a multiple of this many milliseconds.
     step: clientsOf(on)?.leaseStep ?? 1,
   });
   // A time to live that is longer than the requested lease may only be there to clean up. If
@@ -120,6 +136,7 @@ export const completeLease = async (
     can(on, 'redis') &&
     mayReadValue(bed.events, SECOND_COPY);
   const hidden = mayOnlyCleanUp ? await hiddenLeaseOf(bed, lock, limit) : {};
+  // The measurement overrules the time to live only if it found exactly the requested lease.
   return { ...known, ...(renews && { renews }), ...(hidden.ownTtl === PREFLIGHT_TTL && hidden) };
 };
 

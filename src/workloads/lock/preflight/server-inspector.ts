@@ -1,7 +1,7 @@
 /**
- * Lets a preflight read the servers directly, to see what the user's lock stores there: its keys,
- * their values and leases, its sessions, and which servers it uses. It works for every kind of
- * server that the test knows. What a kind cannot show comes back empty.
+ * Lets a preflight (a first run without faults) read the servers directly, to see what the user's
+ * lock stores there: its keys, their values and leases, its sessions, and which servers it uses. It
+ * works for every kind of server that the test knows. What a kind cannot show comes back empty.
  *
  * A "key" is whatever may be a lock on that kind of server, such as a Redis key, a znode, or a row
  * or advisory lock of PostgreSQL.
@@ -20,6 +20,7 @@ import type {
 } from '../../../servers/server.ts';
 import type { LockEntries } from './shared-lock.ts';
 
+/** A key that a server has. The other states are `null` for no such key, and an error. */
 type StoredKey = Extract<ObservedKey, { readonly value: string }>;
 
 /** The state of each key on each server that has it. */
@@ -38,6 +39,7 @@ export class ServerInspector implements AsyncDisposable {
   readonly #cluster: Cluster;
   readonly #keyEvents = new Map<string, KeyEvents>();
   readonly #onlyKey: string | undefined;
+  /** The method of each server that lists names for a snapshot. See `turnToRecords`. */
   #listing: 'keys' | 'records' = 'keys';
   /** How many WAIT and WAITAOF commands the servers had counted before the lock was used. */
   #earlierWaits = { replicas: 0, disk: 0 };
@@ -111,7 +113,10 @@ export class ServerInspector implements AsyncDisposable {
     return [...new Set(namesByServer.flat())];
   }
 
-  /** Everything that each server stores for locks. */
+  /**
+   * Everything that each server stores for locks: keys, and members or fields of keys, with their
+   * values.
+   */
   async entries(): Promise<ReadonlyMap<string, LockEntries>> {
     const entries = this.#cluster.lockNodes.map(
       async ({ name, server }) =>

@@ -1,7 +1,7 @@
 /**
- * When a preflight sees two holders at once, this tells a lock that is meant to have several, such
- * as a semaphore, from a mutex that has failed. It compares snapshots of a server, taken as two
- * copies (instances) of the user's code acquire and release the lock.
+ * When the first run without faults sees two holders at once, this tells a lock that is meant to
+ * have several, such as a semaphore, from a mutex that has failed. It compares snapshots of a
+ * server, taken as two copies (instances) of the user's code acquire and release the lock.
  *
  * For a semaphore, the server stores an entry for each holder, or a count of them. For a mutex it
  * stores one value, which the second holder has overwritten or never written.
@@ -35,7 +35,7 @@ const countIn = (entries: LockEntries, entry: string): number => {
 
 /**
  * Whether the entry changes by the same amount with each holder, and changes back when the holder
- * leaves.
+ * leaves. For example, a count of free permits goes from 2 to 1 and 0, and then back to 1 and 2.
  */
 const countsHolders = (entry: string, { first, both, second, nobody }: EntrySnapshots): boolean => {
   const withNone = countIn(nobody, entry);
@@ -51,6 +51,7 @@ const countsHolders = (entry: string, { first, both, second, nobody }: EntrySnap
 export const entriesOfHolders = (snapshots: EntrySnapshots): readonly string[] => {
   const { first, both, second, nobody } = snapshots;
   const entries = [...both.keys()];
+  // A holder's own entry stays the same throughout its hold, and is missing at the other moments.
   const ofFirst = entries.find(
     (entry) => isUnchanged(entry, first, both) && !second.has(entry) && !nobody.has(entry),
   );

@@ -1,8 +1,9 @@
 /**
- * Catches a lock that bypasses its links. A link is the proxy between a contender and one server,
- * where network faults act, so a server that is reached directly is never disturbed. This check is
- * for servers whose protocol is unknown. It goes by the bytes that the links have carried, and so,
- * unlike a look at the program's sockets, it misses no short connection.
+ * Catches a lock that bypasses its links. A link is the proxy between an instance of the user's
+ * program and one server, where network faults act, so a server that is reached directly is never
+ * disturbed. This check is for servers whose protocol is unknown. It goes by the bytes that the
+ * links have carried, and so, unlike a look at the program's sockets, it misses no short
+ * connection.
  */
 
 import type { Source } from '../../../model/custom-lock.ts';
@@ -17,9 +18,10 @@ import { FIRST_COPY, PreflightBed, type PreflightOptions } from './preflight-bed
 
 /** The program has this long to get the lock, plus twice the time that it took before. */
 const GRANT_MARGIN: Millis = 2_000;
+/** The test keeps the holder in its critical section for at most this long. */
 const HOLD_LIMIT: Millis = 60_000;
 
-/** What the preflight has seen with all links open. */
+/** What the preflight, the first run without faults, has seen with all links open. */
 export interface LinkUse {
   readonly usedServers: ReadonlySet<string>;
   readonly workload: ContenderSettings;
@@ -44,13 +46,16 @@ export const checkUnusedLinks = async (
   if (unused.length === 0 || sharesLinks(usersServers) || usersServers?.kind === 'compose') return;
   const name = sourceInWords(source);
   await using bed = await PreflightBed.open(options);
+  // This closes the links to those servers. A program that ends because of that is restarted.
   bed.blocked = usedServers;
   await bed.restartingPrograms(async () => {
+    // `other` stands for the user's own kind of servers.
     await bed.prepare(source, 'other', workload);
     await bed.contenders.gate(FIRST_COPY, 'exit', 'closed', HOLD_LIMIT);
     bed.contenders.go();
     const limit = GRANT_MARGIN + 2 * timeToGrant;
     const enter = await bed.next(`its first copy to turn to ${list(unused)}`, isEnter, limit);
+    // A program that gets no lock has bypassed nothing.
     if (!enter) return;
     await endHold(bed, name, bed.lockName);
     checkBytesWereSent(bed, name, options);

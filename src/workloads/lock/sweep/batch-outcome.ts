@@ -20,7 +20,10 @@ import { hitsServers } from './trial-story.ts';
 
 export interface LockSuspicion extends Suspicion<PlannedTrial> {
   readonly cause: HuntCause;
-  /** The trials up to the one in which it showed. Empty if it showed in the warm-up. */
+  /**
+   * The trials up to the one in which the bug showed. Empty if it showed in the warm-up, which
+   * comes before them and has no fault.
+   */
   readonly trials: readonly PlannedTrial[];
 }
 
@@ -30,9 +33,9 @@ interface LockBatchOutcome extends BatchOutcome<PlannedTrial, LockSuspicion> {
 }
 
 /**
- * The causes of failure that count as suspected bugs. Every breach does, since the history proves
- * that broken rule. Where no server shows the lock's keys there may be none, and then a failure
- * counts if no fault of these trials can explain it.
+ * The causes of failure that count as suspected bugs. A cause is a breach if the history proves
+ * that the lock broke a rule, such as by deleting another holder's key. Otherwise it is a mere
+ * symptom, such as two holders at once.
  * @param isStuck a trial has ended with a lock that did not work again
  */
 export const causesIn = (
@@ -41,8 +44,14 @@ export const causesIn = (
   isStuck: boolean,
 ): HuntCause[] => {
   const breaches = CAUSES.filter((cause) => cause.breach && firstFindingOf(cause, result));
+  // `own` leaves out failures that the correct built-in lock of the same kind has too.
   const symptom = huntCauseOf(result, 'own');
-  if (breaches.length > 0 || !symptom || trials.some(hitsServers)) return breaches;
+  if (breaches.length > 0) return breaches;
+  // Where no server shows the lock's keys, there may be only a symptom. A fault on the servers can
+  // cause one even in a correct lock.
+  if (!symptom || trials.some(hitsServers)) return [];
+  // A busy machine can cause a symptom that depends on time. Of those, only a standstill counts,
+  // and only if the lock stayed stuck.
   const isCredible = !symptom.dependsOnTime || (symptom.isStandstill && isStuck);
   return isCredible ? [symptom] : [];
 };
@@ -51,6 +60,7 @@ export const outcomeOfBatch = async (
   result: RunResult,
   trials: readonly PlannedTrial[],
 ): Promise<LockBatchOutcome> => {
+  /** The line of the history at which each trial began, by the trial's name. */
   const firstLines = new Map<string, number>();
   /** The latest milestone of each trial. */
   const ends = new Map<string, Milestone['what']>();
@@ -59,6 +69,7 @@ export const outcomeOfBatch = async (
    * not come.
    */
   const starts = new Map<string, number>();
+  /** The trials that ran a probe, an experiment that needs no fault and may enter no phase. */
   const probed = new Set<string>();
   const faultLines: number[] = [];
   await new HistoryReader(join(result.folder, 'history.jsonl')).read((event, line) => {
@@ -71,6 +82,7 @@ export const outcomeOfBatch = async (
   });
   const reached = trials.filter(({ name }) => firstLines.has(name));
   const suspicions = causesIn(result, trials, [...ends.values()].includes('stuck')).map((cause) => {
+    // The numbers of the lines that prove the bug.
     const proof = firstFindingOf(cause, result)?.lines ?? [];
     const lastLine = Math.max(0, ...proof);
     // A bug may show only when the next trial has begun. It still belongs to the latest fault, if
@@ -88,12 +100,16 @@ export const outcomeOfBatch = async (
   });
   const endedAs = (what: Milestone['what']): PlannedTrial[] =>
     reached.filter(({ name }) => ends.get(name) === what);
+  // A stuck trial has an answer only if a suspected bug accounts for it.
   const ended = [...endedAs('settled'), ...(suspicions.length > 0 ? endedAs('stuck') : [])];
+  // A trial does not apply if its request never came, even if it then went on with an earlier one.
   const absent = [...endedAs('missed'), ...ended.filter(({ name }) => (starts.get(name) ?? 0) > 1)];
+  // These trials were really played, and have an answer.
   const judged = ended.filter(
     (trial) => !absent.includes(trial) && (starts.has(trial.name) || probed.has(trial.name)),
   );
-  // A run that was ended for its bug has not failed in the next trial.
+  // The first trial without an answer counts as a failed try. But a run with a bug is ended on
+  // purpose, so then a trial that never began has not failed.
   const candidates = suspicions.length > 0 && reached.length > 0 ? reached : trials;
   const failed = candidates.find((trial) => !judged.includes(trial) && !absent.includes(trial));
   const isWarm = reached.length > 0;

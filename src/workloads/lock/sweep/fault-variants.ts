@@ -1,10 +1,16 @@
 /**
- * The faults that the sweep tries at each request of a lock, as lists in the order of their use.
+ * The faults that are tried at each request of a lock, as lists in the order of their use. In each
+ * trial, the fault hits one contender, the victim, while another, the rival, asks for the lock. A
+ * phase is what the victim is doing, such as acquiring, or `waking` when the lock that it waits for
+ * is released.
  *
- * In each trial, the fault hits one contender, the victim, while another, the rival, asks for the
- * lock. A sibling is a rival in the victim's own process. A phase is what the victim is doing, such
- * as acquiring or releasing. For example, `{ fault: 'late-request', lasts: 'lease' }` holds the
- * victim's request back until its lease is over. model/trial.ts explains each field.
+ * - `fault`: `late-request` and `late-reply` delay the request or its reply. `close-before` and
+ *   `close-after` close the connection before or after the server gets the request. Other strings
+ *   are errors of Redis or PostgreSQL.
+ * - `lasts`: a moment by default. With `lease`, until the victim's lease is over. With `timeouts`,
+ *   until its call has given up. A number is in milliseconds.
+ * - `rival: 'gone'`: the rival has released the lock again when the fault ends.
+ * - `sibling`: the rival is another thread of the victim's own process.
  */
 
 import type { Cancellable } from '../../../model/event.ts';
@@ -21,7 +27,9 @@ export type Variant = Pick<Trial, 'fault' | 'lasts' | 'rival' | 'sibling' | 'nex
 
 export const STOP: FaultSpec = { kind: 'stop-contender', contender: VICTIM };
 export const KILL: FaultSpec = { kind: 'kill-contender', contender: VICTIM };
+/** The phases that are a single call of the lock. */
 const CALLS = ['acquiring', 'releasing'] as const;
+/** `working` is the only phase of a program that decides for itself when to lock. */
 const NOT_WAITING = ['acquiring', 'waking', 'holding', 'releasing', 'working'] as const;
 
 /** These find most bugs, and most often at a request that changes the lock. */
@@ -91,7 +99,7 @@ export const CANCEL_BETWEEN_REQUESTS: readonly Trial[] = [
   { phase: 'releasing', ...cancel('release') },
 ];
 
-/** Only `hunt` tries these. `next` adds a second fault at the following request. */
+/** Only the `hunt` command tries these. `next` adds a second fault at the following request. */
 export const FURTHER_FAULTS: readonly Variant[] = [
   { fault: 'late-reply', lasts: 'timeouts', rival: 'gone', phases: CALLS },
   { fault: 'late-request', lasts: 'timeouts', rival: 'gone', phases: CALLS },

@@ -1,12 +1,13 @@
 /**
- * Reads from a run without faults which requests a lock sends, so that the sweep can plan a fault
- * at each of them. That run takes one contender, the victim, through each phase of using the lock:
+ * Reads from a run without faults which requests a lock sends, so that a fault can be planned at
+ * each of them. That run takes one contender, the victim, through each phase of using the lock:
  * starting, acquiring, waiting, waking, holding and releasing. A program that decides for itself
  * when to lock has only the phase `working`.
  *
  * The requests come from the tap, the proxy that records them. A request's shape is its text
- * without the values, such as `SET NX`. A burst is traffic in a protocol that the tap cannot read.
- * Later trials set a trap in the tap, which finds a request again by its shape or its number.
+ * without the values, such as `SET NX`. Its topic is `lock`, `heartbeat`, `other` (such as the
+ * set-up of a connection) or `burst` (a protocol that the tap cannot read). Later runs find a
+ * request again by its shape or its number.
  */
 
 import { type HistorySource, readEvents } from '../../../history/read-history.ts';
@@ -36,17 +37,18 @@ export interface LearnedRequest {
   readonly shape: string;
   /** What requests of its shape were seen to do to the lock's key. */
   readonly effects: ReadonlySet<ChangeKind>;
-  /** The errors that the tap has listed for its shape. */
+  /** The errors with which the real server could answer a request of its shape. */
   readonly errors?: readonly string[];
   /**
-   * For an application without phases: the roles in which a copy sends it for its lock or its job.
+   * For an application without phases: whether an instance sends it as the holder, as a waiter, or
+   * both. Empty if it concerns neither the lock nor the job.
    */
   readonly roles?: readonly CopyRole[];
 }
 
 export interface LearnedLock {
   readonly requests: readonly LearnedRequest[];
-  /** How many further requests did not fit into their phase. */
+  /** How many further requests get no faults, because their phase has more than `MOST_IN_PHASE`. */
   readonly leftOut: number;
   /** A holder can keep it for longer than a lease. */
   readonly renews: boolean;
@@ -74,11 +76,19 @@ const MOST_IN_PHASE = 8;
 
 type Request = EventOf<'request'>;
 
+/** One step of the learning run. Its trial names the phase and the victim. */
 interface LearningStep {
   readonly name: string;
   readonly trial: Trial;
+  /** It is the first acquire, on servers that nothing has used yet. */
   readonly isCold?: true;
 }
+
+/**
+ * Whether the program is an application, which shows its holds only by calling WORK_URL. `begin` is
+ * the first line of the history.
+ */
+const isApplication = (begin: Begin | undefined): boolean => begin?.witness === 'work';
 
 /**
  * Redis runs a transaction as a whole, so two requests stand for it: its first command, which tells
@@ -89,6 +99,7 @@ const restOfTransactions = (
   events: readonly HistoryEvent[],
   sent: readonly Request[],
 ): ReadonlySet<Request> => {
+  // The ids of requests that take effect only when their transaction commits.
   const deferred = new Set(
     events.flatMap((event) => (event.type === 'reply' && event.deferred ? [event.request] : [])),
   );
@@ -107,8 +118,8 @@ const restOfTransactions = (
 };
 
 /**
- * The requests that follow an unknown script. They come only once, and the fault NOSCRIPT covers
- * them.
+ * The requests with which a client loads a script, right after Redis has answered that it does not
+ * know that script. They come only once, and the fault NOSCRIPT covers them.
  */
 const scriptLoads = (
   events: readonly HistoryEvent[],
@@ -125,6 +136,7 @@ const scriptLoads = (
   );
 };
 
+/** The index of the event at which the step reached this milestone, or -1. */
 const lineOf = (events: readonly HistoryEvent[], step: string, what: Milestone['what']): number =>
   events.findIndex(
     (event) => event.type === 'milestone' && event.step === step && event.what === what,
@@ -148,20 +160,22 @@ const requestsIn = (
         (event.by === victimOf(trial) || phase === 'working') &&
         topics.includes(event.topic),
     );
-  // A queue with a backlog may take each job with the end of the last one, and sent its plain
-  // acquire only at the start.
+  // A job queue with a backlog may fetch each job in the request that finishes the previous one. It
+  // has then sent its plain acquire only before this step, so that request is added here.
+  // `foundLock` is the lock that an earlier run has detected in the application.
   const queueAcquires =
-    begin?.foundLock?.isQueue && begin.witness === 'work' ? begin.foundLock.acquires : [];
+    begin?.foundLock?.isQueue && isApplication(begin) ? begin.foundLock.acquires : [];
   for (const shape of queueAcquires) {
     const acquire = events.findLast((event) => event.type === 'request' && event.shape === shape);
     if (acquire?.type === 'request' && !sent.some((request) => request.shape === shape)) {
       sent.push({ ...acquire, topic: 'lock' });
     }
   }
-  // In the other phases a trap finds its request by counting, so none can be left out.
+  // In the other phases a request is found again by its number, so none can be left out.
   const leftOut = new Set(
     phase === 'working' ? [...restOfTransactions(events, sent), ...scriptLoads(events, sent)] : [],
   );
+  // A Redlock sends each request to all its servers, so those to one server are enough.
   const isToFirstServer = ({ node }: Request): boolean =>
     begin?.deciding?.grants !== 'majority' || node === sent[0]?.node;
   return sent.filter((request) => isToFirstServer(request) && !leftOut.has(request));
@@ -215,7 +229,7 @@ const effectsByShape = (
  * Learns the requests of one victim from the steps of its phases. A read-write lock has two
  * victims: a reader and a writer.
  */
-const learnRole = (
+const learnVictim = (
   events: readonly HistoryEvent[],
   steps: readonly LearningStep[],
   begin: Begin | undefined,
@@ -228,26 +242,29 @@ const learnRole = (
   );
   const victim = steps[0]?.trial.victim;
   const played = new Map(steps.map((step) => [step.trial.phase, requestsIn(events, step, begin)]));
+  // An application is only watched while `working`. If it acquires and releases its lock for each
+  // piece of work (`hasPhases`), its requests can be sorted into those phases afterwards.
   const sent =
-    begin?.witness === 'work' && hasPhases(begin.foundLock)
+    begin && isApplication(begin) && hasPhases(begin.foundLock)
       ? byPhase(played.get('working') ?? [], events, begin)
       : played;
   const name = steps[0]?.name ?? '';
-  const ofStep = events.slice(
+  const eventsOfFirstStep = events.slice(
     lineOf(events, name, 'triggered'),
     lineOf(events, name, 'left-phase'),
   );
-  const roles =
-    begin?.witness === 'work'
-      ? rolesByShape(ofStep, sent.get('working') ?? [], begin.foundLock !== undefined)
-      : undefined;
+  const isLockKnown = begin?.foundLock !== undefined;
+  const roles = isApplication(begin)
+    ? rolesByShape(eventsOfFirstStep, sent.get('working') ?? [], isLockKnown)
+    : undefined;
   const listens = sent.get('waiting')?.some((request) => request.listens) ?? false;
   const acquireShapes = new Set(sent.get('acquiring')?.map(({ shape }) => shape));
-  // A waiter that polls wakes up with an ordinary attempt.
+  // A waiter that polls wakes up with an ordinary attempt, which `acquiring` already covers.
   if (!listens && sent.get('waking')?.every(({ shape }) => acquireShapes.has(shape))) {
     sent.delete('waking');
   }
-  // A request that changes the lock, such as its release, is never left out for one that does not.
+  // If a phase has too many requests, the weightiest are kept. A request gets a point each for
+  // changing the lock's key, for not being mere set-up, and for concerning the lock or the job.
   const weightOf = ({ request: { shape, topic } }: NumberedRequest): number =>
     Number(effects.has(shape)) +
     Number(topic !== 'other') +
@@ -259,11 +276,14 @@ const learnRole = (
   let leftOut = 0;
   const requests = [...sent].flatMap(([phase, all]) => {
     const isLong = phase === 'waiting' || phase === 'holding';
-    // A waiter with a long session may send none in the time that it was watched.
+    // The long phases get one heartbeat. A waiter with a long session may have sent none while it
+    // was watched, so a holder's stands in.
     const heartbeat = isLong
       ? [...all, ...(sent.get('holding') ?? [])].find(({ topic }) => topic === 'heartbeat')
       : undefined;
     const others = all.filter(({ topic }) => topic !== 'heartbeat');
+    // `begin.work` marks a program that decides for itself when to lock. Each of its shapes counts
+    // only once in a phase.
     const kinds = distinct(others, begin?.work ? 'working' : phase);
     // The lock's own requests come at the end of a start.
     const kept =
@@ -297,6 +317,7 @@ const startTimeIn = (events: readonly HistoryEvent[], begin: Begin | undefined):
       ?.at ?? 0,
   );
 
+/** How long the step took, or 0 if it did not finish. */
 const lengthOf = (events: readonly HistoryEvent[], step = ''): Millis => {
   const [from, to] = (['triggered', 'settled'] as const).map(
     (what) => events[lineOf(events, step, what)]?.at,
@@ -328,27 +349,30 @@ export const learnFrom = async (
   const events = await readEvents(history);
   const begin = events.find((event) => event.type === 'begin');
   const warm = steps.filter(({ isCold }) => !isCold);
-  const roles = [...grouped(warm, ({ trial }) => victimOf(trial)).values()].map((ofRole) =>
-    learnRole(events, ofRole, begin),
+  const victims = [...grouped(warm, ({ trial }) => victimOf(trial)).values()].map((ofVictim) =>
+    learnVictim(events, ofVictim, begin),
   );
-  const requests = roles.flatMap((role) => role.requests);
-  const first = steps
+  const requests = victims.flatMap((victim) => victim.requests);
+  const firstAcquire = steps
     .flatMap((step) => (step.isCold ? requestsIn(events, step, begin) : []))
     .filter(({ topic }) => topic === 'lock');
-  const loads = scriptLoads(events, first);
+  const loads = scriptLoads(events, firstAcquire);
   const isUsual = (request: Request): boolean =>
     loads.has(request) ||
     requests.some(({ phase, shape }) => phase === 'acquiring' && shape === request.shape);
+  // The key's time to live, the length of its session, or a lease that its value may store.
   const lease = begin?.ttl ?? begin?.session ?? begin?.askedTtl;
   return {
     requests,
-    leftOut: roles.reduce((sum, role) => sum + role.leftOut, 0),
+    leftOut: victims.reduce((sum, victim) => sum + victim.leftOut, 0),
+    // A holder that waits for the test's orders does nothing else, so its requests are taken for
+    // renewals.
     renews:
       begin?.renewed === true ||
       (!begin?.work && requests.some(({ phase }) => phase === 'holding')),
-    ...(!first.every(isUsual) && { firstUse: Math.min(first.length, MOST_IN_PHASE) }),
+    ...(!firstAcquire.every(isUsual) && { firstUse: Math.min(firstAcquire.length, MOST_IN_PHASE) }),
     expires: lease !== undefined,
-    listens: roles.some(({ listens }) => listens),
+    listens: victims.some(({ listens }) => listens),
     ttl: lease ?? ttl,
     startTime: startTimeIn(events, begin),
     warmUp: lengthOf(events, warm[0]?.name),

@@ -1,11 +1,13 @@
 /**
- * Lists the trials of a lock's sweep, beginning with those that are most likely to find a bug. A
- * trial is one experiment: a contender, the victim, meets a fault in one phase of using the lock,
- * while another, the rival, competes with it.
+ * Lists the trials that a lock is put through, beginning with those that are most likely to find a
+ * bug. A trial is one experiment: a contender, the victim, meets a fault in one phase of using the
+ * lock, while another, the rival, competes with it.
  *
  * Most trials are a fault at one request, and come from trials-at-requests.ts. This file adds those
  * that need no particular request, such as long waits, outages of servers, and probes. A probe
  * judges the lock only by its behaviour, for example by how long a takeover lasts.
+ *
+ * `lock` is what a run without faults has shown, and `profile` is what was known before that run.
  */
 
 import { isPostgres } from '../../../history/quorum.ts';
@@ -41,7 +43,16 @@ import { COPY_ROLES } from './request-roles.ts';
 import { nameOf, planned } from './trial-names.ts';
 import { atEachRequest, LISTENERS_TTL } from './trials-at-requests.ts';
 
-/** A trial that must be the first of its run, and so gets a series of its own. */
+/**
+ * Whether the contenders wait for the test before each acquire and release. Otherwise the program
+ * decides for itself when to lock, and `ownWork` is the length of its work.
+ */
+const takesOrders = ({ ownWork }: HuntProfile): boolean => ownWork === undefined;
+
+/**
+ * A trial that must be the first of its run. Only trials of the same `series` may precede a trial
+ * in a run, so it gets a series of its own.
+ */
 const opening = (trial: Trial, more: Pick<PlannedTrial, 'ttl'> = {}): PlannedTrial =>
   planned(trial, { ...more, series: nameOf(trial, 0) });
 
@@ -64,10 +75,10 @@ const LONGEST_HOLD: Millis = 70_000;
 /** The victim holds a lock that renews for many leases. `links` adds a network fault meanwhile. */
 const longHold = (
   lock: LearnedLock,
-  { ownWork }: HuntProfile,
+  profile: HuntProfile,
   links: Pick<Trial, 'fault'> = {},
 ): PlannedTrial[] =>
-  ownWork === undefined && lock.renews
+  takesOrders(profile) && lock.renews
     ? [
         opening({
           phase: 'holding',
@@ -84,15 +95,18 @@ const longWait = (
   profile: HuntProfile,
   links: Pick<Trial, 'fault'> = {},
 ): PlannedTrial[] => {
-  const { mayChangeTtl, ownWork, hasPhases } = profile;
-  const outlasts = lock.renews || lock.ttl > 1.2 * lasts;
-  if (!hasPhases || !(outlasts || (mayChangeTtl && ownWork === undefined))) return [];
-  return [opening({ phase: 'waiting', ...links, lasts }, outlasts ? {} : { ttl: 2 * lasts })];
+  // Without phases, the test cannot make a chosen contender wait.
+  if (!profile.hasPhases) return [];
+  const trial: Trial = { phase: 'waiting', ...links, lasts };
+  const canHoldThatLong = lock.renews || lock.ttl > 1.2 * lasts;
+  if (canHoldThatLong) return [opening(trial)];
+  const canLengthenLease = profile.mayChangeTtl && takesOrders(profile);
+  return canLengthenLease ? [opening(trial, { ttl: 2 * lasts })] : [];
 };
 
 const LONG_WAIT: Millis = 16_000;
 
-/** There are few, and they are short, so they come early. */
+/** Trials that cancel an acquire or a release. They are few and short, so they come early. */
 const cancellations = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] => [
   ...CANCEL_BETWEEN_REQUESTS.map((trial) => planned(trial)),
   ...atEachRequest(CANCEL_AT_REQUESTS, lock, profile),
@@ -106,8 +120,8 @@ const NAMES_TTL: Millis = 5_000;
 
 /**
  * Which trials may share a probe's run. A probe must meet processes that no earlier fault has
- * changed. A takeover restarts its holder, so another may follow it. Health is judged only before
- * the first kill, so those probes lead their series.
+ * changed. So probes without a fault share a series, and a probe with a fault has its own. A probe
+ * that gives a third contender a special role, such as another lock name, runs alone.
  */
 const companyOf = (trial: Trial): Pick<PlannedTrial, 'series' | 'isAlone'> =>
   thirdRoleOf(trial)
@@ -115,13 +129,17 @@ const companyOf = (trial: Trial): Pick<PlannedTrial, 'series' | 'isAlone'> =>
     : { series: trial.fault ? nameOf(trial, 0) : `probes of ${victimOf(trial)}` };
 
 /**
- * Work that is due once in each period gets no probes, since it changes hands only with its period.
+ * - `health`: the victim must keep its lock through long work, or after a long wait.
+ * - `takeover`: a holder is killed, and its lock must end in time.
+ * - `names`: a lock of another name must not disturb this one.
+ * - `readers`: a writer must stay out when only one of two readers has left.
+ *
+ * Health is judged only before the first kill, so those probes come first in their series.
  */
-const probes = (
-  lock: LearnedLock,
-  { ownWork, contract, mayChangeTtl, ttl }: HuntProfile,
-): PlannedTrial[] => {
-  if (ownWork !== undefined || contract?.oncePer) return [];
+const probes = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] => {
+  const { contract, mayChangeTtl, ttl } = profile;
+  // A lock for work that is due once in each period changes hands only with its period.
+  if (!takesOrders(profile) || contract?.oncePer) return [];
   const plan = (trial: Trial, minTtl = lock.renews ? RENEWAL_TTL : 0): PlannedTrial =>
     planned(trial, { ...companyOf(trial), ...(mayChangeTtl && minTtl > ttl && { ttl: minTtl }) });
   const ofHolder: Trial[] = [
@@ -133,6 +151,7 @@ const probes = (
     ...ofHolder,
     { phase: 'waiting', probe: 'takeover' },
     { phase: 'releasing', request: 1, fault: 'close-after', probe: 'takeover' },
+    // In a read-write lock the usual victim reads, and the rival writes. These test the writer too.
     ...(contract?.readWrite
       ? [{ phase: 'holding', probe: 'health' } as const, ...ofHolder].map((trial) => ({
           ...trial,
@@ -151,14 +170,16 @@ const probes = (
 
 /**
  * The servers are away for longer than a session, while one contender holds the lock and one waits.
- * Only consensus keeps a lock through a kill.
+ * They refuse connections. They are also killed if the lock survives that, as it does on servers
+ * with consensus or sessions.
  */
-const outages = (lock: LearnedLock, { ownWork, topology }: HuntProfile): PlannedTrial[] => {
+const outages = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] => {
+  const { topology } = profile;
   const kinds =
     can(topology, 'consensus') || clientsOf(topology)?.sessions
       ? (['refuse', 'kill'] as const)
       : (['refuse'] as const);
-  if (ownWork !== undefined || !lock.renews) return [];
+  if (!takesOrders(profile) || !lock.renews) return [];
   return kinds.map((kind) => {
     const trial: Trial = {
       phase: 'waiting',
@@ -170,14 +191,15 @@ const outages = (lock: LearnedLock, { ownWork, topology }: HuntProfile): Planned
 };
 
 /**
- * After a pause, a holder's own timer may stop it before its next heartbeat. If PostgreSQL's clock
- * ends the lease, only that heartbeat can tell it.
+ * Ends the holder's lease early, by stepping PostgreSQL's clock forward by one lease. Only the
+ * holder's next heartbeat can then tell it of the loss. A pause would not test that heartbeat,
+ * since the holder's own timer may stop it first.
  */
 const earlyExpiry = (
   { renews, expires, ttl }: LearnedLock,
   profile: HuntProfile,
 ): PlannedTrial[] =>
-  isPostgres(profile) && renews && expires && profile.ownWork === undefined
+  isPostgres(profile) && renews && expires && takesOrders(profile)
     ? [
         planned(
           { phase: 'holding', fault: { kind: 'step-clock', nodes: 'all', by: ttl }, lasts: 1 },
@@ -190,18 +212,21 @@ const earlyExpiry = (
  * Cuts the replication while the victim acquires. The lease outlasts two attempts that wait for
  * replicas.
  */
-const unreplicated = ({ topology, ownWork, mayChangeTtl }: HuntProfile): PlannedTrial[] =>
-  can(topology, 'replication') && can(topology, 'redis') && ownWork === undefined
+const unreplicated = (profile: HuntProfile): PlannedTrial[] =>
+  can(profile.topology, 'replication') && can(profile.topology, 'redis') && takesOrders(profile)
     ? [
         planned(
           { phase: 'acquiring', fault: { kind: 'cut-replication' }, lasts: 'timeouts' },
-          { isAlone: true, ...(mayChangeTtl && { ttl: LISTENERS_TTL }) },
+          { isAlone: true, ...(profile.mayChangeTtl && { ttl: LISTENERS_TTL }) },
         ),
       ]
     : [];
 
-/** Of the requests that set up a connection, only the first gets a single fault. */
-const firstRequests = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] => {
+/**
+ * Faults at the requests of a process that is starting. A request that only sets up a connection
+ * gets one only if it is the very first.
+ */
+const atProcessStart = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] => {
   const requests = lock.requests
     .filter(({ phase }) => phase === 'starting')
     .filter(({ isSetup }, index) => !isSetup || index === 0);
@@ -210,7 +235,7 @@ const firstRequests = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] 
 
 /**
  * The first use of a lock may create a row, a node or its permits. A rival then does the same,
- * between two of these requests.
+ * between two of these requests. `isCold` asks for servers that nothing has used yet.
  */
 const firstUse = ({ firstUse: requests = 0 }: LearnedLock, fault: RequestFault): PlannedTrial[] =>
   Array.from({ length: requests }, (_, index) => ({
@@ -220,7 +245,10 @@ const firstUse = ({ firstUse: requests = 0 }: LearnedLock, fault: RequestFault):
     isCold: true,
   }));
 
-/** Two shapes may differ only in characters that a name lacks. */
+/**
+ * A trial's name may contain the text of its request, without punctuation. So two different trials
+ * can have the same name.
+ */
 const withUniqueNames = (trials: readonly PlannedTrial[]): PlannedTrial[] => {
   const counts = new Map<string, number>();
   return trials.map((trial) => {
@@ -230,10 +258,12 @@ const withUniqueNames = (trials: readonly PlannedTrial[]): PlannedTrial[] => {
   });
 };
 
-/** The trials of `test`, and the first part of a hunt. */
+/** The trials of the `test` command, and the first part of the `hunt` command. */
 export const singleFaults = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] => {
   const likeliestAt = (isWanted: (request: LearnedRequest) => boolean): PlannedTrial[] =>
     atEachRequest(LIKELIEST_FAULTS, { ...lock, requests: lock.requests.filter(isWanted) }, profile);
+  // The holder is paused beyond its lease. When it resumes, the rival has the lock or has released
+  // it again.
   const stops = (['inside', 'gone'] as const).map((rival) =>
     planned({ phase: 'holding', fault: STOP, lasts: 'lease', rival }),
   );
@@ -245,16 +275,21 @@ export const singleFaults = (lock: LearnedLock, profile: HuntProfile): PlannedTr
     ...(profile.waitsForReplicas ? unreplicated(profile) : []),
     ...(profile.hasPhases ? stops : []),
     ...(profile.cancels ? cancellations(lock, profile) : []),
+    // Requests that change the lock's key come first.
     ...likeliestAt(({ effects }) => effects.size > 0),
     ...likeliestAt(({ effects }) => effects.size === 0),
     ...atEachRequest(OTHER_FAULTS, lock, profile),
     ...outages(lock, profile),
     ...(lock.renews ? atEachRequest(RACES, lock, profile) : []),
-    ...firstRequests(lock, profile),
+    ...atProcessStart(lock, profile),
     ...firstUse(lock, 'late-request'),
   ]);
 };
 
+/**
+ * The kills that a correct lock survives: of all servers if they keep their keys on disk, of one of
+ * several independent servers (`voters`), and of a primary that another server can replace.
+ */
 const serverFaults = ({ topology, voters, canRestartAll }: HuntProfile): FaultSpec[] => [
   ...(canRestartAll ? [{ kind: 'kill', nodes: 'all' } as const] : []),
   ...(voters.length > 2 ? [{ kind: 'kill', nodes: voters.slice(0, 1) } as const] : []),
@@ -264,7 +299,8 @@ const serverFaults = ({ topology, voters, canRestartAll }: HuntProfile): FaultSp
 ];
 
 /**
- * The requests of an application without phases, in the roles that the single faults have left out.
+ * In an application without phases, the single faults hit a request only in the roles (holder or
+ * waiter) in which it was seen. This gives each request the remaining roles instead.
  */
 const inOtherRoles = (lock: LearnedLock): LearnedLock => ({
   ...lock,
@@ -275,8 +311,7 @@ const inOtherRoles = (lock: LearnedLock): LearnedLock => ({
 
 /** The second part of a hunt: pairs of faults, longer waits, and faults of the servers. */
 export const furtherTrials = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] => {
-  const phases =
-    profile.ownWork === undefined ? (['waking', 'holding'] as const) : (['working'] as const);
+  const phases = takesOrders(profile) ? (['waking', 'holding'] as const) : (['working'] as const);
   const onServers = serverFaults(profile).flatMap((fault, index) =>
     phases.map((phase) => planned({ phase, fault }, { isAlone: true }, index)),
   );

@@ -15,27 +15,35 @@ type Request = EventOf<'request'>;
 
 /** Undefined if the request belongs to no turn. */
 const phaseOf = ({ by, at }: Request, { turns, entries }: RunState): LockPhase | undefined => {
+  // The latest turn of the sender that was under way at the time of the request.
   const turn = turns.ofProcess(by, at, at).at(-1);
   if (!turn) return undefined;
   if (turn.entered && at > turn.entered.at) {
-    return at < (turn.exited?.at ?? NEVER) ? 'holding' : 'releasing';
+    const isStillWorking = at < (turn.exited?.at ?? NEVER);
+    return isStillWorking ? 'holding' : 'releasing';
   }
+  // The entries are what the servers stored for the lock's key at that time. A turn that never
+  // entered its critical section was only waiting.
   const isTakenByOther = entries.ofKey(turn.key, at).some(({ owner }) => owner !== by);
   return isTakenByOther || !turn.entered ? 'waiting' : 'acquiring';
 };
 
+/** @param begin the first line of the history, which has the settings of the run */
 export const byPhase = (
   requests: readonly Request[],
   events: readonly HistoryEvent[],
   begin: Begin,
 ): Map<LockPhase, Request[]> => {
+  // Replays the history to reconstruct its turns. Its lines are numbered from 1.
   const run = new RunState(begin);
   for (const [index, event] of events.entries()) run.observe(event, index + 1);
   run.finish(events.at(-1)?.at ?? 0);
+  // A request with the topic `other` does not concern the lock, and gets no phase.
   const phases = grouped(requests, (request) =>
     request.topic === 'other' ? undefined : phaseOf(request, run),
   );
-  // Instances that queue may never find the lock free, so known acquires always count as acquiring.
+  // An earlier run has found the shapes (texts without values) of the requests that take the lock.
+  // These always count as acquiring too, since instances that queue may never find the lock free.
   const acquires = requests.filter(({ shape }) => begin.foundLock?.acquires.includes(shape));
   return new Map(
     (['holding', 'releasing', 'acquiring', 'waiting'] as const).map((phase) => [

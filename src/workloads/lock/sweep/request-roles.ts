@@ -2,7 +2,7 @@
  * For some applications, such as job queues, the test cannot tell acquiring from holding or
  * releasing. This file finds out which of their requests are still worth a fault: those that belong
  * to the lock or to a job. It also finds the role in which an instance (a copy) sends each, so that
- * a trial can put the instance into that role again.
+ * a later run can put the instance into that role again.
  *
  * Requests are compared by their shape, which is their text without the values. In the history,
  * `enter` and `exit` mark a piece of work, and `kept` says that the test has prolonged it.
@@ -27,6 +27,7 @@ const shapesOfJob = (events: readonly HistoryEvent[], requests: readonly Request
     const neighbours = events
       .filter((event) => event.type === type)
       .flatMap(({ writer, at }) => {
+        // `writer` names the job, as in `c1/7`, and `by` only its process, `c1`.
         const own = requests.filter(({ by }) => by === processOf(writer));
         const neighbour =
           type === 'enter'
@@ -34,6 +35,7 @@ const shapesOfJob = (events: readonly HistoryEvent[], requests: readonly Request
             : own.find((request) => request.at > at);
         return neighbour?.shape ?? [];
       });
+    // A shape is listed once for each piece of work that it adjoins.
     return neighbours.filter(
       (shape) => 2 * neighbours.filter((other) => other === shape).length >= neighbours.length,
     );
@@ -46,6 +48,7 @@ const requestsOfWaiters = (
 ): Request[] =>
   events.flatMap((kept) => {
     if (kept.type !== 'kept') return [];
+    // `op` identifies the piece of work.
     const end =
       events.find((event) => event.type === 'exit' && event.op === kept.op)?.at ?? kept.at;
     const isMeanwhile = ({ at }: HistoryEvent): boolean => at >= kept.at && at < end;
@@ -59,8 +62,9 @@ const requestsOfWaiters = (
 /**
  * The roles for each shape. A request has no role if it concerns neither the lock nor the job, such
  * as one that adds a job.
- * @param events the learning step, in which a holder is kept inside
- * @param isLockKnown without it, any request may be the lock's
+ * @param events a part of the history in which the test has prolonged a piece of work
+ * @param isLockKnown the test knows the lock's key, so the topic `other` marks the requests that do
+ *   not concern it. Otherwise any request may be the lock's.
  */
 export const rolesByShape = (
   events: readonly HistoryEvent[],

@@ -1,7 +1,7 @@
 /**
  * Decides whether a server could really answer a request with a given error, such as READONLY. The
- * sweep injects errors only where that is so. For example, Redis never answers a read with OOM.
- * This only prunes the plan: the tap, the proxy that injects the error, checks each request again.
+ * test injects errors only where that is so. For example, Redis never answers a read with OOM. This
+ * only prunes the plan: the tap, the proxy that injects the error, checks each request again.
  */
 
 import { can } from '../../../model/topology.ts';
@@ -9,13 +9,16 @@ import type { RedisError, ServerError } from '../../../model/trap.ts';
 import type { HuntProfile } from '../hunt/profile.ts';
 import type { LearnedRequest } from './learn.ts';
 
-/** Redis refuses a script only when it writes, and the script of a waiter finds the lock taken. */
+/**
+ * Redis refuses a script only when that gets as far as a write. A waiter's script finds the lock
+ * taken, and never does. A request's `shape` is its text without the values.
+ */
 const reachesWrite = ({ shape, phase }: LearnedRequest): boolean =>
   phase !== 'waiting' || !/^(?:script|function) /.test(shape);
 
 /**
- * The test cannot read what a script does, so it goes by the changes that the script was seen to
- * make.
+ * The test cannot read what a script does, so it goes by a request's `effects`: the changes of the
+ * lock's key that it was seen to make.
  */
 const ON_REDIS: Readonly<Record<RedisError, (request: LearnedRequest) => boolean>> = {
   NOSCRIPT: ({ shape }) => shape.startsWith('script'),

@@ -4,8 +4,8 @@
  * release until the lease has ended". `test` and `hunt` both use it.
  *
  * The search (src/search) runs those trials and retries them. This file tells it how a lock's runs
- * are made and judged, and how a suspected bug is repeated. It also keeps the tally, from which a
- * hunt can be resumed.
+ * are made and judged, and how a suspected bug is repeated. It also keeps the tally: the counts of
+ * what was done and found, from which a hunt can be resumed.
  */
 
 import { join } from 'node:path';
@@ -39,7 +39,10 @@ export interface SweepProgress {
 
 export interface SweepOptions extends Omit<HuntOptions, 'jobs' | 'scope'> {
   readonly stages: readonly SweepStage[];
-  /** Waits for a place of the command's scheduler. */
+  /**
+   * Waits until the command allows one more run at a time. Disposing of the result frees that
+   * place.
+   */
   readonly admit: Admit;
   /** The names of bugs that other runs of the command have proved so far. */
   readonly proved?: ReadonlySet<string>;
@@ -62,6 +65,8 @@ const PLANS = { single: singleFaults, further: furtherTrials } as const;
 const NOT_BEGUN = { trials: 0, tried: 0, took: 0 };
 /** A suspected bug must show again in one of this many repeats of its trial. */
 const CONFIRMATIONS = 2;
+/** Failing that, its whole run is repeated this often. */
+const BATCH_CONFIRMATIONS = 1;
 /**
  * A program that decides for itself when to lock may need several tries to meet the same moment
  * again. It needs fewer if a trial can choose whether it acquires, waits, holds or releases.
@@ -70,10 +75,15 @@ const SELF_DRIVEN_TRIES = 6;
 const PHASED_TRIES = 2;
 
 const triesPerRepeat = ({ ownWork, hasPhases }: SweepOptions['profile']): number => {
-  if (ownWork === undefined) return 1;
+  const isSelfDriven = ownWork !== undefined;
+  if (!isSelfDriven) return 1;
   return hasPhases ? PHASED_TRIES : SELF_DRIVEN_TRIES;
 };
 
+/**
+ * Tells the user why the lock's requests are not all known. `doubts` are a run's reasons for having
+ * no verdict.
+ */
 const whyUnlearned = (
   { failure, doubts }: RunResult,
   phasesLeft: number,
@@ -107,6 +117,7 @@ export class Sweep {
     const rules: SearchRules<PlannedTrial, LockSuspicion> = {
       run: (trials, hooks) => this.#run(trials, hooks),
       bugsSoFar: (findings, trials) =>
+        // `false`: while the run goes on, no trial is known to have left the lock stuck.
         causesIn(findings, trials, false)
           .filter((cause) => this.#isSought(cause))
           .map(idOf),
@@ -123,10 +134,10 @@ export class Sweep {
       provedElsewhere: proved,
       onInternalError,
       discard: (result) => runner.discard(result),
-      onNoAnswer: (_, doubt) => this.#setTally({ doubt }),
+      onNoAnswer: (_, doubt) => this.#updateTally({ doubt }),
       onDecision: (_, decision) => {
         if (decision === 'not-repeated') {
-          this.#setTally({ unconfirmed: this.#tally.unconfirmed + 1 });
+          this.#updateTally({ unconfirmed: this.#tally.unconfirmed + 1 });
         }
       },
     });
@@ -139,25 +150,27 @@ export class Sweep {
   async #runStages(): Promise<void> {
     const { profile, stages, signal, shard } = this.#options;
     let { lock, phasesLeft } = await this.#learn();
-    // Unless a bug explains it, a busy machine may have spoiled that run.
+    // If phases did not finish and no bug explains that, a busy machine may have spoiled the run.
+    // So it is tried once more.
     if (phasesLeft > 0 && !this.#search.knowsAnyBug && !signal.aborted) {
       ({ lock, phasesLeft } = await this.#learn());
     }
     if (!lock) return;
     this.#renews = lock.renews;
     this.#isOnOneRedis = this.#options.mayUseOneRedis === true && lock.usesOneRedis === true;
-    const isMine = ({ name }: PlannedTrial): boolean => isInShard(name, shard);
+    const isInThisShard = ({ name }: PlannedTrial): boolean => isInShard(name, shard);
     const plans = stages.map((stage) => ({
       stage,
-      trials: PLANS[stage](lock, profile).filter(isMine),
+      trials: PLANS[stage](lock, profile).filter(isInThisShard),
     }));
-    // A request that concerns neither the lock nor the job has no role, and gets no single faults.
+    // Counts the requests that get faults. An application's request has an empty list of `roles` if
+    // it concerns neither the lock nor the job, and then only the stage `further` aims at it.
     const requests = lock.requests.filter(
       ({ roles }) => roles?.length !== 0 || stages.includes('further'),
     ).length;
     const leftOut = lock.leftOut + lock.requests.length - requests;
-    this.#update({ requests, ...(leftOut > 0 && { leftOut }) });
-    // A phase whose requests are not known counts as a fault that is left.
+    this.#updateSweepTally({ requests, ...(leftOut > 0 && { leftOut }) });
+    // Each phase whose requests are not known counts as one more trial that was not tried.
     for (const { stage, trials } of plans) {
       this.#updateStage(stage, () => ({
         trials: trials.length + phasesLeft,
@@ -180,6 +193,7 @@ export class Sweep {
     const trials = learningTrials(profile);
     const result = await this.#run(trials);
     if (!result) return { phasesLeft: trials.length };
+    // `judged` has the phases that finished. Even without a fault, the run may have shown a bug.
     const { judged, suspicions } = await outcomeOfBatch(result, trials);
     const lock = await learnFrom(join(result.folder, 'history.jsonl'), trials, profile.ttl);
     for (const suspicion of suspicions) {
@@ -189,7 +203,7 @@ export class Sweep {
     // A lock that fails in one phase is still swept in the others.
     const phasesLeft = trials.length - judged.length;
     if (phasesLeft > 0 || lock.requests.length === 0) {
-      this.#setTally({ doubt: whyUnlearned(result, phasesLeft, this.#options.signal) });
+      this.#updateTally({ doubt: whyUnlearned(result, phasesLeft, this.#options.signal) });
     }
     return {
       ...(lock.requests.length > 0 && !this.#options.signal.aborted && { lock }),
@@ -216,7 +230,7 @@ export class Sweep {
       },
       onDone: ({ tried, absent }) => {
         const names = [...tried, ...absent].map(({ name }) => name);
-        this.#update({ done: [...this.#sweepTally.done, ...names] });
+        this.#updateSweepTally({ done: [...this.#sweepTally.done, ...names] });
         this.#updateStage(stage, (before) => ({
           trials: before.trials - absent.length,
           tried: before.tried + tried.length,
@@ -233,11 +247,13 @@ export class Sweep {
     trials: readonly PlannedTrial[],
   ): Promise<BatchOutcome<PlannedTrial, LockSuspicion>> {
     const { isWarm, suspicions, ...outcome } = await outcomeOfBatch(result, trials);
-    // The program may need Sentinel's variables, although it does not use them.
+    // Each run begins with a warm-up without a fault, and `isWarm` says that the lock has passed
+    // it. If not, later runs go back to Sentinel: the program may need Sentinel's variables,
+    // although it asks no sentinel.
     if (!isWarm) this.#isOnOneRedis = false;
-    // The lock has passed the same warm-up alone. If it is too slow here, so many runs at once are
-    // too much for its timeouts. A breach, which is a broken rule that the history proves, counts
-    // all the same: no timeout excuses a hang.
+    // The lock has passed the same warm-up in the learning run. If it is too slow here, the cause
+    // is probably the load of many runs at once. A breach, which is a broken rule that the history
+    // proves, counts all the same: no timeout excuses a hang.
     const isCredible = ({ dependsOnTime, breach }: HuntCause): boolean =>
       isWarm || !dependsOnTime || breach !== undefined;
     return {
@@ -253,7 +269,9 @@ export class Sweep {
   }
 
   /**
-   * Reports the bug if it shows again: in its trial alone, or else after the trials before it.
+   * Reports the bug if it shows again: first in a run of the blamed trial alone, or else in a run
+   * of all trials up to the one in which it showed. A `Story` holds the settings and steps of such
+   * a run.
    * @returns whether it was reported
    */
   async #confirm({ cause, trials, blamed }: LockSuspicion, first: RunResult): Promise<boolean> {
@@ -283,11 +301,14 @@ export class Sweep {
           (again) => again.cause === cause,
         ),
     });
-    const isShrunk = await repeats.fails(aloneStory, CONFIRMATIONS, 1, 1);
-    const isRepeatable = isShrunk || (trials.length > 1 && (await repeats.fails(batchStory, 1)));
+    // One failure is both needed and enough. The bug is then "shrunk" to a single trial.
+    const neededFailures = 1;
+    const isShrunk = await repeats.fails(aloneStory, CONFIRMATIONS, neededFailures, neededFailures);
+    const isRepeatable =
+      isShrunk || (trials.length > 1 && (await repeats.fails(batchStory, BATCH_CONFIRMATIONS)));
     // The history proves a breach that does not depend on time, however seldom it happens.
     if (!isRepeatable && (!cause.breach || cause.dependsOnTime)) return false;
-    this.#update({ found: [...this.#sweepTally.found, idOf(cause)] });
+    this.#updateSweepTally({ found: [...this.#sweepTally.found, idOf(cause)] });
     await onFind({
       ...repeats.scoreOf(isShrunk ? aloneStory : batchStory),
       cause,
@@ -312,6 +333,7 @@ export class Sweep {
     more: Partial<Pick<StoryRun, 'name' | 'onStep' | 'isWanted'>> = {},
   ): Promise<RunResult | undefined> {
     const { runner, seed, signal, profile } = this.#options;
+    // `tapTopology` names the servers for trials whose faults hit only requests, and no server.
     const topology = topologyFor(
       trials,
       this.#isOnOneRedis ? { ...profile, tapTopology: 'single' } : profile,
@@ -351,14 +373,14 @@ export class Sweep {
     change: (before: SweepTally[SweepStage]) => Partial<SweepTally[SweepStage]>,
   ): void {
     const before = this.#sweepTally[stage];
-    this.#update({ [stage]: { ...before, ...change(before) } });
+    this.#updateSweepTally({ [stage]: { ...before, ...change(before) } });
   }
 
-  #update(change: Partial<SweepTally>): void {
-    this.#setTally({ sweep: { ...this.#sweepTally, ...change } });
+  #updateSweepTally(change: Partial<SweepTally>): void {
+    this.#updateTally({ sweep: { ...this.#sweepTally, ...change } });
   }
 
-  #setTally(change: Partial<HuntTally>): void {
+  #updateTally(change: Partial<HuntTally>): void {
     this.#tally = { ...this.#tally, ...change };
     this.#options.onTally(this.#tally);
   }

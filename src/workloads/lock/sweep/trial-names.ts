@@ -1,5 +1,6 @@
 /**
- * Names the trials of a lock's sweep after their content, such as `releasing-1-close-after`. Users
+ * Names the trials of a lock after their content. A trial is one fault at one request: in
+ * `releasing-1-close-after`, the connection is closed after the first request of a release. Users
  * see these names in reports. They also identify a trial when a hunt is resumed or split with
  * `--shard`, so the same trial must always get the same name.
  */
@@ -31,6 +32,7 @@ export const nameOf = (
     victim,
     phase,
     heartbeat && 'heartbeat',
+    // The request is identified by its text without values, or by its number in the phase.
     shape ?? request,
     typeof fault === 'object' ? fault.kind : fault,
     lasts,

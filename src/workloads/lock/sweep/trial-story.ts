@@ -25,7 +25,11 @@ import type { PlannedTrial } from '../../../search/planned-trial.ts';
 import type { HuntProfile } from '../hunt/profile.ts';
 import { RELEASE_TRIAL } from '../planning/kept-lock.ts';
 
-/** The violations that any lock may show when a fault holds up its holder beyond the lease. */
+/**
+ * The violations that any lock may show when a fault holds up its holder beyond the lease: two
+ * holders at once because the first has worked on (`overrun`) or for an unknown reason, and a grant
+ * whose lease is already over.
+ */
 const HELD_UP = [
   'mutual-exclusion:overrun',
   'mutual-exclusion:undetermined',
@@ -34,11 +38,17 @@ const HELD_UP = [
 ] as const;
 
 /**
- * The phases of the learning run. The first shows whether the lock renews, which decides how long a
- * rival can hold it in the others.
+ * Whether the contenders wait for the test before each acquire and release. Otherwise the program
+ * decides for itself when to lock, and `ownWork` is the length of its work.
  */
-const phasesOn = ({ ownWork }: HuntProfile): readonly LockPhase[] =>
-  ownWork === undefined
+const takesOrders = ({ ownWork }: HuntProfile): boolean => ownWork === undefined;
+
+/**
+ * The phases of the run that learns the lock's requests. The first shows whether the lock renews,
+ * which decides how long a rival can hold it in the others.
+ */
+const phasesOn = (profile: HuntProfile): readonly LockPhase[] =>
+  takesOrders(profile)
     ? ['holding', 'acquiring', 'waiting', 'waking', 'releasing', 'starting']
     : ['working'];
 
@@ -46,14 +56,15 @@ const phasesOn = ({ ownWork }: HuntProfile): readonly LockPhase[] =>
  * Whether the trial's fault acts on the servers, and not just on a contender or its connections.
  */
 export const hitsServers = ({ trial: { fault } }: PlannedTrial): boolean => {
+  // A string names a fault of a single request, such as `late-reply`.
   if (typeof fault !== 'object') return false;
   const { hitsContender, cancels, delaysLinks, closesConnections } = effectsOf(fault.kind);
   return !(hitsContender || cancels || delaysLinks || closesConnections);
 };
 
 /**
- * Only a fault that hits some of the servers needs the full set. Other trials run on as few as
- * possible.
+ * Only a fault that hits some of the servers, but not all, needs the full `topology`. Other trials
+ * run on `tapTopology`, which is a single server if the lock works on one.
  */
 export const topologyFor = (
   trials: readonly PlannedTrial[],
@@ -67,37 +78,45 @@ export const topologyFor = (
 
 /** How many contenders the trials need, and the special roles among them. */
 const contendersFor = (trials: readonly PlannedTrial[], profile: HuntProfile) => {
-  const { topology, queues, ownWork, isApplication, isLockFound } = profile;
+  const { topology, queues, isApplication, isLockFound } = profile;
+  // A trial may name the third contender itself. A lock with a queue also needs it as a second
+  // waiter.
   const needsThird = ({ trial }: PlannedTrial): boolean =>
-    castOf(trial).includes(THIRD) || (queues && (ownWork !== undefined || hasSecondWaiter(trial)));
-  const needsThirdCopy = isApplication && (!isLockFound || can(topology, 'queues'));
-  const [third] = trials.flatMap(({ trial }) => thirdRoleOf(trial) ?? []);
+    castOf(trial).includes(THIRD) || (queues && (!takesOrders(profile) || hasSecondWaiter(trial)));
+  // If the test has not recognised an application's lock in its requests, it takes a third instance
+  // to show that a holder has lost the lock.
+  const needsThirdInstance = isApplication && (!isLockFound || can(topology, 'queues'));
+  // In some trials the third contender is a reader, or uses another lock name.
+  const [thirdRole] = trials.flatMap(({ trial }) => thirdRoleOf(trial) ?? []);
   const roles = {
+    // A sibling is a second thread of the victim that asks for the lock.
     ...(trials.some(({ trial }) => trial.sibling) && { [VICTIM]: { askers: 2 } }),
-    ...(third && { [THIRD]: { [third.field]: true } }),
+    ...(thirdRole && { [THIRD]: { [thirdRole.field]: true } }),
   };
   return {
-    contenders: needsThirdCopy || trials.some(needsThird) ? 3 : 2,
+    contenders: needsThirdInstance || trials.some(needsThird) ? 3 : 2,
     ...(Object.keys(roles).length > 0 && { roles }),
   };
 };
 
 /**
- * Puts a trial without a fault first. It loads the lock's scripts, and shows the judge how this
+ * Puts a trial without a fault first. It loads the lock's scripts, and records how this
  * lock normally renews, hands over and releases.
  */
 const withWarmUp = (
   trials: readonly PlannedTrial[],
-  { ownWork, keepsLock }: HuntProfile,
+  profile: HuntProfile,
   renews: boolean,
 ): readonly PlannedTrial[] => {
   const lockPhase = renews ? 'holding' : 'acquiring';
   const warmUp: PlannedTrial = {
     name: 'warm-up',
-    trial: { phase: ownWork === undefined ? lockPhase : 'working' },
+    trial: { phase: takesOrders(profile) ? lockPhase : 'working' },
   };
   const beginsAlike = isDeepStrictEqual(trials[0]?.trial, warmUp.trial);
-  return keepsLock || trials[0]?.isCold || beginsAlike ? trials : [warmUp, ...trials];
+  // A lock that stays taken after its release would be blocked by a warm-up, and a cold trial needs
+  // unused servers.
+  return profile.keepsLock || trials[0]?.isCold || beginsAlike ? trials : [warmUp, ...trials];
 };
 
 /**
@@ -109,20 +128,22 @@ export const storyOfTrials = (
   profile: HuntProfile,
   renews: boolean,
 ): Story => {
-  const { topology, voters, ownWork, isApplication } = profile;
+  const { topology, voters, isApplication } = profile;
   const ttl = trials[0]?.ttl ?? profile.ttl;
-  const cast = contendersFor(trials, profile);
+  const contenderSettings = contendersFor(trials, profile);
   const isCold = trials[0]?.isCold;
   const steps = withWarmUp(trials, profile, renews).map(
     ({ name, trial }): Step => ({ name, when: { on: 'previous' }, trial }),
   );
   return {
+    // The voters are the independent servers of a Redlock.
     ...(voters.length > 0 && { servers: { independent: voters.length } }),
+    // A built-in Redis lock waits this many milliseconds for a reply.
     ...(can(topology, 'redis') && {
       options: { [voters.length > 0 ? 'nodeTimeout' : 'timeout']: '20000' },
     }),
     workload: {
-      ...cast,
+      ...contenderSettings,
       ttl,
       ...(isCold && { cold: true }),
       hold: [0, 0],
@@ -131,11 +152,15 @@ export const storyOfTrials = (
       // request in each moment is enough.
       retry: isApplication ? [150, 150] : [40, 60],
       ...(profile.extends && { extend: { every: Math.round(ttl / 3), onRefusal: 'leave' } }),
-      ...(ownWork === undefined && { waiting: askerNames(cast) }),
+      // Nobody asks for the lock until a trial lets it.
+      ...(takesOrders(profile) && { waiting: askerNames(contenderSettings) }),
     },
     steps,
+    // After the last trial, one more grant must show that the lock works.
     recovery: { grants: 1, within: Math.min(ttl, profile.ttl) + 2_000 },
+    // The run counts even if a fault comes while nobody holds the lock.
     coverage: { faultsMeetLiveLock: false },
+    // A fault on the servers may also lose a lease that is still running (`split-brain`).
     expect: mayViolate(
       trials.some(hitsServers) ? [...HELD_UP, 'mutual-exclusion:split-brain'] : HELD_UP,
       'a fault may take the lock from its holder, and no duty may be broken',
@@ -147,13 +172,15 @@ export const storyOfTrials = (
  * The trials of the run that learns the lock's requests: each phase of each role, without a fault.
  */
 export const learningTrials = (profile: HuntProfile): PlannedTrial[] => {
+  // A lock that stays taken after its release gets only the trial that proves this.
   if (profile.keepsLock) return [RELEASE_TRIAL];
   const phases = phasesOn(profile);
+  // In a read-write lock the usual victim reads. The rival writes, and so sends other requests.
   const ofWriter = profile.contract?.readWrite
     ? phases.filter((phase) => phase !== 'starting' && phase !== 'working')
     : [];
   return [
-    ...(profile.ownWork === undefined
+    ...(takesOrders(profile)
       ? [{ name: 'first-use', trial: { phase: 'acquiring' }, isCold: true } as const]
       : []),
     ...phases.map((phase) => ({ name: phase, trial: { phase } })),

@@ -21,25 +21,33 @@ import { COPY_ROLES } from './request-roles.ts';
 import { canFail } from './server-errors.ts';
 import { planned } from './trial-names.ts';
 
+/** Whether the fault makes sense at this request. */
 const fits = (
   { fault, phases, sibling }: Variant,
   request: LearnedRequest,
   profile: HuntProfile,
 ): boolean => {
+  // Another run has already shown that nobody takes over from a killed holder.
   if (fault === KILL && profile.lacksTakeover && request.phase !== 'waiting') return false;
+  // A sibling is a second thread in the victim's process. Not every lock has one, and the writer of
+  // a read-write lock (the only named `victim`) never does.
   if (sibling && (!profile.hasSiblings || request.victim !== undefined)) return false;
-  return (
-    (phases?.includes(request.phase) ?? request.phase !== 'starting') &&
-    (!isServerError(fault) || canFail(request, fault, profile))
-  );
+  const isInPhase = phases?.includes(request.phase) ?? request.phase !== 'starting';
+  // An error such as READONLY is injected only where the real server could give it.
+  return isInPhase && (!isServerError(fault) || canFail(request, fault, profile));
 };
 
-/** On independent servers, a fault hits all of them, one, or just enough to lose the quorum. */
+/**
+ * On the independent servers of a Redlock (`voters`), a fault of a request hits all of them, or
+ * one. If it lasts for a lease, it may also hit just enough to lose the quorum. Other locks have a
+ * single choice, which names no servers.
+ */
 const nodeChoices = (
   { fault, lasts }: Variant,
   { voters }: HuntProfile,
 ): readonly Pick<Trial, 'nodes'>[] => {
   if (voters.length === 0) return [{}];
+  // A fault that is no string, such as a kill of the victim, does not act on the request itself.
   const counts =
     typeof fault !== 'string'
       ? [voters.length]
@@ -60,15 +68,19 @@ const locatorOf = (
   { phase, number, isHeartbeat, isBurst, shape }: LearnedRequest,
   { ownWork }: HuntProfile,
 ): Pick<Trial, 'shape' | 'request' | 'heartbeat'> => {
-  const goesByShape = !isBurst && !isHeartbeat && (ownWork !== undefined || phase === 'starting');
+  const isSelfDriven = ownWork !== undefined;
+  // A burst is traffic in an unknown protocol, which has no shape to go by.
+  const goesByShape = !isBurst && !isHeartbeat && (isSelfDriven || phase === 'starting');
   return goesByShape ? { shape } : { request: number, ...(isHeartbeat && { heartbeat: true }) };
 };
 
 /**
- * Who meets whom. Only the writer of a read-write lock is named as a victim. It meets a reader, and
- * if the fault takes its lock away, also the next writer.
+ * The choices of victim and competitor, where `{}` stands for the usual pair. A request names its
+ * victim only if that is the writer of a read-write lock. The writer competes with a reader. If the
+ * fault outlasts its lease, a further trial lets it compete with another writer, the third
+ * contender.
  */
-const castChoices = (
+const pairChoices = (
   { lasts }: Variant,
   { victim }: LearnedRequest,
 ): readonly Pick<Trial, 'victim' | 'against'>[] => {
@@ -83,8 +95,11 @@ const trialsAt = (
   profile: HuntProfile,
 ): PlannedTrial[] => {
   const { phase, roles = COPY_ROLES } = request;
-  const { phases: _, ...fault } = variant;
+  // `phases` only selects requests. All other fields of the variant go into the trial.
+  const { phases: _, ...faultFields } = variant;
   const locator = locatorOf(request, profile);
+  // An application's request gets a trial for each role in which an instance sends it: as the
+  // holder, or as a waiter while its rival is inside the critical section.
   if (profile.isApplication && phase === 'working') {
     return nodeChoices(variant, profile).flatMap((nodes) =>
       roles.map((role) =>
@@ -92,13 +107,15 @@ const trialsAt = (
           phase,
           ...locator,
           ...nodes,
-          ...fault,
+          ...faultFields,
           ...(role === 'waiter' && { rival: 'inside' }),
         }),
       ),
     );
   }
-  const isBriefDelay = fault.lasts === undefined && String(fault.fault).startsWith('late');
+  // `late-request` or `late-reply`, with the default length of a moment.
+  const isBriefDelay = variant.lasts === undefined && String(variant.fault).startsWith('late');
+  // A waiter on Redis that `listens` for a release may miss its notification during the delay.
   const needsLongLease =
     isBriefDelay &&
     phase === 'waiting' &&
@@ -108,15 +125,18 @@ const trialsAt = (
     can(profile.topology, 'redis');
   const repeats = isBriefDelay && phase === 'working' ? SELF_DRIVEN_REPEATS : 1;
   const aims = nodeChoices(variant, profile).flatMap((nodes) =>
-    castChoices(variant, request).map((cast) => ({ ...nodes, ...cast })),
+    pairChoices(variant, request).map((pair) => ({ ...nodes, ...pair })),
   );
-  const needs = {
+  // Trials in which a third contender queues behind the victim form a series, so that they share
+  // runs.
+  const runSettings = {
     ...(needsLongLease && { ttl: LISTENERS_TTL }),
-    ...(profile.queues && hasSecondWaiter({ phase, ...fault }) && { series: 'second waiter' }),
+    ...(profile.queues &&
+      hasSecondWaiter({ phase, ...faultFields }) && { series: 'second waiter' }),
   };
   return aims.flatMap((aim) =>
     Array.from({ length: repeats }, (_, repeat) =>
-      planned({ phase, ...locator, ...aim, ...fault }, needs, repeat),
+      planned({ phase, ...locator, ...aim, ...faultFields }, runSettings, repeat),
     ),
   );
 };

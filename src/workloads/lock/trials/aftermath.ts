@@ -5,7 +5,11 @@
  * make such state show.
  *
  * The class also has what trials need between their steps: resetting all contenders, and the limits
- * of how long a correct lock may keep them waiting. `Cast` directs the single contenders.
+ * of how long a correct lock may keep them waiting.
+ *
+ * `Cast` directs single contenders, and knows whether each is `idle` (waiting for an order),
+ * `asking` for the lock, `inside` its critical section, or `busy` (starting, releasing, or between
+ * two attempts). `cast.until` tells whether a condition came true within a time limit.
  */
 
 import { lockModelOf } from '../../../history/lock-model.ts';
@@ -17,7 +21,7 @@ import { BACKOFF, BUSY_DELAY, ROUND_TRIP } from '../../../model/tolerances.ts';
 import { RIVAL, rivalOf, type Trial, victimOf } from '../../../model/trial.ts';
 import type { Cast } from './cast.ts';
 
-/** Longer than the judge lets a waiter sleep while the lock is free. */
+/** A correct waiter takes a free lock within this time, even if it backs off on a busy machine. */
 const LONGEST_SLEEP: Millis = millis(BACKOFF + BUSY_DELAY);
 /** A program may be started again in this time, on a busy machine. */
 export const START_LIMIT: Millis = 30_000;
@@ -63,7 +67,9 @@ export class Aftermath {
   readonly #signal: AbortSignal;
   readonly #isKnownToRenew: boolean;
 
+  /** @param begin the first line of the history, which describes the lock */
   constructor(cast: Cast, begin: Begin, { names, companions, ttl, signal }: TrialSettings) {
+    // `outlivesOwner` is 0 for a lock that ends with its connection, or never.
     this.expiry = millis(lockModelOf(begin).outlivesOwner) || ttl;
     this.expires = (begin.ttl ?? begin.session ?? begin.askedTtl) !== undefined;
     this.patience = this.expiry + LONGEST_SLEEP;
@@ -76,8 +82,8 @@ export class Aftermath {
   }
 
   /**
-   * Whether a holder can keep the lock for longer than a lease. If the preflight did not show that,
-   * a trial in the phase `holding` may.
+   * Whether a holder can keep the lock for longer than a lease. Either that was known before the
+   * run, or a renewal has been seen in it.
    */
   get renews(): boolean {
     return this.#isKnownToRenew || this.#cast.count('renewals') > 0;
@@ -142,6 +148,7 @@ export class Aftermath {
     await Promise.all(this.#names.map((name) => cast.leave(name)));
     const active = (): string[] =>
       this.#names.filter((name) => cast.wantsLock(name) || cast.is(name, 'inside'));
+    // The limit applies to each contender in turn, since they get the lock one after the other.
     while (active().length > 0) {
       const before = active().length;
       // A program that has ended must start again, before it can ask.
@@ -160,6 +167,8 @@ export class Aftermath {
    */
   async run(trial: Trial): Promise<void> {
     const victim = victimOf(trial);
+    // The trial's rival may be a sibling: a second thread of the victim's process. Another process,
+    // `RIVAL`, then takes the lock first, and the sibling after it.
     const rival = trial.sibling ? RIVAL : rivalOf(trial);
     await this.drain();
     await this.#fillOtherPermits();
@@ -184,7 +193,8 @@ export class Aftermath {
     await cast.ask(rival);
     const isOver = (): boolean =>
       !cast.is(victim, 'inside') || (this.#ttl > SHORT_LEASE && hasRenewed());
-    if (this.renews && (phase === 'holding' || (fault ?? lasts) !== undefined)) {
+    const onlyListsRequests = (fault ?? lasts) === undefined;
+    if (this.renews && (phase === 'holding' || !onlyListsRequests)) {
       await cast.until(isOver, 1.2 * this.#ttl);
     }
     await pause(SEND_TIME, this.#signal);

@@ -5,8 +5,11 @@
  * `await cast.ask('c2')`.
  *
  * Each contender has two gates at which it waits while they are closed: `acquire` before an
- * attempt, and `exit` at the end of its critical section. A name such as `c1/2` stands for one
- * thread or job in the process c1.
+ * attempt, and `exit` at the end of its critical section.
+ *
+ * Gates and activities belong to threads: `c1` is the first thread of the process c1, and `c1/2` is
+ * another thread or job in it. Requests and counts belong to whole processes, since the servers
+ * cannot tell threads apart. `processOf('c1/2')` is `c1`.
  */
 
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
@@ -26,7 +29,9 @@ type Activity = 'idle' | 'asking' | 'inside' | 'busy';
 
 /**
  * - `enters`: entries into the critical section.
- * - `renewals`: renewals of the lock or its session by a holder.
+ * - `renewals`: signs that a holder has renewed its lock. There are three: the holder reports an
+ *   extension, it sends a heartbeat for its session, or a server shows that it has rewritten its
+ *   key. One renewal may give several signs, so the count only shows whether there was another.
  * - `requests`: requests about the lock.
  * - `heartbeats`: heartbeats of a session that holds the lock.
  */
@@ -38,10 +43,12 @@ export class Cast {
   readonly #contenders: ContenderControl;
   readonly #watch: Watch;
   readonly #signal: AbortSignal;
+  /** Is aborted to end all pending calls of `until`. */
   #waits = new AbortController();
   readonly #activities = new Map<string, Activity>();
   /** Contenders whose acquire gate is open: for one attempt, or until they enter. */
   readonly #openGates = new Map<string, 'once' | 'until-inside'>();
+  /** When each process sent its latest request. */
   readonly #requestedAt = new Map<string, Nanos>();
   /** How often each thing has happened, by the name of the process. */
   readonly #counts: Record<Counted, Map<string, number>> = {
@@ -64,6 +71,7 @@ export class Cast {
 
   /** Must be called with every event of the history. */
   see(event: HistoryEvent): void {
+    // For the events of a contender, `writer` is the name of its thread.
     const { writer } = event;
     switch (event.type) {
       case 'gate':
@@ -84,7 +92,8 @@ export class Cast {
         this.#seeDeath(event.contender);
         return;
       case 'ok':
-        if (event.f === 'extend') this.#count('renewals', processOf(writer));
+        // An operation has succeeded, and `f` says which.
+        if (event.f === 'extend') this.#increment('renewals', processOf(writer));
         return;
       case 'request':
         this.#seeRequest(event);
@@ -102,7 +111,7 @@ export class Cast {
   #seeEnter(name: string): void {
     this.#activities.set(name, 'inside');
     this.lastHold = name;
-    this.#count('enters', processOf(name));
+    this.#increment('enters', processOf(name));
     if (this.#openGates.has(name)) this.#closeGate(name);
   }
 
@@ -114,31 +123,41 @@ export class Cast {
 
   #seeRequest({ by, at, topic }: EventOf<'request'>): void {
     this.#requestedAt.set(by, at);
-    if (topic === 'lock') this.#count('requests', by);
+    if (topic === 'lock') this.#increment('requests', by);
     if (topic !== 'heartbeat' || !this.#holdsBySession(by)) return;
-    this.#count('heartbeats', by);
-    this.#count('renewals', by);
+    this.#increment('heartbeats', by);
+    this.#increment('renewals', by);
   }
 
   #seeChangeOfKey({ what, replicated, by }: EventOf<'change'>): void {
+    // A replica only repeats a change of its primary, which has already been counted.
     const isRewrite = (what === 'renewed' || what === 'overwritten') && !replicated;
-    if (isRewrite && by && this.#isHolder(by)) this.#count('renewals', by);
+    if (isRewrite && by && this.#isHolder(by)) this.#increment('renewals', by);
   }
 
-  /** An application's holds are numbered within their process, so its holder is called `c1/1`. */
-  #isHolder(name: string): boolean {
-    return this.is(name, 'inside') || this.is(`${name}/1`, 'inside');
+  /**
+   * Whether this process is in its critical section. An application numbers its holds within the
+   * process, so there the holder is called `c1/1`.
+   */
+  #isHolder(process: string): boolean {
+    return this.is(process, 'inside') || this.is(`${process}/1`, 'inside');
   }
 
-  #holdsBySession(name: string): boolean {
+  /**
+   * Whether the process holds the lock by an ephemeral entry, which a server keeps only while its
+   * owner's session lives. `entries.open` is what the servers store for the lock now.
+   */
+  #holdsBySession(process: string): boolean {
     return (
-      this.#isHolder(name) &&
-      this.#watch.run.entries.open.some(({ owner, created }) => owner === name && created.ephemeral)
+      this.#isHolder(process) &&
+      this.#watch.run.entries.open.some(
+        ({ owner, created }) => owner === process && created.ephemeral,
+      )
     );
   }
 
-  #count(what: Counted, name: string): void {
-    this.#counts[what].set(name, this.count(what, name) + 1);
+  #increment(what: Counted, process: string): void {
+    this.#counts[what].set(process, this.count(what, process) + 1);
   }
 
   /** How often this has happened to the named process, or to all of them together. */
@@ -155,14 +174,17 @@ export class Cast {
     this.#contenders.gate(name, 'acquire', 'closed').catch(() => {});
   }
 
+  /** Whether the thread is doing one of these things. One that was not seen yet is starting. */
   is(name: string, ...activities: readonly Activity[]): boolean {
     return activities.includes(this.#activities.get(name) ?? 'busy');
   }
 
+  /** The time of this process's latest request, or 0 if it has sent none. */
   lastRequestOf(name: string): Nanos {
     return this.#requestedAt.get(name) ?? 0;
   }
 
+  /** Whether the thread is acquiring the lock, or has been allowed to. */
   wantsLock(name: string): boolean {
     return this.#openGates.has(name) || this.is(name, 'asking');
   }
@@ -175,7 +197,10 @@ export class Cast {
     return this.#watch.run.entries.open.some(({ owner }) => owner === processOf(name));
   }
 
-  /** Lets the contender ask for the lock. Once inside, it stays until `leave`, or for `atMost`. */
+  /**
+   * Lets the contender ask for the lock, once or until it gets it. Once inside, it stays until
+   * `leave`, or for `atMost`.
+   */
   async ask(
     name: string,
     duration: 'once' | 'until-inside' = 'until-inside',
@@ -184,7 +209,7 @@ export class Cast {
     if (this.is(name, 'inside')) return;
     this.#openGates.set(name, duration);
     await this.#contenders.gate(name, 'exit', 'closed', atMost);
-    // It may have entered meanwhile.
+    // If it has entered meanwhile, `see` has closed its acquire gate, which must stay closed.
     if (!this.#openGates.has(name)) return;
     await this.#contenders.gate(name, 'acquire', 'open');
   }
@@ -221,8 +246,10 @@ export class Cast {
    */
   async until(condition: () => boolean, limit: Millis): Promise<boolean> {
     const signal = AbortSignal.any([this.#signal, this.#waits.signal]);
+    // This catches up with the history, and makes `next` wait for later events only.
     this.#watch.mark();
     if (condition()) return true;
+    // A timeout gives undefined instead of an error.
     const event = await unlessLate(
       this.#watch.next(condition, limit, signal),
       undefined,

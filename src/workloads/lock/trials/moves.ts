@@ -1,8 +1,8 @@
 /**
- * Says what the contenders do during a trial, for a lock that takes orders. A trial injects one
- * fault at one request of one contender, the victim, in a chosen phase such as acquiring or
- * releasing. Another contender, the rival, tries to take the lock meanwhile. trials.ts injects the
- * fault, and calls these moves before, during and after it.
+ * Says what the contenders do during a trial, if they wait for the test before each acquire and
+ * each release. A trial injects one fault at one request of one contender, the victim, in a chosen
+ * phase such as acquiring or releasing. Another contender, the rival, tries to take the lock
+ * meanwhile. trials.ts injects the fault, and calls these moves before, during and after it.
  *
  * For example, to test a late release: the victim takes the lock (`prepare`) and releases it
  * (`play`). That request is held back until the lease is over and the rival has entered
@@ -38,7 +38,7 @@ import type { Cast } from './cast.ts';
 export const MOMENT: Millis = 250;
 /** Clients give up a request, with all of its retries, within this time, or never. */
 const CLIENT_TIMEOUT: Millis = 8_000;
-/** Longer than the judge gives a lock to tell its holder that it is lost. */
+/** A correct lock has told its holder of a loss within this time, and the history shows that. */
 const REACTION_LIMIT: Millis = millis(REACTION_TIME + RECORDING_LAG + CLOCK_ERROR);
 /** A lock that renews does so before this share of its lease is over. */
 export const LAST_RENEWAL_SHARE = 0.85;
@@ -69,12 +69,19 @@ export interface Moves {
   aftermath(trial: Trial): Promise<void>;
 }
 
-/**
- * What moves work with. `cast` directs single contenders, and `aftermath` knows how long the lock
- * may take.
- */
+/** What moves work with. `names` lists the contenders, and `ttl` is their lease. */
 export interface TrialStage extends TrialSettings {
+  /**
+   * Directs single contenders. Each is `idle` (waiting for an order), `asking` for the lock,
+   * `inside` its critical section, or `busy` in between. `until` tells whether a condition came
+   * true within a limit.
+   */
   readonly cast: Cast;
+  /**
+   * Resets the contenders, and knows the lock's limits. `patience` is the longest wait for a free
+   * lock, `expiry` is how long a lock may outlast its holder, and `safeHoldTime` shortens a hold to
+   * fit a lease that is not renewed.
+   */
   readonly aftermath: Aftermath;
 }
 
@@ -139,6 +146,7 @@ class DirectedMoves implements Moves {
     const { phase } = trial;
     this.#victim = victimOf(trial);
     await aftermath.reset();
+    // These two phases begin with a free lock. In all others, the rival or the victim holds it.
     if (phase !== 'acquiring' && phase !== 'starting') {
       await aftermath.take(
         phase === 'waiting' || phase === 'waking' ? rivalOf(trial) : this.#victim,
@@ -184,6 +192,7 @@ class DirectedMoves implements Moves {
     const { phase, heartbeat } = trial;
     await (phase === 'waking' ? cast.leave(rivalOf(trial)) : cast.ask(this.#victim, 'once'));
     if (phase === 'starting') await cast.until(() => !cast.is(this.#victim, 'busy'), START_LIMIT);
+    // If the trial aims at a heartbeat, the victim must wait for most of a lease to send one.
     const usualWait = aftermath.safeHoldTime(
       Math.min(LAST_RENEWAL_SHARE * ttl, heartbeat ? ttl : FIRST_REQUESTS_TIME),
     );
@@ -193,6 +202,8 @@ class DirectedMoves implements Moves {
   }
 
   async duringFault(trial: Trial): Promise<void> {
+    // A fault lasts for a `moment`, until the victim's `lease` is over, until its call has run into
+    // its `timeouts`, or for a number of milliseconds.
     const { lasts = 'moment' } = trial;
     if (trial.race) {
       await this.#raceOwnRequest(trial);
@@ -205,8 +216,9 @@ class DirectedMoves implements Moves {
 
   async #duringLongFault(trial: Trial, lasts: Exclude<TrialLength, 'moment'>): Promise<void> {
     const { cast, aftermath, names, ttl, signal } = this.#stage;
-    // If the victim is a waiter, the rival has the lock. It keeps it if its lease allows, and a
-    // third contender then queues behind the victim.
+    // If the victim is a waiter, the rival has the lock. The rival keeps the lock if its lease
+    // allows and the trial does not want it gone (`hasSecondWaiter`). A third contender then queues
+    // behind the victim.
     const canStay = aftermath.renews || (typeof lasts === 'number' && lasts < ttl);
     const holderStays = canStay && hasSecondWaiter(trial);
     if (!holderStays) await cast.leave(rivalOf(trial));
@@ -214,6 +226,7 @@ class DirectedMoves implements Moves {
     if (lasts === 'timeouts') await this.#awaitTimeouts(trial);
     else await pause(lasts === 'lease' ? 1.1 * ttl : lasts, signal);
     if (holderStays && lasts === 'lease') {
+      // Waits until the servers have dropped the victim's place in the queue.
       await cast.until(() => !cast.hasEntry(this.#victim), aftermath.expiry);
     }
     await this.#letRivalEnter(trial, lasts === 'timeouts' ? MOMENT : aftermath.expiry + MOMENT);
@@ -225,7 +238,9 @@ class DirectedMoves implements Moves {
    */
   async #awaitTimeouts({ phase, fault }: Trial): Promise<void> {
     const hasReturned = await this.#awaitVictim(CLIENT_TIMEOUT);
-    if (!hasReturned || phase !== 'acquiring' || typeof fault !== 'object') return;
+    // A fault of a single request is a string, such as `late-reply`.
+    const isServerFault = typeof fault === 'object';
+    if (!hasReturned || phase !== 'acquiring' || !isServerFault) return;
     await this.#stage.cast.ask(this.#victim, 'once');
     await this.#awaitVictim(CLIENT_TIMEOUT);
   }
@@ -239,8 +254,10 @@ class DirectedMoves implements Moves {
     const requests = cast.count('requests', this.#victim);
     await cast.leave(this.#victim);
     if (trial.phase === 'holding') {
+      // A renewal is held back, and the release overtakes it.
       await cast.until(() => cast.is(this.#victim, 'idle'), MOMENT);
     } else {
+      // The release is held back, and the next renewal is due within half a lease.
       await cast.until(
         () => cast.count('requests', this.#victim) > requests,
         leastRemaining(ttl) + SEND_TIME,
@@ -278,12 +295,15 @@ class DirectedMoves implements Moves {
     const { cast, aftermath } = this.#stage;
     const { phase, lasts = 'moment' } = trial;
     const isRenewing = phase === 'holding' && aftermath.renews;
-    // If the rival is a sibling, another thread of the victim's process, no hold outlasts its
-    // lease.
+    // The victim should go on renewing after a fault of a single request, unless a race has made it
+    // release. That is not awaited if the rival is a sibling (another thread of its process), since
+    // no hold may then outlast its lease.
     const mayResume = typeof trial.fault === 'string' && !trial.sibling && !trial.race;
     if (isRenewing && lasts !== 'moment') {
+      // A long fault may have cost the victim its lock.
       await awaitTwoRenewals(this.#stage, this.#victim);
     } else if (isRenewing && mayResume && cast.hasEntry(this.#victim)) {
+      // The fault was brief, and the servers still have the victim's key.
       await awaitNextRenewal(this.#stage, this.#victim);
     } else if (phase === 'waiting' && cast.is(rivalOf(trial), 'inside')) {
       // A waiter may have to connect again.

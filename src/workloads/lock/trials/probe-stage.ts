@@ -11,13 +11,18 @@ import { type RoundKind, rivalOf, type Trial, victimOf } from '../../../model/tr
 import type { ContenderControl } from '../../../testbed/contender-control.ts';
 import type { TrialStage } from './moves.ts';
 
+/**
+ * From `TrialStage` come `cast`, which gives orders to single contenders, and `aftermath`, which
+ * knows how long the lock may take.
+ */
 export interface ProbeStage extends TrialStage {
   readonly clock: Clock;
   readonly contenders: ContenderControl;
   /** Every attempt to take the lock so far, with its outcome. */
   readonly turns: Turns;
   /**
-   * Writes into the history that a round of the experiment begins. The judge compares the rounds.
+   * Writes into the history that a round of the experiment begins. The rounds are compared when the
+   * run is judged.
    */
   readonly begin: (round: RoundKind) => void;
   /** Kills the contender, and resolves to a function that starts it again. */
@@ -38,8 +43,10 @@ export const enterAfter = async (
   if (trial.phase === 'waiting') {
     await aftermath.take(rival);
     await cast.ask(victim);
+    // The wait is shortened if the rival's lease would end before it.
     await pause(aftermath.safeHoldTime(wait), signal);
     await cast.leave(rival);
+    // The rival is `idle` when its release has returned.
     await cast.until(() => cast.is(rival, 'idle'), aftermath.patience);
   }
   await aftermath.take(victim);

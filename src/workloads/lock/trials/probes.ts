@@ -3,10 +3,13 @@
  * server. For example, the probe `release` lets one contender release the lock, and checks that
  * another can then take it.
  *
- * A probe only directs the contenders, and marks each of its rounds in the history. The judge
- * decides later. The victim is the contender under test, the rival competes with it, and some
- * probes need a third. `cast` directs a single contender, and `aftermath` resets them all and knows
- * how long the lock may take.
+ * A probe only directs the contenders, and `begin` marks each of its rounds in the history, which
+ * is judged later. The victim is the contender under test, the rival competes with it, and some
+ * probes need a third.
+ *
+ * Both `cast.take` and `aftermath.take` let a contender enter its critical section (`inside`). The
+ * first returns whether it did so in time, and the second throws if not. `aftermath.drain` lets all
+ * contenders finish, and `reset` also stops their attempts.
  */
 
 import { pause } from '../../../model/deadline.ts';
@@ -39,6 +42,7 @@ const probeRelease: Probe = async (trial, { cast, aftermath, begin }) => {
   await cast.until(() => cast.is(victim, 'idle'), aftermath.patience);
   await aftermath.take(rival);
   await cast.ask(victim);
+  // Only waits, so that the victim's request is sent while the rival holds the lock.
   await cast.until(() => false, SEND_TIME);
   await cast.leave(rival);
   return undefined;
@@ -55,22 +59,26 @@ const probeHealth: Probe = async (trial, stage) => {
   const hasWaited = trial.phase === 'waiting';
   const losesLock = async (): Promise<boolean> => {
     begin('health');
+    // `longerThan` gives that many leases, within a minimum and a maximum. The victim waits that
+    // long only in the phase `waiting`.
     await enterAfter(longerThan(ttl, 1.2), trial, stage);
-    const turn = turns.held.findLast(({ asker }) => asker === victim);
+    const victimsHold = turns.held.findLast(({ asker }) => asker === victim);
     await cast.ask(rival);
+    // A lock that does not renew is not expected to last, so its holder works only briefly.
     const work = aftermath.renews ? longerThan(ttl, hasWaited ? 1 : 3) : SEND_TIME;
     const isLost = await cast.until(
       () => !cast.is(victim, 'inside') || cast.is(rival, 'inside'),
       work,
     );
-    // To name the cause, the judge needs to see the holder go on working.
+    // The cause of a loss can only be named if the history shows the holder going on working.
     if (isLost) await cast.until(() => !cast.is(victim, 'inside'), NEXT_POLL);
     await Promise.all([cast.stopAsking(rival), cast.leave(victim), cast.leave(rival)]);
     // A lost lock may stay blocked for a while. A timer that the release has left running fires
     // within a lease.
     const timerWait = hasWaited ? 0 : Math.min(ttl, longerThan(ttl, 1));
     await pause(MOMENT + (isLost ? aftermath.expiry : timerWait), signal);
-    return isLost || turn?.lateReport !== undefined;
+    // A program that still reports on the lock after its release has returned fails too.
+    return isLost || victimsHold?.lateReport !== undefined;
   };
   await aftermath.reset();
   if (await losesLock()) await losesLock();
@@ -90,9 +98,11 @@ const probeNames: Probe = async (trial, stage) => {
   const [victimTraits, thirdTraits] = await Promise.all(
     [victim, THIRD].map((name) => contenders.traits?.(name)),
   );
+  // `word` is the name that a program prints for its lock.
   if (victimTraits?.word && victimTraits.word === thirdTraits?.word) {
     return `the program calls its lock ${victimTraits.word}, whatever LOCK_KEY says`;
   }
+  // `safeHoldTime` shortens a time so that a lease that is not renewed outlasts it.
   const entryLimit = aftermath.safeHoldTime(2 * NEXT_POLL) / 2;
   for (const otherNameComes of [undefined, 'first', 'second'] as const) {
     await aftermath.reset();
@@ -107,6 +117,7 @@ const probeNames: Probe = async (trial, stage) => {
     if (otherNameComes === 'second') await cast.take(THIRD, entryLimit / 2);
     await cast.leave(THIRD);
     await cast.until(() => cast.is(THIRD, 'idle'), MOMENT);
+    // If the rival gets in beside the victim, the history has its proof, and the probe can end.
     if (await cast.take(rival, entryLimit)) {
       await aftermath.drain();
       return undefined;
@@ -125,6 +136,7 @@ const takeOverBesideOtherName = async (
   const { cast, aftermath } = stage;
   const victim = victimOf(trial);
   await aftermath.reset();
+  // The question arises only for a lock with a lease that is renewed.
   if (!aftermath.renews || !aftermath.expires) return;
   await aftermath.take(victim);
   if (await cast.take(THIRD, entryLimit)) {

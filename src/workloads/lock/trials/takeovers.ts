@@ -1,11 +1,12 @@
 /**
- * The probe that kills holders, and times how long another contender, the rival, needs to take
- * over. It finds locks that outlive a dead holder by too much, for example because each renewal
- * adds to the lease.
+ * An experiment (a probe) that kills holders, and times how long another contender, the rival,
+ * needs to take over. It finds locks that outlive a dead holder by too much, for example because
+ * each renewal adds to the lease.
  *
  * The rival asks only when the dead holder's lock should be over, so it has not begun to back off.
  * If it enters at once, one round is enough. Otherwise control rounds follow, in which a holder is
- * killed right after it enters, and then a round with more work. The judge compares their times.
+ * killed right after it enters, and then a round with more work. Their times are compared later,
+ * when the run is judged.
  */
 
 import { pause } from '../../../model/deadline.ts';
@@ -36,9 +37,14 @@ const MAX_LEASE_GROWTH = 10;
 const EARLIER_HOLDS = 3;
 
 interface Takeover {
+  /** The name under which the history records this round. */
   readonly round: RoundKind;
   readonly holder: string;
   readonly rival: string;
+  /**
+   * How long the rival may take. Default: `aftermath.patience`, the longest wait for a correct
+   * lock.
+   */
   readonly limit?: Millis;
   /**
    * A contender that may be keeping the dead holder's lock alive. It is killed too if the rival
@@ -59,6 +65,7 @@ const timeTakeover = async (
   const { cast, aftermath, clock, signal, begin, kill } = stage;
   begin(round);
   const restarts = [await kill(holder)];
+  // A correct lock outlasts its holder by at most `expiry`.
   await pause(aftermath.expiry + MOMENT, signal);
   const askedAt = clock.now();
   if (!(await cast.take(rival, limit))) {
@@ -68,6 +75,7 @@ const timeTakeover = async (
       );
     }
     restarts.push(await kill(suspect));
+    // Unlike `cast.take`, this throws if the rival does not get the lock.
     await aftermath.take(rival);
   }
   const waited = millis(clock.now() - askedAt);
@@ -95,7 +103,8 @@ export const takeOverBesideSuspect = async (
   stage: ProbeStage,
   takeover: Takeover,
 ): Promise<void> => {
-  if ((await timeTakeover(stage, takeover)) < stage.aftermath.patience) return;
+  const waited = await timeTakeover(stage, takeover);
+  if (waited < stage.aftermath.patience) return;
   await timeFreshTakeover(stage, takeover);
   await timeFreshTakeover(stage, takeover);
 };
@@ -107,6 +116,8 @@ const causeOf = ({ phase }: Trial): 'wait' | 'holds' | 'work' => {
 };
 
 /**
+ * If the trial has a fault, that has already hit the victim and been healed, and the next holder is
+ * killed. Otherwise the victim itself is killed.
  * @returns the reason if nothing could be tested
  * @throws StuckError
  */
@@ -131,7 +142,10 @@ export const probeTakeover = async (
   }
   const cause = causeOf(trial);
   const takeover = { round: `takeover-after-${cause}`, holder: victim, rival } as const;
+  // The length of the work or the wait: one lease, within a minimum and a maximum.
   const length = longerThan(ttl, 1);
+  // Lets the victim wait, work or take the lock `factor` times as much, kills it, and times the
+  // takeover. Undefined if the victim has left its critical section by then.
   const timeAfter = async (factor: number, limit: Millis): Promise<Millis | undefined> => {
     await aftermath.reset();
     for (let holds = 0; cause === 'holds' && holds < factor * EARLIER_HOLDS; holds += 1) {
@@ -144,12 +158,11 @@ export const probeTakeover = async (
   };
   const firstWait = await timeAfter(1, aftermath.patience + MAX_LEASE_GROWTH * length);
   if (firstWait === undefined) return `${victim} had left before it could be killed`;
-  if (
-    firstWait < NEGLIGIBLE_WAIT ||
-    firstWait - (await timeFreshTakeover(stage, takeover)) < NEGLIGIBLE_WAIT
-  ) {
-    return undefined;
-  }
+  if (firstWait < NEGLIGIBLE_WAIT) return undefined;
+  // If a fresh holder's lock takes just as long to end, the lease has not grown.
+  const controlWait = await timeFreshTakeover(stage, takeover);
+  if (firstWait - controlWait < NEGLIGIBLE_WAIT) return undefined;
+  // A second control and a longer round show whether the delay grows with what the victim did.
   await timeFreshTakeover(stage, takeover);
   await timeAfter(SECOND_ROUND_FACTOR, firstWait + aftermath.patience);
   return undefined;

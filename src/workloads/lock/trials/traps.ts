@@ -1,10 +1,10 @@
 /**
  * Sets the traps for one fault of a trial, which is a test of one fault at one request of a lock.
  *
- * A trap is a rule in the tap, the relay between a contender and its servers. It waits for a
- * certain request, such as the second one of an acquire, and then "springs": it holds that request
- * or its reply back until it is lifted. A trial needs one trap for all servers together, or one for
- * each of several independent servers.
+ * A trap is a rule in the tap, the proxy between a contender (a process that competes for the lock)
+ * and its servers. It waits for a certain request, such as the second one of an acquire, and then
+ * "springs": it holds that request or its reply back until it is lifted. A trial needs one trap for
+ * all servers together, or one for each of several independent servers.
  */
 
 import { heldFor, type SprungTrap } from '../../../faults/at-request.ts';
@@ -26,23 +26,32 @@ export class TrialTraps implements AsyncDisposable {
   private constructor(traps: readonly Trap[], scope: TrapSpec['scope']) {
     this.#traps = traps;
     this.scope = scope;
-    const sprung: SprungTrap[] = [];
-    const springs = traps.map(async (trap) => {
+    const caught: SprungTrap[] = [];
+    const waits = traps.map(async (trap) => {
+      // Undefined if the trap is lifted before its request comes.
       const request = await trap.sprung;
-      if (request) sprung.push({ trap, request });
+      if (request) caught.push({ trap, request });
     });
-    this.sprung = Promise.race(springs).then(async () => {
-      await within(SIMULTANEOUS_WITHIN, 'the other traps', Promise.all(springs)).catch(() => {});
-      // The rest are lifted. They would hold a later request back without a fault in the history.
+    this.sprung = Promise.race(waits).then(async () => {
+      // The other traps get a moment to spring too. It is no error if they do not.
+      await within(SIMULTANEOUS_WITHIN, 'the other traps', Promise.all(waits)).catch(() => {});
+      // The rest are lifted. Otherwise they would hold back a later request, although the history
+      // records no fault for it.
       await Promise.all(
         traps
-          .filter((trap) => !sprung.some((sprungTrap) => sprungTrap.trap === trap))
+          .filter((trap) => !caught.some((sprungTrap) => sprungTrap.trap === trap))
           .map((trap) => trap.lift()),
       );
-      return sprung;
+      return caught;
     });
   }
 
+  /**
+   * Aims at the contender's `count`-th request from now on. If the trial has a `shape`, which is a
+   * request's text without its values, only such requests count.
+   * @param topics the kinds of request that count, such as those about the lock. A trial that aims
+   *   at a heartbeat ignores them.
+   */
   static async set(
     tap: TapControl,
     contender: string,
@@ -52,12 +61,16 @@ export class TrialTraps implements AsyncDisposable {
     // A string names a fault of the request itself, such as `late-reply`. Any other fault, such as
     // killing a server, is injected while the reply is held back.
     const isRequestFault = typeof fault === 'string';
-    const scope = isRequestFault && lasts !== 'moment' ? 'contender' : 'connection';
+    // A brief fault of a request hits only that request's connection. A longer one cuts the
+    // contender off on all its connections, including new ones.
+    const isBrief = lasts === 'moment';
+    const scope = isRequestFault && !isBrief ? 'contender' : 'connection';
     const spec = {
       contender,
       topics: heartbeat ? ['heartbeat'] : topics,
       ...(shape !== undefined && { shape }),
       count,
+      // `heldFor` gives `reply` if the server is to execute the request, and otherwise `request`.
       holds: isRequestFault ? heldFor(fault) : 'reply',
       scope,
     } as const satisfies TrapSpec;

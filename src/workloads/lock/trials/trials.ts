@@ -9,7 +9,8 @@
  * 4. The aftermath checks that the lock still works. Some trials run a probe instead, which is an
  *    experiment for one kind of bug.
  *
- * This class only makes things happen. The judge decides later, from the history.
+ * This class only makes things happen. Whether the lock has failed is decided later, from the
+ * history.
  */
 
 import {
@@ -39,15 +40,19 @@ type Outcome = 'done' | 'absent' | 'unproved';
 
 export class Trials implements TrialRunner {
   readonly #options: TrialsOptions;
+  /** Gives orders to single contenders, and follows what each is doing. */
   readonly #cast: Cast;
+  /** What the contenders do before, during and after a fault. */
   readonly #moves: Moves;
+  /** The settings and tools that the moves and the probes share. */
   readonly #stage: TrialStage;
 
   /** @param movesOf says how the contenders are brought into the phases of a trial */
   constructor(options: TrialsOptions, movesOf: (stage: TrialStage) => Moves) {
     const { begin, settings, contenders, watch, signal } = options;
     const { companions = [], ttl } = settings;
-    const setting = {
+    // Companions only hold the other permits of a semaphore, and take no part in the trials.
+    const trialSettings = {
       names: askerNames(settings).filter((name) => !companions.includes(name)),
       companions,
       ttl,
@@ -56,9 +61,9 @@ export class Trials implements TrialRunner {
     this.#options = options;
     this.#cast = new Cast(contenders, watch, signal);
     const stage = {
-      ...setting,
+      ...trialSettings,
       cast: this.#cast,
-      aftermath: new Aftermath(this.#cast, begin, setting),
+      aftermath: new Aftermath(this.#cast, begin, trialSettings),
     };
     this.#stage = stage;
     this.#moves = movesOf(stage);
@@ -69,10 +74,16 @@ export class Trials implements TrialRunner {
     this.#cast.see(event);
   }
 
-  /** @returns whether the story can go on */
+  /**
+   * Plays the trial, and records its end: `settled` if the lock works again, `missed` if nothing
+   * was tested, or `stuck` if the lock no longer lets anybody in.
+   * @param step the trial's name in the history
+   * @returns whether the run can go on with its next step
+   */
   async run(step: string, trial: Trial): Promise<boolean> {
     const { log } = this.#options;
     try {
+      // A probe without a fault has no phase to play first.
       let outcome = trial.probe && !trial.fault ? 'done' : await this.#play(step, trial);
       // When a stored trial is replayed, a lock that was fixed since may send fewer requests. Its
       // last one then takes the fault.
@@ -84,14 +95,14 @@ export class Trials implements TrialRunner {
         outcome = await this.#play(step, { ...trial, request });
       }
       if (outcome === 'unproved') return false;
-      const untested =
+      const whyUntested =
         outcome === 'absent'
           ? `${this.#moves.victim()} sent no request that the fault fits while ${trial.phase}`
           : await this.#conclude(step, trial);
       log.milestone(
         step,
-        untested === undefined ? 'settled' : 'missed',
-        untested ?? 'the lock works again',
+        whyUntested === undefined ? 'settled' : 'missed',
+        whyUntested ?? 'the lock works again',
       );
       return true;
     } catch (error) {
@@ -139,13 +150,15 @@ export class Trials implements TrialRunner {
   async #play(step: string, trial: Trial): Promise<Outcome> {
     const { log } = this.#options;
     const { phase, fault, request, shape } = trial;
+    // Waits of the moves that are still pending end with this method.
     using _pendingWaits = { [Symbol.dispose]: () => this.#cast.endWaits() };
     await this.#moves.prepare(trial);
+    // To play the phase `starting`, the victim is killed now, and restarted once the traps are set.
     const restart = phase === 'starting' ? await this.#kill(step, this.#moves.victim()) : undefined;
+    // A trial picks its request by its number, or by its shape (its text without values).
+    const aimsAtRequest = (request ?? shape) !== undefined;
     await using traps =
-      fault !== undefined && (request ?? shape) !== undefined
-        ? await this.#setTraps(trial)
-        : undefined;
+      fault !== undefined && aimsAtRequest ? await this.#setTraps(trial) : undefined;
     log.milestone(step, 'entered-phase', `${this.#moves.victim()} is ${phase}`);
     // The restart is awaited only at the end, since it may be waiting for the request that a trap
     // holds back.
@@ -174,13 +187,15 @@ export class Trials implements TrialRunner {
     fault: RequestFault | FaultSpec,
     traps: TrialTraps | undefined,
   ): Promise<Outcome> {
-    // The end of the trial may cut the phase short.
+    // The end of the trial may cut the phase short, which rejects its waits. That is no error.
     const play = (): Promise<void> => this.#moves.play(trial).catch(() => {});
+    // Empty if the phase ends before a trap has caught its request.
     const sprung = traps ? await Promise.race([traps.sprung, play().then(() => [])]) : [];
     await this.#moves.trapped?.(trial);
     if (traps && !canInject(fault, sprung)) return 'absent';
     const cancels = cancelsCall(fault);
-    // A wait can only be cancelled once it has begun.
+    // Without traps, the phase normally begins after the fault. But a wait can only be cancelled
+    // once it has begun, so the victim first gets `SEND_TIME` to send its request.
     const playsFirst = !traps && cancels && trial.phase === 'waiting';
     if (playsFirst) await Promise.race([play(), this.#cast.until(() => false, SEND_TIME)]);
     if (cancels && (await this.#hasReturned(trial))) return 'absent';
@@ -210,6 +225,8 @@ export class Trials implements TrialRunner {
 
   /** Heals the fault. If the trial has a second one for the victim's next request, that follows. */
   async #healFault(step: string, trial: Trial): Promise<Outcome> {
+    // The traps for the second fault are set before the healing, so that they catch the very next
+    // request.
     const next = trial.next && {
       phase: trial.phase,
       fault: trial.next,
@@ -232,6 +249,7 @@ export class Trials implements TrialRunner {
    * last request.
    */
   #hasReturned({ phase }: Trial): Promise<boolean> {
+    // `idle`: the victim waits for its next order. `inside`: it has got the lock.
     const endStates =
       phase === 'releasing' || phase === 'holding'
         ? (['idle'] as const)
@@ -246,6 +264,7 @@ export class Trials implements TrialRunner {
     traps: TrialTraps,
   ): Promise<void> {
     const { settings, heal } = this.#options;
+    // Empty if the victim sends no further request in this time.
     const sprung = await Promise.race([
       traps.sprung,
       this.#cast.until(() => false, Math.max(settings.ttl / 2, MOMENT)).then(() => []),
@@ -268,12 +287,15 @@ export class Trials implements TrialRunner {
     const { begin, inject } = this.#options;
     const victim = this.#moves.victim();
     if (typeof fault !== 'string') {
+      // A trial's fault says `VICTIM` for whichever contender is the victim in this run.
       return inject(
         step,
         checkFault(fault['contender'] === VICTIM ? { ...fault, contender: victim } : fault),
       );
     }
     const scope = traps?.scope ?? 'connection';
+    // Traps that hold back all of the contender's traffic hit every server, unless the trial names
+    // some. Otherwise only the servers of the caught requests are hit.
     const hitNodes =
       scope === 'contender' && !nodes ? begin.nodes : sprung.map(({ request }) => request.node);
     return inject(step, {

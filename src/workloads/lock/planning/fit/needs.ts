@@ -4,10 +4,10 @@
  * tell the user otherwise. The first unmet need is the reason to skip the story. For example, a
  * story that waits for a lease to end is skipped for a lock that has none.
  *
- * A lock's `steering` says how the test can direct it. With `orders`, each contender waits for the
- * test before it acquires and releases. With `gates`, the test holds back a service's requests and
- * stops its processes. With `work-address`, it can only keep a holder inside, by not answering its
- * call to WORK_URL.
+ * A lock's `steering` says how the test can direct its contenders, the processes that compete for
+ * it. With `orders`, each contender waits for the test before it acquires and releases. With
+ * `gates`, the test holds back a service's requests and stops its processes. With `work-address`,
+ * it can only prolong a hold, by not answering the holder's call to WORK_URL.
  */
 
 import { effectsOf } from '../../../../model/fault-kinds.ts';
@@ -42,7 +42,7 @@ interface Need {
   readonly reason: string | ((lock: LockProfile, story: Story) => string | Objection);
 }
 
-/** Adds the advice to call the work address, unless the program does that already. */
+/** Adds the advice to call WORK_URL during the work, unless the program does that already. */
 const withRemedy =
   (why: string) =>
   ({ steering }: LockProfile): Objection =>
@@ -72,15 +72,26 @@ const FEATURES: readonly Need[] = [
   },
 ];
 
-/** A service does not report its holds. The test learns of them from a witness, such as its log. */
+/**
+ * A service does not report when it holds the lock. `witness` names the evidence that the test uses
+ * instead, such as the service's log or its requests to Redis.
+ */
 const isService = ({ witness }: LockProfile): boolean => witness !== undefined;
+
+/** Whether a holder must outlast its first lease by working, because no fault stalls it. */
+const needsLongWork = (story: Story): boolean =>
+  (longestHold(story) > story.workload.ttl || isExtended(story)) &&
+  !hasFault(story, 'stallsHolder');
+
+/** Whether the reply to an acquire is held back, and the contender lives to receive it. */
+const delaysGrant = (story: Story): boolean =>
+  hasFault(story, 'holdsReplies') && !hasFault(story, 'killsContender');
 
 /** Needs about the work that a holder does. */
 const WORK: readonly Need[] = [
+  // The story sets the length of the work, except in a service, whose work takes `usualHold`.
   {
-    appliesTo: (story) =>
-      (longestHold(story) > story.workload.ttl || isExtended(story)) &&
-      !hasFault(story, 'stallsHolder'),
+    appliesTo: needsLongWork,
     isMetBy: (lock) =>
       !isService(lock) || lock.usualHold > (lock.fixedLease ?? Number.POSITIVE_INFINITY),
     reason: withRemedy(
@@ -88,7 +99,7 @@ const WORK: readonly Need[] = [
     ),
   },
   {
-    appliesTo: (story) => hasFault(story, 'holdsReplies') && !hasFault(story, 'killsContender'),
+    appliesTo: delaysGrant,
     isMetBy: (lock) => lock.witness !== 'requests',
     reason:
       'tests whether a late grant is used, and requests do not show that: let the service log its holds',
@@ -114,6 +125,7 @@ const withoutRenewal = (lock: LockProfile): Objection => {
   };
 };
 
+/** Whether a step waits for a renewal, with no time (`atLatest`) at which it begins anyway. */
 const awaitsRenewal = ({ steps }: Story): boolean =>
   steps.some(
     ({ when, atLatest }) => when.on === 'event' && when.f === 'extend' && atLatest === undefined,
@@ -124,18 +136,20 @@ const canHoldIndefinitely = ({ hasLease, renewal }: LockProfile): boolean =>
   !hasLease || renewal !== 'none';
 
 const LEASE: readonly Need[] = [
-  // A holder that takes orders can leave before its lease ends.
+  // Holders renew during a fault other than SIGTERM. A lock that never renews still fits if it
+  // takes orders, since its holder can then be told to leave before its lease ends.
   {
     appliesTo: (story) => extendsInFault(story) && !hasFault(story, 'terminates'),
     isMetBy: (lock) => canHoldIndefinitely(lock) || lock.steering === 'orders',
     reason: withoutRenewal,
   },
+  // The story depends on a renewal. Only a lock that takes orders is skipped for lacking one.
   {
     appliesTo: (story) => declares('renewal')(story) || awaitsRenewal(story),
     isMetBy: (lock) => canHoldIndefinitely(lock) || lock.steering !== 'orders',
     reason: withoutRenewal,
   },
-  // A story with an expectation for sessions also fits a lock without a lease.
+  // A story with `expectOf.session` says what to expect of a lock without a lease, so it fits one.
   {
     appliesTo: (story) => leasesAwaited(story) > 0 && !story.expectOf?.session,
     isMetBy: (lock) => lock.hasLease,
@@ -147,6 +161,7 @@ const LEASE: readonly Need[] = [
     isMetBy: (lock) => !lock.leaseInValue,
     reason: 'waits for a key to expire, and this lock keeps its lease in the value of its key',
   },
+  // The holder is meant to work beyond its lease, and no fault is the cause. No custom lock fits.
   {
     appliesTo: (story) =>
       expectsOverrun(story) &&
@@ -161,7 +176,8 @@ const LEASE: readonly Need[] = [
 const LOG_NAMES_KEY = 'must watch the key of the lock, and only the log of this service names it';
 
 /**
- * Needs about what the test can see on the servers. A "vote" is one server's grant of a Redlock.
+ * Needs about what the test can see on the servers. A fault "aims at votes" if it hits just those
+ * servers that have granted the lock.
  */
 const VIEW_OF_SERVERS: readonly Need[] = [
   {
@@ -194,7 +210,10 @@ const VIEW_OF_SERVERS: readonly Need[] = [
 const steersAttempts = ({ steering }: LockProfile): boolean =>
   steering === 'orders' || steering === 'gates';
 
-/** The history has these events for every lock, whatever its steering. */
+/**
+ * These events are recorded for every lock. The others, such as a refused acquire, are recorded
+ * only if the test steers the attempts.
+ */
 const EVENTS_OF_HOLDS = ['enter', 'exit', 'death', 'started'];
 const isAboutAttempts = (when: Trigger): boolean =>
   when.on === 'event' && !EVENTS_OF_HOLDS.includes(when.type);
@@ -202,14 +221,24 @@ const isAboutAttempts = (when: Trigger): boolean =>
 const UNRECORDED_EVENTS = withRemedy('waits for events that this program does not record');
 
 /**
- * Whether the step needs running contenders to stop asking for the lock. A first step that gathers
- * them does not, if it lets any of them go on: they can be held back before their first request
- * instead.
+ * Whether the step needs running contenders to stop asking for the lock. A `keep` step holds the
+ * contenders that it names back. A step on `gate` begins only when all contenders have paused
+ * before their next attempt.
  */
-const stopsAttempts = (step: Step, index: number, contenders: number): boolean =>
-  step.when.on === 'gate' ? index > 0 || keptBy(step).length === contenders : 'keep' in step;
+const stopsAttempts = (step: Step, index: number, contenders: number): boolean => {
+  if (step.when.on !== 'gate') return 'keep' in step;
+  // In the first step, contenders can be held back before their first request instead. That works
+  // only if the step lets at least one of them go on.
+  return index > 0 || keptBy(step).length === contenders;
+};
 
+/**
+ * Needs about controlling and seeing the attempts. `countsAnswers` is true of a step that waits
+ * until a contender has had several answers, and `letsIn` of one that allows contenders to ask.
+ */
 const STEERING: readonly Need[] = [
+  // If the story also fits locks without a lease, the next entry decides on steps that count
+  // answers.
   {
     appliesTo: ({ steps, expectOf }) =>
       steps.some(
@@ -218,7 +247,7 @@ const STEERING: readonly Need[] = [
     isMetBy: steersAttempts,
     reason: UNRECORDED_EVENTS,
   },
-  // With a lease, such a step waits for the next holder instead.
+  // For a lock with a lease, a step that counts answers is rewritten to wait for the next holder.
   {
     appliesTo: ({ steps }) => steps.some(({ when }) => countsAnswers(when)),
     isMetBy: (lock) => steersAttempts(lock) || lock.hasLease,
@@ -232,7 +261,8 @@ const STEERING: readonly Need[] = [
       'decides which contender asks for the lock when, and this program decides that itself',
     ),
   },
-  // The program may still be starting, and the test could not see that.
+  // A step comes a fixed time after the previous one has let a contender ask. The program may still
+  // be starting then, and the test could not see that.
   {
     appliesTo: ({ steps }) =>
       steps.some(
@@ -243,7 +273,8 @@ const STEERING: readonly Need[] = [
     reason:
       'gives each contender a moment to ask for the lock, and this program does not record whether it has asked',
   },
-  // A story for copies that cannot be steered counts their holds in place of a gate.
+  // If the attempts cannot be steered, the story is rewritten to count holds instead of waiting for
+  // all contenders to pause.
   {
     appliesTo: ({ steps, workload }) =>
       steps.some((step, index) => stopsAttempts(step, index, workload.contenders)),
@@ -252,6 +283,7 @@ const STEERING: readonly Need[] = [
   },
 ];
 
+/** The first fault that works from inside a contender's process, such as a blocked event loop. */
 const faultInProcess = (story: Story) =>
   faultsOfSteps(story).find(({ kind }) => effectsOf(kind).needsOwnProcess);
 
@@ -262,11 +294,14 @@ const MAY_EXIT = 'leaves no server that could grant the lock, and a program may 
  * a program has a process of its own.
  */
 const PROCESS: readonly Need[] = [
+  // The story makes the lock unavailable. A program fits if its requests to a dead server fail at
+  // once, as on Redis.
   {
     appliesTo: ({ expect }) => expect.kind === 'unavailable',
     isMetBy: (lock) => lock.isInProcess || lock.failsFast,
     reason: MAY_EXIT,
   },
+  // Even such a program fits only if every fault kills a server (`losesKeys`).
   {
     appliesTo: (story) =>
       story.expect.kind === 'unavailable' &&

@@ -13,16 +13,22 @@ import { clientsOf } from '../../../../servers/kinds.ts';
 import { lockOn } from '../plan-lock-run.ts';
 import { extendsInFault } from './needs.ts';
 
-/** Whether the run fits only because the preflight measures if a lock renews its lease. */
+/**
+ * Whether the run fits only because the preflight, a first run without faults, measures whether a
+ * lock renews its lease.
+ */
 const needsMeasuredRenewal = ({ scenario, topology, workload: { lock } }: RunPlan): boolean => {
   const customLock = lock && lockOn(topology, lock).customLock;
+  // Earlier releases did not run `kill-holder` for a custom lock on these servers.
   if (customLock && scenario.name === 'kill-holder') {
     return ['cluster', 'independent', 'other'].includes(topology);
   }
   const story = scenario.stories[topology];
+  // The other runs that were added are those in which holders renew their lease during a fault.
   if (!customLock || !story || !extendsInFault(story)) return false;
   const { steering, renewal, hasLease, isObserved } = profileOf(customLock);
-  // Earlier releases already knew that these locks renew.
+  // Earlier releases already knew of a renewal if the test itself asks for it, if the test cannot
+  // read the servers and so had to time the lease, or if the lock belongs to a session.
   const wasKnown =
     renewal === 'on-demand' ||
     (renewal === 'by-itself' && (!isObserved || clientsOf(topology)?.sessions === true));
@@ -31,7 +37,9 @@ const needsMeasuredRenewal = ({ scenario, topology, workload: { lock } }: RunPla
     renewal === 'by-itself' &&
     topology !== 'postgresql-single' &&
     ['cut-off-holder', 'late-extend'].includes(scenario.name);
-  return steering === 'orders' && hasLease && !wasKnown && !wasAwaited;
+  // Unlike a service, such a lock waits for the test before each acquire and each release.
+  const takesOrders = steering === 'orders';
+  return takesOrders && hasLease && !wasKnown && !wasAwaited;
 };
 
 /**
@@ -48,7 +56,7 @@ export const WIDENINGS: Readonly<Record<string, (plan: RunPlan) => boolean>> = {
 
 /**
  * Whether the run was added by a change that the baseline does not know.
- * @param recorded the names that the baseline has
+ * @param recorded the baseline's list of scenarios, which includes the `WIDENINGS` of its release
  */
 export const isNewlyFit = (plan: RunPlan, recorded: readonly string[] = []): boolean =>
   Object.entries(WIDENINGS).some(([name, adds]) => !recorded.includes(name) && adds(plan));

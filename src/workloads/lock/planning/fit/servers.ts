@@ -7,7 +7,7 @@
 import { checkFault } from '../../../../faults/catalogue.ts';
 import { needsMinority, nodeNamesIn } from '../../../../faults/target.ts';
 import { plural } from '../../../../model/phrases.ts';
-import { faultsOf } from '../../../../model/scenario.ts';
+import { type FaultSpec, faultsOf } from '../../../../model/scenario.ts';
 import { nodesNamedIn } from '../../../../run/planning/story-steps.ts';
 import { forServerCount } from '../for-server-count.ts';
 import type { Rule } from './rule.ts';
@@ -18,14 +18,17 @@ import type { Rule } from './rule.ts';
  */
 export const safeOnExternalServers: Rule = ({ story, topology, externalServers }) => {
   if (externalServers === undefined) return undefined;
+  // `other` stands for servers of a kind that the test does not know.
   const forbidden =
     topology === 'other' ? 'not on servers that run already' : 'not with --infra external';
+  // The number of independent servers is no setting of a server. The next rule checks it.
   const { independent: _, ...settings } = story.servers ?? {};
   if (Object.keys(settings).length > 0) {
     return { why: `changes settings of the servers: ${forbidden}` };
   }
   const fault = faultsOf(story).find((spec) => {
     const { needs } = checkFault(spec);
+    // The fault stops or slows a server's process, or acts on its clock or its disk.
     return needs.processes || needs.processControls;
   });
   return (
@@ -38,6 +41,7 @@ export const safeOnExternalServers: Rule = ({ story, topology, externalServers }
  * must not need the missing ones.
  */
 export const possibleWithServerCount: Rule = ({ story, lock, topology, externalServers }) => {
+  // Undefined if neither the user nor the lock limits the number.
   const servers = externalServers ?? lock.customLock?.traits.servers;
   // Servers of an unknown kind have the user's own names.
   if (topology === 'other' || servers === undefined) return undefined;
@@ -48,11 +52,13 @@ export const possibleWithServerCount: Rule = ({ story, lock, topology, externalS
   if (independent !== servers) {
     return { why: `needs ${plural(independent, 'server')}, and ${available}` };
   }
-  const nodes = nodesNamedIn(forServerCount(story, servers));
+  // The steps refer to servers by names, such as `redis-4`, or by words, such as `minority`. They
+  // are checked as they will be after the story has been adapted to this number of servers.
+  const selectors = nodesNamedIn(forServerCount(story, servers));
   const names = Array.from({ length: servers }, (_, index) => `redis-${index + 1}`);
-  const missing = nodes.flatMap(nodeNamesIn).find((name) => !names.includes(name));
+  const missing = selectors.flatMap(nodeNamesIn).find((name) => !names.includes(name));
   if (missing !== undefined) return { why: `needs ${missing}, and ${available}` };
-  if (servers < 3 && nodes.some(needsMinority)) {
+  if (servers < 3 && selectors.some(needsMinority)) {
     return { why: `needs a minority, and ${count} cannot have one` };
   }
   return undefined;
@@ -71,10 +77,10 @@ export const possibleOnUsersServers: Rule = ({ story, lock }) => {
       hint: "Repeat --server 'COMMAND' for each member of a cluster.",
     };
   }
-  if (
-    sharesLinks &&
-    faultsOf(story).some((fault) => checkFault(fault).needs.contenders.length > 0)
-  ) {
+  const needsOwnLinks = (fault: FaultSpec): boolean =>
+    checkFault(fault).needs.contenders.length > 0;
+  // A server that announces the address of one link sends all its clients to that link.
+  if (sharesLinks && faultsOf(story).some(needsOwnLinks)) {
     return { why: "needs a contender's own links, and with {announce} all contenders share them" };
   }
   return undefined;
