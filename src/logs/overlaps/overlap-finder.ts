@@ -3,7 +3,7 @@
  * `exit`, and an overlap is more holds of one lock at once than the lock allows. A case that the
  * logs leave uncertain, such as a hold without an exit, is reported as a doubt instead.
  *
- * Events arrive in the order of their lines or times (`EVENT_TYPES` explains them). Little more
+ * Events arrive in the order of their lines or times. Little more
  * than the open holds is remembered, so that memory does not grow with the length of a log.
  */
 import { blockersOf, type Contract, conflicts, permitsFor } from '../../model/contract.ts';
@@ -12,7 +12,7 @@ import type { LogEventType } from '../events/event-columns.ts';
 import type { Chronology, LogLine } from '../time/chronology.ts';
 import { VagueHolds } from './vague-holds.ts';
 
-/** A time for which a worker had the lock. */
+/** A time for which the worker `who` had the lock `key`. */
 export interface LoggedHold {
   readonly who: string;
   readonly key: string;
@@ -43,7 +43,8 @@ export interface LoggedOverlap {
  * - `twice`: a worker entered twice without leaving.
  * - `no-enter`: a worker left that had not entered.
  * - `unnamed`: a hold without the name of its lock overlapped one with a name.
- * - `vague`: two lines in other words may be a hold that overlapped another.
+ * - `vague`: a pair of lines such as `took orders` and `freed orders` may be a hold that overlapped
+ *   another.
  * - `unseen`: a worker that had not entered renewed or lost a lock that another had.
  */
 export type DoubtKind =
@@ -94,7 +95,7 @@ interface Encounter {
   readonly later: OpenHold;
   readonly others: readonly OpenHold[];
   /** How many of these holds have not ended yet. */
-  open: number;
+  stillOpen: number;
 }
 
 /** What is remembered about one lock. */
@@ -114,6 +115,8 @@ interface KeyState {
   hasFailed: boolean;
 }
 
+const UNKNOWN_LEASE_END = Number.POSITIVE_INFINITY;
+
 const OVERLAPS_KEPT = 100;
 /** A worker that never leaves would otherwise collect everybody who comes later. */
 const ENCOUNTERS_KEPT = 1_000;
@@ -124,6 +127,7 @@ const EXCERPT_AFTER = 50;
 const KEYS_KEPT = 50_000;
 
 export interface OverlapFinderOptions {
+  /** Decides whether one line certainly precedes another, allowing for clock error. */
   readonly chronology: Chronology;
   /** What the lock with this name promises, such as how many workers it lets in at once. */
   readonly contractOf: (key: string) => Contract;
@@ -146,6 +150,7 @@ export class OverlapFinder {
    * logs do not pay for it.
    */
   #allOpen: Set<OpenHold> | undefined;
+  /** The possible holds that `seeVague` has been given. */
   #vague: VagueHolds | undefined;
   #holdsSinceOverlap = 0;
   #keyLimit = KEYS_KEPT;
@@ -164,7 +169,7 @@ export class OverlapFinder {
    */
   wasShared = false;
   hasReaders = false;
-  /** The first lock that was taken again after an exit that was no failure. */
+  /** The first lock or job that was taken a second time, although no failure called for a retry. */
   retaken: string | undefined;
   /** The number of lines that say that a worker left, or was still inside. */
   exits = 0;
@@ -184,11 +189,14 @@ export class OverlapFinder {
    */
   get excerpt(): readonly LoggedHold[] {
     const drawn = this.#excerptHolds.filter(({ isUndone }) => !isUndone).map(asLoggedHold);
-    const isDrawn = new Set(drawn.map(({ enter }) => enter));
-    const others = new Map(
+    const drawnEnters = new Set(drawn.map(({ enter }) => enter));
+    const overlappingByEnter = new Map(
       this.overlaps.flatMap(({ holds }) => holds.map((hold) => [hold.enter, hold] as const)),
     );
-    return [...drawn, ...[...others].flatMap(([enter, hold]) => (isDrawn.has(enter) ? [] : hold))];
+    const notYetDrawn = [...overlappingByEnter].flatMap(([enter, hold]) =>
+      drawnEnters.has(enter) ? [] : hold,
+    );
+    return [...drawn, ...notYetDrawn];
   }
 
   /**
@@ -210,6 +218,7 @@ export class OverlapFinder {
     const state = this.#stateOf(key);
     // An `enter` without a name, of a worker that has one lock, is a second line about that grant.
     if (type === 'enter' && inferredKey !== undefined) return;
+    // A job that fails has left, and may then be retried.
     if (type === 'failed') state.hasFailed = true;
     if (type === 'enter') {
       this.#enter(state, who, key, line, until, shared);
@@ -224,7 +233,11 @@ export class OverlapFinder {
     }
   }
 
-  /** `holds` proves a hold by itself, and `inside` only prolongs one. */
+  /**
+   * Handles a line that shows a worker at work. Both types prolong its open hold. If it has none,
+   * `holds` (such as `I am the leader`) begins one. The weaker `inside` (such as a renewal) only
+   * raises a doubt.
+   */
   #stillHolds(
     state: KeyState,
     { who, key, line }: Pick<OpenHold, 'who' | 'key'> & { readonly line: LogLine },
@@ -236,13 +249,19 @@ export class OverlapFinder {
       own.seen = line;
       this.exits += 1;
     } else if (type === 'holds') {
-      this.#enter(state, who, key, line, Number.POSITIVE_INFINITY, false);
+      const shared = false;
+      this.#enter(state, who, key, line, UNKNOWN_LEASE_END, shared);
     } else if (other && !state.entersAtExit.has(who)) {
       this.#addDoubt('unseen', [{ who, key, exit: line }, asLoggedHold(other)]);
     }
   }
 
-  /** Handles the events that change an open hold without showing the worker inside. */
+  /**
+   * Handles the events that change an open hold without showing the worker inside.
+   * - `extend`: the lease was prolonged.
+   * - `abandon`: this hold has ended at an unknown time. `interrupt`: so have all of the worker's.
+   * - `undo`: the worker's last `enter` never happened.
+   */
   #adjust(state: KeyState, who: string, type: LogEventType, until: Nanos): void {
     if (type === 'interrupt') this.#interrupt(who);
     const own = state.open.findLast((hold) => hold.who === who);
@@ -297,7 +316,7 @@ export class OverlapFinder {
     return own.length === 1 ? own[0]?.key : undefined;
   }
 
-  /** A hold without a name may be of any lock. */
+  /** Raises a doubt if an unnamed and a named hold are open at once: they may be of one lock. */
   #trackUnnamed(hold: OpenHold, allOpen: Set<OpenHold>): void {
     const isUnnamed = hold.key === '';
     const others = isUnnamed
@@ -331,8 +350,7 @@ export class OverlapFinder {
     const own = state.open.find((open) => open.who === who);
     if (this.#isRepeated(own?.enter, line)) return;
     const { ttl } = this.#options;
-    const leaseEnd =
-      until === Number.POSITIVE_INFINITY && ttl !== undefined ? line.at + ttl : until;
+    const leaseEnd = until === UNKNOWN_LEASE_END && ttl !== undefined ? line.at + ttl : until;
     const hold: OpenHold = {
       who,
       key,
@@ -358,6 +376,8 @@ export class OverlapFinder {
     state.open.push(hold);
     this.#vague?.granted(hold, state.open);
     state.enters += 1;
+    // The open holds that should have kept this one out. There are none if the lock has room for
+    // it, as a semaphore or a read lock may.
     const blockers = others && blockersOf(this.#options.contractOf(key), hold, others);
     if (blockers?.length) this.#beginEncounter(hold, blockers);
   }
@@ -373,9 +393,11 @@ export class OverlapFinder {
     const { latest } = state;
     if (latest && !state.hasFailed) this.retaken ??= hold.key;
     state.hasFailed = false;
+    // Any two holds conflict, unless both are readers.
     const isHandover = latest !== undefined && latest.who !== hold.who && conflicts(latest, hold);
     this.wasShared ||= isHandover || others?.some((other) => conflicts(other, hold)) === true;
     if (!isHandover || !latest.exit) return;
+    // In a tie, such as an exit and an enter in the same whole second, either may have come first.
     if (this.#chronology.isTie(latest.exit, hold.enter)) this.#doubtHolds('coarse', [latest, hold]);
     else if (!others) this.#noteGap(latest, latest.exit, hold);
   }
@@ -399,13 +421,18 @@ export class OverlapFinder {
       this.hasMoreOverlaps = true;
       return;
     }
-    const encounter: Encounter = { later, others, open: others.length + 1 };
+    const encounter: Encounter = { later, others, stillOpen: others.length + 1 };
     for (const hold of [later, ...others]) {
       hold.encounters ??= [];
       hold.encounters.push(encounter);
     }
   }
 
+  /**
+   * Ends the worker's hold. If it has none, its `enter` may be missing, which raises a doubt. Two
+   * types excuse that: `left` may be logged by a worker that has left already, and `releasing` may
+   * be followed by a second exit that confirms it.
+   */
   #exit(
     state: KeyState,
     who: string,
@@ -416,14 +443,15 @@ export class OverlapFinder {
     this.exits += 1;
     const own = state.open.find((hold) => hold.who === who);
     if (!own && state.latest?.who === who && this.#isRepeated(state.latest.exit, line)) return;
-    const mayHaveLeft = type !== 'releasing' && (state.releasing?.delete(who) || type === 'left');
+    const mayHaveLeftAlready =
+      type !== 'releasing' && (state.releasing?.delete(who) || type === 'left');
     if (type === 'releasing') state.releasing = (state.releasing ?? new Set<string>()).add(who);
     if (own) {
       own.exit = line;
       own.seen = line;
       state.latest = own;
       this.#end(state, own);
-    } else if (!mayHaveLeft && this.#mayHaveMet(state, who)) {
+    } else if (!mayHaveLeftAlready && this.#mayHaveMet(state, who)) {
       this.#addDoubt('no-enter', [{ who, key, exit: line }]);
     }
     state.entersAtExit.set(who, state.enters);
@@ -434,10 +462,10 @@ export class OverlapFinder {
    * inside, and not while two are.
    */
   #mayHaveMet({ open, enters, entersAtExit }: KeyState, who: string): boolean {
-    const before = entersAtExit.get(who);
-    return (
-      open.length > 0 || enters > (before ?? 0) || (before === undefined && entersAtExit.size > 0)
-    );
+    const entersAtLastExit = entersAtExit.get(who);
+    const hasAnyoneEnteredSince = enters > (entersAtLastExit ?? 0);
+    const hasAnotherLeftFirst = entersAtLastExit === undefined && entersAtExit.size > 0;
+    return open.length > 0 || hasAnyoneEnteredSince || hasAnotherLeftFirst;
   }
 
   /** Ends all holds of a worker without an exit. */
@@ -452,8 +480,8 @@ export class OverlapFinder {
     this.#allOpen?.delete(hold);
     state.open.splice(state.open.indexOf(hold), 1);
     for (const encounter of hold.encounters ?? []) {
-      encounter.open -= 1;
-      if (encounter.open === 0) this.#judgeEncounter(encounter);
+      encounter.stillOpen -= 1;
+      if (encounter.stillOpen === 0) this.#judgeEncounter(encounter);
     }
     hold.encounters = undefined;
   }
@@ -472,6 +500,7 @@ export class OverlapFinder {
         this.#chronology.isBefore(other.enter, later.seen),
     );
     if (blockersOf(contract, later, certain).length > 0) {
+      // With one permit, each pair is a violation. With more, only the whole group is.
       if (permitsFor(contract, later) === 1) {
         for (const other of certain) this.#addOverlap([other, later]);
       } else {
@@ -479,7 +508,8 @@ export class OverlapFinder {
       }
       return;
     }
-    if (blockersOf(contract, later, real).length === 0) return;
+    const hadRoom = blockersOf(contract, later, real).length === 0;
+    if (hadRoom) return;
     const unended = real.find(({ exit }) => !exit);
     this.#doubtHolds(unended ? 'no-exit' : 'close', [unended ?? real[0] ?? later, later]);
   }
@@ -532,5 +562,5 @@ const asLoggedHold = ({ who, key, enter, exit, seen, leaseEnd }: OpenHold): Logg
   key,
   enter,
   ...(exit ? { exit } : seen !== enter && { seen }),
-  ...(leaseEnd !== Number.POSITIVE_INFINITY && { leaseEnd }),
+  ...(leaseEnd !== UNKNOWN_LEASE_END && { leaseEnd }),
 });

@@ -28,7 +28,7 @@ interface LatestTurn extends LoggedTurn {
   /** The number of the calendar period in which it began. */
   readonly period: number;
   /** How often the job began before. */
-  readonly earlier: number;
+  readonly earlierStarts: number;
   /** The longest time between two of its starts. */
   readonly longestGap: Nanos;
   /** The last few times between two starts. */
@@ -50,8 +50,10 @@ const BURST_GAP: Nanos = 4e9;
 
 export class RepeatFinder {
   readonly #calendar: Calendar;
+  /** Starts in different periods that are at most this far apart are too close to call. */
   readonly #nearGap: Nanos;
   readonly period: Period;
+  /** By the name of the job. */
   readonly #latest = new Map<string, LatestTurn>();
   /** The shortest time between two starts by the same worker, apart from bursts. */
   #shortestOwnGap = Number.POSITIVE_INFINITY;
@@ -69,11 +71,17 @@ export class RepeatFinder {
    */
   zoneDependent: Repeat | undefined;
 
-  /** The two starts of one job with the least time between them, in different periods. */
+  /**
+   * The two starts of one job that came nearest to a repeat while being clearly in different
+   * periods. A pass shows them to the user.
+   */
   closest: Repeat | undefined;
   #closestGap = Number.POSITIVE_INFINITY;
 
-  /** The job with the least time between two starts, and its gaps up to then or soon after. */
+  /**
+   * The job with the least time between two starts, whatever their periods, and a few of its gaps.
+   * A period is proposed from them. Undefined if no job began twice.
+   */
   tightest: { readonly key: string; readonly gaps: readonly Nanos[] } | undefined;
   #tightestGap = Number.POSITIVE_INFINITY;
 
@@ -88,28 +96,33 @@ export class RepeatFinder {
    * enough to show one.
    */
   get interval(): Nanos | undefined {
-    const longest = this.longestGap(3);
+    const fewestGaps = 3;
+    const longest = this.longestGap(fewestGaps);
     return longest === undefined ? undefined : Math.min(longest, this.#shortestOwnGap);
   }
 
   /**
-   * The longest gap of the most frequent job, among the jobs that have at least this many gaps.
-   * Undefined if none has.
+   * The longest gap of the most frequent job, which is the job whose longest gap is the smallest.
+   * Only jobs with at least `fewestGaps` gaps count. Undefined if there is none.
    */
-  longestGap(gaps: number): Nanos | undefined {
+  longestGap(fewestGaps: number): Nanos | undefined {
     let longest = Number.POSITIVE_INFINITY;
-    for (const { earlier, longestGap } of this.#latest.values()) {
-      if (earlier >= gaps) longest = Math.min(longest, longestGap);
+    for (const { earlierStarts, longestGap } of this.#latest.values()) {
+      if (earlierStarts >= fewestGaps) longest = Math.min(longest, longestGap);
     }
     return longest === Number.POSITIVE_INFINITY ? undefined : longest;
   }
 
+  /** The number of the calendar period in which this line lies, in the time zone of its log. */
   #periodOf(line: LogLine): number {
     return periodOf(this.#calendar.wallClock(line), this.period);
   }
 
+  /**
+   * Takes the next event of the job `key` on the worker `who`. An `enter` is the start of a run.
+   */
   see(type: LogEventType, who: string, key: string, enter: LogLine): void {
-    // The next start is a retry.
+    // After a failure, the next start is a retry and not a repeat.
     if (type === 'failed') this.#latest.delete(key);
     if (type !== 'enter') return;
     const before = this.#latest.get(key);
@@ -124,7 +137,7 @@ export class RepeatFinder {
     }
     const period = this.#periodOf(enter);
     if (!before) {
-      this.#latest.set(key, { who, enter, period, earlier: 0, longestGap: 0, gaps: [] });
+      this.#latest.set(key, { who, enter, period, earlierStarts: 0, longestGap: 0, gaps: [] });
       return;
     }
     // Each worker begins its work by its own clock, so the gap needs no allowance for clock error.
@@ -133,7 +146,7 @@ export class RepeatFinder {
       who,
       enter,
       period,
-      earlier: before.earlier + 1,
+      earlierStarts: before.earlierStarts + 1,
       longestGap: Math.max(before.longestGap, gap),
       gaps: [...before.gaps.slice(1 - GAPS_KEPT), gap],
     };
@@ -146,7 +159,9 @@ export class RepeatFinder {
     if (before.who === turn.who && gap > BURST_GAP) {
       this.#shortestOwnGap = Math.min(this.#shortestOwnGap, gap);
     }
-    if (gap < this.#tightestGap || (key === this.tightest?.key && turn.earlier <= GAPS_KEPT)) {
+    // The list of the tightest job keeps growing until it has `GAPS_KEPT` gaps.
+    const extendsTightest = key === this.tightest?.key && turn.earlierStarts <= GAPS_KEPT;
+    if (gap < this.#tightestGap || extendsTightest) {
       this.tightest = { key, gaps: turn.gaps };
     }
     this.#tightestGap = Math.min(this.#tightestGap, gap);

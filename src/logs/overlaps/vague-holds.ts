@@ -7,7 +7,10 @@
 import { blockersOf, type Claim, type Contract } from '../../model/contract.ts';
 import type { LogLine } from '../time/chronology.ts';
 
-/** The start of a hold: a worker (`who`) entered the lock `key` at this line. */
+/**
+ * The start of a hold: a worker (`who`) entered the lock `key` at this line. `Claim` adds whether
+ * it is a reader.
+ */
 interface Entry extends Claim {
   readonly who: string;
   readonly key: string;
@@ -15,24 +18,25 @@ interface Entry extends Claim {
 }
 
 /** A complete vague hold, and another hold that was open at the same time. */
-type Meeting = readonly [vague: Entry & { readonly exit: LogLine }, other: Entry];
+type VagueOverlap = readonly [vague: Entry & { readonly exit: LogLine }, other: Entry];
 
 /** Most vague lines, such as `got 4711`, never get a second one. The oldest are forgotten. */
 const KEYS_KEPT = 10_000;
 const WORKERS_KEPT = 100;
 
 export class VagueHolds {
+  /** What the lock with this name promises, such as how many workers it lets in at once. */
   readonly #contractOf: (key: string) => Contract;
   /**
    * For each name, the vague holds that have not ended, each with the first hold that it
    * overlapped.
    */
-  #open = new Map<string, { readonly entry: Entry; met?: Entry | undefined }[]>();
+  #open = new Map<string, { readonly entry: Entry; overlapped?: Entry | undefined }[]>();
   /**
    * For each name, the first vague hold that overlapped another hold. The name may turn out not to
    * be that of a lock.
    */
-  readonly meetings = new Map<string, Meeting>();
+  readonly meetings = new Map<string, VagueOverlap>();
 
   constructor(contractOf: (key: string) => Contract) {
     this.#contractOf = contractOf;
@@ -62,10 +66,13 @@ export class VagueHolds {
     this.#noteOverlaps(key, holders);
   }
 
+  /**
+   * Ends a vague hold. Only now does its overlap count, since one vague line alone means little.
+   */
   exit(who: string, key: string, exit: LogLine): void {
     const own = this.#removeOpenHold(who, key);
-    if (own?.met && !this.meetings.has(key)) {
-      this.meetings.set(key, [{ ...own.entry, exit }, own.met]);
+    if (own?.overlapped && !this.meetings.has(key)) {
+      this.meetings.set(key, [{ ...own.entry, exit }, own.overlapped]);
     }
   }
 
@@ -74,7 +81,9 @@ export class VagueHolds {
     if (!open) return;
     const everyone = [...holders, ...open.map(({ entry }) => entry)];
     for (const hold of open) {
-      hold.met ??= blockersOf(this.#contractOf(key), hold.entry, everyone)[0];
+      // The blockers are the other holds that should have kept this one out. There are none if the
+      // lock has room for it, as a semaphore may.
+      hold.overlapped ??= blockersOf(this.#contractOf(key), hold.entry, everyone)[0];
     }
   }
 

@@ -12,11 +12,12 @@ import type { AskedRoles } from '../reading/asked-roles.ts';
 
 /**
  * Options as the user would type them. Each replaces the option of the same name in the command
- * that was run.
+ * that was run. `AskedRoles` adds `--enter`, `--exit`, `--holds`, `--who` and `--key`.
  */
 export interface SuggestedOptions extends AskedRoles {
   readonly source?: string;
   readonly oncePer?: string;
+  /** Zero is the only value that is ever suggested. */
   readonly clockError?: '0ms';
 }
 
@@ -29,10 +30,10 @@ export interface Suggestion {
 /** The options of the command that was run, with those of the answer applied. */
 export const withAnswer = <Options extends JudgeLogsOptions>(
   options: Options,
-  { oncePer, clockError, ...roles }: SuggestedOptions,
+  { oncePer, clockError, ...unparsed }: SuggestedOptions,
 ): Options => ({
   ...options,
-  ...roles,
+  ...unparsed,
   ...(oncePer !== undefined && { oncePer: parsePeriod(oncePer) }),
   ...(clockError !== undefined && { clockError: 0 }),
 });

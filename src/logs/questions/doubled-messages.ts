@@ -4,7 +4,13 @@
  * probably marks a job that runs twice.
  *
  * Each candidate is tried as `--enter` (the message with which a job starts) together with
- * `--once-per`. Only commands that then show a repeat are suggested.
+ * `--once-per`. Only commands that then show a repeat (two starts of a job in one period) are
+ * suggested. A suggestion has conditions for the user to confirm, and an answer: the options to
+ * add.
+ *
+ * A message is given as a shape, whose parts are fixed words or sets of values. The lines
+ * `Job 17 started` and `Job 18 started` have the parts `Job`, {17, 18} and `started`, and a `count`
+ * of 2.
  */
 import type { LogFile } from '../files/log-files.ts';
 import type { JudgedLogs, JudgeLogsOptions } from '../overlaps/judge-logs.ts';
@@ -38,20 +44,31 @@ const RUN_ID = /(?<![\da-z])[\da-f]{8}-[\da-f]{2}/i;
  * Undefined if that part differs in every line, so that no job can have run twice.
  */
 const enterOptionFor = (shape: MessageShape): string | undefined => {
-  const parts = shape.parts.flatMap((part, at) =>
+  const variableParts = shape.parts.flatMap((part, at) =>
     typeof part === 'string' || isWorkerAt(shape, at) ? [] : { at, values: [...part] },
   );
-  const names = parts.filter(({ values }) => !values.every((value) => TIME.test(value)));
-  // Beside the name of a job, an ID that never comes again is that of one run.
-  const isRunId = ({ values }: (typeof names)[number], place: number): boolean =>
+  const possibleNames = variableParts.filter(
+    ({ values }) => !values.every((value) => TIME.test(value)),
+  );
+  // In `backup 3f2a9c1e-7b… started`, the first part names the job. A later UUID that differs in
+  // every line names only one run of it.
+  const isRunId = ({ values }: (typeof possibleNames)[number], place: number): boolean =>
     place > 0 && values.length === shape.count && values.every((value) => RUN_ID.test(value));
-  const [key] = names
+  const [key] = possibleNames
     .filter((part, place) => !isRunId(part, place))
     .toSorted((one, other) => other.values.length - one.values.length);
   if (key?.values.length === shape.count) return undefined;
-  return optionOf(shape, new Map(key && key.values.length > 1 ? [[key.at, '{key}']] : []));
+  // Every variable part without a named slot becomes the wildcard `{*}`.
+  const slotsByIndex = new Map<number, string>(
+    key && key.values.length > 1 ? [[key.at, '{key}']] : [],
+  );
+  return optionOf(shape, slotsByIndex);
 };
 
+/**
+ * Whether a job certainly ran twice in one period. That is uncertain if the lines cannot be put in
+ * order, or if some field (a possible key) may show that the two starts belong to different jobs.
+ */
 const showsRepeat = (judged: JudgedLogs | undefined): judged is JudgedLogs =>
   judged?.repeats !== undefined &&
   judged.repeats.count > 0 &&
@@ -63,10 +80,14 @@ interface RepeatSuggestion extends Suggestion {
   readonly hasRhythm: boolean;
 }
 
-/** The ways to tell which job a line is about, given how the logs read with this `--enter`. */
+/**
+ * The ways to tell which job a line is about: by the `{key}` in this `--enter`, by a field of the
+ * log that may name the job, or not at all, since there is only one job (`ONE_LOCK`).
+ */
 const jobNameChoices = (enter: string, judged: JudgedLogs): Suggestion[] => {
   const possibleKey = possibleKeyOf(judged);
   if (!possibleKey) {
+    // The job whose starts are closest together serves as the example.
     const example = judged.repeats?.tightest?.key;
     const conditions = enter.includes('{key}') ? [`{key} (${example}) names the job`] : [];
     return [{ conditions, answer: {} }];
@@ -85,16 +106,23 @@ const suggestionFor = async (
 ): Promise<RepeatSuggestion | undefined> => {
   const enter = enterOptionFor(shape);
   if (enter === undefined) return undefined;
+  // Any period would do here. This reading is needed for the gaps between starts.
   const first = await judgeWithAnswer(files, options, { enter, oncePer: '1d' });
   // A text that also fits other messages would take the steps of one run for several runs.
-  if (!first || first.finder.holds > shape.count) return undefined;
+  const matchesOtherMessages = first !== undefined && first.finder.holds > shape.count;
+  if (!first || matchesOtherMessages) return undefined;
   const hasPossibleKey = possibleKeyOf(first) !== undefined;
   for (const choice of jobNameChoices(enter, first)) {
     const answer = { enter, ...choice.answer };
+    // A choice that adds `--key` divides the starts among jobs differently, so the logs are read
+    // again.
     const byDay = hasPossibleKey
       ? await judgeWithAnswer(files, options, { ...answer, oncePer: '1d' })
       : first;
-    const doubling = doublingIn(byDay?.repeats?.tightest?.gaps ?? [], byDay?.workers.count ?? 1);
+    const gapsBetweenStarts = byDay?.repeats?.tightest?.gaps ?? [];
+    // If the gaps look like duplicates of a scheduled run (1 s, 24 h, 1 s), this gives the periods
+    // to try.
+    const doubling = doublingIn(gapsBetweenStarts, byDay?.workers.count ?? 1);
     for (const oncePer of doubling?.periods ?? []) {
       const judged = await judgeWithAnswer(files, options, { ...answer, oncePer });
       if (!showsRepeat(judged)) continue;
@@ -121,17 +149,21 @@ export const doubledMessages = async (
   options: JudgeLogsOptions,
   messages: readonly MessageShape[],
 ): Promise<Suggestion[]> => {
-  // Where workers compete for a lock, the losers log the same tick as the winner.
+  // The hints are guesses from a message's words. If they suggest a lock, a doubled message is
+  // normal: the workers that lose the lock log the same tick as the winner.
   const isContested = messages.some((shape) => hintsOf(shape).topic === 'lock');
   if (isContested || files.reduce((sum, { bytes }) => sum + bytes, 0) > MOST_BYTES) return [];
+  // Words such as `failed`, `skipping` or `waiting` say that the work was not done.
   const candidates = messages.filter((shape) => shape.count > 1 && !isNotDone(hintsOf(shape)));
   const found: RepeatSuggestion[] = [];
   for (const shape of candidates.slice(0, MOST_TRIED)) {
     const suggestion = await suggestionFor(files, options, shape);
-    const isWork =
-      hintsIn(shape.example).topic === 'work' ||
-      (messages.length <= FEW_MESSAGES && hintsOf(shape).topic !== 'service');
-    if (suggestion && (suggestion.hasRhythm || isWork)) {
+    // Without a visible schedule, the words must suggest a job. The example is a whole line, so a
+    // word such as `task` counts even in a variable part.
+    const mentionsWork = hintsIn(shape.example).topic === 'work';
+    // Every instance logs a message about a service, such as `server listening`.
+    const isOneOfFew = messages.length <= FEW_MESSAGES && hintsOf(shape).topic !== 'service';
+    if (suggestion && (suggestion.hasRhythm || mentionsWork || isOneOfFew)) {
       found.push({
         ...suggestion,
         conditions: [

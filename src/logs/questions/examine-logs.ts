@@ -5,6 +5,9 @@
  * - If the verdict is inconclusive, commands are suggested that could settle it, such as the same
  *   one with `--key` or `--enter`.
  * - After a violation, there is nothing to ask.
+ *
+ * A suggestion's `answer` is the options that it adds to the command. A source is a program whose
+ * messages are known, such as Sidekiq.
  */
 
 import type { Expectation } from '../../model/expectation.ts';
@@ -21,17 +24,20 @@ import { settlingSuggestions, tryPeriods, withoutGuessedPasses } from './suggest
 export type { Question };
 
 export interface ExamineOptions extends JudgeLogsOptions {
+  /** Which violations, if any, the user expects. It decides the exit code. */
   readonly expectation: Expectation;
   /** The version of redlock-chaos. */
   readonly version: string;
 }
 
 export interface Examined {
+  /** The facts that were found in the logs, and (below) the verdict on them. */
   readonly judged: JudgedLogs;
   readonly result: RunResult;
   readonly question: Question;
 }
 
+/** A question that suggests commands, and lists no log messages to pick from. */
 const onlySuggesting = (suggestions: readonly Suggestion[]): Question => ({
   messages: [],
   moreMessages: 0,
@@ -44,20 +50,29 @@ const questionToSettle = async (
   options: JudgeLogsOptions,
   judged: JudgedLogs,
 ): Promise<Question> => {
+  // All logs are read with the same sources.
   const sources = judged.logs[0]?.reading.wording.sources ?? [];
-  // A queue such as Celery logs only results. Its jobs can also be judged by their class.
+  // A queue such as Celery logs only the results of jobs, by their IDs. If the user has not given
+  // `--key`, we can suggest judging them by the field that groups them, such as their class.
   const group = sources.find(({ logsResults }) => logsResults)?.group;
   if (group !== undefined && options.key === undefined) {
+    // A job was handed out twice. Only more lines can settle that, and no option.
     if (judged.redelivery) return onlySuggesting([]);
+    // Of these suggestions, the one to keep judging by ID would not settle the verdict.
     const { suggestions } = await sentTwice(files, options, group);
     return onlySuggesting(suggestions.filter(({ answer }) => answer.key === group));
   }
+  // Options such as `--key` or `--who` help only if something could be compared: the ends of holds,
+  // or the starts that `--once-per` counts.
+  const hasComparison = judged.finder.exits > 0 || judged.repeats !== undefined;
+  const settling = hasComparison ? settlingSuggestions(judged, options) : [];
+  // For a scheduler, `--once-per` is suggested if some job began more than once (`matters`), or if
+  // there is nothing else to suggest.
   const isSchedule = sources.some(({ kind }) => kind === 'schedule');
-  const settling =
-    judged.finder.exits > 0 || judged.repeats ? settlingSuggestions(judged, options) : [];
   const periods = isSchedule ? await tryPeriods(files, options) : undefined;
-  const repeats = periods && (periods.matters || settling.length === 0) ? periods.suggestions : [];
-  if (repeats.length + settling.length > 0) return onlySuggesting([...repeats, ...settling]);
+  const oncePer = periods && (periods.matters || settling.length === 0) ? periods.suggestions : [];
+  if (oncePer.length + settling.length > 0) return onlySuggesting([...oncePer, ...settling]);
+  // The last resort, if lock events seem to be missing, is to ask which messages they are.
   return lacksLines(judged) ? await questionAboutLines(files, options, judged) : onlySuggesting([]);
 };
 
@@ -69,7 +84,8 @@ const examine = async (files: readonly LogFile[], options: ExamineOptions): Prom
     quoteOf: await quoteLines(files, quotedLines(judged)),
   };
   const result = logVerdict(verdictOptions);
-  // The verdict `holds` is a pass.
+  // The verdict `holds` is a pass. If another reading leaves a question open, the verdict is made
+  // again with that question, which makes it inconclusive.
   if (result.verdict === 'holds') {
     const { openQuestion, suggestions } = await secondLook(files, options, judged);
     return {
@@ -94,6 +110,8 @@ export const examineLogs = async (
   options: ExamineOptions,
 ): Promise<Examined> => {
   const { question, ...examined } = await examine(files, options);
+  // A command with a period that we only guessed must not pass, so the user is asked for the period
+  // instead.
   const suggestions = await withoutGuessedPasses(files, options, question.suggestions);
   return {
     ...examined,

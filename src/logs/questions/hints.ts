@@ -20,6 +20,7 @@ const HOLDS = wordSet('still renewed renewing extended refreshed heartbeat holdi
 /** Words for the role of the worker that has the lock, and (below) for the role of the others. */
 const HOLDER = wordSet('leader leading master primary active');
 const NON_HOLDER = wordSet('follower standby backup secondary passive slave replica');
+/** Words which say that the action failed, was skipped or is only being tried. */
 const NOT_DONE = wordSet(`
   not no cannot could couldn unable failed failure error trying try attempting attempt waiting wait acquiring skipping skipped skip already
   timeout timed retrying retry false`);
@@ -28,6 +29,7 @@ const NO_CHANGE = new Set([
   ...NOT_DONE,
   ...wordSet('another other new current will election candidate'),
 ]);
+/** Words of the topics `lock`, and (below) `work` and `service`. */
 const LOCKS = wordSet(
   'lock locks locked unlocked mutex lease semaphore critical leader leading leadership master primary active elected election follower',
 );
@@ -53,6 +55,7 @@ const CHINESE: readonly (readonly [RegExp, string])[] = [
   [/锁/g, ' lock '],
 ];
 
+/** The words of a text in lower case, with Chinese ones translated. */
 const wordsIn = (text: string): string[] =>
   latinWordsIn(CHINESE.reduce((all, [words, english]) => all.replaceAll(words, english), text));
 
@@ -109,6 +112,10 @@ const becomesHolder = (words: readonly string[]): boolean =>
   (hasAny(words, HOLDER) && hasMatch(words, /^(?:now|switch|transit)/)) ||
   (words.includes('lock') && hasMatch(words, /^(?:has|have|success(?:ful(?:ly)?)?)$/));
 
+/**
+ * The first rule that applies decides. A change of role comes first, since `no longer` and
+ * `from candidate` have words of `NO_CHANGE`.
+ */
 const meaningOf = (words: readonly string[]): Hints['meaning'] => {
   const transition = transitionIn(words);
   if (transition) return transition;

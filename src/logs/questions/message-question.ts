@@ -4,6 +4,10 @@
  * begin and end a hold (a worker's time in the critical section), and tries that guess on the logs.
  * A guess that works is suggested as a command, such as
  * `--enter 'BEGIN job {key}' --exit 'END job {key}'`.
+ *
+ * A suggestion has conditions for the user to confirm, and an answer: the options to add. A change
+ * is what a message means: `enter`, `exit` or `holds` (still has the lock), as the options are
+ * named.
  */
 import type { LogFile } from '../files/log-files.ts';
 import type { JudgedLogs, JudgeLogsOptions } from '../overlaps/judge-logs.ts';
@@ -42,7 +46,11 @@ const LARGEST_REREAD_BYTES = 32 << 20;
 /** The kinds of doubt about an overlap that a line which was not understood could explain. */
 const MISSING_LINE_DOUBTS = ['no-exit', 'no-enter', 'twice', 'vague', 'unseen'];
 
-/** Whether reading other messages of the log could decide the verdict. */
+/**
+ * Whether reading other messages of the log could decide the verdict. `finder` counts the holds and
+ * exits that were understood, and `missed` lists lines that look like lock events but were not
+ * understood.
+ */
 export const lacksLines = ({ finder, missed, logs, disorder, repeats }: JudgedLogs): boolean => {
   // If the lines cannot be put in order, more of them do not help.
   if (disorder) return false;
@@ -74,16 +82,18 @@ const messageQuestion = async (
     judged.logs.map(({ reading }) => reading),
   );
   const messages = byRelevance(shapes).slice(0, MESSAGES_LISTED);
-  const list = {
+  const listing = {
     messages,
     moreMessages: isPartial ? Number.POSITIVE_INFINITY : shapes.length - messages.length,
   };
-  // If the holds come from a known program, its messages need no guessing.
-  const isKnown =
+  // If the holds come from a known program, such as Sidekiq, its messages need no guessing.
+  // `plainLocks` is set exactly if such a program is being judged.
+  const isKnownProgram =
     judged.finder.holds > 0 && judged.logs.some(({ reading }) => reading.wording.plainLocks);
-  const proposed = isKnown ? undefined : proposedPicks(messages);
+  const proposed = isKnownProgram ? undefined : proposedPicks(messages);
+  // Unless a proposed `enter` has words about a lock, the log is taken to be about jobs.
   const isWork = (proposed?.enter ?? []).every(({ example }) => hintsIn(example).topic !== 'lock');
-  const isSchedule = judged.logs[0]?.reading.wording.sources.some(
+  const programRunsJobs = judged.logs[0]?.reading.wording.sources.some(
     ({ kind }) => kind === 'schedule' || kind === 'jobs',
   );
   // The options for which the proposal differs from how the messages are read already.
@@ -91,14 +101,18 @@ const messageQuestion = async (
     proposed?.[change]?.some((shape) => shape.change !== change),
   );
   if (!proposed || newChanges.length === 0) {
-    const isAboutJobs = isKnown ? isSchedule : isWork;
+    // There are no new messages to propose. What remains are other options, such as `--key` or
+    // `--who`, and for jobs `--once-per`.
+    const isAboutJobs = isKnownProgram ? programRunsJobs : isWork;
     return {
-      ...list,
+      ...listing,
       suggestions: isAboutJobs
         ? await repeatOrSettlingSuggestions(files, options, judged)
         : settlingSuggestions(judged, options),
     };
   }
+  // A new `--enter` is suggested with its `--exit` and `--holds`. Otherwise only the new options
+  // are.
   const changes = (newChanges.includes('enter') ? ASKED_CHANGES : newChanges).filter(
     (change) => proposed[change]?.length,
   );
@@ -107,6 +121,7 @@ const messageQuestion = async (
       `message ${proposed[change]?.map((shape) => messages.indexOf(shape) + 1).join(' or ')} ${MEANINGS[change]}`,
   );
   const suggestions: Suggestion[] = [];
+  // There is one set of options for each part of the messages that may name the lock.
   for (const pickedOptions of optionsFor(proposed)) {
     const answer: SuggestedOptions = Object.fromEntries(
       changes.map((change) => [change, pickedOptions[change]]),
@@ -116,8 +131,8 @@ const messageQuestion = async (
     );
   }
   return suggestions.length === 0
-    ? { ...list, suggestions: settlingSuggestions(judged, options) }
-    : { ...list, proposed, suggestions };
+    ? { ...listing, suggestions: settlingSuggestions(judged, options) }
+    : { ...listing, proposed, suggestions };
 };
 
 /**
@@ -131,8 +146,11 @@ export const questionAboutLines = async (
 ): Promise<Question> => {
   const question = await messageQuestion(files, options, judged);
   const suggestions = await withoutGuessedPasses(files, options, question.suggestions);
+  // A command is complete unless it has a placeholder for the period, which the user must fill in.
   const isComplete = suggestions.some(({ answer }) => answer.oncePer !== UNSTATED_PERIOD);
-  if (isComplete || judged.finder.holds > 0 || options.oncePer || namesMessages(options)) {
+  const hasUserChosen = options.oncePer !== undefined || namesMessages(options);
+  // Timing is the last resort: nothing was understood, and the user has named no period or message.
+  if (isComplete || judged.finder.holds > 0 || hasUserChosen) {
     return question;
   }
   return {
@@ -155,7 +173,8 @@ const verifiedSuggestions = async (
   const { conditions, answer } = proposal;
   const judged = await judgeWithAnswer(files, options, answer);
   if (!judged || judged.finder.holds === 0) return [];
-  // Some programs print the time only when a job begins.
+  // Some programs print the time only when a job begins, so their exits cannot be put in order. Try
+  // again with only `--enter` and its condition, which is the first.
   if (judged.disorder?.why === 'untimed-line' && isWork && answer.enter && answer.exit) {
     return await verifiedSuggestions(
       files,
@@ -164,18 +183,20 @@ const verifiedSuggestions = async (
       isWork,
     );
   }
-  const next = isWork
+  const followUps = isWork
     ? await repeatOrSettlingSuggestions(files, withAnswer(options, answer), judged)
     : settlingSuggestions(judged, withAnswer(options, answer));
   const { keys } = judged;
-  const hasSlot =
+  // If `{key}` splits the lines among several locks, and no `--key` overrides it, the user must
+  // confirm that it really is their name.
+  const mustConfirmKey =
     String(answer.enter).includes('{key}') &&
     keys.count > 1 &&
-    !next.some((suggestion) => suggestion.answer.key !== undefined);
+    !followUps.some((suggestion) => suggestion.answer.key !== undefined);
   return combineWithEach(
-    hasSlot
+    mustConfirmKey
       ? { conditions: [...conditions, `{key} (${keys.first[0]}) names the lock or job`], answer }
       : proposal,
-    next,
+    followUps,
   );
 };

@@ -46,10 +46,15 @@ const MOST_VALUES = 50;
 
 const LEVEL =
   /^\W*(?:TRACE|DEBUG|INFO|NOTICE|WARN|WARNING|ERROR|FATAL|CRITICAL|SEVERE|[DWE]|I(?=[,/:\]])|debug|info|warn|INF|WRN|ERR|DBG)\W*$/;
+/** A word of letters, perhaps with punctuation around it. */
 const WORD = /^["(]?\p{L}[\p{L}'-]*[.,:;!")]*$/u;
 /** A separator, a thread, a logger or a place in the code. */
 const IN_HEADER =
   /^[-:|>]+$|\]:$|^[^[]*\]$|^\[|^[\w$]+(?:[.:]+[\w$]+)+:$|^\w+(?:\.\w+){2,}$|\.\w+:\d+|^\w+=/;
+/**
+ * One part of a message: a quoted text, a run of Chinese characters, or anything else between
+ * spaces.
+ */
 const PART = /"[^"\s]{1,200}"[.,:;]?|'[^']{1,200}'[.,:;]?|\p{Script=Han}+|[^\s\p{Script=Han}]+/gu;
 
 /**
@@ -59,19 +64,22 @@ const PART = /"[^"\s]{1,200}"[.,:;]?|'[^']{1,200}'[.,:;]?|\p{Script=Han}+|[^\s\p
  */
 const messageWords = (text: string, time: string | undefined): string[] => {
   const place = time === undefined ? -1 : text.indexOf(time);
-  const isLeading =
+  // The time belongs to the header if it stands near the start, and no prose precedes it. All up to
+  // its end is then cut off.
+  const isTimeInHeader =
     place !== -1 &&
     (place < 40 || place + (time?.length ?? 0) < text.length / 2) &&
     !/[a-z] [a-z]+ /.test(text.slice(0, place));
-  const words = text.slice(isLeading ? place + (time?.length ?? 0) : 0).match(PART) ?? [];
+  const words = text.slice(isTimeInHeader ? place + (time?.length ?? 0) : 0).match(PART) ?? [];
   const isWord = (at: number): boolean =>
     WORD.test(words[at] ?? '') && !LEVEL.test(words[at] ?? '');
   const pair = words.findIndex((word, at) => isWord(at) && isWord(at + 1) && !word.endsWith(':'));
   const hint = words.findIndex((word, at) => isWord(at) && isHint(word));
-  const [found = words.findLastIndex((_, at) => isWord(at))] = [pair, hint]
+  // The earlier of the two, or if there is neither, the last word of the line.
+  const [inMessage = words.findLastIndex((_, at) => isWord(at))] = [pair, hint]
     .filter((at) => at !== -1)
     .toSorted((one, other) => one - other);
-  let first = Math.max(0, found);
+  let first = Math.max(0, inMessage);
   while (
     first > 0 &&
     !IN_HEADER.test(words[first - 1] ?? '') &&
@@ -82,7 +90,10 @@ const messageWords = (text: string, time: string | undefined): string[] => {
   return words.slice(first, first + MOST_PARTS);
 };
 
-/** Whether a word looks like a value, such as a number, a path or a quoted name. */
+/**
+ * Whether a word looks like a value, such as a number, a path or a quoted name. `state=acquired`
+ * does not, since it says what happened.
+ */
 const isVariable = (word: string): boolean =>
   /[\d/@{}]/.test(word) ||
   (/=|^["'[<].*["'\]>][.,:;]?$/.test(word) && !isHint(word.replace(/^\w+=/, '')));
@@ -100,6 +111,7 @@ interface Draft extends Omit<MessageShape, 'parts' | 'count'> {
 const groupKeyOf = (parts: readonly MessagePart[], masked = -1): string =>
   parts.map((part, at) => (typeof part === 'string' && at !== masked ? part : '\n')).join(' ');
 
+/** Adds `count` lines with these parts to a draft. A part that differs becomes a set of values. */
 const merge = (into: Draft, parts: readonly MessagePart[], count: number): void => {
   into.count += count;
   for (const [at, part] of parts.entries()) {
@@ -125,6 +137,8 @@ const mergedAt = (drafts: readonly Draft[], at: number): Draft[] => {
     const others = draft.parts.filter(
       (otherPart, place) => place !== at && typeof otherPart === 'string',
     );
+    // Some other word must say what happened (a hint, such as `started`). Otherwise unrelated
+    // messages would merge.
     const mayVary =
       part !== undefined &&
       (typeof part !== 'string' || !isHint(part)) &&
@@ -141,6 +155,8 @@ const EVENT_FIELD = /(?:^|\.)(?:event|action|op|operation|type|status|state|phas
 
 /** The message of an entry, and the values of fields that name an event. */
 const messagesOf = (record: LogRecord): { readonly text: string; readonly field?: string }[] => {
+  // A record has the entry's own fields, and some that we add (`ADDED`): here the message, and the
+  // name of the field that it came from.
   const text = record[ADDED.text];
   const textField = record[ADDED.textField];
   const events = Object.entries(record).flatMap(([field, value]) =>
@@ -169,6 +185,7 @@ class ShapeCounter {
   hasOverflowed = false;
 
   see(record: LogRecord, { roles }: LogReading): void {
+    // `roles` says which field states what happened, for each program that writes to this log.
     const change = roles
       .map((ownRoles) => lockChangeIn(record, ownRoles))
       .find((found) => found !== undefined);
@@ -186,7 +203,10 @@ class ShapeCounter {
     const parts = words.map((word) => (isVariable(word) ? new Set([word]) : word));
     const hasFixedWord = parts.some((part) => typeof part === 'string' && /\p{L}/u.test(part));
     if (!hasFixedWord) return;
-    const isHeading = record[ADDED.textField] === undefined && headingIn(text, false) !== undefined;
+    // A line such as `==> node-1 <==` separates pasted logs, and is no message.
+    const followsEmptyLine = false;
+    const isHeading =
+      record[ADDED.textField] === undefined && headingIn(text, followsEmptyLine) !== undefined;
     if (isHeading) return;
     const groupKey = `${change} ${groupKeyOf(parts)}`;
     const known = this.drafts.get(groupKey);
@@ -217,6 +237,8 @@ const surveyLog = async (
   counter: ShapeCounter,
 ): Promise<boolean> => {
   const { layout, wording } = reading;
+  // The reader normally skips lines without words about locks. `mayBePlain` lets every line
+  // through.
   const reader = entryReader(
     file,
     { layout, wording, times: new LogTimes(), mayBePlain: /\S/ },
@@ -251,6 +273,7 @@ export const surveyMessages = async (
   let hasUnreadLines = false;
   for (const [log, file] of files.entries()) {
     const reading = readings[log];
+    // Other formats, such as a Jepsen history, have no free-text messages.
     if (reading?.format !== 'records') continue;
     if (await surveyLog(file, reading, counter)) hasUnreadLines = true;
   }

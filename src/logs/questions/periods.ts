@@ -24,7 +24,11 @@ const periodWithin = (gap: Nanos): string =>
  * @param byMinute The result of judging the logs with `--once-per 1m`.
  */
 export const likelyPeriod = (byMinute: RepeatFinder): string => {
-  const gap = byMinute.interval ?? (byMinute.count === 0 ? byMinute.longestGap(2) : undefined);
+  // `interval` is an upper bound for the time between runs of the most frequent job. It is known
+  // only from four starts on. Three starts (two gaps) are enough if no minute had two starts.
+  const hasNoRepeats = byMinute.count === 0;
+  const fewestGaps = 2;
+  const gap = byMinute.interval ?? (hasNoRepeats ? byMinute.longestGap(fewestGaps) : undefined);
   return gap === undefined ? '1m' : periodWithin(gap);
 };
 
@@ -67,26 +71,30 @@ export interface Doubling {
  */
 export const doublingIn = (gaps: readonly Nanos[], workers: number): Doubling | undefined => {
   const sorted = gaps.toSorted((one, other) => one - other);
+  // The first big step in the sorted gaps divides them into short gaps and pauses. Without such a
+  // step, all gaps count as short.
   const pause = sorted.find(
     (gap, at) => at > 0 && gap > SECOND && gap >= PAUSE_FACTOR * (sorted[at - 1] ?? 0),
   );
   const isShort = (gap: Nanos | undefined): gap is Nanos =>
     gap !== undefined && gap < (pause ?? Number.POSITIVE_INFINITY);
   const longestShortGap = sorted.findLast(isShort);
-  // Duplicates make at most one start for each worker, so a longer series of short gaps is the
-  // job's normal pace.
+  // Three workers that each start one scheduled run make only two short gaps in a row. So three in
+  // a row are the job's normal pace, unless the first is a second or less.
+  const paceLength = Math.max(2, workers);
   const hasPace = gaps.some(
     (gap, at) =>
-      gap > SECOND &&
-      gaps.slice(at, at + Math.max(2, workers)).filter(isShort).length >= Math.max(2, workers),
+      gap > SECOND && gaps.slice(at, at + paceLength).filter(isShort).length >= paceLength,
   );
   if (longestShortGap === undefined || hasPace) return undefined;
   if (pause !== undefined) {
+    // One period consists of the duplicates and the pause after them.
     return { periods: [periodWithin(pause + longestShortGap)], hasRhythm: true };
   }
-  // Two starts may lie on either side of a full minute.
-  return longestShortGap < MINUTE &&
-    (longestShortGap <= SECOND || gaps.length < Math.max(2, workers))
-    ? { periods: ['1m', '1h'], hasRhythm: false }
-    : undefined;
+  // Without a pause, the logs show at most one scheduled run. Its starts must be nearly
+  // simultaneous, or close together and no more than the workers.
+  const isOneBurst =
+    longestShortGap < MINUTE && (longestShortGap <= SECOND || gaps.length < paceLength);
+  // Two starts may lie on either side of a full minute, so an hour is tried too.
+  return isOneBurst ? { periods: ['1m', '1h'], hasRhythm: false } : undefined;
 };

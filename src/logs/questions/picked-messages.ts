@@ -6,7 +6,8 @@
  *
  * A message is given as a shape: a list of parts, each either a fixed word or the set of values
  * seen there. For example, `Job 17 started` and `Job 18 started` may become
- * `--enter 'Job {key} started'`.
+ * `--enter 'Job {key} started'`. A change is one of the three meanings `enter`, `exit` and `holds`.
+ * A shape has a `change` only if its lines are already understood.
  */
 import { ASKED_CHANGES, type AskedChange, type AskedRoles } from '../reading/asked-roles.ts';
 import { escapePattern, isTemplate, slotValue, templatePattern } from '../wording/template.ts';
@@ -20,6 +21,7 @@ export type Picks = Partial<Readonly<Record<AskedChange, readonly MessageShape[]
 export const hintsOf = ({ parts }: MessageShape): Hints =>
   hintsIn(parts.filter((part) => typeof part === 'string').join(' '));
 
+/** The values of a variable part, without quotes and punctuation. A fixed word has none. */
 const valuesOf = (part: MessagePart): string[] =>
   typeof part === 'string' ? [] : [...part].map(slotValue);
 
@@ -37,6 +39,7 @@ export const optionOf = (
   const text = parts
     .map((part, at) => (typeof part === 'string' ? part : (slots.get(at) ?? '{*}')))
     .join(' ');
+  // A message that is the whole value of a field is written as `event=acquired`.
   if (field !== undefined && /^[\w .:-]+$/.test(text)) return `${field}=${text}`;
   const short = text
     .replaceAll(/\{\*\}(?: \{\*\})+/g, '{*}')
@@ -76,6 +79,7 @@ const allValues = (shapes: readonly MessageShape[]): Set<string> =>
  * has values that recur in the other picked messages. Messages about leadership have none.
  */
 const possibleNames = (picks: Picks): Set<string>[] => {
+  // `first` is normally the `enter` message, and `others` are those picked for the other options.
   const [first] = ASKED_CHANGES.flatMap((change) => picks[change] ?? []);
   const others = ASKED_CHANGES.flatMap((change) =>
     picks[change]?.includes(first as MessageShape) ? [] : (picks[change] ?? []),
@@ -106,6 +110,8 @@ const optionsWith = (picks: Picks, names: ReadonlySet<string> = new Set()): Aske
         ASKED_CHANGES.flatMap((other) => (other === change ? [] : (picks[other] ?? []))),
       );
       const options = (picks[change] ?? []).map((shape) => {
+        // A part becomes `{who}` only if its values recur in the other picked messages. The index
+        // -1 stands for no part.
         const who = partsWith(shape, others).find((at) => isWorkerAt(shape, at));
         const key = partsWith(shape, names).find((at) => !isWorkerAt(shape, at));
         return optionOf(
@@ -122,7 +128,7 @@ const optionsWith = (picks: Picks, names: ReadonlySet<string> = new Set()): Aske
 
 /**
  * One set of options for each part that may name the lock, such as the ID of a job and its class.
- * The narrowest comes first.
+ * There are at most two, and the part with more recurring values (the ID) comes first.
  */
 export const optionsFor = (picks: Picks): readonly [AskedRoles, ...AskedRoles[]] => {
   const [first, second] = possibleNames(picks);
@@ -131,6 +137,9 @@ export const optionsFor = (picks: Picks): readonly [AskedRoles, ...AskedRoles[]]
     : [optionsWith(picks, first)];
 };
 
+/**
+ * Messages about a service, such as `server started`, rank last: every instance logs them at once.
+ */
 const TOPIC_SCORES = { lock: 4, work: 2, none: 0, service: -4 };
 
 /**
@@ -140,12 +149,10 @@ const TOPIC_SCORES = { lock: 4, work: 2, none: 0, service: -4 };
 export const byRelevance = (shapes: readonly MessageShape[]): MessageShape[] => {
   const relevance = (shape: MessageShape): number => {
     const { topic = 'none', meaning } = hintsOf(shape);
-    return (
-      (shape.change ? 8 : 0) +
-      TOPIC_SCORES[topic] +
-      (meaning ? 3 : 0) +
-      (meaning === 'enter' ? 0.5 : 0)
-    );
+    const understoodBonus = shape.change ? 8 : 0;
+    const meaningBonus = meaning ? 3 : 0;
+    const enterTieBreak = meaning === 'enter' ? 0.5 : 0;
+    return understoodBonus + TOPIC_SCORES[topic] + meaningBonus + enterTieBreak;
   };
   return shapes
     .map((shape) => ({ shape, rank: relevance(shape) }))
@@ -153,7 +160,10 @@ export const byRelevance = (shapes: readonly MessageShape[]): MessageShape[] => 
     .map(({ shape }) => shape);
 };
 
-/** A score for how well two messages fit as the beginning and the end of the same work. */
+/**
+ * A score for how well two messages fit as the beginning and the end of the same work. They score
+ * for a common topic, common words, a common value, and being equally frequent.
+ */
 const affinity = (enter: MessageShape, other: MessageShape): number => {
   const enterHints = hintsOf(enter);
   const otherHints = hintsOf(other);
@@ -175,6 +185,8 @@ const LEAST_AFFINITY = 1.5;
  * Undefined if no message suggests that a lock was taken or is held.
  */
 export const proposedPicks = (shapes: readonly MessageShape[]): Picks | undefined => {
+  // `inside` (still at work, as in a renewal) has no option of its own, so the words decide there
+  // too.
   const meaning = (shape: MessageShape) =>
     shape.change === 'inside' || !shape.change ? hintsOf(shape).meaning : shape.change;
   // A message is unusable if it also matches its own negation: `Job {*} started` would match
@@ -199,6 +211,7 @@ export const proposedPicks = (shapes: readonly MessageShape[]): Picks | undefine
         meaning(shape) === change && hintsOf(shape).topic !== 'service' && isDistinct(shape),
     );
   const [enters = [], exits = [], holds = []] = ASKED_CHANGES.map(withMeaning);
+  // The messages that go with an `enter`: all that are already understood, and the best new one.
   const partnersOf = (enter: MessageShape, all: readonly MessageShape[]): MessageShape[] => {
     const alreadyRead = all.filter(({ change }) => change === 'exit' || change === 'holds');
     const others = all.filter(
@@ -209,6 +222,8 @@ export const proposedPicks = (shapes: readonly MessageShape[]): Picks | undefine
       ...others.toSorted((one, other) => affinity(enter, other) - affinity(enter, one)).slice(0, 1),
     ];
   };
+  // An `enter` that is already understood always wins. Otherwise its topic and its best exit
+  // decide.
   const score = (enter: MessageShape): number =>
     (enter.change ? 20 : 0) +
     TOPIC_SCORES[hintsOf(enter).topic ?? 'none'] +

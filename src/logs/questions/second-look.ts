@@ -5,7 +5,8 @@
  * something, the pass becomes an open question, with a command for each possible answer.
  *
  * A source is a program whose messages are known, such as Sidekiq. A repeat is a job that ran twice
- * in one period. `ADDED.key` stands for the name in the message itself, such as a job's ID.
+ * in one period. A suggestion has conditions for the user to confirm, and an answer: the options to
+ * add.
  */
 import { EVER } from '../../model/period.ts';
 import type { LogFile } from '../files/log-files.ts';
@@ -16,6 +17,12 @@ import { KNOWN_SOURCES } from '../sources/known-sources.ts';
 import { hasEvents, type LogSource } from '../sources/log-source.ts';
 import { judgeWithAnswer, ONE_LOCK, type Suggestion } from './answers.ts';
 import { combineWithEach, tryPeriods } from './suggest-options.ts';
+
+/**
+ * The answer that confirms the present reading: each name in a message, such as an ID, is a job of
+ * its own. With an explicit `--key`, the question is not asked again.
+ */
+const KEEP_JUDGING_BY_ID = { key: ADDED.key };
 
 interface SecondLook {
   /** What the logs leave open. If it is set, it prevents a pass. */
@@ -35,13 +42,14 @@ const jobRunAgain = async (
   if (options.key !== undefined || options.oncePer) return undefined;
   const answer = { oncePer: '1d' };
   const [repeat] = (await judgeWithAnswer(files, options, answer))?.repeats?.repeats ?? [];
+  // `retaken` also finds a job that ran again on another day, which `--once-per 1d` would not show.
   const job = repeat?.key ?? judged.finder.retaken;
   if (job === undefined) return undefined;
   return {
     openQuestion: `No two runs overlapped, but job ${job} ran again, and no line says that it had failed.`,
     suggestions: [
       ...(repeat ? [{ conditions: ['a job may run again only after a failure'], answer }] : []),
-      { conditions: ['this job may run again'], answer: { key: ADDED.key } },
+      { conditions: ['this job may run again'], answer: KEEP_JUDGING_BY_ID },
     ],
   };
 };
@@ -50,7 +58,7 @@ const jobRunAgain = async (
  * Looks for repeats in the lines of a scheduler that was not judged, because another program in the
  * logs was. A worker without the lock may do the scheduled work all the same.
  */
-const guardedRepeats = async (
+const repeatsOfUnjudgedSchedulers = async (
   files: readonly LogFile[],
   options: JudgeLogsOptions,
   judged: JudgedLogs,
@@ -70,13 +78,20 @@ const repeatsOfScheduler = async (
   judged: JudgedLogs,
   source: string,
 ): Promise<SecondLook | undefined> => {
+  // `tryPeriods` judges the logs with a guessed `--once-per`. It gives nothing if the user has
+  // stated a period, which is then used.
   const periods = await tryPeriods(files, { ...options, source });
   const repeats = (periods?.judged ?? (await judgeWithAnswer(files, options, { source })))?.repeats;
   // If a lock was judged, only a repeat by another worker speaks against it. If jobs were judged,
   // the verdict says nothing about the scheduler, and any second start counts.
-  const isGuarded = judged.logs[0]?.reading.wording.sources.every(({ kind }) => kind !== 'jobs');
-  const repeat = possibleRepeats(repeats).find((found) => !isGuarded || isByTwoWorkers(found));
-  const job = repeat?.key ?? (isGuarded || !periods ? undefined : repeats?.tightest?.key);
+  const wasLockJudged = judged.logs[0]?.reading.wording.sources.every(
+    ({ kind }) => kind !== 'jobs',
+  );
+  const repeat = possibleRepeats(repeats).find((found) => !wasLockJudged || isByTwoWorkers(found));
+  // With a guessed period, even starts in different periods may be too many. `tightest` is the job
+  // whose starts are closest.
+  const anySecondStartCounts = !wasLockJudged && periods !== undefined;
+  const job = repeat?.key ?? (anySecondStartCounts ? repeats?.tightest?.key : undefined);
   if (job === undefined) return undefined;
   return {
     openQuestion: `Nothing else was found, but ${source} began ${job} more than once, and may have done so too often.`,
@@ -108,13 +123,11 @@ export const sentTwice = async (
   const periods = await tryPeriods(files, { ...options, key: group });
   const repeats = (periods?.judged ?? (await judgeWithAnswer(files, options, { key: group })))
     ?.repeats;
-  if (
-    !repeats?.tightest ||
-    repeats.period === EVER ||
-    (!periods && repeats.count === 0 && !repeats.close)
-  ) {
-    return { suggestions: [] };
-  }
+  // No group began twice, or each job is due only once ever, so that there is no schedule to ask
+  // about.
+  if (!repeats?.tightest || repeats.period === EVER) return { suggestions: [] };
+  const fitsStatedPeriod = !periods && repeats.count === 0 && !repeats.close;
+  if (fitsStatedPeriod) return { suggestions: [] };
   return {
     openQuestion: `No ID ran twice, but ${repeats.tightest.key} ran under several IDs. The log does not say whether it may.`,
     suggestions: [
@@ -123,7 +136,7 @@ export const sentTwice = async (
         periods?.suggestions ?? [],
       ),
       ...(periods
-        ? [{ conditions: ['each ID is a job of its own'], answer: { key: ADDED.key } }]
+        ? [{ conditions: ['each ID is a job of its own'], answer: KEEP_JUDGING_BY_ID }]
         : []),
     ],
   };
@@ -139,8 +152,9 @@ const asOneLock = async (
   options: JudgeLogsOptions,
   judged: JudgedLogs,
 ): Promise<SecondLook> => {
+  const wasNoNameReused = !judged.finder.wasShared && !judged.repeats?.tightest;
   const asOne =
-    options.key && !judged.finder.wasShared && !judged.repeats?.tightest
+    options.key && wasNoNameReused
       ? await judgeWithAnswer(files, options, ONE_LOCK.answer)
       : undefined;
   if (asOne?.repeats?.count) {
@@ -152,8 +166,9 @@ const asOneLock = async (
   if (!asOne?.finder.overlapCount) return { suggestions: [] };
   const openQuestion =
     'With this --key, no two workers had the same lock. So the logs show no violation, and do not show that the lock keeps workers apart.';
+  const mayBeJobs = options.enter !== undefined || options.oncePer !== undefined;
   return {
-    ...(options.enter === undefined && !options.oncePer && { openQuestion }),
+    ...(!mayBeJobs && { openQuestion }),
     suggestions: [ONE_LOCK],
   };
 };
@@ -164,11 +179,14 @@ export const secondLook = async (
   options: JudgeLogsOptions,
   judged: JudgedLogs,
 ): Promise<SecondLook> => {
-  const guarded = await guardedRepeats(files, options, judged);
-  if (guarded) return guarded;
+  const ofScheduler = await repeatsOfUnjudgedSchedulers(files, options, judged);
+  if (ofScheduler) return ofScheduler;
   const source = judged.logs[0]?.reading.wording.sources.find(hasEvents);
   if (!source) return await asOneLock(files, options, judged);
+  // An election has no jobs that could run twice.
   if (source.kind === 'leader') return { suggestions: [] };
+  // A source that `logsResults`, such as Celery, logs only that a job has succeeded. A second
+  // success was looked for already, and overlaps cannot be seen.
   const again =
     source.kind === 'jobs' && !source.logsResults
       ? await jobRunAgain(files, options, judged)
@@ -196,7 +214,7 @@ const overlapInGroup = async (
     openQuestion: `No job ran twice at once, but different jobs of ${overlap.holds[0]?.key} seem to have overlapped. The log does not say whether they may.`,
     suggestions: [
       { conditions: [`only one job of a ${group} may run at a time`], answer: { key: group } },
-      { conditions: ['they may'], answer: { key: ADDED.key } },
+      { conditions: ['they may'], answer: KEEP_JUDGING_BY_ID },
     ],
   };
 };
@@ -211,7 +229,9 @@ const uncheckedSchedule = async (
   const job = periods?.judged.repeats?.tightest?.key;
   if (!periods || job === undefined) return { suggestions: [] };
   const openQuestion = `No two runs overlapped, but ${job} began more than once, and these logs were not compared with its schedule.`;
-  const isHandedOn = possibleRepeats(periods.judged.repeats).some(isByTwoWorkers);
-  const isOpen = source.kind === 'schedule' || (source.guardsSchedule && isHandedOn);
+  const isRepeatedByAnother = possibleRepeats(periods.judged.repeats).some(isByTwoWorkers);
+  // A scheduler never passes without its period. A lock for scheduled jobs, such as ShedLock, does,
+  // unless a second worker seems to have repeated a job.
+  const isOpen = source.kind === 'schedule' || (source.guardsSchedule && isRepeatedByAnother);
   return { ...(isOpen && { openQuestion }), suggestions: periods.suggestions };
 };

@@ -4,7 +4,8 @@
  * they are true. For example: if all times come from one machine, add `--clock-error 0ms`.
  *
  * A hold is a worker's time in the critical section. An overlap is two holds of one lock at once,
- * and a repeat is a job that ran twice in one period.
+ * and a repeat is a job that ran twice in one period. In judged logs, `finder` has the holds and
+ * overlaps, and `repeats` is present only if repeats were looked for.
  */
 import { EVER } from '../../model/period.ts';
 import type { LogFile } from '../files/log-files.ts';
@@ -33,9 +34,11 @@ export const tryPeriods = async (
   files: readonly LogFile[],
   options: JudgeLogsOptions,
 ): Promise<PeriodTrial | undefined> => {
+  // A first reading with an arbitrary period measures the gaps between starts.
   const byMinute = options.oncePer
     ? undefined
     : await judgeWithAnswer(files, options, { oncePer: '1m' });
+  // `EVER` replaces the period for a queue whose jobs may each succeed only once.
   if (!byMinute?.repeats || byMinute.repeats.period === EVER) return undefined;
   const period = likelyPeriod(byMinute.repeats);
   const judged =
@@ -63,6 +66,7 @@ export const tryPeriods = async (
 /** A long hexadecimal name, which is more likely the token of one hold than the name of a lock. */
 const TOKEN = /^[\da-f-]{16,}$/i;
 
+/** An empty `--who` makes each `enter` line a worker of its own. */
 const EACH_ENTER_IS_A_RUN: Suggestion = {
   conditions: ['each entry is by another worker or thread, and none takes the lock twice'],
   answer: { who: '' },
@@ -99,7 +103,8 @@ const mayBeHandover = ([earlier, later]: readonly LoggedHold[]): boolean => {
 /** Whether the lines seem not to tell the workers apart, so that several runs share one name. */
 const lacksWorkerNames = ({ finder, workers, logs }: JudgedLogs): boolean => {
   const enteredTwice = finder.doubts.some(({ kind }) => kind === 'twice');
-  // A lock may be reentrant, and a job is not.
+  // Entering twice is normal for a reentrant lock, but not for a job. Lines are taken for jobs if
+  // the user gave `--enter`, or if a known job queue wrote them.
   const isJob = logs.some(
     ({ reading: { wording } }) =>
       wording.asked.enter ?? wording.sources.some(({ kind }) => kind === 'jobs'),
@@ -118,11 +123,16 @@ export const settlingSuggestions = (
   options: JudgeLogsOptions,
 ): Suggestion[] => {
   const { finder, workers, keys, logs, disorder, repeats } = judged;
+  // No option helps if the lines cannot be put in order.
   if (disorder) return [];
-  const key = possibleKeyOf(judged);
-  if (key) return oneOrSeveralLocks(key.values, { key: key.field });
+  // The logs were read as one lock, but a field may name several, which would explain the findings.
+  const possibleKey = possibleKeyOf(judged);
+  if (possibleKey) return oneOrSeveralLocks(possibleKey.values, { key: possibleKey.field });
+  // Logs with identical lines were taken for copies of one worker's log.
   if (hasOnlyCopies(judged) && options.who === undefined) return [EACH_LOG_IS_A_WORKER];
   if (lacksWorkerNames(judged) && options.who === undefined) return [EACH_ENTER_IS_A_RUN];
+  // The field that was taken for the lock's name. It is beyond doubt in the logs of a known
+  // program, for which `plainLocks` is set.
   const [keyField] = logs.flatMap(({ reading }) =>
     reading.wording.plainLocks ? [] : reading.roles.flatMap((roles) => roles.key ?? []),
   );
@@ -134,8 +144,11 @@ export const settlingSuggestions = (
     keys.count > 1 &&
     options.key === undefined;
   if (noLockWasShared && keyField !== undefined) {
-    return oneOrSeveralLocks(keys.first, keyField === ADDED.asked.key ? {} : { key: keyField });
+    // A `{key}` in the user's own `--enter` keeps the locks apart without a further option.
+    const isNamedByUser = keyField === ADDED.asked.key;
+    return oneOrSeveralLocks(keys.first, isNamedByUser ? {} : { key: keyField });
   }
+  // A `close` doubt is an overlap that is shorter than clocks may differ.
   const isTooCloseToCall = finder.doubts.some(
     ({ kind, holds }) => kind === 'close' && !mayBeHandover(holds),
   );
@@ -168,16 +181,18 @@ export const repeatOrSettlingSuggestions = async (
   const { holds, exits, overlapCount } = judged.finder;
   const settling = settlingSuggestions(judged, options);
   const periods = holds > 0 && overlapCount === 0 ? await tryPeriods(files, options) : undefined;
-  if (!periods || (exits > 0 && (!periods.matters || possibleKeyOf(judged) !== undefined))) {
-    return settling;
-  }
+  if (!periods) return settling;
+  // With exits, overlaps can be judged without a period. A period is then suggested only if some
+  // job began twice, and no doubt about the jobs' names has to be settled first.
+  if (exits > 0 && (!periods.matters || possibleKeyOf(judged) !== undefined)) return settling;
   const keyChoices =
     possibleKeyOf(periods.judged) === undefined ? [] : settlingSuggestions(periods.judged, options);
   const repeats = periods.suggestions.flatMap((suggestion) =>
     combineWithEach(suggestion, keyChoices),
   );
   if (exits === 0) return repeats;
-  // A command that passes must not stand before one that finds the repeat.
+  // A command that passes must not stand before one that finds the repeat. So the settling
+  // suggestions come first only if the first of them finds an overlap.
   const overlaps =
     settling[0] && (await judgeWithAnswer(files, options, settling[0].answer))?.finder.overlapCount;
   return overlaps
@@ -200,12 +215,13 @@ export const withoutGuessedPasses = async (
   const suggestions = new Set<Suggestion>();
   for (const suggestion of all) {
     const { answer } = suggestion;
-    const isGuess =
+    // A guessed period without other options is already known to show a repeat.
+    const mayHideRepeat =
       answer.oncePer !== undefined &&
       answer.oncePer !== UNSTATED_PERIOD &&
       Object.keys(answer).length > 1;
     const showsNoRepeat =
-      isGuess && !(await judgeWithAnswer(files, options, answer))?.repeats?.count;
+      mayHideRepeat && !(await judgeWithAnswer(files, options, answer))?.repeats?.count;
     const unstated = JSON.stringify({ ...answer, oncePer: UNSTATED_PERIOD });
     const shown = showsNoRepeat
       ? all.find((other) => JSON.stringify(other.answer) === unstated)

@@ -4,7 +4,10 @@
  * only the holder logs. `--who` and `--key` say where the names of the worker and the lock are.
  *
  * "Asked" means given by these options. What they find in a log entry is written into its record (a
- * flat map of the entry's fields), under the names in `ADDED.asked`.
+ * flat map of the entry's fields), under the names in `ADDED.asked`. The other `ADDED` fields hold
+ * what was understood without options. A change is what happened to the lock, such as `enter`.
+ *
+ * A template is a message with slots, such as `BEGIN job {key}`.
  */
 import { UsageError } from '../../model/errors.ts';
 import { asSeen } from '../formats/line-reader.ts';
@@ -69,6 +72,7 @@ export class AskedLines {
   readonly #conditions: readonly Condition[];
   /** Whether the lock's name comes from a `{key}` in some message, and not from `--key`. */
   readonly #hasKeySlot: boolean;
+  /** For each of `--who` and `--key` that is given, a function that finds that name in an entry. */
   readonly #nameFinders: readonly (readonly [
     'who' | 'key',
     (record: LogRecord, text: string) => string | undefined,
@@ -77,6 +81,8 @@ export class AskedLines {
   /** @throws UsageError for a pattern that cannot be read */
   constructor(asked: AskedRoles) {
     this.#asked = asked;
+    // `asSeen` removes colour codes and invisible characters, as is done for the lines of the log.
+    // Text that was pasted from a log may have them.
     this.#conditions = ASKED_CHANGES.flatMap((change) =>
       [asked[change] ?? []].flat().map((typed) => conditionOf(change, asSeen(typed))),
     );
@@ -92,6 +98,8 @@ export class AskedLines {
   /** Finds the part of a message that one of the patterns matches. */
   readonly spanIn: FindStatement = (message) => {
     for (const { option, pattern } of this.#conditions) {
+      // `matchOf` is `pattern.exec`, but names the option in the error if the pattern takes too
+      // long.
       const match = matchOf(option, pattern, message);
       if (match) return { from: match.index, to: match.index + match[0].length };
     }
@@ -111,11 +119,11 @@ export class AskedLines {
       found?.condition.change ??
       (this.#conditions.length > 0 ? this.#unaskedChange(record) : undefined);
     if (change !== undefined) record[ADDED.asked.change] = change;
-    if (found) noteGroups(found, record);
-    // One message may name the lock in a slot, while another names it in a sentence that is
-    // understood without options.
-    const ownKey = this.#hasKeySlot ? record[ADDED.key] : undefined;
-    if (ownKey !== undefined) record[ADDED.asked.key] ??= ownKey;
+    if (found) copyGroupsInto(record, found);
+    // With `--enter 'BEGIN {key}'` alone, the exit `released lock orders` matches no slot. The name
+    // that was understood without options is then used, so that both lines are about one lock.
+    const builtInKey = this.#hasKeySlot ? record[ADDED.key] : undefined;
+    if (builtInKey !== undefined) record[ADDED.asked.key] ??= builtInKey;
     for (const [name, find] of this.#nameFinders) {
       const value = find(record, text);
       if (value !== undefined) record[ADDED.asked[name]] = value;
@@ -131,12 +139,9 @@ export class AskedLines {
     let best: Match | undefined;
     for (const condition of this.#conditions) {
       const found = matchIn(condition, record, text);
-      if (
-        !found ||
-        (best && (best.condition.change === condition.change || strictlyContains(best, found)))
-      ) {
-        continue;
-      }
+      if (!found) continue;
+      if (best?.condition.change === condition.change) continue;
+      if (best && strictlyContains(best, found)) continue;
       if (best && !strictlyContains(found, best)) {
         throw new UsageError(
           `${place()} fits both ${best.condition.option} and ${condition.option}`,
@@ -156,19 +161,22 @@ export class AskedLines {
    */
   #unaskedChange(record: LogRecord): string | undefined {
     const { enter, exit } = this.#asked;
-    if (enter !== undefined && exit !== undefined && record[ADDED.source] === undefined) {
-      return undefined;
-    }
-    const change =
-      record[ADDED.change] ??
-      (record[ADDED.source] === undefined ? changeInFields(record) : undefined);
-    return change !== undefined && this.#asked[change as AskedChange] === undefined
-      ? change
-      : undefined;
+    const isFromKnownProgram = record[ADDED.source] !== undefined;
+    // With both `--enter` and `--exit`, the user has named all lines that count. Only a known
+    // program, such as Patroni, can add others, such as `I am the leader`.
+    if (enter !== undefined && exit !== undefined && !isFromKnownProgram) return undefined;
+    const changeInMessage = record[ADDED.change];
+    const change = changeInMessage ?? (isFromKnownProgram ? undefined : changeInFields(record));
+    const isReplacedByOption = this.#asked[change as AskedChange] !== undefined;
+    return isReplacedByOption ? undefined : change;
   }
 }
 
-const noteGroups = ({ condition, groups }: Match, record: LogRecord): void => {
+/**
+ * Writes the worker, the lock and the time that a pattern captured into the record. A slot's value
+ * loses its quotes and trailing punctuation.
+ */
+const copyGroupsInto = (record: LogRecord, { condition, groups }: Match): void => {
   for (const name of GROUP_NAMES) {
     const value = groups[name];
     if (value !== undefined) {
@@ -179,6 +187,8 @@ const noteGroups = ({ condition, groups }: Match, record: LogRecord): void => {
 
 /**
  * The first change that one of the log's own fields states clearly, as `event=lock.acquired` does.
+ * A vague value, such as `got request`, does not count. A name with a space is that of a field that
+ * we added.
  */
 const changeInFields = (record: LogRecord): string | undefined =>
   Object.entries(record)
@@ -195,6 +205,7 @@ const strictlyContains = (outer: Span, inner: Span): boolean =>
 const comparable = (value: string): string => value.toLowerCase().replaceAll(/\s+/g, ' ').trim();
 
 const conditionOf = (change: AskedChange, typed: string): Condition => {
+  // `name` is set only for the form `event=acquired`.
   const [, name, value = ''] = (isTemplate(typed) ? null : /^([\w.@-]+)=(.*)$/.exec(typed)) ?? [];
   const pattern = patternOf(change, typed);
   return {
@@ -224,11 +235,14 @@ const matchIn = (condition: Condition, record: LogRecord, text: string): Match |
       : undefined;
   }
   const message = record[ADDED.text] ?? text;
+  // The message is the decoded part of the entry, such as the value of `msg` in a line of JSON.
   const [first, second] = condition.isTemplate ? [message, text] : [text, message];
   const match =
     matchOf(option, pattern, first) ?? (second === first ? null : matchOf(option, pattern, second));
   if (!match) return undefined;
-  const from = match.index + (match.input === text ? 0 : Math.max(0, text.indexOf(message)));
+  // Positions count from the start of the whole entry, so that all matches can be compared.
+  const offset = match.input === text ? 0 : Math.max(0, text.indexOf(message));
+  const from = offset + match.index;
   return { condition, groups: match.groups ?? {}, from, to: from + match[0].length };
 };
 
@@ -252,6 +266,7 @@ const fieldOrPattern = (
     const match =
       matchOf(label, pattern, text) ??
       (text.includes('""') ? matchOf(label, pattern, text.replaceAll('""', '"')) : null);
+    // The group named `who` or `key`, or else the first group, or else the whole match.
     const value = match?.groups?.[option] ?? match?.[1] ?? match?.[0];
     return value !== undefined && isTemplate(typed) ? slotValue(value) : value;
   };
@@ -267,6 +282,10 @@ const fieldIn = (record: LogRecord, name: string): string | undefined => {
   return found === undefined ? undefined : record[found];
 };
 
+/**
+ * Compiles a template, or a regular expression with or without slashes. Case and the number of
+ * spaces are ignored.
+ */
 const patternOf = (option: string, typed: string): RegExp => {
   try {
     return isTemplate(typed)

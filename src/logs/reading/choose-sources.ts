@@ -6,12 +6,15 @@
  * The user's `--source` or `--enter` decides if given. Otherwise the application's own messages
  * about a lock come first, then sources of locks and leaders, and last those of jobs.
  */
-import { ADDED } from '../formats/log-record.ts';
+import { ADDED, type LogRecord } from '../formats/log-record.ts';
 import { hasEvents, type LogSource } from '../sources/log-source.ts';
 import type { Wording } from './entries.ts';
 import { changeField, explicitChanges } from './roles.ts';
 import { type SampledLog, wordingOf } from './sampling.ts';
 
+/**
+ * What gives messages their meaning: the user's options (`asked`) and the sources that are judged.
+ */
 export interface ChosenWording extends Wording {
   /** The names of the sources that were recognised, and are not judged. */
   readonly passedOver: readonly string[];
@@ -22,11 +25,16 @@ export interface ChosenWording extends Wording {
  * released. Beside a source that elects a leader, lines about leadership do not count.
  */
 const hasOwnLockMessages = (logs: readonly SampledLog[], hasLeader: boolean): boolean => {
+  const isOwnAndClearlyAboutLock = (record: LogRecord): boolean =>
+    record[ADDED.source] === undefined && wordingOf(record) === 'explicit';
+  const isAboutLeadership = (record: LogRecord): boolean => record[ADDED.leading] !== undefined;
+  // It does not matter here which log an entry comes from.
   const samples = logs
     .flatMap(({ records }) => records)
-    .filter((record) => record[ADDED.source] === undefined && wordingOf(record) === 'explicit')
-    .filter((record) => !hasLeader || record[ADDED.leading] === undefined)
+    .filter(isOwnAndClearlyAboutLock)
+    .filter((record) => !hasLeader || !isAboutLeadership(record))
     .map((record) => ({ log: 0, record }));
+  // What these entries say in the field that tells an acquire (`enter`) from a release (`exit`).
   const changes = explicitChanges(samples, changeField(samples) ?? '');
   return changes.includes('enter') && changes.includes('exit');
 };
@@ -41,7 +49,7 @@ const preferred = (recognised: readonly LogSource[]): readonly LogSource[] => {
 };
 
 /**
- * @param logs The samples, taken with all sources of the wording.
+ * @param logs The first entries (`records`) of each log, read with all of these `sources`.
  * @param isForced Whether the user has named the source with `--source`.
  */
 export const chooseSources = (
@@ -52,35 +60,40 @@ export const chooseSources = (
   const recognised = sources.filter(({ name }) => logs.some((log) => log.sources.has(name)));
   // A source counts only if one of its lines shows a holder, since a line such as
   // `entering standby mode` may be any program's.
-  const holding = recognised.filter(({ name }) =>
+  const withHolder = recognised.filter(({ name }) =>
     logs.some((log) => log.sources.get(name)?.hasHolds),
   );
-  // A source that logs only the deliveries and results of jobs counts even without a result.
-  // Otherwise its deliveries would be proposed to the user as runs.
+  // Failing that, a queue such as Celery counts, which logs only when a job is delivered and when
+  // it has succeeded. Otherwise, if no job has succeeded, its deliveries would be proposed to the
+  // user as runs.
   const candidates =
-    holding.length > 0 ? holding : recognised.filter(({ logsResults }) => logsResults);
-  const isAsked = ({ name }: LogSource): boolean =>
+    withHolder.length > 0 ? withHolder : recognised.filter(({ logsResults }) => logsResults);
+  const matchesUserPattern = ({ name }: LogSource): boolean =>
     logs.some((log) => log.sources.get(name)?.isAsked);
   const choose = (): readonly LogSource[] => {
     if (isForced) return candidates;
-    if (asked.enter !== undefined) return candidates.filter(isAsked);
+    if (asked.enter !== undefined) return candidates.filter(matchesUserPattern);
     const hasLeader = candidates.some(({ kind }) => kind === 'leader');
-    // Only the sources that the user has described have no origin.
+    // If the application has its own lock messages, all built-in sources are dropped. Those that
+    // the user has described, which have no `origin`, belong to the application and stay.
     return hasOwnLockMessages(logs, hasLeader)
       ? candidates.filter(({ origin }) => !origin)
       : preferred(candidates);
   };
   const chosen = choose();
   const names = chosen.map(({ name }) => name);
-  const locks = logs.flatMap(({ records }) =>
+  const locksOfChosen = logs.flatMap(({ records }) =>
     records.flatMap((record) =>
       names.includes(record[ADDED.source] ?? '') ? (record[ADDED.key] ?? []) : [],
     ),
   );
   return {
     asked,
+    // A source without lock events, such as Redisson, stays for the advice that it gives the user.
     sources: recognised.filter((source) => chosen.includes(source) || !hasEvents(source)),
-    ...((chosen.length > 0 || isForced) && { plainLocks: [...new Set(locks)] }),
+    // Beside a source, ordinary lines such as `released lock orders` count only for that source's
+    // locks.
+    ...((chosen.length > 0 || isForced) && { plainLocks: [...new Set(locksOfChosen)] }),
     passedOver:
       asked.enter === undefined
         ? candidates.flatMap(({ name }) => (names.includes(name) ? [] : name))

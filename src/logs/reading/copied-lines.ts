@@ -21,6 +21,7 @@ const SMALLEST_COMMON_SHARE = 0.9;
 export const withoutCopies = <Log extends Records>(
   logs: readonly Log[],
 ): readonly Log[] | undefined => {
+  // A copy of an entry differs only in the field that names its file, so that is left out.
   const texts = logs.map(({ records }) =>
     records.map(({ [ADDED.file]: _, ...record }) => JSON.stringify(record)),
   );
@@ -46,10 +47,10 @@ export const withoutCopies = <Log extends Records>(
  */
 const isContainedIn = (lines: readonly string[], otherLines: ReadonlySet<string>): boolean => {
   const common = lines.filter((text) => otherLines.has(text)).length;
-  const until = lines.findLastIndex((text) => otherLines.has(text)) + 1;
+  const comparable = lines.findLastIndex((text) => otherLines.has(text)) + 1;
   return (
     common > 0 &&
     (common === lines.length ||
-      (common >= FEWEST_COMMON_LINES && common >= SMALLEST_COMMON_SHARE * until))
+      (common >= FEWEST_COMMON_LINES && common >= SMALLEST_COMMON_SHARE * comparable))
   );
 };

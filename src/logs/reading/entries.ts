@@ -38,7 +38,9 @@ export interface Wording {
 }
 
 export interface EntryOptions {
+  /** Whether the entries are lines, rows of a table or JSON objects. */
   readonly layout: LogLayout;
+  /** Finds the timestamp in each entry. */
   readonly times: LogTimes;
   readonly wording: Wording;
   /**
@@ -51,14 +53,22 @@ export interface EntryOptions {
 /** Called for each entry. `isAsked` says whether `--enter`, `--exit` or `--holds` matches it. */
 export type SeeEntry = (record: LogRecord, line: number, isAsked: boolean) => void;
 
-/** Whether lines are matched against text that the user wrote. */
+/**
+ * Whether lines are matched against text that the user wrote: an option, or a source of their own,
+ * which has no `origin`.
+ */
 export const hasPatterns = ({ asked, sources }: Wording): boolean =>
   Object.keys(asked).length > 0 || sources.some(({ origin }) => origin === undefined);
 
-/** Tries the known sources first, and then plain wording and the user's patterns. */
+/**
+ * Returns a function that finds the statement in a message: the part that is about a lock, with
+ * what happened (`change`) and the lock's name (`key`). It tries the known sources first, and then
+ * plain wording and the user's patterns.
+ */
 const statementFinder = ({ sources, plainLocks }: Wording, asked: AskedLines): FindStatement => {
   const findKnown = sourceStatements(sources);
-  // Vault's lock is not Consul's, though neither has a name. So each is named after its source.
+  // The messages of Vault and of Consul name no lock. If several sources are judged together, such
+  // locks would be taken for one, so each is named after its source.
   const sourcesWithoutLockNames =
     plainLocks && sources.filter(hasEvents).length > 1
       ? sources.flatMap((source) => (namesLocks(source) ? [] : source.name))
@@ -79,17 +89,24 @@ const plainOrAskedStatement = (
 ): Statement | undefined => {
   const plain = plainStatementIn(message);
   // A program that uses a known library may log the end of its leadership in its own words too.
+  // `isIfHeld` lets that line end a hold, without raising a doubt if the hold has ended already.
   if (plainLocks && plain?.isLeading && plain.change === 'exit') {
     return { ...plain, isIfHeld: true };
   }
   // No lock is called `\n`, so a statement without a name is never among `plainLocks`.
-  const counts = plain && (!plainLocks || plainLocks.includes(plain.key ?? '\n'));
-  if (counts && !plain.isVague) return plain;
+  const isRelevant = plain && (!plainLocks || plainLocks.includes(plain.key ?? '\n'));
+  if (isRelevant && !plain.isVague) return plain;
   // A vague statement, such as `acquired orders`, gives way to a pattern that matches elsewhere.
-  const span = asked.spanIn(message);
-  return counts && (!span || (span.from < plain.to && plain.from < span.to)) ? plain : span;
+  const userMatch = asked.spanIn(message);
+  if (!isRelevant) return userMatch;
+  const matchesElsewhere = userMatch && (userMatch.from >= plain.to || plain.from >= userMatch.to);
+  return matchesElsewhere ? userMatch : plain;
 };
 
+/**
+ * Returns a reader for the lines of this log, which calls `see` for each entry that may be about a
+ * lock.
+ */
 export const entryReader = (
   { name }: LogFile,
   options: EntryOptions,
@@ -98,19 +115,21 @@ export const entryReader = (
   const { layout, times, wording, mayBePlain = MAY_BE_PLAIN } = options;
   const asked = new AskedLines(wording.asked);
   const mayBeKnown = prefilterFor(wording.sources);
-  const writer = writerOf(name);
+  // `app.log.1.gz` counts as `app.log`, since the file may stand for the worker.
+  const unrotatedName = writerOf(name);
+  // The user's `--enter`, `--exit` or `--holds` may match any line, so none can be skipped.
   const readsAll = namesMessages(wording.asked);
+  const isWorthParsing = (text: string): boolean =>
+    readsAll || mayBePlain.test(text) || mayBeKnown.test(text);
   return recordReader(
     layout,
     new RecordMaker(times, statementFinder(wording, asked)),
     (record, line, text) => {
-      record[ADDED.file] = writer;
-      see(
-        record,
-        line,
-        asked.apply(record, text, () => `${name}:${line}`),
-      );
+      record[ADDED.file] = unrotatedName;
+      // This also writes what the options find into the record.
+      const isAsked = asked.apply(record, text, () => `${name}:${line}`);
+      see(record, line, isAsked);
     },
-    (text) => readsAll || mayBePlain.test(text) || mayBeKnown.test(text),
+    isWorthParsing,
   );
 };

@@ -25,7 +25,10 @@ import { plainStatementIn } from '../wording/plain-wording.ts';
 import { NO_NAME, OUTCOME_FIELDS, type Roles } from './roles.ts';
 
 export interface FlatReaderOptions {
-  /** Which field of the log has which meaning. */
+  /**
+   * The names of the fields for what happened (`change`), the lock (`key`), the worker (`who`) and
+   * the time.
+   */
   readonly roles: Roles;
   /** Receives the events, and sorts them. */
   readonly order: TimeOrder;
@@ -41,7 +44,11 @@ export interface FlatReaderOptions {
   readonly rest: LineReader;
 }
 
-/** Whether the roles are all top-level fields of the log, and a single field names the worker. */
+/**
+ * Whether the roles are all top-level fields of the log, and a single field names the worker, with
+ * no prefix to cut off. A name with a dot is nested. One with a space or a leading `--` exists only
+ * in the general reader's records.
+ */
 export const isFlat = ({ change, key, who, time, whoPrefix }: Roles): boolean =>
   whoPrefix === undefined &&
   who.length === 1 &&
@@ -68,11 +75,12 @@ const OTHER = 255;
  */
 const MESSAGES_KEPT = 10_000;
 const DIGITS_OF_EPOCH_MILLIS = 13;
-const NEVER = Number.POSITIVE_INFINITY;
+const UNKNOWN_LEASE_END = Number.POSITIVE_INFINITY;
 
 export class FlatReader implements LineReader {
   readonly #options: FlatReaderOptions;
   readonly #json: FlatJson;
+  /** Numbers the distinct messages 0, 1, 2, … as they first appear. */
   #messages = new Names();
   /** A cache of `#typeOfMessage`, by the number that `#messages` gave the message. */
   #typeByMessage = new Uint8Array(MESSAGES_KEPT);
@@ -81,28 +89,33 @@ export class FlatReader implements LineReader {
   constructor(options: FlatReaderOptions) {
     this.#options = options;
     const { change, key = '', who, time = '' } = options.roles;
-    // The offsets of a scan have this order: 0 is the change, 1 the lock, 2 the worker, 3 the time.
+    // A scan leaves the byte offsets of each value in `from` and `to`, in this order: 0 is the
+    // change, 1 the lock, 2 the worker, 3 the time. `from` is -1 for a missing field. `hasWatched`
+    // says whether the line has one of `QUALIFIERS`.
     this.#json = new FlatJson([change, key, who[0] ?? '', time], QUALIFIERS);
   }
 
   see(data: Buffer, begin: number, end: number, lineEnd: LineEnd): void {
     this.#line += 1;
     const { from, to } = this.#json;
-    const isRead = this.#json.scan(data, begin, end);
+    const isFlatJson = this.#json.scan(data, begin, end);
     // The offsets are not destructured, since an iterator for each line would take a tenth of the
     // time.
     const change = from[0] ?? -1;
-    if (!isRead || change === -1) {
+    if (!isFlatJson || change === -1) {
       this.#options.rest.see(data, begin, end, lineEnd);
       return;
     }
-    const type = this.#typeOf(data, change, to[0] ?? 0);
-    if (this.#needsRecord(type, from[1] !== -1)) {
+    const type = this.#cachedTypeOf(data, change, to[0] ?? 0);
+    const hasKey = from[1] !== -1;
+    if (this.#needsRecord(type, hasKey)) {
       this.#options.rest.see(data, begin, end, lineEnd);
       return;
     }
+    // The general reader must still count the line, to keep its line numbers right.
     this.#options.rest.skip?.();
-    if (type < VAGUE) this.#addEvent(type, data);
+    const isLockEvent = type < VAGUE;
+    if (isLockEvent) this.#addEvent(type, data);
   }
 
   /** Adds the event of the line that was scanned last. */
@@ -113,13 +126,15 @@ export class FlatReader implements LineReader {
     const time = from[3] ?? -1;
     const { order, onMatch } = this.#options;
     const at = time === -1 ? undefined : this.#timeIn(data, time, to[3] ?? 0);
+    // Workers and locks are stored as numbers, which `idOf` gives for a string and `idIn` for
+    // bytes.
     order.put(
       type,
       who === -1 ? order.who.idOf(NO_NAME) : order.who.idIn(data, who, to[2] ?? 0),
       key === -1 ? order.key.idOf('') : order.key.idIn(data, key, to[1] ?? 0),
       at ?? 0,
       this.#line,
-      NEVER,
+      UNKNOWN_LEASE_END,
     );
     onMatch(this.#line, at !== undefined);
   }
@@ -130,7 +145,8 @@ export class FlatReader implements LineReader {
 
   /** Whether the line must go to the general reader. */
   #needsRecord(type: number, hasKey: boolean): boolean {
-    if (type < QUALIFIED) return this.#json.hasWatched;
+    const isLockEvent = type < QUALIFIED;
+    if (isLockEvent) return this.#json.hasWatched;
     // Vague words beside the name of a lock may be the lock events of another program.
     return type === QUALIFIED || (type === VAGUE && hasKey);
   }
@@ -138,19 +154,25 @@ export class FlatReader implements LineReader {
   /** An index into `EVENT_TYPES`, or else `QUALIFIED`, `VAGUE` or `OTHER`. */
   #typeOfMessage(text: string): number {
     if (text.length > LONGEST_MESSAGE) return QUALIFIED;
+    // `enter`, `exit`, or a word for a worker that is still in the critical section, such as
+    // `inside`.
     const change = text.toLowerCase() === 'inside' ? 'inside' : changeInMessage(text);
+    // A sentence may have a verb such as `took` without stating a change. `took 5 rows` only counts
+    // things.
     if (!change) return plainStatementIn(text) && !isCount(text) ? VAGUE : OTHER;
+    // If this log says `lock acquired` elsewhere, `got request` is not how it states that change.
     if (this.#options.roles.explicit.includes(change) && isVague(text)) return VAGUE;
     if (QUALIFIER_IN_TEXT.test(text)) return QUALIFIED;
     if (change !== 'exit') return EVENT_TYPES.indexOf(change === 'enter' ? change : 'inside');
+    // `releasing lock` is an exit that a later `lock released` may confirm.
     return EVENT_TYPES.indexOf(announcesRelease(text) ? 'releasing' : change);
   }
 
-  #typeOf(data: Buffer, from: number, to: number): number {
+  #cachedTypeOf(data: Buffer, from: number, to: number): number {
     if (this.#messages.all.length >= MESSAGES_KEPT) this.#messages = new Names();
-    const known = this.#messages.all.length;
+    const nextNumber = this.#messages.all.length;
     const message = this.#messages.idIn(data, from, to);
-    if (message === known) {
+    if (message === nextNumber) {
       this.#typeByMessage[message] = this.#typeOfMessage(this.#messages.all[message] ?? '');
     }
     return this.#typeByMessage[message] ?? OTHER;

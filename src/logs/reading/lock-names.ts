@@ -52,25 +52,30 @@ export const stemOf = (name: string): string => /^(?![a-f]*\d)\W*[a-z]+/i.exec(n
 export const keyField = (samples: readonly Sample[], change: string): string | undefined => {
   // Some programs do not say which lock they release.
   const enters = samples.filter(({ record }) => changeIn(record, change) === 'enter');
-  const withName = enters.filter(({ record }) => record[ADDED.leading] === undefined);
-  const usual = [withName, enters, samples].find(({ length }) => length > 0) ?? [];
-  const fields = fieldsNamed(usual, LOCK_FIELD_NAMES, {
+  // Lines about leadership, such as `became leader`, name no lock either.
+  const notAboutLeadership = enters.filter(({ record }) => record[ADDED.leading] === undefined);
+  const evidence = [notAboutLeadership, enters, samples].find(({ length }) => length > 0) ?? [];
+  const fields = fieldsNamed(evidence, LOCK_FIELD_NAMES, {
+    // In `lock=acquired`, the value says what happened and is no name. A long value may be a name
+    // that happens to have such a word.
     isValid: (value) => changeInField(value) === undefined || value.length > 20,
   });
+  // A message may have two names, as `lock 7f3a acquired for orders` has. Each counts if most
+  // entries have it.
   const inSentence = [ADDED.key, ADDED.otherKey].filter(
     (field) =>
-      usual.filter(({ record }) => record[field] !== undefined).length >=
-      USUAL_SHARE * usual.length,
+      evidence.filter(({ record }) => record[field] !== undefined).length >=
+      USUAL_SHARE * evidence.length,
   );
   const candidates = [...fields.filter((field) => field !== change), ...inSentence];
-  const isShared = (field: string): boolean =>
-    new Set(usual.map(({ record }) => record[field])).size < usual.length;
-  return candidates.find(isShared) ?? candidates[0];
+  const hasRecurringValues = (field: string): boolean =>
+    new Set(evidence.map(({ record }) => record[field])).size < evidence.length;
+  return candidates.find(hasRecurringValues) ?? candidates[0];
 };
 
 /**
  * Decides whether the words after a lock's name belong to it, as `4711` may in
- * `lock for order 4711`.
+ * `lock for order 4711`. There `ADDED.key` is `order`, and `ADDED.wholeKey` is `order 4711`.
  * @returns `is one` if two workers have had a lock of the same whole name; `may be one` if the rest
  *   could also be a token or the number of a turn; undefined if the rest is no part of the name
  */
@@ -83,29 +88,30 @@ export const wholeKey = (
   const enters = samples.filter(
     ({ record }) => changeIn(record, change) === 'enter' && record[ADDED.wholeKey] !== undefined,
   );
-  const workers = new Map<string, Set<string>>();
+  const workersByWholeName = new Map<string, Set<string>>();
   for (const { record } of enters) {
     const name = record[ADDED.wholeKey] ?? '';
-    workers.set(name, (workers.get(name) ?? new Set()).add(whoIn(record, { who })));
+    workersByWholeName.set(
+      name,
+      (workersByWholeName.get(name) ?? new Set()).add(whoIn(record, { who })),
+    );
   }
-  const isLonger =
-    key === ADDED.key && workers.size > new Set(enters.map(({ record }) => record[key])).size;
+  const restTellsLocksApart =
+    key === ADDED.key &&
+    workersByWholeName.size > new Set(enters.map(({ record }) => record[key])).size;
   // One hold of each worker does not tell whether the rest belongs to the lock or to the worker.
   const someEnteredTwice =
     enters.length > new Set(enters.map(({ record }) => whoIn(record, { who }))).size;
   const exitsHaveNames = samples.some(
     ({ record }) => changeIn(record, change) === 'exit' && record[ADDED.key] !== undefined,
   );
-  if (
-    !isLonger ||
-    (exitsHaveNames && !isPaired(samples, ADDED.wholeKey, change)) ||
-    (someEnteredTwice && isFixedPerWorker(enters, ADDED.wholeKey, who))
-  ) {
-    return undefined;
-  }
-  return [...workers.values()].some(({ size }) => size > 1) && !countsOwnTurns(enters, who)
-    ? 'is one'
-    : 'may be one';
+  if (!restTellsLocksApart) return undefined;
+  // A part of the name would be repeated when the lock is released.
+  if (exitsHaveNames && !isPaired(samples, ADDED.wholeKey, change)) return undefined;
+  // A rest that never changes for a worker describes the worker.
+  if (someEnteredTwice && isFixedPerWorker(enters, ADDED.wholeKey, who)) return undefined;
+  const isSharedByWorkers = [...workersByWholeName.values()].some(({ size }) => size > 1);
+  return isSharedByWorkers && !countsOwnTurns(enters, who) ? 'is one' : 'may be one';
 };
 
 /** Whether each worker numbers its own turns: `lock for run 1`, `lock for run 2`. */
@@ -137,7 +143,10 @@ const isPaired = (samples: readonly Sample[], field: string, change: string): bo
   return pairs > 0 && pairs >= USUAL_SHARE * entered.size;
 };
 
-/** Whether the log names one lock at most, and does so in passing: `acquired shipping lock`. */
+/**
+ * Whether the log names one lock at most, and does so in passing. In `acquired shipping lock`, the
+ * word `shipping` may be only the kind of lock, which `ADDED.kind` marks.
+ */
 export const isVaguelyNamed = (samples: readonly Sample[], key: string | undefined): boolean =>
   key === undefined ||
   (key === ADDED.key &&
@@ -163,12 +172,16 @@ const WORK_WORD = /^(?:order|job|task|user|account|item|key|resource|file|tenant
 const looksLikeWorker = (samples: readonly Sample[], field: string): boolean =>
   samples.every(({ record }) => {
     const value = record[field] ?? '';
+    // The message itself may say so: `on node 3` sets `labelled`, and `acquired by a` sets `by`.
     if (WORKER_WORD.test(value) || value === record[ADDED.labelled] || value === record[ADDED.by]) {
       return true;
     }
+    // Any other word after the sentence is not taken for a worker.
     if (WORDS_AFTER.includes(field)) return value === '';
     const place = WORDS.findLastIndex((word) => record[word] === value);
     if (WORK_WORD.test(value) || WORK_WORD.test(record[WORDS[place - 1] ?? ''] ?? '')) return false;
+    // The word right before the sentence, as in `import: lock acquired`, is a worker only if it has
+    // a digit or is a single character.
     return value !== record[ADDED.before] || /\d|^.?$/.test(value);
   });
 
@@ -234,21 +247,19 @@ export const possibleKeyField = (
   const someEnteredTwice =
     new Set(enters.map(({ record }) => whoIn(record, { who }))).size < enters.length;
   const isAboutWorker = (name: string): boolean => {
-    if (!WORD_FIELDS.includes(name)) {
+    const isOwnFieldOfLog = !WORD_FIELDS.includes(name);
+    if (isOwnFieldOfLog) {
       return (
         who.includes(name) ||
         ((someEnteredTwice || namesWorker(name)) && isFixedPerWorker(samples, name, who))
       );
     }
-    if (
-      who.some(
-        (field) =>
-          WORD_FIELDS.includes(field) &&
-          enters.every(({ record }) => record[field] === record[name]),
-      )
-    ) {
-      return looksLikeWorker(enters, name) && !namesPrograms(enters, name);
-    }
+    const wasTakenForWorker = who.some(
+      (field) =>
+        WORD_FIELDS.includes(field) && enters.every(({ record }) => record[field] === record[name]),
+    );
+    // That was a guess too: in `import: lock acquired`, the first word may name the lock instead.
+    if (wasTakenForWorker) return looksLikeWorker(enters, name) && !namesPrograms(enters, name);
     // One hold of each worker does not show whether a word belongs to the lock or to the worker.
     return (
       (someEnteredTwice || looksLikeWorker(enters, name)) && isFixedPerWorker(enters, name, who)
@@ -261,17 +272,17 @@ export const possibleKeyField = (
   return [...fields, ...WORD_FIELDS].find((name) => {
     // In a sentence, the name may stand elsewhere when the worker leaves.
     const places = WORD_FIELDS.includes(name) ? WORD_FIELDS : [name];
-    const left = new Set(exits.flatMap(({ record }) => places.map((place) => record[place])));
+    const exitValues = new Set(exits.flatMap(({ record }) => places.map((place) => record[place])));
     const values = new Set(enters.flatMap(({ record }) => record[name] ?? []));
-    // How many values of the `enter` lines recur in `exit` lines.
-    const count = [...values].filter((value) => onlyStarts || left.has(value)).length;
-    // An exit may be missing, or leave out the name. A number after the sentence is more often a
-    // token or a duration.
-    const isName =
-      [...values].every((value) => !/\d/.test(value)) ||
-      (count === 1 && exits.length < enters.length);
-    const mayBeName = values.size > 1 && isName && WORDS_AFTER.includes(name);
-    return (count > 1 || mayBeName) && !(onlyStarts && namesWorker(name)) && !isAboutWorker(name);
+    const pairedCount = [...values].filter((value) => onlyStarts || exitValues.has(value)).length;
+    // Words after the sentence may be names even if they are not paired, since an exit may be
+    // missing or leave out the name. Unpaired numbers there are more often tokens or durations.
+    const hasNoDigits = [...values].every((value) => !/\d/.test(value));
+    const mayLackExit = pairedCount === 1 && exits.length < enters.length;
+    const mayBeUnpairedName =
+      WORDS_AFTER.includes(name) && values.size > 1 && (hasNoDigits || mayLackExit);
+    if (pairedCount <= 1 && !mayBeUnpairedName) return false;
+    return !(onlyStarts && namesWorker(name)) && !isAboutWorker(name);
   });
 };
 

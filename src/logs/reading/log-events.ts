@@ -6,6 +6,9 @@
  * roles, which say what field names the worker, the lock, the change and the time. While it reads,
  * this class also notes all that could make a verdict unreliable, such as broken lines and times
  * that cannot be compared.
+ *
+ * Each entry arrives as a record: a flat map of its own fields, and of those that we add (`ADDED`)
+ * for what was recognised in its text.
  */
 
 import type { EachLine } from '../../history/lines.ts';
@@ -108,9 +111,10 @@ export interface LogStream {
 }
 
 export class LogEvents implements LogStream {
-  readonly #source: LogFile;
+  readonly #file: LogFile;
   readonly #reading: LogReading;
   readonly #options: ReadOptions;
+  /** Collects the events, and hands them out in sorted batches. */
   readonly #order: TimeOrder;
   readonly #times: LogTimes;
   #lines = 0;
@@ -133,12 +137,13 @@ export class LogEvents implements LogStream {
   readonly permits = new Map<string, number>();
   readonly offsets: ZoneChange[] = [];
 
-  constructor(source: LogFile, reading: LogReading, options: ReadOptions) {
-    this.#source = source;
+  constructor(file: LogFile, reading: LogReading, options: ReadOptions) {
+    this.#file = file;
     this.#reading = reading;
     this.#options = options;
-    this.#order = new TimeOrder(source.name, options.by);
+    this.#order = new TimeOrder(file.name, options.by);
     this.#times = new LogTimes(reading.zone);
+    // A source is a program whose messages are known, such as Patroni.
     this.#processes = reading.wording.sources.some(({ kind, enter }) => kind === 'leader' && enter)
       ? new Map()
       : undefined;
@@ -180,17 +185,18 @@ export class LogEvents implements LogStream {
       if (end === 'too-long') this.#tooLong ??= this.#lines;
       const before = this.#matched;
       reader.see(bytes, from, to, end);
+      const gaveNoEvent = this.#matched === before;
       if (
         isShortFormat &&
-        this.#matched === before &&
+        gaveNoEvent &&
         this.#broken.length < BROKEN_KEPT &&
         isBroken(lineIn(bytes, from, to))
       ) {
         this.#broken.push(this.#lines);
       }
     };
-    const splitter = new LogLines(this.#source.name, see, hasPatterns(this.#reading.wording));
-    for await (const chunk of this.#source.open()) {
+    const splitter = new LogLines(this.#file.name, see, hasPatterns(this.#reading.wording));
+    for await (const chunk of this.#file.open()) {
       splitter.push(chunk);
       const batch = this.#order.take();
       if (batch) yield batch;
@@ -218,12 +224,13 @@ export class LogEvents implements LogStream {
     if (format === 'monitor') return new MonitorLogReader(output);
     if (format === 'jepsen') return new JepsenReader(output);
     const see = format === 'operations' ? operationReader(output) : this.#seeEntry;
-    const reader = entryReader(this.#source, { layout, times: this.#times, wording }, see);
+    const reader = entryReader(this.#file, { layout, times: this.#times, wording }, see);
     const [first] = roles;
     const hasUniformLines = format === 'records' && layout === 'lines' && roles.length === 1;
     // Fields such as `permits` or `ok` change what an event means, and need the general reader.
     const hasQualifiers = fields.some((field) => CLAIM_FIELDS.includes(field) || isOutcome(field));
     if (!first || !hasUniformLines || hasQualifiers || !isFlat(first)) return reader;
+    // The fast path for flat JSON. It passes any line that it cannot read to the general reader.
     return new FlatReader({
       roles: first,
       order: this.#order,
@@ -267,6 +274,7 @@ export class LogEvents implements LogStream {
 
   /** Notes an entry that gave no event, if it looks as if it should have. */
   #noteUnread(record: LogRecord, line: number): void {
+    // The whole line, if it should be JSON and cannot be parsed.
     const broken = record[ADDED.broken];
     const isAboutLock =
       broken === undefined
@@ -279,14 +287,21 @@ export class LogEvents implements LogStream {
       roles: [roles],
       wording: { asked },
     } = this.#reading;
-    if (!roles || (namesMessages(asked) && broken === undefined) || isRefused(record)) return;
+    // `unread` is only shown to the user, but a `missed` line can prevent a pass. So it excludes
+    // lines that the user's `--enter` or `--exit` leave out, and failed attempts such as
+    // `ok=false`.
+    const isLeftOutByUser = namesMessages(asked) && broken === undefined;
+    if (!roles || isLeftOutByUser || isRefused(record)) return;
+    // Either the line is about a lock but lacks the field in which this log says what happened, or
+    // it names a lock and has vague words in that field.
     const mayBeEvent =
       record[roles.change] === undefined
         ? isAboutLock
         : record[roles.key ?? ''] !== undefined && changeIn(record, roles.change);
     if (!mayBeEvent) return;
-    // If the events that were read are vague, an unread explicit line counts as missed even for a
-    // known worker.
+    // A missed line is later excused if other lines of its worker were read. It gets no worker, and
+    // so no excuse, if it is broken, or if the log's events rest on vague words such as
+    // `took orders`.
     const who =
       broken === undefined && roles.change !== ADDED.vagueChange ? whoIn(record, roles) : undefined;
     if (!this.#missed.has(who) && this.#missed.size < MISSED_KEPT) this.#missed.set(who, line);
@@ -298,18 +313,20 @@ export class LogEvents implements LogStream {
    */
   #addVague(record: LogRecord, line: number): void {
     const { roles, wording, epoch, lockStems } = this.#reading;
-    const event =
-      roles[0] &&
-      wording.asked.enter === undefined &&
-      wording.asked.exit === undefined &&
-      !wording.plainLocks
-        ? vagueEventIn(record, roles[0])
-        : undefined;
+    // Guessing is needless if the user has named the messages, or if they are a known program's.
+    const areMessagesKnown =
+      wording.asked.enter !== undefined ||
+      wording.asked.exit !== undefined ||
+      wording.plainLocks !== undefined;
+    const event = roles[0] && !areMessagesKnown ? vagueEventIn(record, roles[0]) : undefined;
     if (!event) return;
     const { type, who, key } = event;
-    // Noise such as `got request` would fill the window in which events can be sorted.
+    // A name from the message itself must resemble a known lock, as `orders:7` resembles
+    // `orders:4711`. Noise such as `got request` would fill the window in which events can be
+    // sorted.
     if (key === record[ADDED.key] && !lockStems.includes(stemOf(key))) return;
     const time = event.time === undefined ? undefined : this.#times.read(event.time);
+    // A time of another kind than the log's, such as one without a date, could not be sorted in.
     if (time?.epoch !== epoch) return;
     for (const name of itemsOf(record, key)) {
       this.#order.add({ type, who, key: name, line, at: time ? this.#sinceZero(time) : 0 });
@@ -330,8 +347,8 @@ export class LogEvents implements LogStream {
   }
 
   readonly #seeEntry: SeeEntry = (record, line) => {
-    const cut = record[ADDED.cut];
-    if (cut !== undefined && mentionsLock(cut)) this.#tooLong ??= line;
+    const unreadEnd = record[ADDED.cut];
+    if (unreadEnd !== undefined && mentionsLock(unreadEnd)) this.#tooLong ??= line;
     let event: RecordEvent | undefined;
     for (const roles of this.#reading.roles) event ??= eventIn(record, roles);
     if (!event) {
@@ -340,10 +357,12 @@ export class LogEvents implements LogStream {
       return;
     }
     const { type, who, key, time } = event;
-    // Skip such a line if its time is of another kind, or missing, as when a library beside the
-    // known program wrote it. At most, it would have ended a hold early.
+    // Beside a known program, another library may log without times, or with another kind of time.
+    // That would make the whole log unsortable, so its optional events are skipped. At most, one
+    // would have ended a hold early.
+    const isKnownProgram = this.#reading.wording.plainLocks !== undefined;
     if (
-      this.#reading.wording.plainLocks &&
+      isKnownProgram &&
       OPTIONAL_EVENTS.includes(type) &&
       this.#times.read(time ?? '')?.epoch !== this.#reading.epoch
     ) {
@@ -354,8 +373,10 @@ export class LogEvents implements LogStream {
     this.#noteTime(line, at !== undefined);
     this.#matched += 1;
     if (this.#hasRestarted(event, record, at ?? 0)) {
+      // `abandon` ends the old process's hold at an unknown time.
       this.#order.add({ type: 'abandon', who, key, line, at: at ?? 0 });
     }
+    // If the name was a list in JSON, the line is about each lock in it.
     for (const name of itemsOf(record, key)) {
       this.#order.add({ type: stated, who, key: name, line, at: at ?? 0 });
     }
@@ -367,13 +388,17 @@ export class LogEvents implements LogStream {
    */
   #noteClaim(record: LogRecord, key: string): LogEventType {
     const claim = statedClaim(record);
+    // A string describes an invalid claim, such as `permits=0`, which is ignored.
     if (typeof claim === 'string') return 'enter';
     if (claim.permits) this.permits.set(key, claim.permits);
     return claim.shared ? 'enter-shared' : 'enter';
   }
 }
 
-/** Events that a verdict can do without. */
+/**
+ * Events that a verdict can do without: an exit that a worker without the lock may log too, and a
+ * failed attempt to get the lock.
+ */
 const OPTIONAL_EVENTS: readonly LogEventType[] = ['left', 'refused'];
 
 interface RecordEvent {
@@ -389,9 +414,10 @@ export const eventIn = (record: LogRecord, roles: Roles): RecordEvent | undefine
     lockChangeIn(record, roles) ??
     (record[roles.change]?.toLowerCase() === 'inside' ? 'inside' : undefined);
   if (!type || ((type === 'enter' || type === 'holds') && isRefused(record))) return undefined;
-  const isKnown = record[ADDED.source] !== undefined && roles.key !== ADDED.asked.key;
+  // A known program's message has the lock's name in a known place, unless `--key` overrides it.
+  const usesNameInMessage = record[ADDED.source] !== undefined && roles.key !== ADDED.asked.key;
   const key =
-    (isKnown ? record[ADDED.key] : undefined) ??
+    (usesNameInMessage ? record[ADDED.key] : undefined) ??
     (roles.key === undefined ? '' : (record[roles.key] ?? ''));
   return {
     type: eventTypeOf(type, key, record, roles),
@@ -409,10 +435,14 @@ const eventTypeOf = (
 ): LogEventType => {
   if (change === 'exit') return exitTypeOf(record, roles);
   if (change !== 'outside') return change;
-  // The worker does not have this lock. If the line names no lock, it has none at all.
+  // `outside` says that the worker does not have the lock. `abandon` ends its hold of this lock,
+  // and `interrupt` ends all of its holds, which is right if the line names no lock.
   return key === '' ? 'interrupt' : 'abandon';
 };
 
+/**
+ * The possible event in an entry that gave no certain one. Counts such as `got 5 rows` are none.
+ */
 const vagueEventIn = (record: LogRecord, roles: Roles): RecordEvent | undefined => {
   const key = record[roles.key ?? ''] || record[ADDED.key];
   if (key === undefined) return undefined;
@@ -431,6 +461,11 @@ const vagueEventIn = (record: LogRecord, roles: Roles): RecordEvent | undefined 
 const timeOf = (record: LogRecord, { time }: Roles): string | undefined =>
   (time === undefined ? undefined : record[time]) ?? record[ADDED.time];
 
+/**
+ * `failed` is the end of a job that may be retried. `left` is an exit of a worker that may not have
+ * had the lock, such as a failed release. `releasing` announces a release, which a second line may
+ * confirm.
+ */
 const exitTypeOf = (record: LogRecord, roles: Roles): LogEventType => {
   if (record[ADDED.failed] !== undefined) return 'failed';
   if (isRefused(record)) return 'left';

@@ -5,7 +5,9 @@
  * has the time.
  *
  * For example, the roles of a pino log may be `msg`, `lock`, `hostname` and `time`. In a log of
- * plain text they are fields that we add, such as `the 1st word`.
+ * plain text they are fields that we add, such as `the 1st word`. `ADDED` has their names, and
+ * `ADDED.asked` those for what the user's options, such as `--who`, found. `change` is the field
+ * that says what happened.
  */
 
 import { UsageError } from '../../model/errors.ts';
@@ -94,9 +96,9 @@ const withoutNoise = (logs: readonly SampledLog[]): readonly SampledLog[] => {
     logs.flatMap(({ records }) => records.filter((record) => wordingOf(record) !== 'vague')),
   );
   const locks = new Set([...explicit].flatMap(lockNamesIn));
-  const counts = (record: LogRecord): boolean =>
+  const isKept = (record: LogRecord): boolean =>
     explicit.has(record) || lockNamesIn(record).some((name) => locks.has(name));
-  return logs.map((log) => ({ ...log, records: log.records.filter(counts) }));
+  return logs.map((log) => ({ ...log, records: log.records.filter(isKept) }));
 };
 
 /**
@@ -143,16 +145,17 @@ export const readingsOf = async (
   const withAllSources = { asked, sources: sourcesFor(options) };
   const firstSamples = await sampleAll(withAllSources);
   const wording = chooseSources(firstSamples, withAllSources, options.source !== undefined);
-  const isKnown =
+  const hasSources =
     options.source !== undefined || firstSamples.some(({ sources }) => sources.size > 0);
   // The choice of sources changes what the lines mean, so the logs are sampled again.
-  const logs = withoutNoise(isKnown ? await sampleAll(wording) : firstSamples);
+  const logs = withoutNoise(hasSources ? await sampleAll(wording) : firstSamples);
   checkAsked(asked, logs);
   const context = {
     countsStarts,
     namesWorker: asked.who !== undefined,
     isLeader: wording.sources.some(({ kind, enter }) => kind === 'leader' && enter),
   };
+  // Undefined unless one log repeats the lines of another, as a combined log of all workers does.
   const logsWithoutCopies = withoutCopies(logs);
   const commonRoles = allRolesOf(logsWithoutCopies ?? logs, context);
   const isOneFormat = logs.every(
@@ -162,6 +165,8 @@ export const readingsOf = async (
     ...new Set(logs.flatMap(({ records }) => records.flatMap(lockNamesIn).map(stemOf))),
   ];
   return logs.map((log): LogReading => {
+    // A log gets the common roles that occur in it. If the logs differ in format, each gets its
+    // own.
     const shared = commonRoles.filter(({ change }) =>
       log.records.some((record) => record[change] !== undefined),
     );
@@ -253,6 +258,7 @@ const allRolesOf = (logs: readonly SampledLog[], context: Context): Roles[] => {
     records: log.records.filter((record) => changeIn(record, first.change) === undefined),
   }));
   const second = rolesOf(rest, context);
+  // The remaining entries count as a second program only if they name both a lock and a worker.
   if (
     !second ||
     second.key === undefined ||
@@ -309,31 +315,39 @@ const rolesOf = (
     records.map((record): TimedSample => ({ log, record, times })),
   );
   const { asked } = ADDED;
-  const isKnown = hasField(all, ADDED.source);
+  const isKnownProgram = hasField(all, ADDED.source);
   const change = chooseChangeField(all);
   if (change === undefined) return undefined;
+  // The changes for which this log has clear words, such as `lock acquired`. Vague words for the
+  // same changes, such as `got request`, are then ignored.
   const explicit = explicitChanges(all, change);
-  // Renewals are left out. One may come from a watchdog's thread, and so says little about names.
+  // Entries without a change are left out, and so are renewals (`inside`). A renewal may come from
+  // a watchdog's thread, and so says little about names.
   const events = all.filter(
     ({ record }) => (lockChangeIn(record, { change, explicit }) ?? 'inside') !== 'inside',
   );
   const time = hasField(all, asked.time) ? asked.time : timeField(events);
   const inOrder = sortedByTime(events, time);
   const firstKey = hasField(all, asked.key) ? asked.key : keyField(inOrder, change);
+  // A leader is a whole process, whichever thread logs. A `holds` line, such as `I am the leader`,
+  // suggests the same.
   const isProcess = isLeader || events.some(({ record }) => record[change] === 'holds');
   // A `{who}` in only some of the messages is not used, since it would give one worker two names.
   const hasWho =
     hasField(all, asked.who) &&
     (namesWorker || events.every(({ record }) => record[asked.who] !== undefined));
   const who = hasWho ? [asked.who] : whoFields(inOrder, { change, key: firstKey, isProcess });
+  // In `lock for order 4711`, the name may be `order` or the whole of `order 4711`. The whole name
+  // is used if it certainly `is one`. If it only `may be one`, the user is asked.
   const whole = wholeKey(inOrder, change, who, firstKey);
   const key = whole === 'is one' ? ADDED.wholeKey : firstKey;
   const whoPrefix = sharedPrefix(inOrder.map(({ record }) => whoIn(record, { who })));
-  const vague =
-    !isKnown && isVaguelyNamed(inOrder, key)
+  // If the log does not clearly name its locks, some other field may tell them apart.
+  const otherCandidate =
+    !isKnownProgram && isVaguelyNamed(inOrder, key)
       ? possibleKeyField(inOrder, { change, who, countsStarts })
       : undefined;
-  const possibleKey = whole === 'may be one' ? ADDED.wholeKey : vague;
+  const possibleKey = whole === 'may be one' ? ADDED.wholeKey : otherCandidate;
   return {
     change,
     explicit,

@@ -38,6 +38,7 @@ export interface Roles {
 
 /** One of the first entries of a log that say that a lock was acquired or released. */
 export interface Sample {
+  /** The index of its log. */
   readonly log: number;
   readonly record: LogRecord;
 }
@@ -77,10 +78,15 @@ const REFUSED = /^(?:false|0|no|fail|failed|failure|denied|refused|rejected|time
 export const namesWorker = (field: string): boolean =>
   rankIn([...WORKERS, ...HOSTS, ...PROCESSES, ...THREADS], field) !== -1;
 
+/** A name with a space is that of a field that we add, and never an outcome. */
 export const isOutcome = (field: string): boolean =>
   !field.includes(' ') && rankIn(OUTCOME_FIELDS, field) !== -1;
 
-/** Whether another field says that nothing has changed: `"event":"acquire","ok":false`. */
+/**
+ * Whether another field says that nothing has changed: `"event":"acquire","ok":false`.
+ * `ADDED.ifHeld` counts too. It marks an exit that a worker without the lock may also log, such as
+ * a failed release.
+ */
 export const isRefused = (record: LogRecord): boolean =>
   record[ADDED.ifHeld] !== undefined ||
   Object.keys(record).some((field) => REFUSED.test(record[field] ?? '') && isOutcome(field));
@@ -92,6 +98,10 @@ export const USUAL_SHARE = 0.7;
 
 /** How often a field says `enter` and `exit`, and the length of its longest such value. */
 type ChangeCounts = Record<'enter' | 'exit' | 'length', number>;
+
+// Three fields that we add have a change as their value: `ADDED.change` for a sentence such as
+// `acquired lock orders`, `ADDED.vagueChange` for a bare verb as in `acquired orders`, and
+// `ADDED.asked.change` for a match of the user's `--enter` or `--exit`.
 
 const changeCountsByField = (samples: readonly Sample[]): Map<string, ChangeCounts> => {
   const counts = new Map<string, ChangeCounts>();
@@ -135,7 +145,10 @@ export const changeField = (samples: readonly Sample[]): string | undefined => {
   return best?.[0];
 };
 
-/** The change that this field of an entry states, if any. */
+/**
+ * The change that this field of an entry states, if any. Our own fields have it ready, and in any
+ * other field the words are read.
+ */
 export const changeIn = (record: LogRecord, field: string): LoggedChange | undefined => {
   const value = record[field];
   if (value === undefined) return undefined;
@@ -154,12 +167,10 @@ export const lockChangeIn = (
   roles: Pick<Roles, 'change' | 'explicit'>,
 ): LoggedChange | undefined => {
   const change = changeIn(record, roles.change);
-  return change &&
-    !isAdded(roles.change) &&
-    roles.explicit.includes(change) &&
-    isVague(record[roles.change] ?? '')
-    ? undefined
-    : change;
+  if (!change || isAdded(roles.change)) return change;
+  const isAboutSomethingElse =
+    roles.explicit.includes(change) && isVague(record[roles.change] ?? '');
+  return isAboutSomethingElse ? undefined : change;
 };
 
 /** The changes that this field states explicitly in at least one sample. */

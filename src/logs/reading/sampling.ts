@@ -2,6 +2,9 @@
  * Samples a log: it recognises the format from the first lines, and collects the first few hundred
  * entries about a lock as records, which are flat maps of their fields. From these samples,
  * `log-reading.ts` works out which fields name the worker, the lock and the time.
+ *
+ * Besides the log's own fields, a record has some that we add (`ADDED`). Its `change` is what the
+ * message says happened, such as `enter`, and its `source` is the known program that wrote it.
  */
 import { parseObject } from '../../history/parse-object.ts';
 import type { LogFile } from '../files/log-files.ts';
@@ -60,6 +63,8 @@ const recognise = (head: readonly string[]): Recognised => {
   const asLines = { layout: 'lines', firstLine } as const;
   if (lines.some((line) => MONITOR_LINE.test(line))) return { ...asLines, format: 'monitor' };
   if (lines.filter(isJepsen).length > lines.length / 2) return { ...asLines, format: 'jepsen' };
+  // JSON that is not one object on each line: an array, or objects that span several lines. A line
+  // that we cut short may be a whole object, although it cannot be parsed.
   const isList = /^\s*\[\s*(?:\{|$)/.test(firstLine);
   const isIndented =
     /^\s*\{\s*(?:"|$)/.test(firstLine) &&
@@ -90,11 +95,13 @@ const headOf = async (file: LogFile): Promise<string[]> => {
  * - `vague`: it has a verb such as `acquired`, but may be about anything.
  */
 export const wordingOf = (record: LogRecord): 'explicit' | 'known' | 'vague' | undefined => {
-  if (record[ADDED.asked.change] !== undefined || isOperation(record)) return 'explicit';
+  const matchesUserOption = record[ADDED.asked.change] !== undefined;
+  if (matchesUserOption || isOperation(record)) return 'explicit';
   if (record[ADDED.source] !== undefined) {
     return record[ADDED.change] === undefined ? undefined : 'known';
   }
   if (record[ADDED.change] !== undefined) return 'explicit';
+  // The log's own fields that state a change, such as `event=lock.acquired`.
   const values = Object.entries(record).filter(
     ([name, value]) => !isAdded(name) && changeInField(value),
   );
@@ -102,6 +109,10 @@ export const wordingOf = (record: LogRecord): 'explicit' | 'known' | 'vague' | u
   return values.length > 0 || record[ADDED.vagueChange] !== undefined ? 'vague' : undefined;
 };
 
+/**
+ * @param wording What gives messages their meaning: the user's options and the known programs.
+ * @param zone The time zone of timestamps that name none.
+ */
 export const sample = async (
   file: LogFile,
   wording: Wording,
@@ -112,6 +123,7 @@ export const sample = async (
   const times = new LogTimes(zone);
   const records = [] as LogRecord[];
   const sources = new Map<string, SourceSeen>();
+  // The fields of MONITOR are fixed, so only its first time is needed.
   if (recognised.format === 'monitor') {
     const [, time = ''] =
       MONITOR_LINE.exec(head.find((line) => MONITOR_LINE.test(line)) ?? '') ?? [];
@@ -119,8 +131,9 @@ export const sample = async (
   }
   if (recognised.format !== 'records') return { ...recognised, records, times, sources };
   const seen = { explicit: 0, known: 0, vague: 0 };
-  const hasMessages = namesMessages(wording.asked);
-  // Once there are enough vague entries, a stricter filter skips most further ones.
+  const userNamedMessages = namesMessages(wording.asked);
+  // This cheap filter picks the lines that are worth parsing. Once there are enough vague entries,
+  // a stricter one skips most further ones.
   const mayBePlain = {
     test: (text: string) => (seen.vague < SAMPLES ? MAY_BE_PLAIN : MAY_BE_EXPLICIT).test(text),
   };
@@ -131,6 +144,7 @@ export const sample = async (
       const source = record[ADDED.source];
       if (source !== undefined) {
         const before = sources.get(source);
+        // `ifHeld` marks an exit that a worker without the lock logs too.
         const hasHolds =
           ['enter', 'exit', 'holds'].includes(record[ADDED.change] ?? '') &&
           record[ADDED.ifHeld] === undefined;
@@ -139,8 +153,12 @@ export const sample = async (
           isAsked: isAsked || before?.isAsked === true,
         });
       }
+      // With `--enter`, `--exit` or `--holds`, an entry is sampled only if it has a meaning under
+      // those options.
       const kind =
-        hasMessages && record[ADDED.asked.change] === undefined ? undefined : wordingOf(record);
+        userNamedMessages && record[ADDED.asked.change] === undefined
+          ? undefined
+          : wordingOf(record);
       if (!kind) return;
       seen[kind] += 1;
       if (seen[kind] <= SAMPLES) records.push(record);
@@ -160,6 +178,7 @@ export const sample = async (
   }
   lines.end();
   reader.end?.();
+  // A history of Porcupine looks like any JSON, and is recognised only by its fields.
   const isHistory = records.length > 0 && records.every(isOperation);
   return { ...recognised, ...(isHistory && { format: 'operations' }), records, times, sources };
 };

@@ -42,14 +42,19 @@ export type ThreadMessage =
   | { readonly refusal: string; readonly hint?: string };
 
 /**
- * False when we run from the TypeScript source, which needs options of Node.js. Node.js 20 cannot
- * start a thread from source.
+ * `programOf` gives the file of a program and the Node.js options that it needs. The built program
+ * needs none. The TypeScript source needs `--import tsx`, and Node.js 20 cannot start a thread from
+ * source.
  */
 export const canStartThreads = (): boolean => programOf('src/logs/log-thread').options.length === 0;
 
 export class ThreadedLog implements LogStream {
   readonly #task: ThreadTask;
   readonly #onRead: (bytes: number) => void;
+  /**
+   * What is known about the log besides its events, such as its broken lines. The thread sends a
+   * new version with each batch.
+   */
   #facts: LogFacts = {
     summary: {
       lines: 0,
@@ -78,6 +83,7 @@ export class ThreadedLog implements LogStream {
     const worker = new Worker(programOf('src/logs/log-thread').file, { workerData: this.#task });
     const failed = new AbortController();
     worker.once('error', (error) => failed.abort(error));
+    // The names of the workers and of the locks so far.
     let who: readonly string[] = [];
     let key: readonly string[] = [];
     try {

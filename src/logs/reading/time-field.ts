@@ -31,22 +31,24 @@ const ZONE_STEP: Millis = 15 * 60_000;
 export const timeField = (samples: readonly Sample[]): string | undefined => {
   const countOf = (field: string): number =>
     samples.filter(({ record }) => record[field] !== undefined).length;
-  // Some lines without a time are no reason to ignore the others.
+  // The log's own fields with a usual name. `share: 0` accepts a field that only a few entries
+  // have, since lines without a time are no reason to ignore the others.
   const fields = fieldsNamed(samples, TIME_FIELD_NAMES, {
     isValid: (value) => new LogTimes().read(value) !== undefined,
     share: 0,
   });
   const inText = countOf(ADDED.time) > 0 ? [ADDED.time] : [];
-  const [first, ...others] =
-    countOf(ADDED.leadingTime) >= USUAL_SHARE * samples.length
-      ? [ADDED.time, ...fields]
-      : [...fields, ...inText];
+  // A time at the start of most lines is preferred to any field.
+  const mostLinesBeginWithTime = countOf(ADDED.leadingTime) >= USUAL_SHARE * samples.length;
+  const [first, ...others] = mostLinesBeginWithTime
+    ? [ADDED.time, ...fields]
+    : [...fields, ...inText];
   if (first === undefined) return undefined;
-  return (
-    [ADDED.innerTime, ...others].find(
-      (field) => !CREATION_FIELD.test(field) && isTimeOfWriting(samples, field, first),
-    ) ?? first
+  // The first candidate may be a shipper's time. If so, another one runs a little behind it.
+  const timeOfWriting = [ADDED.innerTime, ...others].find(
+    (field) => !CREATION_FIELD.test(field) && isTimeOfWriting(samples, field, first),
   );
+  return timeOfWriting ?? first;
 };
 
 /**
@@ -63,6 +65,7 @@ const isTimeOfWriting = (samples: readonly Sample[], field: string, received: st
     return written && arrived && isAsComplete(written, arrived) ? [{ written, arrived }] : [];
   });
   if (pairs.length < USUAL_SHARE * samples.length) return false;
+  // The resolution of `field` in milliseconds, such as 1000 for whole seconds.
   const step = Math.max(1, millis(Math.min(...pairs.map(({ written }) => written.precision))));
   const distinctTicks = (side: 'written' | 'arrived'): number =>
     new Set(pairs.map((pair) => Math.floor(pair[side].millis / step))).size;
@@ -71,24 +74,30 @@ const isTimeOfWriting = (samples: readonly Sample[], field: string, received: st
     .toSorted((one, other) => one - other);
   const spread = (lags.at(-1) ?? 0) - (lags[0] ?? 0);
   const median = lags[lags.length >> 1] ?? 0;
-  // The lag must be positive, apart from a difference of time zones. An inner time is known to be
-  // earlier from its place in the line, even if the shipper's clock is slow.
+  // The lag must be positive, apart from a difference of time zones: 1 h and 2 s counts as 2 s. An
+  // inner time is known to be earlier from its place in the line, even if the shipper's clock is
+  // slow.
   const isEarlier =
     field === ADDED.innerTime || median > Math.round(median / ZONE_STEP) * ZONE_STEP;
-  // A few lines may arrive very late. Where times name no zone, such a lag may be that of another
-  // zone.
+  // A few lines may arrive very late, so most lags near the median are enough. But if the times
+  // name no zone, an outlier may come from another zone, and so all lags must be near it.
   const share = pairs.every(({ written }) => written.epoch === 'utc') ? USUAL_SHARE : 1;
-  const isNear =
+  const isLagSteady =
     lags.filter((lag) => Math.abs(lag - median) < ZONE_STEP).length >= share * lags.length;
   // If the lag does not vary, both fields give the same order, and there is no reason to switch.
+  const mayChangeOrder = spread >= step;
+  // The date of a run stays the same for many lines, while a time of writing keeps advancing.
   return (
     isEarlier &&
-    isNear &&
-    spread >= step &&
+    isLagSteady &&
+    mayChangeOrder &&
     distinctTicks('written') >= USUAL_SHARE * distinctTicks('arrived')
   );
 };
 
-/** Whether `time` has a date, or is at least of the same kind as `other`. */
+/**
+ * Whether `time` has a date, or is at least of the same kind as `other`. `daytime` is a time of day
+ * alone, and `unknown` a number such as an uptime.
+ */
 const isAsComplete = (time: LogTime, other: LogTime): boolean =>
   time.epoch === other.epoch || (time.epoch !== 'daytime' && time.epoch !== 'unknown');

@@ -2,6 +2,8 @@
  * Looks in the samples of a log for signs that its lines cannot be put in order: dates in a form
  * that we cannot parse, or several logs without times pasted into one file. In either case an
  * overlap of two lock holders could be invented or missed, so the verdict stays open.
+ *
+ * A record is one entry as a flat map of its own fields, and of some that we add (`ADDED`).
  */
 import { ADDED, type LogRecord, WORDS } from '../formats/log-record.ts';
 import { type Roles, whoIn } from './roles.ts';
@@ -31,7 +33,8 @@ const COUNTER = /^\+?\d+[.:_T-]\d+[a-z]{0,2}$/i;
 
 /**
  * The distinct texts that look like dates, in entries of which only the time of day was read. More
- * than one means that the entries may be from different days.
+ * than one means that the entries may be from different days. The name of the file is left out of
+ * the search.
  */
 export const datesIn = (records: readonly LogRecord[]): string[] => [
   ...new Set(
@@ -48,16 +51,17 @@ export const datesIn = (records: readonly LogRecord[]): string[] => [
 export const looksPasted = (records: readonly LogRecord[], roles: Roles): boolean => {
   const countDistinct = (nameOf: (record: LogRecord) => string | undefined): number =>
     new Set(records.map(nameOf)).size;
-  const blocks = countDistinct((record) => `${record[ADDED.heading]}\n${whoIn(record, roles)}`);
-  if (
-    countDistinct((record) => record[ADDED.heading]) > 1 &&
-    blocks === countDistinct((record) => whoIn(record, roles))
-  ) {
-    return true;
-  }
-  const [firstWord = ''] = WORDS;
-  const words = records.map((record) => record[firstWord] ?? '');
-  if (roles.who.includes(firstWord) || !words.every((word) => COUNTER.test(word))) return false;
+  // A heading is a line such as `==> node-1 <==` above the entry, and `whoIn` gives the entry's
+  // worker.
+  const headings = countDistinct((record) => record[ADDED.heading]);
+  const workers = countDistinct((record) => whoIn(record, roles));
+  const pairs = countDistinct((record) => `${record[ADDED.heading]}\n${whoIn(record, roles)}`);
+  const isEachWorkerUnderOneHeading = pairs === workers;
+  if (headings > 1 && isEachWorkerUnderOneHeading) return true;
+  const [firstWordField = ''] = WORDS;
+  const words = records.map((record) => record[firstWordField] ?? '');
+  const firstWordNamesWorker = roles.who.includes(firstWordField);
+  if (firstWordNamesWorker || !words.every((word) => COUNTER.test(word))) return false;
   const counts = words.map((word) => Number.parseFloat(word.replace(/[:_T-]/i, '.')));
   return counts.some((count, index) => count < (counts[index - 1] ?? count));
 };

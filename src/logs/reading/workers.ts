@@ -5,9 +5,9 @@
  * Compose, or `the 1st word`.
  *
  * Unless a field is plainly called `worker`, several candidates are tried. The right one is that
- * with which each worker enters and leaves in turn.
+ * with which each worker enters and leaves in turn. A misfit is a line that breaks this pattern.
  */
-import { ADDED, WORDS } from '../formats/log-record.ts';
+import { ADDED, type LogRecord, WORDS } from '../formats/log-record.ts';
 import {
   changeIn,
   fieldsNamed,
@@ -33,7 +33,11 @@ const THREAD = /schedul|thread|pool|exec/i;
 
 export const isThreadName = (name: string): boolean => THREAD.test(name) || name === 'MainProcess';
 
-/** Fields that we add, and whose values tell processes apart. */
+/**
+ * Fields that we add, and whose values tell processes apart: the file, the heading above a pasted
+ * log, the container's name before a line, and the speaker. The speaker is the name that a known
+ * program gives itself, as in Patroni's `I am (node-1)`.
+ */
 const PROCESS_FIELDS: readonly string[] = [ADDED.file, ADDED.heading, ADDED.prefix, ADDED.speaker];
 
 /** Whether different values of this field are different processes. */
@@ -63,24 +67,26 @@ export const whoFields = (
     new Set(samples.map(({ record }) => record[field])).size;
   const isKey = (field: string): boolean =>
     key !== undefined && samples.every(({ record }) => record[field] === record[key]);
-  const isFree = (field: string): boolean => field !== change && !isKey(field);
+  const hasNoOtherRole = (field: string): boolean => field !== change && !isKey(field);
   const varies = (field: string | undefined): field is string =>
-    field !== undefined && isFree(field) && countOf(field) > 1;
+    field !== undefined && hasNoOtherRole(field) && countOf(field) > 1;
   const isInAll = (field: string): boolean =>
     samples.every(({ record }) => record[field] !== undefined);
   const hasPrefix =
     samples.filter(({ record }) => record[ADDED.prefix] !== undefined).length >=
     USUAL_SHARE * samples.length;
-  // The best field with a usual name, for each kind of name.
+  // The best field with a usual name, for each kind of name. Of several hosts, such as a pod and
+  // its machine, the first that varies is taken.
   const [worker, host, process, thread] = [WORKERS, HOSTS, PROCESSES, THREADS].map((names) => {
     const fields = [
       ...fieldsNamed(samples, names),
       ...(names === HOSTS && hasPrefix ? [ADDED.prefix] : []),
-    ].filter(isFree);
+    ].filter(hasNoOtherRole);
     return (names === HOSTS ? fields.find(varies) : undefined) ?? fields[0];
   });
   if (varies(worker)) return [worker];
-  // The words of the message that every sample has.
+  // The words of the message that every sample has: those before the part about the lock, the name
+  // in `acquired by a`, and the name in `on node 3`.
   const inText = [...WORDS, ADDED.by, ADDED.labelled].filter(isInAll);
   const words = inText.filter(varies);
   const enters = samples.filter(({ record }) => changeIn(record, change) === 'enter').length;
@@ -89,9 +95,9 @@ export const whoFields = (
   const secondWord = words
     .slice(1)
     .find((field) => field !== ADDED.labelled && countOf(field) < enters / 2);
-  // `origin` and `place` say where a line comes from: its file or heading, or better its host.
-  const origin = [ADDED.file, ADDED.heading].filter(varies);
-  const place = varies(host) ? [host] : origin;
+  const fileOrHeading = [ADDED.file, ADDED.heading].filter(varies);
+  // Where a line comes from.
+  const place = varies(host) ? [host] : fileOrHeading;
   // The names that the messages of a known program give their worker.
   const speakers = [
     ...words.filter((field) =>
@@ -99,6 +105,7 @@ export const whoFields = (
     ),
     ...[ADDED.speaker].filter((field) => isInAll(field) && varies(field)),
   ].map((field) => [field]);
+  // Whether this word names threads, and the same name occurs in several places.
   const isSharedThread = (field: string): boolean =>
     samples.every(({ record }) => THREAD.test(record[field] ?? '')) &&
     new Set(samples.map(({ record }) => whoIn(record, { who: [...place, field] }))).size >
@@ -114,15 +121,19 @@ export const whoFields = (
   );
   // Each candidate is a list of fields. Earlier candidates are preferred.
   const candidates = [
-    ...(isProcess ? [[host].filter(varies), ...speakers, origin] : speakers),
+    // What the program says outright. If a whole process has the lock, the host comes even before
+    // that.
+    ...(isProcess ? [[host].filter(varies), ...speakers, fileOrHeading] : speakers),
     [ADDED.by].filter((field) => inText.includes(field)),
+    // Fields with usual names, from the finest division to the coarsest.
     [host, process, thread].filter(varies),
     [host, process].filter(varies),
     [host].filter(varies),
+    // Words of the message, then the place of the line, and then both together.
     words[0] !== undefined && secondWord !== undefined ? [words[0], secondWord] : [],
     ...words.map((field) => [field]),
-    ...origin.toReversed().map((field) => [field]),
-    origin,
+    ...fileOrHeading.toReversed().map((field) => [field]),
+    fileOrHeading,
     ...words.map((field) => (place.length > 0 ? [...place, field] : [])),
     [worker, host, constantName].flatMap((field) => field ?? []).slice(0, 1),
   ]
@@ -147,6 +158,10 @@ export const whoFields = (
   );
 };
 
+/** Known programs have exits, such as `demoting self`, that a worker without the lock logs too. */
+const needsNoEnter = (record: LogRecord): boolean =>
+  record[ADDED.source] !== undefined && record[ADDED.ifHeld] !== undefined;
+
 /**
  * Counts how often a worker enters twice, or leaves without having entered, if `who` names the
  * workers.
@@ -163,15 +178,12 @@ const misfits = (
     const hold = `${whoIn(record, { who })}\n${key === undefined ? '' : record[key]}`;
     const loggedChange = changeIn(record, change);
     if (loggedChange === 'enter' && inside.has(hold)) count += 1;
+    // `holds` and `outside` only state whether the worker has the lock now, so they always fit.
     if (loggedChange === 'enter' || loggedChange === 'holds') {
       inside.add(hold);
     } else if (loggedChange === 'outside') {
       inside.delete(hold);
-    } else if (
-      loggedChange === 'exit' &&
-      !inside.delete(hold) &&
-      (record[ADDED.source] === undefined || record[ADDED.ifHeld] === undefined)
-    ) {
+    } else if (loggedChange === 'exit' && !inside.delete(hold) && !needsNoEnter(record)) {
       count += 1;
     }
   }

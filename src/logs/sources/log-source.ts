@@ -60,6 +60,10 @@ export interface LogSource extends Partial<Readonly<Record<MessageKind, readonly
   readonly origin?: string;
 }
 
+/**
+ * What each kind of message says happened. `statementOf` adds flags that tell the three exits
+ * apart.
+ */
 const CHANGES: Readonly<Record<MessageKind, LoggedChange | undefined>> = {
   ignore: undefined,
   refused: 'refused',
@@ -79,6 +83,7 @@ export const hasEvents = ({ enter = [], holds = [] }: LogSource): boolean =>
 export const isContested = (source: LogSource): boolean =>
   hasEvents(source) && (source.kind === 'lock' || source.kind === 'leader');
 
+/** Whether its messages say which lock they are about. */
 export const namesLocks = ({ enter = [], holds = [] }: LogSource): boolean =>
   [...enter, ...holds].some((message) => message.includes('{key'));
 
@@ -92,6 +97,8 @@ const longestLiteralOf = (template: string): string =>
       .reduce((one, other) => (other.length > one.length ? other : one))
       .trim(),
   ).replaceAll(/\s+/g, '\\s+');
+
+const MATCHES_NOTHING = '(?!)';
 
 const messagesOf = (sources: readonly LogSource[]) =>
   sources.flatMap((source) =>
@@ -112,7 +119,7 @@ export const prefilterFor = (sources: readonly LogSource[]): RegExp =>
           longestLiteralOf(template).replaceAll('"', '\\\\?"'),
         ),
       ),
-    ].join('|') || '(?!)',
+    ].join('|') || MATCHES_NOTHING,
     'i',
   );
 
@@ -134,6 +141,10 @@ export const sourceStatements = (sources: readonly LogSource[]): FindStatement =
   };
 };
 
+/**
+ * Describes a match: where it stands in the text, what happened, and the values of the template's
+ * slots without their quotes.
+ */
 const statementOf = (source: LogSource, kind: MessageKind, match: RegExpExecArray): Statement => {
   const { key, ...slots } = Object.fromEntries(
     Object.entries(match.groups ?? {}).map(([name, value]) => [name, slotValue(value)]),

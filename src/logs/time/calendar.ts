@@ -46,6 +46,8 @@ export class Calendar {
     const moment = zero + Math.floor(millis(at));
     if (zone !== undefined) return wallClockIn(zone, moment);
     const offsets = offsetsOf(log);
+    // The offset in force at that time. A log whose times name no zone has the offset 0, and so is
+    // shown as it was written.
     const { offset = 0 } = offsets.findLast(({ from }) => from <= at) ?? offsets[0] ?? {};
     return moment + offset * MINUTE;
   }
@@ -58,9 +60,9 @@ export class Calendar {
   /** Such as `2026-03-04`, or `Mar 4` if the logs have no years. */
   day(line: LogLine): string {
     const date = isoDate(this.wallClock(line)).slice(0, 10);
-    const month = 3 * (Number(date.slice(5, 7)) - 1);
+    const monthStart = 3 * (Number(date.slice(5, 7)) - 1);
     return this.#options.hasYears
       ? date
-      : `${MONTHS.slice(month, month + 3)} ${Number(date.slice(8))}`;
+      : `${MONTHS.slice(monthStart, monthStart + 3)} ${Number(date.slice(8))}`;
   }
 }

@@ -53,7 +53,10 @@ export class Chronology {
     this.#zero = zero;
   }
 
-  /** Whether `one` was certainly written before `other`. */
+  /**
+   * Whether `one` was certainly written before `other`. A line stamped 10:15:02 may have been
+   * written almost a second later, and its clock may be slow as well.
+   */
   isBefore(one: LogLine, other: LogLine): boolean {
     return this.by === 'line'
       ? one.line < other.line
@@ -61,14 +64,15 @@ export class Chronology {
   }
 
   /**
-   * Whether the times are so coarse that they leave the order open. Within one log, the order of
-   * lines then decides.
+   * Whether the times are so coarse that they leave the order open, as when both are 10:15:02.
+   * There is no tie within a log whose lines are in order, since the line numbers then decide.
    */
   isTie(one: LogLine, other: LogLine): boolean {
     if (this.by === 'line' || (one.log === other.log && this.#logs[one.log]?.isInOrder)) {
       return false;
     }
     const precision = Math.max(this.precisionOf(one), this.precisionOf(other));
+    // A resolution that is finer than the clock error is not what makes the order uncertain.
     return precision > this.clockError && Math.abs(other.at - one.at) < precision;
   }
 
@@ -80,8 +84,8 @@ export class Chronology {
     const timed = this.#logs[log];
     if (!timed) return 1;
     const { precision, finestPrecision } = timed;
-    return finestPrecision < precision && Math.round(this.#zero + millis(at)) % 1_000 !== 0
-      ? finestPrecision
-      : precision;
+    if (finestPrecision >= precision) return precision;
+    const hasFraction = Math.round(this.#zero + millis(at)) % 1_000 !== 0;
+    return hasFraction ? finestPrecision : precision;
   }
 }

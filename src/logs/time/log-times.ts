@@ -180,11 +180,13 @@ export class LogTimes {
   find(line: string): TimeInText | undefined {
     const head = line.slice(0, SEARCHED_CHARACTERS);
     const known = this.#lastFoundForm?.exec(head);
+    // At the start of the line, or after one bracket, no other time can come before it.
     if (known && known.index <= 1) return withZoneName(known);
-    const seconds = /^\W{0,3}(\d{10}(?:\.\d+)?|\d{13}|\d{16}|\d{19})(?!\d)/.exec(head);
-    if (seconds?.[1] !== undefined) {
-      const from = seconds[0].length - seconds[1].length;
-      return { from, to: seconds[0].length };
+    // A leading number of seconds, milli-, micro- or nanoseconds since 1970.
+    const number = /^\W{0,3}(\d{10}(?:\.\d+)?|\d{13}|\d{16}|\d{19})(?!\d)/.exec(head);
+    if (number?.[1] !== undefined) {
+      const from = number[0].length - number[1].length;
+      return { from, to: number[0].length };
     }
     if (!ANY_CLOCK.test(head)) return undefined;
     let first: RegExpExecArray | undefined;
@@ -213,6 +215,7 @@ export class LogTimes {
     const rest = Number(fraction.slice(3).padEnd(6, '0'));
     const isDated = parts['day'] !== undefined || parts['one'] !== undefined;
     const zoneOffset = offsetOf(parts);
+    // A date that names no zone is in that of `--zone`, if given.
     const offset =
       zoneOffset ?? (isDated && this.#zone !== undefined ? offsetIn(this.#zone, wall) : undefined);
     return {
@@ -237,6 +240,7 @@ export class LogTimes {
     offset: number | undefined,
   ): Pick<LogTime, 'unresolvedZone' | 'isTwice'> {
     const name = ZONE_IN_TIME.exec(text)?.[1];
+    // A name such as CST is settled only if `--zone` has one of the offsets that it may stand for.
     return {
       ...(name !== undefined && !mayMean(name, offset) && { unresolvedZone: name }),
       ...(wall !== undefined && mayComeTwice(wall, this.#zone) && { isTwice: true }),
@@ -275,7 +279,11 @@ export class LogTimes {
     return Date.UTC(Number(year ?? SOME_YEAR), month, day, hours, Number(minute), Number(second));
   }
 
-  /** The month counts from 0, and the day from 1. */
+  /**
+   * The month counts from 0, and the day from 1. `one` and `other` are the numbers of a date such
+   * as 3/4/2026. Their order is remembered once a number above 12 shows it, and until then the
+   * month is taken to come first.
+   */
   #monthAndDay({
     name,
     month,
@@ -322,11 +330,11 @@ export class LogTimes {
     }
     const { digits, nanos } = this.#unit;
     const seconds = digits === 0 ? whole : whole.slice(0, -digits);
-    const below = (digits === 0 ? '' : whole.slice(-digits)) + fraction;
+    const subsecondDigits = (digits === 0 ? '' : whole.slice(-digits)) + fraction;
     return {
       epoch: 'utc',
-      millis: Number(seconds) * 1_000 + Number(below.slice(0, 3).padEnd(3, '0')),
-      nanos: Number(below.slice(3, 9).padEnd(6, '0')),
+      millis: Number(seconds) * 1_000 + Number(subsecondDigits.slice(0, 3).padEnd(3, '0')),
+      nanos: Number(subsecondDigits.slice(3, 9).padEnd(6, '0')),
       precision: this.#precision(nanos / 10 ** fraction.length),
     };
   }

@@ -63,6 +63,8 @@ const readOffset = (zone: string, millis: number): number => {
 
 /** The zone's offset in minutes east of Greenwich when its clocks show this wall time. */
 export const offsetIn = (zone: string, wall: number): number => {
+  // The offset depends on the moment, and the moment on the offset. So the wall time is first taken
+  // for UTC, which gives an offset that is good enough to find the moment.
   const guess = offsetAt(zone, wall);
   return offsetAt(zone, wall - guess * 60_000);
 };
@@ -78,8 +80,10 @@ export const wallClockIn = (zone: string, millis: number): number =>
  */
 export const mayComeTwice = (wall: number, zone: string | undefined): boolean => {
   if (zone !== undefined) {
-    const summer = wall - offsetAt(zone, wall - DAY) * 60_000;
-    return offsetAt(zone, summer) > offsetAt(zone, summer + HOUR);
+    // Read the wall time with yesterday's offset. It comes twice if the clocks go back within the
+    // hour after that moment.
+    const firstMoment = wall - offsetAt(zone, wall - DAY) * 60_000;
+    return offsetAt(zone, firstMoment) > offsetAt(zone, firstMoment + HOUR);
   }
   const month = isoDate(wall).slice(5, 7);
   const date = Number(isoDate(wall).slice(8, 10));

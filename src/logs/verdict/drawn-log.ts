@@ -20,7 +20,8 @@ export interface DrawnLog {
 
 /**
  * The `begin` event with which every history starts. Logs have no scenario, servers or seed, so
- * most fields are empty. The lock is expected to have no violations.
+ * most fields are empty. The lock is expected to have no violations. `conductor` is the history's
+ * name for the test runner, and `contenders` are the workers.
  */
 const beginOf = (
   { calendar, span, logs }: JudgedLogs,
@@ -45,6 +46,7 @@ const beginOf = (
   thresholds: [],
   coverage: { faultsMeetLiveLock: false },
   origin: '0',
+  // The time of the first lock event, if the logs have full dates (with or without a zone).
   startedAt:
     span && logs.some(({ reading: { epoch } }) => epoch === 'utc' || epoch === 'local')
       ? isoDate(calendar.wallClock(span[0]))
@@ -52,6 +54,8 @@ const beginOf = (
 });
 
 export const drawnLog = (judged: JudgedLogs, result: RunResult): DrawnLog => {
+  // The stays in the critical section that were kept for drawing. Each has its worker (`who`), its
+  // lock (`key`), and the log lines at which it began and ended, as far as they are known.
   const { excerpt } = judged.finder;
   const marks = excerpt.flatMap(({ who, key, enter, exit }) => [
     ...(enter ? [{ who, key, type: 'enter' as const, line: enter }] : []),
@@ -62,6 +66,8 @@ export const drawnLog = (judged: JudgedLogs, result: RunResult): DrawnLog => {
   const events = inOrder.map(({ who, key, type, line }): HistoryEvent => {
     const seq = (lastSeqByWorker.get(who) ?? 0) + 1;
     lastSeqByWorker.set(who, seq);
+    // A history numbers each writer's lines (`seq`), its restarts (`incarnation`) and its
+    // operations (`op`). Logs show neither of the last two, so those get placeholders.
     return { writer: who, incarnation: 1, seq, at: line.at, type, op: seq, key };
   });
   // Maps a line of a log to its line in the history, whose line 1 is the `begin` event.
@@ -91,6 +97,10 @@ export const drawnLog = (judged: JudgedLogs, result: RunResult): DrawnLog => {
   };
 };
 
+/**
+ * Orders lines as the verdict did: by line number in a single log without usable times, and
+ * otherwise by time.
+ */
 const compare = ({ chronology }: JudgedLogs, one: LogLine, other: LogLine): number =>
   chronology.by === 'line'
     ? one.line - other.line

@@ -5,6 +5,10 @@
  * - a repeat: a job ran twice in one period;
  * - a doubt: the logs leave open whether there was an overlap;
  * - disorder: the lines cannot be put in order at all.
+ *
+ * A hold is the stay of one worker (`who`) in the critical section of a lock (`key`). A log's epoch
+ * is what its times count from: `daytime` means no dates, and `unknown` means numbers such as
+ * uptimes.
  */
 
 import { EVER } from '../../model/period.ts';
@@ -19,6 +23,8 @@ import { LONGEST_MESSAGE } from '../wording/field-values.ts';
 
 /** If times are this coarse (100 ms) or coarser, the length of an overlap is given as a range. */
 const COARSE: Nanos = 1e8;
+const MILLISECOND: Nanos = 1e6;
+const SECOND: Nanos = 1e9;
 
 export class LogWords {
   readonly #judged: JudgedLogs;
@@ -27,18 +33,22 @@ export class LogWords {
     this.#judged = judged;
   }
 
+  /** `isOverrun` says that the earlier worker's lease had ended before the later one entered. */
   overlap({ holds, from, to, isOverrun }: LoggedOverlap): string {
     const names = list(holds.map(({ who }) => who));
     const [earlier] = holds;
     const later = holds[holds.length - 1];
     const inside = `${names} were ${holds.length === 2 ? 'both' : 'all'} in the critical section${ofKey(later?.key)}`;
     const when = later?.enter && this.#hasTimes ? `, from ${this.at(later.enter)}` : '';
-    const end =
+    // `at` formats the time of a line, so the end of the lease is passed as if it were one.
+    const leaseEnd =
       earlier?.leaseEnd !== undefined && later?.enter && (isOverrun || this.#hasTimes)
         ? this.at({ ...later.enter, at: earlier.leaseEnd })
         : undefined;
-    const state = isOverrun ? `had ended at ${end}, and it worked on` : `ran until ${end}`;
-    const lease = end === undefined ? '' : ` The lease of ${earlier?.who} ${state}.`;
+    const state = isOverrun
+      ? `had ended at ${leaseEnd}, and it worked on`
+      : `ran until ${leaseEnd}`;
+    const lease = leaseEnd === undefined ? '' : ` The lease of ${earlier?.who} ${state}.`;
     return `${inside} ${this.#length(to - from, later?.enter)}${when}.${lease}`;
   }
 
@@ -50,16 +60,19 @@ export class LogWords {
     const who =
       first.who === second.who ? `twice by ${first.who}` : `by ${first.who} and by ${second.who}`;
     const by = first.who === '' ? '' : `: ${who}`;
+    // `EVER` is the period of a job with its own ID, which may succeed only once.
     if (repeats?.period === EVER) {
       return `${keyInWords(key)} succeeded twice${by} (${this.#whereAll([first.enter, second.enter])}).`;
     }
     return `${keyInWords(key)} was done twice in one ${repeats?.period.words}${day}${by}, at ${this.#time(first.enter)} and ${this.#time(second.enter)}.`;
   }
 
+  /** For a pass: the two starts that came nearest to a repeat. */
   closestStarts({ key, turns: [first, second] }: Repeat): string {
     return `${keyInWords(key)} began at ${this.#time(first.enter)} and at ${this.#time(second.enter)}, the closest two starts. If that is too often, give --once-per a longer period.`;
   }
 
+  /** For two starts just before and after the boundary of a period, such as midnight. */
   closeRepeat({ key, turns: [first, second] }: Repeat): string {
     return `${keyInWords(key)} began twice within ${duration(millis(second.enter.at - first.enter.at))}, at ${this.#time(first.enter)} and ${this.#time(second.enter)}. A new ${this.#judged.repeats?.period.words} begins between them, but they are too close to call: unless the first run was late, the job ran twice.`;
   }
@@ -87,6 +100,7 @@ export class LogWords {
     );
   }
 
+  /** For a command in the output of Redis' MONITOR. */
   unknownCommand(line: LogLine, key: string): string {
     return asSentence(
       `${this.where(line)} does something to ${key} whose effect MONITOR does not show, so it is unknown who had that lock.`,
@@ -160,7 +174,8 @@ export class LogWords {
 
   #time(line: LogLine): string {
     const { calendar, chronology } = this.#judged;
-    return calendar.timeOfDay(line, chronology.precisionOf(line) >= 1e9 ? 0 : 3);
+    const fractionDigits = chronology.precisionOf(line) >= SECOND ? 0 : 3;
+    return calendar.timeOfDay(line, fractionDigits);
   }
 
   get #hasTimes(): boolean {
@@ -177,7 +192,7 @@ export class LogWords {
     const precision = line ? this.#judged.chronology.precisionOf(line) : 1;
     return precision < COARSE
       ? `for ${duration(millis(length))}`
-      : `for ${duration(millis(Math.max(1e6, length - precision)))} to ${duration(millis(length + precision))}`;
+      : `for ${duration(millis(Math.max(MILLISECOND, length - precision)))} to ${duration(millis(length + precision))}`;
   }
 
   /** Describes the first case of a kind of doubt, given the one or two holds that it is about. */
@@ -185,12 +200,16 @@ export class LogWords {
     const { clockError } = this.#judged.chronology;
     const who = first.who;
     const key = ofKey(first.key, '');
+    // Places such as `line 7`: where the first hold began, where the second began, and where the
+    // first ended.
     const [enter, next, exit] = [first.enter, second?.enter, first.exit].map((line) =>
       line ? this.where(line) : '',
     );
     const both = `${who} and ${second?.who} were both inside${key} by ${this.#whereAll([first.enter, second?.enter, first.exit].flatMap((line) => line ?? []))}`;
     switch (kind) {
       case 'close':
+        // The overlap is too short to be certain. Name the larger cause: clock error or coarse
+        // times.
         return clockError > (second?.enter ? this.#judged.chronology.precisionOf(second.enter) : 0)
           ? `${both}, but for less than clocks may differ (${duration(millis(clockError))}): too close to call. If yours differ by less, say so: --clock-error 10ms. A line that is written only after the release looks the same.`
           : `${both}, but their times are too coarse to tell. Log more precise times, or none if all workers append to one file.`;

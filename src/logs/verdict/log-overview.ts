@@ -24,29 +24,32 @@ const NAMES_SHOWN = 5;
 
 export const overviewOf = (judged: JudgedLogs): LogOverview => {
   const { logs, span, calendar, workers, keys } = judged;
-  const matched = logs.reduce((sum, log) => sum + log.matched, 0);
-  const others = Math.max(0, logs.reduce((sum, log) => sum + log.lines, 0) - matched);
+  const eventLines = logs.reduce((sum, log) => sum + log.matched, 0);
+  const others = Math.max(0, logs.reduce((sum, log) => sum + log.lines, 0) - eventLines);
+  // `span` is the first and the last lock event. Times of an `unknown` epoch, such as uptimes, are
+  // no times of day.
   const isTimed =
     span !== undefined &&
     logs.some(({ reading }) => reading.epoch !== undefined && reading.epoch !== 'unknown');
   const isOneDay = isOfOneDay(judged);
+  const fractionDigits = 0;
   const times = isTimed
     ? span.map(
-        (line) => `${isOneDay ? '' : `${calendar.day(line)} `}${calendar.timeOfDay(line, 0)}`,
+        (line) =>
+          `${isOneDay ? '' : `${calendar.day(line)} `}${calendar.timeOfDay(line, fractionDigits)}`,
       )
     : [];
   return {
     parts: [
-      `${plural(logs.length, 'log')}, ${plural(matched, 'line')} read as lock events, ${plural(others, 'other')}${unreadInWords(logs)}`,
+      `${plural(logs.length, 'log')}, ${plural(eventLines, 'line')} read as lock events, ${plural(others, 'other')}${unreadInWords(logs)}`,
       ...(times.length > 0 ? [times.join(' to ')] : []),
-      ...(matched > 0 ? [namesInWords('worker', workers), namesInWords('lock', keys)] : []),
+      ...(eventLines > 0 ? [namesInWords('worker', workers), namesInWords('lock', keys)] : []),
     ],
     readings: [
       ...new Set(
-        logs.flatMap(({ reading, matched: ofThis }) =>
-          ofThis > 0 ? readingsInWords(reading) : [],
-        ),
+        logs.flatMap(({ reading, matched }) => (matched > 0 ? readingsInWords(reading) : [])),
       ),
+      // Known programs, such as Sidekiq, that were recognised while another one was judged.
       ...(logs[0]?.reading.wording.passedOver ?? []).map(
         (name) =>
           `the lines of ${name} are not judged: --source ${name.includes(' ') ? `'${name}'` : name} judges them`,
@@ -55,6 +58,7 @@ export const overviewOf = (judged: JudgedLogs): LogOverview => {
   };
 };
 
+/** Mentions the lines that speak of a lock, but were not understood. */
 const unreadInWords = (logs: JudgedLogs['logs']): string => {
   const count = logs.reduce((sum, { unread }) => sum + unread.count, 0);
   const first = logs.find(({ unread }) => unread.count > 0);
@@ -63,6 +67,10 @@ const unreadInWords = (logs: JudgedLogs['logs']): string => {
     : '';
 };
 
+/**
+ * Such as `workers w1, w2`. `first` has the first few names, and `isCut` says that counting stopped
+ * early.
+ */
 const namesInWords = (what: string, { first, count, isCut }: SomeNames): string => {
   const [only] = first;
   if (count <= 1) return only ? `${what} ${only}` : `one ${what}`;
@@ -80,7 +88,9 @@ const namesInWords = (what: string, { first, count, isCut }: SomeNames): string 
  * in different ways gets two lines.
  */
 const readingsInWords = ({ format, formatName, roles, fields, wording }: LogReading): string[] => {
+  // Formats such as a Jepsen history have fixed fields, so nothing was guessed.
   if (format !== 'records') return [`read as ${formatName}`];
+  // The known programs whose lock events were read.
   const sources = wording.sources.filter(hasEvents).map(({ name }) => name);
   const what = sources.length > 0 ? `${list(sources)} (${formatName})` : formatName;
   return roles.map(({ change, key, who }, index) => {
@@ -92,7 +102,11 @@ const readingsInWords = ({ format, formatName, roles, fields, wording }: LogRead
   });
 };
 
-/** Says what tells an acquire from a release, unless it is simply the sentence in each line. */
+/**
+ * Says what tells an acquire from a release, unless it is simply the sentence in each line.
+ * `change` is one of the log's own `fields`, or a field that we added, such as the one for matches
+ * of `--enter` and `--exit`.
+ */
 const changeFieldInWords = (change: string, fields: readonly string[]): string[] => {
   if (fields.includes(change)) return [`${change} says what happened`];
   return change === ADDED.asked.change ? ['your options say what happened'] : [];

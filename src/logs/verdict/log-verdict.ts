@@ -6,6 +6,9 @@
  * it allows, where a hold is a worker's time in the critical section. `once-per` fails on a repeat:
  * a job that ran twice in one period. A doubt is anything that leaves the answer open, such as a
  * missing line, and it prevents a pass.
+ *
+ * In the facts, `finder` has the holds and overlaps, `repeats` is present if repeats were looked
+ * for, and `disorder` is set if the lines cannot be put in order.
  */
 
 import { judge } from '../../judge/verdict/judge.ts';
@@ -26,6 +29,7 @@ import { hasOnlyCopies, oneSided } from './one-sided-logs.ts';
 export interface LogVerdictOptions {
   readonly judged: JudgedLogs;
   readonly quoteOf: (line: LogLine) => Quote;
+  /** Which violations, if any, the user expects. It decides the exit code. */
   readonly expectation: Expectation;
   /** What a second reading of the logs leaves open. It prevents a pass. */
   readonly openQuestion?: string;
@@ -64,6 +68,7 @@ const unknownCommands = (
     [...all].slice(0, 3).map(([key, line]) => ({ key, line: { log, line, at: 0 } })),
   );
 
+/** Where only the place of a line matters, as here, its time `at` is given as 0. */
 const lateLine = (log: number, { line }: { readonly line: number }): LogLine => ({
   log,
   line,
@@ -105,8 +110,8 @@ export const logVerdict = ({
   ];
   // Nothing is certain if the order of the lines or the name of the lock is in doubt.
   const isReadable = !judged.disorder && unnamedLockDoubt(judged) === undefined;
-  const violations = isReadable ? overlapFindings(judged, words, makeFinding) : [];
-  const exclusion = exclusionCheck(judged, violations, doubts);
+  const overlaps = isReadable ? overlapFindings(judged, words, makeFinding) : [];
+  const exclusion = exclusionCheck(judged, overlaps, doubts);
   const checks = [exclusion];
   if (repeats) {
     checks.push(isReadable ? oncePerCheck(judged, words, makeFinding) : ONCE_PER_UNKNOWN);
@@ -119,14 +124,17 @@ export const logVerdict = ({
     })),
   );
   const isEmpty = logs.every(({ matched }) => matched === 0);
+  // `judge` combines the checks into a verdict and an exit code, as it does for a chaos run.
+  // Unreadable lines (`damage`) and logs without any lock event (`unproved`) prevent a pass.
   const judgement = judge(
     { checks, damage, unproved: isEmpty ? [nothingMatched(judged)] : [] },
     expectation,
   );
-  const found = checks.flatMap(({ findings }) =>
+  const violations = checks.flatMap(({ findings }) =>
     findings.filter(({ counts }) => counts).map(({ text }) => text),
   );
   const { verdict, expected, asExpected, accepted, exitCode } = judgement;
+  // The verdict `holds` is a pass. The fields that describe a chaos run are left empty.
   return {
     scenario: '',
     lock: '',
@@ -140,8 +148,10 @@ export const logVerdict = ({
     exitCode,
     checks,
     outcome:
-      found.length === 0 && verdict === 'holds' ? passInWords(judged, words) : found.slice(0, 3),
-    ...(found[0] !== undefined && { inShort: found[0] }),
+      violations.length === 0 && verdict === 'holds'
+        ? passInWords(judged, words)
+        : violations.slice(0, 3),
+    ...(violations[0] !== undefined && { inShort: violations[0] }),
     doubts: judgement.doubts,
     phases: [],
     versions: { 'redlock-chaos': version },
@@ -151,7 +161,10 @@ export const logVerdict = ({
   };
 };
 
-/** Makes a finding that quotes these lines. It counts as a violation only if `rest` says so. */
+/**
+ * Makes a finding that quotes these lines. It is a violation only if `rest` sets `counts`, and
+ * otherwise a doubt.
+ */
 type MakeFinding = (text: string, lines: readonly LogLine[], rest?: Partial<Finding>) => Finding;
 
 const overlapFindings = (
@@ -160,10 +173,11 @@ const overlapFindings = (
   makeFinding: MakeFinding,
 ): Finding[] =>
   judged.finder.overlaps
-    .filter((overlap) => !isInRepeatedHour(judged, overlap) && !isUnknownKey(judged, overlap))
+    .filter((overlap) => !isInRepeatedHour(judged, overlap) && !hasUnknownCommand(judged, overlap))
     .map((overlap) => {
       const objection = objectionTo(judged, overlap);
       return makeFinding(words.overlap(overlap), linesOfOverlap(overlap), {
+        // In an overrun, the earlier worker's lease had ended. Any other overlap is a split brain.
         class: overlap.isOverrun ? 'overrun' : 'split-brain',
         key: overlap.holds[0]?.key ?? '',
         contenders: overlap.holds.map(({ who }) => who),
@@ -176,7 +190,7 @@ const overlapFindings = (
 
 const exclusionCheck = (
   judged: JudgedLogs,
-  violations: readonly Finding[],
+  overlaps: readonly Finding[],
   doubts: readonly Finding[],
 ): CheckResult => {
   const { finder } = judged;
@@ -189,14 +203,15 @@ const exclusionCheck = (
     indeterminate: finder.doubts.length,
     longestMillis: finder.longest ? Math.round(millis(finder.longest.to - finder.longest.from)) : 0,
   };
-  if (violations.some(({ counts }) => counts)) {
+  const hasCertainOverlap = overlaps.some(({ counts }) => counts);
+  if (hasCertainOverlap) {
     const measured = {
       what: plural(finder.overlapCount, 'overlap'),
       value: lengthOf(finder.longest),
     };
-    return { name, verdict: 'fail', measured, values, findings: violations };
+    return { name, verdict: 'fail', measured, values, findings: overlaps };
   }
-  const findings = [...violations, ...doubts];
+  const findings = [...overlaps, ...doubts];
   const verdictWithoutFindings = finder.holds > 0 && !hasOnlyStarts(judged) ? 'pass' : 'info';
   const isUncertain = doubts.length > 0 || hasOnlyStarts(judged);
   return {
@@ -216,13 +231,15 @@ const exclusionCheck = (
  * because two locks that are taken for one look like an overlap. Undefined if there is no such
  * field, or if nothing was found that it could explain.
  */
-export const possibleKeyOf = ({ logs, finder, repeats }: JudgedLogs): Roles['possibleKey'] =>
-  finder.overlapCount + finder.doubts.length + (repeats?.count ?? 0) === 0 ||
-  (repeats?.count === 0 && finder.exits === 0)
-    ? undefined
-    : logs.flatMap(({ reading, matched }) =>
-        matched > 0 ? reading.roles.flatMap(({ possibleKey }) => possibleKey ?? []) : [],
-      )[0];
+export const possibleKeyOf = ({ logs, finder, repeats }: JudgedLogs): Roles['possibleKey'] => {
+  const hasNoFindings = finder.overlapCount + finder.doubts.length + (repeats?.count ?? 0) === 0;
+  // In a log that has only starts, nothing but a repeat counts.
+  const hasOnlyUnrepeatedStarts = repeats?.count === 0 && finder.exits === 0;
+  if (hasNoFindings || hasOnlyUnrepeatedStarts) return undefined;
+  return logs.flatMap(({ reading, matched }) =>
+    matched > 0 ? reading.roles.flatMap(({ possibleKey }) => possibleKey ?? []) : [],
+  )[0];
+};
 
 const unnamedLockDoubt = (judged: JudgedLogs): string | undefined => {
   const field = possibleKeyOf(judged)?.field;
@@ -233,7 +250,7 @@ const unnamedLockDoubt = (judged: JudgedLogs): string | undefined => {
 };
 
 /** Whether a Redis command with an unknown effect touched the lock of this overlap. */
-const isUnknownKey = ({ logs }: JudgedLogs, { holds }: LoggedOverlap): boolean =>
+const hasUnknownCommand = ({ logs }: JudgedLogs, { holds }: LoggedOverlap): boolean =>
   logs.some((log) => log.unknownCommands.has(holds[0]?.key ?? ''));
 
 const HOUR = nanos(3_600_000);
@@ -305,17 +322,18 @@ const doubtsOf = (
     return makeFinding(text, [lateLine(log, late)]);
   });
   if (lateLines.length > 0) return lateLines;
-  const twice = logs.flatMap(({ hourTwice }, log) =>
+  const repeatedHour = logs.flatMap(({ hourTwice }, log) =>
     hourTwice === undefined ? [] : [{ log, line: 0, at: hourTwice }],
   )[0];
-  if (twice) {
+  if (repeatedHour) {
     return [
       makeFinding(
-        `Summer time ended on ${judged.calendar.day(twice)}, and one hour came twice. These times name no zone, so they may mean either. Check the lines before and after that hour separately.`,
+        `Summer time ended on ${judged.calendar.day(repeatedHour)}, and one hour came twice. These times name no zone, so they may mean either. Check the lines before and after that hour separately.`,
         [],
       ),
     ];
   }
+  // Doubts about lines that were not read, or may have been misread. These accompany the others.
   const unread = [
     ...uncertainDayDoubts(judged).map((text) => makeFinding(text, [])),
     ...logs.flatMap(({ tooLong }, log) =>
@@ -327,11 +345,11 @@ const doubtsOf = (
     ...judged.missed.map((line) => makeFinding(words.missed(line), [line])),
   ];
   if (judged.redelivery) return [...unread, makeFinding(REDELIVERED, judged.redelivery)];
-  if (
-    hasOnlyStarts(judged) ||
-    hasOnlyCopies(judged) ||
-    (finder.exits === 0 && finder.holds > 1 && judged.workers.count === 1)
-  ) {
+  // Logs without exits, or that are copies of one worker's log, could not have shown an overlap.
+  // `oneSided` says what they lack, and doubts about single holds would only repeat that.
+  const hasOneWorkerThatNeverLeaves =
+    finder.exits === 0 && finder.holds > 1 && judged.workers.count === 1;
+  if (hasOnlyStarts(judged) || hasOnlyCopies(judged) || hasOneWorkerThatNeverLeaves) {
     return [...unread, ...oneSided(judged).map((text) => makeFinding(text, []))];
   }
   if (finder.holds > 0 && judged.workers.count === 1 && judged.workers.first[0] === '') {
@@ -353,17 +371,17 @@ const doubtsOf = (
 
 /** A log without a lock event may be of a program that has other words for them. */
 const unreadLogDoubts = ({ logs }: JudgedLogs): string[] => {
+  // `writerOf` gives rotated files, such as `app.log` and `app.log.1`, one name.
   const understood = new Set(
     logs.flatMap(({ name, matched }) => (matched > 0 ? writerOf(name) : [])),
   );
-  const names = logs.flatMap(({ name, reading, matched, unread }) =>
-    matched > 0 ||
-    reading.firstLine === '' ||
-    reading.wording.asked.enter !== undefined ||
-    (understood.has(writerOf(name)) && unread.count === 0)
-      ? []
-      : name,
-  );
+  const names = logs.flatMap(({ name, reading, matched, unread }) => {
+    const isEmpty = reading.firstLine === '';
+    const userNamedMessages = reading.wording.asked.enter !== undefined;
+    // Another file of the same log was understood, and this one has no line about a lock.
+    const isQuietPart = understood.has(writerOf(name)) && unread.count === 0;
+    return matched > 0 || isEmpty || userNamedMessages || isQuietPart ? [] : name;
+  });
   if (understood.size === 0 || names.length === 0) return [];
   return [
     `No line of ${list(names)} was read as a lock event. Leave out the logs of workers that never had the lock, or name the lines that count with --enter and --exit.`,
@@ -400,6 +418,8 @@ const oncePerCheck = (
       },
     ),
   );
+  // Two starts that may or may not be in one period: the logs' time zones disagree, or the starts
+  // lie just before and after a boundary.
   const uncertain = zoneDependent ?? close;
   const doubts = uncertain
     ? [
@@ -487,6 +507,7 @@ const passInWords = (judged: JudgedLogs, words: LogWords): string[] => {
       ? [`${only} is the only worker in these logs. If there are others, add their logs.`]
       : []),
   ];
+  // `EVER` is the period of jobs with their own IDs, each of which may succeed only once.
   if (repeats?.period === EVER) {
     return [`${plural(finder.holds, 'job')} succeeded, and none of them twice.`, ...limits];
   }
@@ -500,6 +521,7 @@ const passInWords = (judged: JudgedLogs, words: LogWords): string[] => {
   return [
     `${plural(finder.holds, 'hold')}, and never ${forbiddenInWords(judged)}${repeats ? `, nor twice in one ${repeats.period.words}` : ''}.`,
     ...limits,
+    // `haveRivals`: two workers wanted the same lock, even if only one of them ever got it.
     ...(finder.wasShared || haveRivals || only ? [] : ['No two workers had the same lock.']),
     ...(words.closest === undefined ? [] : [words.closest]),
     ...assumptionsOf(judged),
