@@ -3,7 +3,8 @@
  * work, which is a *call*. `loadCaller` runs the user's `--load` command once, such as a `curl`.
  * `loopCaller` is for an application that works by itself in a loop, and lets it do one round.
  *
- * In the names here, a *copy* is an instance, such as `c1`.
+ * In the names here, a *copy* is an instance, such as `c1`. The `bed` has the servers and the
+ * running instances of one run.
  */
 
 import type { CallRequest } from '../../model/data.ts';
@@ -49,6 +50,8 @@ export const loadCaller = (bed: DataBed, load: string): Promise<Caller> =>
   openTogether(async (open, close) => {
     const { testbed } = bed;
     const shells = new Map<string, Shell>();
+    // `tapped`: the shell reaches the servers through the proxy that records the instance's
+    // requests.
     for (const copy of COPIES) shells.set(copy, open(await testbed.shellOf(copy, 'tapped')));
     const shellOf = (copy: string): Shell => shells.get(copy) as Shell;
     const listens = async (port: number): Promise<boolean> =>
@@ -60,6 +63,7 @@ export const loadCaller = (bed: DataBed, load: string): Promise<Caller> =>
         )
       ).includes(true);
     const isIdle = async (copy: string): Promise<boolean> => {
+      // `contenders` controls the processes of the instances.
       const before = testbed.contenders.cpu(copy);
       await pause(IDLE_TIME, bed.signal);
       return (
@@ -69,6 +73,7 @@ export const loadCaller = (bed: DataBed, load: string): Promise<Caller> =>
     };
     return {
       async ready(copy) {
+        // `LISTEN` is the placeholder `{listen}`. This gives no port if the user has not used it.
         const port = Number(shellOf(copy).fill(LISTEN));
         const isReady = () => (port ? listens(port) : isIdle(copy));
         if (await bed.started(copy, isReady, SERVICE_START_LIMIT)) return;
@@ -76,6 +81,8 @@ export const loadCaller = (bed: DataBed, load: string): Promise<Caller> =>
           `${copy} did not ${port ? `listen on ${LISTEN}` : 'finish starting'} within ${duration(SERVICE_START_LIMIT)}`,
         );
       },
+      // Each call gets a new number in place of `{job}`. Its outcome is its exit code and last
+      // output.
       call: async (copy, signal) =>
         readExit(await shellOf(copy).run(load.replaceAll(JOB, newJobNumber()), signal)).output,
       restsAt: () => undefined,
@@ -107,6 +114,7 @@ export const loopCaller = async (
     const earlier = stops.get(copy)?.trap;
     const stop: LoopStop = { trap: await bed.setTrap(copy, first) };
     stops.set(copy, stop);
+    // `sprung` resolves when the trap has caught its request.
     void stop.trap.sprung.then((request) => Object.assign(stop, { request: request?.id }));
     return earlier;
   };
@@ -121,7 +129,8 @@ export const loopCaller = async (
       }
     },
     async call(copy, signal) {
-      await (await setStop(copy))?.lift();
+      const earlier = await setStop(copy);
+      await earlier?.lift();
       await bed.until(
         () => restsAt(copy) !== undefined || signal.aborted,
         Number.POSITIVE_INFINITY,
@@ -131,6 +140,7 @@ export const loopCaller = async (
     restsAt,
     async forget(copy) {
       const earlier = await setStop(copy);
+      // Closing drops the dead instance's request, which lifting alone would pass on to the server.
       await earlier?.close();
       await earlier?.lift();
     },

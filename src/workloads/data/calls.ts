@@ -29,7 +29,12 @@ const QUIET: Millis = 250;
 /** If the instances never come to rest, the call counts as over after this time. */
 const QUIET_LIMIT: Millis = 5_000;
 
-/** What tells the requests of a call from background traffic, and its pauses from its end. */
+/**
+ * What tells the requests of a call from background traffic, and its pauses from its end.
+ * - `background` and `idleKeys` describe the requests that idle instances send, such as polls.
+ * - `gap` is the longest usual time between two requests of a call.
+ * - `isAsync`: the work goes on after the call has returned, perhaps in another instance.
+ */
 type Rhythm = Pick<CallProfile, 'background' | 'idleKeys' | 'gap' | 'isAsync'>;
 
 /** A call that has begun. Its functions report the current state. */
@@ -60,14 +65,17 @@ export class Calls implements Disposable {
 
   /**
    * Begins a call in `copy`. If work goes on after the reply, any instance may do it, so the
-   * requests of all count, except those of `ignored`.
+   * requests of all count, except those of the instance `ignored`. `step` labels the call's lines
+   * in the run's history.
    */
   async begin(step: string, copy: string, ignored?: string): Promise<AppCall> {
     const bed = this.#bed;
     const { caller } = this;
     await caller.ready(copy);
     const from = bed.now;
-    // The first request of a loop's round was sent earlier, and has been held back since.
+    // For an application that works in a loop, a call is one round. Between rounds, the test holds
+    // back the first request of the next one, and `restsAt` is its id. The call begins with that
+    // request.
     const heldRequest = bed.run.traffic.exchange(caller.restsAt(copy));
     const abandoned = new AbortController();
     let returned: ReturnType<AppCall['returned']>;
@@ -78,6 +86,7 @@ export class Calls implements Disposable {
       .catch(messageOf)
       .then((outcome) => {
         returned = { at: bed.now, outcome };
+        // After disposal the set is empty, and nothing more is written.
         if (this.#underWay.delete(abandoned)) {
           bed.write({ type: 'call', step, copy, state: 'ends' });
         }
@@ -88,6 +97,7 @@ export class Calls implements Disposable {
         heldRequest?.at ?? from,
       );
       return withoutBackground(
+        // A request that is held back by now belongs to the next round.
         sent.filter(({ id }) => id !== caller.restsAt(copy)),
         this.rhythm,
       );
@@ -107,6 +117,7 @@ export class Calls implements Disposable {
 
   #isAtRest(last: Exchange | undefined, returnedAt: Nanos): boolean {
     const quiet = QUIET + 1.5 * this.rhythm.gap;
+    // A request that still waits for its reply counts as activity right now.
     const lastAt = Math.max(returnedAt, last ? (last.reply?.at ?? this.#bed.now) : 0);
     return this.#bed.since(lastAt) > quiet || this.#bed.since(returnedAt) > QUIET_LIMIT + quiet;
   }

@@ -35,7 +35,11 @@ export interface RunOutcomes {
   readonly profile: CallProfile | undefined;
 }
 
-/** The milestones with which a trial ends. Any other leaves it open. */
+/**
+ * A milestone is a line of the history that marks a trial's progress. `settled`: its calls have
+ * ended. `missed`: the request to hold back did not come. Any other end, such as a timeout, leaves
+ * the trial open.
+ */
 const RESULT_OF_MILESTONE: Partial<Record<Milestone['what'], CaseOutcome['result']>> = {
   settled: 'holds',
   missed: 'absent',
@@ -47,16 +51,19 @@ export const outcomesIn = async ({ folder, checks }: RunResult): Promise<RunOutc
   // A trial also settles after a failed check, and that must not count as a pass.
   const stepsWithFailedCheck = new Set<string>();
   let profile: CallProfile | undefined;
+  /** Adds to the outcome of a trial. In the history, the name of a trial is called its `step`. */
   const note = (step: string, more: Partial<CaseOutcome>) =>
     cases.set(step, { result: 'open', ...cases.get(step), ...more });
   const noteCheck = ({ step, result }: VerifyLine, line: number): void => {
     if (result === 'holds') return;
     stepsWithFailedCheck.add(step);
     if (result !== 'broken') return;
-    // The proof of a finding ends with the line of the check that failed.
+    // A finding of the judge lists the lines of the history that prove it. The last of those is the
+    // failed check.
     note(step, { result, breach: findings.find(({ lines }) => lines.at(-1) === line)?.breach });
   };
   const noteMilestone = ({ step, what }: Milestone): void => {
+    // `triggered` marks the start of a trial.
     if (what === 'triggered' || stepsWithFailedCheck.has(step)) return;
     note(step, { result: RESULT_OF_MILESTONE[what] ?? 'open' });
   };

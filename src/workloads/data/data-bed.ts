@@ -43,7 +43,9 @@ const POLL_INTERVAL: Millis = 20;
 const MAX_FAILED_STARTS = 3;
 
 interface DataBedOptions {
+  /** The user's command, with its options. */
   readonly source: Source;
+  /** The kind of servers, as in `--on sentinel`. */
   readonly on: TopologyKind;
   readonly bed: Testbed;
   readonly history: LiveHistory;
@@ -83,7 +85,9 @@ export class DataBed implements AsyncDisposable {
       signal,
     });
     history.watch.onEvent((event) => {
-      // Without `--load`, the program may be a command that ends with 0 after each job.
+      // `rerun`: the program has ended, and the test starts it again. With `--load` it is a
+      // service, which should never end. Otherwise it may be a command that ends with 0 after each
+      // job.
       const hasFailed =
         event.type === 'rerun' && (event.code !== 0 || this.options.load !== undefined);
       if (hasFailed) {
@@ -94,6 +98,8 @@ export class DataBed implements AsyncDisposable {
 
   /** Call this when the instances have their assignments, which give them their addresses. */
   static open(options: DataBedOptions): Promise<DataBed> {
+    // The shell is for the invariants and the stores. `direct` makes it bypass the tap and all
+    // faults.
     return openTogether(
       async (open, close) =>
         new DataBed(options, open(await options.bed.shellOf(VICTIM, 'direct')), close),
@@ -113,12 +119,16 @@ export class DataBed implements AsyncDisposable {
     return millis(this.now - at);
   }
 
+  /** Appends a line to the history. `look` reads new lines back, which brings `run` up to date. */
   write(line: DataLine): void {
     this.#history.writer.append(line, this.now);
     this.#history.watch.look();
   }
 
-  /** The requests that may read or change data, in order. */
+  /**
+   * The requests that these instances have sent since `from` and that may read or change data, in
+   * order.
+   */
   requestsOf(copies: readonly string[], from: Nanos): Exchange[] {
     this.#history.watch.look();
     const sent = copies.flatMap((copy) => this.run.traffic.sentBy(copy, from, this.now));
@@ -162,7 +172,8 @@ export class DataBed implements AsyncDisposable {
 
   /**
    * Holds back this request when the instance sends it next. `scope` says what else waits with it,
-   * such as the rest of its connection.
+   * such as the rest of its connection. The request is identified by its server (`node`), its text
+   * without values (`shape`), and its number among such requests (`count`).
    */
   setTrap(
     copy: string,
@@ -172,6 +183,7 @@ export class DataBed implements AsyncDisposable {
     const spec = {
       contender: copy,
       nodes: [node],
+      // Every kind of request counts, and not only those about a lock.
       topics: TOPICS,
       shape,
       count,

@@ -1,8 +1,11 @@
 /**
- * Tells the search (src/search) how to run and judge the trials of the data. Such a trial, here
- * called a case, holds back one request of a call to the user's service while a second instance
- * makes the same call, and then checks the user's invariants. A broken invariant is a suspected
- * bug, and counts only if it breaks again on fresh servers.
+ * Tells the search (src/search) how to run and judge the trials of the data. The search runs
+ * several trials on the same servers, retries those without an answer, and has each suspected bug
+ * confirmed.
+ *
+ * A trial, here called a case, holds back one request of a call to the user's service while a
+ * second instance makes the same call, and then checks the user's invariants. A broken invariant is
+ * a suspected bug, and counts only if it breaks again on fresh servers.
  */
 
 import { type CallProfile, isServerFault } from '../../model/data.ts';
@@ -20,6 +23,7 @@ import { controlOf, type DataCase, storyOfCases, topologyOfCases } from './plan-
 const CONFIRMATIONS = 2;
 
 export interface DataSuspicion extends Suspicion<DataCase> {
+  /** The trial after which an invariant was false. */
   readonly blamed: DataCase;
   /** The judge could say what the application does wrong, such as releasing before it commits. */
   readonly namesMistake: boolean;
@@ -27,6 +31,7 @@ export interface DataSuspicion extends Suspicion<DataCase> {
 
 export interface DataSearchOptions {
   readonly service: DataService;
+  /** The requests that one call sends. */
   readonly calls: CallProfile;
   readonly runner: Pick<StoryRunner, 'run' | 'keep' | 'discard'>;
   readonly seed: string;
@@ -38,7 +43,8 @@ export interface DataSearchOptions {
 }
 
 /**
- * The first phase starts the servers and runs the setup. The instances take about as long again.
+ * How long a run takes to start. Its first phase starts the servers and runs the setup. The
+ * instances take about as long again.
  */
 const startTimeOf = ({ phases: [start] }: RunResult): Millis => 2 * (start?.took ?? 0);
 
@@ -59,7 +65,10 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion> {
     return this.#startTime;
   }
 
-  /** One bug is enough to answer whether the data survives a fault. */
+  /**
+   * The search drops the rest of a group after its first bug. One bug shows that the data does not
+   * survive a fault.
+   */
   groupOf({ trial }: DataCase): string {
     return trial.data.fault;
   }
@@ -68,6 +77,7 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion> {
     return this.#run(cases, { ...hooks, mayBePartial: true });
   }
 
+  /** A finding's `breach` is the bug that the judge has named, such as `data:race`. */
   bugsSoFar({ checks }: RunFindings): string[] {
     return checks
       .flatMap(({ findings }) => findings)
@@ -97,13 +107,15 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion> {
       }
     }
     suspicions.sort((first, second) => this.#rankOf(first) - this.#rankOf(second));
-    // Every call sends the same requests, so a request that did not come is worth another try.
+    // The search retries the `failed` and `unreached` trials, and drops `absent` ones, whose
+    // request never comes. None is absent here: every call sends the same requests, so a retry may
+    // succeed.
     return { judged, absent: [], failed, unreached, suspicions };
   }
 
   /**
    * A fault of a server may destroy data by itself, and no lock is to blame for that. So the same
-   * fault is also injected between two calls.
+   * fault is also injected between two calls. Undefined if that run gives no answer.
    */
   async control({ blamed }: DataSuspicion): Promise<'passes' | 'fails' | undefined> {
     if (!isServerFault(blamed.trial.data.fault)) return 'passes';
@@ -114,11 +126,12 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion> {
 
   /**
    * Repeats the trial as the very first call on fresh servers, so that restoring the data cannot be
-   * the cause. A burst, which is traffic that the proxy cannot read, is identified by its number in
-   * a warm call, so such a trial keeps its warm-up.
+   * the cause. `isCold` asks for that, by skipping the calls that warm the instances up.
    */
   async confirm({ bug, blamed }: DataSuspicion, firstRun: RunResult): Promise<boolean> {
     const { runner, service, signal, onFind } = this.#options;
+    // A burst is traffic that the proxy cannot read, and is identified only by its number in a
+    // call. That number was learned after a warm-up, so such a trial must keep its warm-up.
     const isAtBurst = blamed.trial.data.at?.shape === 'burst';
     let nextCase: DataCase = isAtBurst ? blamed : { ...blamed, isCold: true };
     let latestBug: string | undefined;
@@ -130,13 +143,18 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion> {
       run: async () => {
         const { result, outcome } = await this.#runAlone(nextCase);
         latestBug = outcome?.breach?.name;
-        // A very first call may be too slow for its lease, or send other requests.
+        // A very first call may be too slow for its lease, or send other requests. So unless this
+        // repeat has clearly passed, the next one gets the warm-up of the original trial.
         if (outcome?.result !== 'holds') nextCase = blamed;
         return result;
       },
       shows: () => latestBug === bug,
     });
-    if (!(await repeats.fails(story, CONFIRMATIONS, 1, 1))) return false;
+    const failuresNeeded = 1;
+    const stopAfterFailures = 1;
+    if (!(await repeats.fails(story, CONFIRMATIONS, failuresNeeded, stopAfterFailures))) {
+      return false;
+    }
     const { result } = repeats.scoreOf(story);
     runner.keep(result);
     onFind(result, blamed.name);
@@ -149,6 +167,7 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion> {
    */
   #rankOf({ blamed, namesMistake }: DataSuspicion): number {
     const { fault, at } = blamed.trial.data;
+    // Only a commit has `followedBy`. `at` is the request that the trial holds back.
     const lastCommit = this.#options.calls.requests.findLast(({ followedBy }) => followedBy);
     const isRaceAtLastCommit = fault === 'race' && at === lastCommit;
     return (namesMistake ? 0 : 2) + (isRaceAtLastCommit ? 0 : 1);
@@ -179,13 +198,20 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion> {
   }
 }
 
-/** A trial that times a takeover needs only the record of its two calls, and no invariant. */
+/**
+ * A trial has an answer if its invariants held, or if the judge has named a bug. A trial with
+ * `timesTakeover` only measures how soon a second call gets in after a kill. It needs just `race`,
+ * the record of its two calls.
+ */
 const hasAnswer = ({ timesTakeover }: DataCase, outcome: CaseOutcome | undefined): boolean =>
   timesTakeover
     ? outcome?.race !== undefined
     : outcome?.result === 'holds' || outcome?.breach !== undefined;
 
-/** A kill that only times a takeover raises none: the regular trials of a kill judge the data. */
+/**
+ * A kill that only times a takeover raises no suspicion: the regular trials of a kill judge the
+ * data.
+ */
 const suspicionsIn = (blamed: DataCase, outcome: CaseOutcome | undefined): DataSuspicion[] => {
   const breach = outcome?.breach;
   if (!breach || blamed.timesTakeover) return [];

@@ -28,14 +28,21 @@ const learner = (bed: DataBed, caller: Caller | undefined): TrialRunner => ({
   },
 });
 
-/** @returns undefined if the service drives itself, and its loop is not known yet */
+/**
+ * A caller makes an instance do one call: one run of `--load`, or else one round of the service's
+ * own loop.
+ * @returns undefined if there is no `--load`, and the loop is not known yet
+ */
 const openCaller = async (bed: DataBed, { calls }: DataService): Promise<Caller | undefined> => {
   const { load } = bed.options;
   if (load !== undefined) return loadCaller(bed, load);
   return calls?.loop && loopCaller(bed, calls.loop);
 };
 
-/** Call this when the contenders, which keep the instances running, have their assignment. */
+/**
+ * Call this once the contenders, the test's processes that keep the instances running, know which
+ * command to start.
+ */
 export const openDataStage = (
   service: DataService,
   context: WorkloadContext,
@@ -43,6 +50,7 @@ export const openDataStage = (
   openTogether(async (open, close) => {
     const { source, on, calls: profile } = service;
     const { contenders, work } = context.bed;
+    // The bed gives access to the servers' data, the user's invariants and the recorded requests.
     const bed = open(await DataBed.open({ ...context, source, on }));
     const caller = await openCaller(bed, service);
     if (caller) open(caller);
@@ -50,10 +58,13 @@ export const openDataStage = (
     // The service's own calls to the test's HTTP server, `WORK_URL`, are answered at once.
     work.onCall = (call) => call.answer(bed.options.callAnswer ?? '{}');
     return {
+      // The nemesis injects the faults. `calls` is undefined in the first run, which has no
+      // profile.
       trialsOf: (nemesis) =>
         calls ? new DataTrials(bed, calls, profile, nemesis) : learner(bed, caller),
       async go() {
-        // An instance starts when its gate opens. To learn a loop, one must first work alone.
+        // Opening its gate starts an instance. Without a caller, the loop has yet to be learned,
+        // and `learnLoop` starts one instance alone for that.
         if (!caller) return;
         await Promise.all(COPIES.map((copy) => contenders.gate(copy, 'acquire', 'open')));
       },

@@ -32,7 +32,7 @@ import {
 import { isLeaseTooLong, measureTakeover } from './takeover.ts';
 
 export interface DataSweepOptions extends DataSearchOptions {
-  /** Waits for a place of the command's scheduler. */
+  /** Waits until the command's scheduler has room for another run. */
   readonly admit: Admit;
   /** The bugs of `--ignore`. */
   readonly ignored: readonly string[];
@@ -50,6 +50,7 @@ export class DataSweep {
   readonly #races: readonly DataCase[];
   /** By the name of a trial: why its latest try got no answer. */
   readonly #doubts = new Map<string, string | undefined>();
+  /** How soon the rival gets in after the first instance has died. `planFaults` measures it. */
   #takeover: Takeover | undefined;
 
   constructor(options: DataSweepOptions) {
@@ -75,6 +76,7 @@ export class DataSweep {
   /** What has been tried so far. It may be read at any time, also after an error. */
   get facts(): DataFacts {
     const takeover = this.#takeover;
+    // The doubt tells the user why trials have no answer.
     const doubt =
       takeover?.kind === 'unmeasured'
         ? `Some faults were not tried, since ${failedMeasurementInWords(takeover.cause)}.`
@@ -87,16 +89,20 @@ export class DataSweep {
     };
   }
 
-  /** A race needs no fault, so most other trials wait until it is fixed or ignored. */
+  /** Whether two calls at once break the data without any fault. Most faults are then not tried. */
   get hasRace(): boolean {
     return this.#tally.hasRace;
   }
 
+  /** Whether the service's lock has a longer lease than the test is willing to wait for. */
   get isLeaseTooLong(): boolean {
     return isLeaseTooLong(this.#options.calls, this.#options.service);
   }
 
-  /** Whether something has kept the rival out in a race. */
+  /**
+   * Whether something, such as a lock, has kept the rival out in a race. The server at which that
+   * happened is the barrier.
+   */
   get hasBarrier(): boolean {
     return [...this.#rules.outcomes.values()].some(({ race }) => race?.barrier !== undefined);
   }
@@ -118,6 +124,7 @@ export class DataSweep {
     const takeover = await measureTakeover(guarded, calls, service, async (timings) => {
       if (timings.length > 0) doing("timing the takeover of a dead copy's work");
       await this.#tryAll(timings);
+      // For each timing trial: the record of its two calls, or else why it has none.
       return ({ name }) => this.#rules.outcomes.get(name)?.race ?? this.#doubts.get(name);
     });
     signal.throwIfAborted();
@@ -137,8 +144,9 @@ export class DataSweep {
       const plan = planFault(fault, planning);
       this.#tally.setPlan(fault, plan);
       // Correct data after a kill says nothing about a lock that stays with its dead holder.
-      const isEnough = fault !== 'kill' || takeover.kind === 'after';
-      if (plan.skipped === undefined && isEnough) questions.push(...DATA_FAULTS[fault]);
+      const isTakenOver = takeover.kind === 'after';
+      const answersQuestions = fault !== 'kill' || isTakenOver;
+      if (plan.skipped === undefined && answersQuestions) questions.push(...DATA_FAULTS[fault]);
     }
     return questions;
   }
@@ -149,6 +157,7 @@ export class DataSweep {
     await this.#tryAll(cases, this.#showProgress);
   }
 
+  /** The requests at which a race left the invariants true, each with what the rival met there. */
   #soundRequests(): SoundRequest[] {
     return this.#races.flatMap(({ name, trial }) => {
       const { at } = trial.data;
@@ -169,6 +178,8 @@ export class DataSweep {
   ): Promise<void> {
     const { gap } = this.#options.calls;
     return this.#search.tryAll(cases, {
+      // An estimate of a trial's duration. `patience` is how long its rival keeps trying, and `gap`
+      // is the longest time between two requests of a call.
       timeOf: ({ trial }) => (trial.data.patience ?? 0) + 2 * gap + RIVAL_DELAY / 3,
       startTime: this.#rules.startTime,
       onProgress,

@@ -1,6 +1,10 @@
 /**
  * Keeps count of the trials of the data: which were planned for each fault, and what the search
  * decided about their failures. The report of `test` is made from the resulting `DataFacts`.
+ *
+ * A trial (or case) holds back one request while a second instance makes the same call, and then
+ * checks the user's invariants. The fault `race` does only that. Other faults add a pause, a kill
+ * and so on.
  */
 
 import { DATA_FAULT_NAMES, type DataFault, RACE_FIRST } from '../../model/data.ts';
@@ -12,6 +16,7 @@ import type { DataSuspicion } from './data-search.ts';
 import type { DataCase } from './plan-data.ts';
 import type { FaultPlan } from './plan-faults.ts';
 
+/** The name of the bug that two calls at once break the data. */
 const RACE = 'data:race';
 
 export class DataTally {
@@ -52,6 +57,10 @@ export class DataTally {
     return plan && plan.skipped === undefined ? this.#ownCasesOf(plan) : [];
   }
 
+  /**
+   * Records what the search has decided about a suspected `bug`, which showed in the trial
+   * `blamed`.
+   */
   addDecision({ bug, blamed }: DataSuspicion, decision: Decision): void {
     const fault = blamed.trial.data.fault as DataFault;
     // A race may show in any trial, and says nothing about that trial's fault.
@@ -59,11 +68,13 @@ export class DataTally {
     if (decision === 'bug') {
       this.#faultsWithBug.add(culprit);
       this.#hasRace ||= bug === RACE;
+      // The race would hide what this trial's fault does, so that fault is skipped.
       if (culprit !== fault) this.setPlan(fault, { cases: [], skipped: RACE_FIRST });
     } else if (decision === 'ignored-bug') {
       this.#faultsWithIgnoredBug.add(culprit);
       this.#ignoredTrials.add(blamed.name);
     } else if (decision === 'control-failed') {
+      // The control injects the same fault between two calls, and the data broke even then.
       const skipped = 'this fault destroys data on its server, whatever the lock does';
       this.setPlan(fault, { cases: [], skipped });
     } else if (decision === 'not-repeated') {
@@ -71,9 +82,15 @@ export class DataTally {
     }
   }
 
+  /**
+   * `held` counts the trials after which every invariant was true, and `left` those without an
+   * answer. `left` is stated only after an ignored bug. Otherwise the report derives it from the
+   * other fields.
+   */
   #factsOf(fault: DataFault): DataFaultFacts {
     const plan = this.#plans.get(fault);
-    // The test has ended before this fault was planned. One open trial keeps it from passing.
+    // The test has ended before this fault was planned. We report one trial without an answer, so
+    // that the fault does not count as passed.
     if (!plan) return { trials: 1, held: 0 };
     const names = this.#ownCasesOf(plan).map(({ name }) => name);
     const trials = names.length;
@@ -87,6 +104,7 @@ export class DataTally {
     return ignored > 0 ? { trials, held, left } : { trials, held };
   }
 
+  /** With `--shard`, several machines share the trials. These are the ones of this machine. */
   #ownCasesOf({ cases }: FaultPlan): DataCase[] {
     return cases.filter(({ name }) => isInShard(name, this.#shard));
   }

@@ -5,7 +5,9 @@
  * (the rival) makes the same call, and a fault may hit the victim or a server. Then the request is
  * let go, and the user's invariants are checked.
  *
- * A *copy* is an instance of the application, and the *nemesis* injects and heals the faults.
+ * A *copy* is an instance of the application, and the *nemesis* injects and heals the faults. A
+ * *trap* is the rule in the proxy that holds back a request, and it has *sprung* once that request
+ * has come. `step` is the name of the trial in the run's history.
  */
 
 import { aimAtRequests, type SprungTrap } from '../../faults/at-request.ts';
@@ -26,18 +28,22 @@ import { COPIES, type DataBed } from './data-bed.ts';
 import { failureAmong } from './invariants.ts';
 import { Rival } from './rival.ts';
 
-/** The preflight has made this many calls in turn. */
+/** The first run has shown that the invariants survive this many calls, one after the other. */
 const VERIFIED_CALLS = 3;
 
 type EndFault = () => Promise<void>;
 type HeldCall = SprungTrap & { readonly copy: string; readonly call: AppCall };
 
-/** A fault was not proved, or not healed. The history says which. */
+/**
+ * The nemesis could not confirm that a fault took effect, or that it was healed. The history says
+ * which.
+ */
 class UnprovedError extends Error {}
 
 export class DataTrials implements TrialRunner {
   readonly #bed: DataBed;
   readonly #calls: Calls;
+  /** What the first run has learned about a call. `first` lists the requests of a usual one. */
   readonly #profile: CallProfile;
   readonly #nemesis: TrialsOptions;
   /** Copies that have yet to open their connections and load their code. */
@@ -51,6 +57,7 @@ export class DataTrials implements TrialRunner {
     this.#nemesis = nemesis;
   }
 
+  /** @returns whether the run can go on with its next trial */
   async run(step: string, { data, fault }: Trial): Promise<boolean> {
     const { log } = this.#nemesis;
     if (!data || data.fault === 'learn') throw new Error(`${step} is no trial of the data`);
@@ -61,6 +68,7 @@ export class DataTrials implements TrialRunner {
     };
     try {
       await this.#prepare(step);
+      // `at` is the request to hold back.
       const hasCome = await (data.at
         ? this.#race(step, trial, data.at)
         : this.#betweenCalls(step, trial));
@@ -78,8 +86,9 @@ export class DataTrials implements TrialRunner {
   }
 
   /**
-   * Warms the instances up with a call each, and restores the data. A story with `cold` has only
-   * one trial, which meets the instances and the data as they start.
+   * Warms the instances up with a call each, and restores the data. Both are skipped if the data
+   * cannot be restored, or if the run has the setting `cold`. Such a run has only one trial, which
+   * meets the instances and the data as they start.
    */
   async #prepare(step: string): Promise<void> {
     await Promise.all(COPIES.map((copy) => this.#calls.caller.ready(copy)));
@@ -88,13 +97,16 @@ export class DataTrials implements TrialRunner {
     if (this.#nemesis.settings.cold) return;
     for (const copy of this.#cold) {
       await this.#restore();
+      const warmUp = await this.#calls.make(step, copy);
       // The first call after a restart of a server may meet a dead connection.
-      if (!doesWorkOf(this.#profile.first, (await this.#calls.make(step, copy)).signatures())) {
-        await this.#calls.make(step, copy);
-      }
+      if (!this.#hasMadeUsualWrites(warmUp)) await this.#calls.make(step, copy);
     }
     this.#cold.clear();
     await this.#restore();
+  }
+
+  #hasMadeUsualWrites(call: AppCall): boolean {
+    return doesWorkOf(this.#profile.first, call.signatures());
   }
 
   async #restore(): Promise<void> {
@@ -103,14 +115,9 @@ export class DataTrials implements TrialRunner {
   }
 
   async #inject(step: string, fault: FaultSpec | AimableFault): Promise<void> {
-    if (
-      !(await this.#nemesis.inject(
-        step,
-        'aim' in fault ? (fault as AimableFault) : checkFault(fault),
-      ))
-    ) {
-      throw new UnprovedError();
-    }
+    // A fault with `aim` is ready to inject. A spec must first be looked up in the catalogue.
+    const aimable = 'aim' in fault ? (fault as AimableFault) : checkFault(fault);
+    if (!(await this.#nemesis.inject(step, aimable))) throw new UnprovedError();
   }
 
   async #heal(step: string): Promise<void> {
@@ -124,10 +131,16 @@ export class DataTrials implements TrialRunner {
     }
   }
 
+  /**
+   * Injects the trial's fault, if it has one beside the held request. Returns the function that
+   * heals it.
+   */
   async #strike(step: string, { fault, spec }: Planned, victim: string): Promise<EndFault> {
     if (!spec) return async () => {};
     const name = `${step}-${fault}`;
+    // The spec names the first instance, but the held request may have come from the other one.
     await this.#inject(name, 'contender' in spec ? { ...spec, contender: victim } : spec);
+    // A restart is a kill of the servers that is healed at once.
     if (fault === 'restart') await this.#heal(name);
     if (fault === 'kill') this.#cold.add(victim);
     if (fault === 'restart') {
@@ -136,6 +149,10 @@ export class DataTrials implements TrialRunner {
     return () => this.#heal(name);
   }
 
+  /**
+   * A control: the fault comes between calls that do not overlap. That shows whether it destroys
+   * data by itself.
+   */
   async #betweenCalls(step: string, trial: Planned): Promise<true> {
     await this.#cutReplicationForFailover(step, trial);
     await this.#calls.make(step, VICTIM);
@@ -147,14 +164,16 @@ export class DataTrials implements TrialRunner {
   }
 
   /**
-   * Begins a call. Either copy may do the work that follows its reply. Undefined if the request
-   * does not come.
+   * Begins a call, and holds back its request `at`. Undefined if that request does not come.
+   * `scope` says whether the rest of its connection waits with it, or all traffic of its instance
+   * (`machine`).
    */
   async #hold(
     step: string,
     at: CallRequest,
     scope: TrapSpec['scope'],
   ): Promise<HeldCall | undefined> {
+    // If work goes on after the reply, as with a queue, either instance may send the request.
     const copies = this.#profile.isAsync ? COPIES : [VICTIM];
     const traps = await Promise.all(
       copies.map(async (copy) => ({ copy, trap: await this.#bed.setTrap(copy, at, scope) })),
@@ -166,11 +185,13 @@ export class DataTrials implements TrialRunner {
     const call = await this.#calls.begin(step, VICTIM);
     await this.#bed.until(() => sprung.length > 0 || call.isOver(), CALL_LIMIT);
     const [held] = sprung;
-    await Promise.all(traps.map(({ trap }) => trap === held?.trap || trap.lift()));
+    const unusedTraps = traps.filter(({ trap }) => trap !== held?.trap);
+    await Promise.all(unusedTraps.map(({ trap }) => trap.lift()));
     if (!held) {
       await this.#calls.finish(call);
       return undefined;
     }
+    // The request is held already. Making a fault of it records that, and lets `#heal` release it.
     const aimed = aimAtRequests('late-request', [held], {
       contender: held.copy,
       scope,
@@ -181,8 +202,8 @@ export class DataTrials implements TrialRunner {
   }
 
   /**
-   * The request never arrives. The copy starts again at once, as under a supervisor, and the
-   * rival's call is the client's retry.
+   * Kills the victim, so that its held request never arrives. The victim starts again at once, as
+   * under a supervisor, and the rival's call is the client's retry.
    */
   async #kill(
     step: string,
@@ -205,9 +226,11 @@ export class DataTrials implements TrialRunner {
   async #keepHeld(step: string, trial: Planned, held: HeldCall, rival: Rival): Promise<EndFault> {
     await rival.tryOnce();
     const endFault = await this.#strike(step, trial, held.copy);
+    // The server at which the rival was kept out, if any.
     const { barrier } = rival.facts;
-    // A lock without a lease ends when its server gives up the connection, which may not be the one
-    // with the work.
+    // A `cut` holds back all traffic of the victim. A lock without a lease ends only when its
+    // server gives up the connection, so we close the victim's connections to that server. The
+    // connection with the held request is spared.
     if (trial.fault === 'cut' && this.#profile.lease === undefined && barrier !== undefined) {
       const closing = aimAtRequests('close-before', [held], {
         contender: held.copy,
@@ -220,6 +243,7 @@ export class DataTrials implements TrialRunner {
       });
       this.#cold.add(held.copy);
     }
+    // `patience` is how long the rival goes on trying. A plain race has none.
     if (trial.patience !== undefined) await rival.keepTrying(trial.patience);
     return endFault;
   }
@@ -233,25 +257,28 @@ export class DataTrials implements TrialRunner {
     const held = await this.#hold(step, at, fault === 'cut' ? 'machine' : 'connection');
     if (!held) return false;
     const { copy: victim, call, request } = held;
-    const name = victim === VICTIM ? RIVAL : VICTIM;
-    const rival = new Rival(bed, this.#profile, () => calls.begin(step, name, victim));
+    const rivalName = victim === VICTIM ? RIVAL : VICTIM;
+    const rival = new Rival(bed, this.#profile, () => calls.begin(step, rivalName, victim));
 
     const endFault = await (fault === 'kill'
       ? this.#kill(step, trial, held, rival)
       : this.#keepHeld(step, trial, held, rival));
     const releasedAt = bed.now;
+    // This lets the held request go, and ends the closing of connections if there was any.
     for (const part of [step, `${step}-close`]) await this.#heal(part);
+    // A paused victim must run again to finish its call. Other faults last until the calls are
+    // over.
     if (fault === 'pause') await endFault();
     await calls.finish(call, ...rival.calls);
     await endFault();
     await Promise.all(COPIES.map((copy) => calls.caller.ready(copy)));
-    const isComplete = fault !== 'kill' && doesWorkOf(this.#profile.first, call.signatures());
+    const isComplete = fault !== 'kill' && this.#hasMadeUsualWrites(call);
     bed.write({
       type: 'race',
       step,
       fault,
       request: request.id,
-      rival: name,
+      rival: rivalName,
       from: call.from,
       releasedAt,
       ...rival.facts,
@@ -264,29 +291,29 @@ export class DataTrials implements TrialRunner {
   async #verify(step: string, fault: DataFault, callsMade: number): Promise<void> {
     const { invariants } = this.#bed;
     const { isAsync, background, loop, lags } = this.#profile;
-    // Nothing is at work that could mend the data. A find gets the full time when it is confirmed.
-    const isFinal =
+    // A false invariant usually gets the time of `--settle` to come true. After a plain race that
+    // is needless, unless the application works after its reply, updates late, or has background
+    // work. A `cold` run, such as the one that confirms a bug, always gets the full time.
+    const cannotMend =
       fault === 'race' &&
       !this.#nemesis.settings.cold &&
       !isAsync &&
       !lags &&
       background.length === 0;
-    // A loop mends its data in later rounds, if at all.
-    for (
-      const late = abortedAfter(invariants.settle);
-      loop && !isFinal && !late.aborted && failureAmong(await invariants.ask());
-    ) {
+    // An application that works in a loop stands still between calls. It can mend its data only if
+    // we let it do more rounds.
+    const settleTime = abortedAfter(invariants.settle);
+    while (loop && !cannotMend && !settleTime.aborted && failureAmong(await invariants.ask())) {
       for (const copy of COPIES) await this.#calls.make(step, copy);
     }
-    const failure = await invariants.verify(step, 'trial', isFinal || loop ? 0 : undefined);
-    if (
-      failure?.result !== 'broken' ||
-      callsMade <= VERIFIED_CALLS ||
-      !this.#saved ||
-      fault === 'failover'
-    ) {
-      return;
-    }
+    const patience = cannotMend || loop ? 0 : invariants.settle;
+    const failure = await invariants.verify(step, 'trial', patience);
+    if (failure?.result !== 'broken') return;
+
+    // The rival's retries may have added up to more calls than the first run has verified. So as
+    // many calls are made one after the other. If that breaks an invariant too, the trial proves
+    // nothing.
+    if (callsMade <= VERIFIED_CALLS || !this.#saved || fault === 'failover') return;
     await this.#restore();
     for (let made = 0; made < callsMade; made += 1) {
       await this.#calls.make(step, made === 0 ? VICTIM : RIVAL);

@@ -25,7 +25,10 @@ import { assignCustomLock } from '../../testbed/environment.ts';
 import type { DataService } from './data-service.ts';
 import { openDataStage } from './data-stage.ts';
 
-/** Any request may matter to the data, so the tap records all. It stores keys, but no values. */
+/**
+ * Any request may matter to the data, so the tap records all. `isPreflight` makes it store keys,
+ * but no values. No lock is known, so the other lists are empty.
+ */
 const KEYS: WorkloadKeys = {
   contended: [],
   toRemove: [],
@@ -41,14 +44,22 @@ export const dataWorkload = (service: DataService): Workload => {
     program: { source, on, traits: { askedTtl: ttl, ...(calls && { calls }) } },
     plan: (scenario) => planOf(scenario, service, name),
     keysIn: () => KEYS,
+    // These facts go into the first line of the history, for the judge.
     traitsIn({ topology, story }) {
+      // The question of the report that this run answers, such as what happens if a holder dies.
       const asked = askedBy(story, topology);
       const hasKnownProtocol = can(topology, 'protocol');
+      // On servers such as ZooKeeper, a lock ends with a session and has no time to live of its
+      // own.
+      const showsTtl = hasKnownProtocol && !clientsOf(topology)?.sessions;
       return {
         ...(asked && { asked }),
+        // `isApart`: with `--data`, the data has a server of its own.
         data: { trials: true, ...(source.data && { isApart: true }) },
+        // The instances decide for themselves when to take a lock.
         work: true,
-        ...(hasKnownProtocol && !clientsOf(topology)?.sessions ? { ttl } : { session: ttl }),
+        ...(showsTtl ? { ttl } : { session: ttl }),
+        // The test cannot see a lock on servers whose protocol it does not know.
         ...(!hasKnownProtocol && { unseen: true }),
       };
     },
@@ -58,6 +69,7 @@ export const dataWorkload = (service: DataService): Workload => {
 
 /** The stories of the data are written for this service, so they need no adapting. */
 const planOf = (scenario: Scenario, { on }: DataService, name: string): StoryPlan => {
+  // `on` is the kind of servers that the user has named. One server of that kind is the fallback.
   const topology = topologiesLike(on).find((kind) => scenario.stories[kind]);
   const story = topology && scenario.stories[topology];
   if (!story) throw new UsageError(`scenario "${scenario.name}" has no story for --on ${on}`);
@@ -68,7 +80,9 @@ const planOf = (scenario: Scenario, { on }: DataService, name: string): StoryPla
 const runOf = (service: DataService, context: WorkloadContext): WorkloadRun => {
   const onTopology = { ...service, on: context.plan.topology };
   let stage: (Stage & AsyncDisposable) | undefined;
-  // The stage runs `--load` itself, so the contenders must not get it.
+  // The assignment tells the test's supervising processes how to run the service. They only keep it
+  // running. The stage, which plays the trials, runs `--load` itself. So those processes get none
+  // of the service's options.
   const source = { ...service.source, service: {} };
   return {
     assignment: {

@@ -43,6 +43,7 @@ export const readRows = (rows: Awaited<ReturnType<SqlStore['read']>>): Invariant
   if (more.length > 0) {
     return { result: 'error', output: `it returns ${rows.length} rows, and must return one` };
   }
+  // A row is a list of `[column name, value]` pairs. NULL counts as false.
   const value = row[0]?.[1];
   if (value !== null && typeof value !== 'boolean') {
     return { result: 'error', output: 'its first value is neither true nor false' };
@@ -57,6 +58,9 @@ export const readRows = (rows: Awaited<ReturnType<SqlStore['read']>>): Invariant
   };
 };
 
+/**
+ * `end` is the exit code, or words if the command had none. `error` means that it checked nothing.
+ */
 const resultOfExit = ({ end, output }: ShellResult): InvariantReading['result'] => {
   if (end === 0) return 'holds';
   const hasRun = typeof end === 'number' && end < FIRST_CODE_OF_SHELL;
@@ -123,7 +127,10 @@ export class Invariants {
     ]);
   }
 
-  /** Repeats the check until all invariants hold. The last check begins after `patience`. */
+  /**
+   * Repeats the check until all invariants hold, or one that began after `patience` has failed.
+   * With a `patience` of 0, it checks once.
+   */
   async settled(patience = this.settle): Promise<InvariantAnswer[]> {
     const late = abortedAfter(patience);
     for (let isLast = patience === 0; ; isLast = late.aborted) {
@@ -133,6 +140,10 @@ export class Invariants {
     }
   }
 
+  /**
+   * `step` names the part of the run, and `after` says what the check has followed, such as
+   * `setup`.
+   */
   record(step: string, after: VerifyLine['after'], answers: readonly InvariantAnswer[]): void {
     for (const answer of answers) this.#options.write({ type: 'verify', step, after, ...answer });
   }

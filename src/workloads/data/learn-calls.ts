@@ -5,7 +5,10 @@
  *
  * That shows whether the user's invariants hold without a race, which requests a call sends to the
  * servers, and whether the data can be restored under the running instances. The result is a
- * `CallProfile`, from which the later trials are planned.
+ * `CallProfile`, from which the later fault injections (trials) are planned.
+ *
+ * A request's *shape* is its text without values, such as `SET NX`. Its *signature* adds its server
+ * (`node`) and its kind of reply.
  */
 
 import { backgroundOf, withoutBackground } from '../../history/background.ts';
@@ -37,7 +40,8 @@ const IDLE_WATCH: Millis = 5_500;
 
 /**
  * Describes each request of a call, so that the test's proxy can find it in the next call and hold
- * it back. `idleKeys` are the families of keys that idle instances use.
+ * it back. A request is described by its place, such as "the second `SET NX` to redis-1".
+ * @param idleKeys the families of keys that idle instances use, such as `worker:*:alive`
  */
 const callRequestsOf = (
   requests: readonly Exchange[],
@@ -46,6 +50,7 @@ const callRequestsOf = (
   const lockRequests = locksIn(requests).flatMap(({ acquire, release }) => [acquire, release]);
   const placeOf = (request: Exchange): CallRequest => {
     const { by, node, shape, line, keys = [] } = request;
+    // The proxy must not count what idle instances send on their own keys, such as heartbeats.
     const notOn =
       keys.length > 0 ? idleKeys.filter((family) => family !== keyFamilyOf(request)) : [];
     const alike = requests.filter(
@@ -58,14 +63,17 @@ const callRequestsOf = (
     return {
       node,
       shape,
+      // `line` is the position in the history, so this is the request's number among those alike.
       count: alike.filter((candidate) => candidate.line <= line).length,
       ...(notOn.length > 0 && { notOn }),
     };
   };
   return requests.flatMap((request, index) => {
-    const writes = useOf(request) !== 'read' &&
-      !lockRequests.includes(request) && { writes: true as const };
+    const mayChangeData = useOf(request) !== 'read' && !lockRequests.includes(request);
+    const writes = mayChangeData && { writes: true as const };
     if (useOf(request) !== 'commit') return { ...placeOf(request), ...writes };
+    // Background work commits too. So a commit is described by the statement before it on its
+    // connection.
     const statement = requests
       .slice(0, index)
       .findLast(({ connection }) => connection === request.connection);
@@ -94,6 +102,7 @@ export const profileOfCall = (
   idleKeys: readonly string[] = [],
 ): Pick<CallProfile, 'requests' | 'first' | 'locks' | 'lease'> => {
   const locks = locksIn(requests);
+  // It is 0 if no lock has a time to live.
   const lease = Math.max(0, ...locks.map((lock) => lock.lease ?? 0));
   return {
     requests: callRequestsOf(requests, idleKeys),
@@ -116,7 +125,10 @@ export const checkSetup = async ({ invariants }: DataBed, step: string): Promise
   );
 };
 
-/** @throws UsageError if the first call has certainly done nothing */
+/**
+ * @param hasChangedData undefined if the data could not be compared
+ * @throws UsageError if the first call has certainly done nothing
+ */
 const checkEffect = (call: AppCall, hasChangedData: boolean | undefined): void => {
   if (call.requests().length > 0 && hasChangedData !== false) return;
   const what =
@@ -169,6 +181,7 @@ const callAfterRestore = async (
         whyNoRestore: `${instance} did not repeat its writes on restored data, perhaps because it has a cache`,
       };
     }
+    // Waits until the proxy has recorded all requests so far.
     await bed.testbed.tap.catchUp();
     made.push({ from: call.from, requests: call.requests() });
   }
@@ -194,10 +207,12 @@ const learnRhythm = async (bed: DataBed, calls: Calls, first: AppCall): Promise<
     returnedAt,
     settledAt,
   });
+  // Work that the call has left behind: requests after its reply, or by the other instance.
   const later = withoutBackground(bed.requestsOf(COPIES, first.from), background).filter(
     ({ at, by }) => at > returnedAt || by !== VICTIM,
   );
-  // A poll may find the work at any point of its period.
+  // The first of those requests may be a poll that found the work. This time it may have come soon,
+  // but next time it may take a whole period of polling, so the gap must cover that period.
   const polls = bed
     .requestsOf([later[0]?.by ?? VICTIM], returnedAt)
     .filter(({ shape }) => shape === later[0]?.shape);
@@ -224,19 +239,26 @@ export const learnCalls = async (
   using calls = new Calls(bed, caller, { background: [], gap: 0, isAsync: false });
   const changes = new DataChanges(stores);
 
+  // `watch` remembers the data, and returns a function that tells whether it has changed since.
   const hasFirstCallChangedData = await changes.watch();
   const first = await calls.make(step, VICTIM);
   await learnRhythm(bed, calls, first);
   checkEffect(first, await hasFirstCallChangedData());
   const firstCall = { from: first.from, requests: first.requests() };
-  if (await invariants.verify(step, 'turns')) return undefined;
+  // `turns` labels a check that follows calls made one after the other.
+  const failureAfterFirstCall = await invariants.verify(step, 'turns');
+  if (failureAfterFirstCall) return undefined;
 
   const hasSecondCallChangedData = await changes.watch();
   const second = (await calls.make(step, RIVAL)).signatures();
+  // Some work can be done only once, such as redeeming a voucher.
   const repeats = (await hasSecondCallChangedData()) === true;
   await calls.make(step, VICTIM);
+  // `ask` checks at once, while `verify` waits for up to `--settle`. The data lags if only the
+  // first fails.
   const lags = failureAmong(await invariants.ask()) !== undefined;
-  if (await invariants.verify(step, 'turns')) return undefined;
+  const failureAfterThirdCall = await invariants.verify(step, 'turns');
+  if (failureAfterThirdCall) return undefined;
 
   const writes = firstCall.requests
     .filter((request) => useOf(request) === 'write')

@@ -34,6 +34,7 @@ const ROUND_LIMIT: Millis = 5_000;
 /** How many requests are tried as the start of the loop. */
 const MAX_CANDIDATES = 3;
 
+/** The profile, or description of a call, for an application in which no loop was found. */
 const NO_LOOP: CallProfile = {
   requests: [],
   first: [],
@@ -50,12 +51,14 @@ const NO_LOOP: CallProfile = {
  * transaction is among them, so that the instance is not held inside a transaction.
  */
 const candidatesIn = (sent: readonly Exchange[]): CallRequest[] => {
+  // Chatter only sets up or tests a connection, and a burst is traffic that the proxy cannot read.
+  // Requests are of one kind if they have the same server and the same text apart from values.
   const kinds = grouped(
     sent.filter((request) => useOf(request) !== 'chatter' && request.topic !== 'burst'),
     ({ node, shape }) => `${node} ${shape}`,
   );
   return [...kinds.values()]
-    .flatMap(([{ node, shape }, again]) => (again ? { node, shape, count: 1 } : []))
+    .flatMap(([{ node, shape }, repetition]) => (repetition ? { node, shape, count: 1 } : []))
     .slice(0, MAX_CANDIDATES);
 };
 
@@ -119,6 +122,7 @@ const tryLoop = async (
 ): Promise<Loop> => {
   await using caller = await loopCaller(bed, loop, ROUND_LIMIT);
   using calls = new Calls(bed, caller, NO_LOOP);
+  // This waits until the instance has sent the request `loop`, which the caller holds back.
   await caller.ready(VICTIM);
   const heldAt = bed.now;
   await pause(WATCH_TIME / 2, bed.signal);
@@ -135,7 +139,8 @@ const tryLoop = async (
     throw new NoLoopError('two rounds on the same data sent different requests');
   }
   const profile = profileOfCall(first.requests);
-  // The request that begins a round is already held back, so it gets no trial of its own.
+  // The request that begins a round is already held back, so no fault is aimed at it later. An
+  // entry with `followedBy` stands for the commit after that request, and stays.
   const requests = profile.requests.filter(
     ({ node, shape, followedBy }) => node !== loop.node || shape !== loop.shape || followedBy,
   );
@@ -146,6 +151,7 @@ const tryLoop = async (
       requests,
       second: second.signatures,
       repeats: second.hasChangedData,
+      // No pause between two requests of a round is longer than the round.
       gap: first.took,
       restores: true,
       loop,
@@ -175,6 +181,7 @@ const findLoop = async (bed: DataBed, step: string, saved: SavedData): Promise<L
  */
 const startWork = async (bed: DataBed, changes: DataChanges): Promise<void> => {
   const hasChangedData = await changes.watch();
+  // Opening its gate starts the instance.
   await bed.testbed.contenders.gate(VICTIM, 'acquire', 'open');
   const hasWorked = async (): Promise<boolean> => {
     await pause(SAMPLE_INTERVAL, bed.signal);
@@ -188,7 +195,7 @@ const startWork = async (bed: DataBed, changes: DataChanges): Promise<void> => {
 };
 
 /** Whether the invariants hold in every sample that is taken while the instance works. */
-const holdDuringWork = async (bed: DataBed): Promise<boolean> => {
+const invariantsHoldDuringWork = async (bed: DataBed): Promise<boolean> => {
   const began = bed.now;
   let haveHeld = true;
   while (bed.since(began) < WATCH_TIME) {
@@ -221,16 +228,17 @@ export const learnLoop = async (bed: DataBed, step: string): Promise<CallProfile
   const saved = await stores.save().catch(asStoreError);
   const changes = new DataChanges(stores);
   await startWork(bed, changes);
-  const isSteady = await holdDuringWork(bed);
+  const isSteady = await invariantsHoldDuringWork(bed);
   const answers = await invariants.settled();
   const loop = saved instanceof StoreError ? saved.message : await findLoop(bed, step, saved);
   const { whyNoComparison } = changes;
-  const ofWork = { ...(isSteady && { isSteady }), ...(whyNoComparison && { whyNoComparison }) };
+  const workFacts = { ...(isSteady && { isSteady }), ...(whyNoComparison && { whyNoComparison }) };
   if (typeof loop === 'string') {
+    // The string says why there is no loop. `turns` labels a check after work without any race.
     invariants.record(step, 'turns', answers);
-    return failureAmong(answers) ? undefined : { ...NO_LOOP, ...ofWork, whyNoLoop: loop };
+    return failureAmong(answers) ? undefined : { ...NO_LOOP, ...workFacts, whyNoLoop: loop };
   }
   const answersWithEvidence = answers.map((answer) => withEvidence(answer, loop));
   invariants.record(step, 'turns', answersWithEvidence);
-  return { ...loop.profile, ...ofWork };
+  return { ...loop.profile, ...workFacts };
 };

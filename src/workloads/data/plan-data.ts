@@ -1,8 +1,8 @@
 /**
- * Builds the trials of the data, and turns them into the story that a run plays. Such a trial, here
- * called a case, holds back one request of a call to the user's service while a second instance
- * makes the same call. It may also inject a fault meanwhile, such as a pause of the first instance
- * or a restart of the lock's server.
+ * Builds the trials of the data, and turns them into a story, the list of steps that a run plays.
+ * Such a trial, here called a case, holds back one request of a call to the user's service while a
+ * second instance makes the same call. It may also inject a fault meanwhile, such as a pause of the
+ * first instance or a restart of the lock's server.
  */
 
 import {
@@ -56,12 +56,16 @@ export const LEARNING: DataCase = {
   isCold: true,
 };
 
-/** Only a failover needs all the servers of `--on`. Other trials run on the fewest of that kind. */
+/**
+ * Only a failover needs all the servers of `--on`. Other trials run on a single server of that
+ * kind, if there is such a topology.
+ */
 export const topologyOfCases = (
   cases: readonly PlannedTrial[],
   { on }: DataService,
 ): TopologyKind => {
   const hasFailover = cases.some(({ trial }) => trial.data?.fault === 'failover');
+  // The list is, for example, `['etcd', 'etcd-single']`, or only `['sentinel']`.
   return topologiesLike(on).at(hasFailover ? 0 : -1) as TopologyKind;
 };
 
@@ -74,15 +78,17 @@ export const storyOfCases = (cases: readonly PlannedTrial[], { ttl }: DataServic
     think: [0, 0],
     retry: [0, 0],
     waiting: COPIES,
+    // A cold run makes no warm-up calls.
     ...(cases[0]?.isCold && { cold: true }),
   },
   steps: cases.map(({ name, trial }) => ({ name, when: { on: 'previous' }, trial })),
+  // Only the invariants count. No lock need be granted afterwards, or be held during a fault.
   recovery: { grants: 0, within: 1_000 },
   coverage: { faultsMeetLiveLock: false },
   expect: holds('its invariants hold whatever happens to a call'),
 });
 
-/** What the races have shown. */
+/** What the races have shown. A race is a trial without a fault, and all races are run first. */
 export interface RaceResults {
   readonly service: DataService;
   /** The servers on which every trial but a failover runs. */
@@ -101,6 +107,7 @@ export const faultFor = (fault: DataFault, races: RaceResults): FaultSpec | stri
   if (fault === 'pause') return { kind: 'stop-contender', contender: VICTIM };
   if (fault === 'kill') return KILL_HOLDER;
   if (!isServerFault(fault)) return undefined;
+  // The remaining faults hit the lock's server. `DATA_NODE` is the database of `--data`.
   const [lockServer] = races.barriers.filter((node) => node !== DATA_NODE);
   if (lockServer === undefined) {
     return races.barriers.length > 0
@@ -113,18 +120,27 @@ export const faultFor = (fault: DataFault, races: RaceResults): FaultSpec | stri
 
 const WOULD_LOSE_DATA = "the data's own server would lose writes";
 
+/**
+ * Whether the data survives the loss of the lock's server: the user has given `--data`, or a call
+ * writes to another of the user's own servers (`other`).
+ */
 const hasDataElsewhere = (lockServer: string, { service, calls }: RaceResults): boolean =>
   service.source.data !== undefined ||
   (service.on === 'other' &&
     calls.requests.some(({ node, writes }) => writes && node !== lockServer));
 
+/**
+ * The jump must pass the end of the lease. `protocol` means that the test knows this kind of
+ * server.
+ */
 const clockJumpFor = ({ service: { on }, calls }: RaceResults): FaultSpec | string =>
   can(on, 'protocol') && on !== 'kubernetes'
     ? { kind: 'step-clock', nodes: 'all', by: Math.max(CLOCK_JUMP, 2 * (calls.lease ?? 0)) }
     : 'the test cannot move the clock of these servers';
 
 const failoverFor = (lockServer: string, races: RaceResults): FaultSpec | string => {
-  if (!can(races.service.on, 'succession')) return 'no server can take over';
+  const hasStandby = can(races.service.on, 'succession');
+  if (!hasStandby) return 'no server can take over';
   return hasDataElsewhere(lockServer, races) ? { kind: 'kill', nodes: 'primary' } : WOULD_LOSE_DATA;
 };
 
@@ -132,7 +148,8 @@ const restartFor = (lockServer: string, races: RaceResults): FaultSpec | string 
   const { service, fewestServers } = races;
   const isDurable = service.on.startsWith('postgresql') || lockServer === 'mysql';
   if (!isDurable && !hasDataElsewhere(lockServer, races)) return WOULD_LOSE_DATA;
-  if (can(fewestServers, 'redis') && can(fewestServers, 'succession')) {
+  const isRedisWithFailover = can(fewestServers, 'redis') && can(fewestServers, 'succession');
+  if (isRedisWithFailover) {
     return 'a restart of the primary is a failover';
   }
   return { kind: 'kill', nodes: service.on === 'other' ? lockServer : 'all' };
@@ -168,10 +185,12 @@ export const casesAt = (
         data: { fault, at, ...(patience !== undefined && { patience }) },
         ...(spec && { fault: spec }),
       },
-      // The other faults are planned from the outcomes of all races.
+      // The other faults are planned from the outcomes of all races, so no race may be dropped.
       ...(fault === 'race' && { isEssential: true }),
-      // Data that cannot be restored needs fresh servers for each trial.
+      // `isAlone` gives a trial fresh servers. It needs those if the data cannot be restored, or if
+      // it replaces the primary.
       ...((!calls.restores || fault === 'failover') && { isAlone: true }),
+      // Without a restore, a warm-up would change the data before the trial.
       ...(!calls.restores && { isCold: true }),
     }));
 

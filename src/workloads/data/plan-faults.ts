@@ -20,7 +20,7 @@ export const INJECTED_FAULTS = DATA_FAULT_NAMES.filter((fault) => fault !== 'rac
 /** The time that the second call is given to notice that a lock has ended. */
 export const RIVAL_DELAY: Millis = 1_500;
 
-/** A request at which the invariants held in a race. */
+/** A request is sound if the invariants were still true after the race at that request. */
 export interface SoundRequest {
   readonly at: CallRequest;
   /** The server at which the second call was kept out. Undefined if nothing kept it out. */
@@ -29,7 +29,7 @@ export interface SoundRequest {
   readonly foundDone: true | undefined;
 }
 
-/** When a second call gets in after the first instance has died. */
+/** When a second call gets in after the first instance has died: usually after a `delay`. */
 export type Takeover = (
   | { readonly kind: 'after'; readonly delay: Millis }
   /** The lock outlasts the time that the test is willing to wait. */
@@ -68,24 +68,29 @@ const requestsFor = (
 ): readonly CallRequest[] => {
   if (fault === 'kill') return calls.requests;
   const guarded = sound.filter(({ barrier }) => barrier !== undefined);
+  // With a known race, a fault at an unguarded request could just show that race again.
+  if (guarded.length > 0 || hasRace) return guarded.map(({ at }) => at);
   // If no second call is kept out, a longer hold shows only what the holder's own timeouts do, and
   // two requests are enough for that.
-  const places = guarded.length > 0 || hasRace ? guarded : sound.slice(0, 2);
-  return places.map(({ at }) => at);
+  return sound.slice(0, 2).map(({ at }) => at);
 };
 
 export const planFault = (fault: DataFault, planning: FaultPlanning): FaultPlan => {
   const { calls, hasRace, takeover } = planning;
   const skip = (reason: string): FaultPlan => ({ cases: [], skipped: reason });
   const requests = requestsFor(fault, planning);
+  // While a race breaks the data, only the two faults that find most bugs are still tried.
   if (hasRace && fault !== 'pause' && fault !== 'kill') return skip(RACE_FIRST);
   if (requests.length === 0) {
     return skip(hasRace ? RACE_FIRST : 'the test of two calls at once gave no answer');
   }
   const spec = faultFor(fault, planning);
+  // A string says why the fault cannot be tried on these servers.
   if (typeof spec === 'string') return skip(spec);
 
   const delay = takeover.kind === 'after' ? takeover.delay : 0;
+  // How long the second call keeps trying: the time until the lock ends, with a margin, plus time
+  // for the call itself. `gap` is the longest pause between two of its requests.
   const patience = Math.round(1.25 * delay + RIVAL_DELAY + 2 * calls.gap);
   const cases = casesAt(fault, requests, calls, { spec, patience });
   // A kill cuts the call short, and a fault of a server takes its lock away. The other faults show

@@ -4,7 +4,9 @@
  * lock or a locked row. The server at which that happens is the *barrier*. The rival can then try
  * again, until it gets past the barrier, for example because the lock has expired.
  *
- * Its progress is measured by comparing its requests with those of a usual call, from the profile.
+ * Its progress is measured by comparing its requests with those of a usual call. The *profile*
+ * lists those: `first` for a call on fresh data, and `second` for the call after it. Requests are
+ * compared by *signature*, which is their text without values, and their kind of reply.
  */
 
 import { doesWorkOf, hasSucceeded, missingFrom, signatureOf } from '../../history/call-requests.ts';
@@ -21,15 +23,28 @@ import type { DataBed } from './data-bed.ts';
  */
 const STALL: Millis = 300;
 /**
- * A rival without such a sign may be computing, or waiting for something that the tap does not see.
+ * A rival that has not been refused counts as kept out only after this much silence. It may be
+ * computing, or waiting for something that the test's proxy does not see.
  */
 const SILENCE: Millis = 3_000;
-/** The lease is over at least this long before the patience is. */
+/**
+ * The `patience` of `keepTrying` is planned so that the lease ends at least this long before it
+ * does.
+ */
 const LAST_CHANCE: Millis = 1_000;
+/** How long to wait beyond the patience for a rival that sleeps between its attempts. */
 const BACK_OFF_LIMIT: Millis = 30_000;
-const LEAST_RETRY = 250;
-const MOST_RETRIES = 12;
+/**
+ * The pause between two calls is the time spent so far, divided by this, but at least the minimum.
+ */
+const RETRY_PAUSE_DIVISOR = 12;
+const MIN_RETRY_PAUSE: Millis = 250;
 
+/**
+ * - `barrier` is absent if nothing kept the rival out.
+ * - `foundDone`: its first try looked like an ordinary second call, which finds the work done.
+ * - `enteredAfter`: how long it had to keep trying until it got past the barrier.
+ */
 type RivalFacts = Pick<RaceLine, 'barrier' | 'foundDone' | 'enteredAfter'>;
 
 export class Rival {
@@ -38,7 +53,7 @@ export class Rival {
   readonly #bed: DataBed;
   readonly #profile: CallProfile;
   readonly #begin: () => Promise<AppCall>;
-  /** How many steps of a usual call its first try has made. */
+  /** How many requests of a usual call the first try made before it was kept out. */
   #firstProgress = 0;
 
   constructor(bed: DataBed, profile: CallProfile, begin: () => Promise<AppCall>) {
@@ -47,22 +62,29 @@ export class Rival {
     this.#begin = begin;
   }
 
-  /** The requests of a call that a usual call has too, and the others. */
-  #sort(call: AppCall): { usual: Exchange[]; unusual: Exchange[] } {
-    const left = [...this.#profile.first];
+  /** Splits the requests of a call into those that a usual call has too, and the others. */
+  #classify(call: AppCall): { usual: Exchange[]; unusual: Exchange[] } {
+    const unmatched = [...this.#profile.first];
     const requests = call.requests();
-    const usual = requests.filter(
-      (request) =>
-        left.includes(signatureOf(request)) && left.splice(left.indexOf(signatureOf(request)), 1),
-    );
+    const usual: Exchange[] = [];
+    for (const request of requests) {
+      const index = unmatched.indexOf(signatureOf(request));
+      if (index === -1) continue;
+      unmatched.splice(index, 1);
+      usual.push(request);
+    }
     return { usual, unusual: requests.filter((request) => !usual.includes(request)) };
   }
 
+  /** Whether the call has stopped making progress. Time before `began` does not count. */
   #isStalled(call: AppCall, began: Nanos): boolean {
-    const { usual, unusual } = this.#sort(call);
+    const { usual, unusual } = this.#classify(call);
     const last = usual.at(-1);
+    // What it has sent since its last usual request. `line` is the position in the run's history.
     const detour = unusual.filter(({ line }) => line > (last?.line ?? 0));
-    // A first call sends requests of its own, but they succeed, and each comes once.
+    // A rival that is kept out has a request that fails or blocks, subscribes to a change
+    // (`listens`), or polls. An instance's very first call also has unusual requests, but each
+    // succeeds and comes once.
     const refusal = detour.find(
       (one) =>
         !hasSucceeded(one) ||
@@ -73,7 +95,11 @@ export class Rival {
     return refusal ? since(refusal.at) > STALL : since(last?.at) > SILENCE + 3 * this.#profile.gap;
   }
 
-  #hasPassed(call: AppCall): boolean {
+  /**
+   * Whether the call has made the usual writes. If a second call changes data too (`repeats`), its
+   * writes also count.
+   */
+  #hasDoneWork(call: AppCall): boolean {
     const { first, second, repeats } = this.#profile;
     return (
       call.isOver() &&
@@ -88,7 +114,8 @@ export class Rival {
   }
 
   /**
-   * Resolves when its call is over, or makes no progress.
+   * Makes the first call, and resolves when that is over or has stalled. Sets `facts` if the rival
+   * was kept out.
    * @throws TooLateError if it has not even begun
    */
   async tryOnce(): Promise<void> {
@@ -98,8 +125,10 @@ export class Rival {
       () => call.isOver() || (call.requests().length > 0 && this.#isStalled(call, began)),
       CALL_LIMIT,
     );
-    if (this.#hasPassed(call)) return;
-    const { usual, unusual } = this.#sort(call);
+    if (this.#hasDoneWork(call)) return;
+    const { usual, unusual } = this.#classify(call);
+    // The best sign of the barrier is a request that did not succeed, and next the place where the
+    // call stopped.
     const barrier = (
       unusual.findLast((one) => !hasSucceeded(one)) ??
       unusual.at(-1) ??
@@ -117,15 +146,21 @@ export class Rival {
   }
 
   /**
-   * A rival may sleep through the end of the lease. It must have asked since then, or be waiting
-   * inside a server.
+   * Whether the call is still kept out after the lease has ended, which it has by the time `since`.
+   * A rival may sleep through that moment. So its last request must have been answered after
+   * `since`, or still be waiting inside a server.
    */
   #hasHadItsChance(call: AppCall, since: Nanos): boolean {
     const last = call.requests().at(-1);
-    return last !== undefined && (last.reply?.at ?? since) >= since && this.#isStalled(call, 0);
+    if (last === undefined) return false;
+    const hasAskedSince = (last.reply?.at ?? since) >= since;
+    return hasAskedSince && this.#isStalled(call, 0);
   }
 
-  /** Resolves when it has done the work, or after `patience`. */
+  /**
+   * Repeats the call of a rival that was kept out. Resolves when it has got in, or after
+   * `patience`.
+   */
   async keepTrying(patience: Millis): Promise<void> {
     const bed = this.#bed;
     const began = this.#bed.now;
@@ -140,24 +175,27 @@ export class Rival {
         () => call.isOver() || this.#hasHadItsChance(call, began + nanos(patience - LAST_CHANCE)),
         BACK_OFF_LIMIT,
       );
-      const entry = this.#sort(call).usual[this.#firstProgress];
-      const enteredAt = entry?.reply?.at ?? (this.#hasPassed(call) ? bed.now : undefined);
+      // The first usual request beyond those of the first try shows that the rival has got in.
+      const entry = this.#classify(call).usual[this.#firstProgress];
+      const enteredAt = entry?.reply?.at ?? (this.#hasDoneWork(call) ? bed.now : undefined);
       if (enteredAt !== undefined) {
+        // The spread comes last, so that the time of an earlier entry stays.
         this.facts = {
           enteredAfter: Math.ceil(millis(Math.max(0, enteredAt - began))),
           ...this.facts,
         };
       }
-      // A rival that has got in may find the work done.
+      // A rival that has got in may find the work done, and write nothing. It needs another call
+      // only if a request of this one gave an error.
       if (
-        this.#hasPassed(call) ||
+        this.#hasDoneWork(call) ||
         (entry && call.requests().every(({ reply }) => !reply?.error)) ||
         left() <= 0
       ) {
         return;
       }
       await pause(
-        Math.min(left(), Math.max(LEAST_RETRY, bed.since(began) / MOST_RETRIES)),
+        Math.min(left(), Math.max(MIN_RETRY_PAUSE, bed.since(began) / RETRY_PAUSE_DIVISOR)),
         bed.signal,
       );
     }

@@ -1,5 +1,5 @@
 /**
- * Measures how long a dead instance keeps others from its work. The sweep of the data needs that
+ * Measures how long a dead instance keeps others from its work. The test of the data needs that
  * time, since a pause shows a stale holder only if it outlasts the holder's lock.
  *
  * The measurement kills an instance at a request where a second call was kept out, and waits until
@@ -18,7 +18,10 @@ import { RIVAL_DELAY, type SoundRequest, type Takeover } from './plan-faults.ts'
 /** The longest wait for a takeover, unless a server shows the lease or `--ttl` states it. */
 const TAKEOVER_LIMIT: Millis = 35_000;
 
-/** What a trial that times a takeover has shown, or else why it has no answer. */
+/**
+ * The record of the two calls in a trial that times a takeover. Without one, a string gives the
+ * reason if that is known.
+ */
 export type TimingOutcome = CaseOutcome['race'] | string;
 
 /** A server shows the lease, and `--ttl` has not agreed to wait for so long. */
@@ -35,16 +38,23 @@ export const measureTakeover = async (
   service: DataService,
   tryAll: (cases: readonly DataCase[]) => Promise<(timing: DataCase) => TimingOutcome>,
 ): Promise<Takeover> => {
+  // Defined if the requests of a call show a lock with a time to live.
   const { lease } = calls;
+  // Nothing has kept a second call out, so there is nothing to measure.
   if (guarded.length === 0) return { kind: 'after', delay: Math.min(lease ?? 0, WORK_LIMIT) };
   if (isLeaseTooLong(calls, service)) return { kind: 'never' };
 
   const patience = Math.max(TAKEOVER_LIMIT, 2 * service.ttl);
+  /**
+   * The trial that kills the first instance at this request, on servers of its own. Empty without a
+   * request.
+   */
   const timingAt = (place: SoundRequest | undefined): DataCase[] =>
     casesAt('kill', place ? [place.at] : [], calls, { spec: KILL_HOLDER, patience }).map(
       (kill) => ({ ...kill, name: `timed-${kill.name}`, isAlone: true, timesTakeover: true }),
     );
-  // A lease that a server shows needs no timing.
+  // A second call that was kept out, and did not find the work done, faces a lock. That needs
+  // timing only if no server shows its lease.
   const locked = lease === undefined ? guarded.find(({ foundDone }) => !foundDone) : undefined;
   // A second call that finds the work done, although the first has yet to write, faces a claim.
   const claimed = guarded.find(({ foundDone, at }) => foundDone && at.writes);
@@ -56,6 +66,8 @@ export const measureTakeover = async (
   const ofClaim = claimTiming ? takeoverIn(outcomeOf(claimTiming)) : after(0);
   // A claim may rightly stay for good. Then only the lock decides how long a fault must last.
   if (ofClaim.kind === 'never') return { ...ofLock, claimKeptFor: patience };
+  // Otherwise both must have ended, so the later one counts. If either has no delay, neither has
+  // the result.
   if (ofLock.kind !== 'after') return ofLock;
   return ofClaim.kind === 'after' ? after(Math.max(ofLock.delay, ofClaim.delay)) : ofClaim;
 };
@@ -66,6 +78,7 @@ const takeoverIn = (outcome: TimingOutcome): Takeover => {
   if (typeof outcome !== 'object') {
     return { kind: 'unmeasured', cause: outcome ?? 'its run gave no answer' };
   }
+  // `barrier` is the server that kept the second call out, and `enteredAfter` is for how long.
   const { barrier, enteredAfter } = outcome;
   // The lock has ended with its holder, so nothing kept the second call out.
   if (barrier === undefined) return after(0);

@@ -13,8 +13,8 @@ import { DataBed } from './data-bed.ts';
 import { failureAmong, type InvariantAnswer } from './invariants.ts';
 
 /**
- * Runs with *trials*, which inject a fault at a single request, are left alone. The data has such
- * trials of its own.
+ * Runs with *trials*, which inject a fault at a single request, get no check. The test of the data
+ * has such trials of its own. A plan's `story` is the list of steps that its run plays.
  */
 export const withInvariants = <Inner extends Workload>(
   workload: Inner,
@@ -22,6 +22,8 @@ export const withInvariants = <Inner extends Workload>(
   calls: CallProfile,
 ): Inner => {
   const additions: Pick<Workload, 'traitsIn' | 'open'> = {
+    // `data` tells the judge that the run checks invariants, and `isApart` that the data has its
+    // own server.
     traitsIn: (plan) => ({
       ...workload.traitsIn(plan),
       ...(!hasTrials(plan.story) && { data: source.data ? { isApart: true } : {} }),
@@ -45,8 +47,11 @@ export const withInvariants = <Inner extends Workload>(
  * The instances that were working or waiting for the lock at that time, shortly before, or since.
  */
 const instancesAtWork = ({ run }: DataBed, at: Nanos): string[] => {
+  const shortlyBefore = at - BUSY_DELAY / 4;
+  // A turn is one use of the lock, from asking for it until leaving or dying. An open turn counts
+  // too.
   const unfinished = run.turns.all.filter(
-    ({ exited, died }) => ((exited ?? died)?.at ?? at) >= at - BUSY_DELAY / 4,
+    ({ exited, died }) => ((exited ?? died)?.at ?? at) >= shortlyBefore,
   );
   return [...new Set(unfinished.map((turn) => turn.process))].sort();
 };
@@ -70,7 +75,8 @@ const askAtRest = async (bed: DataBed): Promise<InvariantAnswer[]> => {
 
 /**
  * An invariant may be false in the middle of the work. With `--load`, the test stops that work
- * first. An application that drives itself cannot be stopped, so the test waits for a pause in it.
+ * first. Without `--load`, the application works by itself and cannot be stopped, so the test waits
+ * for a pause in it.
  */
 const checkInvariants = async (
   source: WorkloadProgram['source'],
@@ -83,9 +89,11 @@ const checkInvariants = async (
   if (hasLoad) {
     const { contenders } = bed.testbed;
     const instances = bed.run.begin.contenders;
+    // While its gate is closed, an instance gets no further load.
     await Promise.all(instances.map((instance) => contenders.gate(instance, 'acquire', 'closed')));
   }
   const answers = await invariants.settled();
+  // `isSteady`: in the first run, the invariants held even while the application was working.
   const mayBeMidWork = failureAmong(answers) && !hasLoad && !calls.isSteady;
   invariants.record('end', 'run', mayBeMidWork ? await askAtRest(bed) : answers);
 };

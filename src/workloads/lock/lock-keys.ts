@@ -4,7 +4,8 @@
  * own servers afterwards.
  *
  * A built-in lock names its keys itself. For a custom lock or an application they come from the
- * preflight, as exact keys or as patterns such as `order:*`.
+ * preflight, a first run that explores the lock, as exact keys or as patterns such as `order:*`. A
+ * contender is a process that competes for the lock, and a story is the list of a run's steps.
  */
 
 import type { CustomLock } from '../../model/custom-lock.ts';
@@ -26,12 +27,17 @@ export const keysOfLock = (
   const contended = lock.keys(resource).map((key) => `${keyPrefix}${key}`);
   return {
     contended,
+    // Permanent keys are those that the lock never deletes, such as a counter of fencing tokens.
     toRemove: contended.flatMap((key) => [key, ...(lock.permanentKeys?.(key) ?? [])]),
     tapped: tappedKeysOf(lockOn(topology, lock).customLock, contended, lockName),
     watchesQueue: hasQueue(lock, story) && killsContender(story),
   };
 };
 
+/**
+ * Whether waiters stand in a queue on the servers: the preflight saw one, or the story is only for
+ * such locks.
+ */
 const hasQueue = ({ customLock }: LockDefinition, story: Story): boolean =>
   customLock?.traits.queues === true || story.needs?.includes('queue') === true;
 
@@ -46,11 +52,13 @@ const tappedKeysOf = (
   lockName: string,
 ): LockKeySpec => {
   const { foundLock, jobLock, service, contract, otherKeys = [] } = customLock?.traits ?? {};
-  // Runs that older versions have stored describe the lock in `service.locks` or in `jobLock`.
+  // `foundLock` is the lock that the preflight has recognised in an application's requests. Runs
+  // that older versions have stored describe it in `service.locks` or in `jobLock`.
   const description = foundLock ?? service?.locks;
   const pattern = description?.pattern ?? (jobLock ? patternOf(jobLock) : undefined);
   const patterns = pattern === undefined ? [] : [pattern];
-  // Naming the busiest key lets the tap treat it as a lock even before its first acquire.
+  // The busiest key is the one that the service locks most often. Naming it lets the tap treat it
+  // as a lock even before its first acquire.
   if (pattern !== undefined && service?.busiestKey !== undefined) patterns.push(service.busiestKey);
   // A lock for periodic work may have the number or the time of the period in its key.
   if (contract?.oncePer) {
@@ -60,8 +68,11 @@ const tappedKeysOf = (
   return {
     exact: [...contended, ...otherKeys, ...(foundLock ? exactKeysOf(foundLock) : [])],
     name: lockName,
+    // A lock that is one field of a hash shares its key with the user's data, which must not be
+    // recorded.
     hidesValues: foundLock?.isField,
     patterns,
+    // The Redis commands with which the lock was seen to acquire a key, such as `SET NX`.
     acquires: customLock && can(customLock.on, 'redis') ? description?.acquires : undefined,
   };
 };

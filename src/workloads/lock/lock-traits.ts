@@ -3,6 +3,8 @@
  * about the lock goes into the history's first line: what the lock promises, how its lease ends,
  * and which question of the report the run answers. The workloads of a lock and of an application
  * both put that line together from these parts.
+ *
+ * A `customLock` is the user's own, and its `traits` are what a first, exploring run has found out.
  */
 
 import { askedBy } from '../../model/asked-by.ts';
@@ -12,7 +14,14 @@ import type { ScenarioPlan, WorkloadTraits } from '../../run/workload.ts';
 import { clientsOf } from '../../servers/kinds.ts';
 import { lockOn } from './planning/plan-lock-run.ts';
 
-/** What the lock promises and stores, apart from its lease. */
+/**
+ * What the lock promises and stores, apart from its lease:
+ * - `contract`: how it differs from a mutex, for example by having three permits.
+ * - `lockDelay`: how long it stays blocked after its session has ended.
+ * - `fenced`: the protected resource checks fencing tokens.
+ * - `stores`: the protected data is in the lock's own database.
+ * - `staysWhenFree`: its key remains while nobody holds it, as the record of an election does.
+ */
 export const promisesOf = (lock: LockDefinition, { story }: ScenarioPlan): WorkloadTraits => {
   const { contract, fenced } = story.workload;
   const { otherKeys, delay, staysWhenFree } = lock.customLock?.traits ?? {};
@@ -44,6 +53,7 @@ export const questionOf = (
 /**
  * How the lock ends if its holder does not release it. The judge gets a `ttl` if the servers show
  * it as the key's time to live. Any other lease counts as a `session`, whose end it cannot see.
+ * `isUnseen` means that the servers do not show who has the lock.
  */
 export const leaseOf = (
   lock: LockDefinition,
@@ -52,7 +62,9 @@ export const leaseOf = (
 ): WorkloadTraits => {
   const { customLock } = lockOn(topology, lock);
   const { ttl } = story.workload;
+  // On servers such as ZooKeeper, a lock belongs to a session, which the client keeps alive.
   const hasSessions = clientsOf(topology)?.sessions === true;
+  // If the end of the lease is written in the key's value, the key itself does not expire with it.
   const expires = lock.lease && !customLock?.traits.leaseInValue;
   const isRenewed = customLock ? customLock.traits.renews : hasSessions;
   const showsTtl = expires && !isUnseen;
@@ -60,6 +72,8 @@ export const leaseOf = (
     ...(showsTtl && { ttl }),
     ...(!showsTtl && (expires || hasSessions) && { session: ttl }),
     ...(isRenewed && { renewed: true }),
+    // A lease may be hidden in the key's value. The judge then gets the one that the test has asked
+    // for.
     ...(customLock && hasHiddenLease(customLock) && { askedTtl: ttl }),
   };
 };

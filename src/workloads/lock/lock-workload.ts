@@ -1,7 +1,7 @@
 /**
  * The workload of a lock that takes orders, which means that the test decides when each contender
- * acquires and releases it. That is a built-in lock, the user's module, or a program that prints
- * `try` and `enter` and waits for a line after each.
+ * (a competing process) acquires and releases it. That is a built-in lock, the user's module, or a
+ * program that prints `try` and `enter` and waits for a line after each.
  *
  * A workload is what a run knows of the thing under test (src/run/workload.ts). This one adapts a
  * scenario to the lock, names its keys, and describes it to the judge. README.md has an overview.
@@ -33,9 +33,9 @@ export interface WorkloadWithLock extends Workload {
 }
 
 /**
- * A stage replaces those parts of a run that do not suit a workload. These contenders take orders,
- * so nothing is replaced. It only supplies the player of trials, which inject a fault at one
- * request.
+ * A stage is a set of optional hooks by which a workload changes how a run is played. This workload
+ * needs only one: the runner of trials, which are steps that inject a fault at one exact request.
+ * `directedMoves` makes that runner tell each contender when to acquire and release.
  */
 const STAGE: Stage = { trialsOf: (options) => new Trials(options, directedMoves) };
 
@@ -56,13 +56,15 @@ export const lockWorkload = (lock: LockDefinition): WorkloadWithLock => ({
 
 const traitsOf = (lock: LockDefinition, plan: ScenarioPlan): WorkloadTraits => {
   const traits = lock.customLock?.traits;
-  // The value of a key with several holders does not show the lease of any one of them.
-  const isUnseen =
-    !isOnRecord(plan.topology, traits) || !hasOneHolder(plan.story.workload.contract);
+  const serversShowLock = isOnRecord(plan.topology, traits);
+  // The judge cannot see a holder's lease if the servers do not show the lock. Nor can it if the
+  // key has several holders, as a semaphore's has.
+  const isUnseen = !serversShowLock || !hasOneHolder(plan.story.workload.contract);
   return {
     ...questionOf(lock, plan),
     ...promisesOf(lock, plan),
     ...leaseOf(lock, plan, { isUnseen }),
+    // The test could read these servers, and did not find the user's lock there.
     ...(traits?.unseen && { notFound: true }),
     ...(isUnseen && { unseen: true }),
   };
@@ -77,6 +79,8 @@ export const assignmentOf = (
   const hasOnlyTrials = hasTrials(story) && story.steps.every((step) => 'trial' in step);
   return {
     ...assignCustomLock({ ...customLock, on: topology }, context.bed.cluster, context),
+    // Trials neither count attempts nor classify overlaps, so a contender may poll its program less
+    // often.
     mayBackOff: hasOnlyTrials,
   };
 };

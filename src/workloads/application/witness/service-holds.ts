@@ -40,8 +40,8 @@ export class ServiceHolds {
   /** The open holds of each copy, the latest last. */
   readonly #open = new Map<string, Set<ServiceHold>>();
   /**
-   * Each hold that was open together with another of its key, and since when, until it is
-   * confirmed.
+   * The holds that seem to overlap another hold of their key, and have yet to be confirmed. `at` is
+   * when the later of the two holds began.
    */
   readonly #possibleOverlaps = new Set<{ readonly hold: ServiceHold; readonly at: Nanos }>();
 
@@ -59,9 +59,11 @@ export class ServiceHolds {
 
   /** The open hold with this name, such as `c1/2`. */
   named(writer: string): ServiceHold | undefined {
-    return this.of(processOf(writer)).find((hold) => nameOf(hold) === writer);
+    const copy = processOf(writer);
+    return this.of(copy).find((hold) => nameOf(hold) === writer);
   }
 
+  /** `safeguards` are what the work carries to protect itself, such as a fencing token. */
   enter(
     copy: string,
     key: string,
@@ -92,8 +94,8 @@ export class ServiceHolds {
   }
 
   /**
-   * For a witness that would have seen each end by now: confirms the holds that have outlasted the
-   * entry of a rival.
+   * Confirms each hold that is still open `LATE_END` after a possible overlap began. Only a witness
+   * that sees the end of every hold may call this, since an open hold then means a busy holder.
    */
   confirmOverlaps(now: Nanos): void {
     for (const overlap of this.#possibleOverlaps) {
@@ -103,12 +105,14 @@ export class ServiceHolds {
     }
   }
 
+  /** `rejected` says why the work had no effect, for example because of a stale fencing token. */
   exit(hold: ServiceHold, at: Nanos, rejected?: Exit['rejected']): void {
     this.#close(hold, { at, rejected });
   }
 
   /** The hold has ended at an unknown time, so it proves no overlap since it was last confirmed. */
   abandon(hold: ServiceHold): void {
+    // `left` tells the judge that the time of this `exit` line is not the time of the end.
     this.#close(hold, { left: true });
   }
 

@@ -1,6 +1,6 @@
 /**
  * Turns a line of an application's output into a message about its lock, such as "thread 3 entered
- * order-7, 5 ms ago". The preflight and the log witness use this to follow a running application.
+ * order-7, 5 ms ago". The test uses this to see from outside who has the lock.
  *
  * It reuses the log reader of the command `check` (src/logs). `recogniseLog` finds the format and
  * the wording from sample lines, and `messageReader` then reads one line at a time.
@@ -53,7 +53,11 @@ const COARSEST_TIME: Nanos = nanos(10);
  */
 const ZONE_STEP: Millis = 15 * 60_000;
 
-/** Maps the event types of the log reader to ours. */
+/**
+ * Maps the event types of the log reader to ours. Among the reader's types, `failed` is the end of
+ * a failed job, and `left` is a release that was refused. `abandon` and `interrupt` say that the
+ * worker does not have the named lock, or any lock.
+ */
 const TYPES: Readonly<Record<string, LockMessage['type']>> = {
   enter: 'enter',
   releasing: 'releasing',
@@ -78,7 +82,8 @@ const fileOf = (lines: readonly string[]) => {
 };
 
 /**
- * Recognises the format and the wording. Undefined if the lines say nothing about a lock.
+ * Recognises the format and the wording. `enter` and `exit` are the user's own patterns for those
+ * messages. Undefined if the lines say nothing about a lock.
  * @throws UsageError for a pattern that cannot be read
  */
 export const recogniseLog = async (
@@ -89,9 +94,12 @@ export const recogniseLog = async (
     ...(enter && { enter }),
     ...(exit && { exit }),
   });
+  // `records` is the format of ordinary logs. `roles` says which field of a line has the worker,
+  // the key and so on, and is empty if no line about a lock was recognised.
   return reading?.format === 'records' && reading.roles.length > 0 ? reading : undefined;
 };
 
+/** For example, a line with the time 12:00:00.000 that is read at 14:00:00.005 is 5 ms old. */
 const ageOf = (loggedAt: Millis, wall: Millis): Millis => {
   const difference = wall - loggedAt;
   return Math.max(0, difference - Math.round(difference / ZONE_STEP) * ZONE_STEP);
@@ -105,21 +113,26 @@ export const messageReader = ({
   epoch,
 }: LogReading): LogLineReader => {
   const times = new LogTimes();
+  // `epoch` is what the log's times count from, such as midnight or 1970.
   const hasTimes = epoch !== undefined && epoch !== 'unknown' && precision <= COARSEST_TIME;
   // The log reader reports each record through a callback, which leaves it in this variable.
   let event: ReturnType<typeof eventIn>;
   const reader = entryReader(fileOf([]), { layout: 'lines', times, wording }, (record) => {
-    event = roles && record[ADDED.broken] === undefined ? eventIn(record, roles) : undefined;
+    const isBrokenJson = record[ADDED.broken] !== undefined;
+    event = roles && !isBrokenJson ? eventIn(record, roles) : undefined;
   });
   const eventOf = (line: string): typeof event => {
     const bytes = Buffer.from(line);
     event = undefined;
+    // This runs the callback at once. `whole` says that the line is complete.
     reader.see(bytes, 0, bytes.length, 'whole');
     return event;
   };
   return (line, wall) => {
     const { type = '', key = '', who = '', time = '' } = eventOf(line) ?? {};
-    const meaning = type === 'exit' && /releas|unlock/i.test(line) ? 'released' : TYPES[type];
+    // The reader calls both "job done" and "lock released" an `exit`. Only the wording tells which.
+    const mentionsRelease = type === 'exit' && /releas|unlock/i.test(line);
+    const meaning = mentionsRelease ? 'released' : TYPES[type];
     if (!meaning) return undefined;
     const loggedAt = hasTimes ? times.read(time)?.millis : undefined;
     return {

@@ -3,11 +3,13 @@
  * each hold, the time in which a copy (instance) works under its lock. An unmodified application
  * does not write those, so a witness derives them from what can be observed:
  *
- * - its calls to the work address, WORK_URL (work-witness.ts);
- * - its log (log-witness.ts);
- * - its requests to Redis (request-witness.ts).
+ * - its calls to the work address, WORK_URL, an HTTP server of the test that stands for its real
+ *   work;
+ * - its log;
+ * - its requests to Redis.
  *
- * The preflight has chosen which one. This file connects it to the running history, and polls it.
+ * A first, exploring run (the preflight) has chosen one of the three. This file connects that
+ * witness to the history, the run's file of events, and polls it.
  */
 
 import type { FailWork } from '../../../faults/fault.ts';
@@ -33,7 +35,7 @@ export interface WitnessOptions {
   readonly history: LiveHistory;
   readonly copies: readonly string[];
   readonly addresses: WorkAddresses;
-  /** The folder of their output. */
+  /** The folder that has the output of the copies. */
   readonly logs: string;
   /** How many servers must grant a key. */
   readonly quorum: number;
@@ -65,9 +67,11 @@ export const openWitness = async ({
   logs,
   quorum,
 }: WitnessOptions): Promise<ServiceWitness> => {
+  // `log` is set only if the log is the witness. `locks` describes the service's locks on Redis.
   const { log, locks } = service;
+  // `watch.look()` reads the new lines of the history, and passes them to the `onEvent` listeners.
   const { watch, clock } = history;
-  const witness = witnessOf(service);
+  const witnessKind = witnessOf(service);
   const reading = log && (await recogniseLog(log.sample, options));
   if (log && !reading) {
     throw new InfrastructureError(
@@ -78,25 +82,29 @@ export const openWitness = async ({
   const logWitness =
     log && reading && new LogWitness({ copies, logs, log, reading, locks, holds, clock });
   const requestWitness =
-    witness === 'requests' && locks ? new RequestWitness(locks, quorum, holds) : undefined;
+    witnessKind === 'requests' && locks ? new RequestWitness(locks, quorum, holds) : undefined;
   const workWitness =
-    witness === 'work'
+    witnessKind === 'work'
       ? new WorkWitness({ addresses, options, holds, clock, onChange: () => watch.look() })
       : undefined;
   const stopListening = watch.onEvent((event) => {
     if (event.type === 'death') holds.died(event.contender);
     if (event.type === 'request') logWitness?.requested(event);
+    // `rerun`: the copy's command has ended, and is started again.
     if (event.type === 'rerun') logWitness?.ended(event.writer);
     // The work address reports each change at once, so it is not polled. Only an overlap needs a
-    // later look, which confirms that both holders are still inside.
+    // later look. The end of a hold is seen at most `LATE_END` late, so two holds that are both
+    // still open after that time really overlap.
     if (event.type === 'enter' && workWitness) {
       setTimeout(look, millis(LATE_END) + POLL_INTERVAL).unref();
     }
     requestWitness?.see(event);
   });
   let isOpen = true;
-  // An open call, and a leader that logs only its changes, count as inside until their end is seen.
-  const seesEveryEnd = workWitness !== undefined || log?.leader === 'silent';
+  // A silent leader logs when it begins and ceases to lead, and nothing in between.
+  const hasSilentLeader = log?.leader === 'silent';
+  // If the end of every hold is seen, then an open hold proves that its holder is still inside.
+  const seesEveryEnd = workWitness !== undefined || hasSilentLeader;
   const look = (): void => {
     if (!isOpen) return;
     const lookedAt = clock.now();
@@ -105,7 +113,8 @@ export const openWitness = async ({
     // Node.js runs timers before it reads sockets, so a caller's hang-up may still be unread here.
     if (seesEveryEnd) setImmediate(() => isOpen && holds.confirmOverlaps(lookedAt));
   };
-  const timer = workWitness && !logWitness ? undefined : every(POLL_INTERVAL, look);
+  const needsPolling = !workWitness || logWitness !== undefined;
+  const timer = needsPolling ? every(POLL_INTERVAL, look) : undefined;
   return {
     holds,
     look,
@@ -116,6 +125,7 @@ export const openWitness = async ({
     },
     finish({ writer, op }) {
       const hold = holds.named(writer);
+      // The name `writer` may by now belong to a later hold. `op` is the id of this very hold.
       if (hold && history.workLog.inside.has(op)) workWitness?.finish(hold);
     },
     failWork: (copy, how) => workWitness?.fail(copy, how),
@@ -123,8 +133,9 @@ export const openWitness = async ({
     [Symbol.dispose]() {
       if (!isOpen) return;
       look();
-      // Such a leader has not logged an end, so it was still inside a moment ago.
-      if (log?.leader === 'silent') {
+      // The leader has not logged an end. A line is read at most `RECORDING_LAG` late, so the
+      // leader was still inside that long ago.
+      if (hasSilentLeader) {
         for (const hold of holds.all) {
           holds.confirm(hold, Math.max(hold.since, clock.now() - RECORDING_LAG));
         }

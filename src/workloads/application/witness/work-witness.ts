@@ -44,6 +44,7 @@ export class WorkWitness implements Disposable {
   readonly #work = new Map<ServiceHold, Work>();
   /** The highest fencing token that each key has had. */
   readonly #highestTokens = new Map<string, bigint>();
+  /** The hold that the test has last prolonged with `keep`. A failure is aimed at it first. */
   #lastKept: ServiceHold | undefined;
   /** The calls of this copy for this key fail. */
   #failing:
@@ -60,13 +61,14 @@ export class WorkWitness implements Disposable {
   #called(call: Call): void {
     const { holds, options, clock, onChange } = this.#options;
     const key = this.#keyOf(call);
-    // A call that does not match `--call` is no work.
+    // The user's `--call` is a pattern for the calls that count as work. Other calls have no key.
     if (key === undefined) {
       call.answer(this.#answer);
       return;
     }
     const safeguards = safeguardsOf(call);
-    // A string describes a header that cannot be read.
+    // The safeguards are headers such as Fencing-Token. If one cannot be read, we get a description
+    // of the mistake instead. The first such mistake is kept, to be reported to the user.
     if (typeof safeguards === 'string') {
       this.#options.addresses.wrongHeader ??= safeguards;
       call.answer(errorBody(safeguards), 400);
@@ -78,9 +80,11 @@ export class WorkWitness implements Disposable {
     if (this.#failing?.key === key && this.#failing.copy !== call.copy) this.#failing = undefined;
     // With `--call`, one holder may make several calls at once, and they share a hold. Otherwise
     // each call is a hold of its own.
-    const joined =
+    const sharedHold =
       options.call === undefined ? undefined : holds.of(call.copy).find((open) => open.key === key);
-    const hold = joined ?? holds.enter(call.copy, key, undefined, clock.now(), safeguards);
+    // A call does not say which thread has made it.
+    const thread = undefined;
+    const hold = sharedHold ?? holds.enter(call.copy, key, thread, clock.now(), safeguards);
     const work = this.#work.get(hold) ?? {
       token,
       calls: new Set(),
@@ -89,7 +93,9 @@ export class WorkWitness implements Disposable {
     this.#work.set(hold, work);
     work.calls.add(call);
     call.onHangUp(() => {
-      if (!work.calls.delete(call) || work.calls.size > 0) return;
+      const wasUnanswered = work.calls.delete(call);
+      if (!wasUnanswered || work.calls.size > 0) return;
+      // The caller has given up its last call. We cannot tell when exactly it stopped working.
       this.#forget(hold);
       holds.abandon(hold);
       onChange();
@@ -102,8 +108,8 @@ export class WorkWitness implements Disposable {
   }
 
   /**
-   * Fails the copy's present work, and its retries until the result is disposed of. Undefined if it
-   * is not working.
+   * Fails the copy's present work. Its retries fail too, until the returned value is disposed of.
+   * Returns undefined if the copy is not working.
    */
   readonly fail: FailWork = (copy, how) => {
     const open = this.#options.holds.of(copy);
@@ -119,7 +125,7 @@ export class WorkWitness implements Disposable {
     };
   };
 
-  /** The hold lasts until `finish` is called. */
+  /** Cancels the automatic answer, so that the hold lasts until `finish` is called. */
   keep(hold: ServiceHold): void {
     this.#lastKept = hold;
     clearTimeout(this.#work.get(hold)?.timer);
@@ -149,6 +155,7 @@ export class WorkWitness implements Disposable {
     onChange();
   }
 
+  /** Stops tracking the hold, and returns its unanswered calls. */
   #forget(hold: ServiceHold): Call[] {
     const work = this.#work.get(hold);
     this.#work.delete(hold);

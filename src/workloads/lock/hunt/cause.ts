@@ -1,6 +1,6 @@
 /**
- * Names the cause of a failed run of a lock, so that `hunt` and the sweep report each bug only
- * once.
+ * Names the cause of a failed run of a lock, so that a search for bugs, such as `hunt`, reports
+ * each bug only once.
  *
  * A cause is either a breach or a symptom. A breach is a broken rule that the history proves, such
  * as `release:foreign-delete`. A symptom, such as `split-brain` or `standstill`, is a failure for
@@ -39,28 +39,37 @@ export interface HuntCause {
 export const CAUSES: readonly HuntCause[] = [
   ...BREACH_NAMES.map((breach) => {
     const { duty, title } = BREACHES[breach];
+    // A duty is the rule that the breach breaks, and `DUTIES` maps it to its group.
     const name = DUTIES[duty];
-    // An overlap may follow the use of another name by chance.
+    // The evidence for this breach is an overlap after a lock of another name was used, which may
+    // be chance.
     const dependsOnTime = HUNT_CAUSES[name].dependsOnTime || breach === 'release:other-name';
     return { ...HUNT_CAUSES[name], dependsOnTime, name, breach, sentence: `${title}.` };
   }),
+  // A group without a sentence only collects breaches, and is no symptom of its own.
   ...Object.entries(HUNT_CAUSES).flatMap(([name, { sentence, ...traits }]) =>
     sentence ? { ...traits, name: name as HuntCauseName, sentence } : [],
   ),
 ];
 
+/** Whether a violation, such as `mutual-exclusion:split-brain`, is a sign of this cause. */
 const shows = (violation: string, { breach, name }: HuntCause): boolean =>
   breach ? violation === breach : violationNamed(violation)?.cause === name;
 
 /** `own`: only failures that the built-in lock of the same kind avoids. `any`: all failures. */
 export type Scope = 'own' | 'any';
 
+/**
+ * The names of a run's violations. `mistakes` are those that the built-in lock avoids, with proved
+ * breaches first.
+ */
 const failuresIn = (
   { verdict, mistakes = [], checks }: RunFindings,
   scope: Scope,
 ): readonly string[] => {
   if (verdict !== 'violated' && verdict !== 'unavailable') return [];
   if (scope === 'own') return mistakes;
+  // A finding that does not count is only shown for information.
   const counting = checks.flatMap((check) =>
     check.verdict === 'fail' ? check.findings.filter(({ counts }) => counts) : [],
   );
@@ -69,12 +78,12 @@ const failuresIn = (
 
 /** The main cause of a run's failure. Undefined if the lock did not fail. */
 export const huntCauseOf = (result: RunFindings, scope: Scope): HuntCause | undefined => {
+  // `failure` is a problem of the test's own, such as a server that did not start. After that, only
+  // a violation of safety is believed.
   if (result.failure !== undefined && result.verdict !== 'violated') return undefined;
   const failures = failuresIn(result, scope);
-  return (
-    CAUSES.find(({ breach }) => breach === failures[0] && breach) ??
-    CAUSES.find((cause) => failures.some((failure) => shows(failure, cause)))
-  );
+  const leadingBreach = CAUSES.find(({ breach }) => breach !== undefined && breach === failures[0]);
+  return leadingBreach ?? CAUSES.find((cause) => failures.some((failure) => shows(failure, cause)));
 };
 
 /** The name that tells one bug from another. */
@@ -88,16 +97,18 @@ export const isAmong = (cause: HuntCause, names: ReadonlySet<string>): boolean =
  * Whether the first cause is a breach that can lead to `effect`: to a blocked lock, or to two
  * holders.
  */
-const explains = ({ breach, name, isStandstill }: HuntCause, effect: HuntCause): boolean =>
-  breach !== undefined &&
-  (effect.isStandstill
-    ? isStandstill
-    : (effect.name === 'split-brain' || effect.name === 'lost-update') &&
-      (BREACHES[breach].endsLock || name === 'false-grant'));
+const explains = ({ breach, name, isStandstill }: HuntCause, effect: HuntCause): boolean => {
+  if (breach === undefined) return false;
+  if (effect.isStandstill) return isStandstill;
+  const comesFromTwoHolders = effect.name === 'split-brain' || effect.name === 'lost-update';
+  // A second holder gets in if the first has its lock taken away, or if one enters without a grant.
+  return comesFromTwoHolders && (BREACHES[breach].endsLock || name === 'false-grant');
+};
 
 /**
- * Whether the user already knows of this cause. A failure without a breach is also taken for a
- * reported breach of its group, or for one that can lead to it.
+ * Whether the user already knows of this cause. A symptom also counts as known if a breach of its
+ * group was reported, or a breach that can lead to it. For example, `release:foreign-delete`
+ * accounts for a later `split-brain`.
  * @param reported the ids of the causes that were reported
  */
 export const isReported = (cause: HuntCause, reported: ReadonlySet<string>): boolean => {

@@ -14,9 +14,11 @@ import { VICTIM } from '../../../model/trial.ts';
 import type { HuntProfile } from './profile.ts';
 
 /**
- * What a fault acts on. Two faults on one target would be in each other's way. They are injected in
- * this order: a link can only be probed while its server runs, and a clock only read while its
- * process does.
+ * What a fault acts on: the network links to the servers, the servers, the victim's clock, or its
+ * process. Two faults on one target would be in each other's way.
+ *
+ * Faults are injected in this order, since the test verifies each one. It can check a link only
+ * while the server runs, and read a clock only while the process runs.
  */
 export const TARGETS = ['links', 'servers', 'clock', 'process'] as const;
 export type Target = (typeof TARGETS)[number];
@@ -36,6 +38,9 @@ export interface Hazard {
 }
 
 const always = (): boolean => true;
+/**
+ * Whether the test knows the protocol of these servers, and so can see that a request has arrived.
+ */
 const hasProtocol = ({ topology }: HuntProfile): boolean => can(topology, 'protocol');
 
 const minorityOf = (voters: readonly string[]): number => Math.floor((voters.length - 1) / 2);
@@ -45,6 +50,7 @@ const someOf = (voters: readonly string[], count: number, random: Random): strin
 /** All servers, or so many voters that a quorum is just lost or just kept. */
 const drawNodes = ({ voters }: HuntProfile, random: Random): NodeSelector => {
   const spare = minorityOf(voters);
+  // With five voters, that is 5, 3 or 2 of them. Repeated entries are drawn more often.
   const count = drawOne(random, [voters.length, voters.length, spare + 1, spare + 1, spare]);
   return count < 1 || count === voters.length ? 'all' : someOf(voters, count, random);
 };
@@ -71,7 +77,10 @@ const onMinority = (kind: 'kill' | 'pause'): Hazard => ({
   }),
 });
 
-/** Moves the victim's clock by this many leases. */
+/**
+ * Moves the victim's clock by this many leases. That works only for a lock that runs inside the
+ * test's own contender process.
+ */
 const onClock = (name: string, leases: number): Hazard => ({
   name,
   target: 'clock',

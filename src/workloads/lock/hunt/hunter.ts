@@ -48,12 +48,18 @@ const MAX_RUNS_WITHOUT_VERDICT = 20;
 /** After this many shrunk stories of one cause, the best is reported even if it is not reliable. */
 const MAX_SHRUNK_STORIES = 3;
 
-/** A shrunk find ranks first, then the higher rate. The extra run puts 3 of 4 above 1 of 1. */
+/**
+ * A shrunk find ranks first. Next comes the share of its `runs` that failed (`count`). One is added
+ * to the runs, so that 3 of 4 ranks above 1 of 1.
+ */
 const rankOf = ({ count, runs, isShrunk }: Find): number => Number(isShrunk) + count / (runs + 1);
 const bestOf = (finds: readonly Find[]): Find =>
   finds.reduce((best, find) => (rankOf(find) > rankOf(best) ? find : best));
 
-/** Whether it is no use to look for a better story of the same cause. */
+/**
+ * Whether to stop looking for a better story of the same cause. `RELIABLE` is a number of failures
+ * in ten runs.
+ */
 const isGoodEnough = (latest: Find, finds: readonly Find[]): boolean =>
   latest.count >= RELIABLE || finds.filter(({ isShrunk }) => isShrunk).length >= MAX_SHRUNK_STORIES;
 
@@ -65,10 +71,15 @@ const findIn = async (
 ): Promise<Find | undefined> => {
   const find = await investigate(failure, options).catch(reportingTo(options.onInternalError));
   if (find === 'shared') {
+    // The built-in lock fails in the same way, so this lock is not to blame.
     search.dismiss('shared');
     return undefined;
   }
-  if (!find || find.isRepeatable || !failure.cause.dependsOnTime) return find;
+  // The investigation itself has failed, and that has been reported.
+  if (!find) return undefined;
+  // A failure that a busy machine can cause counts only if it repeats. Any other counts at once.
+  if (find.isRepeatable || !failure.cause.dependsOnTime) return find;
+  // The time may have run out before it could repeat.
   if (find.isCutShort) search.postpone(failure);
   else search.dismiss('unconfirmed');
   return undefined;
@@ -80,6 +91,7 @@ const findIn = async (
  */
 export async function* hunt(options: HuntOptions): AsyncGenerator<Find> {
   const search = new RandomSearch(options);
+  // By cause, the finds that are not yet good enough to report.
   const pending = new Map<HuntCause, readonly Find[]>();
   for (let failure = await search.next(); failure; failure = await search.next()) {
     const { cause } = failure;
@@ -118,6 +130,7 @@ class RandomSearch {
   constructor(options: HuntOptions) {
     this.#options = options;
     this.#ignored = new Set(options.ignored);
+    // The sweep, the systematic first part of the hunt, may have reported bugs already.
     this.#reported = new Set(options.tally.sweep?.found);
     this.#tally = options.tally;
   }
@@ -125,6 +138,8 @@ class RandomSearch {
   /** Resolves to the next failure of the lock, or to undefined when the hunt is over. */
   async next(): Promise<DrawnFailure | undefined> {
     if (this.#failures.length > 0) return this.#failures.shift();
+    // Schedules whose runs were cut short come first. Each worker repeats the task while it returns
+    // true.
     const unfinished = [...this.#tally.unfinished];
     await onWorkers(this.#options.jobs, this.#options.signal, async (signal, stop) => {
       await this.#run(unfinished.shift() ?? this.#takeNextIndex(), signal).catch(
@@ -134,10 +149,9 @@ class RandomSearch {
         }),
       );
       if (this.#failures.length > 0) stop();
-      return (
-        this.#tally.judged > 0 ||
-        this.#tally.runs - this.#options.tally.runs < MAX_RUNS_WITHOUT_VERDICT
-      );
+      const hasHadVerdict = this.#tally.judged > 0;
+      const runsSinceStart = this.#tally.runs - this.#options.tally.runs;
+      return hasHadVerdict || runsSinceStart < MAX_RUNS_WITHOUT_VERDICT;
     });
     return this.#failures.shift();
   }
@@ -163,6 +177,10 @@ class RandomSearch {
     });
   }
 
+  /**
+   * The schedule counts as unfinished until its run has a result, so that a resumed hunt repeats
+   * it.
+   */
   #takeNextIndex(): number {
     const { next, unfinished } = this.#tally;
     this.#tally = { ...this.#tally, next: next + 1, unfinished: [...unfinished, next] };
@@ -178,10 +196,13 @@ class RandomSearch {
       scope,
       shard: { index: part, total } = WHOLE,
     } = this.#options;
+    // Machines share the schedules in turn: part 2 of 4 gets the numbers 1, 5, 9, …
     const schedule = drawSchedule(profile, seed, index * total + part - 1);
     const story = withLockOptions(storyOf(schedule, profile), lockOptions);
     const result = await runner.run({ story, seed: `${seed}-${index}`, signal });
+    // The run was cut short.
     if (!result) return;
+    // For a run that passed: how close it came to two holders at once.
     const nearest =
       result.verdict === 'holds' ? await nearestCallIn(join(result.folder, 'history.jsonl')) : {};
     const tally = withRun(this.#tally, schedule, result, nearest);

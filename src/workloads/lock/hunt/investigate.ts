@@ -2,10 +2,8 @@
  * Turns a failed run into a find, which is a failure that is ready to be reported with a small
  * scenario. `hunt` and `shrink` both use it. It takes four steps:
  *
- * 1. Run the story, the list of the run's steps, again. Also try whether contention alone is
- * enough.
- * 2. Run the built-in lock of the same kind as a control. If that fails too, the lock is not to
- * blame.
+ * 1. Run the story, the list of the run's steps, again. Also try it without any fault.
+ * 2. Run the built-in lock of the same kind as a control. That must not fail.
  * 3. Shrink the story, for as long as it still fails for the same cause.
  * 4. Count how often the smallest story fails.
  */
@@ -28,6 +26,7 @@ import { shrink } from './shrink.ts';
 
 export interface InvestigationOptions {
   readonly runner: Pick<StoryRunner, 'subject' | 'canRun' | 'run' | 'discard'>;
+  /** With `own`, a failure counts only if the built-in lock of the same kind avoids it. */
   readonly scope: Scope;
   /** How many runs may go on at once. */
   readonly jobs: number;
@@ -44,6 +43,7 @@ export interface Failure {
   readonly cause: HuntCause;
 }
 
+/** As a `Score`, it says that the story has failed in `count` of `runs` runs. */
 export interface Find extends Failure, Score {
   /** The name of its scenario. */
   readonly name: string;
@@ -59,6 +59,7 @@ export interface Find extends Failure, Score {
   readonly survivor?: string;
 }
 
+/** For example `foreign-delete-k3x9`: the broken rule if one was proved, or else the symptom. */
 export const nameOfFind = ({ breach, name }: HuntCause, seed: string): string =>
   `${breach ? breachClassOf(breach) : name}-${seed.toLowerCase()}`
     .replace(/[^a-z\d]+/g, '-')
@@ -87,6 +88,8 @@ export const investigate = async (
   const name = nameOfFind(cause, failure.result.seed);
   const run = runsFor(failure, name, runner);
   const shows = (result: RunResult): boolean => huntCauseOf(result, scope) === cause;
+  // `repeats.fails(story, n)` tells whether the story fails in each of n more runs, and keeps its
+  // score.
   const repeats = new Repeats(failure.result, [failure.story], { ...options, run, shows });
   const findOf = (story: Story): Find => {
     const score = repeats.scoreOf(story);
@@ -126,7 +129,8 @@ export const investigate = async (
         `${cause.name}: shrinking ${plural(steps.length, 'step')}, ${plural(workload.contenders, 'contender')}`,
       ),
   });
-  // Three lucky runs may have made the story too small. Then an earlier one is the find.
+  // A story that failed three times while shrinking may have done so by luck. So we go from the
+  // smallest story back to the start, and take the first that fails reliably.
   for (const story of [...smaller.toReversed(), start]) {
     const uncounted = { ...findOf(story), isCutShort: true };
     if (signal.aborted) return uncounted;
@@ -134,9 +138,11 @@ export const investigate = async (
       `${cause.name}: counting how often it happens with ${plural(story.steps.length, 'step')}`,
     );
     repeats.reset(story);
-    const isReliable = await repeats.fails(story, COUNTED, story === start ? 0 : RELIABLE);
+    // The starting story is the last resort, and is accepted at any rate of failure.
+    const minFailures = story === start ? 0 : RELIABLE;
+    const isAccepted = await repeats.fails(story, COUNTED, minFailures);
     if (signal.aborted) return uncounted;
-    if (!isReliable) continue;
+    if (!isAccepted) continue;
     const control = await controlOf(story);
     if (control !== 'fails') return { ...findOf(story), isShrunk: true, ...control };
   }
@@ -153,8 +159,9 @@ const repeatableStoryOf = async (
   { runner, jobs }: InvestigationOptions,
 ): Promise<Story | undefined> => {
   const race = contentionAlone(story);
+  // A single run screens the story without faults. It gets its other runs only if that one fails.
   const racing = story.steps.length > 0 && runner.canRun(race) && repeats.fails(race, 1);
-  // The repeats may need every job.
+  // The screening runs beside the repeats only if there is a job to spare.
   if (jobs <= REPEATS) await racing;
   const [mayBeRace, failsEachTime] = await Promise.all([racing, repeats.fails(story, REPEATS)]);
   if (mayBeRace && (await repeats.fails(race, REPEATS - 1))) return race;
@@ -162,7 +169,8 @@ const repeatableStoryOf = async (
 };
 
 /**
- * The built-in lock of the same kind, if it is another lock than the subject and can run the story.
+ * The built-in lock of the same kind, if it is not itself the lock under test, and can run the
+ * story.
  */
 const referenceFor = (
   story: Story,
@@ -179,7 +187,10 @@ const referenceFor = (
     .find((reference) => runner.canRun(story, reference));
 };
 
-/** Runs stories for a failure, each with a seed of its own. */
+/**
+ * Returns the function that runs stories for a failure, each with a seed of its own. A changed
+ * story also gets a deadline, if the duration of the first run is known.
+ */
 const runsFor = (failure: Failure, name: string, runner: InvestigationOptions['runner']) => {
   const { phases, seed } = failure.result;
   const usual = phases.reduce((sum, { took }) => sum + took, 0);

@@ -12,8 +12,8 @@ import { type Millis, millis } from '../../../model/time.ts';
 
 export interface NearestCall {
   /**
-   * The shortest time from one holder's exit to the next one's entry, where the first had not got
-   * its release through.
+   * The shortest time from one holder's exit to the next one's entry. Only handovers without a
+   * confirmed release count, as when the lease ran out.
    */
   readonly apart?: Millis | undefined;
   /**
@@ -35,6 +35,8 @@ const CONFIRMATION: Millis = 100;
 
 /** Undefined for an orderly handover, in which the first holder's release was confirmed in time. */
 const timeApart = ([first, second]: readonly [Hold, Hold]): Millis | undefined =>
+  // `grant` is the acquire behind the hold. Its `releaseConfirmedAt` is Infinity if no release
+  // succeeded.
   first.grant && millis(first.grant.releaseConfirmedAt - second.enterAt) > CONFIRMATION
     ? millis(second.enterAt - first.endAt)
     : undefined;
@@ -48,7 +50,9 @@ const serversWithKey = (
   { nodes, from, at }: EventOf<'observed'>,
 ): number | undefined => {
   const observations = Object.values(nodes);
+  // The look lasted from `from` to `at`, and the lease from `okAt` to `leaseEnd`.
   if (!grant || from < grant.okAt || at > grant.leaseEnd) return undefined;
+  // A server may have had no key, or given no answer. The holder's token is the value of its key.
   const count = observations.filter(
     (seen) => seen !== null && 'value' in seen && seen.value === grant.token,
   ).length;
@@ -62,6 +66,7 @@ export const nearestCallIn = async (history: HistorySource): Promise<NearestCall
   const handovers: (readonly [Hold, Hold])[] = [];
   await new HistoryReader(history).read((event, line) => {
     if (event.type === 'begin') run = new RunState(event);
+    // The holds that this event has begun and ended.
     const { opened, closed = [] } = run.observe(event, line) ?? {};
     for (const hold of closed) lastHolds.set(hold.key, hold);
     const last = opened && lastHolds.get(opened.key);

@@ -1,7 +1,8 @@
 /**
- * Gathers what `hunt` and the sweep must know of a lock and its servers before they plan any
- * faults. They try only faults that a correct lock survives, so this profile decides which ones
- * apply. For a user's lock, most of it comes from the preflight, a first run without faults.
+ * Gathers what the searches for bugs (`hunt`, and the test of each fault at each request) must know
+ * of a lock and its servers. They try only faults that a correct lock survives, so this profile
+ * decides which ones apply. For a user's lock, most of it comes from the preflight, a first run
+ * without faults.
  *
  * A contender is a process that competes for the lock. An application is a program that decides for
  * itself when to lock.
@@ -55,7 +56,9 @@ export interface HuntProfile {
   readonly cancels?: boolean;
   /** How long a piece of work takes, if the program decides itself when to take the lock. */
   readonly ownWork: Millis | undefined;
-  /** A trial can choose whether its victim acquires, waits, holds or releases. */
+  /**
+   * The test can choose whether a fault meets a contender that acquires, waits, holds or releases.
+   */
   readonly hasPhases: boolean;
   /** Its work calls WORK_URL, through which the test sees and prolongs each hold. */
   readonly isApplication?: boolean;
@@ -75,6 +78,8 @@ const OTHER_TTL: Millis = 3_000;
 const VOTERS = 5;
 
 const tapTopologyOf = (lock: LockDefinition, topology: TopologyKind): TopologyKind => {
+  // A built-in lock keeps its usual servers, unless those are a cluster that elects a leader, such
+  // as etcd.
   if (!lock.customLock && !can(topology, 'consensus')) return topology;
   return lock.topologies.find((kind) => kind.endsWith('single')) ?? topology;
 };
@@ -82,7 +87,8 @@ const tapTopologyOf = (lock: LockDefinition, topology: TopologyKind): TopologyKi
 /** The lease that the lock itself has fixed. Undefined if the test may choose one. */
 const ownTtlOf = ({ customLock }: LockDefinition): Millis | undefined => {
   if (!customLock) return undefined;
-  // A lease in the key's value may be fixed too, and no server shows that.
+  // A lock may hide its lease in the key's value, where we cannot see whether it is fixed. So it
+  // keeps the lease that the preflight has asked for.
   return fixedLease(customLock.traits) ?? (hasHiddenLease(customLock) ? PREFLIGHT_TTL : undefined);
 };
 
@@ -91,6 +97,7 @@ const ownTtlOf = ({ customLock }: LockDefinition): Millis | undefined => {
  * @throws UsageError if the contenders cannot have network links of their own
  */
 export const huntProfileOf = (lock: LockDefinition, requested: Millis | undefined): HuntProfile => {
+  // All three are undefined for a built-in lock. `traits` are the findings of the preflight.
   const { on, source, traits } = lock.customLock ?? {};
   if (traits?.sharesLinks) {
     throw new UsageError(
@@ -99,10 +106,13 @@ export const huntProfileOf = (lock: LockDefinition, requested: Millis | undefine
     );
   }
   const topology = on ?? (lock.topologies[0] as TopologyKind);
+  // How many servers must grant the lock, and how many must be up for it to work.
   const { grants, needs } = ARRANGEMENTS[topology];
   const servers = traits?.servers ?? VOTERS;
   const fixedTtl = ownTtlOf(lock) ?? requested;
-  const canPauseAll = can(topology, 'protocol') && !can(topology, 'succession');
+  const isKnownKindOfServer = can(topology, 'protocol');
+  const hasFailover = can(topology, 'succession');
+  const canPauseAll = isKnownKindOfServer && !hasFailover;
   return {
     topology,
     tapTopology: tapTopologyOf(lock, topology),

@@ -5,7 +5,7 @@
  *
  * What belongs together is removed together: a fault with the step that heals it, and a contender
  * with its gates. A gate is a step that lets a contender ask for the lock (`let`), or keeps it from
- * asking (`keep`).
+ * asking (`keep`). A role holds the settings in which one contender differs from the others.
  */
 
 import type { Role, Step, Story } from '../../../model/scenario.ts';
@@ -32,8 +32,8 @@ export const reductionsOf = (story: Story): Reduction[] => {
   });
 };
 
-/** Enough turns for a race between contenders to happen each time. */
-const TURNS = 60;
+/** Enough grants of the lock for a race between contenders to happen each time. */
+const GRANTS_FOR_RACE = 60;
 
 /**
  * The story without any step, and with contenders that ask as often as they can. A race needs no
@@ -50,7 +50,8 @@ export const contentionAlone = (story: Story): Story => {
       think: [0, 2],
       retry: [0, 2],
     },
-    recovery: { grants: TURNS, within: story.recovery.within + TURNS * 1_000 },
+    // After its steps, a run goes on until the lock has been granted this often.
+    recovery: { grants: GRANTS_FOR_RACE, within: story.recovery.within + GRANTS_FOR_RACE * 1_000 },
   };
 };
 
@@ -83,9 +84,13 @@ function* fewerSteps(story: Story): Generator<Reduction> {
 const followsAtOnce = ({ when }: Step): boolean =>
   when.on === 'previous' && when.plus === undefined;
 
-/** The fields that say when a step begins. */
+/**
+ * The fields that say when a step begins: its trigger, whether the holder that triggers it is kept
+ * inside (`detain`), and two time limits.
+ */
 type Moment = Partial<Pick<Step, 'when' | 'detain' | 'atLatest' | 'limit'>>;
 
+/** A `gate` trigger brings all contenders to a halt for its own step, and is not passed on. */
 const momentOf = ({ when, detain, atLatest, limit }: Step): Moment =>
   when.on === 'gate'
     ? {}
@@ -93,24 +98,30 @@ const momentOf = ({ when, detain, atLatest, limit }: Step): Moment =>
 
 /** A step that directly followed a removed one takes over that step's moment. */
 const withoutSteps = (story: Story, removed: readonly Step[]): Story => {
-  const isLeft = (name: string): boolean => !removed.some((step) => step.name === name);
+  const remains = (name: string): boolean => !removed.some((step) => step.name === name);
   const steps: Step[] = [];
   let inheritedMoment: Moment = {};
   for (const original of story.steps) {
     const step: Step = followsAtOnce(original) ? { ...original, ...inheritedMoment } : original;
-    const stays = isLeft(step.name) && (!('heal' in step) || step.heal.some(isLeft));
+    // A step that heals goes when all the faults that it heals have gone.
+    const stays = remains(step.name) && (!('heal' in step) || step.heal.some(remains));
     inheritedMoment = stays ? {} : momentOf(step);
-    if (stays) steps.push('heal' in step ? { ...step, heal: step.heal.filter(isLeft) } : step);
+    if (stays) steps.push('heal' in step ? { ...step, heal: step.heal.filter(remains) } : step);
   }
+  // This demands that faults come while the lock is held: all, none, or those of the listed steps.
+  // The list must lose the removed steps, and becomes false if it is then empty.
   const { faultsMeetLiveLock: demanded } = story.coverage;
   const coverage = {
     faultsMeetLiveLock:
-      typeof demanded === 'boolean' ? demanded : demanded.some(isLeft) && demanded.filter(isLeft),
+      typeof demanded === 'boolean' ? demanded : demanded.some(remains) && demanded.filter(remains),
   };
   return withoutUnusedDisk(withWaiting({ ...story, steps, coverage }), story);
 };
 
-/** A contender waits from the start if the first step about it lets it in. */
+/**
+ * Recomputes `waiting`, the contenders that are held back at the start. A contender is one of them
+ * if the first gate that names it is a `let`.
+ */
 const withWaiting = (story: Story): Story => {
   const { waiting: _, ...workload } = story.workload;
   const gated = (step: Step): readonly string[] => {
@@ -124,21 +135,18 @@ const withWaiting = (story: Story): Story => {
 };
 
 /**
- * Turns off Redis's append-only file once no kill is left. While one is, any lock would fail
- * without that file.
+ * Drops the setting for Redis's append-only file when the last kill of a server has just been
+ * removed. As long as the story kills a server, any lock would fail without that file.
  */
 const withoutUnusedDisk = (story: Story, before: Story): Story => {
   const { servers: { redis = {}, ...servers } = {}, ...rest } = story;
-  if (
-    hasFault(story, 'losesKeys') ||
-    !hasFault(before, 'losesKeys') ||
-    Object.keys(redis).join() !== 'appendonly'
-  ) {
-    return story;
-  }
+  const hasLostLastKill = !hasFault(story, 'losesKeys') && hasFault(before, 'losesKeys');
+  const isOnlySetting = Object.keys(redis).join() === 'appendonly';
+  if (!hasLostLastKill || !isOnlySetting) return story;
   return Object.keys(servers).length > 0 ? { servers, ...rest } : rest;
 };
 
+/** Replaces all roles of the story. Empty roles are left out. */
 const withRoles = (story: Story, all: Readonly<Record<string, Role>>): Story => {
   const { roles: _, ...workload } = story.workload;
   const roles = Object.entries(all).filter(([, role]) => Object.keys(role).length > 0);
@@ -152,21 +160,22 @@ function* fewerContenders(story: Story): Generator<Reduction> {
   const { workload } = story;
   for (const contenders of [2, Math.ceil(workload.contenders / 2), workload.contenders - 1]) {
     if (contenders < 2 || contenders >= workload.contenders) continue;
-    const isLeft = (name: string): boolean => Number(name.slice(1)) <= contenders;
+    // Contenders are called c1, c2, …, and the last ones go.
+    const remains = (name: string): boolean => Number(name.slice(1)) <= contenders;
     const needless = story.steps.filter(
-      (step) => 'let' in step && step.let.length > 0 && !step.let.some(isLeft),
+      (step) => 'let' in step && step.let.length > 0 && !step.let.some(remains),
     );
     const steps = story.steps.map((step): Step => {
-      if ('let' in step) return { ...step, let: step.let.filter(isLeft) };
-      return 'keep' in step ? { ...step, keep: step.keep.filter(isLeft) } : step;
+      if ('let' in step) return { ...step, let: step.let.filter(remains) };
+      return 'keep' in step ? { ...step, keep: step.keep.filter(remains) } : step;
     });
     const fewer = withoutSteps(
       { ...story, steps, workload: { ...workload, contenders } },
       needless,
     );
-    const roles = Object.entries(workload.roles ?? {}).filter(([name]) => isLeft(name));
-    // One step may be all that needs a contender. The name has the number of steps, so that this
-    // version is tried again after a step has gone.
+    const roles = Object.entries(workload.roles ?? {}).filter(([name]) => remains(name));
+    // The shrinker never retries a name that it has rejected. But a contender may become needless
+    // once a step has gone, so the name includes the number of steps.
     yield {
       name: `${contenders} contenders for ${steps.length} steps`,
       story: withRoles(fewer, Object.fromEntries(roles)),

@@ -5,6 +5,10 @@
  * Then the faults begin, and only then do the other contenders ask for the lock. With this order, a
  * delayed reply to the victim says "granted", and a delayed request of the victim meets the next
  * holder.
+ *
+ * In a step, `let` allows contenders to ask for the lock, and `keep` stops them. A warm schedule
+ * uses the lock a few times before the faults. `voters` are Redlock's independent servers, and are
+ * empty for other locks.
  */
 
 import { type Expectation, holds, mayViolate } from '../../../model/expectation.ts';
@@ -37,7 +41,7 @@ const TIMEOUTS = { patient: '20000', impatient: '200' } as const;
 const SENT: Millis = millis(ROUND_TRIP);
 /** Longer than clients usually wait for a connection. */
 const CONNECTED: Millis = 2_500;
-/** The check of liveness tolerates a free lock that nobody gets for a lease and this long. */
+/** The judge calls a lock stuck only if nobody gets it for one lease plus this time. */
 const STANDSTILL: Millis = millis(BACKOFF);
 const LONG_LEASE: Millis = 15_000;
 
@@ -53,6 +57,7 @@ export const storyOf = (schedule: DrawnSchedule, profile: HuntProfile): Story =>
     workload: workloadOf(schedule, profile),
     steps: [...openingOf(schedule, profile), ...endingOf(schedule, profile)],
     recovery: { grants: 2, within: 4 * ttl + STANDSTILL },
+    // A random fault need not come while the lock is held.
     coverage: { faultsMeetLiveLock: false },
     expect: expectationOf(schedule, profile),
   };
@@ -84,8 +89,9 @@ const expectationOf = (
       'a holder that is held up may outlast its lease',
     );
   }
-  // A late grant of a custom lock looks like an overrun. So an overrun counts if nothing else can
-  // make the victim late.
+  // Redlock must refuse a grant that arrives after its lease. If a user's lock accepts one, that
+  // looks like an overrun: a holder inside after its lease. So an overrun is a bug if nothing but a
+  // late grant can explain it.
   const mayBeLate = ({ hazard, duration }: DrawnFault): boolean =>
     hazard === STOP || hazard.target === 'servers' || duration === 'lease';
   return moment === 'acquiring' && worksBriefly && !faults.some(mayBeLate)
@@ -98,6 +104,7 @@ const exactly = (time: Millis): Range => [Math.round(time), Math.round(time)];
 /** How long the victim holds the lock, at the moments that need more than a short hold. */
 const HOLD_IN_LEASES: Partial<Record<FaultMoment, number>> = { extending: 2, holding: 0.6 };
 
+/** The victim's own settings. `hold` is its time in the critical section. */
 const victimOf = ({ moment, retries, worksBriefly }: DrawnSchedule, profile: HuntProfile): Role => {
   const { ttl } = profile;
   const leases = HOLD_IN_LEASES[moment] ?? 0.25;
@@ -123,7 +130,9 @@ const workloadOf = (schedule: DrawnSchedule, profile: HuntProfile): ContenderSet
   const starters = startersOf(schedule);
   const roles: Record<string, Role> = {
     [VICTIM]: victimOf(schedule, profile),
-    // A delayed request finds the lock free if the fault lasts until `next-exit`, and else taken.
+    // If a fault ends when the next holder exits, the victim's delayed request should find the lock
+    // free, so that holder pauses (`think`) before it asks again. Otherwise the request should find
+    // the lock taken, so that holder stays inside (`hold`).
     [NEXT_HOLDER]: {
       [faults.some(({ duration }) => duration === 'next-exit') ? 'think' : 'hold']: exactly(
         0.3 * ttl,
@@ -178,6 +187,8 @@ const openingOf = (
   );
   const others: Step = { name: 'others-ask', ...AT_ONCE, let: latecomers };
   const ask: Step = { name: 'victim-asks', ...AT_ONCE, let: [VICTIM] };
+  // After two holds, all contenders come to a halt. The next holder and those in `keep` stay
+  // halted.
   const warmUp = (keep: readonly string[]): Step[] =>
     isWarm
       ? [
@@ -191,13 +202,16 @@ const openingOf = (
   const injections = faults.map(injection);
   switch (moment) {
     case 'connecting':
+      // The others follow when the victim's first attempt has ended, with any outcome (`done`).
       return [
         ...injections,
         ask,
         { ...others, when: { on: 'event', type: 'done', by: VICTIM }, atLatest: CONNECTED },
       ];
     case 'acquiring': {
-      // The victim must run until it has asked, and read its clock before the step.
+      // Faults of the network and the servers come before the victim asks. Those of its process and
+      // its clock come after: it must run in order to ask, and must read its clock before that
+      // jumps.
       const early = faults.filter(
         ({ hazard }) => hazard.target === 'links' || hazard.target === 'servers',
       ).length;
@@ -221,6 +235,7 @@ const openingOf = (
       ];
     }
     case 'extending': {
+      // The victim's first successful extension.
       const extended: Cue = {
         when: { on: 'event', type: 'ok', f: 'extend', by: VICTIM },
         atLatest: Math.round(0.8 * ttl),
@@ -242,24 +257,26 @@ const openingOf = (
 
 /** Heals the faults that last until an event of the next holder. */
 const endingOf = ({ faults }: DrawnSchedule, { ttl, ownWork = 0 }: HuntProfile): Step[] => {
+  // Faults with a `length` heal by themselves.
   const lasting = faults.filter(({ length }) => length === undefined);
   if (lasting.length === 0) return [];
-  // A killed victim takes too long to start for the next holder to wait, and has no late requests.
+  // The next holder is kept inside during the healing, so that the victim's delayed requests meet
+  // it. A killed victim has no such requests, and takes too long to restart.
   const entered = lasting.some(({ hazard }) => hazard === CRASH)
     ? onEnter(NEXT_HOLDER)
     : whileInside(NEXT_HOLDER, ttl);
   const cue: Cue = lasting.some(({ duration }) => duration === 'next-exit')
     ? { when: { on: 'event', type: 'exit', by: NEXT_HOLDER } }
     : entered;
-  // A session may last for twice its timeout.
+  // The faults are healed after this time even if the next holder never comes. The victim's session
+  // may last for twice its timeout, and a program may need the time of two jobs (`ownWork`).
   const atLatest =
     Math.round(2.5 * ttl) +
     2 * ownWork +
     (lasting.some(({ hazard }) => hazard.target === 'servers') ? STANDSTILL : 0);
-  const namesOf = (isClock: boolean): string[] =>
-    lasting.flatMap(({ hazard }) => ((hazard.target === 'clock') === isClock ? [hazard.name] : []));
-  const clock = namesOf(true);
-  const others = namesOf(false);
+  const hazards = lasting.map(({ hazard }) => hazard);
+  const clock = hazards.filter(({ target }) => target === 'clock').map(({ name }) => name);
+  const others = hazards.filter(({ target }) => target !== 'clock').map(({ name }) => name);
   // The clock stays wrong until the victim has read its late answers.
   const steps: Step[] = [
     ...(others.length > 0 ? [{ name: 'heal', ...AT_ONCE, heal: others }] : []),

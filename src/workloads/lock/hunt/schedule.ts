@@ -70,7 +70,10 @@ export interface DrawnSchedule {
   readonly hasLongLease: boolean;
 }
 
-/** A program that does its own work, such as a job queue, only reports its holds. */
+/**
+ * A program with its own work, such as a job queue, only reports its holds, so no other moment can
+ * be chosen. A late connect needs a lock that runs in the test's own process.
+ */
 const momentsOn = ({ ownWork, isInProcess }: HuntProfile): readonly FaultMoment[] =>
   ownWork === undefined
     ? MOMENTS.filter((moment) => isInProcess || moment !== 'connecting')
@@ -78,7 +81,8 @@ const momentsOn = ({ ownWork, isInProcess }: HuntProfile): readonly FaultMoment[
 
 const hazardsAt = (moment: FaultMoment, profile: HuntProfile): readonly Hazard[] =>
   HAZARDS.filter((hazard) => {
-    // Latency takes longer to prove than a hold lasts, and so comes before the first attempt.
+    // The test verifies each fault, and for latency that takes longer than a hold lasts. So latency
+    // must begin before the first attempt.
     if (hazard === SLOW_NETWORK) return moment === 'acquiring';
     // A connecting lock has no state that a process, a clock or a restart could spoil.
     return hazard.fits(profile) && (moment !== 'connecting' || hazard.target === 'links');
@@ -92,6 +96,7 @@ const pairsOn = (profile: HuntProfile): (readonly [FaultMoment, Hazard])[] =>
 /** Repeated entries are drawn more often. */
 const durationsOf = (moment: FaultMoment, hazard: Hazard): readonly Duration[] => {
   if (hazard === SLOW_NETWORK) return ['next-enter'];
+  // No next holder can enter during an outage, so only time can end it.
   if (hazard.isOutage) return ['brief', 'lease'];
   return moment === 'connecting'
     ? ['next-enter']
@@ -124,8 +129,8 @@ const drawHazards = (
 ): Hazard[] =>
   TARGETS.flatMap((target) => {
     if (target === dealt.target) return [dealt];
-    // An operation takes less than a millisecond. A fault of the process lands inside it only while
-    // the answer is held back.
+    // An acquire or a release takes less than a millisecond. A fault of the victim's process or
+    // clock can hit it only while its answer is held back, so a network fault is always added.
     const isInOperation =
       (moment === 'acquiring' || moment === 'releasing') && dealt.target !== 'servers';
     if (target === 'links' && isInOperation) {
@@ -141,20 +146,25 @@ export const drawSchedule = (profile: HuntProfile, seed: string, index: number):
   const deck = shuffled(randomFrom(seed, 'deck', Math.floor(index / pairs.length)), pairs);
   const [moment, dealt] = deck[index % deck.length] as (typeof deck)[number];
   const random = randomFrom(seed, 'schedule', index);
+  // All faults of a schedule get the same kind of duration, as far as they can.
   const commonDuration = drawOne(random, durationsOf(moment, dealt));
   const faults = drawHazards(moment, dealt, profile, random).map((hazard): DrawnFault => {
     const possible = durationsOf(moment, hazard);
     const duration = possible.includes(commonDuration) ? commonDuration : drawOne(random, possible);
     const isTimed = duration === 'brief' || duration === 'lease';
+    // Rounded up to 10 ms.
     const length = isTimed
       ? 10 * Math.ceil((draw(random, LEASES[duration]) * profile.ttl) / 10)
       : undefined;
     return { hazard, fault: hazard.draw(profile, random), duration, length };
   });
-  // Every request arrives, and so a lock on voting servers can always take its keys back.
+  // Under these faults every request still arrives. So a Redlock, whose independent servers are the
+  // `voters`, can always delete the keys of a failed attempt. A long lease exposes one that does
+  // not.
   const canCleanUp =
     profile.voters.length > 0 &&
     faults.every(({ hazard }) => hazard === LATE_REPLIES || hazard.target === 'clock');
+  // A fault that lasts until the next holder enters would have to wait out that lease.
   const hasLongLease =
     canCleanUp && profile.mayChangeTtl && moment === 'acquiring' && commonDuration !== 'next-enter';
   const isWarm =
@@ -162,6 +172,7 @@ export const drawSchedule = (profile: HuntProfile, seed: string, index: number):
   return {
     moment,
     faults,
+    // A waiting victim needs a third contender, which holds the lock first.
     contenders: moment === 'waiting' || (commonDuration !== 'next-exit' && random() < 0.6) ? 3 : 2,
     isWarm,
     retries: moment !== 'extending' && (isWarm || moment === 'waiting' || random() < 0.3),

@@ -39,7 +39,9 @@ export const shrink = async (
     const promising = candidates.filter((_, index) => screened[index]);
     for (const { name } of candidates.filter((_, index) => !screened[index])) rejected.add(name);
     for (const candidate of promising) {
-      const outcome = await confirm(candidate, smallest, smaller.at(-1) ?? story, fails);
+      // An earlier candidate of this round may have been accepted.
+      const current = smaller.at(-1) ?? story;
+      const outcome = await confirm(candidate, smallest, current, fails);
       if (outcome === 'rejected') rejected.add(candidate.name);
       else if (outcome !== 'needless') smaller.push(outcome);
     }

@@ -40,7 +40,7 @@ export const tallySchema = z.object({
   sweep: sweepSchema.optional(),
   /** The number of the next schedule. */
   next: count,
-  /** Schedules before `next` whose runs were cut short. They come first. */
+  /** Schedules before `next` whose runs were cut short. A resumed hunt runs them first. */
   unfinished: scheduleNumbers,
   runs: count,
   /** Runs that proved something. */
@@ -49,7 +49,10 @@ export const tallySchema = z.object({
   shared: count,
   /** Failures that a busy machine can cause, and that did not happen again. */
   unconfirmed: count,
-  /** Schedules with such a failure that there was no time to repeat. They are `unfinished` too. */
+  /**
+   * Schedules whose failure a busy machine may have caused, and that there was no time to repeat.
+   * They are `unfinished` too.
+   */
   undecided: scheduleNumbers,
   /** The combinations of moment, fault and duration that the judged runs had. */
   tried: z.array(z.string()).default([]),
@@ -71,15 +74,20 @@ export const withRun = (
 ): HuntTally => {
   const { verdict, failure, doubts } = result;
   const runs = tally.runs + 1;
+  // `failure` is a problem of the test's own, such as a server that did not start. A violation of
+  // safety counts even then. A pass (`holds`) or a stuck lock (`unavailable`) counts only without
+  // one.
   const isJudged =
     verdict === 'violated' ||
     (failure === undefined && (verdict === 'holds' || verdict === 'unavailable'));
   if (!isJudged) return { ...tally, runs, doubt: failure ?? doubts[0] };
+  // With `own`, only a failure that the built-in lock avoids has a cause.
+  const failsLikeBuiltIn = verdict !== 'holds' && huntCauseOf(result, 'own') === undefined;
   return {
     ...tally,
     runs,
     judged: tally.judged + 1,
-    shared: tally.shared + Number(verdict !== 'holds' && huntCauseOf(result, 'own') === undefined),
+    shared: tally.shared + Number(failsLikeBuiltIn),
     tried: [...new Set([...tally.tried, ...combinationsIn(schedule)])],
     nearest: nearerOf(tally.nearest, nearest),
   };

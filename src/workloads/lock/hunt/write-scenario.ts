@@ -1,7 +1,7 @@
 /**
  * Writes the YAML of a scenario file, with which a user can repeat a bug that `hunt` has found. The
  * file should read as if a person had written it: short values are on one line, and no field only
- * repeats a default.
+ * repeats a default. A scenario has one story, or list of steps, for each topology of servers.
  */
 
 import { Document, isCollection, isScalar, visit } from 'yaml';
@@ -35,6 +35,7 @@ export const writeScenario = (
   visit(document, {
     Pair(_, { key, value }) {
       if (isScalar(key) && isCollection(value)) {
+        // YAML's flow style puts a collection on one line, as in `{ on: event, type: enter }`.
         value.flow =
           value.items.length === 0 ||
           ![...MULTILINE_KEYS, ...Object.keys(stories)].includes(String(key.value));

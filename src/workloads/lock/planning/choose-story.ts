@@ -43,7 +43,9 @@ const alternativesFor = ({ stories }: Scenario, { customLock }: LockDefinition):
 
 /**
  * For a built-in lock, the built-in locks that fit the scenario. For a custom lock, what its
- * servers lack, and which to use instead.
+ * servers lack, and which to use instead. A custom lock is the user's own, and `on` names its
+ * servers.
+ * @param nearest the simplest topology of the same kind that the scenario supports
  */
 const hintFor = (
   { name, stories }: Scenario,
@@ -51,11 +53,14 @@ const hintFor = (
   nearest: TopologyKind | undefined,
 ): string => {
   const fitting = SOUND_LOCKS.filter(({ topologies }) => topologies.some((kind) => stories[kind]));
+  // A scenario that fits no built-in lock is meant for the user's own servers.
   if (fitting.length === 0) return OWN_SERVERS_HINT;
   const topology = lock.customLock?.on;
   if (!topology) {
     return `Locks that fit ${name}: ${fitting.map((builtIn) => builtIn.name).join(', ')}.`;
   }
+  // What the scenario needs that these servers cannot do. `supportedByServers` returns undefined if
+  // nothing is missing.
   const [objection] = Object.values(stories).flatMap(
     (story) => supportedByServers({ story, topology }) ?? [],
   );
@@ -107,6 +112,7 @@ const onExternalServers = (
   if (!lock.topologies.includes(topology)) {
     throw new UsageError(`lock "${lock.name}" needs ${anyOf(lock.topologies)}, and ${named}`);
   }
+  // A lock is `confined` if a first, exploring run saw it write only the key that the test gave it.
   if (lock.customLock && !isOther && !lock.customLock.traits.confined) {
     throw new UsageError(
       `${lock.name} may write other keys than its own, and your servers may hold other data`,

@@ -1,7 +1,7 @@
 /**
  * Describes the user's own lock as a `LockDefinition`, the form that the built-in locks have, so
- * that planning and reports can treat both alike. The facts come from the traits that its preflight
- * has found.
+ * that planning and reports can treat both alike. The facts come from the traits that its
+ * preflight, a first exploring run, has found. `on` is the kind of servers that the user has named.
  */
 
 import {
@@ -19,21 +19,24 @@ import { clientsOf } from '../../../servers/kinds.ts';
 
 export const customLockDefinition = (customLock: CustomLock): LockDefinition => {
   const { source, on, traits } = customLock;
+  const countsInSeconds = clientsOf(on)?.leaseStep === 1_000;
   return {
     name: sourceInWords(source),
     sentence: 'A lock of your own.',
     // Some scenarios use several servers, and others one of the same kind. A custom lock runs in
     // both.
     topologies: topologiesLike(on),
+    // On servers such as ZooKeeper, a lock ends with its session instead.
     lease: hasLease(traits) && !clientsOf(on)?.sessions,
     ...(traits.contract && { contract: traits.contract }),
     ...(traits.fenced && { fenced: true }),
-    // Stories must ask such servers for whole seconds. That does not apply to an application, whose
-    // lease is measured and never asked for.
-    ...(clientsOf(on)?.leaseStep === 1_000 && !applicationOf(traits) && { wholeSeconds: true }),
+    // A scenario must then ask for a lease of whole seconds. That does not apply to an unmodified
+    // application, whose lease is measured and never asked for.
+    ...(countsInSeconds && !applicationOf(traits) && { wholeSeconds: true }),
     options: {},
-    // The key is known in advance only if the lock takes orders and its servers show it. A confined
-    // lock uses exactly the name that the test gives it.
+    // The key is known in advance only if the test decides when the lock is taken (`orders`), and
+    // can see the lock on its servers (`isOnRecord`). A confined lock uses exactly the name that
+    // the test gives it. Any other has the key that the preflight saw.
     keys: (resource) =>
       steeringOf(traits) === 'orders' && isOnRecord(on, traits)
         ? [traits.confined ? resource : traits.key]

@@ -15,9 +15,12 @@ import type { TopologyKind } from '../../../model/topology.ts';
 import { losesLockInFailover } from '../../../run/planning/story-steps.ts';
 
 /**
- * A custom lock's expectation is already in its adapted story. A built-in lock gets the first that
- * exists: the one for it as a known-broken lock, for its name, for its kind, or the story's
- * default.
+ * The expectation for a custom lock, the user's own, was set when the story was adapted to that
+ * lock. A built-in lock gets the first of these that exists:
+ *
+ * 1. the scenario's entry in `broken`, for a lock that has a bug on purpose;
+ * 2. the scenario's expectation for the lock's name;
+ * 3. the story's expectation for the lock's kind, or else its default.
  */
 export const expectationOf = (
   { broken = [], expect }: Scenario,
@@ -41,6 +44,7 @@ export const expectationOf = (
 const withRepeatedWork = (story: Story, lock: LockDefinition): Expectation => {
   const expectation = expectationOfKind(story, lock);
   if (!lock.contract?.oncePer || expectation.kind !== 'violations') return expectation;
+  // The `required` violations must appear in the run, and the `allowed` ones may.
   const overlaps = [...expectation.required, ...expectation.allowed];
   if (overlaps.length === 0) return expectation;
   const repeat = { check: 'once-per' } as const;
@@ -49,7 +53,10 @@ const withRepeatedWork = (story: Story, lock: LockDefinition): Expectation => {
     : { ...expectation, required: [], allowed: [...overlaps, repeat] };
 };
 
-/** The expectation for locks of this kind. */
+/**
+ * A story may have its own expectation for locks with fencing tokens, with a lease, or with a
+ * session. The first that applies wins.
+ */
 const expectationOfKind = (
   { expectOf, expect: defaultExpectation }: Story,
   { fenced, lease }: LockDefinition,

@@ -67,9 +67,13 @@ export const withDeathAtEntry = (
 ): Story => {
   const kill = story.steps.at(-1);
   if (!customLock || !(permits || oncePer) || !kill) return story;
-  if (!injects(kill, 'killsContender') || !isExtended(story)) return story;
+  const killsRenewingHolder = injects(kill, 'killsContender') && isExtended(story);
+  if (!killsRenewingHolder) return story;
   const { steering, renewal } = profileOf(customLock);
-  if (steering === 'orders' && (renewal === 'on-demand' || renewal === 'by-itself')) return story;
+  // `orders`: the test decides when each contender acquires and releases.
+  const canPlayOriginal =
+    steering === 'orders' && (renewal === 'on-demand' || renewal === 'by-itself');
+  if (canPlayOriginal) return story;
   const rivals = ['c2', 'c3'];
   const { workload } = withoutExtensions(story);
   const steps: Step[] = [
@@ -109,6 +113,9 @@ export const forContract = (
 /** The next contender has taken over this long after a lease has ended. */
 const TAKEOVER_TIME: Millis = 3_000;
 
+/** Whether the step waits for another contender to get the key that the present holder has. */
+const awaitsTakeover = ({ when }: Step): boolean => when.on === 'event' && when.held === true;
+
 /** Merges `change` into the role of each of these contenders. */
 const withRoles = (
   story: Story,
@@ -127,6 +134,8 @@ const withRoles = (
  * Adds a contender for each further permit. Where a step waits for a holder, they fill the
  * semaphore while that holder is inside, so that the story's own contenders compete for one permit.
  * Elsewhere they simply contend.
+ * @param takesOrders the test decides when each contender acquires. Only then can it fill the
+ *   semaphore.
  */
 const withCompanions = (story: Story, permits: number, takesOrders: boolean): Story => {
   const { contenders, waiting = [], roles } = story.workload;
@@ -138,9 +147,11 @@ const withCompanions = (story: Story, permits: number, takesOrders: boolean): St
     ...story,
     workload: { ...workload, companions, waiting: [...waiting, ...companions] },
   };
+  // A trial is a step that directs every contender itself, including the companions.
   if (takesOrders && hasTrials(story)) return accompanied;
   if (!takesOrders || firstEntry?.when.on !== 'event') return { ...story, workload };
-  // They must reach the same server as the holder, and keep their leases for as long.
+  // The companions copy two settings of the awaited holder. With `connects` they connect as late as
+  // it does, and so reach the same server. With `extend` they keep their leases for as long.
   const { extend, connects } = roles?.[firstEntry.when.by ?? ''] ?? {};
   if (!extend && !connects) return accompanied;
   return withRoles(accompanied, companions, () => ({
@@ -163,17 +174,21 @@ const withReaders = (story: Story): Story => {
 };
 
 /**
- * In a program that takes no orders, the next holder may use a free permit, and not that of the
- * holder under test. So a step that waits for the next holder waits for a whole lease instead.
+ * A step may wait for another contender to take over the holder's key. But with several holders,
+ * that contender may use a free permit, which shows no takeover. So such a step waits for a whole
+ * lease instead.
  */
 const withWholeLeases = (story: Story): Story =>
   mapSteps(story, (step) =>
-    step.when.on === 'event' && step.when.held
+    awaitsTakeover(step)
       ? { ...step, when: { on: 'previous', plus: story.workload.ttl + TAKEOVER_TIME } }
       : step,
   );
 
-/** Lets each step and the recovery wait this long for each hold that it counts. */
+/**
+ * Adds `perHold` to the time limit of a step for each hold that it waits for. The same goes for the
+ * recovery, the end of a run, in which the lock must be granted `grants` times.
+ */
 const withTimeForHolds = (story: Story, perHold: Millis, grants: number): Story =>
   withLongerLimits(story, {
     // A hold may be under way when a step begins to count events.
@@ -219,16 +234,16 @@ const withTimers = (story: Story, period: Period): Story => {
   const skew = Math.min(TIMER_SKEW, Math.floor((0.8 * length) / names.length));
   // The next job may use a new key for its own period, so steps wait for an entry on any key.
   const anyKey = mapSteps(story, (step) =>
-    step.when.on === 'event' && step.when.held
-      ? { ...step, when: { on: 'event', type: 'enter' } }
-      : step,
+    awaitsTakeover(step) ? { ...step, when: { on: 'event', type: 'enter' } } : step,
   );
   const lateIndex = losesLockInFailover(story) ? names.length - 1 : undefined;
+  // With an offset of 1, the timers fire at 0, 0, skew, 2 * skew, and so on.
   const twinOffset = Number(names.length > 2 && !namesContenders(story));
   const timed = withRoles(anyKey, names, (index) => ({
     timer: index === lateIndex ? lateTimerOf(period) : Math.max(0, index - twinOffset) * skew,
   }));
   if (length > LONGEST_AWAITED_PERIOD) {
+    // The run cannot wait for a second period, so it sees only one grant.
     return { ...timed, recovery: { ...story.recovery, grants: 1 } };
   }
   return withTimeForHolds(timed, length, Math.min(PERIODS_SEEN, story.recovery.grants));

@@ -2,7 +2,7 @@
  * Adapts a story (a scenario's steps for one kind of servers) to the user's own lock. Stories are
  * written for a built-in lock, whose lease and renewal the test controls. A custom lock may have a
  * fixed lease, may renew by itself or never, and may send requests that the story did not foresee.
- * Its profile, which comes from the preflight, says which.
+ * Its profile, which comes from the preflight (a first, exploring run), says which.
  *
  * To "detain" a holder means to keep it in its critical section. A "role" holds the settings in
  * which one contender differs from the others.
@@ -47,15 +47,14 @@ import { withLongerLimits } from './limits.ts';
 export type StepAdapter = (story: Story, lock: LockProfile) => Story;
 
 /**
- * Example: with a program on Sentinel, the holder in `failover` is detained for at most 0.9 of its
- * lease, and the primary is killed even if the lock grants nothing.
- *
- * The four passes have this order:
- * 1. The lease scales the story's own times. Later passes add times that must not be scaled.
- * 2. Each step allows for what the lock may do. This pass adds and removes no step.
+ * Adapts the story in four passes, whose order matters:
+ * 1. `withLease` and `forRenewal` fit the story's own times to the lease. Later passes add times
+ *    that must not be scaled.
+ * 2. `withTolerantSteps` loosens each step. It adds and removes no step.
  * 3. `adaptSteps` rewrites the steps for how the test can direct the lock. It needs the final
  *    triggers and limits.
- * 4. The recovery and the expectation come last, since the other passes read or lengthen them.
+ * 4. The expected outcome and the recovery (the final check that the lock works again) come last,
+ *    since the other passes read or lengthen them.
  * @param requested the lease of `--ttl`
  * @throws UsageError if the lease is too short to be observed
  */
@@ -112,6 +111,8 @@ const leaseOf = (
 ): Millis => {
   const { on, traits } = customLock;
   const shortestLease = MIN_LEASE_UNITS * (clientsOf(on)?.leaseStep ?? 1);
+  // `ownTtl` is a lease that the lock has fixed. A lease that may be hidden in the key's value
+  // could be fixed too, so it stays what the preflight asked for.
   const lease =
     traits.ownTtl ?? requested ?? (hasHiddenLease(customLock) ? PREFLIGHT_TTL : undefined);
   if (lease !== undefined && lease < shortestLease) {
@@ -166,6 +167,7 @@ const forRenewal = (
   story: Story,
   { steering, renewal, hasLease, isObserved }: LockProfile,
 ): Story => {
+  // `orders`: the test decides how long a holder stays. `isObserved`: the servers show the lock.
   const isUnrenewed = steering === 'orders' && renewal !== 'by-itself' && (isObserved || hasLease);
   // If the servers do not show the lease, it was measured by the time that a takeover took. That
   // includes the wait for the waiter's next attempt, so the real lease may be half as long.
@@ -173,8 +175,10 @@ const forRenewal = (
     Math.round((isObserved ? part : 0.45) * story.workload.ttl);
   const withShortDetentions = (unlimited: Story): Story =>
     mapDetentions(unlimited, (atMost) => Math.min(shareOfLease(0.9), atMost));
-  if (!isExtended(story)) return isUnrenewed ? withShortDetentions(story) : story;
+  const storyExtendsLeases = isExtended(story);
+  if (!storyExtendsLeases) return isUnrenewed ? withShortDetentions(story) : story;
   if (renewal === 'on-demand') return story;
+  // The story extends leases on demand, which this lock does not support.
   const unextended = withoutExtensions(story);
   // A story of long work or of an overrun asks what the holder does at the end of its lease, so its
   // holds must not be shortened.
@@ -197,6 +201,8 @@ const EARLIER_REQUESTS = 3;
 const withTolerantSteps = (story: Story, lock: LockProfile, scenario: string): Story => {
   const withholdsRepliesAt = story.steps.findIndex((step) => injects(step, 'holdsReplies'));
   const cutsReplicationAt = story.steps.findIndex((step) => injects(step, 'cutsReplication'));
+  // For a story that withholds replies: how long each is withheld, how long to wait for the lock's
+  // key, and why the run is skipped if no key comes.
   const atMost = story.workload.ttl + TAKEOVER_LIMIT;
   const limit = DEFAULT_LIMIT + EARLIER_REQUESTS * atMost;
   const leftOut = `${scenario} delays all replies, and the lock wrote no key within ${duration(limit)}. It probably sends several requests before that`;
@@ -212,13 +218,14 @@ const withTolerantSteps = (story: Story, lock: LockProfile, scenario: string): S
       ...(follows(withholdsRepliesAt) &&
         when.on === 'key' &&
         when.state === 'present' && { limit, leftOut }),
-      // A story for sessions counts refusals. A program may ask seldom, and need not report them.
-      // With a lease, the next holder is the better signal.
+      // A story that is also meant for locks without a lease waits until a contender has been
+      // refused several times. But a program may ask seldom, and need not report refusals. If its
+      // lock has a lease, the step waits for that contender's exit instead.
       ...(lock.hasLease &&
         story.expectOf?.session &&
         countsAnswers(when) && { when: exitOf(when) }),
-      // Some locks refuse every contender while no replica has their key. Then the primary dies
-      // without a holder.
+      // Some locks refuse every contender while no replica has their key. `refusable` lets the
+      // story go on then, and the primary dies without a holder.
       ...(follows(cutsReplicationAt) && waitsFor(step, 'enter') && { refusable: true }),
       // `landsWithin` demands that the fault comes soon after the request. A lock that waits until
       // its key is durable may take longer, and that wait is how it survives the fault.
@@ -242,9 +249,11 @@ const NEXT_ATTEMPT: Millis = millis(BACKOFF) + 1_000;
 /** Gives the lock enough time to work again after the faults. */
 const recoveryOf = (story: Story, { isObserved }: LockProfile): Recovery => {
   const { recovery, expect } = story;
+  // No waiter is awaited if the lock is expected to stay blocked, or if the story consists of
+  // trials (faults at single requests).
   const shortestLimit = expect.kind === 'unavailable' || hasTrials(story) ? 0 : NEXT_ATTEMPT;
   // A server of an unknown kind counts as restarted when it answers a probe, and may serve its
-  // clients only later.
+  // clients only later. With `unhealed`, the recovery comes before any restart.
   const restartTime =
     !isObserved && !recovery.unhealed && hasFault(story, 'stopsNode') ? READINESS_LIMIT : 0;
   return { ...recovery, within: Math.max(shortestLimit, recovery.within) + restartTime };
@@ -253,7 +262,8 @@ const recoveryOf = (story: Story, { isObserved }: LockProfile): Recovery => {
 /**
  * A custom lock is expected to survive the story, unless no lock could work in it. With fencing
  * tokens, the story's violations are allowed but not required. A story of trials (faults at single
- * requests) keeps its own expectation.
+ * requests) keeps its own expectation. `expectOf` and `options` are dropped, since they are for
+ * built-in locks.
  */
 const expectedToHold = ({ expectOf: _, options: __, ...story }: Story): Story => {
   const { workload, expect } = story;

@@ -31,9 +31,12 @@ const withRepeatedLoss = (story: Story): Story => {
   const { steps, workload } = story;
   const [loss, last] = steps.slice(-2);
   if (!loss || !last || !('inject' in loss)) return story;
+  // `for` is the time after which a fault heals by itself.
   const isBriefLoss = loss.for !== undefined && injects(loss, 'closesConnections');
   if (!isBriefLoss) return story;
   const holder = last.when.on === 'event' && onlyAwaitsExit(last) ? last.when.by : undefined;
+  // `from` names the contender whose connection is closed. It must be the holder that the story
+  // waits for.
   if (holder === undefined || loss.inject['from'] !== holder) return story;
   // The holder must enter several times, so its limit on attempts is removed.
   const { attempts: _, ...role } = workload.roles?.[holder] ?? {};
@@ -45,6 +48,7 @@ const withRepeatedLoss = (story: Story): Story => {
       atLatest: REPETITION_LIMIT,
     }),
   );
+  // This step lets nobody in. It only waits until any holder has left.
   const end: Step = {
     name: last.name,
     when: { on: 'event', type: 'exit' },
@@ -55,6 +59,7 @@ const withRepeatedLoss = (story: Story): Story => {
     ...story,
     workload: { ...workload, roles: { ...workload.roles, [holder]: role } },
     steps: [...steps.slice(0, -1), ...repetitions, end],
+    // Only the first loss has to hit a held lock for the run to count.
     coverage: { ...story.coverage, faultsMeetLiveLock: [loss.name] },
   };
 };

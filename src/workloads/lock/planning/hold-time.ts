@@ -25,6 +25,10 @@ const LONGEST_PAST_LEASE: Millis = 15_000;
 
 /**
  * Scales a role to another lease: it still works for longer than the lease, and renews it in time.
+ * `hold` is the range of its hold times, and `extend.every` is the interval of its renewals.
+ *
+ * For example, a hold of 3 s with a lease of 1 s becomes 15 s with a lease of 5 s. Holds never get
+ * shorter, and renewals never get rarer.
  */
 export const scaleRoleToLease = (
   { hold, extend, ...role }: Role,
@@ -46,6 +50,7 @@ export const scaleRoleToLease = (
 /** Changes the lease that a story asks a built-in lock for. */
 export const withTtl = (story: Story, ttl: Millis): Story => {
   const leased = { ...story, workload: { ...story.workload, ttl } };
+  // Only a story without faults, whose work outlasts the lease, needs more than the new value.
   if (!isLongWork(story)) return leased;
   const scaled = mapRoles(leased, (role) => scaleRoleToLease(role, story.workload.ttl, ttl));
   return withLongerLimits(scaled, { forStep: () => 2 * ttl });
@@ -60,12 +65,15 @@ export const withHoldTime = (story: Story, holdTime: Millis, renewable: boolean)
   const renewal: Extension | undefined = renewable
     ? { every: Math.round(workload.ttl / 3), onRefusal: 'stay' }
     : undefined;
+  // An asker is a contender, or a further thread of one.
   const roles = askerNames(workload).map((name): [string, Role] => {
     const role = workload.roles?.[name];
     const extend = role?.extend ?? workload.extend ?? renewal;
     return [name, { ...role, hold: [holdTime, holdTime], ...(extend && { extend }) }];
   });
-  // After the last step, one more grant is enough to show that the lock works again.
+  // A run ends with the recovery, which waits for some grants, and each now takes long. After
+  // faults, one grant shows that the lock works again. A story without steps gets one for each
+  // contender.
   const grants = Math.min(recovery.grants, steps.length > 0 ? 1 : workload.contenders);
   return {
     ...withLongerLimits(story, {

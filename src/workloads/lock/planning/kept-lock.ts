@@ -1,8 +1,8 @@
 /**
- * Replaces a scenario's story (its contenders and steps) if the preflight has found that the user's
- * lock stays taken after its release. Such a lock would fail every scenario for that one reason. So
- * it gets a single short story that proves the bug: one contender acquires and releases the lock,
- * and a second one then asks for it.
+ * Replaces a scenario's story (its contenders and steps) if the preflight, a first exploring run,
+ * has found that the user's lock stays taken after its release. Such a lock would fail every
+ * scenario for that one reason. So it gets a single short story that proves the bug: one contender
+ * acquires and releases the lock, and a second one then asks for it.
  */
 
 import { UsageError } from '../../../model/errors.ts';
@@ -30,6 +30,7 @@ export const forKeptLock = (
   chosen: Overrides['chosen'],
 ): Story => {
   if (!customLock?.traits.keepsLock) return story;
+  // If all scenarios run, `baseline` alone reports the bug, and the others are skipped.
   if (chosen === 'with-all' && scenario !== 'baseline') {
     throw new UsageError(`${scenario} needs a lock that is free after its release`, {
       hint: 'The scenario baseline shows the bug.',
@@ -42,9 +43,11 @@ export const forKeptLock = (
       hold: [0, 0],
       think: [0, 0],
       retry: [40, 60],
+      // Both contenders stand still until the step directs them.
       waiting: [VICTIM, RIVAL],
     },
     steps: [{ ...RELEASE_TRIAL, when: { on: 'previous' } }],
+    // The lock is known to stay taken, so no grant is awaited after the step.
     recovery: { grants: 0, within: 1_000 },
     coverage: { faultsMeetLiveLock: false },
     expect: holds('there is no fault'),

@@ -4,7 +4,8 @@
  * waits, and to say when `--ttl` or `--work` will not do what the user may expect.
  *
  * A lease is "fixed" (`ownTtl` is a number) if the lock ignores the one that the test passes in
- * LOCK_TTL_MS.
+ * LOCK_TTL_MS. `ownTtl` is null for a lock without a lease, and undefined if the lock uses
+ * LOCK_TTL_MS. A plan's `story` has the steps and settings of its run.
  */
 
 import { patienceOf } from '../../../model/application.ts';
@@ -22,7 +23,10 @@ const MOSTLY_IDLE: Millis = 20_000;
 /** The longest time that this run may spend waiting for leases to end. */
 const timeWaitingForLease = ({ scenario, topology, story, workload }: RunPlan): Millis => {
   const application = applicationOf(workload.lock?.customLock?.traits);
+  // For an unmodified application, the test waits as long as a takeover by another instance may
+  // take.
   if (application) return patienceOf(application);
+  // The story as the scenario has it, before it was adapted to this lock.
   const original = scenario.stories[topology];
   // A step may keep a holder inside until another contender has been in. If the lock works, none
   // gets in, and the step takes its whole time.
@@ -30,8 +34,10 @@ const timeWaitingForLease = ({ scenario, topology, story, workload }: RunPlan): 
     (sum, { detain }) => sum + (detain && detain.until !== 'done' ? detain.atMost : 0),
     0,
   );
+  // A killed holder leaves its key behind, which costs at least one lease.
   const leavesKey = hasFault(story, 'killsContender');
   const leases = Math.max(original ? leasesAwaited(original) : 0, Number(leavesKey));
+  // To show that a lock stays blocked, the run waits out the whole time allowed for its recovery.
   const outageTime = story.expect.kind === 'unavailable' ? story.recovery.within : 0;
   return (
     detentionTime +
@@ -59,7 +65,8 @@ export const fixedLeaseInWords = (
 ): string | undefined => {
   if (!plan || requested === undefined) return undefined;
   const { ownTtl, askedTtl } = plan.workload.program?.traits ?? {};
-  // With `askedTtl`, the lease was measured and may well follow from `--ttl`.
+  // `askedTtl` is set if the test could only measure the lease, and is the LOCK_TTL_MS of that
+  // measurement. Such a lease may well follow from `--ttl`.
   if (typeof ownTtl !== 'number' || askedTtl !== undefined) return undefined;
   return `--ttl ${requested} changes nothing: ${plan.workload.name} ignores LOCK_TTL_MS, and its lease lasts ${duration(ownTtl)}.`;
 };
@@ -102,10 +109,10 @@ export const longLeaseInWords = (plans: readonly RunPlan[]): string | undefined 
   );
   const lease = duration(story.workload.ttl);
   const { askedTtl = 0 } = workload.program?.traits ?? {};
-  // A measured lease is somewhat longer than the requested one.
-  const remedy =
-    story.workload.ttl < 1.5 * askedTtl
-      ? 'ask for a shorter one with --ttl'
-      : 'take the lease from LOCK_TTL_MS';
+  // A lock that uses LOCK_TTL_MS is measured with a somewhat longer lease than it was asked for.
+  const followsRequestedTtl = story.workload.ttl < 1.5 * askedTtl;
+  const remedy = followsRequestedTtl
+    ? 'ask for a shorter one with --ttl'
+    : 'take the lease from LOCK_TTL_MS';
   return `The lease of ${workload.name} lasts ${lease}, and these scenarios wait for its end: ${names}. To save time, ${remedy}.`;
 };

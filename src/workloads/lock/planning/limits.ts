@@ -10,12 +10,17 @@ import type { Millis } from '../../../model/time.ts';
 
 /** How many holds may have to pass before the step's trigger comes. */
 export const holdsAwaited = ({ when }: Step, { workload }: Story): number => {
+  // A `gate` trigger waits for `after` holds, and then for every contender to finish its current
+  // one.
   if (when.on === 'gate') return when.after + workload.contenders;
   return when.on === 'event' ? (when.count ?? 1) : 0;
 };
 
 interface LongerLimits {
-  /** Is applied first, to every limit and to each step's `atLatest`. */
+  /**
+   * Is applied first, to every limit and to each step's `atLatest`, the time after which it begins
+   * without its trigger.
+   */
   readonly scale?: (limit: Millis) => Millis;
   /** The time to add to this step's limit. */
   readonly forStep?: (step: Step) => Millis;

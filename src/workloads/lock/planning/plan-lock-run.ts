@@ -50,7 +50,10 @@ export interface LockRunRequest {
 export const lockOn = (topology: TopologyKind, lock: LockDefinition): LockDefinition =>
   lock.customLock ? { ...lock, customLock: { ...lock.customLock, on: topology } } : lock;
 
-/** Whether this repeats a stored run, whose story was already adapted to its lock. */
+/**
+ * Whether this repeats a stored run, whose story was already adapted to its lock. Only a replay
+ * brings its own `reference`.
+ */
 export const isReplay = ({ reference }: Overrides): boolean => reference !== undefined;
 
 /** @throws UsageError if the scenario can never run with this lock */
@@ -71,7 +74,9 @@ export const planLockRun = (namedLock: LockDefinition, request: LockRunRequest):
   // These two adapters come first, because they decide whether the story fits.
   let original = chosen;
   if (!isReplay(overrides)) {
+    // Simplifies the kill of a holder, for a lock that the test cannot direct precisely.
     original = withDeathAtEntry(original, contract, definition);
+    // Replaces the story, for a lock that is known to stay taken after its release.
     original = forKeptLock(original, scenario.name, definition, overrides.chosen);
   }
   checkFit(scenario.name, {
@@ -90,16 +95,21 @@ export const planLockRun = (namedLock: LockDefinition, request: LockRunRequest):
   const lockOptions = lockOptionsOf(story, lock, overrides.lockOptions);
   story = withDrawnFaults(story, seed);
   story = withContenders(story, overrides.contenders);
+  // A custom lock, the user's own, has already got its lease in `forServersAndTraits`.
   if (!customLock && ttl !== undefined) story = withTtl(story, ttl);
   checkLease(story.workload.ttl, original.workload.ttl, lock, lockOptions);
+  // Adds a contender that first asks for the lock after a failover.
   if (customLock && !isReplay(overrides)) story = withNewcomer(story);
   if (holdTime !== undefined) {
-    story = withHoldTime(story, holdTime, customLock?.traits.extends ?? true);
+    const renewsOnDemand = customLock?.traits.extends ?? true;
+    story = withHoldTime(story, holdTime, renewsOnDemand);
   }
   story = forContract(story, contract, lock);
   story = withThresholds(story, overrides.thresholds);
 
   const expectation = overrides.expect ?? expectationOf(scenario, story, lock);
+  // What is expected of the built-in lock of the same kind, against which reports explain the
+  // result.
   const reference = isReplay(overrides)
     ? overrides.reference
     : referenceOf(original, topology, lock);
@@ -107,7 +117,8 @@ export const planLockRun = (namedLock: LockDefinition, request: LockRunRequest):
 };
 
 /**
- * Adapts a story to the number of servers, and to what the preflight has found in a custom lock.
+ * Adapts a story to the number of servers, and to a custom lock's traits, which a first, exploring
+ * run has found.
  */
 const forServersAndTraits = (
   original: Story,
@@ -123,5 +134,6 @@ const forServersAndTraits = (
   if (!customLock) return story;
   if (isReplay(overrides)) return withRequestedLease(story, customLock, overrides.ttl);
   const adapted = forCustomLock(story, customLock, overrides.ttl, scenario.name, adaptSteps);
+  // Some stories repeat their steps for each of the user's servers.
   return withTurns(adapted, customLock.traits.serverNames ?? []);
 };

@@ -36,7 +36,10 @@ const skipsPeriods = ({ kind, by }: FaultSpec, ttl: Millis): boolean =>
 
 export const suitableForContract: Rule = (candidate) => {
   const { story, lock, contract = MUTEX, isReplay } = candidate;
+  // A replayed story has run with this lock before.
   if (isReplay) return undefined;
+  // No built-in lock with a contract sends Redis's WAIT. The user's own lock has its own rule for
+  // that.
   if (!lock.customLock && lock.contract && story.needs?.includes('WAIT')) {
     return { why: `needs a lock that waits for replicas, and ${lock.name} sends no WAIT` };
   }
@@ -63,7 +66,10 @@ const tooManyPermits = ({ permits = 1 }: Contract): Objection | undefined =>
 
 const unsuitablePeriod = (story: Story, { oncePer }: Contract): Objection | undefined => {
   if (!oncePer) return undefined;
-  if (oncePer.length > LONGEST_AWAITED_PERIOD && story.steps.length + faultsOf(story).length > 0) {
+  // A run does not wait for a second period that long, and a single hold leaves no room for steps
+  // or faults.
+  const hasStepsOrFaults = story.steps.length + faultsOf(story).length > 0;
+  if (oncePer.length > LONGEST_AWAITED_PERIOD && hasStepsOrFaults) {
     return {
       why: 'needs several periods',
       hint: 'Test the same code with a period of seconds: --once-per 2s.',
@@ -87,13 +93,18 @@ const needsOneHolder = (
 ): Objection | undefined => {
   const { steps, workload } = story;
   if (workload.fenced) return { why: 'checks the fencing tokens of one holder after another' };
+  // A step may wait for the key, demand that a restart loses it, or time its fault from the key's
+  // write.
   const watchesKey = steps.some(
     ({ when, losesKey, landsWithin }) => when.on === 'key' || losesKey || landsWithin !== undefined,
   );
   if (watchesKey) return { why: "watches the key of the lock's only holder" };
+  // A step may aim at "votes of c1", the servers that have granted c1 the lock.
   if (lock.customLock && nodesNamedIn(story).some(isAboutVotes)) {
     return { why: "must know which servers have the key of the lock's only holder" };
   }
+  // `orders`: the test decides when each contender acquires. A story with a contract of its own was
+  // written for a semaphore, and needs no filling.
   const isDirectedSemaphore =
     permits > 1 && !workload.contract && steeringOf(lock.customLock?.traits) === 'orders';
   if (isDirectedSemaphore && needsFullSemaphore(story) && !canFillSemaphore(story)) {
@@ -103,8 +114,9 @@ const needsOneHolder = (
 };
 
 /**
- * A story whose faults need not meet a holder, such as a hunt's, also tests a semaphore that is not
- * full.
+ * Whether the story relies on a certain holder keeping the others out, which takes a full
+ * semaphore. It does if it names its contenders, and either its faults must hit a held lock or it
+ * `needs` a feature such as a queue. Random faults, as in a hunt, need neither.
  */
 const needsFullSemaphore = (story: Story): boolean =>
   namesContenders(story) &&
@@ -112,7 +124,7 @@ const needsFullSemaphore = (story: Story): boolean =>
 
 /**
  * Extra contenders take the other permits while a step's holder is inside. They can do that for
- * only one holder at a time.
+ * only one holder, so at most one step may keep a holder inside (`detain`).
  */
 const canFillSemaphore = ({ steps }: Story): boolean =>
   steps.some((step) => waitsFor(step, 'enter')) && steps.filter(({ detain }) => detain).length < 2;

@@ -1,6 +1,6 @@
 /**
  * Rules that decide whether a story (a scenario's contenders and steps) can run with a lock,
- * whether that is built in or custom. Unlike most others, they also apply to a replay. Each returns
+ * whether that is built in or custom. They also apply to the replay of a stored run. Each returns
  * the reason to skip the story, or undefined if it can run.
  *
  * Several are about trials. A trial is a step that injects a fault at one request of one contender,
@@ -77,9 +77,12 @@ const trialsHaveContenders: Rule = ({ story }) => {
   if (trials.length > 0 && story.workload.contenders < 2) {
     return { why: 'has a trial, which needs two contenders' };
   }
+  // The sibling is the second asker in the victim's process.
   if (trials.some(({ sibling }) => sibling) && !askerNames(story.workload).includes(SIBLING)) {
     return { why: `has a trial with ${SIBLING}`, hint: `Give ${VICTIM} a role with askers: 2.` };
   }
+  // The cast of a trial lists the contenders that take part: the victim, its rival, and perhaps a
+  // third.
   const absent = trials.flatMap(castOf).find((name) => !askerNames(story.workload).includes(name));
   if (absent !== undefined) {
     return { why: `has a trial with ${absent}`, hint: 'Give its workload more contenders.' };
@@ -90,6 +93,7 @@ const trialsHaveContenders: Rule = ({ story }) => {
       hint: 'Change its `victim` or its `against`.',
     };
   }
+  // Some trials need a setting in the third contender's role, for example that it is a reader.
   const role = trials
     .flatMap((trial) => thirdRoleOf(trial) ?? [])
     .find(({ field }) => !story.workload.roles?.[THIRD]?.[field]);
@@ -104,10 +108,16 @@ const trialsHaveContenders: Rule = ({ story }) => {
 
 /** The test must be able to bring the lock into the phase of each trial. */
 const trialsCanBeDirected: Rule = ({ story, lock }) => {
+  // A lock takes orders if the test decides when each contender acquires and releases. Other
+  // programs decide that themselves.
   const takesOrders = steeringOf(lock.customLock?.traits) === 'orders';
   const canPlay = ({ phase, probe }: Trial): boolean => {
+    // `working` means any time during a program's own work, and a lock that takes orders has none.
     if (takesOrders) return phase !== 'working';
+    // A probe is a fixed sequence of acquires and releases, and so needs orders.
     if (probe) return false;
+    // The test can bring some applications to acquire, wait, hold or release, but never into
+    // `starting`.
     return phase === 'working' || (phase !== 'starting' && canChoosePhase(lock.customLock?.traits));
   };
   if (!trialsOf(story).every(canPlay)) {
