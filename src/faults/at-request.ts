@@ -1,9 +1,9 @@
 /**
  * The faults that hit one exact request: delay it or its reply, close its connection, or answer it
- * with an error. The tap, which is the proxy between the processes under test and their servers,
- * has already caught the request in a trap and holds it back. This file wraps such sprung traps as
- * an ordinary fault, which can be injected, proved and healed. The proof needs no measurement,
- * since the trap has reported the request.
+ * with an error. A trap is a rule in the test's proxy (the tap) that waits for a certain request,
+ * and has sprung once it holds that request back. This file wraps sprung traps as an ordinary
+ * fault, which can be injected, proved (seen to take effect) and healed (undone). The proof needs
+ * no measurement, since the trap has reported the request.
  */
 
 import type { FaultKind } from '../model/fault-kinds.ts';
@@ -23,6 +23,7 @@ export interface SprungTrap {
   readonly request: TrappedRequest;
 }
 
+/** Whether the fault is the name of an error to answer with, such as `READONLY` or `deadlock`. */
 export const isServerError = (fault: unknown): fault is ServerError =>
   SERVER_ERRORS.some((error) => error === fault);
 
@@ -33,9 +34,9 @@ export const heldFor = (fault: RequestFault): TrapSpec['holds'] =>
 export const kindOfRequestFault = (fault: RequestFault): FaultKind =>
   isServerError(fault) ? 'server-error' : fault;
 
-const wordsOf = (fault: RequestFault, request: string, isWholeLink: boolean): string => {
-  const more = isWholeLink ? ', and all that follows' : '';
-  const connections = isWholeLink ? 'all connections' : 'the connection';
+const wordsOf = (fault: RequestFault, request: string, hitsAllTraffic: boolean): string => {
+  const more = hitsAllTraffic ? ', and all that follows' : '';
+  const connections = hitsAllTraffic ? 'all connections' : 'the connection';
   if (fault === 'late-request') return `hold back ${request}${more}`;
   if (fault === 'late-reply') return `hold back the reply to ${request}${more}`;
   if (fault === 'close-before') return `close ${connections} before ${request} arrives`;
@@ -45,7 +46,11 @@ const wordsOf = (fault: RequestFault, request: string, isWholeLink: boolean): st
     : `answer ${request} with ${fault}`;
 };
 
-/** Makes a fault of the caught requests. `nodes` are the servers whose connections it hits. */
+/**
+ * Makes a fault of the caught requests. `contender` is the process that sent them, and `nodes` are
+ * their servers. With the scope `connection`, the fault hits only the request's own connection. Any
+ * other scope hits all of the process's traffic to those servers.
+ */
 export const aimAtRequests = (
   fault: RequestFault,
   sprung: readonly SprungTrap[],
@@ -56,6 +61,7 @@ export const aimAtRequests = (
   };
   const requests = sprung.map(({ request }) => request.id).join(', ');
   return {
+    // `c1>redis-2` names the proxy between that process and that server.
     targets: nodes.map((node) => `${contender}>${node}`),
     nodes,
     words: wordsOf(fault, `${contender}'s ${sprung[0]?.request.text}`, scope !== 'connection'),

@@ -1,7 +1,8 @@
 /**
  * The `bandwidth` fault: limits how many bytes a second pass between the contenders (the processes
- * that compete for the lock) and a Redis. It adds a toxic to their link, which is a Toxiproxy
- * proxy. To prove that the limit works, it times a large echo before and during the fault.
+ * that compete for the lock) and a Redis. Their traffic passes a Toxiproxy proxy (the link), to
+ * which the fault adds a toxic, which is Toxiproxy's word for an impairment. To prove that the
+ * limit works, a connection of the test (the probe) times a large echo before and during the fault.
  */
 
 import { z } from 'zod';
@@ -37,6 +38,7 @@ export const bandwidth = defineFault({
   sentence: "Limit contenders' links to nodes to so many kilobytes a second.",
   parameters,
   needs: (spec) => ({ ...linkNeeds(spec), keyServers: true, abilities: ['redis'] }),
+  // The callback runs for each selected link before the injection, and returns the fault's actions.
   aim: ({ rate, ...spec }, context) =>
     aimAtLinks(context, spec, `allow ${rate} KB/s for`, async ({ link, node, probe, floor }) => {
       const { clock } = context;
@@ -60,6 +62,8 @@ export const bandwidth = defineFault({
         direction: stream,
         attributes: { rate },
       }));
+      // An echo counts as slow once it takes half of the expected time. `floor` is the delay that
+      // other faults on this link already cause.
       const slowing = { usual, slow: floor + (toxics.length * PAYLOAD_TIME) / 2 };
       // The proof needs a large payload, since a PING passes any limit.
       return withToxics([link], toxics, () =>

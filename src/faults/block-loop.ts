@@ -1,7 +1,8 @@
 /**
  * The `block-loop` fault: keeps the event loop of a contender (a process that competes for the
  * lock) busy. The process runs, but handles no timer and no reply, so it cannot renew its lease.
- * The block ends by itself, and the contender then records a `gap` event, which is the proof.
+ * The block ends by itself, and the contender then records a `gap` event: a time in which its event
+ * loop did not run. That event is the proof that the fault took effect.
  */
 
 import { z } from 'zod';
@@ -63,10 +64,12 @@ export const blockLoop = defineFault({
             }
             const length = millis(gap.to - gap.from);
             const busy = millis(gap.cpu);
+            const endedInTime = length <= 1.5 * duration + MAX_LATE_END;
+            // The CPU time tells a blocked process from a stopped one, which uses none. On a loaded
+            // machine a blocked one gets only a small share, so 5 % is enough.
+            const usedCpu = busy >= duration / 20;
             return {
-              // The CPU time tells a blocked process from a stopped one, which uses none. On a
-              // loaded machine a blocked one gets only a small share, and ends a little late.
-              proved: length <= 1.5 * duration + MAX_LATE_END && busy >= duration / 20,
+              proved: endedInTime && usedCpu,
               detail: `the event loop of ${name} did not run for ${length.toFixed(0)} ms, of which it used the CPU for ${busy.toFixed(0)} ms`,
             };
           },

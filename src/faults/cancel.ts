@@ -35,9 +35,12 @@ export const cancel = defineFault({
   parameters,
   async aim({ contender: asker, operation }, context) {
     const { contenders, signal } = context;
-    const aimed = aimAtContenders(context, processOf(asker), 'cancel', (name) => {
+    // For the asker `c1/2`, this is `c1`.
+    const processName = processOf(asker);
+    const aimed = aimAtContenders(context, processName, 'cancel', (name) => {
       mustRun(context, name);
       let isCancelled = false;
+      // `until` repeats this for as long as it gives undefined, that is, while nothing is pending.
       const attempt = async (): Promise<true | undefined> =>
         (await contenders.cancel(asker, operation)) || undefined;
       return {

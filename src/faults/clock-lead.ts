@@ -43,6 +43,8 @@ export const proveLead = async ({
   by,
 }: ClockComparison): Promise<Proof> => {
   const readingLimit = Math.max(MIN_READING_LIMIT, Math.min(MAX_READING_LIMIT, Math.abs(by) / 4));
+  // `until` repeats the measurement for as long as it gives undefined. Each reading is itself a
+  // range, `from` to `to`, since some clocks have a coarse resolution.
   const { minLead, maxLead } = await until(RETRY_LIMIT, `a quick reading of ${label}`, async () => {
     const before = await reference();
     const reading = await clock();
@@ -51,11 +53,10 @@ export const proveLead = async ({
       ? undefined
       : { minLead: reading.from - after.to, maxLead: reading.to - before.from };
   });
+  const isNarrowerThanStep = maxLead - minLead < Math.abs(by);
+  const containsExpected = minLead - ROUNDING <= expected && expected <= maxLead + ROUNDING;
   return {
-    proved:
-      maxLead - minLead < Math.abs(by) &&
-      minLead - ROUNDING <= expected &&
-      expected <= maxLead + ROUNDING,
+    proved: isNarrowerThanStep && containsExpected,
     detail: `${label} is ${minLead.toFixed(0)} to ${maxLead.toFixed(0)} ms off`,
   };
 };

@@ -26,6 +26,7 @@ export const aimAtContenders = (
   const faults = names.map(
     (name): AimedFault => ({
       targets: [name],
+      // It affects no server.
       nodes: [],
       words: `${verb} ${name}`,
       ...actions(name),
@@ -36,7 +37,8 @@ export const aimAtContenders = (
 
 /**
  * Whether all of the contender's processes are stopped (state `T`, as after SIGSTOP), or it has
- * ended.
+ * ended. Some contenders have a supervisor, which starts the user's program. It must have confirmed
+ * the stop too, or it could still start a new process.
  */
 export const isStopped = ({ contenders }: FaultContext, name: string): boolean =>
   contenders.supervisionOf?.(name)?.isSuspended !== false &&

@@ -36,22 +36,26 @@ export const cutReplication = defineFault({
     'Black-hole the bytes from the primary to its replicas, or both ways; sentinels and clients go on.',
   parameters,
   needs: ({ to = [] }) => ({ nodesWithOwnLinks: to, keyServers: true, abilities: ['replication'] }),
-  async aim({ direction, to }, context) {
+  async aim({ direction, to: chosenReplicas }, context) {
     const { cluster } = context;
     const primary = await findPrimary(context);
-    const replicas = await findNodes(context, to ?? 'replicas');
+    const replicas = await findNodes(context, chosenReplicas ?? 'replicas');
+    // Replicas connect to the primary, so their links lead to it. So do those of the lock's clients
+    // (`ofContenders`) and of the sentinels, which must stay intact.
     const links = cluster.links.filter(
       (link) =>
         link.to === primary.name &&
         !link.ofContenders &&
         link.from !== 'sentinels' &&
-        (!to || to.includes(link.from)),
+        (!chosenReplicas || chosenReplicas.includes(link.from)),
     );
     if (links.length === 0) {
       throw new UsageError(
-        `there is no replication link to ${primary.name}${to ? ` from ${to.join(', ')} alone` : ''}`,
+        `there is no replication link to ${primary.name}${chosenReplicas ? ` from ${chosenReplicas.join(', ')} alone` : ''}`,
       );
     }
+    // Lets the replicas catch up, and measures how long a marker takes to reach them without the
+    // fault.
     const usualDelay = await awaitReplicas(primary, replicas, context);
     return {
       ...blackHole(links, 'cut-replication', direction, () =>
@@ -59,7 +63,7 @@ export const cutReplication = defineFault({
       ),
       targets: links.map(({ name }) => name),
       nodes: [primary.name, ...replicas.map(({ name }) => name)],
-      words: `cut replication ${to ? `to ${list(to)}` : `from ${primary.name}`}${direction === 'both' ? ', both ways' : ''}`,
+      words: `cut replication ${chosenReplicas ? `to ${list(chosenReplicas)}` : `from ${primary.name}`}${direction === 'both' ? ', both ways' : ''}`,
     };
   },
 });

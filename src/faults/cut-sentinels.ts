@@ -38,6 +38,7 @@ export const cutSentinels = defineFault({
           });
         }
         const prove = async (): Promise<Proof> => {
+          // Asks the sentinels whether they have lost contact with the node.
           const silent = await successionOf(context).isIsolated(node.name, context.signal);
           const answers = await node.server.answers();
           return {

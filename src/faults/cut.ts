@@ -20,6 +20,7 @@ export const cut = defineFault({
   parameters,
   needs: (spec) => ({
     ...linkNeeds(spec),
+    // The links must be of the kind that can hold all traffic back.
     outages: true,
     // Proving a cut of one direction needs the server's protocol, to see whether a command has
     // arrived.
@@ -28,6 +29,7 @@ export const cut = defineFault({
   aim: async (spec, context) => ({
     direction: spec.direction,
     ...(await aimAtLinks(context, spec, 'cut', async (probed) => {
+      // `seeArrival` sends a command over the probe, and reports what became of it.
       const seeArrival = await prepareArrival(probed);
       /**
        * A command over a connection from before the fault must stay unanswered, and must arrive
@@ -35,11 +37,13 @@ export const cut = defineFault({
        */
       const prove = async (): Promise<Proof> => {
         const seen = await seeArrival();
+        // Silence proves nothing on a connection that was closed.
+        const isStillConnected = seen.stood;
+        const shouldArrive = spec.direction === 'downstream';
+        // Undefined if the server cannot tell, which is only allowed for a cut of both directions.
+        const hasArrived = seen.arrived ?? false;
         return {
-          proved:
-            seen.stood &&
-            !seen.answered &&
-            (seen.arrived ?? false) === (spec.direction === 'downstream'),
+          proved: isStillConnected && !seen.answered && hasArrived === shouldArrive,
           detail: `${arrivalInWords(probed, seen)}; ${probed.node.name} answers its admin link`,
         };
       };

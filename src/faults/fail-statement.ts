@@ -32,15 +32,20 @@ export const failStatement = defineFault({
         async inject() {
           trap = await context.tap.setTrap({
             contender: name,
+            // Any statement, whether or not it is about the lock.
             topics: ['lock', 'other'],
             shape,
             count: 1,
+            // Hold it back before it reaches the server, and leave other connections alone.
             holds: 'request',
             scope: 'connection',
           });
         },
         async prove(): Promise<Proof> {
+          // Waits until the trap has caught the statement.
           const request = await trap?.sprung;
+          // `errors` lists those that the real server could give to this statement. If a timeout is
+          // not among them, `lift` lets the statement pass.
           const proved = request?.errors.includes('statement-timeout') === true;
           await (proved ? trap?.fail('statement-timeout') : trap?.lift());
           return {

@@ -1,8 +1,8 @@
 /**
  * The `fail-work` fault: makes the work of a lock's holder fail, to test whether the lock is
  * released afterwards. It is for applications whose work is a call to the work address, an HTTP
- * endpoint of the test. The open call fails, and so do its retries, until another instance has
- * taken over or `atMost` has passed.
+ * endpoint of the test. The open call fails, and so do its retries, until another instance
+ * (contender) has taken over or `atMost` has passed.
  */
 
 import { z } from 'zod';
@@ -39,6 +39,7 @@ export const failWork = defineFault({
         };
         return {
           async inject() {
+            // Calls fail until `failure` is disposed of. It is undefined if no call is open now.
             failure = context.failWork?.(name, how);
             timer = setTimeout(heal, atMost);
           },

@@ -4,7 +4,9 @@
  * applied. So another fault can be placed in the middle of a lock's operation, such as after the
  * server has set the key and before the client knows it.
  *
- * It is a very long latency toxic on the link, which is a Toxiproxy proxy.
+ * It works as a very long latency (a toxic, in Toxiproxy's terms) on the proxy between them, the
+ * link. As proof, the test sends a command of its own over that link, which must arrive and stay
+ * unanswered.
  */
 
 import { z } from 'zod';
@@ -35,6 +37,7 @@ export const holdReplies = defineFault({
   sentence:
     'Hold the answers of nodes on their way to contenders; healing lets them all go at once. Commands arrive and are applied.',
   parameters,
+  // The test must speak the server's protocol, to see whether its command has arrived.
   needs: (spec) => ({ ...linkNeeds(spec), abilities: ['protocol'] }),
   aim: (spec, context) =>
     aimAtLinks(context, spec, 'hold replies on', async (probed) => {
@@ -47,8 +50,10 @@ export const holdReplies = defineFault({
       };
       return withToxics([probed.link], [toxic], async (): Promise<Proof> => {
         const seen = await seeArrival();
+        // Silence proves nothing on a connection that was closed.
+        const isStillConnected = seen.stood;
         return {
-          proved: seen.stood && !seen.answered && seen.arrived === true,
+          proved: isStillConnected && !seen.answered && seen.arrived === true,
           detail: arrivalInWords(probed, seen),
         };
       });

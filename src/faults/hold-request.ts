@@ -37,17 +37,20 @@ export const holdRequest = defineFault({
         async inject() {
           trap = await context.tap.setTrap({
             contender: name,
+            // Any request but a heartbeat. `burst` stands for bytes that the proxy cannot parse.
             topics: ['lock', 'burst', 'other'],
             shape,
             count,
+            // Hold it back before it reaches the server, and leave other connections alone.
             holds: 'request',
             scope: 'connection',
           });
-          // The contender may have been kept waiting, so that it could not send the request before
-          // the trap was set.
+          // The scenario may have made the contender wait at a gate before its acquire, so that it
+          // could not send the request before the trap was set. Let it go on now.
           await context.contenders.gate(name, 'acquire', 'open');
         },
         async prove(): Promise<Proof> {
+          // Waits until the trap has caught the request.
           const request = await trap?.sprung;
           return {
             proved: request !== undefined,

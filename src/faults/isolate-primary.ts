@@ -20,19 +20,24 @@ export const isolatePrimary = defineFault({
   kind: 'isolate-primary',
   sentence: 'Cut the primary off from all other servers, both ways, but not from clients.',
   parameters,
+  // The servers must be able to replace their primary, and talk to each other through proxies.
   needs: () => ({ abilities: ['succession', 'server-links'] }),
   async aim(_, context) {
     const { cluster } = context;
     const observers = cluster.withRole('sentinel').length > 0 ? 'sentinels' : 'the others';
     const primary = await findPrimary(context);
     const replicas = await findNodes(context, 'replicas');
+    // Set if replicas follow the primary's log, as in Redis. Undefined in a group with a quorum,
+    // such as etcd.
     const { replication } = primary.server;
     // Replicas and sentinels connect to the primary. In a group with a quorum, the leader has links
-    // to the others as well.
+    // to the others as well. The links of clients (`ofContenders`) stay intact.
     const links = cluster.links.filter(
       ({ from, to, ofContenders }) =>
         !ofContenders && (to === primary.name || (!replication && from === primary.name)),
     );
+    // With replication, the proof also writes a marker that must not reach the replicas.
+    // `usualDelay` is how long a marker takes without the fault.
     const usualDelay = replication ? await awaitReplicas(primary, replicas, context) : 0;
     const prove = async (): Promise<Proof> => {
       const cut = replication

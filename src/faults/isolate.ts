@@ -28,6 +28,7 @@ const assertHasOwnLinks = async (
   { cluster }: FaultContext,
 ): Promise<void> => {
   const hasOwnLinks = links.some(({ from }) => from === name);
+  // `role` is the one at the start. A replica that has since been promoted connects to nobody.
   const connectsToOthers =
     role === 'sentinel' || (role === 'replica' && (await cluster.succession?.primary()) !== name);
   if (connectsToOthers && !hasOwnLinks) {
@@ -59,14 +60,17 @@ export const isolate = defineFault({
           ({ to, from }) => to === node.name || from === node.name,
         );
         await assertHasOwnLinks(node, links, context);
+        // Opens a probe over each link of the lock's clients (`ofContenders`).
         const probed = await Promise.all(
           links
             .filter(({ ofContenders }) => ofContenders)
             .map((link) => probeLink(context, link, node)),
         );
+        // Each of these functions sends a command over one probe, and reports what became of it.
         const arrivals = await Promise.all(probed.map(prepareArrival));
         const prove = async (): Promise<Proof> => {
           const seen = await Promise.all(arrivals.map((seeArrival) => seeArrival()));
+          // `stood`: the connection is still open. On a closed one, silence would prove nothing.
           const leakingProbes = seen.filter(
             ({ stood, answered, arrived }) => !stood || answered || arrived,
           ).length;
@@ -79,6 +83,7 @@ export const isolate = defineFault({
         return {
           ...blackHole(links, 'isolate', 'both', prove),
           targets: links.map(({ name }) => name),
+          // Each probe must get answers again.
           proveHealed: () => combineProofs(probed.map(proveWhole)),
         };
       },

@@ -29,16 +29,19 @@ export const killContender = defineFault({
     'SIGKILL contenders, every process of their group; each starts again as its next incarnation when healed. ' +
     '`unnoticed`: as if their machines had lost power, so that no server hears of it.',
   parameters,
+  // To cut its links, the contender needs proxies of its own that can hold all traffic back.
   needs: ({ contender, unnoticed }) =>
     unnoticed ? { ...linkNeeds({ from: contender }), outages: true } : {},
   async aim({ contender, unnoticed }, context) {
     const { contenders, activeEffects } = context;
     const death = aimAtContenders(context, contender, 'kill', (name) => {
       const effect = `death of ${name}`;
-      // Several faults may kill one contender. It restarts when the last of them is healed.
+      // Several faults may kill one contender, which restarts when the last of them is healed.
+      // `add` supplies `inject` and `heal`. Both call back with one value (here 1) for each kill in
+      // force.
       return {
-        ...activeEffects.add(effect, 1, (all) =>
-          all.length > 0
+        ...activeEffects.add(effect, 1, (activeKills) =>
+          activeKills.length > 0
             ? contenders.kill(name, 'the nemesis killed it')
             : contenders.restart(name),
         ),

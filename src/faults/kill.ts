@@ -2,9 +2,9 @@
  * The `kill` fault: ends the processes of servers (nodes). Healing starts them again with what they
  * have on disk, optionally after removing some of that, as a power loss would.
  *
- * The test checks both steps over its own connection, the admin link. A restarted independent Redis
- * without persistence must be empty. So the contenders (the processes that compete for the lock)
- * are kept away from it until its keys have been counted.
+ * The test checks both steps over its own connection, the admin link. An independent Redis (one
+ * without replication) that has no persistence must be empty after its restart. So the contenders
+ * (the processes that compete for the lock) are kept away from it until its keys have been counted.
  */
 
 import { z } from 'zod';
@@ -44,8 +44,8 @@ const parameters = z.strictObject({
 });
 
 /**
- * Closes the contenders' links to the node during `work`, if the node is independent. A replica
- * gets its keys from the primary, so counting them would prove nothing.
+ * Closes the contenders' proxies (links) to the node during `work`, if the node is independent. A
+ * replica gets its keys from the primary, so counting them would prove nothing.
  */
 const behindClosedLinks = async (
   context: FaultContext,
@@ -82,7 +82,8 @@ const awaitRestart = async ({ name, server, role }: Node, runtime: Runtime): Pro
       await pause(STATE_POLL_INTERVAL, settled.signal);
     } while ((await runtime.state(name)) !== 'exited');
     const line = (await runtime.logs()).get(name)?.trimEnd().split('\n').at(-1);
-    if (role === 'other') {
+    const isUsersOwnServer = role === 'other';
+    if (isUsersOwnServer) {
       throw new UsageError(
         `${name} does not start again on the data that it left. The last line of its log: ${line ?? 'none'}`,
         {
@@ -99,6 +100,10 @@ const awaitRestart = async ({ name, server, role }: Node, runtime: Runtime): Pro
   );
 };
 
+/**
+ * The fault for one node. `inject` ends it and `heal` starts it again. `prove` and `proveHealed`
+ * check that each has really happened.
+ */
 const endNode = async (
   node: Node,
   how: 'kill' | 'stop',
@@ -110,6 +115,7 @@ const endNode = async (
     throw new UsageError(`kill: nothing can be taken from what ${node.name} keeps on its disk`);
   }
   if (lose) await mustPersist(node, 'kill with `lose`');
+  // The ID and the number of keys of the server's process, before the kill and after the restart.
   const before = await node.server.process();
   const mustBeEmpty = await isVolatile(node);
   let after: ServerProcess = before;
@@ -129,6 +135,7 @@ const endNode = async (
       };
     },
     async heal(): Promise<void> {
+      // `stopped` is a paused process, which has not ended either.
       wasAlreadyRunning =
         !started && ['running', 'stopped'].includes(await runtime.state(node.name));
       if (wasAlreadyRunning) return;
@@ -165,7 +172,8 @@ const withSetup = (
   fault: AimedFault,
   { cluster: { setup, lockNodes } }: FaultContext,
 ): AimedFault => {
-  if (!setup || fault.nodes.length < lockNodes.length) return fault;
+  const hitsAllServers = fault.nodes.length >= lockNodes.length;
+  if (!setup || !hitsAllServers) return fault;
   return {
     ...fault,
     heal: () => fault.heal().then(setup.run),
@@ -181,6 +189,7 @@ export const killFault = defineFault({
   needs: ({ lose }) => ({
     processes: true,
     keyServers: lose !== undefined,
+    // Any server with `erasure` can lose its whole disk. Only a Redis can lose a part of it.
     abilities: lose === undefined ? [] : [lose === 'everything' ? 'erasure' : 'redis'],
   }),
   async aim({ nodes, how, lose }, context) {

@@ -1,7 +1,8 @@
 /**
  * The `latency` fault: delays the traffic between contenders (the processes that compete for the
- * lock) and servers, by a fixed time or with jitter. It adds a toxic to their link, which is a
- * Toxiproxy proxy. As proof, the round trips of a probe connection must be slower than before.
+ * lock) and servers, by a fixed time or with jitter. Their traffic passes a Toxiproxy proxy (the
+ * link), to which it adds a toxic, Toxiproxy's word for an impairment. As proof, the round trips of
+ * a probe connection must be slower than before.
  *
  * The jitter does not follow the run's seed. Toxiproxy picks it for each chunk of data, and takes
  * no seed. We cannot pick it ourselves either, because each change of the latency would release the
@@ -44,13 +45,17 @@ const lateness = (
   { latency, jitter }: LatencyParameters,
   ways: 1 | 2,
 ): { readonly late: Millis; readonly percent: number } => {
-  // Every answer is late. Toxiproxy's timers have whole milliseconds.
+  // With little jitter, every answer is clearly late: 100 ± 20 ms gives at least 80 ms. One more
+  // millisecond allows for the rounding of Toxiproxy's timers.
   if (jitter <= latency / 2) return { late: latency - jitter - 1, percent: 99 };
-  // The delay of one direction is evenly distributed. The sum of two is seldom near its minimum.
-  const early = (jitter - latency / 2) / (2 * jitter);
+  // Otherwise half of the latency counts as late, and some answers are quicker. The delay is evenly
+  // distributed: 100 ± 100 ms is below 50 ms for a quarter of them.
+  const earlyOneWay = (jitter - latency / 2) / (2 * jitter);
+  // The sum of two such delays has a triangular distribution, and is early less often.
+  const earlyShare = ways === 1 ? earlyOneWay : 2 * earlyOneWay ** 2;
   return {
     late: latency / 2,
-    percent: Math.min(99, 100 * (1 - (ways === 1 ? early : 2 * early ** 2))),
+    percent: Math.min(99, 100 * (1 - earlyShare)),
   };
 };
 
@@ -61,6 +66,8 @@ const slowDown = (
 ): LinkFaultActions => {
   const { direction: way, latency, jitter } = spec;
   const ways = way === 'both' ? 2 : 1;
+  // `usual` has the round trips from before the fault. `floor` is the delay that other faults
+  // cause.
   const { link, usual, floor } = probed;
   const limit = Math.max(...usual) + ways * (latency + jitter) + SLACK;
   const { late, percent } = lateness(spec, ways);

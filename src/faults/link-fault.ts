@@ -37,6 +37,7 @@ interface LinkParameters {
 export const linkNeeds = ({ from }: Pick<LinkParameters, 'from'>): Partial<FaultNeeds> => {
   const names = typeof from === 'string' ? [from] : from;
   if (names.includes('contenders')) return {};
+  // A word such as `the holder` may turn out to mean any contender, so all need links of their own.
   return { contenders: names.every(isContenderName) ? names : 'all' };
 };
 
@@ -76,16 +77,16 @@ export const aimAtLinks = async (
   verb: string,
   actions: (link: ProbedLink) => LinkFaultActions | Promise<LinkFaultActions>,
 ): Promise<AimedFault> => {
-  const found = await findNodes(context, nodes);
-  const wanted = linksFrom(context, from);
-  const links = found.flatMap((node) =>
+  const servers = await findNodes(context, nodes);
+  const isWanted = linksFrom(context, from);
+  const links = servers.flatMap((node) =>
     context.cluster.links
-      .filter((link) => link.to === node.name && wanted(link))
+      .filter((link) => link.to === node.name && isWanted(link))
       .map((link) => ({ link, node })),
   );
   if (links.length === 0) {
     throw new UsageError(
-      `${String(from)} have no link to ${found.map(({ name }) => name).join(', ')}`,
+      `${String(from)} have no link to ${servers.map(({ name }) => name).join(', ')}`,
     );
   }
   const faults = links.map(({ link, node }) => linkFault(context, link, node, actions));
@@ -95,10 +96,11 @@ export const aimAtLinks = async (
       : [...new Set(links.map(({ link }) => link.from))].join(', ');
   return combineFaults(
     await Promise.all(faults),
-    `${verb} ${TRAFFIC[direction](sources, list(found.map(({ name }) => name)))}`,
+    `${verb} ${TRAFFIC[direction](sources, list(servers.map(({ name }) => name)))}`,
   );
 };
 
+/** The fault on one link. Its healing is proved if the probe gets answers again (`proveWhole`). */
 const linkFault = async (
   context: FaultContext,
   link: Link,

@@ -30,6 +30,7 @@ export const aimAtNodes = async (
     if (!(await node.runs())) throw new InfrastructureError(`${node.name} does not run`);
     return {
       targets: [node.name],
+      // The servers whose keys the fault can affect. A sentinel stores none.
       nodes: node.role === 'sentinel' ? [] : [node.name],
       words: inWords(node.name),
       ...(await actions(node)),
@@ -46,6 +47,7 @@ export const aimAtNodes = async (
  * @throws UsageError for a Redis that keeps its data in memory only
  */
 export const mustPersist = async ({ name, server }: Node, fault: string): Promise<void> => {
+  // A server without a `persistence` setting has nothing to check.
   if (!server.persistence || (await server.persistence.isEnabled())) return;
   throw new UsageError(`${fault}: ${name} keeps no append-only file`, {
     hint: 'Add `servers: { redis: { appendonly: yes } }` to the story.',

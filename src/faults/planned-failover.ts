@@ -28,6 +28,7 @@ export const plannedFailover = defineFault({
     const succession = successionOf(context);
     const oldPrimary = await succession.primary();
     let refusal: string | undefined;
+    // A failover can affect the keys on every server that stores the lock.
     const nodes = cluster.lockNodes.map(({ name }) => name);
     return {
       targets: oldPrimary === undefined ? nodes : [oldPrimary],
@@ -47,6 +48,7 @@ export const plannedFailover = defineFault({
           const primary = await succession.primary();
           return primary === oldPrimary ? undefined : primary;
         };
+        // Polls until there is a name. Undefined if the time runs out first.
         const primary = await until(
           FAILOVER_LIMIT,
           'the planned failover',

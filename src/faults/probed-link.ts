@@ -34,8 +34,9 @@ export const silenceAfter = (usual: readonly Millis[]): Millis =>
   Math.min(MAX_SILENCE, MIN_SILENCE + 3 * Math.max(...usual));
 
 /**
- * Scales the fastest measured answer down to the `floor`. Few answers can be measured under another
- * fault, and on a busy machine later ones may be quicker, by this factor at most.
+ * If another fault already delays the link, this share of the fastest measured answer is taken as
+ * that fault's delay (`floor`). It is below 1 because later answers may be a little quicker than
+ * the few that were measured.
  */
 const FLOOR_FACTOR = 0.9;
 
@@ -69,7 +70,11 @@ export const timeAnswer = async (
 };
 
 /** Whether an answer comes within `limit`, a late one included: another fault may delay it. */
-const answered = async (probe: Probe, limit: Millis, signal?: AbortSignal): Promise<boolean> =>
+const isAnsweredWithin = async (
+  probe: Probe,
+  limit: Millis,
+  signal?: AbortSignal,
+): Promise<boolean> =>
   until(limit, 'an answer', async () => (await probe.answers(limit)) || undefined, signal).catch(
     () => {
       signal?.throwIfAborted();
@@ -77,7 +82,10 @@ const answered = async (probe: Probe, limit: Millis, signal?: AbortSignal): Prom
     },
   );
 
-/** The names of the faults that are on the link now. */
+/**
+ * The names of the faults that are on the link now. Most are toxics (Toxiproxy's impairments),
+ * while `refuse` closes the link.
+ */
 const otherFaultsOn = async (link: Link): Promise<string[]> => [
   ...(await link.toxics()),
   ...((await link.isClosed()) ? ['refuse'] : []),
@@ -95,7 +103,7 @@ export const probeLink = async (
 ): Promise<ProbedLink> => {
   if (!(await node.runs())) throw new InfrastructureError(`${node.name} does not run`);
   const probe = cluster.probe(link);
-  if (!(await answered(probe, CONNECT_LIMIT, signal))) {
+  if (!(await isAnsweredWithin(probe, CONNECT_LIMIT, signal))) {
     await probe[Symbol.asyncDispose]();
     const blockers = (await otherFaultsOn(link)).join(', ');
     throw new InfrastructureError(
@@ -108,15 +116,16 @@ export const probeLink = async (
 };
 
 /**
- * Proves that the link works again, and closes the probe. A link that other faults still block
- * counts as healed of this one.
+ * Proves that the link works again, and closes the probe. The link also counts as healed if its
+ * server is down, or if other faults are still on it, since no answer can be expected then.
  */
 export const proveWhole = async ({ link, node, probe }: ProbedLink): Promise<Proof> => {
   const otherFaults = await otherFaultsOn(link);
   const works =
     (await node.runs()) &&
-    (await answered(probe, otherFaults.length > 0 ? MIN_SILENCE : CONNECT_LIMIT));
+    (await isAnsweredWithin(probe, otherFaults.length > 0 ? MIN_SILENCE : CONNECT_LIMIT));
   await probe[Symbol.asyncDispose]();
+  // Ask again: the server may have ended while we waited.
   const runs = works || (await node.runs());
   const seen = runs
     ? `a probe over ${link.name} is ${works ? 'answered' : 'not answered'}`

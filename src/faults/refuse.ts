@@ -12,13 +12,16 @@ import { aimAtLinks, linkNeeds, linkParameters } from './link-fault.ts';
 
 const parameters = z.strictObject({ kind: z.literal('refuse'), ...linkParameters });
 
-/** Closes the link until the last fault that closed it is healed. */
+/**
+ * Closes the link until the last fault that closed it is healed. After each injection and healing,
+ * the callback gets one value (here 1) for each of those faults that is still in force.
+ */
 export const closeLink = (
   { activeEffects }: FaultContext,
   link: Link,
 ): Pick<FaultActions, 'inject' | 'heal'> =>
-  activeEffects.add(`closed ${link.name}`, 1, (all) =>
-    all.length > 0 ? link.disable() : link.enable(),
+  activeEffects.add(`closed ${link.name}`, 1, (closures) =>
+    closures.length > 0 ? link.disable() : link.enable(),
   );
 
 export const refuse = defineFault({
@@ -31,7 +34,8 @@ export const refuse = defineFault({
     aimAtLinks(context, spec, 'refuse connections on', ({ link, node, probe, silence }) => ({
       ...closeLink(context, link),
       async prove(): Promise<Proof> {
-        // If the link were open, the probe would have connected again by then.
+        // `silence` is a generous time for an answer. If the link were open, the probe would have
+        // connected again by then.
         const isProbeAnswered = await probe.answered(silence).then(
           () => true,
           () => false,

@@ -1,7 +1,8 @@
 /**
  * The `slow-close` fault: delays the end of connections, so that clients learn late that Redis has
- * closed them. It adds a toxic to the link, which is the Toxiproxy proxy between the two. As proof,
- * it times how long a connection takes to end after QUIT, before and during the fault.
+ * closed them. It adds a toxic (Toxiproxy's word for an impairment) to the link, the proxy between
+ * the two. As proof, it times how long a connection takes to end after QUIT, before and during the
+ * fault.
  */
 
 import { once } from 'node:events';
@@ -52,10 +53,13 @@ export const slowClose = defineFault({
       async ({ link, floor }) => {
         const { clock } = context;
         const close = (): Promise<Millis> => timeClose(link.address, clock, spec.delay + SLACK);
+        // The baseline, measured before the fault.
         const usual = await usualTimes(clock, close);
         // `floor` is above 0 if other faults slow the link already. Their delay must not count as
         // this one's.
-        const slowing = { usual, slow: (floor > 0 ? Math.min(...usual) : 0) + spec.delay / 2 };
+        const delayOfOtherFaults = floor > 0 ? Math.min(...usual) : 0;
+        // A close counts as slow once it shows half of this fault's delay.
+        const slowing = { usual, slow: delayOfOtherFaults + spec.delay / 2 };
         const toxic: Toxic = {
           name: 'slow-close',
           type: 'slow_close',

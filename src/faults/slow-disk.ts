@@ -47,16 +47,19 @@ const slowDiskOf = async (
    */
   const measureLongestSync = async (enough: Millis, limit: Millis): Promise<Millis> => {
     // A replica takes writes from its primary only.
-    const writes = persistenceOf(cluster.node((await cluster.succession?.primary()) ?? node.name));
+    const primaryPersistence = persistenceOf(
+      cluster.node((await cluster.succession?.primary()) ?? node.name),
+    );
     const began = clock.now();
     let longest: Millis = 0;
     // When the fdatasync in progress was first seen.
     let syncingSince: number | undefined;
+    // An fdatasync in progress is followed even beyond `limit`.
     while (
       longest < enough &&
       (syncingSince !== undefined || millis(clock.now() - began) < limit)
     ) {
-      if (syncingSince === undefined) await writes.write();
+      if (syncingSince === undefined) await primaryPersistence.write();
       const now = clock.now();
       syncingSince = (await persistence.isSyncing()) ? (syncingSince ?? now) : undefined;
       if (syncingSince !== undefined) longest = Math.max(longest, millis(now - syncingSince));
@@ -65,8 +68,10 @@ const slowDiskOf = async (
     return longest;
   };
   return {
-    ...activeEffects.add(disk, delay, (all) =>
-      cluster.runtime.setProcessControl(node.name, 'fdatasync', sum(all)),
+    // Supplies `inject` and `heal`. Both set the node's delay to the sum of the delays still in
+    // force.
+    ...activeEffects.add(disk, delay, (delays) =>
+      cluster.runtime.setProcessControl(node.name, 'fdatasync', sum(delays)),
     ),
     /**
      * The normal duration, for comparison, is measured after the healing. Measuring it before the
@@ -87,6 +92,7 @@ const slowDiskOf = async (
         await until(delay + SYNC_LIMIT, `no fdatasync of ${node.name} under way`, async () =>
           (await persistence.isSyncing()) ? undefined : true,
         );
+        // Watch for a little more than one interval, so that at least one fdatasync happens.
         const took = await measureLongestSync(delay / 2, 1.2 * SYNC_INTERVAL);
         return {
           proved: took < delay / 2,

@@ -27,18 +27,21 @@ const parameters = z.strictObject({
 
 /** The fault for one node. The steps of several faults add up. */
 const step = (node: Node, by: Millis, { cluster, activeEffects }: FaultContext): FaultActions => {
-  const clock = `clock of ${node.name}`;
+  const effectTarget = `clock of ${node.name}`;
+  // The clock must be ahead by the sum of the steps in force. That proves the healing too.
   const prove = (): Promise<Proof> =>
     proveLead({
       label: `${node.name}'s TIME, against the ledger's,`,
       clock: () => node.server.time(),
       reference: () => cluster.node('ledger').server.time(),
-      expected: sum(activeEffects.valuesFor(clock)),
+      expected: sum(activeEffects.valuesFor(effectTarget)),
       by,
     });
   return {
-    ...activeEffects.add(clock, by, (all) =>
-      cluster.runtime.setProcessControl(node.name, 'clock', sum(all)),
+    // Supplies `inject` and `heal`. Both set the clock's offset to the sum of the steps still in
+    // force.
+    ...activeEffects.add(effectTarget, by, (steps) =>
+      cluster.runtime.setProcessControl(node.name, 'clock', sum(steps)),
     ),
     prove,
     proveHealed: () => provedIfItRuns(node, prove),

@@ -15,6 +15,7 @@ import { contenderSelector, findContenders } from './target.ts';
 
 const parameters = z.strictObject({
   kind: z.literal('step-contender-clock'),
+  // Beside the usual selectors, `its rivals` means all contenders but the lock's holder.
   contender: contenderSelector('its rivals'),
   by: clockStep,
 });
@@ -27,12 +28,14 @@ export const stepContenderClock = defineFault({
   needs: () => ({ contenderClocks: true }),
   async aim({ contender, by }, context) {
     const { contenders, clock, activeEffects } = context;
+    // Throws if a contender runs a program that would not follow the stepped clock.
     await Promise.all(
       findContenders(context, contender).map((name) => contenders.checkClock(name)),
     );
     return aimAtContenders(context, contender, `step the clock (${inSeconds(by)}) of`, (name) => {
       mustRun(context, name);
       const effectTarget = `clock of ${name}`;
+      // The clock must be ahead by the sum of the steps in force. That proves the healing too.
       const prove = (): Promise<Proof> =>
         proveLead({
           label: `the wall clock of ${name}, against ours,`,
@@ -42,7 +45,8 @@ export const stepContenderClock = defineFault({
           by,
         });
       return {
-        ...activeEffects.add(effectTarget, by, (all) => contenders.setClock(name, sum(all))),
+        // Supplies `inject` and `heal`. Both set the offset to the sum of the steps still in force.
+        ...activeEffects.add(effectTarget, by, (steps) => contenders.setClock(name, sum(steps))),
         prove,
         proveHealed: async () =>
           isStopped(context, name) ? { proved: true, detail: `${name} does not run` } : prove(),

@@ -34,9 +34,8 @@ const waitFor = (name: string, isMet: () => boolean): Promise<unknown> =>
   until(STOP_LIMIT, name, async () => isMet() || undefined).catch(() => {});
 
 /**
- * The user's program may have no process when the stop comes. If it was waiting for its first or
- * its next start, the stop delays that start, as a suspended machine would delay a cron job. That
- * is no pause of a holder, though. And a program that has crashed was not paused at all.
+ * Checks that the contender is stopped. A contender may have a supervisor, which starts the user's
+ * program, and starts it again after each job.
  */
 const proofOfStop = ({ contenders, holder }: FaultContext, name: string): Proof => {
   const states = contenders.states(name);
@@ -49,6 +48,9 @@ const proofOfStop = ({ contenders, holder }: FaultContext, name: string): Proof 
   if (states.length > 0) {
     return { proved: states.every((state) => state === STOPPED), detail: seen };
   }
+  // No process exists. If the program was waiting for its next start, the stop delays that start,
+  // as a suspended machine would delay a cron job. That does not count for the lock's holder, which
+  // was to be paused in its work. Nor does it count for a program that has crashed.
   if (supervision?.mayAwaitStart && name !== holder) {
     return { proved: true, detail: `${seen}, and its program cannot start during the pause` };
   }
@@ -59,6 +61,7 @@ const stopOf = (context: FaultContext, name: string): FaultActions => {
   const { contenders } = context;
   mustRun(context, name);
   // Requests during the pause show that the real program is not among the stopped processes.
+  // So compare the count of sent traffic shortly after the stop with that just before the healing.
   const sentSoFar = async (): Promise<number | undefined> =>
     (await contenders.trafficOf?.(name).catch(() => undefined))?.sent;
   let timer: NodeJS.Timeout | undefined;
@@ -78,7 +81,8 @@ const stopOf = (context: FaultContext, name: string): FaultActions => {
     async heal() {
       clearTimeout(timer);
       const before = await sentBeforePause;
-      // Another fault may have killed it meanwhile, and started it again.
+      // Traffic only counts if the contender is still stopped. Another fault may have killed it
+      // meanwhile, and started it again.
       hasSentDuringPause =
         before !== undefined &&
         ((await sentSoFar()) ?? 0) > before &&

@@ -54,6 +54,9 @@ export const findPrimary = async (context: FaultContext): Promise<Node> => {
   return context.cluster.node(name);
 };
 
+/**
+ * The running servers beside the primary. `lockNodes` are all servers that store the lock's keys.
+ */
 const replicas = async (context: FaultContext): Promise<Node[]> => {
   const { name } = await findPrimary(context);
   return (await running(context.cluster.lockNodes)).filter((node) => node.name !== name);
@@ -70,7 +73,7 @@ const votes = (context: FaultContext, contender: string | undefined): readonly N
 
 /** The size of the largest minority among this many nodes. */
 const largestMinority = (nodes: number): number => Math.floor((nodes - 1) / 2);
-/** The first of these nodes, as many as a minority of all the lock's nodes has. */
+/** The first few of `nodes`: two if the lock has five servers in all, and one if it has three. */
 const minorityOf = ({ cluster: { lockNodes } }: FaultContext, nodes: readonly Node[]): Node[] =>
   nodes.slice(0, largestMinority(lockNodes.length));
 
@@ -182,7 +185,7 @@ export const nodeWordsFor = (nodes: readonly Pick<Node, 'role'>[]): string[] =>
   Object.keys(WORDS).filter((word) => isAvailable(word, nodes));
 
 const findEach = async (context: FaultContext, wanted: string): Promise<readonly Node[]> => {
-  // The user may have a service called `primary`.
+  // A real name wins over a word, since the user may have a service called `primary`.
   const found = context.cluster.nodes.has(wanted) ? undefined : await WORDS[wanted]?.find(context);
   if (found) return found;
   const contender = voterIn(wanted);
@@ -204,7 +207,8 @@ export const findNodes = async (context: FaultContext, wanted: NodeSelector): Pr
 };
 
 /**
- * Finds contenders by name, `the holder`, `its rivals` or `all`, without duplicates.
+ * Finds contenders by name, `the holder`, `its rivals` or `all`, without duplicates. The holder is
+ * the contender whose event last triggered a step of the scenario, and its rivals are all others.
  * @throws InfrastructureError for one that is not alive now
  */
 export const findContenders = (

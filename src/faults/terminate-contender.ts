@@ -68,12 +68,15 @@ export const terminateContender = defineFault({
           },
         );
       }
+      // A process that is gone has no start time. `until` polls this for as long as it gives
+      // undefined.
       const hasExited = async (): Promise<true | undefined> =>
         processTable.startOf(pid) === undefined || undefined;
       let isKilled = false;
       return {
         inject: async () => kill(pid, 'SIGTERM'),
         prove: async () => ({ proved: true, detail: `process ${pid} has the signal` }),
+        // A program that exits in time is started again without our help.
         async heal() {
           const exitedInTime = await until(
             exitWithin,

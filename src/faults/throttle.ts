@@ -35,8 +35,10 @@ const throttleNode = (
   const doWork = server.doWork.bind(server);
   const cpuTime = server.cpuTime.bind(server);
   const cpu = `CPU of ${node.name}`;
-  const effect = activeEffects.add(cpu, share, (all) =>
-    runtime.throttle(node.name, Math.min(1, ...all)),
+  // `inject` and `heal` both apply the smallest share still in force, or a whole CPU if there is
+  // none.
+  const effect = activeEffects.add(cpu, share, (shares) =>
+    runtime.throttle(node.name, Math.min(1, ...shares)),
   );
   /**
    * Makes the node work. `took` is the elapsed time, which a loaded machine lengthens. `used` is
@@ -46,7 +48,8 @@ const throttleNode = (
     const began = clock.now();
     const before = await cpuTime();
     let used = 0;
-    // Enough work to use up the share, at whichever point of a period it begins.
+    // The kernel grants the share anew in each period of 100 ms. A whole period of CPU time uses up
+    // the share, at whichever point of a period the work begins.
     while (used < THROTTLE_PERIOD) {
       await doWork();
       used = (await cpuTime()) - before;
@@ -66,10 +69,10 @@ const throttleNode = (
     return until(PROOF_LIMIT, what, proved).catch(() => last);
   };
   // How often the node had been throttled before the fault.
-  let before = 0;
+  let periodsBeforeFault = 0;
   return {
     async inject() {
-      before = await runtime.throttled(node.name);
+      periodsBeforeFault = await runtime.throttled(node.name);
       await effect.inject();
     },
     /**
@@ -79,9 +82,12 @@ const throttleNode = (
     prove: () =>
       retryUntilProved('throttling', async () => {
         const { took, used } = await work();
-        const periods = (await runtime.throttled(node.name)) - before;
+        const periods = (await runtime.throttled(node.name)) - periodsBeforeFault;
+        // The work must have got less of a CPU than halfway between `share` and all of it. For a
+        // share of 0.1, `used` must be below 55 % of `took`.
+        const wasSlowed = took * (1 + share) > 2 * used;
         return {
-          proved: periods > 0 && took * (1 + share) > 2 * used,
+          proved: periods > 0 && wasSlowed,
           detail: `${node.name} was throttled in ${periods} periods; ${used.toFixed(0)} ms of work took ${took.toFixed(0)} ms`,
         };
       }),

@@ -1,7 +1,8 @@
 /**
  * Builds network faults from toxics. A toxic is Toxiproxy's term for one impairment, such as a
  * latency, on a link (a proxy in front of a server). Injecting adds the toxics to the links, and
- * healing removes them. The proof requires both their effect, and that they are still there.
+ * healing removes them. The proof, which shows that a fault took effect, requires both that the
+ * effect is seen and that Toxiproxy still has the toxics.
  */
 
 import { z } from 'zod';
@@ -83,6 +84,8 @@ export const blackHole = (
       eachWay(way, (direction) => ({
         name: `${name}-${direction}`,
         direction,
+        // `outage` is our own kind of toxic, which holds data back. Toxiproxy's `timeout` drops
+        // data, and with 0 it never closes the connection.
         ...(ofContenders ? { type: 'outage' } : { type: 'timeout', attributes: { timeout: 0 } }),
       })),
     prove,

@@ -41,6 +41,8 @@ export const withoutContenders = (
 ): FaultContext => ({
   cluster,
   contenders: NO_CONTENDERS,
+  // There is no proxy for single requests, no holder of the lock, and no history of events
+  // (`next`).
   tap: { setTrap: throwNoContenders },
   clock: clockFrom(newOrigin()),
   random: randomFrom(seed),

@@ -13,8 +13,10 @@ import { signatureOf, useOf } from './call-requests.ts';
 import type { Exchange } from './traffic.ts';
 
 /**
- * What identifies background traffic: the signatures of its requests (see `signatureOf`), and the
- * patterns of their keys, such as `worker:*:alive`.
+ * What identifies background traffic:
+ * - `background`: the signatures of its requests. A signature has the use, server, command and
+ *   outcome of a request, such as `read redis-1 GET: empty`.
+ * - `idleKeys`: the patterns of their keys (key families), such as `worker:*:alive`.
  */
 export type Background = Pick<CallProfile, 'background' | 'idleKeys'>;
 
@@ -64,8 +66,11 @@ export const withoutBackground = (
       const hadWork = connectionsWithWork.delete(request.connection);
       return hadWork;
     }
+    // Bytes that the proxy cannot parse all look alike, so they are always kept.
+    const isParsed = request.topic !== 'burst';
+    // A request without a key has the empty key family.
     const isBackground =
-      request.topic !== 'burst' &&
+      isParsed &&
       idleSignatures.has(signatureOf(request)) &&
       ['', ...idleKeys].includes(keyFamilyOf(request));
     if (isBackground) return false;

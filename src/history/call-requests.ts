@@ -22,6 +22,10 @@ export type RequestUse = 'chatter' | 'control' | 'commit' | 'read' | 'write' | '
 
 /** The shape of a statement that does work: its verb, its table or function, and a digest. */
 const STATEMENT = /^([A-Z]+) (?:(\S+) )?[\da-f]{6}$/;
+/**
+ * Commands that manage a connection or a schema. `SET` and `SELECT` are meant in that sense here,
+ * as in `SET timezone` or Redis's `SELECT 0`. A query of a table matches `STATEMENT` first.
+ */
 const CHATTER =
   /^(?:connect|disconnect|prepare|cancel|SET|RESET|SHOW|SELECT|CREATE|ALTER|DROP|PREPARE|DEALLOCATE|AUTH|HELLO|INFO|QUIT|ECHO|ROLE|CLIENT|COMMAND|CONFIG|CLUSTER|SCRIPT)\b/;
 /** PostgreSQL's system tables, which a driver or an ORM reads when it is first used. */
@@ -41,6 +45,10 @@ const useOfStatement = (verb: string): RequestUse => {
   return verb === 'SELECT' ? 'read' : 'unknown';
 };
 
+/**
+ * `topic` and `commits` come from the proxy that recorded the request. The topic `other` means that
+ * the request is neither about the lock nor a heartbeat.
+ */
 export const useOf = ({ topic, shape, commits }: Exchange): RequestUse => {
   const [, verb, subject = ''] = STATEMENT.exec(shape) ?? [];
   if (CATALOGUE.test(subject)) return 'chatter';
@@ -66,6 +74,7 @@ export const isSqlWork = ({ shape }: Exchange): boolean => STATEMENT.test(shape)
 export const subjectOf = ({ shape, keys }: Exchange): string | undefined =>
   keys?.[0] ?? STATEMENT.exec(shape)?.[2];
 
+/** A `refused` reply is empty or zero, by which a conditional request says that it did nothing. */
 export const hasSucceeded = ({ reply }: Exchange): boolean =>
   reply !== undefined && !reply.error && !reply.refused;
 
@@ -101,8 +110,8 @@ export const missingFrom = (
 
 /**
  * Whether a call with these `signatures` has done the same work as a reference call. Only writes
- * and commits must match, since a cache may save a read. If no request of the reference is known to
- * write, all of them must match.
+ * and commits must match, since a cache may save a read. An `unknown` request counts as a write. If
+ * the reference has no writes, all of its requests must match.
  */
 export const doesWorkOf = (
   reference: readonly string[],
@@ -127,16 +136,18 @@ export interface CallLock {
 const lockAt = (acquire: Exchange, later: readonly Exchange[]): CallLock[] => {
   const { shape, changes, node, keys } = acquire;
   if (hasSucceeded(acquire) && SQL_LOCK.test(subjectOf(acquire) ?? '')) {
-    const release = shape.includes('_xact_')
+    const endsWithTransaction = shape.includes('_xact_');
+    const release = endsWithTransaction
       ? undefined
       : later.find((request) => SQL_UNLOCK.test(subjectOf(request) ?? ''));
     return [{ acquire, release, key: undefined, lease: undefined }];
   }
-  const created =
+  // In Redis, a lock is a key that SET NX or a script has created. `changes` are the request's
+  // observed effects on keys.
+  const createdByScript =
     useOf(acquire) === 'unknown' ? changes.find(({ what }) => what === 'created') : undefined;
-  const key = /^SET ?NX/.test(shape) && hasSucceeded(acquire) ? keys?.[0] : created?.key;
-  // A key that the call never releases is a marker or data, and not a lock.
-  const release = later.findLast(
+  const key = /^SET ?NX/.test(shape) && hasSucceeded(acquire) ? keys?.[0] : createdByScript?.key;
+  const lastWrite = later.findLast(
     (request) =>
       request.node === node &&
       key !== undefined &&
@@ -144,9 +155,11 @@ const lockAt = (acquire: Exchange, later: readonly Exchange[]): CallLock[] => {
       useOf(request) !== 'read',
   );
   const lease = changes.findLast((change) => change.key === key && change.ttl !== undefined)?.ttl;
-  return release && (useOf(release) === 'unknown' || /^(?:DEL|UNLINK)/.test(release.shape))
-    ? [{ acquire, release, key, lease }]
-    : [];
+  // The last write to a lock's key deletes it, or is a script that may do so. A key that the call
+  // never releases is a marker or data.
+  const isReleased =
+    lastWrite && (useOf(lastWrite) === 'unknown' || /^(?:DEL|UNLINK)/.test(lastWrite.shape));
+  return isReleased ? [{ acquire, release: lastWrite, key, lease }] : [];
 };
 
 /** The locks that were taken in `requests`, which are those of one instance, in order. */

@@ -24,9 +24,9 @@ export async function* asUtf8(chunks: AsyncIterable<Uint8Array>): AsyncGenerator
     // Three bytes are enough to recognise the encoding.
     if (head.length < 3) continue;
     isDetected = true;
-    const { encoding, mark } = encodingOf(head);
+    const { encoding, mark: markLength } = encodingOf(head);
     if (encoding !== 'utf-8') decoder = new TextDecoder(encoding);
-    const rest = head.subarray(mark);
+    const rest = head.subarray(markLength);
     yield decoder ? Buffer.from(decoder.decode(rest, { stream: true })) : rest;
   }
   if (!isDetected) yield head;

@@ -3,10 +3,12 @@
  * owned a key at any moment.
  *
  * An entry is one stored item of the lock: a key, a hash field, a set member or a place in a queue.
- * It ends when it is removed, gets another owner, or is marked as free. The input is the `change`
- * lines of the tap (the proxy that records the contenders' requests). They are complete only during
- * a watch, which is a time in which the tap follows all changes on a server. Where there is no
- * watch, snapshots.ts is the fallback.
+ * It ends when it is removed, gets another owner, or is marked as free.
+ *
+ * The input is the `change` lines that the test's proxy (the tap) writes. Each says `what` happened
+ * to an entry, and `by` which contender (a process that competes for the lock), if any. The lines
+ * are complete only during a watch, which is a time in which the proxy follows all changes on a
+ * server. Where there is no watch, snapshots.ts is the fallback.
  */
 
 import { TAP } from '../model/conversation.ts';
@@ -52,6 +54,7 @@ export interface Entry {
    */
   stored?: StoredLock & { readonly at: Nanos };
   readonly from: Nanos;
+  /** When it or its watch ended. `NEVER` (infinity) while it exists. */
   to: Nanos;
 }
 
@@ -90,8 +93,8 @@ export const storesOf = (entries: readonly Entry[]): Set<string> =>
   new Set(entries.map(({ node }) => node));
 
 /**
- * When the entry's time to live runs out. `NEVER` if it has none, or if it belongs to a session,
- * because heartbeats prolong a session without a recorded change.
+ * When the entry's time to live runs out. `NEVER` if it has none, or if it belongs to a session
+ * (`ephemeral`), because heartbeats prolong a session without a recorded change.
  */
 export const expiryOf = (entry: Entry): Nanos => {
   const { at, ttl } = latestChangeOf(entry);
@@ -113,6 +116,8 @@ export const earliestExpiryOf = (entry: Entry): Nanos => {
  */
 export const storedEndOf = (entry: Entry): Nanos | undefined => {
   const { stored } = entry;
+  // `ahead` is how far the stored end lay in the future when it was written. It is a lease of its
+  // own only if the key lives clearly longer. Otherwise it just repeats the time to live.
   return stored?.end && isLease(stored.end, latestChangeOf(entry).ttl)
     ? stored.at + nanos(stored.end.ahead)
     : undefined;
@@ -130,7 +135,10 @@ const isListedAgain = (listed: Change, entry: Entry): boolean => {
   return Math.abs(listed.at + nanos(listed.ttl) - at - nanos(ttl)) < CLOCK_ERROR;
 };
 
-/** The written value as named fields, in the form that `decodeLock` reads. */
+/**
+ * The written value as named fields, from which `decodeLock` reads a holder and a lease. `entry` is
+ * the name of a hash field. The score of a member of a sorted set becomes a field without a name.
+ */
 const fieldsIn = ({ entry, value, score }: Change): StoredFields => {
   if (score !== undefined) return { '': score };
   if (value === undefined) return {};
@@ -170,11 +178,15 @@ export class Entries {
     traffic: Traffic,
     pauses: Pauses,
   ) {
+    // If the lock is one field of a hash, only the kinds of request that were seen to acquire it
+    // create entries of the lock.
     this.#isData = ({ exchange }) =>
       foundLock?.isField === true &&
       exchange !== undefined &&
       !foundLock.acquires.includes(exchange.shape);
     this.#nodes = nodes;
+    // A lock may have further keys, such as one for its writer, or a new key for each period
+    // (`oncePer`). All of them count as its first key.
     this.#firstKeyOf = (key) =>
       otherKeys.includes(key) || contract?.oncePer ? (keys[0] ?? key) : key;
     this.#wallAtOrigin = Date.parse(startedAt) || 0;
@@ -239,6 +251,7 @@ export class Entries {
     this.#lastTapLine = event;
     if (event.type === 'change') this.#changed(event, line);
     else if (event.type === 'watch') this.#watched(event);
+    // The proxy has reached its limit, and records nothing more.
     else if (event.type === 'tap-full') this.finish(event.at);
   }
 
@@ -248,6 +261,7 @@ export class Entries {
     this.#endWatches(this.end);
   }
 
+  /** Applies a `watch` line, which turns the watch of a server on or off. */
   #watched({ node = STORE, state, at }: EventOf<'watch'>): void {
     this.#endWatches(at, [node]);
     if (state === 'off') return;
@@ -274,18 +288,22 @@ export class Entries {
     // Without a watch, a removal may be missing.
     if (!keys) return;
     const exchange = this.#traffic.exchange(event.request);
+    // A change cannot precede its request. Without a known request, allow for the usual delay of
+    // the recording, and for a recent pause of the proxy itself.
     const earliestAt =
       exchange?.at ?? at - RECORDING_LAG - this.#pauses.longest(TAP, at - 2 * RECORDING_LAG, at);
     const open: OpenEntries = keys.get(key) ?? new Map();
     // If all holders write the same value, a watch reports a write over another holder's key as a
     // renewal. It is really a takeover.
     const present = open.get(event.entry);
-    const startsLease =
+    const isFreshLeaseOfOther =
       present?.owner !== undefined &&
       present.owner !== event.by &&
       (event.ttl ?? 0) >= (latestChangeOf(present).ttl ?? 0);
     const isTakenOver =
-      event.what === 'renewed' && startsLease && PLAIN_WRITES.includes(exchange?.shape ?? '');
+      event.what === 'renewed' &&
+      isFreshLeaseOfOther &&
+      PLAIN_WRITES.includes(exchange?.shape ?? '');
     const change: Change = {
       ...event,
       ...(isTakenOver && { what: 'overwritten' }),
@@ -322,11 +340,14 @@ export class Entries {
   #create(created: Change): Entry {
     const { node = STORE, by, at, replicated } = created;
     const key = this.#firstKeyOf(created.key);
-    const before = by === undefined ? this.#unwatched.get(placeOf(created)) : undefined;
-    const owner = before && isListedAgain(created, before) ? before.owner : by;
+    // An entry without an author may be an old one that a new watch lists. It then keeps its owner.
+    const fromEarlierWatch = by === undefined ? this.#unwatched.get(placeOf(created)) : undefined;
+    const owner =
+      fromEarlierWatch && isListedAgain(created, fromEarlierWatch) ? fromEarlierWatch.owner : by;
     const entry: Entry = { node, key, owner, created, updates: [], from: at, to: NEVER };
     if (this.#unwatched.size > 0) this.#unwatched.delete(placeOf(created));
     if (by === undefined) this.#copies.add(key, entry);
+    // A replica only repeats its primary's entry, which must not be counted twice.
     if (replicated) return entry;
     this.all.push(entry);
     this.#byKey.add(key, entry);
@@ -357,10 +378,16 @@ export class Entries {
 /** Identifies an entry across watches. */
 const placeOf = ({ node, key, entry }: Change): string => JSON.stringify([node, key, entry]);
 
-/** Whether the written value marks the lock as free, for example with an empty holder. */
+/**
+ * Whether the written value marks the lock as free, for example with an empty holder. That does not
+ * depend on the current time, so 0 is passed for it.
+ */
 const isFreeing = (change: Change): boolean => decodeLock(fieldsIn(change), 0).isFree;
 
-/** Whether the change leaves the entry with its owner. */
+/**
+ * Whether the change leaves the entry with its owner. A write that `adds` to the value, such as an
+ * increment, does so whoever sends it.
+ */
 const isUpdateOf = (entry: Entry, { what, by, adds }: Change): boolean =>
   what === 'renewed' || (what === 'overwritten' && (by === entry.owner || Boolean(adds)));
 

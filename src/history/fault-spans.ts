@@ -15,7 +15,7 @@ import { isContenderName } from '../model/scenario.ts';
 import type { Millis, Nanos } from '../model/time.ts';
 import { longestWithin, NEVER } from './time-span.ts';
 
-/** One fault. A phase that has not happened has the time `Infinity`. */
+/** One fault. A phase that has not happened has the time `NEVER` (infinity). */
 export interface FaultSpan {
   /** The name of the scenario's step that injected it. */
   readonly step: string;
@@ -25,7 +25,10 @@ export interface FaultSpan {
   readonly words: string;
   /** Nodes whose keys it can affect; none for a fault of a contender. */
   readonly nodes: readonly string[];
-  /** The servers, contenders or links that it acts on. A link is named `c1>redis-2`. */
+  /**
+   * The servers, contenders or links that it acts on. A link is the proxy between a client and a
+   * server, and is named like `c1>redis-2`.
+   */
   readonly targets: readonly string[];
   /** How long it was planned to last, if the scenario says so. */
   readonly meantFor: Millis | undefined;
@@ -108,19 +111,26 @@ export class FaultSpans {
     );
   }
 
-  /** The faults that may have disturbed this contender between `from` and `to`. */
+  /**
+   * The faults that may have disturbed this contender between `from` and `to`. Those that hinder
+   * none of a holder's requests (`sparesLock`), such as failed work, never count.
+   */
   disturbing(
     contender: string,
     reach: Reach,
     from: Nanos = -NEVER,
     to: Nanos = NEVER,
   ): readonly FaultSpan[] {
+    // For a thread such as `c1/2`, this is `c1`.
     const process = processOf(contender);
-    const isWithinReach = (target: string): boolean =>
-      reach === 'servers'
-        ? sourceOf(target) === process || !isContenderName(sourceOf(target))
-        : target === process ||
-          (reach === 'links' && linksOf(process, this.#nodes).includes(target));
+    const isWithinReach = (target: string): boolean => {
+      if (reach === 'servers') {
+        const source = sourceOf(target);
+        return source === process || !isContenderName(source);
+      }
+      if (target === process) return true;
+      return reach === 'links' && linksOf(process, this.#nodes).includes(target);
+    };
     return this.all.filter(
       ({ kind, targets, injectAt, healedAt }) =>
         injectAt <= to &&

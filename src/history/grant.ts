@@ -4,8 +4,9 @@
  * while it reads a history, and the judge uses them to decide whether two holders had the lock at
  * once.
  *
- * A contender records an acquire as an `invoke` line and an `ok` line, and a hold as an `enter`
- * line and an `exit` line. Fields that end in `Line` are line numbers in the history.
+ * A contender (a process that competes for the lock) records an acquire as an `invoke` line and an
+ * `ok` line, and a hold as an `enter` line and an `exit` line. Fields that end in `Line` are line
+ * numbers in the history.
  */
 
 import type { Claim } from '../model/contract.ts';
@@ -55,7 +56,8 @@ export interface Grant {
   readonly token: string;
   readonly fencing: string | undefined;
   /**
-   * When the lock was called. A custom lock that keeps waiting has several attempts in one call.
+   * When the contender began to ask for the lock. It is earlier than `invokedAt` if the lock kept
+   * waiting, and made several attempts.
    */
   readonly askedAt: Nanos;
   readonly invokedAt: Nanos;
@@ -103,7 +105,10 @@ export interface Grant {
   releasedAt: Nanos | undefined;
 }
 
-/** The time a contender spends in the critical section. */
+/**
+ * The time a contender spends in the critical section. `Claim` adds what decides whether two holds
+ * may coexist, such as being a reader.
+ */
 export interface Hold extends Claim {
   readonly contender: string;
   readonly incarnation: number;
@@ -204,7 +209,9 @@ export const isPausedBy = (grant: Grant, gap: EventOf<'gap'>): boolean => {
   // A shorter overlap may only come from the sampling interval of the monitor that detects pauses.
   const overlaps = (from: Nanos, to: Nanos): boolean =>
     Math.min(gap.to, to) - Math.max(gap.from, from) > SHORTEST_GAP / 2;
-  return overlaps(last, grant.okAt) || (!grant.startReported && overlaps(grant.invokedAt, first));
+  const hidesDecision = overlaps(last, grant.okAt);
+  const hidesStart = !grant.startReported && overlaps(grant.invokedAt, first);
+  return hidesDecision || hidesStart;
 };
 
 /** When the lock decided to grant, and the lease end at that moment. */
@@ -229,9 +236,11 @@ export const decisionOf = (grant: Grant, when: 'earliest' | 'latest'): GrantDeci
   } = grant;
   if (when === 'latest' || !pausedInAcquire) return { at: okAt, leaseEnd: firstLeaseEnd };
   const { first, last } = replyTimesOf(grant);
+  // An unreported `start` may be too early by the pause, so count the lease from the first reply.
+  const leaseEndFromFirstReply = firstLeaseEnd + first - start;
   return {
     at: last,
-    leaseEnd: startReported ? firstLeaseEnd : Math.min(until, firstLeaseEnd + first - start),
+    leaseEnd: startReported ? firstLeaseEnd : Math.min(until, leaseEndFromFirstReply),
   };
 };
 

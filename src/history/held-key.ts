@@ -30,16 +30,19 @@ interface KeyRecord {
  * Empty if the servers were not watched.
  */
 export const grantedEntriesOf = (hold: Hold, { turns, entries, begin }: KeyRecord): Entry[] => {
+  // The turn is the whole attempt around the hold: asking for the lock, holding and releasing it.
   const turn = turns.of(hold);
   const { earliestGrant, process, key, entered } = turn;
   // A change may be recorded late, but the request behind it never is. So an entry belongs to the
-  // grant if its request was sent before the `enter`.
+  // grant if its request was sent (`earliestAt`) before the holder entered.
   const requestedBy = (moment: Nanos): Entry[] => {
     const until = Math.max(moment, turn.to);
     const ofKey = entries.ofKey(key, earliestGrant, until).filter(({ owner }) => owner === process);
-    // A program that reports no attempts may use another name for the key than the servers do.
+    // A program that does not report when it `asked` may use another name for the key than the
+    // servers do, such as `7` for `lock:job:7`. `ofTurn` also matches such names.
     const candidates =
       ofKey.length > 0 || turn.asked ? ofKey : entries.ofTurn(turn, entered.at, until);
+    // An entry from before this attempt only counts if it still existed when the holder entered.
     const own = candidates.filter(
       ({ created, ended, to }) =>
         created.earliestAt <= moment &&
@@ -51,8 +54,9 @@ export const grantedEntriesOf = (hold: Hold, { turns, entries, begin }: KeyRecor
   };
   const granted = requestedBy(entered.at);
   // If the hold is known from the service's log, its time comes from the wall clock and may be a
-  // little early.
-  return begin.witness === 'log' && granted.every(({ to }) => to < entered.at)
+  // little early. So if no entry was alive at that time, look a moment later.
+  const isKnownFromLog = begin.witness === 'log';
+  return isKnownFromLog && granted.every(({ to }) => to < entered.at)
     ? requestedBy(entered.at + CLOCK_ERROR)
     : granted;
 };
@@ -66,7 +70,11 @@ export interface WatchedLease {
   readonly renewals: readonly Nanos[];
 }
 
-/** An expiry that the server has reported is more exact than the time at which a write was seen. */
+/**
+ * `expiryOf` adds the time to live to the time at which the write was seen, which may be late. If
+ * the server has reported the expiry (at `entry.to`), and that time is plausible, the earlier one
+ * counts.
+ */
 const endOfLease = (entry: Entry): Nanos =>
   entry.ended?.what === 'expired' && entry.to >= earliestExpiryOf(entry)
     ? Math.min(entry.to, expiryOf(entry))
@@ -91,14 +99,16 @@ export const leaseOf = (hold: Hold, run: KeyRecord): WatchedLease | undefined =>
 };
 
 /**
- * The end of a lease whose holder has given its key a new value; otherwise undefined. A contender
- * follows its lease by the value of its grant, so only the watches see these renewals.
+ * The end of a lease whose holder has given its key a new value; otherwise undefined. The holding
+ * process recognises its key by the original value, so after such a rewrite only the watches see
+ * the renewals.
  */
 export const rewrittenLeaseEndOf = (hold: Hold, run: KeyRecord): Nanos | undefined => {
   const openEntries = grantedEntriesOf(hold, run).filter(({ to }) => to === NEVER);
   if (!openEntries.some(({ isRewritten }) => isRewritten)) return undefined;
   const ends = new Map(openEntries.map((entry) => [entry.node, expiryOf(entry)]));
-  // The lease lasts for as long as enough servers have the key.
+  // The lease lasts for as long as enough servers have the key. If three are needed, it ends with
+  // the third latest expiry.
   const latestFirst = [...ends.values()].toSorted((a, b) => b - a);
   const end = latestFirst[run.servers.grantsNeeded - 1];
   return end === NEVER ? undefined : end;

@@ -128,6 +128,7 @@ export class Holds {
   /** Undefined unless the work is due once in each period. */
   readonly periods: RunPeriods | undefined;
 
+  /** What the lock promises: one holder, readers and a writer, or a number of permits. */
   readonly #contract: Contract;
   readonly #selfDriven: boolean;
   readonly #faults: FaultSpans;
@@ -139,8 +140,8 @@ export class Holds {
   readonly #isCallUnderConnectionLock: boolean;
 
   constructor(begin: Begin, faults: FaultSpans, servers: ServerState) {
-    this.#isCallUnderConnectionLock =
-      begin.witness === 'work' && lockModelOf(begin).mayEndWithConnection;
+    const areHoldsWorkCalls = begin.witness === 'work';
+    this.#isCallUnderConnectionLock = areHoldsWorkCalls && lockModelOf(begin).mayEndWithConnection;
     this.#ttl = begin.ttl;
     this.#contract = begin.contract ?? MUTEX;
     this.periods = this.#contract.oncePer && new RunPeriods(this.#contract.oncePer, begin);
@@ -190,7 +191,8 @@ export class Holds {
     renewal: Required<Pick<LeaseExtension, 'sentAt' | 'answeredAt' | 'end'>>,
   ): void {
     const end = Math.min(renewal.end, this.#leaseEndFrom(renewal.sentAt));
-    if (end <= possibleLeaseEnd(grant, NEVER) + CLOCK_ERROR) return;
+    const isAlreadyKnown = end <= possibleLeaseEnd(grant, NEVER) + CLOCK_ERROR;
+    if (isAlreadyKnown) return;
     grant.extensions.push({ ...renewal, end, confirmed: true, answers: [] });
     grant.leaseEnd = Math.min(end, grant.releaseConfirmedAt);
   }
@@ -226,6 +228,8 @@ export class Holds {
       ? this.#closeSuperseded(state, event)
       : this.#closeAfterMissingLine(state);
     state.sign.markAlive(line, at);
+    // A contender may run the user's program as a separate process. It can report a pause (`gap`),
+    // a wait that the test imposes (`gate`) or an `exit` after that program has left.
     if (type !== 'gap' && type !== 'gate' && type !== 'exit') state.sign.markInside(line, at);
     const change = this.#change(state, event, line);
     return closed.length > 0 ? { ...change, closed } : change;
@@ -319,6 +323,7 @@ export class Holds {
     return state;
   }
 
+  /** An operation begins. `event.f` says which: acquire, extend or release. */
   #invoke(state: ContenderState, event: EventOf<'invoke'>, line: number): void {
     state.pending.begin({ event, line });
     if (event.f === 'acquire') state.acquiringSince ??= event.at;
@@ -326,7 +331,8 @@ export class Holds {
     if (!grant) return;
     if (event.f === 'release') grant.releaseInvokedAt ??= event.at;
     // An extension may have been applied unless it was refused, even if its sender dies before the
-    // answer.
+    // answer. A renewal that a program has merely `reported` afterwards has no known start, and
+    // proves no lease.
     if (event.f === 'extend' && !event.reported) {
       grant.extensions.push({
         op: event.op,
@@ -338,6 +344,7 @@ export class Holds {
     }
   }
 
+  /** An operation ends: with success (`ok`), without effect (`fail`), or nobody knows (`info`). */
   #outcome(state: ContenderState, event: Outcome, line: number): HoldChange | undefined {
     const invoked = state.pending.end(event);
     this.endedOperation = invoked;
@@ -348,6 +355,7 @@ export class Holds {
         return { granted };
       }
       if (event.type === 'info') state.uncertainAttempt = event;
+      // With `waits`, the lock keeps trying, so the same wait goes on.
       else if (!event.waits) state.acquiringSince = undefined;
       this.#keys.get(event.key)?.owners.attempted(event);
     } else if (event.f === 'extend' || event.f === 'release') {
@@ -413,10 +421,10 @@ export class Holds {
 
   #extended(state: ContenderState, event: Outcome): void {
     const grant = state.latestGrants.get(event.key);
-    const at = grant?.extensions.findLastIndex(({ op }) => op === event.op) ?? -1;
-    const extension = grant?.extensions[at];
+    const index = grant?.extensions.findLastIndex(({ op }) => op === event.op) ?? -1;
+    const extension = grant?.extensions[index];
     if (!grant || !extension) return;
-    if (event.type === 'fail') grant.extensions.splice(at, 1);
+    if (event.type === 'fail') grant.extensions.splice(index, 1);
     extension.answers = event.answers ?? [];
     if (event.type !== 'ok') return;
     extension.confirmed = true;
@@ -445,6 +453,7 @@ export class Holds {
   ): void {
     // A key with several holders has no one owner to steal it from.
     const owners = hasOneHolder(this.#contract) ? this.#keys.get(event.key)?.owners : undefined;
+    // After an `enter` without a known grant (`unownedKey`), the key may be the contender's own.
     const stolen =
       invoked && event.answers && owners && event.key !== state.unownedKey
         ? owners.stolenBy(event, invoked.event.at, line)
@@ -475,6 +484,9 @@ export class Holds {
     const grant = state.latestGrants.get(event.key);
     const { uncertainAttempt } = state;
     const uncertain = uncertainAttempt?.op === event.op ? uncertainAttempt : undefined;
+    // The contender enters after an acquire with an unknown outcome. It certainly has no key if its
+    // lease was already over (the line then has `since`), or if too few servers ran to grant one.
+    // Otherwise it may have a key that we do not know of.
     const keylessSince = uncertain && (uncertain.since ?? this.#acquiringWithoutServers(state));
     state.unownedKey = uncertain && keylessSince === undefined ? event.key : undefined;
     state.acquiringSince = undefined;
@@ -494,6 +506,7 @@ export class Holds {
     return hold;
   }
 
+  /** An `inside` line confirms that a program is still in the critical section. */
   #inside({ holds, sign }: ContenderState, { key, op }: EventOf<'inside'>): void {
     const hold = holds.get(key);
     if (hold?.op === op) hold.provenUntil(sign);
@@ -507,17 +520,16 @@ export class Holds {
     const hold = state.holds.get(event.key);
     if (!hold) return undefined;
     const { supersededHold } = state;
-    if (
-      supersededHold?.key === event.key &&
-      supersededHold.op === event.op &&
-      hold.op !== event.op
-    ) {
-      return undefined;
-    }
+    const belongsToSupersededHold =
+      supersededHold?.key === event.key && supersededHold.op === event.op && hold.op !== event.op;
+    if (belongsToSupersededHold) return undefined;
     hold.lossReported = event.lost === true;
     // The lease end in the `exit` line is ignored after a renewal that only the servers showed,
     // because the contender does not know of that renewal.
-    if (!hold.grant?.extensions.some(({ op }) => op === undefined)) hold.leaseEnd = event.leaseEnd;
+    const hasUnreportedRenewal = hold.grant?.extensions.some(({ op }) => op === undefined);
+    if (!hasUnreportedRenewal) hold.leaseEnd = event.leaseEnd;
+    // `left`: the program had left earlier, at an unknown time. Such a line does not prove that it
+    // was inside until now.
     if (event.left) hold.abandoned = this.#isBeingKilled(event) ? 'killed' : 'left';
     if (!event.left || this.#hungUpAfterItsLock(hold, event)) {
       hold.provenUntil(
@@ -543,6 +555,7 @@ export class Holds {
     );
   }
 
+  /** Whether a fault had begun to kill the contender, and its death was not confirmed yet. */
   #isBeingKilled({ writer, at }: EventOf<'exit'>): boolean {
     return this.#faults
       .disturbing(writer, 'process', at, at)
@@ -584,10 +597,9 @@ export class Holds {
       grant.snapshots.push(snapshot);
       const own = grant.token === '' ? [] : keysWith(snapshot, grant.token);
       if (own.length > 0) this.storesTokensSince = Math.min(this.storesTokensSince, snapshot.line);
-      this.#dateByExpiry(
-        grant,
-        snapshot.from + nanos(Math.min(...own.flatMap(({ pttl }) => pttl ?? []))),
-      );
+      // Infinite if no server showed the key with a time to live (`pttl`).
+      const shortestTtl = Math.min(...own.flatMap(({ pttl }) => pttl ?? []));
+      this.#dateByExpiry(grant, snapshot.from + nanos(shortestTtl));
     }
     // A self-driven program has no grants. The key is that of its latest hold, if any.
     const latest = open.at(-1);

@@ -24,8 +24,9 @@ interface Basis {
 const MAX_HOLES = 100;
 
 /**
- * The test's own writers: the conductor leads the run, and the nemesis injects faults. Their lines,
- * such as a moved clock or a healed fault, affect every later line, so their holes never end.
+ * The test's own writers: `conductor` sets up and ends the run, and `nemesis` injects faults. Their
+ * lines, such as a moved clock or a healed fault, affect every later line, so their holes never
+ * end.
  */
 const GLOBAL_WRITERS = ['conductor', 'nemesis'];
 
@@ -37,6 +38,7 @@ export class Holes {
     const holes = this.#byWriter.get(writer) ?? [];
     this.#byWriter.set(writer, holes);
     const last = holes.at(-1);
+    // A hole that overlaps the writer's last one is merged with it.
     if (last && (holes.length >= MAX_HOLES || from < last.to)) {
       last.to = Math.max(last.to, to);
       return last;

@@ -8,6 +8,8 @@ import type { Nanos } from '../model/time.ts';
 import { BUSY_DELAY } from '../model/tolerances.ts';
 import type { RunState } from './run-state.ts';
 
+const START_OF_RUN: Nanos = 0;
+
 /**
  * Whether the process spent this time waiting for a session, on an open connection that no fault
  * had cut.
@@ -18,9 +20,11 @@ export const awaitsHandshake = (
   to: Nanos,
   { traffic, faults }: RunState,
 ): boolean => {
-  // The end of a run closes every connection, so the last moments are left out.
+  // The end of a run closes every connection, so the last moments (1.5 s) are left out.
   const end = to - BUSY_DELAY;
-  const lastRequest = traffic.sentBy(process, 0, end).at(-1);
+  const lastRequest = traffic.sentBy(process, START_OF_RUN, end).at(-1);
+  // The process's last request must be the handshake (`connect`), sent before `from` and
+  // unanswered.
   if (lastRequest?.shape !== 'connect' || lastRequest.reply || lastRequest.at > from) return false;
   const wasCut = faults.all.some(
     ({ kind, healedAt }) => effectsOf(kind).cutsLinks && healedAt >= lastRequest.at,

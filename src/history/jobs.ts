@@ -41,25 +41,27 @@ export const jobsOf = ({ work: { attempts, submissions } }: RunState): QueuedJob
 export const hasOutcome = ({ tries }: QueuedJob, wanted: JobAttempt['outcome']): boolean =>
   tries.some(({ outcome }) => outcome === wanted);
 
-/** A fault after which the servers may lack what was written between `from` and `to`. */
+/** A fault after which the servers may lack what was written between `from` and `to`, if any. */
 export const dataLossIn = (
   from: Nanos,
   to: Nanos,
   { faults, begin, servers }: RunState,
 ): FaultSpan | undefined =>
   faults.all.find(({ kind, injectAt, healedAt }) => {
-    const { losesKeys, deposesPrimary, handsOver } = effectsOf(kind);
+    const { losesKeys: restartsServer, deposesPrimary, handsOver } = effectsOf(kind);
+    // A restart may lose data in Redis, and in servers of an unknown kind (`other`).
     const isVolatile = isRedis(begin) || begin.topology === 'other';
-    const mayLag = servers.promotions.length > 0 && !servers.isReplicatedQuorum;
-    const mayLoseData = (losesKeys && isVolatile) || ((deposesPrimary || handsOver) && mayLag);
+    // A promoted replica may lack the latest writes, unless the servers replicate by majority.
+    const newPrimaryMayLag = servers.promotions.length > 0 && !servers.isReplicatedQuorum;
+    const causesFailover = deposesPrimary || handsOver;
+    const mayLoseData = (restartsServer && isVolatile) || (causesFailover && newPrimaryMayLag);
+    // On a busy machine, the effect may come a little after the fault has ended.
     return mayLoseData && injectAt <= to && healedAt + BUSY_DELAY >= from;
   });
 
 /**
- * The time in which a job waited for a try, as of `now`. It counts from the job's last interrupted
- * try, or else from when the queue last moved on, and at the earliest from the last injection or
- * healing of a fault that hinders the queue. Undefined for a job that began and was not
- * interrupted, and for one that the test made fail.
+ * The time in which a job waited for its next try, as of `now`. Undefined if the job needs no
+ * further try: it began and was not interrupted, or the test made it fail.
  */
 export const waitOf = (
   job: QueuedJob,
@@ -67,20 +69,28 @@ export const waitOf = (
   { work, faults }: RunState,
 ): TimeSpan | undefined => {
   const { tries, known } = job;
+  // A try is `interrupted` if its instance died or hung up, and `fenced` if its fencing token was
+  // too old. Either way the job must be tried again.
   const lastInterrupted = tries.findLast(
     ({ outcome, ended }) =>
       (outcome === 'interrupted' || outcome === 'fenced') && (ended?.at ?? NEVER) < now,
   );
   if (hasOutcome(job, 'failed') || (tries.length > 0 && !lastInterrupted)) return undefined;
+  // The wait ends with the try that did the job, or that is still running at `now`.
   const next = tries.find(
     ({ outcome, ended }) => outcome === 'done' || (ended?.at ?? NEVER) >= now,
   );
   const to = Math.min(now, next?.began.at ?? NEVER);
   const isSubmitted = ({ key, began }: JobAttempt): boolean =>
     began.at < now && work.submissions.some(({ job }) => key.includes(job));
+  // The wait begins at the interruption. A job that never began may just be queued behind others,
+  // so its wait begins when the queue last moved on: at the start of the last submitted job that
+  // was done.
   const since =
     lastInterrupted?.ended?.at ??
     Math.max(known.at, withEffect(work.attempts).findLast(isSubmitted)?.began.at ?? 0);
+  // A fault that hinders the queue restarts the wait: at its healing, or at its injection if it
+  // still lasts. Faults with `sparesLock`, such as failed work, hinder no requests.
   const faultTimes = faults.all.flatMap(({ kind, injectAt, healAt }) => {
     if (effectsOf(kind).sparesLock || injectAt > to) return [];
     return healAt < to ? healAt : injectAt;

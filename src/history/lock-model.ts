@@ -44,8 +44,8 @@ export interface LockModel {
   /** The lock has neither a lease nor a session, and its servers can tie a lock to a connection. */
   readonly mayEndWithConnection: boolean;
   /**
-   * How long a waiter may leave a free lock alone. A failed attempt may leave a key behind, and
-   * then the waiter may back off.
+   * How long a waiter may take to get a lock that nobody holds. A failed attempt may leave a key
+   * behind, which must first expire. Then the waiter may still be asleep for `BACKOFF`.
    */
   readonly longestWait: Nanos;
   /** The preflight (the first, exploring run) saw a holder renew the lock. */
@@ -56,37 +56,50 @@ export interface LockModel {
  * Whether `begin.session` may be an estimate, made by timing the next holder's takeover. It is
  * certain only for a lock that is not a plain mutex, on servers whose protocol we know.
  */
-const mayBeEstimate = ({ topology, contract }: Begin): boolean => topology === 'other' || !contract;
+const mayBeEstimate = ({ topology, contract }: Begin): boolean => {
+  const isProtocolUnknown = topology === 'other';
+  const isPlainMutex = !contract;
+  return isProtocolUnknown || isPlainMutex;
+};
 
-/**
- * See `LockModel.outlivesOwner`. A session counts at least twice, because Consul honours it for
- * twice its length, and a new leader of ZooKeeper starts it again.
- */
+/** See `LockModel.outlivesOwner`. */
 const outlivesOwner = (begin: Begin): Millis => {
   const { ttl, session, unseen, lockDelay, topology } = begin;
-  if (session === undefined || (unseen && (mayBeEstimate(begin) || isRedis(begin)))) {
-    return ttl ?? session ?? 0;
-  }
-  return (
-    session + Math.max(session, lockDelay ?? session + (arrangementOf(topology)?.lockDelay ?? 0))
-  );
+  if (session === undefined) return ttl ?? 0;
+  // If no server shows the lock (`unseen`), `session` may just be how long the lock was seen to
+  // outlive a killed holder. On Redis, which has no sessions, it always is. Nothing must be added
+  // then.
+  const isObservedLifetime = unseen && (mayBeEstimate(begin) || isRedis(begin));
+  if (isObservedLifetime) return ttl ?? session;
+  // A real session counts at least twice, because Consul honours it for twice its length, and a new
+  // leader of ZooKeeper starts it again. `lockDelay` is how long the servers may keep the lock
+  // after `session` has passed. If it was not read from them, their default is added to the second
+  // length.
+  const afterSession = lockDelay ?? session + (arrangementOf(topology)?.lockDelay ?? 0);
+  return session + Math.max(session, afterSession);
 };
 
 const inNanos = (length: Millis | undefined): Nanos | undefined =>
   length === undefined ? undefined : nanos(length);
 
 const earliestExpiryOf = (begin: Begin): Nanos => {
+  // The lease of an application (a whole service) was measured, and includes a rival's wait for its
+  // next attempt. `certainLeaseOf` takes that off.
   if (begin.application) {
     return nanos(certainLeaseOf({ ...begin.application, lease: begin.session }));
   }
   const timeout = nanos(begin.ttl ?? begin.session ?? Number.POSITIVE_INFINITY);
+  // Half of an estimate, or 90 % of a known timeout, which allows for clock drift.
   return mayBeEstimate(begin) ? leastRemaining(timeout) : nearlyAll(timeout);
 };
 
-const evidenceOf = ({ work, unseen }: Begin): HoldSource => {
-  if (work) return 'self-driven';
+const evidenceOf = ({ work: isSelfDriven, unseen }: Begin): HoldSource => {
+  if (isSelfDriven) return 'self-driven';
   return unseen ? 'unseen' : 'grants';
 };
+
+/** See `LockModel.hiddenLease`. Older histories call the field `hiddenTtl`. */
+const hiddenLeaseOf = ({ askedTtl, hiddenTtl }: Begin): Millis | undefined => askedTtl ?? hiddenTtl;
 
 export const lockModelOf = (begin: Begin): LockModel => ({
   evidence: evidenceOf(begin),
@@ -95,8 +108,8 @@ export const lockModelOf = (begin: Begin): LockModel => ({
   earliestExpiry: earliestExpiryOf(begin),
   timeout: begin.ttl ?? begin.session,
   outlivesOwner: nanos(outlivesOwner(begin)),
-  hiddenLease: inNanos(begin.askedTtl ?? begin.hiddenTtl),
+  hiddenLease: inNanos(hiddenLeaseOf(begin)),
   mayEndWithConnection: (begin.ttl ?? begin.session) === undefined && !isRedis(begin),
-  longestWait: nanos(outlivesOwner(begin) || (begin.askedTtl ?? begin.hiddenTtl ?? 0)) + BACKOFF,
+  longestWait: nanos(outlivesOwner(begin) || (hiddenLeaseOf(begin) ?? 0)) + BACKOFF,
   renews: begin.renewed === true,
 });

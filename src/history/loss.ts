@@ -7,6 +7,9 @@
  * watched), for each restart or promotion of a Redis, and for each snapshot (a reading of the key
  * from all servers). The key is lost in the first view in which the deciding servers lack it: a
  * majority of independent servers, a consensus cluster, or the primary.
+ *
+ * A server is watched while the test records all changes of its keys. An entry exists `from` one
+ * time `to` another, and `ended` is the change that removed it. `NEVER` is infinity.
  */
 
 import type { ObservedKey } from '../model/event.ts';
@@ -61,11 +64,12 @@ interface View extends Omit<Loss, 'without' | 'promoted'> {
 export const lossOf = (hold: Hold, run: RunState): Loss | undefined => {
   // The watch of PostgreSQL polls for an expiry. A snapshot may show the expiry a moment sooner,
   // but names no entry, so it is sorted after the watch's view.
+  const isPostgresLock = (): boolean => lockNameOf(hold.key) !== undefined;
   const order = ({ at, entry }: View): Nanos =>
-    !entry && lockNameOf(hold.key) ? at + RECORDING_LAG : at;
+    !entry && isPostgresLock() ? at + RECORDING_LAG : at;
   const views = [
     ...watchedViews(hold, run),
-    ...takeoverViews(hold, run),
+    ...restartOrPromotionViews(hold, run),
     ...snapshotViews(hold, run),
   ].toSorted((a, b) => order(a) - order(b));
   for (const { servers, ...view } of views) {
@@ -123,6 +127,7 @@ const clusterWithoutKey = (
   view: View['servers'],
   nodes: readonly string[],
 ): readonly string[] | undefined => {
+  // Such a cluster may be watched as one store, under the name `STORE`, and not server by server.
   const isOneStore = view.has(STORE);
   // Only `gone` counts, since a server that never had the key may just lag behind.
   const gone = isOneStore ? nodes : serversIn(view, ['gone']);
@@ -138,11 +143,13 @@ const decidingServersWithoutKey = (
   { servers, faults }: RunState,
 ): readonly string[] | undefined => {
   const without = serversIn(view, ['gone', 'absent']);
+  // As in Redlock: the lock is lost once fewer than half of the servers may still have the key.
   if (servers.areIndependent) {
     return serversIn(view, ['own', 'unknown']).length < view.size / 2 ? without : undefined;
   }
   if (servers.isReplicatedQuorum) return clusterWithoutKey(view, servers.nodes);
-  // The history does not say which server is the primary, so all of them must lack the key.
+  // What remains is a primary with replicas. Without a promotion, the history does not say which
+  // server is the primary, so all of them must lack the key.
   if (promoted === undefined) {
     return serversIn(view, ['own', 'unknown']).length === 0 && without.length > 0
       ? without
@@ -167,6 +174,7 @@ type EntryEnd = Pick<Loss, 'at' | 'line' | 'how'>;
  */
 const wasRemovedByAge = (entry: Entry, ended: Change, { lock }: RunState): boolean => {
   const { owner = '', to, created } = entry;
+  // No request removed it, or it belongs to a session, which has no age limit.
   if (ended.by === undefined || created.ephemeral) return false;
   const isOld = to - lastWrite(entry, to).earliestAt >= nearlyAll(lock.hiddenLease ?? NEVER);
   return ended.what === 'expired' || (ended.by !== owner && isOld);
@@ -177,6 +185,8 @@ const endOf = (entry: Entry, run: RunState): EntryEnd | undefined => {
   const { ended, owner = '', from, to } = entry;
   const line = ended?.line ?? lastWrite(entry, to).line;
   const isClockMoved = run.faults.movedClockFor(ended?.by ?? owner, from, to);
+  // The end of a lease that the lock has written into the value. It says nothing if a clock was
+  // moved.
   const storedEnd = storedEndOf(entry);
   if (!isClockMoved && storedEnd !== undefined && storedEnd <= to + (ended ? CLOCK_ERROR : 0)) {
     return { at: Math.min(storedEnd, to), line, how: 'lapsed' };
@@ -185,6 +195,7 @@ const endOf = (entry: Entry, run: RunState): EntryEnd | undefined => {
   if (expiryOf(entry) < to) return { at: expiryOf(entry), line, how: 'expired' };
   if (!ended) return undefined;
   if (wasRemovedByAge(entry, ended, run)) {
+    // If the value names an end, the removal came before that end, so the lease had not run out.
     const hasLapsed = !isClockMoved && storedEnd === undefined;
     return { at: to, line, how: hasLapsed ? 'lapsed' : 'removed' };
   }
@@ -200,6 +211,7 @@ const watchedViews = (hold: Hold, run: RunState): View[] => {
   const isOtherGrant =
     hold.grant && granted.every(({ to }) => to < hold.enterAt) && lastSightingOf(hold);
   if (storesOf(granted).size < servers.grantsNeeded || isOtherGrant) return [];
+  // The turn is the whole attempt around the hold, from asking for the lock to releasing it.
   const turn = turns.of(hold);
   const until = turn.exited?.at ?? entries.end;
   const later = entries
@@ -208,6 +220,7 @@ const watchedViews = (hold: Hold, run: RunState): View[] => {
   const own = [...granted, ...later].map((entry) => ({ entry, end: endOf(entry, run) }));
   const promoted = promotionSince(hold, NEVER, run);
 
+  // Whether this server had the holder's key at the moment when the given entry ended.
   const presenceOn = (store: string, { key, ended }: Entry, { at, line }: EntryEnd): Presence => {
     // One request may end an entry and create its successor, which then counts as present.
     const hasBegun = (entry: Entry): boolean =>
@@ -244,14 +257,18 @@ const watchedViews = (hold: Hold, run: RunState): View[] => {
  * for a program that reports its holds in an events file, since the test cannot make another
  * contender ask for its key.
  */
-const takeoverViews = (hold: Hold, run: RunState): View[] => {
+const restartOrPromotionViews = (hold: Hold, run: RunState): View[] => {
   const { begin, entries, servers } = run;
-  if (!begin.work || begin.witness || !isRedis(begin) || hold.snapshots.length > 0) return [];
+  // `work`: the program takes its locks by itself. `witness` would name another source of its
+  // holds, such as its log.
+  const usesEventsFile = begin.work && !begin.witness;
+  if (!usesEventsFile || !isRedis(begin) || hold.snapshots.length > 0) return [];
   const [granted] = grantedEntriesOf(hold, run);
   if (!granted) return [];
   const { key, owner } = granted;
   const presenceOn = (store: string, at: Nanos): Presence => {
-    if (entries.watchedSince(store, at + RECORDING_LAG) > at) return 'unknown';
+    const isWatched = entries.watchedSince(store, at + RECORDING_LAG) <= at;
+    if (!isWatched) return 'unknown';
     const isOwn = entries
       .ofKey(key, at, at + RECORDING_LAG)
       .some((entry) => entry.node === store && entry.owner === owner);
@@ -259,6 +276,8 @@ const takeoverViews = (hold: Hold, run: RunState): View[] => {
       ? 'own'
       : 'absent';
   };
+  // A restart begins a new watch. `certainAt` is the last moment at which the holder was surely
+  // inside.
   const restarts = entries.stores.map((store) => ({
     at: entries.watchedSince(store, hold.certainAt),
     line: hold.certainLine,
@@ -275,6 +294,7 @@ const takeoverViews = (hold: Hold, run: RunState): View[] => {
 
 /** One view for each snapshot of the hold. */
 const snapshotViews = (hold: Hold, { begin, holds, faults }: RunState): View[] => {
+  // The value that identifies the holder in its key.
   const token = tokenOf(hold);
   if (token === undefined) return [];
   /** When each server was last seen with the token. */
@@ -287,6 +307,7 @@ const snapshotViews = (hold: Hold, { begin, holds, faults }: RunState): View[] =
         effectsOf(kind).losesKeys && nodes.includes(node) && healedAt >= from && healedAt <= to,
     );
   const presenceOf = (node: string, key: ObservedKey, at: Nanos): Presence => {
+    // `null`: the server has no such key. `error`: it did not answer.
     if (key !== null && 'error' in key) return 'unknown';
     if (key?.value === token) return 'own';
     const lastSeenAt = seenAt.get(node);
@@ -317,9 +338,10 @@ export const lapseOf = (hold: Hold, run: RunState): Nanos => {
 };
 
 /**
- * The latest end of a lease that no server shows, if the preflight (the first, exploring run) has
- * timed it and nothing renews it; otherwise `NEVER`. The next `enter` would be a poor estimate: a
- * rival may enter much later, as when one of its abandoned requests takes the lock first.
+ * The latest end of a lease that no server shows (`unseen`), if a first, exploring run has timed
+ * its length (`session`) and nothing renews it; otherwise `NEVER`. The next `enter` would be a poor
+ * estimate: a rival may enter much later, as when one of its abandoned requests takes the lock
+ * first.
  */
 export const timedExpiryOf = (
   { grant }: Hold,
@@ -335,23 +357,19 @@ export const timedExpiryOf = (
  */
 export const earlyLossOf = (hold: Hold, run: RunState): Loss | undefined => {
   const { grant, end, endLine } = hold;
-  // A key with several holders, or one for each period, changes hands while a holder is inside.
-  const loss = grant && run.lock.evidence === 'grants' ? lossOf(hold, run) : undefined;
-  if (
-    !grant ||
-    !loss ||
-    loss.how === 'lapsed' ||
-    loss.without.length < Math.min(run.servers.grantsNeeded, run.entries.stores.length)
-  ) {
-    return undefined;
-  }
-  const isHeld =
+  // Only the evidence `grants` means that the servers show a single holder. A key with several
+  // holders, or one for each period, changes hands while a holder is inside.
+  if (!grant || run.lock.evidence !== 'grants') return undefined;
+  const loss = lossOf(hold, run);
+  // The holder knows when its own hidden lease lapses.
+  if (!loss || loss.how === 'lapsed') return undefined;
+  const serversForNewGrant = Math.min(run.servers.grantsNeeded, run.entries.stores.length);
+  if (loss.without.length < serversForNewGrant) return undefined;
+  const wasStillHeld =
     (end === 'open' || loss.line < endLine) && loss.at < (grant.releaseInvokedAt ?? NEVER);
-  return isHeld &&
-    loss.at + CLOCK_ERROR < leaseEndAt(grant, loss.at) &&
-    !endedWithItsSession(hold, loss, run)
-    ? loss
-    : undefined;
+  if (!wasStillHeld) return undefined;
+  const wasLeaseRunning = loss.at + CLOCK_ERROR < leaseEndAt(grant, loss.at);
+  return wasLeaseRunning && !endedWithItsSession(hold, loss, run) ? loss : undefined;
 };
 
 /**
@@ -364,6 +382,7 @@ const endedWithItsSession = (
   { faults, servers }: RunState,
 ): boolean => {
   const { contender, grant } = hold;
+  // Not so for a lock with a ttl, or one that another contender has removed or extended (a theft).
   if (!grant || grant.firstLeaseEnd < NEVER || grant.thefts.some((theft) => theft.at <= at)) {
     return false;
   }
@@ -371,10 +390,12 @@ const endedWithItsSession = (
     .disturbing(contender, 'servers', grant.invokedAt, at)
     .some(({ targets }) => targets.some((target) => servers.nodes.includes(target)));
   if (wasServerHit) return false;
+  // A session's entry is `ephemeral`, and ends without a request. In a snapshot, it has no expiry.
   const sighting = lastSightingOf(hold);
   const hasSession = entry
     ? entry.created.ephemeral === true && entry.ended?.by === undefined
     : sighting !== undefined && sighting.expiry === undefined;
+  // A fault on the holder or its network links may have ended its connection.
   return (
     hasSession || faults.disturbing(processOf(contender), 'links', grant.invokedAt, at).length > 0
   );

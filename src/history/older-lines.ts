@@ -28,6 +28,7 @@ const errorKindOf = (text: string): ErrorKind | undefined => {
   return text.startsWith('NOSCRIPT') ? 'unknown-script' : undefined;
 };
 
+/** `replicas`: how many a WAIT asks for. `commits`: the request commits a transaction. */
 const requestFacts = ({ text }: EventOf<'request'>): Partial<EventOf<'request'>> => {
   const replicas = Number(WAIT.exec(text)?.[1]);
   return {
@@ -37,6 +38,10 @@ const requestFacts = ({ text }: EventOf<'request'>): Partial<EventOf<'request'>>
   };
 };
 
+/**
+ * `refused`: a conditional request did nothing. `deferred`: the request was queued in a
+ * transaction. `replicas`: how many have confirmed a WAIT.
+ */
 const replyFacts = (
   { text, error }: EventOf<'reply'>,
   request: string,
@@ -50,6 +55,7 @@ const replyFacts = (
   };
 };
 
+/** For a `change` line, which records the effect of `command` on a key. */
 const changeFacts = (command: string): Partial<EventOf<'change'>> => {
   const score = Number(SCORING.exec(command)?.[1]);
   return { ...(ADDING.test(command) && { adds: true }), ...(Number.isFinite(score) && { score }) };
@@ -69,6 +75,7 @@ const withFacts = <E extends HistoryEvent>(event: E, facts: Partial<E>): E =>
 export const createLineUpgrader = (): ((event: HistoryEvent) => HistoryEvent) => {
   const olderRequests = new Map<number | undefined, string>();
   return (event) => {
+    // Current request lines always have `keys`.
     if (event.type === 'request' && !event.keys) {
       olderRequests.set(event.id, event.text);
       return withFacts(event, requestFacts(event));

@@ -19,8 +19,8 @@ export class LastSign implements Moment {
   line = 0;
   at: Nanos = 0;
   /**
-   * Only for a contender that runs a program: the last line that proves the program inside. `gap`,
-   * `gate` and `exit` lines do not, since the program may have left by then.
+   * Only for a contender that runs a program: the last line that proves that the program was in the
+   * critical section. The contender may outlive its program, so not every sign of life proves that.
    */
   insideLine = 0;
   insideAt: Nanos = 0;
@@ -38,7 +38,9 @@ export class LastSign implements Moment {
 
 /** What the lines before an `enter` say about it. */
 interface EnterContext {
+  /** The successful acquire behind the hold, if it is recorded. */
   readonly grant: Grant | undefined;
+  /** For a program that entered without a running lease: when it began to acquire the lock. */
   readonly keylessSince: Nanos | undefined;
   /** The program reports its own `enter` and `exit`, and nothing else. */
   readonly selfReported: boolean;
@@ -46,6 +48,7 @@ interface EnterContext {
   readonly period: number | undefined;
 }
 
+/** `Hold` in grant.ts documents the public fields. This class only maintains the certain part. */
 export class OpenHold implements Hold {
   readonly contender: string;
   readonly incarnation: number;
@@ -66,10 +69,10 @@ export class OpenHold implements Hold {
   endAt: Nanos;
   endLine: number;
   /**
-   * The end of the certain part. While the hold is open, this is the contender's own `LastSign`, so
-   * it advances with every line without an update here.
+   * The end of the certain part. For an ordinary contender, this is its shared `LastSign` while the
+   * hold is open, so it advances with every line. For a program, only `provenUntil` advances it.
    */
-  #sign: Moment;
+  #certainUntil: Moment;
   /**
    * The contender runs a program and checks on it now and then. Only those checks prove that the
    * program was still inside.
@@ -97,21 +100,21 @@ export class OpenHold implements Hold {
     this.endAt = at;
     this.endLine = line;
     this.#isProgram = selfReported || program === true;
-    this.#sign = this.#isProgram ? { line, at } : sign;
+    this.#certainUntil = this.#isProgram ? { line, at } : sign;
   }
 
   get certainLine(): number {
-    return this.#sign.line;
+    return this.#certainUntil.line;
   }
 
   get certainAt(): Nanos {
-    return this.#sign.at;
+    return this.#certainUntil.at;
   }
 
   /** Extends the certain part of a program's hold to a line that proves that it was inside. */
   provenUntil({ insideLine, insideAt }: Pick<LastSign, 'insideLine' | 'insideAt'>): void {
     if (this.#isProgram) {
-      this.#sign = {
+      this.#certainUntil = {
         line: Math.max(insideLine, this.enterLine),
         at: Math.max(insideAt, this.enterAt),
       };
@@ -120,7 +123,7 @@ export class OpenHold implements Hold {
 
   close(end: 'exit' | 'death', { line, at }: Moment): void {
     // Copy the sign, so that later lines of the contender no longer move it.
-    this.#sign = { line: this.certainLine, at: this.certainAt };
+    this.#certainUntil = { line: this.certainLine, at: this.certainAt };
     this.end = end;
     this.endAt = at;
     this.endLine = line;

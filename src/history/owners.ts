@@ -10,12 +10,17 @@ import { processOf } from '../model/life.ts';
 import type { Nanos } from '../model/time.ts';
 import type { Grant, Theft } from './grant.ts';
 
-/** An acquire attempt. One that failed may still have set its key on the nodes that granted it. */
+/**
+ * An acquire attempt. One that failed, or whose outcome is unknown (`info`), may still have set its
+ * key on the nodes that granted it.
+ */
 type Attempt = Grant | EventOf<'fail' | 'info'>;
 
 const isGrant = (attempt: Attempt): attempt is Grant => 'thefts' in attempt;
 
-/** Whether two nodes share one key, as all nodes of a replicated quorum do. */
+/**
+ * Whether two nodes share one key, as all nodes (servers) of a replicated quorum such as etcd do.
+ */
 type SharesKey = (nodeA: string, nodeB: string) => boolean;
 
 /** When the node answered this attempt; `Infinity` if it did not. */
@@ -40,8 +45,9 @@ export class Owners {
   #promoted: { readonly node: string; readonly at: Nanos } | undefined;
 
   /**
-   * Records that the node has become the primary. While another server was the primary, this one
-   * copied its keys from there, so any grant that it made before that is forgotten.
+   * Records that the node has become the primary. If it was a primary before, its old grant may be
+   * void. For example, redis-1 grants the key, redis-2 is promoted, and later redis-1 is promoted
+   * again. As a replica, redis-1 has replaced its keys with those of redis-2.
    */
   promoted(node: string, at: Nanos): void {
     const previousPrimary = this.#promoted;
@@ -74,6 +80,7 @@ export class Owners {
     }
   }
 
+  /** Notes a deletion that the proxy has seen. `by` is the process whose request caused it. */
   changed({ what, by, at }: EventOf<'change'>): void {
     if (what === 'deleted' && by !== undefined) this.#deletions.set(by, at);
   }
@@ -97,14 +104,11 @@ export class Owners {
     const stolen: Theft[] = [];
     for (const { node, said, at } of event.answers ?? []) {
       const owner = this.#byNode.get(this.#slotOf(node));
-      if (
-        said !== '1' ||
-        !owner ||
-        !isGrant(owner) ||
-        (owner.contender === event.writer && owner.incarnation === event.incarnation)
-      ) {
-        continue;
-      }
+      const hasTakenEffect = said === '1';
+      if (!hasTakenEffect || !owner || !isGrant(owner)) continue;
+      // A restarted process has a new `incarnation`, and does not own the keys of its predecessor.
+      const isOwnKey = owner.contender === event.writer && owner.incarnation === event.incarnation;
+      if (isOwnKey) continue;
       const grantedAt = answeredAt(owner, node, this.#sharesKey);
       const leaseEnd = leaseEndOn(node, owner, this.#sharesKey);
       const heldThroughout =

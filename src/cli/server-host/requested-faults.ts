@@ -40,20 +40,23 @@ export class RequestedFaults {
    *   effect
    */
   async inject(spec: FaultSpec): Promise<string> {
-    const { detail } = await this.#injected(spec);
+    const { detail } = await this.#injectAndProve(spec);
     return detail;
   }
 
-  async #injected(
+  async #injectAndProve(
     spec: FaultSpec,
   ): Promise<{ readonly fault: AimedFault; readonly detail: string }> {
     const { needs, kind, aim } = checkFault(spec);
+    // Such faults need processes that were prepared for them at their start.
     if (needs.processControls || needs.contenderClocks) {
       throw new UsageError(`${kind}: only a scenario can step a clock or slow a disk`);
     }
+    // `succession` reports the current primary. Servers without failover have none.
     const primary = await this.#context.cluster.succession?.primary();
     const fault = await aim(this.#context);
     if (primary !== undefined && fault.nodes.includes(primary)) this.#formerPrimary = primary;
+    // Listed before the injection, so that a fault that fails halfway is healed too.
     this.#active.push(fault);
     await fault.inject();
     return { fault, detail: await provedBy(fault.words, fault.prove()) };
@@ -61,7 +64,7 @@ export class RequestedFaults {
 
   /** Ends these servers, and starts them again. */
   async restart(nodes: NodeSelector): Promise<string> {
-    const { fault } = await this.#injected({ kind: 'kill', nodes });
+    const { fault } = await this.#injectAndProve({ kind: 'kill', nodes });
     return this.#heal(fault);
   }
 
@@ -93,6 +96,7 @@ export class RequestedFaults {
       return primary === this.#formerPrimary ? undefined : primary;
     };
     try {
+      // Polls until there is a name, and throws TooLateError at the limit.
       return await until(PROMOTION_LIMIT, 'promotion', newPrimary, this.#context.signal);
     } catch (cause) {
       if (!(cause instanceof TooLateError)) throw cause;

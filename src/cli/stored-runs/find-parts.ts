@@ -24,7 +24,8 @@ interface Tree {
 }
 
 const collectInto = (folder: string, tree: Tree): void => {
-  if (existsSync(join(folder, 'history.jsonl'))) {
+  const isRunFolder = existsSync(join(folder, 'history.jsonl'));
+  if (isRunFolder) {
     tree.runs.set(basename(folder), folder);
     return;
   }
@@ -47,6 +48,7 @@ const partIn = async (file: string, wasNamed: boolean): Promise<ShardReport | un
   const content = readJson(file);
   const isPart = typeof content === 'object' && content !== null && 'shard' in content;
   if (!isPart && !wasNamed) return undefined;
+  // `asDocument` validates the report. Its field `shard` says which part of the command it is.
   const { shard, ...document } = await asDocument(content, file);
   return shard && { ...document, shard, file };
 };

@@ -20,6 +20,7 @@ export const judgedRun = ({ begin, ...judged }: Judged, path: string | undefined
   topology: begin?.topology ?? '',
   infra: begin?.infra ?? '',
   seed: begin?.seed ?? '',
+  // The verdict, the results of the checks, and the exit code.
   ...judgedOutcome({ ...judged, ...(begin && { begin }) }),
   phases: [],
   versions: { 'redlock-chaos': packageVersion() },

@@ -41,6 +41,7 @@ const schema = z.object({
     .default([]),
   /** The command was `--last-failed`. */
   isRepeat: z.boolean().default(false),
+  /** Only after the command `test`: what its report needs beside the runs. */
   test: testFactsSchema.optional(),
   /** Why `test` could not make all runs. */
   failure: z.string().optional(),
@@ -51,9 +52,11 @@ export interface LastCommand extends Omit<z.output<typeof schema>, 'options'> {
 }
 
 /**
- * The options to store. Left out are addresses and variables (they may contain passwords), the
- * consent to write to the user's servers, and the options that chose a subset of the runs or
- * accepted their failures.
+ * The options to store. Left out are:
+ * - `nodes` (server addresses) and `env`, which may contain passwords
+ * - `yes`, the consent to write to the user's servers
+ * - `shard`, `budget`, `earlier` and `lastFailed`, which chose a subset of the runs
+ * - `updateBaseline` and `reason`, which accepted their failures
  */
 const storableOptions = ({
   nodes: _nodes,
@@ -88,8 +91,8 @@ export const writeLastCommand = (
   const [first] = runs;
   if (!first) return;
   const folderOf = (run: RunResult): string => basename(run.folder);
-  // For a replay, store the new run's folder, which has the seed. The typed value may be `last`,
-  // which will mean another run next time.
+  // To repeat the command, its seed is enough. After `--replay`, store the new run's folder
+  // instead: the user may have typed `--replay last`, which will mean another run next time.
   const repeatOptions =
     flags.replay === undefined ? { seed } : { replay: join(RUNS, folderOf(first)) };
   const content = {

@@ -1,8 +1,9 @@
 /**
- * Chooses the scenarios that `test` runs on a user's lock, once the preflight has found the lock's
- * traits. A scenario is a named plan of faults. Paired with a lock and a form of the servers, such
- * as one Redis or Sentinel, it is called a cell. Scenarios that only measure speed are left out,
- * and so are those whose question the trials of the data already answer.
+ * Chooses the scenarios (named plans of faults) that `test` runs on a user's lock. It is called
+ * after a first run without faults has found the lock's traits, such as its key and lease.
+ *
+ * Two groups of built-in scenarios are left out: those that only measure speed, and those whose
+ * situation, such as a paused holder, the test of the user's data already covers.
  */
 
 import { askedBy } from '../../model/asked-by.ts';
@@ -42,7 +43,8 @@ const FIT_LIMIT: Millis = 30_000;
 /**
  * The scenarios with restarts, network cuts and clock jumps are written for one Redis. A lock for
  * Sentinel or a cluster gets them too if it also works there, which a run without faults shows. An
- * application needs no such run, since its scenarios exist for every form of the servers.
+ * application (a whole service, tested as it is) needs no such run, since its scenarios exist for
+ * every form of the servers. The topology `single` means one Redis.
  * @returns the lock, with one Redis among its possible servers if it works there
  */
 const withOneRedis = async (
@@ -51,12 +53,15 @@ const withOneRedis = async (
   { context: { flags, say, pool }, scheduler }: TestContext,
   signal: AbortSignal,
 ): Promise<LockDefinition> => {
+  // `on` is the form of the servers that the user chose. `other` stands for any unknown kind.
   const { on = 'other', traits } = lock.customLock ?? {};
-  const story = findByName('scenario', 'baseline', catalogue).stories.single;
+  const faultlessStory = findByName('scenario', 'baseline', catalogue).stories.single;
   const isOnRedisWithFailover = can(on, 'redis') && can(on, 'succession');
-  if (!story || !isOnRedisWithFailover || traits?.waitsForReplicas || applicationOf(traits)) {
-    return lock;
-  }
+  if (!faultlessStory || !isOnRedisWithFailover) return lock;
+  // One Redis has no replicas to wait for.
+  if (traits?.waitsForReplicas) return lock;
+  const isApplication = applicationOf(traits) !== undefined;
+  if (isApplication) return lock;
   const { infra, publishAddress, composeFile, env: environment = {} } = flags;
   const widened: LockDefinition = { ...lock, topologies: [...lock.topologies, 'single'] };
   const deployment = {
@@ -68,33 +73,35 @@ const withOneRedis = async (
     { workload: workloadOf(widened), topology: 'single' },
     { compose, deployment, environment, pool },
   );
+  // Waits until the scheduler has room for one more run, and occupies that room until the end.
   using _ = await scheduler.admit();
   using deadline = withDeadline(FIT_LIMIT, signal);
   const result = await runner
-    .run({ story, seed: 'fit', signal: deadline.signal })
+    .run({ story: faultlessStory, seed: 'fit', signal: deadline.signal })
     .catch((error: unknown) => {
       if (!(error instanceof RedlockChaosError)) throw error;
     });
-  const grants = result && figureIn(result.checks, ['coverage', 'grants']);
-  if (result?.failure === undefined && Number(grants) > 0) return widened;
+  const grantCount = result && figureIn(result.checks, ['coverage', 'grants']);
+  const worksOnOneRedis = result?.failure === undefined && Number(grantCount) > 0;
+  if (worksOnOneRedis) return widened;
   say(
     'The lock does not run on one Redis, so the scenarios that need one are left out. To get them, let it fall back on REDIS_URL.',
   );
   return lock;
 };
 
-/** What the test of the data means for the scenarios. */
+/** What the test of the user's data (the check of their invariants) passes on to the scenarios. */
 export interface DataShare {
   /**
    * What a call to the service sends. If it is set, each scenario ends by checking the invariants.
    */
   readonly calls?: CallProfile;
-  /** The questions of the report, such as `holder-paused`, that the trials of the data answer. */
+  /** The situations, such as `holder-paused`, that the test of the data covers. */
   readonly asked?: readonly QuestionId[];
 }
 
-/** Whether the trials of the data already answer this scenario's question. */
-const isAskedOfData = (
+/** Whether the situation that this scenario tests (its `question`) is among `asked`. */
+const isCoveredByDataTest = (
   { scenario, story, topology }: RunPlan,
   asked: readonly QuestionId[],
 ): boolean => {
@@ -115,22 +122,31 @@ export const chooseTestRuns = async (
 ): Promise<{ readonly lock: LockDefinition; readonly selection: Selection }> => {
   const { context } = test;
   const { flags } = context;
+  // With `calls`, each run of this lock ends by checking the invariants.
   const lock = verifiedAfterRuns(
     await withOneRedis(customLockDefinition(customLock), catalogue, test, signal),
     calls,
   );
-  const all = await cellsOf(
+  // For a migration or a periodic job, these delay one instance just before it takes the lock.
+  const slowInstanceScenarios = slowCopyScenarios(applicationOf(lock.customLock?.traits));
+  // A cell is one planned run: a scenario with the lock, on one form of the servers.
+  const candidates = await cellsOf(
     flags,
-    [...catalogue, ...slowCopyScenarios(applicationOf(lock.customLock?.traits))],
+    [...catalogue, ...slowInstanceScenarios],
     [async () => lock],
   );
-  const isSwept = whyNoSweep(lock, flags) === undefined;
-  // A built-in threshold measures the machine as much as the lock, and missing it is no bug. The
-  // trials of the data replace a scenario only together with the lock's sweep, which checks the
-  // lock's own rules under the same faults.
-  const isLeftOut = (plan: RunPlan): boolean =>
-    catalogue.includes(plan.scenario) &&
-    (dependsOnTiming(plan.story) || (isSwept && isAskedOfData(plan, asked)));
-  const cells = all.cells.filter(({ plan }) => !isLeftOut(plan));
-  return { lock, selection: recordSelection({ ...all, cells }, context) };
+  const getsFaultAtEachRequest = whyNoSweep(lock, flags) === undefined;
+  const isLeftOut = (plan: RunPlan): boolean => {
+    const isBuiltIn = catalogue.includes(plan.scenario);
+    if (!isBuiltIn) return false;
+    // A built-in speed threshold measures the machine as much as the lock, so missing it is no bug.
+    if (dependsOnTiming(plan.story)) return true;
+    // The test of the data checks only the invariants. It replaces a scenario only if the lock's
+    // own rules are checked under the same faults too, by trying each fault at each of its
+    // requests.
+    return getsFaultAtEachRequest && isCoveredByDataTest(plan, asked);
+  };
+  const cells = candidates.cells.filter(({ plan }) => !isLeftOut(plan));
+  // `recordSelection` notes the skipped runs for the report, and applies `--shard`.
+  return { lock, selection: recordSelection({ ...candidates, cells }, context) };
 };

@@ -13,33 +13,44 @@ import { scoredRun } from '../../report/scorecard/scored-run.ts';
 import { huntCauseOf, isReported } from '../../workloads/lock/hunt/cause.ts';
 
 /**
- * Work that outlasts the lease, and the trials of a sweep, can provoke a failure just as a fault
- * does.
+ * Two kinds of story have no fault as a step, and still provoke failures: one whose work outlasts
+ * the lease, and one with trials, which are steps that inject a fault at a single request.
  */
 const provokesFailure = (story: Story): boolean => isLongWork(story) || hasTrials(story);
 
+/** `story.random` would add faults that are chosen during the run. */
 const isFaultless = (story: Story): boolean =>
   !provokesFailure(story) && !story.random && faultsOf(story).length === 0;
 
-/** The bugs that a run shows. A limit of the lock's kind, or a missing precaution, is not one. */
+/**
+ * Classifies a run's failure. The run's position in the report does not matter here, so it is 0.
+ */
+const classified = (result: RunResult) => scoredRun(result, 0);
+
+/**
+ * The bugs that a run shows. Each has a name, and a `breach` if the history proves the broken rule.
+ * A failure that every lock of this kind has, or a missing optional safeguard, is not a bug.
+ */
 export const bugsOf = (result: RunResult) => {
-  const { failureClass, mistakes } = scoredRun(result, 0);
+  const { failureClass, mistakes } = classified(result);
   return failureClass === 'bug' ? mistakes : [];
 };
 
 /**
  * Whether the run shows a bug that needs no fault and is not ignored: in a story without faults, or
- * as a breach before the first fault.
+ * as a breach that no fault excuses, such as one before the first fault. `ignored` has the bug
+ * names of `--ignore`.
  */
 export const endsTest = (result: RunResult, story: Story, ignored: readonly string[]): boolean => {
-  if (provokesFailure(story) || result.accepted !== undefined) return false;
-  const earlyBreaches = result.checks.flatMap(({ findings }) =>
+  const isFailureAccepted = result.accepted !== undefined;
+  if (provokesFailure(story) || isFailureAccepted) return false;
+  const breachesWithoutFault = result.checks.flatMap(({ findings }) =>
     findings.map(({ breach, withoutFault }) => withoutFault && breach?.name),
   );
   return bugsOf(result).some(
     ({ name }) =>
       !ignored.includes(name) &&
-      (isFaultless(story) || earlyBreaches.some((early) => early === name)),
+      (isFaultless(story) || breachesWithoutFault.some((breachName) => breachName === name)),
   );
 };
 
@@ -55,20 +66,26 @@ export const redundantRuns = (
 ): Set<RunResult> => {
   const breachesOf = (run: RunResult): string[] =>
     bugsOf(run).flatMap(({ breach }) => breach?.name ?? []);
-  const breaches = new Set(breachesOf(ending));
+  const knownBreaches = new Set(breachesOf(ending));
   const redundant = new Set<RunResult>();
   for (const run of runs.filter((candidate) => candidate !== ending)) {
-    const { failureClass } = scoredRun(run, 0);
-    const isAffected =
+    const { failureClass } = classified(run);
+    // `run.failure` is an error of the test itself, which the lock's bug does not explain.
+    const mayBeDueToBug =
       failureClass === 'bug' ||
       failureClass === 'cause-unknown' ||
       (run.verdict === 'inconclusive' && !run.failure);
-    if (isAffected && breachesOf(run).every((name) => breaches.has(name))) redundant.add(run);
-    for (const name of breachesOf(run)) breaches.add(name);
+    if (mayBeDueToBug && breachesOf(run).every((name) => knownBreaches.has(name))) {
+      redundant.add(run);
+    }
+    for (const name of breachesOf(run)) knownBreaches.add(name);
   }
-  const cause = breachesOf(ending).length === 0 && huntCauseOf(ending, 'own');
+  // Without a breach, `ending` shows only a symptom, such as two holders at once. `own` leaves out
+  // the failures that a correct lock of the same kind has too.
+  const symptom = breachesOf(ending).length === 0 && huntCauseOf(ending, 'own');
   // An ignored bug explains no other failure, which could be a second bug.
-  const explanations = new Set([...breaches].filter((name) => !ignored.includes(name)));
-  if (cause && isReported(cause, explanations)) redundant.add(ending);
+  const explanations = new Set([...knownBreaches].filter((name) => !ignored.includes(name)));
+  // `isReported` says whether one of these breaches can lead to the symptom.
+  if (symptom && isReported(symptom, explanations)) redundant.add(ending);
   return redundant;
 };

@@ -38,6 +38,7 @@ export const withHeadStart = async <Value>(
 ): Promise<void> => {
   const refutation = new AbortController();
   let early: { readonly isConfirmed: Promise<boolean>; readonly ended: Promise<void> } | undefined;
+  // `measure` starts a tick later, so that `measured` is assigned before a forecast can come.
   const measured: Promise<Value> = Promise.resolve().then(() =>
     measure((forecast) => {
       if (early) return;
@@ -50,9 +51,11 @@ export const withHeadStart = async <Value>(
       early.ended.catch(() => {});
     }),
   );
+  // An error of the measurement is thrown in the last line, after the early work has stopped.
   await measured.catch(() => {});
   if (await early?.isConfirmed) return early?.ended;
   refutation.abort(new Error('the preflight has refuted its forecast'));
   await early?.ended.catch(() => {});
-  await work(await measured, startOf(new AbortController().signal, Promise.resolve(true)));
+  const neverAborted = new AbortController().signal;
+  await work(await measured, startOf(neverAborted, Promise.resolve(true)));
 };

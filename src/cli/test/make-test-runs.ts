@@ -1,7 +1,11 @@
 /**
  * Runs the two parts of a lock's test side by side, so that each uses the time in which the other
  * waits. The scenarios are named plans of faults from the catalogue. The sweep tries each fault at
- * each request of the lock.
+ * each request of the lock, and each such attempt is a trial.
+ *
+ * The runs may start on a forecast of the lock's traits, before these are certain. So all output
+ * goes through `report(callback)`. It runs the callback once the forecast is confirmed, and never
+ * if the forecast was wrong.
  */
 
 import { applicationOf } from '../../model/custom-lock.ts';
@@ -23,6 +27,9 @@ import type { Start } from './head-start.ts';
 import type { TestContext } from './test-context.ts';
 import { whyNoSweep } from './why-no-sweep.ts';
 
+/** Repetitions of a scenario are numbered from 1, and `test` makes only one. */
+const ONLY_REPETITION = 1;
+
 /** Its `signal` also aborts at the time limit. */
 interface TestSettings extends Start {
   readonly lock: LockDefinition;
@@ -30,7 +37,10 @@ interface TestSettings extends Start {
   readonly retries: number;
 }
 
-/** The total shrinks with each fault that fits no request, so the progress line counts down. */
+/**
+ * The planned number of `trials` shrinks whenever a fault turns out to fit no request. So the line
+ * shows what is left, and no fraction.
+ */
 const progressInWords = ({ begun, trials, timeLeft }: SweepProgress): string =>
   begun < trials
     ? `up to ${plural(trials - begun, 'more fault')}, about ${roughly(timeLeft)} left`
@@ -46,15 +56,18 @@ export const makeTestRuns = async (
   const onInternalError: OnInternalError = (error) =>
     void report(() => context.onInternalError(error));
   const failure = new AbortController();
+  // `record.signal` aborts when a bug ends the test early, and `failure` when either part throws.
   const signal = AbortSignal.any([settings.signal, record.signal, failure.signal]);
   const execution = { compose, deployment, environment: flags.env ?? {}, pool, onInternalError };
   using batch = new BatchProgress(progress, { outcomeOf: record.outcomeOf, knowsTimeLeft: false });
 
-  const sweep = async (): Promise<void> => {
+  const runSweep = async (): Promise<void> => {
     const reason = whyNoSweep(lock, flags);
     if (reason !== undefined) return report(() => record.skipSweep(reason));
+    // What the sweep must know of the lock, such as its lease and its servers.
     const profile = {
       ...huntProfileOf(lock, flags.ttl),
+      // `null`: it was measured, and no instance took over from a killed holder.
       lacksTakeover: applicationOf(lock.customLock?.traits)?.takeover === null,
     };
     using runner = new StoryRunner(
@@ -73,14 +86,19 @@ export const makeTestRuns = async (
       seed: cells[0]?.seed ?? '',
       shard: flags.shard,
       lockOptions: flags.lockOption,
+      // One Redis may stand in for Sentinel, if the lock works there.
       mayUseOneRedis: true,
+      // One fault at a time, and no pairs of faults.
       stages: ['single'],
+      // The sweep hides no bug. Those of `--ignore` are `accepted`: reported, but failing nothing.
       ignored: [],
-      proved: record.bugs,
       accepted: record.rules.ignored,
+      // The bugs that any run of this command has shown so far.
+      proved: record.bugs,
       tally: NOTHING_TRIED,
       onProgress: (state) => line.doing(progressInWords(state)),
       onTally: (tally) => void report(() => record.setSweep(tally)),
+      // A find is a run that proves a bug. The runner would otherwise remove its folder.
       onFind: (find) =>
         report(() => {
           runner.keep(find.result);
@@ -89,7 +107,8 @@ export const makeTestRuns = async (
     }).run();
   };
 
-  const options: TrialOptions = {
+  // Each scenario runs once, and its servers are not kept afterwards.
+  const scenarioOptions: TrialOptions = {
     execution: { ...execution, keep: 'never', signal },
     trials: 1,
     retries,
@@ -101,14 +120,16 @@ export const makeTestRuns = async (
     hasTime: () => !signal.aborted,
     onResult: async (cell, _, result) => record.addRun(cell, result, signal.aborted),
   };
-  const expected = report(() => record.expect(cells));
-  // Stories that inject no fault of their own find most bugs: plain work, long work, and trials.
+  const planRecorded = report(() => record.expect(cells));
+  // A cell is the planned run of one scenario. Those without a fault step, such as plain work or
+  // work that outlasts the lease, find most bugs. So they start first.
   const tasks = cells.map((cell) => ({
-    ...trialTask(cell, 1, options),
+    ...trialTask(cell, ONLY_REPETITION, scenarioOptions),
     isUrgent: faultsOf(cell.plan.story).length === 0,
   }));
-  // Every trial waits for the sweep's first run, so that starts before the scenarios.
-  const parts = [expected, sweep(), pause(0).then(() => scheduler.runAll(tasks, failure))];
+  // All trials of the sweep wait for its first run. The pause lets that run reach the scheduler
+  // before the scenarios do.
+  const parts = [planRecorded, runSweep(), pause(0).then(() => scheduler.runAll(tasks, failure))];
   await Promise.all(parts.map((part) => part.catch((error: unknown) => failure.abort(error))));
   failure.signal.throwIfAborted();
 };

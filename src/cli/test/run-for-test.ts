@@ -20,7 +20,8 @@ import { bugNamed, questionNamed } from '../test-options.ts';
 import { testAll } from './test-all.ts';
 
 /**
- * @throws UsageError for a scenario that does not fit the lock, InfrastructureError if a run failed
+ * @throws UsageError for a scenario that does not fit the lock, InfrastructureError if a run broke
+ *   down
  */
 export const runForTest = async (
   request: LockTestRequest,
@@ -30,6 +31,8 @@ export const runForTest = async (
   // A string is the path of a module, and a list is the command of a program.
   const module = typeof lock === 'string' ? [lock] : undefined;
   const command = typeof lock === 'string' ? [] : lock;
+  // This output prints nothing. The command calls `finish` after its last run, which fills
+  // `report`.
   let report: CommandRuns = { runs: [], skipped: [] };
   const output = {
     async ran() {},
@@ -39,11 +42,14 @@ export const runForTest = async (
     },
     async failed() {},
   };
+  // The failures that the caller accepts, each with the caller's reason.
   const reasons = Object.fromEntries(
     Object.entries(accept).flatMap(([name, reason]) =>
       reason === undefined ? [] : [[name, reason]],
     ),
   );
+  // `on` and `data` choose the servers. They reach the flags only through `withDefaults`, which
+  // rewrites them to name exactly the servers to start.
   const { on: _, data, ...rest } = options;
   const flags = {
     ...rest,
@@ -55,21 +61,27 @@ export const runForTest = async (
     accept: reasons,
     ...(module && { lock: module }),
   };
+  // `isRemembered: false` keeps these runs from becoming the last command for `--last-failed`.
   const quietly = { outputOf: async () => output, isRemembered: false };
   if (!request.scenarios) {
+    // Validates the names, as `--require` and `--ignore` do.
     const rules = {
       require: (flags.require ?? []).map(questionNamed),
       ignore: (flags.ignore ?? []).map(bugNamed),
     };
-    return answerOfTest(await testAll({ ...flags, ...rules }, scenarios, command, quietly), report);
+    const exitCode = await testAll({ ...flags, ...rules }, scenarios, command, quietly);
+    return answerOfTest(exitCode, report);
   }
   await runAll(flags, scenarios, command, quietly);
   // The folder of a run does not keep the values of variables: they may be secret.
   const variables = Object.keys(options.env ?? {}).map((name) => `--env ${name} `);
-  return answerOf(report, `npx redlock-chaos run ${variables.join('')}--replay`);
+  return answerOfScenarios(report, `npx redlock-chaos run ${variables.join('')}--replay`);
 };
 
-/** @throws InfrastructureError if a run failed */
+/**
+ * The answer for the whole `test`, which follows from its exit code.
+ * @throws InfrastructureError if a run broke down
+ */
 const answerOfTest = (exitCode: number, report: CommandRuns): LockTestAnswer => {
   const { runs } = report;
   const message = renderConclusion(report, {}, { width: 100, color: false, unicode: true });
@@ -81,15 +93,17 @@ const answerOfTest = (exitCode: number, report: CommandRuns): LockTestAnswer => 
   throw new InfrastructureError(report.failure ?? message);
 };
 
-/**
- * Whether a run that did not pass speaks against the lock. A violation does even if the run broke
- * down later, and an inconclusive run may have seen something too.
- */
-const isFinding = (run: RunResult): boolean =>
-  run.verdict === 'violated' ||
-  (run.failure === undefined &&
-    (run.verdict !== 'inconclusive' || openFindingOf(run) !== undefined));
+/** Whether a run that did not pass speaks against the lock. */
+const isFinding = (run: RunResult): boolean => {
+  // A violation stands even if the run broke down later.
+  if (run.verdict === 'violated') return true;
+  const hasBrokenDown = run.failure !== undefined;
+  if (hasBrokenDown) return false;
+  // An inconclusive run may still have an open finding, such as a lost lock that no rival took.
+  return run.verdict !== 'inconclusive' || openFindingOf(run) !== undefined;
+};
 
+/** `replay` is the command that repeats a run, without the run's folder. */
 const failureInWords = (run: RunResult, replay: string): string => {
   const finding = run.verdict === 'inconclusive' ? openFindingOf(run) : undefined;
   return [
@@ -100,10 +114,14 @@ const failureInWords = (run: RunResult, replay: string): string => {
 };
 
 /**
+ * The answer for named scenarios.
  * @throws UsageError for a scenario that does not fit the lock, unless the lock failed in another
- *   one. InfrastructureError if a run failed.
+ *   one. InfrastructureError if a run broke down.
  */
-const answerOf = ({ runs, skipped, failure }: CommandRuns, replay: string): LockTestAnswer => {
+const answerOfScenarios = (
+  { runs, skipped, failure }: CommandRuns,
+  replay: string,
+): LockTestAnswer => {
   const failed = runs.filter((run) => testStatusOf(run) !== 'passed');
   const message = failed.map((run) => failureInWords(run, replay)).join('\n\n');
   if (failed.some(isFinding)) return { runs, failure: { kind: 'lock failed', message } };

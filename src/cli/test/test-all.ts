@@ -1,6 +1,7 @@
 /**
- * `redlock-chaos test`, step by step. It tests the user's data if the command has an invariant, and
- * the user's lock. All runs share one scheduler and one time limit, and end in one report.
+ * `redlock-chaos test`, step by step. It tests the user's lock. If the command has an invariant (a
+ * condition that the user's data must always meet), it tests the data first. All runs share one
+ * scheduler and one time limit, and end in one report.
  */
 
 import { EXIT, RedlockChaosError, UsageError } from '../../model/errors.ts';
@@ -36,7 +37,7 @@ export const testAll = async (
   options: RunAllOptions = { outputOf, isRemembered: true },
 ): Promise<number> => {
   const retries = retriesOf(flags);
-  const jobsIn = concurrencyOf(flags);
+  const concurrencyFor = concurrencyOf(flags);
   const timeLimit = timeLimitOf(flags);
   const [source, ...others] = sourcesOf(flags, command);
   if (!source || others.length > 0) {
@@ -54,11 +55,12 @@ export const testAll = async (
   using deadline = withDeadline(timeLimit, signal);
   const record = new TestRecord(flags, context);
   const scheduler = new Scheduler(
-    // Until a preflight has shown where the servers run, the lower limits of Docker apply.
-    jobsIn(flags.infra === 'local' ? 'local' : 'docker'),
+    // Until a first run has shown where the servers run, the lower limits of Docker apply.
+    concurrencyFor(flags.infra === 'local' ? 'local' : 'docker'),
     async (probe) => {
       const load = await measureLoad(probe);
-      // A scenario that waits for its start would take the place that a sweep needs next.
+      // While runs queue to start their servers, admit no more scenarios. They would only wait, and
+      // fill the scheduler's places, which the runs with a fault at each request need next.
       return pool.testbedStarts.hasQueue ? 'busy' : load;
     },
   );
@@ -66,16 +68,19 @@ export const testAll = async (
   const testTheLock = (lockSignal: AbortSignal, data: DataShare = {}): Promise<void> =>
     testLock({ source, scenarios, retries, data, signal: lockSignal }, test);
   try {
-    // Nothing else has begun, so this run needs no place of the scheduler.
+    // The preflight is a first run without faults. It gives undefined if there is no invariant.
+    // Nothing else has begun, so it bypasses the scheduler.
     const data = await preflightOfData(source, context, deadline.signal);
+    // `testData` decides whether the lock is worth testing too.
     if (data) await testData(data, { testLock: testTheLock, signal: deadline.signal }, test);
     else await testTheLock(deadline.signal);
   } catch (error) {
     const isOutOfTime = deadline.signal.aborted && !signal.aborted;
     if (error instanceof StoppedWorkError) {
+      // A preflight has already found a failure. That is the test's result, and no error.
       record.endWithPreflight(error.result);
     } else if (!isOutOfTime) {
-      await output.failed(record.conclude(false), error);
+      await output.failed(record.conclude(isOutOfTime), error);
       throw error;
     }
   }
@@ -100,17 +105,20 @@ const conclude = async (
   { command, output, options, hasDeadlinePassed }: Conclusion,
 ): Promise<number> => {
   const { flags, say, signal } = context;
+  // Set if the command was stopped by a signal such as Ctrl-C, or by an internal error.
   const stopped = signal.reason instanceof RedlockChaosError ? signal.reason : undefined;
   const report = {
     ...record.conclude(hasDeadlinePassed && !stopped),
     ...(stopped && { failure: stopped.message }),
   };
+  // The last command is stored for `report` and `--last-failed`.
   if (options.isRemembered) {
     writeLastCommand(command, flags, { seed: context.record.seed, ...report, say });
   }
   const [exitCodeOfUnwrittenReport] = await output.finish(report);
   if (!stopped && report.failure !== undefined) say(`Failed: ${report.failure}`);
   if (flags.folders === 'failed') removeFolders(report.runs);
+  // The scorecard sums up all runs. Its verdict decides, unless something else has gone wrong.
   return (
     stopped?.exitCode ??
     exitCodeOfUnwrittenReport ??

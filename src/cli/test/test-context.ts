@@ -6,7 +6,9 @@ import type { TestRecord } from './test-record.ts';
 
 export interface TestContext {
   readonly context: CommandContext;
-  /** Every run that may have another beside it must hold a place of this scheduler. */
+  /**
+   * Limits how many runs go on at once. Every run that may overlap with another goes through it.
+   */
   readonly scheduler: Scheduler;
   /** Collects the runs and the bugs for the report. */
   readonly record: TestRecord;

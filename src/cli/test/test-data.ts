@@ -1,8 +1,8 @@
 /**
  * The part of `test` for a command with an invariant, a condition that the user's data must always
  * meet. It first tries races, in which two calls to the service overlap. Their outcome decides
- * whether the service's lock is worth testing too. The remaining trials of the data, which inject
- * faults, then run beside that test of the lock.
+ * whether the service's lock is worth testing too. Then it injects faults into calls and checks the
+ * invariant after each, side by side with that test of the lock.
  */
 
 import { RACE_FIRST } from '../../model/data.ts';
@@ -24,7 +24,7 @@ import type { TestContext } from './test-context.ts';
 interface DataTestSettings {
   /** Also aborts at the time limit. */
   readonly signal: AbortSignal;
-  /** Tests the lock, with its scenarios and its own sweep of faults. */
+  /** Tests the lock, with its scenarios and with a fault at each of its requests. */
   readonly testLock: (signal: AbortSignal, data: DataShare) => Promise<void>;
 }
 
@@ -33,12 +33,14 @@ interface DataTestSettings {
  * the user's servers nor the variables. A value that may be secret is left to be typed again.
  */
 const replayOptions = ({ env = {}, server = [], servers = [] }: RunFlags): string[] => {
+  // `--on mysql` was rewritten to a `--server` and some variables. Turn those back into the option.
   const isMysql = server.join() === MYSQL;
   const implied = isMysql ? databaseVariables(MYSQL, '{host}', '{port}') : {};
   const variables = Object.entries(env).filter(([name, value]) => implied[name] !== value);
   return [
     ...(isMysql ? ['--on', MYSQL] : server.flatMap((address) => ['--server', address])),
     ...servers.flatMap((file) => ['--stack', file]),
+    // `--env NAME` without a value passes on the variable of the user's shell.
     ...variables.flatMap(([name, value]) => [
       '--env',
       process.env[name] === value ? name : `${name}=${isNoSecret(value) ? value : '…'}`,
@@ -46,7 +48,11 @@ const replayOptions = ({ env = {}, server = [], servers = [] }: RunFlags): strin
   ];
 };
 
-/** @throws the first error, once both parts have cleaned up */
+/**
+ * The first argument comes from the preflight, a first run that made calls one after the other.
+ * `result` is that run, and `calls` describes what one call sends to the servers.
+ * @throws the first error, once both parts have cleaned up
+ */
 export const testData = async (
   { service, calls, result, execution }: LearnedData,
   { testLock, ...settings }: DataTestSettings,
@@ -57,14 +63,19 @@ export const testData = async (
   const signal = AbortSignal.any([settings.signal, failure.signal]);
   scheduler.setLimits(concurrencyOf(flags)(execution.deployment.mode));
   record.beginData(result, replayOptions(flags));
-  // The test cannot tell one call from the next, so it checks the data only after each scenario.
-  if (calls.requests.length === 0) return await testLock(signal, { calls });
+  // Races and faults aim at the requests of one call. If those are unknown, the invariant is only
+  // checked after each scenario of the lock.
+  const canTellCallsApart = calls.requests.length > 0;
+  if (!canTellCallsApart) return await testLock(signal, { calls });
 
+  // With no failover planned, the smallest set of servers is enough.
+  const smallestTopology = topologyOfCases([], service);
   using runner = new StoryRunner(
-    { workload: dataWorkload(service), topology: topologyOfCases([], service) },
+    { workload: dataWorkload(service), topology: smallestTopology },
     execution,
   );
   using line = progress.ofRun('data');
+  // The sweep tries a race, and later each fault, at each request of a call.
   const sweep = new DataSweep({
     service,
     runner,
@@ -82,25 +93,35 @@ export const testData = async (
   // The report needs what was tried, also after an error or at the time limit.
   using _ = { [Symbol.dispose]: () => record.setData(sweep.facts) };
   await sweep.race();
+  // The situations that the planned faults cover, such as a paused holder.
   const asked = await sweep.planFaults();
 
   const skipLock = (reason: string, lockError?: string): void => {
     record.skipLock(reason, lockError);
+    // The report of a `--shard` part must say which part it is, even if it runs no scenario.
     if (flags.shard) context.record.shard = partWithoutRuns({ ...flags, shard: flags.shard });
   };
   const testLockIfUseful = async (): Promise<void> => {
+    // A race breaks the data without any fault, so the user must fix that first.
     if (sweep.hasRace) return skipLock(RACE_FIRST);
     // `--delivery` asks whether each job of a queue is done, and only scenarios check that.
     if (flags.delivery) return await testLock(signal, {});
     if (sweep.isLeaseTooLong) {
       return skipLock(`its lease of ${duration(calls.lease ?? 0)} is too long to wait for`);
     }
-    if (!sweep.hasBarrier && !calls.locks) return skipLock('nothing keeps a second call out');
-    await testLock(signal, calls.loop ? { calls } : { asked }).catch((error: unknown) => {
-      // The data has its answer without a lock that the test can follow.
-      if (!(error instanceof UsageError) || error instanceof BypassError || record.hasScenarios) {
-        throw error;
-      }
+    // `hasBarrier`: in some race, the second call was kept out. `locks`: a request took a lock.
+    const hasSignOfLock = sweep.hasBarrier || calls.locks;
+    if (!hasSignOfLock) return skipLock('nothing keeps a second call out');
+    // For a service that works in a loop of its own, each scenario checks the invariant too. For
+    // any other, the scenarios of the situations in `asked` can be left out.
+    const share: DataShare = calls.loop ? { calls } : { asked };
+    await testLock(signal, share).catch((error: unknown) => {
+      // A usage error before any scenario was planned means that the lock could not be recognised.
+      // The data still has its result then. Not so if the service bypasses the test's proxy, since
+      // no network fault would have hit it.
+      const isLockUnrecognised =
+        error instanceof UsageError && !(error instanceof BypassError) && !record.hasScenarios;
+      if (!isLockUnrecognised) throw error;
       skipLock('the test found no lock that it can follow', error.message);
     });
   };

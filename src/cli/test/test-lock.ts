@@ -2,6 +2,10 @@
  * The part of `test` that tests the lock. A preflight, which is a first run without faults, finds
  * the lock's key, lease and abilities. Then the scenarios that fit are chosen, and run beside the
  * sweep, which tries each fault at each request of the lock.
+ *
+ * The preflight must wait out a lease before its result is certain, but it can forecast that
+ * result. `withHeadStart` starts the runs on the forecast, and starts them anew if the forecast was
+ * wrong.
  */
 
 import type { CustomLock, Source } from '../../model/custom-lock.ts';
@@ -23,6 +27,7 @@ interface LockTestSettings {
   readonly scenarios: readonly Scenario[];
   /** How often a run that proved nothing is repeated. */
   readonly retries: number;
+  /** What the test of the user's data has learned or already covers. Empty without such a test. */
   readonly data: DataShare;
   /** Also aborts at the time limit. */
   readonly signal: AbortSignal;
@@ -35,6 +40,7 @@ export const testLock = async (settings: LockTestSettings, test: TestContext): P
   const chosen = await chooseScenarios({ ...flags, hasCustomLock: true }, scenarios);
   await withHeadStart<CustomLock>(
     async (onForecast) => {
+      // Waits until the scheduler has room for this run.
       using _ = await scheduler.admit();
       signal.throwIfAborted();
       // One job at a time leaves no room beside the preflight.
@@ -60,6 +66,7 @@ const runAfterPreflight = async (
 ): Promise<void> => {
   const { context, scheduler } = test;
   const { flags, record, say } = context;
+  // Planning notes a seed and the skipped runs in `record`. `forgetPlan` undoes that.
   const forgetPlan = record.beforePlan();
   try {
     const { lock, selection } = await chooseTestRuns(
@@ -73,8 +80,11 @@ const runAfterPreflight = async (
       flags,
       record,
       signal: context.signal,
+      // `start.report` holds the line back until the forecast is confirmed.
       say: (line) => void start.report(() => say(line)),
     });
+    // A cell is one planned run. Those that mostly wait for a lease to end leave the machine idle,
+    // so more runs may go on at once.
     const longWaits = prepared.cells.filter(({ plan }) => waitsForLongLease(plan)).length;
     scheduler.setLimits(concurrencyOf(flags)(prepared.deployment.mode, longWaits));
     await makeTestRuns(prepared, { ...start, lock, retries }, test);

@@ -2,9 +2,12 @@
  * Collects the results of `test` as they come in, and announces each bug when it first shows. At
  * the end, `conclude` hands everything to the report.
  *
- * Results come from three sources: the scenarios, each of which is planned as a cell; the lock's
- * sweep, which tries each fault at each request; and the trials of the data. The last two pass on
- * only their finds, which are the runs that prove a bug.
+ * Results come from three sources:
+ * - The scenarios. The planned run of one scenario is called a cell.
+ * - The lock's sweep, which tries each fault at each request. One such attempt is a trial.
+ * - The test of the user's data, which checks an invariant after races and faults.
+ *
+ * The last two pass on only their finds, which are the runs that prove a bug.
  */
 
 import { relative } from 'node:path';
@@ -34,20 +37,29 @@ import { unfitPairOf } from '../selection/unfit-pairs.ts';
 import type { TestFlags } from '../test-options.ts';
 import { bugsOf, endsTest, redundantRuns } from './early-end.ts';
 
-/** A run that the end of the command has cut short counts only if it shows a bug. */
+/**
+ * Classifies a run's failure. The run's position in the report does not matter here, so it is 0.
+ */
+const classified = (result: RunResult) => scoredRun(result, 0);
+
+/** Whether the run broke off (`failure`) before it showed a bug, so that it says nothing. */
 const isSpoiled = (result: RunResult): boolean =>
-  result.failure !== undefined && scoredRun(result, 0).failureClass !== 'bug';
+  result.failure !== undefined && classified(result).failureClass !== 'bug';
 
 export class TestRecord {
   /** The values of `--require` and `--ignore`. */
   readonly rules: Pick<TestFacts, 'required' | 'ignored'>;
   readonly #context: Pick<CommandContext, 'record' | 'clock' | 'say'>;
-  /** The planned scenarios. Undefined until the preflight is over. */
+  /**
+   * The planned scenarios. Undefined until the preflight, the first run that explores the lock, is
+   * over.
+   */
   #cells: readonly Cell[] | undefined;
   readonly #finished = new Map<Cell, RunResult>();
   readonly #earlyEnd = new AbortController();
   /** Aborts when a run shows a bug that needs no fault. */
   readonly signal = this.#earlyEnd.signal;
+  /** The run that ended the test early, if any. */
   #endingRun: RunResult | undefined;
   /** By their folders, since one run may show several bugs. */
   readonly #finds = new Map<string, RunResult>();
@@ -57,6 +69,7 @@ export class TestRecord {
    * The number of finds that the end of the command has cut short. Their trials count as not tried.
    */
   #spoiledFinds = 0;
+  /** Undefined unless the user's data is tested. */
   #data: DataFacts | undefined;
   #sweep: TestFacts['sweep'] = { requests: 0, trials: 0, tried: 0 };
 
@@ -75,7 +88,7 @@ export class TestRecord {
 
   /** How the progress display labels a finished run. */
   readonly outcomeOf = (result: RunResult): RunOutcome => {
-    const run = scoredRun(result, 0);
+    const run = classified(result);
     return { status: statusInTest(run, this.rules), words: labelInTest(run) };
   };
 
@@ -84,12 +97,15 @@ export class TestRecord {
     const { record } = this.#context;
     if (isStopping && isSpoiled(result)) return;
     this.#finished.set(cell, result);
+    // A run may find out that its scenario does not fit this lock. It is then reported as skipped.
     if (isUnfit(result)) {
       record.skip([unfitPairOf(cell, result)]);
       return;
     }
-    record.add(result, this.#cells?.indexOf(cell) ?? 0);
-    // The invariant decides whether an overlap is a bug.
+    const positionInReport = this.#cells?.indexOf(cell) ?? 0;
+    record.add(result, positionInReport);
+    // Two holders may overlap although the lock broke no rule, as when a lease runs out. If the
+    // data is tested, its invariant decides whether that is a bug.
     if (this.#data && isOnlyOverlap(result)) return;
     this.#announce(result);
     if (isStopping || !endsTest(result, cell.plan.story, this.rules.ignored)) return;
@@ -104,8 +120,8 @@ export class TestRecord {
   }
 
   /**
-   * A find of the lock's sweep becomes a run like the others, under the question that its fault
-   * asks.
+   * A find of the lock's sweep becomes a run like the others. It is named after the step that
+   * caused the bug (`blamed`, or else the last one).
    */
   addFind({ story, result, blamed, isCutShort }: Find): void {
     if (isCutShort && isSpoiled(result)) {
@@ -113,11 +129,16 @@ export class TestRecord {
       return;
     }
     const step = story.steps.find(({ name }) => name === blamed) ?? story.steps.at(-1);
+    // The situation under which the report lists the find, such as a paused holder.
     const asked = step && 'trial' in step && askedByTrial(step.trial);
-    this.#addFind({ ...result, scenario: `${SWEEP_PREFIX}${step?.name}`, ...(asked && { asked }) });
+    this.#storeFind({
+      ...result,
+      scenario: `${SWEEP_PREFIX}${step?.name}`,
+      ...(asked && { asked }),
+    });
   }
 
-  #addFind(run: RunResult): void {
+  #storeFind(run: RunResult): void {
     writeResult(run);
     this.#finds.set(run.folder, run);
     this.#announce(run);
@@ -126,12 +147,13 @@ export class TestRecord {
   /** @param inTurn the first run, in which the invariants held for one call after the other */
   beginData(inTurn: RunResult, replayOptions: readonly string[]): void {
     this.#context.record.seed = inTurn.seed;
+    // It proves no bug, but is kept with the finds so that the report lists it.
     this.#finds.set(inTurn.folder, inTurn);
     this.#data = { requests: 0, faults: {}, replayOptions };
   }
 
   addDataFind(result: RunResult, trial: string): void {
-    this.#addFind({ ...result, scenario: `${DATA_PREFIX}${trial}` });
+    this.#storeFind({ ...result, scenario: `${DATA_PREFIX}${trial}` });
   }
 
   setData(facts: DataFacts): void {
@@ -153,14 +175,17 @@ export class TestRecord {
     };
   }
 
+  /** Stores the sweep's counts. `doubt` says why it did not begin, or why a trial has no result. */
   setSweep({ sweep, doubt }: HuntTally): void {
+    // `single` counts the trials with one fault each, the only ones that `test` makes.
     const { trials = 0, tried = 0 } = sweep?.single ?? {};
+    const isIncomplete = !sweep || tried < trials;
     this.#sweep = {
       requests: sweep?.requests ?? 0,
       ...(sweep?.leftOut && { leftOut: sweep.leftOut }),
       trials,
       tried,
-      ...(doubt !== undefined && (!sweep || tried < trials) && { doubt }),
+      ...(doubt !== undefined && isIncomplete && { doubt }),
     };
   }
 
@@ -183,6 +208,7 @@ export class TestRecord {
       this.#cells?.filter(fits).map(({ plan }) => plan.scenario.name);
     const test = {
       ...this.rules,
+      // The scenarios that even a correct lock of this kind fails in some runs.
       occasional: namesOf(({ plan }) => failsOccasionally(plan.reference?.expectation)) ?? [],
       unfinished: namesOf((cell) => !isShown(this.#finished.get(cell))) ?? [ALL_SCENARIOS],
       isOutOfTime,
@@ -196,7 +222,10 @@ export class TestRecord {
   #announce(result: RunResult): void {
     const { clock, say } = this.#context;
     for (const { name, title, breach } of bugsOf(result)) {
-      if (this.bugs.has(name) || (this.#endingRun && !breach)) continue;
+      if (this.bugs.has(name)) continue;
+      // A `breach` is a broken rule that the run proves. After an early end, a failure without one
+      // may only be a symptom of the bug that ended the test.
+      if (this.#endingRun && !breach) continue;
       this.bugs.add(name);
       if (this.rules.ignored.includes(name)) continue;
       say(`Bug after ${duration(millis(clock.now()))}: ${title} (${name}).`);

@@ -1,7 +1,7 @@
 /**
  * Decides whether `test` can sweep a lock, that is, try each fault at each of its requests. For
- * that, each competing process needs network links of its own, and must take the lock several times
- * within seconds.
+ * that, each competing process (contender) needs its own proxies (links) to the servers, and must
+ * take the lock several times within seconds.
  */
 
 import { startsWithStory } from '../../model/application.ts';
@@ -15,6 +15,7 @@ export const whyNoSweep = (
   { customLock, contract }: LockDefinition,
   { nodes }: Pick<RunFlags, 'nodes'>,
 ): string | undefined => {
+  // Set if the lock is inside a whole service, of which the test sees only the protected work.
   const application = applicationOf(customLock?.traits);
   if (nodes) return 'it needs servers of its own, and --own-redis names yours';
   if (customLock?.traits.sharesLinks) {
@@ -23,9 +24,13 @@ export const whyNoSweep = (
   if (application && !application.callsWork) {
     return 'it must be able to prolong the work. Let the work call $WORK_URL/KEY';
   }
+  // `startsWithStory`: the work happens once or seldom, as in a migration, so the instances are
+  // only started when a scenario begins. `approach` lists their last requests before they take the
+  // lock.
   if (application?.approach?.length && startsWithStory(application)) {
     return 'its work is rare, so each scenario slow-copy-N holds back one request before the lock instead';
   }
+  // `oncePer` is the period of a lock that is granted only once in each, such as once a day.
   const isRare = application
     ? startsWithStory(application)
     : (contract?.oncePer?.length ?? 0) > LONGEST_AWAITED_PERIOD;

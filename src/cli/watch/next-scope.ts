@@ -20,23 +20,20 @@ export interface NextRound {
   readonly atOnce: boolean;
 }
 
-/**
- * After failures, only the failed runs are repeated. Once they pass, everything is run at once.
- *
- * The same happens if a round of failed runs ends with a usage error, because it found nothing to
- * repeat. That occurs when a change interrupted a round that had already passed, and was only
- * writing its reports.
- */
+/** After failures, only the failed runs are repeated. Once they pass, everything is run at once. */
 export const nextScope = ({ scope, exitCode, runs }: Round): NextRound => {
   const hasVerdict = [EXIT.asExpected, EXIT.violated, EXIT.unavailable, EXIT.inconclusive].some(
     (code) => code === exitCode,
   );
   const failedCount = runs.filter(({ passed }) => !passed).length;
-  if (!hasVerdict || failedCount === 0) {
-    return { scope: 'all', atOnce: scope === 'failed' && (hasVerdict || exitCode === EXIT.usage) };
+  if (!hasVerdict) {
+    // A round of failed runs ends with a usage error if it finds nothing to repeat. That happens
+    // when a change interrupted a round that had already passed, and was only writing its reports.
+    const foundNothingToRepeat = scope === 'failed' && exitCode === EXIT.usage;
+    return { scope: 'all', atOnce: foundNothingToRepeat };
   }
-  return {
-    scope: scope === 'failed' || failedCount < runs.length ? 'failed' : 'all',
-    atOnce: false,
-  };
+  if (failedCount === 0) return { scope: 'all', atOnce: scope === 'failed' };
+  // If every run of a full round failed, repeating the failed ones is a full round too.
+  const hasEverythingFailed = scope === 'all' && failedCount === runs.length;
+  return { scope: hasEverythingFailed ? 'all' : 'failed', atOnce: false };
 };

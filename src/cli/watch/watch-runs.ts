@@ -74,6 +74,8 @@ const startRound = (scope: RerunScope, { typed, unstored }: WatchedCommand): Rou
   const words = scope === 'all' ? typed : ['--last-failed', ...unstoredWords(unstored)];
   const child = spawn(process.execPath, [...options, file, 'run', ...words], {
     stdio: ['ignore', 'inherit', 'inherit'],
+    // The variable tells the child not to open the HTML report, which is opened here, and only
+    // once.
     env: { ...process.env, [WATCHED_ROUND]: '1' },
   });
   const exitCode = new Promise<number>((resolve, reject) => {
@@ -86,6 +88,7 @@ const startRound = (scope: RerunScope, { typed, unstored }: WatchedCommand): Rou
 const hasRuns = (exitCode: number): boolean =>
   exitCode !== EXIT.usage && exitCode !== EXIT.infrastructure;
 
+/** The child has stored its runs as the last command, so they are read from there. */
 const afterRound = (scope: RerunScope, exitCode: number): NextRound =>
   nextScope({ scope, exitCode, runs: hasRuns(exitCode) ? readLastCommand().runs : [] });
 
@@ -205,7 +208,9 @@ const runRounds = async (watched: WatchedCommand, requests: Requests): Promise<n
   for (;;) {
     const { exitCode, isInterrupted } = await runRound(scope, watched, requests);
     if (mustOpenPage && !isInterrupted && hasRuns(exitCode)) {
-      await openPage(withPage(watched.flags.report ?? [], true), say);
+      // `--open` implies an HTML report, even if `--report` names none.
+      const reportsWithHtml = withPage(watched.flags.report ?? [], mustOpenPage);
+      await openPage(reportsWithHtml, say);
       mustOpenPage = false;
     }
     if (!isInterrupted) {
@@ -216,6 +221,7 @@ const runRounds = async (watched: WatchedCommand, requests: Requests): Promise<n
     }
     const request = requests.take();
     if (request === 'end') return exitCode;
+    // After `changed`, the scope stays as it is.
     if (request === 'all') scope = 'all';
   }
 };

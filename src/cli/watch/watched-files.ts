@@ -86,9 +86,11 @@ export const filesToWatch = (
     words.map((word) => resolve(cwd, word)).filter(isFile);
   const commandFiles = filesIn(command);
   const script = commandFiles.find(isSource);
+  // Without a script, a file without an extension is taken for a compiled program.
   const program = script ?? commandFiles.find((file) => extname(file) === '');
   const lockFiles = [
     ...(program === undefined ? [] : [program]),
+    // `--lock` names either a module of the user or a built-in lock.
     ...filesIn(lock.filter(isModule)),
   ];
   const settingsFiles = [...scenario.filter(isScenarioFile), ...CONFIGURATION_FILES]
