@@ -37,6 +37,8 @@ class SentNames {
   }
 }
 
+// `reading` is the main thread's decision on how to read this log: its format, and what its fields
+// mean.
 const { path, name, reading, options } = workerData as ThreadTask;
 const post = (message: ThreadMessage, transferred: ArrayBuffer[] = []): void =>
   parentPort?.postMessage(message, transferred);
@@ -53,8 +55,9 @@ try {
     }
   };
   const log = new LogEvents({ ...source, name, open }, reading, options);
-  const who = new SentNames();
-  const key = new SentNames();
+  const workerNames = new SentNames();
+  const lockNames = new SentNames();
+  // What is known about the log so far, besides its events. It goes with every batch.
   const facts = (): LogFacts => ({
     summary: log.summary,
     offsets: log.offsets,
@@ -68,10 +71,11 @@ try {
     post(
       {
         columns: events.columns(),
-        who: who.since(names.who),
-        key: key.since(names.key),
+        who: workerNames.since(names.who),
+        key: lockNames.since(names.key),
         facts: facts(),
       },
+      // The memory of the columns is moved to the main thread instead of being copied.
       events.buffers(),
     );
     waitingBatches += 1;

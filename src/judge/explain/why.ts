@@ -4,7 +4,11 @@
  *
  * If two holders had the lock at once, `explainOverlap` tells how that overlap came about and what
  * it did to the test's data. `explainWithoutOverlap` covers other failures, passes and inconclusive
- * runs. A breach is a bug that the recorded requests prove, and is told before its effects.
+ * runs.
+ *
+ * A finding `counts` if it is held against the lock, and only informs otherwise. Its `breach` is a
+ * bug that the recorded requests prove, such as deleting another holder's key. Such a bug is told
+ * before its effects.
  */
 
 import { hasOneHolder } from '../../model/contract.ts';
@@ -37,6 +41,9 @@ export interface Explanation {
   readonly inShort?: string;
 }
 
+/**
+ * The verdict with its checks. `unexpected` has the violations that the scenario does not allow.
+ */
 type JudgedChecks = Judgement & Pick<RunResult, 'checks' | 'causeUnknown'>;
 
 const findingsOf = (checks: readonly CheckResult[], name: CheckName): readonly Finding[] =>
@@ -48,7 +55,7 @@ const breachesOf = (checks: readonly CheckResult[]): Finding[] =>
     .flatMap(({ findings }) => findings.filter(({ counts, breach }) => counts && breach))
     .toSorted((one, other) => (one.to ?? 0) - (other.to ?? 0));
 
-/** Undefined unless a stepped clock of a contender explains the overlap. */
+/** Undefined unless the test changed a client's wall clock, and that explains the overlap. */
 const describeSkew = (
   { overlap: { inside, entering } }: DiagnosedOverlap,
   checks: readonly CheckResult[],
@@ -62,6 +69,7 @@ const describeSkew = (
   ];
 };
 
+/** `narrator` has the facts of the run, and puts its times and names into words. */
 export const explainOverlap = (
   overlap: DiagnosedOverlap,
   judged: JudgedChecks,
@@ -72,28 +80,32 @@ export const explainOverlap = (
   const causingBreach = breachBehind(overlap, breaches, narrator.facts.run.turns);
   const accountByBreach =
     causingBreach && describeBreachedOverlap(overlap, causingBreach, narrator);
-  const account = judged.causeUnknown
+  // Undefined in the ordinary case, which `describeOverlap` and `summariseOverlap` cover.
+  const specialAccount = judged.causeUnknown
     ? describeUnexplainedOverlap(overlap, narrator)
     : (accountByBreach ?? describeSkew(overlap, checks, narrator));
   const otherBreaches = breaches
     .filter((breach) => breach !== causingBreach)
     .map(({ text }) => text);
-  // If a breach caused the overlap, the account of that comes first, and nothing is worse.
+  // The findings that are told before the overlap. If a breach caused the overlap there are none:
+  // its account comes first, and the other breaches follow it.
   let worseFindings: string[] = [];
   if (!causingBreach) {
     worseFindings = otherBreaches.length > 0 ? otherBreaches : worseThan(overlap, judged);
   }
   const dataSentences = describeTestData(overlap, checks, narrator.facts.run.begin);
-  // The short form names the worst finding, unless this overlap decided the verdict and no other
-  // bug was found.
-  const [worst] = unexpected.includes(overlap) && otherBreaches.length === 0 ? [] : worseFindings;
+  // The short form is about the overlap if that is the main failure, and else about the worst
+  // finding.
+  const isMainFailure = unexpected.includes(overlap) && otherBreaches.length === 0;
+  const worstFinding = isMainFailure ? undefined : worseFindings[0];
+  // The overlap's own sentence leads over from the worse findings. For a semaphore or the like, it
+  // also says why these holders were too many.
+  const statesOverlap = worseFindings.length > 0 || !hasOneHolder(narrator.facts.run.contract);
   return {
     outcome: [
-      // If the lock may have several holders, the finding says why these were too many.
-      ...(worseFindings.length > 0 || !hasOneHolder(narrator.facts.run.contract)
-        ? [...worseFindings, overlap.text]
-        : []),
-      ...(account ?? describeOverlap(overlap, narrator)),
+      ...worseFindings,
+      ...(statesOverlap ? [overlap.text] : []),
+      ...(specialAccount ?? describeOverlap(overlap, narrator)),
       ...dataSentences.filter((sentence) => !worseFindings.includes(sentence)),
       ...(causingBreach ? otherBreaches : []),
       ...findingsOf(checks, 'thresholds').flatMap(({ counts, text }) =>
@@ -101,10 +113,15 @@ export const explainOverlap = (
       ),
     ],
     inShort:
-      worst ?? [...(account ?? summariseOverlap(overlap, narrator)), ...dataSentences].join(' '),
+      worstFinding ??
+      [...(specialAccount ?? summariseOverlap(overlap, narrator)), ...dataSentences].join(' '),
   };
 };
 
+/**
+ * The verdict `holds` is a pass, and `unavailable` means that the lock was safe but did not keep
+ * working. The "doubts" in the messages are the report's list of reasons why a run proves nothing.
+ */
 export const explainWithoutOverlap = (
   judged: JudgedChecks,
   passFacts: PassFacts,
@@ -114,15 +131,20 @@ export const explainWithoutOverlap = (
   if (violations.length > 0 || verdict === 'unavailable') {
     const causes = breachesOf(checks).map(({ text }) => text);
     const effects = mostImportant(judged, ({ counts, breach }) => counts && !breach);
-    return [...causes, ...effects.slice(0, causes.length > 0 ? 1 : undefined)];
+    const effectsShown = causes.length > 0 ? effects.slice(0, 1) : effects;
+    return [...causes, ...effectsShown];
   }
   if (checks.length === 0) return ['Nothing could be checked; the doubts say why.'];
+  // Such a run checks the user's invariants about the data, and does not watch a lock.
   if (verdict === 'holds' && narrator.facts.run.begin.data?.trials) {
     return ['The invariants held after every call.'];
   }
   if (verdict === 'holds') return describePass(checks, passFacts, narrator);
+  // One kind of inconclusive run can be explained: a holder lost its lock, but no other client
+  // happened to enter.
   const lost = findingsOf(checks, 'coverage').find(isLoss);
   if (!lost || verdict !== 'inconclusive') return ['This run proves nothing; the doubts say why.'];
+  // A key that was on a server although it was granted to nobody.
   const strayKey = findingsOf(checks, 'residue').find(({ counts }) => !counts);
   return [...describeLostLock(lost.loss, narrator), ...(strayKey ? [strayKey.text] : [])];
 };
@@ -150,10 +172,14 @@ const mostImportant = (
 /** Unexpected findings that matter more than this overlap, without its consequences. */
 const worseThan = (overlap: Finding, judged: JudgedChecks): string[] => {
   const { unexpected } = judged;
-  const decides = unexpected.includes(overlap);
-  if (decides && overlap.class !== 'overrun') return [];
+  const isOverlapUnexpected = unexpected.includes(overlap);
+  // Nothing is worse than an unexpected overlap, unless its holder merely outlived its lease (an
+  // overrun), which can happen with any lock.
+  if (isOverlapUnexpected && overlap.class !== 'overrun') return [];
+  // `ofOverlap` marks a consequence of an overlap, such as a lost update. After an unexpected
+  // overlap, further overlaps add nothing.
   const isOtherMistake = ({ ofOverlap, check }: Finding): boolean =>
-    !ofOverlap && !(decides && check === overlap.check);
+    !ofOverlap && !(isOverlapUnexpected && check === overlap.check);
   return mostImportant(
     judged,
     (finding) => unexpected.includes(finding) && isOtherMistake(finding),

@@ -13,12 +13,12 @@ import type { EventOf } from '../../model/event.ts';
 import type { CheckResult, Finding } from '../../model/verdict.ts';
 import type { Handlers } from '../checkers/checker.ts';
 
-type BlindLine = EventOf<Blindness['type']>;
+type BlindnessEvent = EventOf<Blindness['type']>;
 
 export class BlindSpot {
   readonly #run: RunState;
-  /** The first event that says that the tap went blind. */
-  #start: BlindLine | undefined;
+  /** The event from which on findings are unreliable. Undefined while all of them can be kept. */
+  #start: BlindnessEvent | undefined;
   /** The run's holds come from its requests, so some of them are missing too. */
   #hidesHolds = false;
   /** A finding has been dropped. */
@@ -28,22 +28,30 @@ export class BlindSpot {
     this.#run = run;
   }
 
+  /** The judge calls these handlers for the events of the run, by their type. */
   readonly on: Handlers = {
     'tap-full': (event) => this.#begin(event),
     'tap-overloaded': (event) => this.#begin(event),
     unreadable: (event) => this.#begin(event),
   };
 
-  #begin(event: BlindLine): void {
+  #begin(event: BlindnessEvent): void {
     if (this.#hidesHolds) return;
+    // `witness` says how we learn the holds of a service, for example from its log or its requests.
+    // It is undefined if the lock reports them itself, and then no hold can be missed.
     this.#hidesHolds = hidesHolds(event, this.#run.begin.witness);
-    // The rules that find bugs in the requests stop by themselves where a full record ends.
-    if (this.#hidesHolds || event.type !== 'tap-full') this.#start ??= event;
+    // A full record alone withdraws nothing: the search for bugs in the requests simply stops where
+    // the record ends.
+    const isHarmless = event.type === 'tap-full' && !this.#hidesHolds;
+    if (!isHarmless) this.#start ??= event;
   }
 
-  /** The findings that were complete before the tap went blind. */
+  /**
+   * The findings that were complete before the tap went blind. Notes for `limit` if it drops any.
+   */
   before<F extends Finding>(findings: readonly F[]): readonly F[] {
     if (!this.#start) return findings;
+    // An overload is reported some time after it began.
     const since = this.#start.type === 'tap-overloaded' ? this.#start.from : this.#start.at;
     const complete = findings.filter(({ to }) => to !== undefined && to < since);
     this.#hasDropped ||= complete.length < findings.length;
@@ -56,6 +64,8 @@ export class BlindSpot {
    * does everything that the checks find.
    */
   limit<C extends CheckResult>(check: C): C {
+    // The check `coverage` says whether the run tested anything, so it is the one that makes the
+    // run inconclusive.
     if (check.name === 'coverage' && this.#start && (this.#hidesHolds || this.#hasDropped)) {
       const reason: Finding = {
         check: check.name,
@@ -68,9 +78,9 @@ export class BlindSpot {
     }
     if (!this.#hidesHolds) return check;
     const findings = this.before(check.findings);
-    if (check.verdict !== 'fail' || findings.some(({ counts }) => counts)) {
-      return { ...check, findings };
-    }
+    // A failure stands only if a finding is left that counts against the lock.
+    const keepsVerdict = check.verdict !== 'fail' || findings.some(({ counts }) => counts);
+    if (keepsVerdict) return { ...check, findings };
     return {
       ...check,
       verdict: 'inconclusive',

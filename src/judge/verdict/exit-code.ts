@@ -21,8 +21,9 @@ export const combineExitCodes = (codes: readonly number[]): number =>
 
 /**
  * Whether the run found out that its scenario does not fit the lock, so that it is skipped. That
- * happens if the trigger of an optional step (one with `leftOut`) never came, or if a fault had no
- * target. The code that injects the faults then throws a UsageError, whose exit code the run keeps.
+ * happens if an optional step of the scenario waited for an event that never came, or if a fault
+ * had no target. The code that injects the faults then throws a UsageError, whose exit code the run
+ * keeps.
  */
 export const isUnfit = ({ exitCode }: { readonly exitCode: number }): boolean =>
   exitCode === EXIT.usage;

@@ -11,17 +11,23 @@ const OR = ', or ';
 export const violationInWords = ({ check, class: name }: Violation): string =>
   name === undefined ? check : `${check}:${name}`;
 
+/**
+ * An expectation of the kind `violations` lists the violations that must appear (`required`), those
+ * that may appear (`allowed`), and those that are tolerated after a fault (`accepted`). `anyOf`
+ * demands some violation, no matter which. If none is demanded, the text lists the alternatives:
+ * `holds, or unavailable, or violated:fencing`.
+ */
 export const expectationInWords = (expectation: Expectation): string => {
   if (expectation.kind !== 'violations') return expectation.kind;
   const { required, anyOf, accepted } = expectation;
   if (anyOf) return 'violated';
   if (required.length > 0) return `violated:${required.map(violationInWords).join('+')}`;
-  const allowed = [
+  const tolerated = [
     ...new Set([...expectation.allowed, ...(accepted?.violations ?? [])].map(violationInWords)),
   ];
   const alternatives = [
     ...(expectation.orUnavailable || accepted?.unavailable ? ['unavailable'] : []),
-    ...(allowed.length > 0 ? [`violated:${allowed.join(' or ')}`] : []),
+    ...(tolerated.length > 0 ? [`violated:${tolerated.join(' or ')}`] : []),
   ];
   return ['holds', ...alternatives].join(OR);
 };

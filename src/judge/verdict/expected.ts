@@ -5,7 +5,9 @@
  * lost update that follows from that overlap is then expected too.
  *
  * An overlap is two holders of a lock at once. A breach is a proved bug, such as the deletion of
- * another holder's key.
+ * another holder's key. A violation is named by its check and an optional class, as in
+ * `mutual-exclusion:overrun`: an overlap in which the first holder worked on after its lease had
+ * ended.
  */
 import {
   type AcceptedByFault,
@@ -16,7 +18,10 @@ import {
 import type { CheckName } from '../../model/failures.ts';
 import type { Finding } from '../../model/verdict.ts';
 
-/** Checks whose violations may have caused an overlap, although they do not set `ofOverlap`. */
+/**
+ * Checks whose violations can cause an overlap: a grant whose lease is over, and the extension of a
+ * lost lock.
+ */
 const POSSIBLE_CAUSES_OF_OVERLAP: readonly CheckName[] = ['grant', 'continuity'];
 
 /** An expected violation without a class covers every class of its check. */
@@ -25,8 +30,8 @@ export const covers = (expected: Violation, finding: Finding): boolean =>
   (expected.class === undefined || expected.class === finding.class);
 
 /**
- * A violation is expected if the expectation names it. So is one that belongs to a named overlap,
- * unless there are other overlaps that count.
+ * A violation is expected if the expectation names it, or if it is a cause or a consequence of an
+ * overlap that the expectation names.
  */
 export const isExpected = (
   finding: Finding,
@@ -34,26 +39,33 @@ export const isExpected = (
   expectation: Expectation,
 ): boolean => {
   if (expectation.kind === 'any') return true;
+  // The remaining kind, `unavailable`, lets the lock stall but allows no violation.
   if (expectation.kind !== 'violations') return false;
   const { required, allowed, accepted } = expectation;
+  const acceptedFor = ({ withoutFault }: Finding): readonly Violation[] =>
+    withoutFault ? [] : (accepted?.violations ?? []);
+
   // A lock that is required to fail may have any breach on the way. Otherwise a breach is covered
   // only by its full name, with its class.
   if (finding.breach) {
-    const named = [...allowed, ...(finding.withoutFault ? [] : (accepted?.violations ?? []))];
+    const named = [...allowed, ...acceptedFor(finding)];
     return (
       requiresViolation(expectation) ||
       named.some((expected) => expected.class !== undefined && covers(expected, finding))
     );
   }
+
   const isNamed = (candidate: Finding): boolean =>
-    [...required, ...allowed].some((expected) => covers(expected, candidate)) ||
-    (!candidate.withoutFault &&
-      accepted !== undefined &&
-      accepted.violations.some((expected) => covers(expected, candidate)));
+    [...required, ...allowed, ...acceptedFor(candidate)].some((expected) =>
+      covers(expected, candidate),
+    );
   if (isNamed(finding)) return true;
-  if (!overlaps.some(isNamed) || overlaps.some((overlap) => overlap.counts && !isNamed(overlap))) {
-    return false;
-  }
+
+  // Only an expected overlap can excuse the finding now, and only if no unexpected overlap counts
+  // against the lock.
+  if (!overlaps.some(isNamed)) return false;
+  if (overlaps.some((overlap) => overlap.counts && !isNamed(overlap))) return false;
+  // Some checks say themselves, in `ofOverlap`, whether their finding happened within an overlap.
   return (
     finding.ofOverlap ??
     (POSSIBLE_CAUSES_OF_OVERLAP.includes(finding.check) &&
@@ -75,8 +87,9 @@ const concernsHolderOf = (
 
 /**
  * The failures that faults cause in every lock of a kind. They are derived from `reference`, the
- * expectation for our own correct lock of that kind. If a lock does not report its grants, a late
- * grant looks like an overrun, so that is added.
+ * expectation for our own correct lock of that kind. An `expired-grant` is an overlap whose lease
+ * was over before the grant arrived. If a lock does not report its grants, that looks like an
+ * overrun, so overruns are then included too.
  */
 export const failuresOfEveryLock = (reference: Expectation): AcceptedByFault => {
   if (reference.kind === 'any') return { violations: SAFETY_VIOLATIONS, unavailable: true };
@@ -89,6 +102,7 @@ export const failuresOfEveryLock = (reference: Expectation): AcceptedByFault => 
   };
 };
 
+/** Whether some violation must appear. `anyOf` demands one without saying which. */
 export const requiresViolation = (expectation: Expectation): boolean =>
   expectation.kind === 'violations' &&
   (expectation.required.length > 0 || expectation.anyOf === true);

@@ -18,18 +18,21 @@ export const FAILURE_CLASSES = ['bug', 'cause-unknown', 'too-slow', 'precaution'
 export type FailureClass = (typeof FAILURE_CLASSES)[number];
 
 /**
- * Whether the run failed unexpectedly. A violation is real even if an error cut the run short, but
- * a lock that was unavailable may be that error's doing. A run that lacks an expected violation is
- * inconclusive. So a failed run has a failure's exit code, unless an error's code takes precedence.
+ * Whether the run failed in a way that its scenario does not expect. The verdict is `violated` if
+ * the lock was unsafe, and `unavailable` if it was safe but did not keep working.
  */
 export const hasFailed = ({ verdict, asExpected, exitCode }: RunResult): boolean => {
   if (asExpected) return false;
+  // A violation is real even if an error cut the run short and set the exit code. The code
+  // `inconclusive` means that the violations were all allowed, and that a required one is missing.
   if (verdict === 'violated') return exitCode !== EXIT.inconclusive;
+  // With any other exit code, an error of the test may be what made the lock unavailable.
   return verdict === 'unavailable' && exitCode === EXIT.unavailable;
 };
 
 /** The lock went on working, and only missed a threshold. */
 export const isTooSlow = ({ verdict, checks }: RunResult): boolean => {
+  // A finding that does not count only informs.
   const failed = checks.filter(({ findings }) => findings.some(({ counts }) => counts));
   return (
     verdict === 'unavailable' &&
@@ -38,21 +41,29 @@ export const isTooSlow = ({ verdict, checks }: RunResult): boolean => {
   );
 };
 
-/**
- * Undefined if the lock did not fail. An expected violation also has a class. An expected outage
- * has one only if the user has accepted it, or if it shows a bug or a missing precaution.
- */
+/** Undefined if the lock did not fail. A failure that was expected has a class too. */
 export const failureClassOf = (result: RunResult): FailureClass | undefined => {
-  const { verdict, asExpected, accepted, mistakes, causeUnknown } = result;
-  const [mistake] = mistakesOf(result);
-  const isOutage =
+  const { verdict, asExpected, causeUnknown } = result;
+  const isAcceptedByUser = result.accepted !== undefined;
+  // The failures that our own correct lock of this kind avoids. Undefined if there is no such lock
+  // to compare with.
+  const avoidableFailures = result.mistakes;
+  // The mistake that the report names first. Its `breach` is set if the recorded requests prove a
+  // bug.
+  const [mainMistake] = mistakesOf(result);
+
+  // Many scenarios make every lock unavailable, so an expected outage is a failure only in these
+  // cases.
+  const isNotableOutage =
     verdict === 'unavailable' &&
-    (accepted !== undefined || mistake?.breach !== undefined || mistake?.kind === 'precaution');
-  const failedAsExpected = asExpected && (verdict === 'violated' || isOutage);
+    (isAcceptedByUser || mainMistake?.breach !== undefined || mainMistake?.kind === 'precaution');
+  const failedAsExpected = asExpected && (verdict === 'violated' || isNotableOutage);
   if (!hasFailed(result) && !failedAsExpected) return undefined;
+
   if (isTooSlow(result)) return 'too-slow';
-  // An empty list of mistakes means that our own lock fails in the same way.
-  if (mistakes?.length === 0 && !causeUnknown) return 'limit';
-  if (mistake) return mistake.kind;
-  return asExpected && accepted === undefined && !mistakes ? 'cause-unknown' : 'bug';
+  if (avoidableFailures?.length === 0 && !causeUnknown) return 'limit';
+  if (mainMistake) return mainMistake.kind;
+  // If the scenario itself expects the failure, only a comparison could show that it is a bug.
+  const isExpectedByScenario = asExpected && !isAcceptedByUser;
+  return isExpectedByScenario && !avoidableFailures ? 'cause-unknown' : 'bug';
 };

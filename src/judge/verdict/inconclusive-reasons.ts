@@ -23,6 +23,7 @@ export class InconclusiveReasons {
     this.#run = run;
   }
 
+  /** The judge calls these handlers for the events of the run, by their type. */
   readonly on: Handlers = {
     fault: ({ phase, step, detail }) => {
       if (phase === 'unproved' || phase === 'unhealed') {
@@ -31,9 +32,13 @@ export class InconclusiveReasons {
         );
       }
     },
+    // A milestone records how one of the test's waits ended.
     milestone: (event, line) => {
-      // The check of liveness judges a missed recovery.
-      if ((event.what !== 'missed' && event.what !== 'stuck') || missedRecovery(event)) return;
+      const hasWaitedInVain = event.what === 'missed' || event.what === 'stuck';
+      if (!hasWaitedInVain) return;
+      // If the lock did not work again after the faults, that is the lock's failure and not the
+      // test's. The check of liveness reports it.
+      if (missedRecovery(event)) return;
       this.#missed.push({
         text: `Step "${event.step}": ${event.detail}.`,
         line,
@@ -46,10 +51,16 @@ export class InconclusiveReasons {
       ),
   };
 
-  /** Call it after the last line. */
+  /**
+   * Call it after the last event. `unproved` has the reasons about faults and the clock. `overlong`
+   * describes the faults that were planned to be harmlessly short, but lasted long enough on this
+   * machine to end the lock.
+   */
   conclude(): Pick<JudgeInput, 'unproved' | 'missed' | 'overlong'> {
     const { faults, lock } = this.#run;
+    // How long the lock lasts without a sign of life from its holder.
     const { timeout } = lock;
+    // `healedAt` is infinite for a fault that never ended.
     const healed = faults.all.filter(({ healedAt }) => Number.isFinite(healedAt));
     const overlong =
       timeout === undefined
@@ -64,5 +75,5 @@ export class InconclusiveReasons {
 }
 
 /** A reason if the history ends without saying whether the fault was proved; otherwise none. */
-const reasonIfNeverProved = ({ judged, step, words }: FaultSpan): string[] =>
-  judged ? [] : [`The fault of step "${step}" was never proved: ${words}.`];
+const reasonIfNeverProved = ({ judged: hasProofResult, step, words }: FaultSpan): string[] =>
+  hasProofResult ? [] : [`The fault of step "${step}" was never proved: ${words}.`];

@@ -7,8 +7,9 @@
  * - `unavailable`: the lock was safe, but stalled, left keys behind or missed a threshold.
  * - `holds`: nothing went wrong.
  *
- * A failure that the scenario expects has exit code 0. A breach is a bug that the recorded requests
- * prove, and the check `coverage` says whether the faults really met the lock.
+ * A failure that the scenario expects has exit code 0. A finding's `breach` is a bug that the
+ * recorded requests prove, such as deleting another holder's key. The check `coverage` says whether
+ * the faults came while the lock was in use.
  */
 
 import type { Damage } from '../../history/damage.ts';
@@ -30,8 +31,9 @@ export interface MissedStep {
 
 export interface JudgeInput {
   readonly checks: readonly CheckResult[];
+  /** Missing or unreadable lines in the history, which is the run's event log. */
   readonly damage: readonly Damage[];
-  /** Unproved or unhealed faults and a moved wall clock, in words. */
+  /** In words: faults that were not seen to take effect or to end, and a moved wall clock. */
   readonly unproved: readonly string[];
   readonly missed?: readonly MissedStep[];
   /** Faults that lasted too long, in words. They may be why a step was missed. */
@@ -74,6 +76,12 @@ interface Observations {
   readonly inconclusive: readonly string[];
 }
 
+/**
+ * @param stated What the scenario expects. The kind `any` allows every outcome, and `unavailable`
+ *   demands an outage. The kind `violations` lists the violations that must appear (`required`),
+ *   those that may appear (`allowed`), and the failures that the user tolerates after a fault
+ *   (`accepted`).
+ */
 export const judge = (input: JudgeInput, stated: Expectation): Judgement => {
   const expectation = input.damage.length === 0 ? stated : ofAnyClass(stated);
   const observed = observationsOf(input, expectation);
@@ -100,6 +108,8 @@ export const judge = (input: JudgeInput, stated: Expectation): Judgement => {
 
 const observationsOf = (input: JudgeInput, expectation: Expectation): Observations => {
   const { checks, damage, unproved } = input;
+  // Each check decides one aspect: `safety`, `availability`, the run's `validity` (that is
+  // coverage), or `nothing`.
   const failedChecksDeciding = (what: FailureConsequence): CheckResult[] =>
     checks.filter(({ name, verdict }) => CHECKS[name].decides === what && verdict === 'fail');
   const overlaps = checks.flatMap(({ name, findings }) =>
@@ -114,13 +124,14 @@ const observationsOf = (input: JudgeInput, expectation: Expectation): Observatio
   const mayBeUnavailable = hasStopped
     ? expectation.kind === 'any'
     : allowsOutages(expectation, outages);
-  // If a violation is required, a stall does not excuse a missed step.
+  // The stalls that can explain why a step of the scenario was missed. None can if the scenario has
+  // to show a violation.
   const stalls = requiresViolation(expectation)
     ? []
     : outages.filter(({ check }) => check === 'liveness');
-  const hasWorked = (figureIn(checks, ['coverage', 'grants']) ?? 0) > 0;
+  const wasEverGranted = (figureIn(checks, ['coverage', 'grants']) ?? 0) > 0;
   // An unexpected stall fails the run, even if it kept the scenario from completing.
-  const failsByStall = (hasStopped || (hasWorked && stalls.length > 0)) && !mayBeUnavailable;
+  const failsByStall = (hasStopped || (wasEverGranted && stalls.length > 0)) && !mayBeUnavailable;
   // The recorded requests prove a breach, so a scenario that is meant to show one needs no
   // coverage.
   const breaches = violations.filter(({ breach }) => breach);
@@ -128,6 +139,7 @@ const observationsOf = (input: JudgeInput, expectation: Expectation): Observatio
     expectation.kind === 'violations' &&
     expectation.required.length > 0 &&
     requiredMet(breaches, expectation);
+  const gapsAreIrrelevant = failsByStall || showsItsBreach;
   const checksBesideCoverage = checks.filter(({ name }) => CHECKS[name].decides !== 'validity');
   return {
     overlaps,
@@ -144,8 +156,9 @@ const observationsOf = (input: JudgeInput, expectation: Expectation): Observatio
     inconclusive: [
       ...unproved,
       ...reasonsOfChecks(checksBesideCoverage, 'inconclusive'),
+      // These checks only inform, and are not supposed to fail.
       ...reasonsOfChecks(failedChecksDeciding('nothing'), 'fail'),
-      ...(failsByStall || showsItsBreach ? [] : gapsOfScenario(input, stalls, expectation)),
+      ...(gapsAreIrrelevant ? [] : gapsOfScenario(input, stalls, expectation)),
     ],
   };
 };
@@ -198,9 +211,8 @@ const verdictOf = ({
 }: Observations): Verdict => {
   if (unexpected.length > 0) return 'violated';
   if (unknown.length > 0) return 'unknown';
-  if (!mayBeUnavailable && violations.length === 0 && outages.some(({ breach }) => breach)) {
-    return 'unavailable';
-  }
+  const hasUnexpectedOutageByBug = !mayBeUnavailable && outages.some(({ breach }) => breach);
+  if (hasUnexpectedOutageByBug && violations.length === 0) return 'unavailable';
   if (inconclusive.length > 0) return 'inconclusive';
   if (violations.length > 0) return 'violated';
   return outages.length > 0 ? 'unavailable' : 'holds';
@@ -270,6 +282,7 @@ const whyAccepted = (
 ): string | undefined => {
   if (expectation.kind === 'any') return expectation.why;
   if (expectation.kind !== 'violations' || !expectation.accepted) return undefined;
+  // The acceptance was needed if the run would have failed without it.
   const { accepted: _, why, ...scenarioExpectation } = expectation;
   const isAccepted =
     verdict === 'unavailable' ||
@@ -278,8 +291,9 @@ const whyAccepted = (
 };
 
 /**
- * Drops the classes from the expected violations. In a damaged history, a missing line may have
- * decided the class, so any class is accepted.
+ * Drops the classes from the expected violations, so that `mutual-exclusion:overrun` becomes
+ * `mutual-exclusion`. In a damaged history, a missing line may have decided the class, so any class
+ * is accepted.
  */
 const ofAnyClass = (expectation: Expectation): Expectation => {
   if (expectation.kind !== 'violations') return expectation;
@@ -294,7 +308,10 @@ const ofAnyClass = (expectation: Expectation): Expectation => {
   };
 };
 
-/** The findings that count. A check that fails without any gets a general one. */
+/**
+ * The findings that count against the lock; the others only inform. A check that fails without any
+ * gets a general one.
+ */
 const violationsOf = ({ name, findings }: CheckResult): readonly Finding[] => {
   const counting = findings.filter(({ counts }) => counts);
   return counting.length > 0
@@ -327,7 +344,11 @@ const reasonsOfChecks = (
         : findings.map(({ text, why }) => (why ? `${text} It does not count: ${why}.` : text)),
     );
 
-/** Whether a lost update belongs only to overlaps that do not count. */
+/**
+ * Whether this is a lost update (a finding of the check `ledger`) that happened within an overlap
+ * of two holders, while no overlap of those two counts against the lock. The lost update then does
+ * not count either.
+ */
 const isOfDoubtfulOverlap = (
   { check, ofOverlap, key, contenders }: Finding,
   overlaps: readonly Finding[],

@@ -51,13 +51,13 @@ export const mistakesAmong = (
     .map(violationInWords);
   const overlap = decisiveOverlap(checks);
   const hasBreach = findings.some(({ breach }) => breach);
-  return [
-    ...new Set(
-      overlap && isDiagnosed(overlap) && !hasBreach
-        ? correctedByCause(avoidable, overlap, findings, facts)
-        : avoidable,
-    ),
-  ];
+  // A diagnosed overlap is one with a `cause`: our analysis of how two holders came to have the
+  // lock at once.
+  const mistakes =
+    overlap && isDiagnosed(overlap) && !hasBreach
+      ? correctedByCause(avoidable, overlap, findings, facts)
+      : avoidable;
+  return [...new Set(mistakes)];
 };
 
 /** Whether faults cause this failure in every lock of the kind. */
@@ -66,20 +66,24 @@ const isLimit = (
   overlaps: readonly Finding[],
   reference: Expectation,
 ): boolean => {
-  if (finding.breach || (reference.kind === 'violations' && reference.avoidable)) return false;
+  if (finding.breach) return false;
+  // Our own lock fails in this scenario too, but a better lock of its kind would not.
+  if (reference.kind === 'violations' && reference.avoidable) return false;
   const sharedFailures = failuresOfEveryLock(reference);
+  // An outage is a limit if a fault caused it, and our own lock may be unavailable too.
   if (!isSafetyCheck(finding.check)) {
     return sharedFailures.unavailable === true && !finding.withoutFault;
   }
-  // Any lock can refuse to extend a lost lease.
+  // `continuity` fails if a holder extends a lease that it has lost. Any lock can refuse to do
+  // that, so it is a mistake unless the reference names it.
   if (
     finding.check === 'continuity' &&
     !sharedFailures.violations.some((violation) => covers(violation, finding))
   ) {
     return false;
   }
-  // A limit is what an acceptance of the shared failures would cover: they need a fault, and
-  // include the consequences of their overlaps.
+  // With the shared failures as `accepted`, `isExpected` is true for exactly the limits: a shared
+  // failure that a fault caused, or a consequence of such an overlap, like a lost update.
   return isExpected(finding, overlaps, {
     kind: 'violations',
     required: [],
@@ -90,8 +94,9 @@ const isLimit = (
 
 /**
  * Corrects the mistakes by the cause of the main overlap (two holders at once). The reference knows
- * only an overlap's class, and its cause can turn a limit into a mistake, or a mistake into a
- * limit.
+ * only an overlap's class, such as `overrun` (the first holder outlived its lease) or `split-brain`
+ * (both leases ran at once). The cause says more, and can turn a limit into a mistake, or a mistake
+ * into a limit.
  */
 const correctedByCause = (
   mistakes: readonly string[],
@@ -99,6 +104,8 @@ const correctedByCause = (
   findings: readonly Finding[],
   facts: Facts,
 ): readonly string[] => {
+  // The holder could have stopped in time. After a reconnection, it worked on although its lock had
+  // ended with the old connection.
   if (reconnectionIn(overlap.cause) || couldHaveLeft(overlap.cause)) {
     return [violationInWords(overlap), ...mistakes];
   }
@@ -106,19 +113,21 @@ const correctedByCause = (
   const diagnosed = findings.filter(isDiagnosed);
   // A frozen process can take no precaution, so its overlaps and their consequences are limits.
   if (allFollowFreezes(diagnosed, facts)) {
-    const others = findings
+    const unrelatedToOverlaps = findings
       .filter((finding) => finding.counts && !finding.ofOverlap && !isDiagnosed(finding))
       .map(violationInWords);
-    return mistakes.filter((name) => others.includes(name));
+    return mistakes.filter((name) => unrelatedToOverlaps.includes(name));
   }
+  // `grant` is the check that a lease has not ended when the lock is granted.
   if (hasExpiredVotes(overlap)) return ['grant', ...mistakes];
   const splitBrains = diagnosed.filter((finding) => finding.class === 'split-brain');
   const followsRestart =
     splitBrains.length > 0 && splitBrains.every(({ cause }) => wasLostInRestart(cause, facts));
-  return followsRestart &&
-    mistakes.every((name) => name === 'mutual-exclusion:split-brain' || name === 'ledger')
-    ? []
-    : mistakes;
+  // The check `ledger` finds lost updates, which follow from the overlaps.
+  const hasNoOtherMistake = mistakes.every(
+    (name) => name === 'mutual-exclusion:split-brain' || name === 'ledger',
+  );
+  return followsRestart && hasNoOtherMistake ? [] : mistakes;
 };
 
 /**
@@ -148,8 +157,9 @@ const hasExpiredVotes = ({ class: name, cause }: DiagnosedOverlap): boolean =>
   [cause.earlier, cause.later].some(({ votes }) => votes === 'expired');
 
 /**
- * The mistake that a report names. model/failures.ts ranks them: a `root` cause always leads, and a
- * `lapse` of the lease yields to any `plain` mistake. Otherwise the first one leads.
+ * The mistake that a report names. Normally that is the first one, but each has a rank in
+ * model/failures.ts. A `root` mistake can cause any overlap, so it always leads. A `lapse` (a lease
+ * ran out) happens to correct locks too, so it yields to any `plain` mistake.
  */
 export const leadingMistake = (mistakes: readonly string[]): string | undefined => {
   const rankOf = (name = '') => violationNamed(name)?.rank ?? 'plain';
@@ -163,6 +173,7 @@ export const leadingMistake = (mistakes: readonly string[]): string | undefined 
 };
 
 export interface Mistake {
+  /** `precaution`: the lock only lacks an optional safeguard, such as renewing its lease. */
   readonly kind: 'bug' | 'precaution' | 'cause-unknown';
   /** The name of a breach, of a precaution, or else of a violation. */
   readonly name: string;
@@ -176,8 +187,9 @@ export interface Mistake {
 }
 
 /**
- * The first finding of each breach, in the order of `mistakes`. A later version's result may have a
- * name that is not known here.
+ * The first finding of each breach, in the order of `mistakes`. A result that a later version of
+ * redlock-chaos stored may have a breach that `BREACHES` lacks, and then its name serves as the
+ * title.
  */
 const breachesAmong = (findings: readonly Finding[], mistakes: readonly string[]): Mistake[] => {
   const rank = ({ name }: Mistake): number =>
@@ -220,15 +232,18 @@ export const mistakesOf = (result: RunResult): readonly Mistake[] => {
       },
     ];
   }
+  // If the cause is unknown, no mistake may be listed. The entry is then named after the first
+  // finding, and its title states only the harm.
   const name =
     leadingMistake(mistakes) ?? (causeUnknown && counting[0] ? violationInWords(counting[0]) : '');
   const title = causeUnknown
     ? harmInWords(result).replace(/^./, (letter) => letter.toUpperCase())
     : violationNamed(name)?.title;
+  // There is no mistake, or the violation is of a kind that is no bug.
   if (title === undefined) return [];
   const overlap = decisiveOverlap(checks);
-  const isExplained = overlap && violationInWords(overlap) === name;
-  const found = isExplained
+  const isExplainedAsOverlap = overlap && violationInWords(overlap) === name;
+  const found = isExplainedAsOverlap
     ? undefined
     : counting.find((finding) => violationInWords(finding) === name);
   return [
@@ -247,6 +262,7 @@ export const mistakesOf = (result: RunResult): readonly Mistake[] => {
  * have hit a limit.
  */
 const worstCheckOf = ({ checks, mistakes = [] }: RunResult): CheckName | undefined => {
+  // The lowest rank is the worst harm.
   const rankOf = (name: CheckName): number => CHECKS[name].harm?.rank ?? 0;
   const worstOf = (names: readonly string[]) =>
     CHECK_NAMES.filter((name) => names.includes(name) && CHECKS[name].harm).toSorted(

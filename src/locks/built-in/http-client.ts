@@ -47,14 +47,16 @@ export interface Refusal {
 
 export interface HttpClientOptions {
   readonly timeout: Millis;
-  /** Whether each request goes to the next server. */
+  /** Whether the servers take turns. Otherwise one server is used until it fails. */
   readonly rotates?: boolean;
+  /** Interprets a response whose status is not 200. */
   refusalIn(body: string, status: number): Refusal;
 }
 
 /**
  * The server's answer as the history of the run records it. `said` is what the reply means to the
- * lock, and is used only if the server gave a definite answer.
+ * lock, such as `granted` or `refused`. Without a definite answer, `unsent` or `error` is recorded
+ * instead.
  */
 export const answerOf = (reply: HttpReply<unknown>, said: NodeAnswer['said']): NodeAnswer => {
   if (reply.failure === undefined || reply.failure === 'refused') return { ...reply.source, said };
@@ -84,8 +86,8 @@ export class HttpClient {
   }
 
   /**
-   * For requests that wait for the lock. After a timeout the same server is used again, since it
-   * has not failed.
+   * For requests that wait on the server for the lock, for up to `limit`. A timeout is normal for
+   * them, so this undoes the move to the next server that `#send` makes after a failure.
    */
   async sendPatiently<T>(request: HttpRequest, limit: Millis): Promise<HttpReply<T>> {
     const before = this.#current;

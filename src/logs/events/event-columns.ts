@@ -10,8 +10,9 @@ import type { Nanos } from '../../model/time.ts';
  * - `enter`, `exit`: a hold begins or ends. `enter-shared` is the `enter` of a reader.
  * - `inside`: a worker that entered earlier is still at work.
  * - `holds`: the worker has the lock now, even if the log lacks its `enter`.
- * - `left`: an `exit` that may come after the worker has left already.
- * - `releasing`: an `exit` that a second one may confirm.
+ * - `left`: ends the worker's hold if it has one, as after a release that failed.
+ * - `releasing`: ends a hold, and may be followed by an `exit` for the same hold ("releasing", then
+ *   "released").
  * - `failed`: like `releasing`, and the job may run again.
  * - `extend`: the lease was prolonged.
  * - `undo`: the last `enter` never happened.
@@ -59,7 +60,8 @@ const COLUMNS = ['types', 'who', 'key', 'at', 'line', 'until'] as const;
 
 /**
  * The fields of `NamedEvent` as columns, of which the first `count` items are in use. `types` has
- * indexes into `EVENT_TYPES`, and `who` and `key` have the numbers that `Names` gave.
+ * indexes into `EVENT_TYPES`, and `who` and `key` have indexes into lists of names that are kept
+ * separately. `until` is infinite if the log does not give the end of the lease.
  */
 export interface ColumnData {
   readonly count: number;

@@ -20,6 +20,7 @@ export type SeeEvent = (
 
 /** How far the merge has got in one log. */
 interface Cursor {
+  /** The index of the log. */
   readonly log: number;
   readonly batches: AsyncIterator<EventBatch>;
   batch: EventBatch;
@@ -44,6 +45,7 @@ export const mergeEvents = async (
     // Up to the next event of another log, nothing has to be compared.
     emitUntil(second?.at ?? Number.POSITIVE_INFINITY, first, see);
     if (first.next < first.batch.events.count) continue;
+    // The batch is used up. The cursor moves to the next one, or is dropped at the end of its log.
     const refilled = await withNextBatch(first);
     cursors = cursors.flatMap((cursor) => (cursor === first ? (refilled ?? []) : cursor));
   }
@@ -53,7 +55,9 @@ export const mergeEvents = async (
  * Passes on the cursor's next event, and the following ones of its batch up to the time `limit`.
  */
 const emitUntil = (limit: number, cursor: Cursor, see: SeeEvent): void => {
-  const { events, who, key } = cursor.batch;
+  // The events are stored in columns, one array for each field. Types, workers and locks are
+  // indexes into lists of names.
+  const { events, who: workerNames, key: lockNames } = cursor.batch;
   const { count, types, at, line: lines, until, who: whoIds, key: keyIds } = events;
   let { next } = cursor;
   do {
@@ -61,8 +65,8 @@ const emitUntil = (limit: number, cursor: Cursor, see: SeeEvent): void => {
     const type = EVENT_TYPES[types[next] ?? 0] ?? 'enter';
     see(
       type,
-      who[whoIds[next] ?? 0] ?? '',
-      key[keyIds[next] ?? 0] ?? '',
+      workerNames[whoIds[next] ?? 0] ?? '',
+      lockNames[keyIds[next] ?? 0] ?? '',
       line,
       until[next] ?? Number.POSITIVE_INFINITY,
     );

@@ -12,7 +12,10 @@ import { EVENT_TYPES, EventColumns, type NamedEvent } from './event-columns.ts';
 import { Names } from './names.ts';
 
 const WINDOW_EVENTS = 1 << 18;
-/** Some logs have a lock for each order, so names are forgotten from this number on. */
+/**
+ * Some logs have millions of lock names, such as one for each purchase. Once a table has this many,
+ * the names that are no longer in use are dropped.
+ */
 const NAMES_KEPT = 1 << 18;
 /**
  * A line that is older than an earlier one of the same worker by this much was written late or
@@ -22,15 +25,16 @@ export const LATE: Nanos = nanos(1_000);
 
 const NEVER = Number.POSITIVE_INFINITY;
 const INTERRUPT = EVENT_TYPES.indexOf('interrupt');
+/** The types of events whose lines may not be about a lock at all. */
 const VAGUE = [EVENT_TYPES.indexOf('vague-enter'), EVENT_TYPES.indexOf('vague-exit')];
 
-/**
- * A line of a worker whose time is earlier, by `by`, than that of the line `predecessor` before it.
- */
+/** A line whose time is earlier than that of a line above it. */
 export interface LateLine {
   readonly who: string;
   readonly line: number;
+  /** The number of that line above. */
   readonly predecessor: number;
+  /** By how much the time jumps back. */
   readonly by: Nanos;
 }
 
@@ -42,26 +46,29 @@ export interface EventBatch {
 }
 
 export class TimeOrder {
-  /** The numbers of the workers' names and of the locks' names. */
+  /**
+   * Events store numbers instead of names. These tables number the workers (`who`) and the locks
+   * (`key`).
+   */
   who = new Names();
   key = new Names();
   readonly #name: string;
-  readonly #by: 'line' | 'at';
+  readonly #sortBy: 'line' | 'at';
   readonly #events = new EventColumns();
   /**
    * The time or line of the last event that was handed on. No later event can be sorted before it.
    */
   #takenUpTo = Number.NEGATIVE_INFINITY;
   /** The highest time or line so far, whichever the events are sorted by. */
-  #highestPlace = Number.NEGATIVE_INFINITY;
+  #highestSortValue = Number.NEGATIVE_INFINITY;
   /** The line with the latest time. */
   readonly #newest = { at: Number.NEGATIVE_INFINITY, line: 0 };
   #isSorted = true;
   /** The first line that is older than an earlier line of the same worker by `LATE` or more. */
   late: LateLine | undefined;
   /**
-   * A line that is older than one above it. The first that is older by `LATE` or more is kept, or
-   * else the last.
+   * A line that is older than one above it, whichever workers wrote them. This is the first such
+   * line that is older by `LATE` or more, or else the last such line.
    */
   backwards: Omit<LateLine, 'who'> | undefined;
   /**
@@ -76,7 +83,7 @@ export class TimeOrder {
    */
   constructor(name: string, by: 'line' | 'at') {
     this.#name = name;
-    this.#by = by;
+    this.#sortBy = by;
   }
 
   add({ type, who, key, at, line, until = NEVER }: NamedEvent): void {
@@ -85,10 +92,10 @@ export class TimeOrder {
 
   /** Like `add`, but takes numbers, so that the caller needs no object for each event. */
   put(type: number, who: number, key: number, at: Nanos, line: number, until: Nanos): void {
-    const place = this.#by === 'at' ? at : line;
-    if (place < this.#highestPlace) {
+    const sortValue = this.#sortBy === 'at' ? at : line;
+    if (sortValue < this.#highestSortValue) {
       this.#isSorted = false;
-      if (place < this.#takenUpTo) {
+      if (sortValue < this.#takenUpTo) {
         throw new UsageError(
           `${this.#name}:${line} is older than lines far above it, and the log is too long to be sorted here`,
           {
@@ -97,7 +104,7 @@ export class TimeOrder {
         );
       }
     } else {
-      this.#highestPlace = place;
+      this.#highestSortValue = sortValue;
     }
     if (at < this.#newest.at) {
       if (!this.backwards || this.backwards.by < LATE) {
@@ -131,7 +138,7 @@ export class TimeOrder {
     }
     const taken = this.#events.shift(Math.min(count, this.#events.count));
     this.#takenUpTo =
-      (this.#by === 'at' ? taken.at : taken.line)[taken.count - 1] ?? this.#takenUpTo;
+      (this.#sortBy === 'at' ? taken.at : taken.line)[taken.count - 1] ?? this.#takenUpTo;
     const batch = { events: taken, who: this.who.all, key: this.key.all };
     this.who = this.#forgetNames('who');
     this.key = this.#forgetNames('key');
@@ -155,25 +162,32 @@ export class TimeOrder {
 
   /**
    * The indexes of the events in sorted order. Events with the same time keep the order in which
-   * they were written.
+   * they were written. It also updates `isInOrder`, and rewrites late events.
    */
   #sortedPlaces(): Uint32Array {
     const places = Uint32Array.from({ length: this.#events.count }, (_, place) => place);
-    const by = this.#events[this.#by];
-    const isNewestFirst = this.#by === 'at' && hasNewestFirst(by, places.length);
-    const sign = isNewestFirst ? -1 : 1;
+    const sortValues = this.#events[this.#sortBy];
+    const isNewestFirst = this.#sortBy === 'at' && hasNewestFirst(sortValues, places.length);
+    const tieDirection = isNewestFirst ? -1 : 1;
+    // Sorting is needed only if the times or lines were not ascending. So the log is either
+    // reversed, or out of order.
     this.isInOrder = isNewestFirst;
     if (isNewestFirst) places.reverse();
-    if (this.#by === 'at') this.#interruptLate(places);
-    return places.sort((one, other) => (by[one] ?? 0) - (by[other] ?? 0) || sign * (one - other));
+    if (this.#sortBy === 'at') this.#interruptLate(places);
+    return places.sort(
+      (one, other) =>
+        (sortValues[one] ?? 0) - (sortValues[other] ?? 0) || tieDirection * (one - other),
+    );
   }
 
   /**
    * If a worker's timestamps jump back by `LATE` or more, only its lines before the jump count.
-   * Each late event becomes an `interrupt`, which ends the worker's open holds at an unknown time.
+   * Each late event becomes an `interrupt`, which tells the later analysis that the worker gave up
+   * its locks at an unknown time.
    */
   #interruptLate(places: Uint32Array): void {
     const { who, at, types } = this.#events;
+    // For each worker, the index of its event with the latest time so far.
     const latestOfWorker = new Map<number, number>();
     for (const place of places) {
       if (VAGUE.includes(types[place] ?? 0)) continue;

@@ -47,6 +47,7 @@ export interface LogFile {
 export const writerOf = (name: string): string =>
   name
     .replace(/\.gz$/, '')
+    // A number after the extension (`app.log.1`), or a date (`app-2026-03-04.log`).
     .replace(/(?<=\.\w+)[.-]\d+$|[.-]\d{4}-?\d\d-?\d\d(?:-?\d+)?(?=\.\w+$|$)/, '');
 
 export const STANDARD_INPUT = '-';
@@ -115,6 +116,10 @@ async function* bytesOf(path: string): AsyncGenerator<Uint8Array> {
 const textOf = (name: string, bytes: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> =>
   withLineFeeds(asUtf8(unpacked(name, bytes)));
 
+/**
+ * Reads the first bytes to recognise the compression, and then yields all bytes, unpacked if they
+ * are gzip.
+ */
 async function* unpacked(
   name: string,
   bytes: AsyncIterable<Uint8Array>,
@@ -157,6 +162,7 @@ const SPACE = 0x20;
  * file, a line feed is a break within a cell of a table, so it becomes a space.
  */
 async function* withLineFeeds(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  // The first chunk decides for the whole file.
   let hasReturns: boolean | undefined;
   for await (const chunk of chunks) {
     hasReturns ??= chunk.includes(CARRIAGE_RETURN) && linesEndWithReturns(chunk);
@@ -183,6 +189,7 @@ class PipedLog implements LogFile {
   readonly name: string;
   readonly bytes = 0;
   readonly #unreadInput: AsyncIterator<Uint8Array>;
+  /** The file descriptor of the copy. */
   readonly #copy = unnamedFile();
   #copiedBytes = 0;
   readonly open = (): AsyncIterable<Uint8Array> => textOf(this.name, this.#chunks());
@@ -192,6 +199,9 @@ class PipedLog implements LogFile {
     this.#unreadInput = input[Symbol.asyncIterator]();
   }
 
+  /**
+   * Yields what is in the copy already, and extends the copy from the pipe whenever it is used up.
+   */
   async *#chunks(): AsyncGenerator<Uint8Array> {
     for (let at = 0; at < this.#copiedBytes || (await this.#copyNextChunk()); ) {
       const chunk = Buffer.allocUnsafe(Math.min(CHUNK_BYTES, this.#copiedBytes - at));

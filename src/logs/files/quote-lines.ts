@@ -19,6 +19,7 @@ export const quoteLines = async (
   lines: Iterable<LogLine>,
 ): Promise<(line: LogLine) => Quote> => {
   const texts = new Map<string, string>();
+  // For each log, the numbers of its wanted lines. A line's `log` is an index into `sources`.
   const wanted = sources.map(() => new Set<number>());
   for (const { log, line } of lines) wanted[log]?.add(line);
   for (const [log, source] of sources.entries()) {
@@ -48,6 +49,8 @@ const textsOf = async (
   // The first line of the JSON object that is being collected, if any.
   let openObject = undefined as number | undefined;
   let linesInObject = 0;
+  // `push` and `end` call this function at once for each complete line, which lies between `from`
+  // and `to`.
   const splitter = new LogLines(source.name, (bytes, from, to) => {
     number += 1;
     if (openObject !== undefined) {

@@ -48,8 +48,9 @@ export class FlatJson {
   hasWatched = false;
   readonly #watched: readonly Buffer[];
   /**
-   * The length of the shortest watched name, indexed by `endingAt`. One look-up here rules out
-   * almost all other fields.
+   * For each pair of last letters (see `endingAt`), the length of the shortest watched name that
+   * ends with them, or 255 if none does. A field whose name is shorter than that cannot be watched,
+   * so one look-up rules out almost all fields.
    */
   readonly #shortest = new Uint8Array(1_024).fill(255);
 
@@ -62,6 +63,7 @@ export class FlatJson {
     this.#watched = watched
       .map((name) => Buffer.from(name))
       .toSorted((one, other) => other.length - one.length);
+    // The longest names come first, so the shortest one for each ending is written last.
     for (const name of this.#watched) this.#shortest[endingAt(name, name.length)] = name.length;
     this.#names = names.map((name) => Buffer.from(name));
     this.#nameLengths = this.#names.map(({ length }) => length);
@@ -87,7 +89,7 @@ export class FlatJson {
       at = endOfUnescapedString(data, nameFrom, end);
       if (at === NEEDS_PARSER) return false;
       const field = this.#fieldAt(data, nameFrom, at);
-      if (field === UNWANTED) this.#watch(data, nameFrom, at);
+      if (field === UNWANTED) this.#noteIfWatched(data, nameFrom, at);
       at = skipSpaces(data, at + 1);
       if (data[at] !== COLON) return false;
       at = this.#scanValue(data, skipSpaces(data, at + 1), end, field);
@@ -123,7 +125,8 @@ export class FlatJson {
     return to;
   }
 
-  #watch(data: Buffer, from: number, to: number): void {
+  /** Sets `hasWatched` if the name between these offsets is a watched one. */
+  #noteIfWatched(data: Buffer, from: number, to: number): void {
     if (to - from >= (this.#shortest[endingAt(data, to)] ?? 0)) {
       this.hasWatched ||= this.#isWatched(data, from, to);
     }
@@ -132,7 +135,10 @@ export class FlatJson {
   #isWatched(data: Buffer, from: number, to: number): boolean {
     for (const name of this.#watched) {
       const begin = to - name.length;
-      if (begin < from || (begin > from + 1 && data[begin - 1] !== DOT)) continue;
+      if (begin < from) continue;
+      // The watched name may follow one character (`_status`), or a prefix with a dot
+      // (`event.status`).
+      if (begin > from + 1 && data[begin - 1] !== DOT) continue;
       let at = 0;
       while (at < name.length && name[at] === ((data[begin + at] ?? 0) | LOWER)) at += 1;
       if (at === name.length) return true;

@@ -43,6 +43,7 @@ export const headingIn = (line: string, isApart: boolean): string | undefined =>
     .split(/[\s*`]+/)
     .map((word) => word.replace(/:$/, ''))
     .filter(
+      // A name is no option (`-f`), and has a letter or a digit.
       (word) =>
         /^[^-].*$/.test(word) && /[\p{L}\d]/u.test(word) && !FILLERS.has(word.toLowerCase()),
     );

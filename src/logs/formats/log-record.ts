@@ -26,19 +26,22 @@ export const ADDED = {
   innerTime: 'its last time',
   /** Set if the time begins the line, so that no field can be a better one. */
   leadingTime: 'its leading time',
-  /** What the sentence says happened to the lock: a `LoggedChange`, such as `enter` or `exit`. */
+  /**
+   * What the sentence says happened to the lock: for example `enter` (it was acquired) or `exit`
+   * (it was released).
+   */
   change: 'its sentence',
   /** The same, if the sentence has no word for a lock, as in `acquired orders`. */
   vagueChange: 'its verb',
   /** The known program, such as Patroni, that wrote this message. */
   source: 'its source',
-  /**
-   * The worker that this message names, or else the last one that a message of its source named.
-   */
+  /** The worker that this message names, or else the last one that the same known program named. */
   speaker: 'the name in its messages',
-  /** The name of the lock. For this field and the next two, see `Statement`. */
+  /** The name of the lock. */
   key: 'the name in its sentence',
+  /** A second name, as in `lock 7f3a acquired for orders`. */
   otherKey: 'the second name in its sentence',
+  /** The name with the words after it, as in `acquired the lock for order 4711`. */
   wholeKey: 'the whole name in its sentence',
   /** Set if the name may be that of a kind of lock, as in `acquired shipping lock`. */
   kind: 'its kind',

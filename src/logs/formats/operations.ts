@@ -3,7 +3,9 @@
  * list operations, each with the time of its call and of its reply.
  *
  * A client counts as holding the lock from the reply to its acquire until it calls release, since
- * the lock may be free from then on.
+ * the lock may be free from then on. These two moments are reported as the events `enter` and
+ * `exit`. `changeInField` tells from a name such as `acquire` or `unlock` which of them an
+ * operation is.
  */
 
 import type { LogMoment } from '../events/event-columns.ts';
@@ -79,19 +81,22 @@ export class JepsenReader implements LineReader {
     } else if (step.type === 'invoke') {
       this.#releases.set(step.process, moment);
     } else {
-      this.#finishRelease(step.process, step.type === 'fail');
+      this.#finishRelease(step.process, { isRefused: step.type === 'fail' });
     }
   }
 
+  /** A release that never got an answer may have taken effect. */
   end(): void {
-    for (const process of [...this.#releases.keys()]) this.#finishRelease(process, false);
+    for (const process of [...this.#releases.keys()]) {
+      this.#finishRelease(process, { isRefused: false });
+    }
   }
 
   /**
    * Reports a release at the time of its call. A refused release becomes the event `left`, which
-   * ends a hold only if there is one.
+   * differs from `exit` in that the client may not have had the lock.
    */
-  #finishRelease(process: string, isRefused: boolean): void {
+  #finishRelease(process: string, { isRefused }: { readonly isRefused: boolean }): void {
     const release = this.#releases.get(process);
     this.#releases.delete(process);
     if (release) this.#output.add({ ...momentOf(release), type: isRefused ? 'left' : 'exit' });
@@ -116,6 +121,8 @@ export const isOperation = (record: LogRecord): boolean =>
 export const operationReader =
   (output: ReaderOutput) =>
   (record: LogRecord, line: number): void => {
+    // Each test defines its own input and output, so their fields (`Input.Op`, `Output.Ok`) are
+    // recognised by their names and values.
     const inputs = Object.entries(record).filter(([name]) => name.startsWith('Input'));
     const change = inputs
       .map(([, value]) => changeInField(value))
@@ -129,6 +136,7 @@ export const operationReader =
       time === undefined ? undefined : output.timeIn(time),
     );
     if (!change || call === undefined || answer === undefined) return;
+    // Any output other than these signs of success, or of no error, counts as a refusal.
     const isRefused = Object.entries(record).some(
       ([name, value]) => name.startsWith('Output') && !/^(?:|true|ok|<nil>|null|0)$/i.test(value),
     );

@@ -86,10 +86,14 @@ const objectIn = (
   return object && { object, before: text.slice(0, from) };
 };
 
+/** A message of a known program (`source`) is a statement even if it changes nothing. */
 const hasStatement = (record: LogRecord): boolean =>
   record[ADDED.change] !== undefined || record[ADDED.source] !== undefined;
 
-/** Stores a list of plain values as one field, with commas. A list that has objects is ignored. */
+/**
+ * Stores a list of plain values as one field, with commas. `ADDED.lists` remembers that this value
+ * was a list, so that it can be split again. A list that has objects is ignored.
+ */
 const noteList = (items: readonly unknown[], path: string, record: LogRecord): void => {
   if (items.some((item) => typeof item === 'object')) return;
   record[path] = items.join(',');
@@ -103,7 +107,10 @@ const noteText = (text: string, path: string, record: LogRecord): void => {
   if (path !== '') record[ADDED.textField] = path;
 };
 
-/** Notes if the time stands before the statement and before all `name=value` pairs. */
+/**
+ * Marks a time that stands before the statement and before all `name=value` pairs. No other field
+ * can then be a better time for the entry.
+ */
 const noteLeadingTime = (
   time: Span | undefined,
   firstPair: number,
@@ -113,7 +120,10 @@ const noteLeadingTime = (
   if (time && time.from < firstPair && time.from <= headEnd) record[ADDED.leadingTime] = 'leads';
 };
 
-/** Stores the words of `head` without its time as `the 1st word` and so on, and returns them. */
+/**
+ * `head` is the text before the statement. Stores its words, without the time, as `the 1st word`
+ * and so on, and returns them.
+ */
 const noteHeadWords = (head: string, time: Span | undefined, record: LogRecord): string[] => {
   const words = wordsOf(
     time && time.from < head.length
@@ -129,8 +139,11 @@ const noteHeadWords = (head: string, time: Span | undefined, record: LogRecord):
 export class RecordMaker {
   readonly #times: LogTimes;
   readonly #findStatement: FindStatement;
-  /** For each known program (a source), the worker that its messages named last. */
-  readonly #speakers = new Map<string, string>();
+  /**
+   * For each program whose messages we know, such as Patroni, the worker that it named last. Later
+   * messages that name no worker are attributed to that one.
+   */
+  readonly #lastWorkerOfProgram = new Map<string, string>();
 
   constructor(times: LogTimes, find: FindStatement) {
     this.#times = times;
@@ -199,12 +212,12 @@ export class RecordMaker {
     if (prefix.names.length > 0) record[ADDED.prefix] ??= prefix.names.join('/');
     if (prefix.pid !== undefined) record['pid'] ??= prefix.pid;
     if (prefix.time === undefined) return;
-    const own = record[ADDED.time];
+    const ownTime = record[ADDED.time];
     // A time after words, as in `for run 2026-03-04T08:00:00Z`, is part of the message. The time of
     // the prefix is then the better one.
     if (
-      own === undefined ||
-      AFTER_WORDS.test(prefix.rest.slice(0, Math.max(0, prefix.rest.indexOf(own))))
+      ownTime === undefined ||
+      AFTER_WORDS.test(prefix.rest.slice(0, Math.max(0, prefix.rest.indexOf(ownTime))))
     ) {
       record[ADDED.time] = prefix.time;
     }
@@ -212,31 +225,43 @@ export class RecordMaker {
 
   /** Reads a message: its JSON object, its `name=value` pairs, its statement, time and words. */
   #readText(whole: string, record: LogRecord, path: string): void {
-    const inner = objectIn(whole, 'message');
-    if (inner) {
-      this.#collect(inner.object, path, record, MAX_DEPTH);
+    const embedded = objectIn(whole, 'message');
+    if (embedded) {
+      this.#collect(embedded.object, path, record, MAX_DEPTH);
     } else if (whole.length > LONGEST_MESSAGE) {
-      // The overlap keeps a word whole that the limit cuts in two.
+      // The unread end is kept, so that the caller can warn if it mentions a lock. It starts 20
+      // characters early, in case the limit cuts a word in two.
       record[ADDED.cut] = whole.slice(LONGEST_MESSAGE - 20);
     }
-    const text = (inner?.before ?? whole).slice(0, LONGEST_MESSAGE);
+    const text = (embedded?.before ?? whole).slice(0, LONGEST_MESSAGE);
     const firstPair = text.includes('=') ? this.#readPairs(text, record) : text.length;
     noteText(text, path, record);
+    // A message nested in the object or in a pair may have supplied the statement already.
     const statement = hasStatement(record) ? undefined : this.#findStatement(text);
-    const messageFrom = statement?.from ?? (inner || path === '' ? firstPair : 1);
+    const isLineOfFile = path === '';
+    // Where the message proper begins, after any time and level. A field such as `msg` is all
+    // message, so only a time at its very start is the entry's own.
+    const isAllMessage = !embedded && !isLineOfFile;
+    const messageFrom = statement?.from ?? (isAllMessage ? 1 : firstPair);
     const time = this.#ownTime(text, messageFrom, statement);
     // The head is the text before the statement, or else before the first pair.
     const headEnd = statement?.from ?? firstPair;
     if (time) this.#noteTimes(text, time, headEnd, record);
-    if (path === '') noteLeadingTime(time, firstPair, headEnd, record);
+    if (isLineOfFile) noteLeadingTime(time, firstPair, headEnd, record);
     if (statement) {
       this.#noteStatement(statement, record);
       this.#noteWordsAround(statement, text, time, record);
-    } else if (inner || firstPair !== text.length) {
+    } else if (embedded || firstPair !== text.length) {
+      // The statement may be in the object or in a pair, and the words before those may name the
+      // worker.
       noteHeadWords(text.slice(0, headEnd), time, record);
     }
   }
 
+  /**
+   * A log shipper may put its own time before the program's, so the last time in the head is stored
+   * too.
+   */
   #noteTimes(text: string, time: Span, headEnd: number, record: LogRecord): void {
     record[ADDED.time] ??= text.slice(time.from, time.to);
     const innerTime = this.#lastTimeIn(text.slice(time.to, headEnd));
@@ -288,8 +313,13 @@ export class RecordMaker {
     return time && (this.#lastTimeIn(head.slice(time.to)) ?? head.slice(time.from, time.to));
   }
 
+  /**
+   * Copies the statement into the record. `change` is what happened to the lock, and `key` is the
+   * lock's name. Fields such as `ifHeld` are flags, of which only the presence matters.
+   */
   #noteStatement(statement: Statement, record: LogRecord): void {
     const { change, key, otherKey, wholeKey, source, slots } = statement;
+    // A vague statement has no word for a lock, as in `acquired orders`.
     if (change) record[statement.isVague ? ADDED.vagueChange : ADDED.change] = change;
     if (statement.isIfHeld) record[ADDED.ifHeld] = 'if held';
     if (statement.hasFailed) record[ADDED.failed] = 'failed';
@@ -299,11 +329,13 @@ export class RecordMaker {
     if (otherKey !== undefined) record[ADDED.otherKey] = otherKey;
     if (wholeKey !== undefined) record[ADDED.wholeKey] = wholeKey;
     if (source === undefined) return;
-    const { who = this.#speakers.get(source), ...fields } = slots ?? {};
+    // The message matched a template of a known program (`source`), such as
+    // `node {who} takes over {key}`. `slots` has the values of its placeholders.
+    const { who = this.#lastWorkerOfProgram.get(source), ...fields } = slots ?? {};
     Object.assign(record, fields, { [ADDED.source]: source });
     if (who === undefined) return;
     record[ADDED.speaker] = who;
-    this.#speakers.set(source, who);
+    this.#lastWorkerOfProgram.set(source, who);
   }
 
   /**
@@ -314,6 +346,7 @@ export class RecordMaker {
     const labelled = LABELLED.exec(text)?.[1];
     if (labelled !== undefined) record[ADDED.labelled] = labelled;
     if (tail === '') return;
+    // `lock acquired by worker-2`. For a known program, the template names the worker instead.
     const by =
       record[ADDED.source] === undefined
         ? /\bby\s+["'`[(]?([^\s"'`\]),;]+)/i.exec(tail)?.[1]

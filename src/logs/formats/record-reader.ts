@@ -4,6 +4,9 @@
  * - `lines`: one entry on each line, as text or JSON.
  * - `table`: CSV or the like, with a header row.
  * - `objects`: JSON objects that may each take several lines.
+ *
+ * A reader's `see` gets each line as a range of bytes. An entry that cannot be parsed becomes a
+ * record with only the field `ADDED.broken`.
  */
 import { parseObject } from '../../history/parse-object.ts';
 import { headingIn } from './headings.ts';
@@ -41,7 +44,7 @@ export const recordReader = (
  * java.util.logging and .NET's console put the time and the logger on a line of their own, above
  * the message.
  */
-const HEADER =
+const PREAMBLE =
   /^[A-Z][a-z]{2} \d\d?, \d{4} [\d:]{7,8} [AP]M [\w.$]+(?: [\w$]+)?$|^[\d[].{6,40} (?:info|warn|dbug|fail|trce): [\w.]+\[\d+\]$/;
 
 class TextReader implements LineReader {
@@ -54,9 +57,12 @@ class TextReader implements LineReader {
    * begins.
    */
   #heading: string | undefined;
-  /** The previous line, if it matched `HEADER`. It is joined with the message below it. */
-  #header: string | undefined;
-  /** Whether the next line is the first one, or follows an empty line or a code fence. */
+  /** The previous line, if it matched `PREAMBLE`. It is joined with the message below it. */
+  #preamble: string | undefined;
+  /**
+   * Whether the next line is the first one, or follows an empty line or a code fence. Only there
+   * can a few plain words be a heading.
+   */
   #isApart = true;
 
   constructor(maker: RecordMaker, see: SeeRecord, mayMatter: LineFilter) {
@@ -65,6 +71,7 @@ class TextReader implements LineReader {
     this.#mayMatter = mayMatter;
   }
 
+  /** Counts a line that another reader has handled. */
   skip(): void {
     this.#line += 1;
   }
@@ -74,12 +81,13 @@ class TextReader implements LineReader {
     const text = lineIn(bytes, from, to);
     this.#heading = headingIn(text, this.#isApart) ?? this.#heading;
     this.#isApart = text.trim() === '' || text.startsWith('```');
-    const header = this.#header;
-    this.#header = HEADER.test(text) ? text : undefined;
+    const preambleAbove = this.#preamble;
+    const isPreamble = PREAMBLE.test(text);
+    this.#preamble = isPreamble ? text : undefined;
     if (!this.#mayMatter(text)) return;
-    const record = this.#maker.ofLine(
-      header === undefined || this.#header !== undefined ? text : `${header} ${text.trimStart()}`,
-    );
+    const entry =
+      preambleAbove === undefined || isPreamble ? text : `${preambleAbove} ${text.trimStart()}`;
+    const record = this.#maker.ofLine(entry);
     if (this.#heading !== undefined) record[ADDED.heading] = this.#heading;
     this.#see(record, this.#line, text);
   }
@@ -88,14 +96,14 @@ class TextReader implements LineReader {
 const DELIMITERS = [',', ';', '\t', '|'];
 
 /** Splits a row into its cells. A quote within a quoted cell is written twice. */
-const cellsOf = (record: string, delimiter: string): string[] => {
+const cellsOf = (row: string, delimiter: string): string[] => {
   const cells: string[] = [];
   let cell = '';
   let isQuoted = false;
-  for (let at = 0; at < record.length; at += 1) {
-    const character = record[at] ?? '';
+  for (let at = 0; at < row.length; at += 1) {
+    const character = row[at] ?? '';
     if (character === '"') {
-      if (isQuoted && record[at + 1] === '"') {
+      if (isQuoted && row[at + 1] === '"') {
         cell += '"';
         at += 1;
       } else {
@@ -118,7 +126,8 @@ const delimiterOf = (header: string): string | undefined =>
     const names = cellsOf(header.trimEnd().replace(/[,;\t|]+$/, ''), delimiter).map((name) =>
       name.trim(),
     );
-    // A sentence with a comma is no header, nor is a line behind the prefix of Compose.
+    // A sentence with a comma is no header, nor is a line of Docker Compose such as
+    // `web  | started`.
     const isProse =
       names.some((name) => name.split(' ').length > 3) ||
       (names.length === 2 && /[,;] | \|/.test(header) && !/time|date|message/i.test(header));
@@ -145,6 +154,8 @@ export const hasTable = (lines: readonly string[]): boolean =>
     const isRow = (line: string): boolean =>
       cellsOf(line, delimiter).length >= width || line.split('"').length % 2 === 0;
     const rows = lines.slice(at + 1);
+    // The next line is a row, or most lines are. A header without any further line counts as a
+    // table.
     return isRow(rows[0] ?? header) || rows.filter(isRow).length > rows.length / 2;
   });
 
@@ -183,13 +194,13 @@ class TableReader implements LineReader {
   }
 
   #readRow(): void {
-    const record = this.#pendingRow;
+    const row = this.#pendingRow;
     this.#pendingRow = '';
-    if (record.trim() === '') return;
-    this.#delimiter ??= delimiterOf(record);
+    if (row.trim() === '') return;
+    this.#delimiter ??= delimiterOf(row);
     // Lines above the header, such as a title.
     if (this.#delimiter === undefined) return;
-    const cells = cellsOf(record, this.#delimiter);
+    const cells = cellsOf(row, this.#delimiter);
     if (this.#columnNames.length === 0) {
       this.#columnNames = cells.map((name) => name.trim());
     } else {
@@ -198,7 +209,7 @@ class TableReader implements LineReader {
           Object.fromEntries(this.#columnNames.map((name, at) => [name, cells[at] ?? ''])),
         ),
         this.#firstLine,
-        record,
+        row,
       );
     }
   }

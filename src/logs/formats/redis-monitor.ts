@@ -4,8 +4,10 @@
  * then.
  *
  * A token is the unique value that a client stores in the lock's key. A release is matched to its
- * holder by that token, since clients take their connections from a pool. The events that are
- * reported (`enter`, `exit`, `left`, `undo` and so on) are explained at `EVENT_TYPES`.
+ * holder by that token, since clients take their connections from a pool.
+ *
+ * A grant is reported as the event `enter`, and the ways in which it can end are listed at
+ * `#report`. `output.unknown` marks a line whose effect on a lock cannot be simulated.
  */
 
 import { type Nanos, nanos } from '../../model/time.ts';
@@ -19,7 +21,7 @@ const WORD = /"((?:[^"\\]|\\.)*)"/g;
 const NEVER = Number.POSITIVE_INFINITY;
 
 /** A client that has, or had, the key of a lock. */
-interface Lock {
+interface Holder {
   readonly who: string;
   token: string;
   /** When its lease ends, which is when the key expires. */
@@ -70,10 +72,13 @@ interface Command {
 export class MonitorLogReader implements LineReader {
   readonly #output: ReaderOutput;
   /** The holder of each key, as far as the commands tell. */
-  readonly #locks = new Map<string, Lock>();
+  readonly #holders = new Map<string, Holder>();
   /** Holders whose key is gone. They may not know it. */
-  readonly #formerHolders = new Map<string, Lock[]>();
-  /** The tokens of recent attempts. */
+  readonly #formerHolders = new Map<string, Holder[]>();
+  /**
+   * The tokens of recent attempts. A release with any other token belongs to an attempt from before
+   * the log began.
+   */
   readonly #recentTokens = new Set<string>();
   #script: Script | undefined;
   #line = 0;
@@ -94,7 +99,7 @@ export class MonitorLogReader implements LineReader {
     if (client === 'lua') {
       this.#script?.commands.push([name, ...args]);
     } else {
-      this.end();
+      this.#applyPendingScript();
       this.#applyCommand({
         name,
         args,
@@ -105,8 +110,12 @@ export class MonitorLogReader implements LineReader {
     }
   }
 
-  /** Applies the latest script, whose effect is known only once all its commands have been read. */
   end(): void {
+    this.#applyPendingScript();
+  }
+
+  /** Applies the latest script, whose effect is known only once all its commands have been read. */
+  #applyPendingScript(): void {
     const script = this.#script;
     this.#script = undefined;
     if (script) {
@@ -124,8 +133,8 @@ export class MonitorLogReader implements LineReader {
     } else if (name === 'SETNX') {
       this.#grant(key, { who: client, token: value, until: NEVER }, moment);
     } else if (name === 'EXPIRE' || name === 'PEXPIRE') {
-      const lock = this.#locks.get(key);
-      if (lock) this.#extend(key, lock, moment, leaseOfExpire(name, value));
+      const holder = this.#holders.get(key);
+      if (holder) this.#extend(key, holder, moment, leaseOfExpire(name, value));
     } else if (deletedToken !== undefined) {
       this.#deleteIf(key, deletedToken, moment);
     } else if (isPlainDelete(command)) {
@@ -139,16 +148,16 @@ export class MonitorLogReader implements LineReader {
 
   #applySet(key: string, value: string, command: Command): void {
     const { args, client, moment } = command;
-    const lock = this.#locks.get(key);
+    const holder = this.#holders.get(key);
     const options = args.slice(2).map((word) => word.toUpperCase());
     const expectedToken = tokenAfterIfEq(args.slice(2));
     // EXAT and PXAT give the expiry by the server's clock, which is not simulated.
-    if ((lock || options.includes('NX')) && options.some((option) => /^[EP]XAT$/.test(option))) {
+    if ((holder || options.includes('NX')) && options.some((option) => /^[EP]XAT$/.test(option))) {
       this.#output.unknown(key, moment.line);
     }
     if (options.includes('NX')) {
       this.#grant(key, { who: client, token: value, until: leaseEnd(options, moment.at) }, moment);
-    } else if (expectedToken !== undefined || (options.includes('XX') && lock?.token === value)) {
+    } else if (expectedToken !== undefined || (options.includes('XX') && holder?.token === value)) {
       this.#renew(key, { token: expectedToken ?? value, next: value, options }, moment);
     } else {
       this.#reportUnknownWrite(command);
@@ -158,22 +167,22 @@ export class MonitorLogReader implements LineReader {
   /** Reports each lock that a command may have changed in a way that is not simulated. */
   #reportUnknownWrite({ name, args, moment, database }: Command): void {
     if (/^(?:FLUSH(?:ALL|DB)|SWAPDB)$/.test(name)) {
-      for (const key of this.#locks.keys()) this.#output.unknown(key, moment.line);
+      for (const key of this.#holders.keys()) this.#output.unknown(key, moment.line);
       return;
     }
     const keys = /^(?:MSET|RENAME|COPY)/.test(name) ? args : args.slice(0, 1);
     for (const key of keys) {
-      if (this.#locks.has(database + key)) this.#output.unknown(database + key, moment.line);
+      if (this.#holders.has(database + key)) this.#output.unknown(database + key, moment.line);
     }
   }
 
   /** `SET … IFEQ` and `SET … XX` change nothing once the key has expired or has another token. */
   #renew(key: string, { token, next, options }: Renewal, moment: LogMoment): void {
-    const lock = this.#locks.get(key);
-    if (lock?.token !== token || lock.until <= moment.at) return;
-    lock.token = next;
+    const holder = this.#holders.get(key);
+    if (holder?.token !== token || holder.until <= moment.at) return;
+    holder.token = next;
     if (!options.includes('KEEPTTL')) {
-      this.#extend(key, lock, moment, leaseEnd(options, moment.at) - moment.at);
+      this.#extend(key, holder, moment, leaseEnd(options, moment.at) - moment.at);
     }
   }
 
@@ -182,11 +191,11 @@ export class MonitorLogReader implements LineReader {
    * its own.
    */
   #deleteIf(key: string, token: string, moment: LogMoment): void {
-    const lock = this.#locks.get(key);
-    if (lock?.token === token) {
-      this.#locks.delete(key);
-      this.#report('exit', key, lock.who, moment);
-    } else if (lock && !this.#recentTokens.has(token)) {
+    const holder = this.#holders.get(key);
+    if (holder?.token === token) {
+      this.#holders.delete(key);
+      this.#report('exit', key, holder.who, moment);
+    } else if (holder && !this.#recentTokens.has(token)) {
       // A holder from before the first line had the key, or has lost it. No reply says which.
       this.#output.unknown(key, moment.line);
     }
@@ -194,12 +203,12 @@ export class MonitorLogReader implements LineReader {
   }
 
   /** Applies an attempt to acquire. It succeeds if the key is free or has expired. */
-  #grant(key: string, lock: Lock, moment: LogMoment): void {
+  #grant(key: string, holder: Holder, moment: LogMoment): void {
     if (this.#recentTokens.size >= TOKENS_KEPT) this.#recentTokens.clear();
-    this.#recentTokens.add(lock.token);
-    const current = this.#locks.get(key);
+    this.#recentTokens.add(holder.token);
+    const current = this.#holders.get(key);
     if (current && current.until > moment.at) {
-      if (current.who !== lock.who) return;
+      if (current.who !== holder.who) return;
       // The presumed holder asks again, so it had not got the lock. Somebody else must have had it
       // since before the log's first line.
       this.#report('undo', key, current.who, moment);
@@ -207,30 +216,30 @@ export class MonitorLogReader implements LineReader {
       this.#noteLost(key, current);
     }
     // A new attempt shows that this client's earlier work is over, but not when it ended.
-    this.#endFormerHolds(key, ({ who }) => who === lock.who, moment, 'abandon');
-    this.#locks.set(key, lock);
+    this.#endFormerHolds(key, ({ who }) => who === holder.who, moment, 'abandon');
+    this.#holders.set(key, holder);
     this.#output.add({
       type: 'enter',
-      who: lock.who,
+      who: holder.who,
       key,
       ...moment,
-      ...(lock.until !== NEVER && { until: lock.until }),
+      ...(holder.until !== NEVER && { until: holder.until }),
     });
   }
 
-  #extend(key: string, lock: Lock, moment: LogMoment, lease: Nanos): void {
-    lock.until = moment.at + lease;
-    this.#output.add({ type: 'extend', who: lock.who, key, ...moment, until: lock.until });
+  #extend(key: string, holder: Holder, moment: LogMoment, lease: Nanos): void {
+    holder.until = moment.at + lease;
+    this.#output.add({ type: 'extend', who: holder.who, key, ...moment, until: holder.until });
   }
 
   /** A client that deletes a key has finished its work, even if the key is another client's. */
   #delete(key: string, client: string, moment: LogMoment): void {
-    const lock = this.#locks.get(key);
-    this.#locks.delete(key);
-    if (lock?.who === client) {
+    const holder = this.#holders.get(key);
+    this.#holders.delete(key);
+    if (holder?.who === client) {
       this.#report('exit', key, client, moment);
     } else {
-      if (lock) this.#noteLost(key, lock);
+      if (holder) this.#noteLost(key, holder);
       this.#endFormerHolds(key, ({ who }) => who === client, moment);
     }
   }
@@ -238,63 +247,72 @@ export class MonitorLogReader implements LineReader {
   /** Works out from the commands that a script ran whether it acquired, renewed or released. */
   #applyScript(script: Script, key: string): void {
     const { moment, tokens } = script;
-    const commands = script.commands.filter(([, name]) => name !== undefined && key.endsWith(name));
+    // `endsWith`, because our `key` may begin with the number of its database.
+    const commands = script.commands.filter(
+      ([, target]) => target !== undefined && key.endsWith(target),
+    );
     const findCommand = (...names: readonly string[]): readonly string[] | undefined =>
       commands.find(([name = '']) => names.includes(name));
-    const lock = this.#locks.get(key);
-    if (lock && commands.some(([name = '']) => !KNOWN_IN_SCRIPTS.has(name))) {
+    const holder = this.#holders.get(key);
+    if (holder && commands.some(([name = '']) => !KNOWN_IN_SCRIPTS.has(name))) {
       this.#output.unknown(key, moment.line);
     }
-    const ownLock = lock && tokens.includes(lock.token) ? lock : undefined;
-    const isFree = !lock || lock.until <= moment.at;
+    // The current holder, if the script was given its token.
+    const renewingHolder = holder && tokens.includes(holder.token) ? holder : undefined;
+    const isFree = !holder || holder.until <= moment.at;
     const set = findCommand('SET');
     // A reentrant lock, such as Redisson's, is a hash in which a field counts its holder's entries.
-    const [, , holder = '', increment = '1'] = findCommand('HINCRBY', 'HSET') ?? [];
+    const [, , hashField = '', increment = '1'] = findCommand('HINCRBY', 'HSET') ?? [];
     if (findCommand('DEL', 'UNLINK')) {
-      this.#releaseByScript(key, script, findCommand('GET') !== undefined);
+      const hasCompared = findCommand('GET') !== undefined;
+      this.#releaseByScript(key, script, hasCompared);
     } else if (set) {
-      this.#setByScript(key, script, set, ownLock);
-    } else if (holder !== '' && increment === '1' && isFree) {
+      this.#setByScript(key, script, set, renewingHolder);
+    } else if (hashField !== '' && increment === '1' && isFree) {
       const until = leaseEndByPexpire(findCommand('PEXPIRE'), moment.at);
-      this.#grant(key, { who: holder, token: holder, until }, moment);
-    } else if (ownLock && findCommand('PEXPIRE', 'EXPIRE')) {
+      this.#grant(key, { who: hashField, token: hashField, until }, moment);
+    } else if (renewingHolder && findCommand('PEXPIRE', 'EXPIRE')) {
       const [name, , lease] = findCommand('PEXPIRE', 'EXPIRE') ?? [];
-      this.#extend(key, ownLock, moment, leaseOfExpire(name, lease));
+      this.#extend(key, renewingHolder, moment, leaseOfExpire(name, lease));
     } else {
       // The script changed nothing, so it is taken for a release that came too late.
       this.#endFormerHolds(key, ({ token }) => tokens.includes(token), moment);
     }
   }
 
-  /** A script has run `set`. That is a renewal if it was given the token of `ownLock`. */
+  /**
+   * A script has run `set`. That is a renewal if there is a `renewingHolder`, and otherwise an
+   * attempt to acquire.
+   */
   #setByScript(
     key: string,
     { client, moment }: Script,
     set: readonly string[],
-    ownLock: Lock | undefined,
+    renewingHolder: Holder | undefined,
   ): void {
     const [, , token = '', ...options] = set;
     const until = leaseEnd(options, moment.at);
-    if (!ownLock) {
+    if (!renewingHolder) {
       this.#grant(key, { who: client, token, until }, moment);
     } else if (!options.some((option) => /^(?:NX|KEEPTTL)$/i.test(option))) {
-      this.#extend(key, ownLock, moment, until - moment.at);
+      this.#extend(key, renewingHolder, moment, until - moment.at);
     }
   }
 
   /** A script has deleted the key. `hasCompared`: it read the token first. */
   #releaseByScript(key: string, { client, moment, tokens }: Script, hasCompared: boolean): void {
-    const isReleased = ({ token }: Lock): boolean => tokens.includes(token);
-    const lock = this.#locks.get(key);
-    this.#locks.delete(key);
-    if (lock && isReleased(lock)) {
-      this.#report('exit', key, lock.who, moment);
-    } else if (lock && hasCompared && !this.#formerHolders.get(key)?.some(isReleased)) {
-      // The key had another token, so the presumed grant was a refusal.
-      this.#report('undo', key, lock.who, moment);
+    const isReleased = ({ token }: Holder): boolean => tokens.includes(token);
+    const holder = this.#holders.get(key);
+    this.#holders.delete(key);
+    if (holder && isReleased(holder)) {
+      this.#report('exit', key, holder.who, moment);
+    } else if (holder && hasCompared && !this.#formerHolders.get(key)?.some(isReleased)) {
+      // The script deleted the key after comparing it with a token that no holder known to us has.
+      // So the key was this client's all along, and the grant that we assumed was really a refusal.
+      this.#report('undo', key, holder.who, moment);
       this.#report('exit', key, client, moment);
-    } else if (lock) {
-      this.#noteLost(key, lock);
+    } else if (holder) {
+      this.#noteLost(key, holder);
     }
     this.#endFormerHolds(key, isReleased, moment);
   }
@@ -303,24 +321,31 @@ export class MonitorLogReader implements LineReader {
    * Remembers a holder whose key has expired or was deleted by another client. It may still be at
    * work.
    */
-  #noteLost(key: string, lock: Lock): void {
-    this.#formerHolders.set(key, [...(this.#formerHolders.get(key) ?? []), lock]);
+  #noteLost(key: string, holder: Holder): void {
+    this.#formerHolders.set(key, [...(this.#formerHolders.get(key) ?? []), holder]);
   }
 
   /** Reports the end of work for the chosen holders among those that have lost the key. */
   #endFormerHolds(
     key: string,
-    isEnded: (lock: Lock) => boolean,
+    isEnded: (holder: Holder) => boolean,
     moment: LogMoment,
     type: 'left' | 'abandon' = 'left',
   ): void {
     const former = this.#formerHolders.get(key) ?? [];
-    for (const lock of former.filter(isEnded)) this.#report(type, key, lock.who, moment);
-    const others = former.filter((lock) => !isEnded(lock));
+    for (const holder of former.filter(isEnded)) this.#report(type, key, holder.who, moment);
+    const others = former.filter((holder) => !isEnded(holder));
     if (others.length > 0) this.#formerHolders.set(key, others);
     else this.#formerHolders.delete(key);
   }
 
+  /**
+   * Reports the end of a client's time with the lock.
+   * - `exit`: it has released the lock.
+   * - `left`: it has finished, after it had already lost the key.
+   * - `undo`: the grant that was reported for it never happened.
+   * - `abandon`: it has finished at an unknown time.
+   */
   #report(
     type: 'exit' | 'left' | 'undo' | 'abandon',
     key: string,

@@ -1,13 +1,14 @@
 /**
  * Finds out from the events of logs whether two workers wanted the same lock. Without that, the
- * absence of overlaps proves nothing. Any line about a lock counts, so a refusal or a follower's
- * line shows it as well as an acquire does.
+ * absence of overlaps proves nothing. Any line about a lock counts, not only an acquire: a worker
+ * that was refused, or that lost an election, wanted the lock too.
  */
 export class LoggedContenders {
   /** By lock: the first worker with a line about it. */
   readonly #firstOf = new Map<string, string>();
   /** By worker: whether one of its lines names a lock. */
   readonly #namesLock = new Map<string, boolean>();
+  /** Two workers have named the same lock. */
   #isShared = false;
 
   /**
@@ -18,7 +19,8 @@ export class LoggedContenders {
     if (this.#isShared) return;
     this.#namesLock.set(who, key !== '' || this.#namesLock.get(who) === true);
     if (key === '') return;
-    this.#isShared = (this.#firstOf.get(key) ?? who) !== who;
+    const firstWorker = this.#firstOf.get(key) ?? who;
+    this.#isShared = firstWorker !== who;
     this.#firstOf.set(key, who);
   }
 

@@ -57,7 +57,11 @@ export interface SomeNames {
   readonly isCut: boolean;
 }
 
-/** Why nothing can be said of the order of the lines of these logs. */
+/**
+ * Why nothing can be said of the order of the lines of these logs. An epoch is what the times of a
+ * log count from: `utc`, `local`, `yearless` (dates without a year), `daytime` (no dates), or
+ * `unknown` (plain numbers, such as uptimes). A log without times has none.
+ */
 export type Disorder =
   | { readonly why: 'untimed-logs'; readonly logs: readonly string[] }
   | {
@@ -65,8 +69,11 @@ export type Disorder =
       readonly logs: readonly string[];
       readonly epochs: readonly Epoch[];
     }
+  /** The times are in different zones, and the offset of some is not known. */
   | { readonly why: 'unresolved-zones'; readonly zones: readonly string[] }
+  /** The lines have different dates, but only their times of day could be parsed. */
   | { readonly why: 'unread-dates'; readonly dates: readonly string[] }
+  /** One file without times seems to consist of several logs. */
   | { readonly why: 'pasted' }
   | { readonly why: 'untimed-line'; readonly lines: readonly [untimed: LogLine, timed: LogLine] }
   /** The times count from an unknown origin, and do not agree with the order of the lines. */
@@ -77,19 +84,25 @@ export type Disorder =
     };
 
 export interface JudgedLogs {
+  /**
+   * For each log, what was found in it, and its `reading`: the format and the fields that were
+   * recognised.
+   */
   readonly logs: readonly (LogSummary & { readonly name: string; readonly reading: LogReading })[];
   readonly finder: OverlapFinder;
   /** Absent unless jobs are checked for running twice. */
   readonly repeats?: RepeatFinder;
+  /** Tells whether one line is certainly earlier than another. */
   readonly chronology: Chronology;
+  /** Turns the times of lines into dates. */
   readonly calendar: Calendar;
   /** Set if the lines cannot be put in order, so that no overlap is certain. */
   readonly disorder?: Disorder;
   /** How many may be inside at once. */
   readonly permits: number;
   /**
-   * Lines that may be lock events and were not read, of workers of which nothing else was read
-   * either.
+   * Signs that a whole worker was overlooked. For each log, the first line that looks like a lock
+   * event but was not understood, and whose worker appears in no event.
    */
   readonly missed: readonly LogLine[];
   /** The first and the last lock event. */
@@ -106,7 +119,10 @@ export interface JudgedLogs {
   readonly redelivery?: readonly LogLine[];
 }
 
-/** Formats whose times are all of one clock. */
+/**
+ * Formats whose times are all of one clock: the output of Redis' MONITOR, and the histories of
+ * Jepsen and of Porcupine (`operations`). Ordinary logs have the format `records`.
+ */
 const ONE_CLOCK = ['monitor', 'jepsen', 'operations'];
 
 /**
@@ -116,20 +132,24 @@ const ONE_CLOCK = ['monitor', 'jepsen', 'operations'];
 const orderOf = (readings: readonly LogReading[]): 'line' | 'at' => {
   const [reading] = readings;
   if (!reading || readings.length > 1) return 'at';
+  // Porcupine has one entry for both the call and the reply of an operation.
   if (reading.format === 'operations') return 'at';
-  return reading.format !== 'records' || reading.epoch === undefined || reading.epoch === 'unknown'
-    ? 'line'
-    : 'at';
+  if (reading.format !== 'records') return 'line';
+  const hasClockTimes = reading.epoch !== undefined && reading.epoch !== 'unknown';
+  return hasClockTimes ? 'at' : 'line';
 };
 
 /** The first reason why the lines of these logs cannot be put in order, if there is one. */
 const disorderOf = (all: JudgedLogs['logs']): Disorder | undefined => {
+  // Only logs with at least one lock event matter.
   const used = all.filter(({ matched }) => matched > 0);
   const logs = used.map(({ name }) => name);
   if (used.length > 1 && used.some(({ reading }) => reading.epoch === undefined)) {
     return { why: 'untimed-logs', logs };
   }
   if (used.some(({ reading }) => reading.isPasted)) return { why: 'pasted' };
+  // The names of zones whose offset is unknown, and '' for all other times. `otherZone` and
+  // `otherEpoch` are set if later lines of a log differ from its first.
   const zones = new Set(
     used.flatMap(({ reading, otherZone }) =>
       [reading.firstTime?.unresolvedZone ?? ''].concat(otherZone ?? []),
@@ -169,6 +189,8 @@ const checkDates = (
       { hint: 'Try 1d.' },
     );
   }
+  // A log has no `roles` (the fields for worker, lock and time) if none of its lines was
+  // recognised.
   const undated = readings.findIndex(
     ({ roles, epoch }) => roles.length > 0 && (epoch === undefined || epoch === 'unknown'),
   );
@@ -184,7 +206,8 @@ export const judgeLogs = async (
   sources: readonly LogFile[],
   options: JudgeLogsOptions,
 ): Promise<JudgedLogs> => {
-  const readings = await readingsOf(sources, options, options.oncePer !== undefined);
+  const countsJobStarts = options.oncePer !== undefined;
+  const readings = await readingsOf(sources, options, countsJobStarts);
   if (options.oncePer) checkDates(sources, readings, options.oncePer);
   const judged = await judgeInOrder(orderOf(readings), sources, readings, options);
   const disorder =
@@ -196,12 +219,14 @@ export const judgeLogs = async (
 /**
  * Checks a log that was judged by its lines, because its times are numbers such as uptimes. If
  * those numbers go backwards, the file may be two machines' logs put together. That is reported if
- * the jump is large, or if holds overlap only when they are ordered by time.
+ * the jump is large, or if two workers overlap only when the lines are ordered by time.
  */
 const linesContradictTimes = async (
   judged: JudgedLogs,
   judgeByTime: () => Promise<JudgedLogs>,
 ): Promise<Disorder | undefined> => {
+  // Lines decide only if there is a single log. `backwards` is a line in it whose time is earlier
+  // than that of a line above.
   const [{ backwards, reading } = {}] = judged.logs;
   if (
     judged.chronology.by === 'at' ||
@@ -215,9 +240,10 @@ const linesContradictTimes = async (
     (line): LogLine => ({ log: 0, line, at: 0 }),
   ) as [LogLine, LogLine];
   if (backwards.by >= LATE) return { why: 'backwards', lines, by: backwards.by };
-  const { finder } = judged.finder.overlapCount > 0 ? judged : await judgeByTime();
-  const meetOnlyByTime =
-    finder !== judged.finder && (finder.overlapCount > 0 || finder.doubts.length > 0);
+  if (judged.finder.overlapCount > 0) return undefined;
+  const { finder } = await judgeByTime();
+  // `doubts` are the finder's reasons for not being sure that there was no overlap.
+  const meetOnlyByTime = finder.overlapCount > 0 || finder.doubts.length > 0;
   return meetOnlyByTime ? { why: 'backwards', lines, by: backwards.by } : undefined;
 };
 
@@ -230,15 +256,18 @@ const judgeInOrder = async (
 ): Promise<JudgedLogs> => {
   const isOneClock = readings.every(({ format }) => ONE_CLOCK.includes(format));
   const firstTimes = readings.flatMap(({ firstTime }) => firstTime?.millis ?? []);
+  // The times of all events count from the earliest first time of any log.
   const zero = firstTimes.length === 0 ? 0 : Math.min(...firstTimes);
-  const events = streamsOf(sources, readings, { by, zero });
+  // The `facts` of a stream grow while it is read, so the objects below get functions that look
+  // them up.
+  const streams = streamsOf(sources, readings, { by, zero });
   const { clockError = isOneClock ? 0 : NTP_ERROR, zone, permits = 1, ttl } = options;
   const timed = readings.map(
     ({ precision, firstTime }, log): TimedLog => ({
       precision,
       finestPrecision: firstTime?.precision ?? precision,
       get isInOrder() {
-        return events[log]?.facts.summary.isInOrder ?? true;
+        return streams[log]?.facts.summary.isInOrder ?? true;
       },
     }),
   );
@@ -247,30 +276,27 @@ const judgeInOrder = async (
     zero,
     ...(zone !== undefined && { zone }),
     hasYears: readings.every(({ epoch }) => epoch !== 'yearless' && epoch !== 'daytime'),
-    offsetsOf: (log) => events[log]?.facts.offsets ?? [],
+    offsetsOf: (log) => streams[log]?.facts.offsets ?? [],
   });
   const finder = new OverlapFinder({
     chronology,
     hasNames: readings.some(({ roles }) => roles.some(({ key }) => key !== undefined)),
     contractOf: (key) => ({
-      permits: Math.max(permits, ...events.map((log) => log.facts.permits.get(key) ?? 1)),
+      permits: Math.max(permits, ...streams.map((log) => log.facts.permits.get(key) ?? 1)),
     }),
     ...(ttl !== undefined && { ttl }),
   });
-  const analysis = new EventAnalysis(
-    finder,
-    readings[0]?.wording.sources ?? [],
-    options,
-    calendar,
-    clockError,
-  );
+  // The known programs, such as Celery, whose messages these logs have. All readings have the same
+  // list.
+  const programs = readings[0]?.wording.sources ?? [];
+  const analysis = new EventAnalysis(finder, programs, options, calendar, clockError);
   await mergeEvents(
-    events.map((log) => log.batches()),
+    streams.map((log) => log.batches()),
     analysis.see,
   );
   finder.end();
   const { repeats, deliveries, contenders, workers, keys, firstLine, lastLine } = analysis;
-  const logs = events.map(({ facts: { summary } }, log) => ({
+  const logs = streams.map(({ facts: { summary } }, log) => ({
     ...summary,
     name: sources[log]?.name ?? '',
     reading: readings[log] as LogReading,
@@ -284,7 +310,7 @@ const judgeInOrder = async (
     chronology,
     calendar,
     ...(disorder && { disorder }),
-    permits: Math.max(permits, ...events.flatMap(({ facts }) => [...facts.permits.values()])),
+    permits: Math.max(permits, ...streams.flatMap(({ facts }) => [...facts.permits.values()])),
     ...(firstLine && lastLine && { span: [firstLine, lastLine] }),
     missed: logs.flatMap(({ missed }, log) => {
       const [, line] = [...missed].find(([who]) => who === undefined || !workers.has(who)) ?? [];
@@ -297,7 +323,11 @@ const judgeInOrder = async (
   };
 };
 
-/** Passes each merged event to the finders that apply, and collects the names in the events. */
+/**
+ * Passes each merged event to the finders that apply, and collects the names in the events. The
+ * options `key` and `who` are the user's `--key` and `--who`, which say what names the lock and the
+ * worker.
+ */
 class EventAnalysis {
   readonly workers = new NameList();
   readonly keys = new NameList();
@@ -320,27 +350,34 @@ class EventAnalysis {
   ) {
     this.#finder = finder;
     this.#logsResults = programs.some(({ logsResults }) => logsResults);
-    // A job with an ID of its own may succeed only once ever.
+    // Such a program gives each job an ID of its own, so a job may succeed only once ever. With
+    // both `--key` and `--once-per`, the user's period applies instead.
     const period = this.#logsResults && (key === undefined || !oncePer) ? EVER : oncePer;
     this.repeats = period && new RepeatFinder(period, calendar, clockError);
     this.deliveries = period === EVER && key === undefined ? new Deliveries() : undefined;
+    // `--who ''` says that the lines name no worker, so names are made up.
     this.#anonymousRuns = who === '' ? new AnonymousRuns() : undefined;
+    // Only for programs whose workers compete for a lock or for leadership.
     this.contenders = programs.some(isContested) ? new LoggedContenders() : undefined;
   }
 
   readonly see: SeeEvent = (statedType, worker, key, line, until) => {
+    // A reader of a read-write lock.
     const shared = statedType === 'enter-shared';
     const type = shared ? 'enter' : statedType;
     this.deliveries?.see(type, worker, key, line);
     const who = this.#anonymousRuns ? this.#anonymousRuns.nameOf(type, key) : worker;
+    // A second line about the end of an anonymous run.
     if (who === undefined) return;
+    // A line such as `took orders` may not be about a lock, so its names are not collected.
     if (type === 'vague-enter' || type === 'vague-exit') {
       this.#finder.seeVague(type, who, key, line);
       return;
     }
     this.workers.add(who);
     this.contenders?.see(who, key);
-    // These two events often name no lock, and then are no sign of a lock without a name.
+    // An empty key normally stands for a lock without a name. But `interrupt` and `left`, which end
+    // a worker's time with a lock, often just omit the name.
     if (key !== '' || (type !== 'interrupt' && type !== 'left')) this.keys.add(key);
     this.firstLine ??= line;
     this.lastLine = line;

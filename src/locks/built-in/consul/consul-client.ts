@@ -49,11 +49,16 @@ export type Verb = 'lock' | 'unlock' | 'delete';
 export interface SessionOptions {
   /** Consul may keep the session for up to twice that time. */
   readonly TTL: string;
+  /** How long the keys of an invalidated session cannot be locked again. */
   readonly LockDelay: string;
   /** Health checks that end the session. Default: that its server is alive. */
   readonly NodeChecks?: readonly string[];
 }
 
+/**
+ * Requests that are safe to repeat use `sendToAny`, which tries one server after the other. The
+ * others use `send`, which tries once.
+ */
 export class ConsulClient extends HttpClient {
   constructor(context: LockContext, timeout: Millis) {
     super(context, { timeout, refusalIn });

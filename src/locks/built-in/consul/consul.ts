@@ -4,6 +4,9 @@
  * transaction, because its reply has the key's ModifyIndex, which is the fencing token. The
  * session's ID is the token for the release, and renewing the session extends the lease.
  *
+ * A reply's `failure` is undefined on success, and `refused` if Consul certainly did not apply the
+ * request. `answerOf` turns a reply into an entry for the run's event log.
+ *
  * https://developer.hashicorp.com/consul/docs/automate/session
  */
 
@@ -60,10 +63,11 @@ class ConsulLock {
     this.#mistakes = mistakes;
   }
 
-  get #session(): SessionOptions {
+  get #sessionOptions(): SessionOptions {
     return {
       TTL: `${this.#ttl}ms`,
       LockDelay: '0s',
+      // By default, Consul ends a session when the server that created it fails.
       ...(!this.#mistakes.nodeChecks && { NodeChecks: [] }),
     };
   }
@@ -77,6 +81,7 @@ class ConsulLock {
     // Reads the key first, since most attempts come while the lock is held. That is cheaper than
     // creating and destroying a session.
     const found = await this.#client.entry(key);
+    // Consul refuses the read if the key does not exist.
     const isFree =
       found.failure === 'refused' ||
       (found.failure === undefined && found.value[0]?.Session === undefined);
@@ -87,7 +92,7 @@ class ConsulLock {
         answers: [answerOf(found, 'refused')],
       };
     }
-    const session = await this.#client.begin(this.#session);
+    const session = await this.#client.begin(this.#sessionOptions);
     if (session.failure !== undefined) {
       return {
         outcome: 'refused',
@@ -96,6 +101,8 @@ class ConsulLock {
       };
     }
     const token = session.value.ID;
+    // If the key is taken, the transaction (`change`) fails. The plain `acquire` succeeds with the
+    // value `false`, which the broken variant takes for a grant below.
     const reply = await (this.#mistakes.ignoresAnswer
       ? this.#client.acquire(key, token)
       : this.#client.change(key, token, 'lock'));
@@ -113,15 +120,16 @@ class ConsulLock {
       };
     }
     // The key may be locked all the same. Destroying the session releases it.
-    const ended = (await this.#client.end(token)).failure === undefined;
+    const isSessionEnded = (await this.#client.end(token)).failure === undefined;
     const reason = reply.source.detail ?? 'no answer';
     return {
-      outcome: ended || reply.failure === 'refused' ? 'refused' : 'unknown',
+      outcome: isSessionEnded || reply.failure === 'refused' ? 'refused' : 'unknown',
       reason,
       answers,
     };
   }
 
+  /** Only the answer to a transaction has the key, and so a fencing token. */
   #fencingIn(
     answer: boolean | { readonly Results: readonly { readonly KV: ConsulKey }[] },
   ): Pick<Granted, 'fencing'> {
@@ -162,6 +170,7 @@ const outcomeOf = (
     };
   }
   const answers = [answerOf(reply, '0')];
+  // `uncertain`: a server that was tried earlier did not answer, and may have applied the request.
   if (reply.failure === 'refused' && !reply.uncertain) {
     return { outcome: 'refused', reason: refusal, answers };
   }

@@ -1,6 +1,7 @@
 /**
  * A client for etcd's JSON API, which the built-in etcd locks share. The `ask` methods send a POST
- * to `/v3/PATH`, and differ as the `send` methods of `HttpClient` do.
+ * to `/v3/PATH`. They never throw for a failed request: the reply says whether it was refused, was
+ * not sent, or may have been applied.
  */
 
 import { sendRequest } from '../../../model/http.ts';
@@ -40,6 +41,7 @@ export class EtcdClient extends HttpClient {
     super(context, { ...options, refusalIn });
   }
 
+  /** Sends the request once, to the current member of the cluster. */
   ask<T>(path: string, body: object): Promise<HttpReply<T>> {
     return this.send(post(path, body));
   }
@@ -62,6 +64,7 @@ export class EtcdClient extends HttpClient {
    */
   async waitUntilDeleted(key: string, since: string, limit: Millis): Promise<void> {
     const timeout = AbortSignal.timeout(Math.max(1, Math.ceil(limit)));
+    // `NOPUT` filters out writes, so any event of this watch is a deletion.
     const body = {
       create_request: { key, start_revision: String(BigInt(since) + 1n), filters: ['NOPUT'] },
     };

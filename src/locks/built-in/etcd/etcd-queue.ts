@@ -56,6 +56,13 @@ interface EtcdLockMistakes {
 /** The time between two renewals of the lease while waiting. */
 const renewEvery = (ttl: Millis): Millis => ttl / 3;
 
+/**
+ * The ID of a contender's lease is also its token for the release.
+ *
+ * A reply's `failure` is undefined on success. `answerOf` turns a reply into an entry for the run's
+ * event log. A failed attempt is `refused` if it certainly left no key behind, and `unknown`
+ * otherwise.
+ */
 class Queue {
   readonly #client: EtcdClient;
   readonly #leases: EtcdLeases;
@@ -105,9 +112,15 @@ class Queue {
     if (put.failure !== undefined) {
       return this.#abandon(token, put, put.source.detail ?? 'no answer');
     }
-    const found = put.value.responses?.[0]?.response_range?.kvs?.[0];
+    const existingKey = put.value.responses?.[0]?.response_range?.kvs?.[0];
     return this.#waitForTurn(
-      { key, ownKey, token, start, revision: found?.create_revision ?? put.value.header.revision },
+      {
+        key,
+        ownKey,
+        token,
+        start,
+        revision: existingKey?.create_revision ?? put.value.header.revision,
+      },
       signal,
     );
   }
@@ -128,8 +141,8 @@ class Queue {
       if (predecessor.failure !== undefined) {
         return this.#abandon(entry.token, predecessor, predecessor.source.detail ?? 'no answer');
       }
-      const [next] = predecessor.value.kvs ?? [];
-      if (!next) return this.#takeTurn(entry, predecessor);
+      const [ahead] = predecessor.value.kvs ?? [];
+      if (!ahead) return this.#takeTurn(entry, predecessor);
       const waited = millis(clock.now() - began);
       if (waited >= maxWait || signal.aborted) {
         return this.#abandon(entry.token, predecessor, 'others are before it');
@@ -139,11 +152,11 @@ class Queue {
         await this.#leases.renew(entry.token);
       }
       await this.#client.waitUntilDeleted(
-        next.key,
+        ahead.key,
         predecessor.value.header.revision,
         Math.min(maxWait - waited, renewEvery(ttl)),
       );
-      if (this.#mistakes.skipsCheck && (await this.#hasGone(next.key))) {
+      if (this.#mistakes.skipsCheck && (await this.#hasGone(ahead.key))) {
         return this.#takeTurn(entry, predecessor);
       }
     }
@@ -180,13 +193,13 @@ class Queue {
    */
   async #takeTurn(
     { ownKey, token, start, revision }: EtcdQueueEntry,
-    last: HttpReply<unknown>,
+    lastReply: HttpReply<unknown>,
   ): Promise<Granted | Refused | Unanswered> {
     const granted = {
       outcome: 'granted',
       token,
       fencing: revision,
-      answers: [answerOf(last, 'granted')],
+      answers: [answerOf(lastReply, 'granted')],
     } as const;
     if (this.#mistakes.skipsRenewal) return { ...granted, start };
     const renewed = await this.#leases.renew(token);
@@ -197,6 +210,7 @@ class Queue {
       renewed.until !== undefined &&
       ownEntry?.create_revision === revision
     ) {
+      // The lease now counts from the renewal.
       return { ...granted, start: renewed.until - nanos(this.#context.ttl) };
     }
     return this.#abandon(token, found, 'it had lost its place');
@@ -208,8 +222,13 @@ class Queue {
     reply: HttpReply<unknown>,
     reason: string,
   ): Promise<Refused | Unanswered> {
-    const gone = this.#mistakes.keepsEntry ?? (await this.#leases.drop(token));
-    return { outcome: gone ? 'refused' : 'unknown', reason, answers: [answerOf(reply, 'refused')] };
+    // The variant that keeps its entry skips the revocation, and claims to have left.
+    const hasLeft = this.#mistakes.keepsEntry ?? (await this.#leases.drop(token));
+    return {
+      outcome: hasLeft ? 'refused' : 'unknown',
+      reason,
+      answers: [answerOf(reply, 'refused')],
+    };
   }
 }
 
@@ -218,9 +237,12 @@ interface Revision {
 }
 
 interface EtcdQueueEntry {
+  /** The lock's key, which is the prefix of all keys in the queue. */
   readonly key: string;
   readonly ownKey: string;
+  /** The ID of its lease. */
   readonly token: string;
+  /** When the lease was requested. */
   readonly start: Nanos;
   /** The create revision of its own key. Earlier entries have lower ones. */
   readonly revision: string;

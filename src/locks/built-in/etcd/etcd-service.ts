@@ -2,6 +2,10 @@
  * The built-in lock that uses etcd's own lock service (`/v3/lock/lock`). The server manages the
  * queue of waiters, and answers when the lock is granted. Each attempt creates a lease, whose ID is
  * the token: renewing the lease extends the lock, and revoking it releases the lock.
+ *
+ * A reply's `failure` is undefined on success. `answerOf` turns a reply into an entry for the run's
+ * event log. A failed attempt is `refused` if it certainly left no key behind, and `unknown`
+ * otherwise.
  */
 
 import { toBase64 } from '../../../model/base64.ts';
@@ -46,11 +50,12 @@ const connect = async (context: LockContext): Promise<Lock> => {
         range_end: toBase64(`${key}0`),
         count_only: true,
       });
-      const held = found.failure === undefined && found.value.count !== undefined;
+      // etcd leaves `count` out if it is 0.
+      const hasOthersQueued = found.failure === undefined && found.value.count !== undefined;
       return {
         outcome: isLeaseEnded ? 'refused' : 'unknown',
-        reason: held ? 'others are before it' : (reply.source.detail ?? 'no answer'),
-        answers: [held ? answerOf(found, 'refused') : answerOf(reply, 'refused')],
+        reason: hasOthersQueued ? 'others are before it' : (reply.source.detail ?? 'no answer'),
+        answers: [hasOthersQueued ? answerOf(found, 'refused') : answerOf(reply, 'refused')],
       };
     },
     release: (_, token) => leases.revoke(token),
@@ -59,7 +64,7 @@ const connect = async (context: LockContext): Promise<Lock> => {
   };
 };
 
-// This lock reports no fencing token.
+// The definition is that of the plain etcd lock, except that this one reports no fencing token.
 const { fenced: _, ...unfenced } = etcd;
 
 export const etcdService: LockDefinition = {

@@ -2,6 +2,10 @@
  * The simplest built-in lock on etcd: a key with a lease, which a transaction creates if it does
  * not exist. The key's create revision is the fencing token. The lease's ID is the token for the
  * other operations: renewing the lease extends the lock, and revoking it releases the lock.
+ *
+ * A reply's `failure` is undefined on success. `answerOf` turns a reply into an entry for the run's
+ * event log. A failed attempt is `refused` if it certainly left no key behind, and `unknown`
+ * otherwise.
  */
 
 import { toBase64 } from '../../../model/base64.ts';
@@ -78,6 +82,7 @@ const connect = async (context: LockContext): Promise<Lock> => {
       const lease = await leases.grant();
       if (lease.failure !== undefined) return refusal(lease, 'no lease');
       const token = lease.value.ID;
+      // A create revision of 0 means that the key does not exist.
       const reply = await client.ask<Txn>('kv/txn', {
         compare: [{ key: toBase64(key), target: 'CREATE', result: 'EQUAL', create_revision: '0' }],
         success: [{ request_put: { key: toBase64(key), value: toBase64(token), lease: token } }],

@@ -22,6 +22,7 @@ import {
  * Without a ttl the lease never ends.
  */
 const UNTIL = "coalesce(clock_timestamp() + $3 * interval '1 ms', 'infinity')";
+/** The columns are `name`, `owner`, `until` and `token`, which is the counter of grants. */
 const ACQUIRE = `insert into redlock_chaos.lease as l values ($1, $2, ${UNTIL}, 1)
 on conflict (name) do update set owner = excluded.owner, until = excluded.until, token = l.token + 1
 where l.until <= clock_timestamp() returning token`;
@@ -31,6 +32,13 @@ const RELEASE =
 const RENEW = `update redlock_chaos.lease set until = ${UNTIL}
 where name = $1 and owner = $2 and until > clock_timestamp() returning 1`;
 
+/**
+ * `ttl` is null for the variant without a lease.
+ *
+ * A reply has no `rows` if its query failed or timed out, and `unanswered` makes the outcome of
+ * that. `node.said` makes an entry for the run's event log. `changed` reports success if a
+ * statement returned a row.
+ */
 const connectWith = async (context: LockContext, ttl: Millis | null): Promise<Lock> => {
   const { clock } = context;
   const node = await PostgresNode.connect(context);

@@ -67,6 +67,7 @@ export class PostgresNode implements AsyncDisposable {
     );
     if (!first) throw new UsageError('this lock needs a PostgreSQL');
     const node = new PostgresNode(context, [first, ...others]);
+    // `until` calls this again and again while it resolves to undefined.
     const connected = (): Promise<true | undefined> =>
       node.#ensureConnected().then(
         () => true,
@@ -98,7 +99,8 @@ export class PostgresNode implements AsyncDisposable {
           server.name,
           server.client.query('select pg_is_in_recovery() as copies'),
         );
-        if (row?.['copies'] === false) {
+        const isPrimary = row?.['copies'] === false;
+        if (isPrimary) {
           this.#current = server;
           return;
         }
@@ -124,7 +126,10 @@ export class PostgresNode implements AsyncDisposable {
     this.#current.client.drop();
   }
 
-  /** An answer of the current server, as the history of the run records it. */
+  /**
+   * An answer of the current server, for the run's event log. `said` is `granted` or `refused` for
+   * an acquire. For a release or an extension it is `1` if that took effect, and `0` if not.
+   */
   said(said: NodeAnswer['said']): NodeAnswer {
     return { node: this.#current.name, said, at: this.#context.clock.now() };
   }
@@ -153,6 +158,7 @@ export class PostgresNode implements AsyncDisposable {
         ),
       };
     } catch (error) {
+      // `within` rejects with an InfrastructureError when the time is up.
       return failed(error instanceof InfrastructureError ? 'timeout' : 'error', error);
     }
   }

@@ -38,19 +38,23 @@ const WRITE =
 /**
  * `begin` is empty for the broken variant. It runs in autocommit mode, where each statement is its
  * own transaction.
+ *
+ * A reply has no `rows` if its query failed or timed out, and `unanswered` makes the outcome of
+ * that. `node.said` makes an entry for the run's event log, in which `1` means that the operation
+ * took effect, and `0` that it did not.
  */
 const connectWith =
   (begin: 'begin;' | '') =>
   async (context: LockContext): Promise<Lock> => {
     const node = await PostgresNode.connect(context);
     /** The session whose transaction has locked the row. */
-    let holder: string | undefined;
+    let lockingSession: string | undefined;
     const ended = (): Refused => ({
       outcome: 'refused',
       reason: 'its transaction has ended',
       answers: [node.said('0')],
     });
-    const isHeldBy = (token: string): boolean => holder === token && node.session === token;
+    const isHeldBy = (token: string): boolean => lockingSession === token && node.session === token;
 
     /**
      * Queries only within the transaction that has locked the row: a new connection would not have
@@ -80,19 +84,21 @@ const connectWith =
           return unanswered(reply);
         }
         const token = node.session;
+        // SKIP LOCKED returns no row if another transaction has locked it.
         if (reply.rows.length === 0) {
           const answers = [node.said('refused')];
           if ((await node.ask('rollback')).rows === undefined) node.endSession();
           return { outcome: 'refused', reason: 'held by another', answers };
         }
+        // The connection closed right after the answer, and the lock ended with it.
         if (token === undefined) return { ...ended(), answers: [node.said('error')] };
-        holder = token;
+        lockingSession = token;
         return { outcome: 'granted', token, answers: [node.said('granted')] };
       },
 
       async release(_, token) {
         if (!isHeldBy(token)) return ended();
-        holder = undefined;
+        lockingSession = undefined;
         const reply = await node.ask('commit');
         if (reply.rows !== undefined) return { outcome: 'done', answers: [node.said('1')] };
         node.endSession();
@@ -102,6 +108,7 @@ const connectWith =
       /** There is no lease. It only checks that the transaction still exists. */
       async extend(_, token) {
         const reply = isHeldBy(token) ? await node.ask('select 1') : undefined;
+        // `ask` reconnects if necessary, so the session is compared again afterwards.
         if (reply === undefined || node.session !== token) return ended();
         return reply.rows === undefined
           ? unanswered(reply)
@@ -123,6 +130,7 @@ export const postgresRow: LockDefinition = {
     'A row on PostgreSQL that is locked (SELECT … FOR UPDATE) and changed in one transaction; COMMIT stores and releases at once.',
   topologies: POSTGRES_TOPOLOGIES,
   lease: false,
+  // The holder's writes count as stored only when the release has committed them.
   stores: 'commit',
   options: POSTGRES_OPTIONS,
   keys: (resource) => [`lock:${resource}`],

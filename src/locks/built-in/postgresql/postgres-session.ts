@@ -15,20 +15,31 @@ import {
   unanswered,
 } from './postgres-node.ts';
 
+/**
+ * `ADVISORY_NUMBER` hashes the key ($1) to the number of an advisory lock. `fencing` is null if the
+ * lock is taken. `session` identifies the server's session, and becomes the token.
+ */
 const ACQUIRE = `select case when pg_try_advisory_lock(${ADVISORY_NUMBER}) then nextval('redlock_chaos.fence') end as fencing, ${SESSION} as session
 from pg_stat_activity where pid = pg_backend_pid()`;
 const IS_STILL_HELD = `select 1 from pg_locks where pid = pg_backend_pid() and ${IS_HELD}`;
 const RELEASE = `select 1 where pg_advisory_unlock(${ADVISORY_NUMBER})`;
 
-/** `detectsReconnect`: whether it notices that the connection has been replaced. */
+/**
+ * `detectsReconnect`: whether it notices that the connection has been replaced.
+ *
+ * A reply has no `rows` if its query failed or timed out, and `unanswered` makes the outcome of
+ * that. `node.said` makes an entry for the run's event log, in which `0` means no effect. `changed`
+ * reports success if a statement returned a row.
+ */
 const connectWith = async (
   context: LockContext,
   { detectsReconnect }: { readonly detectsReconnect: boolean },
 ): Promise<Lock> => {
   const node = await PostgresNode.connect(context);
   /**
-   * Our connection at the time of the grant, and the server's session. Behind a pool, other clients
-   * share that session.
+   * The current grant. `connection` identifies our own connection (`node.session`), and changes
+   * when we reconnect. `token` identifies the server's session, which other clients share behind a
+   * pool.
    */
   let held: { readonly connection: string; readonly token: string } | undefined;
   const isHeld = (token: string): boolean =>
@@ -47,6 +58,7 @@ const connectWith = async (
       if (fencing === undefined) {
         return { outcome: 'refused', reason: 'held by another', answers: [node.said('refused')] };
       }
+      // The connection closed right after the answer.
       if (connection === undefined) return { ...ended(), answers: [node.said('error')] };
       const token = String(reply.rows[0]?.['session']);
       held = { connection, token };
@@ -69,6 +81,7 @@ const connectWith = async (
     async extend(key, token) {
       if (!detectsReconnect) return changed(node, await node.ask('select 1'));
       const reply = isHeld(token) ? await node.ask(IS_STILL_HELD, key) : undefined;
+      // `ask` reconnects if necessary, so the connection is compared again afterwards.
       return reply === undefined || !isHeld(token) ? ended() : changed(node, reply);
     },
 

@@ -24,6 +24,12 @@ const CHANGE =
   'update redlock_chaos.resource set value = $2, replaced = value, version = version + 1 where name = $1';
 const RETURNING = 'returning replaced as value';
 
+/**
+ * `compares`: whether a write checks the version.
+ *
+ * A reply has no `rows` if its query failed or timed out, and `unanswered` makes the outcome of
+ * that. `node.said` makes an entry for the run's event log.
+ */
 const connectWith =
   ({ compares }: { readonly compares: boolean }) =>
   async (context: LockContext): Promise<Lock> => {
@@ -44,6 +50,7 @@ const connectWith =
       },
       release: async () => ({ outcome: 'done', answers: [] }),
       resource: {
+        // Tells the test that this is optimistic locking. The broken variant claims that too.
         compares: true,
         read: async () => ({ outcome: 'done', value }),
         async write(key, version, next) {

@@ -19,15 +19,16 @@ import { failedOutcome, onePrimaryLock } from './one-primary.ts';
 import type { RedisNode } from './redis-node.ts';
 import { connectSingle, single } from './single.ts';
 
-const mistaken = withMistake(single, 'A lock on one Redis');
+/** Defines a variant of `single` from its name, its mistake in words, and its own `connect`. */
+const defineVariant = withMistake(single, 'A lock on one Redis');
 
 /** Defines a lock in which `differences` replaces some operations of the sound one. */
-const broken = (
+const withOperations = (
   name: string,
   mistake: string,
   differences: (node: RedisNode, lock: Lock, context: LockContext) => Partial<Lock>,
 ): LockDefinition =>
-  mistaken(name, mistake, async (context) => {
+  defineVariant(name, mistake, async (context) => {
     const node = connectSingle(context);
     const lock = await onePrimaryLock(node, context);
     return {
@@ -38,24 +39,25 @@ const broken = (
   });
 
 /** Deletes the key even if another contender holds it now (redis/redis-py #416). */
-const plainDel = broken(
+const plainDel = withOperations(
   'single-plain-del',
   "a release deletes the key, even if it is another contender's",
   (node) => ({
     async release(key): Promise<ReleaseOrExtension> {
       const answer = await node.delete(key);
+      // `said` is Redis' reply: `1` if a key was deleted.
       return answer.said === '1' ? { outcome: 'done', answers: [answer] } : failedOutcome(answer);
     },
   }),
 );
 
-/** Milliseconds between the two commands. */
+/** Milliseconds between SETNX and PEXPIRE. */
 const GAP = 20;
 
 /**
  * If the process dies between the two commands, the lock is never free again (redis/redis-py #818).
  */
-const setnxThenPexpire = broken(
+const setnxThenPexpire = withOperations(
   'single-setnx-pexpire',
   'the key is set first, and its time to live only then',
   (node, _, { ttl, clock }) => ({
@@ -82,12 +84,16 @@ const setnxThenPexpire = broken(
 
 /** The resource cannot reject a late holder, since all tokens are equal. */
 const sameToken: LockDefinition = {
-  ...broken('single-same-token', 'every grant comes with the same fencing token', (_, lock) => ({
-    async acquire(key, signal) {
-      const outcome = await lock.acquire(key, signal);
-      return outcome.outcome === 'granted' ? { ...outcome, fencing: '1' } : outcome;
-    },
-  })),
+  ...withOperations(
+    'single-same-token',
+    'every grant comes with the same fencing token',
+    (_, lock) => ({
+      async acquire(key, signal) {
+        const outcome = await lock.acquire(key, signal);
+        return outcome.outcome === 'granted' ? { ...outcome, fencing: '1' } : outcome;
+      },
+    }),
+  ),
   fenced: true,
 };
 
@@ -95,12 +101,12 @@ const sameToken: LockDefinition = {
  * A holder that works longer than its lease loses the lock (ShedLock's lockAtMostFor, redis-py's
  * timeout).
  */
-const unrenewed = broken('single-unrenewed', 'nothing renews its lease', () => ({
+const unrenewed = withOperations('single-unrenewed', 'nothing renews its lease', () => ({
   extend: async () => ({ outcome: 'refused', reason: 'it does not renew its lease', answers: [] }),
 }));
 
 /** After a restart the server answers NOSCRIPT (leandromoreira/redlock-rb #148). */
-const cachedScript = mistaken(
+const cachedScript = defineVariant(
   'single-cached-script',
   'its script is loaded once, at the start',
   async (context) => {
@@ -108,6 +114,7 @@ const cachedScript = mistaken(
     await node.connected();
     const script = await node.loadSet();
     return onePrimaryLock(node, context, {
+      // Replaces the SET of an acquire with EVALSHA.
       ask: async (key, token) => ({
         answer: await node.setByScript(script, key, token, context.ttl),
       }),
@@ -115,7 +122,8 @@ const cachedScript = mistaken(
   },
 );
 
-const oneConnection = mistaken(
+/** A `retryStrategy` that returns null keeps ioredis from reconnecting. */
+const oneConnection = defineVariant(
   'single-one-connection',
   'a connection that has ended is not made again',
   (context) => onePrimaryLock(connectSingle(context, { retryStrategy: () => null }), context),

@@ -27,6 +27,8 @@ export const connectCluster = (
   { servers: { nodes, natMap }, options, clock }: LockContext,
   timeout: Millis = OPTIONS.timeout.read(options),
 ): RedisNode => {
+  // ioredis takes these two of our usual settings for the cluster as a whole, and the rest for each
+  // node.
   const { retryStrategy, enableOfflineQueue, ...redisOptions } = LOCK_CONNECTION;
   const cluster = new Cluster(
     nodes.map(({ address }) => address),

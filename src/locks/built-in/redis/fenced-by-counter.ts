@@ -24,6 +24,7 @@ const fencedByCounter = (
   connect(context) {
     const node = connect(context);
     return onePrimaryLock(node, context, {
+      // Replaces the plain SET NX PX of an acquire.
       ask: (key, token) => node.setAndCount(key, token, context.ttl, counterOf(key)),
     });
   },

@@ -2,6 +2,10 @@
  * The classic lock on one Redis primary. It is taken with `SET key token NX PX ttl`, and released
  * or extended by a script that first compares the token. The built-in locks `single`, `sentinel`
  * and `cluster` share this code, and differ in how they find the primary.
+ *
+ * An answer's `said` is `granted` or `refused` for an acquire, and `1` or `0` for a release or an
+ * extension. Any command can also be `refused` with an error reply, be `unsent`, or end in a
+ * `timeout` or `error`, after which it may have been applied.
  */
 
 import { randomBytes } from 'node:crypto';

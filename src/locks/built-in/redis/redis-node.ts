@@ -15,8 +15,8 @@ import type { Clock, Millis } from '../../../model/time.ts';
 
 const CONNECT_LIMIT: Millis = 10_000;
 /**
- * Longer than a handshake on a busy machine, and shorter than a standstill that counts against a
- * lock.
+ * Longer than a handshake on a busy machine, but short enough that the test does not report the
+ * wait as a stalled lock.
  */
 const HANDSHAKE_LIMIT: Millis = 2_000;
 
@@ -213,6 +213,7 @@ export class RedisNode {
       return { node: this.#currentServerName(), said, at: this.#clock.now() };
     } catch (error) {
       const detail = messageOf(error);
+      // The message with which ioredis rejects a command while it has no connection.
       if (detail.startsWith("Stream isn't writeable")) {
         return { node, said: 'unsent', at: this.#clock.now(), detail: 'no connection' };
       }
@@ -229,6 +230,7 @@ export class RedisNode {
 const booleanAnswer = (answer: unknown): '1' | '0' => (answer === 1 ? '1' : '0');
 
 const failureOf = (error: unknown, message: string): 'timeout' | 'refused' | 'error' => {
+  // `within` rejects with an InfrastructureError when the time is up.
   if (error instanceof InfrastructureError) return 'timeout';
   // An error reply means that the command was not applied (READONLY, MISCONF, NOREPLICAS, …).
   return /^[A-Z]+ /.test(message) ? 'refused' : 'error';

@@ -36,7 +36,7 @@ export interface RedlockRules {
   readonly nodes: 'configured' | 'reachable' | 'one cluster';
   /** The clock that measures the remaining validity after the quorum; `unchecked`: none. */
   readonly validity: 'monotonic' | 'wall' | 'unchecked';
-  /** On which nodes a failed attempt deletes its keys. */
+  /** On which nodes a failed attempt deletes its keys; `blindly`: without checking their owner. */
   readonly rollback: 'everywhere' | 'everywhere, blindly' | 'where granted' | 'nowhere';
   /** Whether a release checks the owner of the key. */
   readonly release: 'compared' | 'blind';
@@ -61,6 +61,7 @@ export const REFERENCE: RedlockRules = {
 
 /** The fixed part of the allowance for clock drift. */
 const DRIFT_CONSTANT: Millis = 2;
+/** How long the first look for reachable nodes waits. */
 const REACHABLE_LIMIT: Millis = 2_000;
 /** Without a quorum the run cannot begin, so a busy machine gets this much more time. */
 const QUORUM_LIMIT: Millis = 10_000;
@@ -123,14 +124,15 @@ class Redlock implements Lock {
   readonly #nodes: readonly RedisNode[];
   readonly #context: LockContext;
   readonly #sequential: boolean;
-  readonly #lease: Nanos;
+  /** The ttl without the allowance for clock drift. */
+  readonly #usableTtl: Nanos;
 
   constructor(rules: RedlockRules, nodes: readonly RedisNode[], context: LockContext) {
     this.#rules = rules;
     this.#nodes = nodes;
     this.#context = context;
     this.#sequential = OPTIONS.order.read(context.options) === 'sequential';
-    this.#lease = nanos(context.ttl - driftOf(context.ttl, context.options));
+    this.#usableTtl = nanos(context.ttl - driftOf(context.ttl, context.options));
   }
 
   async acquire(key: string): Promise<Granted | Refused> {
@@ -155,7 +157,8 @@ class Redlock implements Lock {
     // On all nodes: a SET may have been applied even if its answer was lost.
     const answers = await this.#ask(this.#nodes, (node) => this.#release(node, key, token));
     if (count(answers, '1') > 0) return { outcome: 'done', answers };
-    return failedAnswer(answers, 1, 'no longer held');
+    const confirmationsNeeded = 1;
+    return failedAnswer(answers, confirmationsNeeded, 'no longer held');
   }
 
   async extend(key: string, token: string): Promise<ReleaseOrExtension> {
@@ -191,10 +194,10 @@ class Redlock implements Lock {
     const start = clock.now();
     if (validity === 'unchecked') return { start, left: () => Number.POSITIVE_INFINITY, claim: {} };
     if (validity === 'wall') {
-      const end = clock.wall() + millis(this.#lease);
+      const end = clock.wall() + millis(this.#usableTtl);
       return { start, left: () => end - clock.wall(), claim: {} };
     }
-    const until = start + this.#lease;
+    const until = start + this.#usableTtl;
     return { start, left: () => until - clock.now(), claim: { until } };
   }
 
@@ -258,6 +261,7 @@ export const defineRedlock = (
   topologies: ['independent'],
   lease: true,
   options: OPTIONS,
+  // With a shorter ttl, the allowance for drift would use up the whole lease.
   leastTtl: (options) => DRIFT_CONSTANT / (1 - OPTIONS.driftFactor.read(options)),
   keys: (resource) => [`lock:${resource}`],
   async connect(context) {

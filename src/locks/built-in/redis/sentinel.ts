@@ -33,8 +33,9 @@ const OPTIONS = {
 const SENTINEL_LIMIT: Millis = 1_000;
 
 /**
- * The check that enough replicas have the key; undefined if none has to. WAIT returns the number of
- * replicas, and does not fail if they are too few, so that number must be compared.
+ * The check that enough replicas have the key; undefined if none has to. It resolves to the reason
+ * for refusing the grant, if there is one. WAIT returns the number of replicas, and does not fail
+ * if they are too few, so that number must be compared.
  */
 const replicationCheck = (
   node: RedisNode,
@@ -58,6 +59,7 @@ export const connectSentinel = (context: LockContext): RedisNode => {
     ...LOCK_CONNECTION,
     sentinels: [...sentinels],
     name: group,
+    // Translates the addresses that the sentinels report to those of the test's proxies.
     natMap: { ...natMap },
     // Sentinels announce each other's direct addresses, which would bypass the test's proxies.
     updateSentinels: false,

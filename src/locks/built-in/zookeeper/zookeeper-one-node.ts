@@ -33,6 +33,10 @@ import { UnsentError, ZookeeperSession } from './zookeeper-session.ts';
 const EPHEMERAL = 1;
 const RETRY_DELAY: Millis = 50;
 
+/**
+ * `queuePathOf` gives the path of a key's node. `session.said` makes an entry for the run's event
+ * log, in which `1` means that a release took effect, and `0` that it did not.
+ */
 class NodeLock implements Lock {
   readonly #session: ZookeeperSession;
   readonly #stop = new AbortController();
@@ -60,7 +64,10 @@ class NodeLock implements Lock {
       }
       return { outcome: 'unknown', reason, answers: [session.said('error', reason)] };
     }
+    // The session was valid at `confirmedAt`, and is certain to last until `until`.
     const { confirmedAt, until, alive, id } = session;
+    // `alive` aborts when the session may have expired, which tells the holder to stop its work.
+    // The holder is this process and no separate program, so it never leaves unnoticed.
     const holder = { program: false, leaveSignal: alive, hasLeft: async () => false };
     return {
       outcome: 'granted',

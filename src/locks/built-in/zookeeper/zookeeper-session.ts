@@ -5,7 +5,7 @@
  * pass to somebody else.
  */
 
-import { abortedAfter, pause, until as untilThere, within } from '../../../model/deadline.ts';
+import { abortedAfter, pause, until as pollUntil, within } from '../../../model/deadline.ts';
 import { UsageError } from '../../../model/errors.ts';
 import type { NodeAnswer } from '../../../model/event.ts';
 import type { LockContext } from '../../../model/lock.ts';
@@ -33,44 +33,46 @@ const SILENCE_SHARE = 1 / 3;
 /** The request was not sent, since there is no connection. */
 export class UnsentError extends Error {}
 
+/** The name of the operation, followed by its encoded fields. */
 type ZookeeperRequest = Parameters<ZookeeperConnection['ask']>;
 
 export class ZookeeperSession implements AsyncDisposable {
   readonly #context: LockContext;
-  readonly #limit: Millis;
+  readonly #requestLimit: Millis;
   readonly #stop = new AbortController();
   /** The index of the current server, or the last one. */
   #server = 0;
   #connection: ZookeeperConnection | undefined;
   #session: Session | undefined;
   /**
-   * The latest transaction id that this client has seen. A server that is further behind refuses
-   * it.
+   * The latest transaction id that this client has seen. A server that has not got that far refuses
+   * the connection.
    */
   #lastSeenTransaction = 0n;
   #alive = new AbortController();
-  #timer: NodeJS.Timeout | undefined;
+  /** Aborts `#alive` at `until`, unless the session is confirmed again before. */
+  #expiryTimer: NodeJS.Timeout | undefined;
   readonly #maintenance: Promise<void>;
 
   /** When the last request was sent that the leader has answered. */
   confirmedAt: Nanos = 0;
 
-  /** `limit`: for each request. */
   private constructor(context: LockContext, limit: Millis) {
     this.#context = context;
-    this.#limit = limit;
+    this.#requestLimit = limit;
     this.#maintenance = this.#maintainConnection();
   }
 
   /**
-   * Resolves when there is a session.
+   * Resolves when there is a session. Its timeout is `context.ttl`, and `limit` is the time limit
+   * for each request.
    * @throws UsageError or TooLateError
    */
   static async begin(context: LockContext, limit: Millis): Promise<ZookeeperSession> {
     if (context.servers.nodes.length === 0) throw new UsageError('this lock needs a ZooKeeper');
     const session = new ZookeeperSession(context, limit);
     try {
-      await untilThere(CONNECT_LIMIT, 'a session with ZooKeeper', async () => session.#connection);
+      await pollUntil(CONNECT_LIMIT, 'a session with ZooKeeper', async () => session.#connection);
       return session;
     } catch (error) {
       await session[Symbol.asyncDispose]();
@@ -80,7 +82,7 @@ export class ZookeeperSession implements AsyncDisposable {
 
   /**
    * Until when the session is certainly valid. A server reports active sessions to the leader with
-   * a delay, and may die before it does. So we subtract the time between two requests.
+   * a delay, and may die before it does. So we subtract the time between two keep-alive requests.
    */
   get until(): Nanos {
     const { timeout = 0 } = this.#session ?? {};
@@ -130,7 +132,10 @@ export class ZookeeperSession implements AsyncDisposable {
     // because a server that has lost its data refuses clients that have seen later ones.
     if (this.#alive.signal.aborted) this.#reset();
     const sentAt = clock.now();
-    const signal = abortedAfter(Math.min(ttl * SILENCE_SHARE, this.#limit), this.#stop.signal);
+    const signal = abortedAfter(
+      Math.min(ttl * SILENCE_SHARE, this.#requestLimit),
+      this.#stop.signal,
+    );
     try {
       const request = { session: this.#session, timeout: ttl, seen: this.#lastSeenTransaction };
       const connection = await ZookeeperConnection.open(this.#node.address, request, signal);
@@ -175,8 +180,8 @@ export class ZookeeperSession implements AsyncDisposable {
   #confirm(sentAt: Nanos): void {
     this.confirmedAt = Math.max(this.confirmedAt, sentAt);
     if (this.#alive.signal.aborted) this.#alive = new AbortController();
-    clearTimeout(this.#timer);
-    this.#timer = setTimeout(
+    clearTimeout(this.#expiryTimer);
+    this.#expiryTimer = setTimeout(
       () => this.#alive.abort(),
       millis(this.until - this.#context.clock.now()),
     );
@@ -195,15 +200,15 @@ export class ZookeeperSession implements AsyncDisposable {
   async ask(...operation: ZookeeperRequest): Promise<ZookeeperMessage> {
     const currentConnection = async (): Promise<ZookeeperConnection | undefined> =>
       this.#connection;
-    const connection = await untilThere(
-      this.#limit,
+    const connection = await pollUntil(
+      this.#requestLimit,
       'a connection',
       currentConnection,
       this.#stop.signal,
     ).catch(() => {
       throw new UnsentError('no connection');
     });
-    return this.#ask(connection, this.#limit, operation);
+    return this.#ask(connection, this.#requestLimit, operation);
   }
 
   /** Resolves when the node is deleted, the connection ends, or after `limit`. */
@@ -219,10 +224,12 @@ export class ZookeeperSession implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     const connection = this.#connection;
     if (connection) {
-      await within(this.#limit, 'the end of the session', connection.ask('close')).catch(() => {});
+      await within(this.#requestLimit, 'the end of the session', connection.ask('close')).catch(
+        () => {},
+      );
     }
     this.#stop.abort();
-    clearTimeout(this.#timer);
+    clearTimeout(this.#expiryTimer);
     connection?.end();
     await this.#maintenance;
   }

@@ -47,8 +47,9 @@ export const ZOOKEEPER_OPTIONS = {
 /** How a broken variant differs. The sound lock sets none of these. */
 interface ZookeeperLockMistakes {
   /**
-   * It sorts nodes by their names. Names decrease with time, so that the order is always wrong;
-   * random ones could be right by chance.
+   * It sorts nodes by their whole names instead of their numbers. This variant also picks names
+   * that decrease with time, so that the order is always wrong. Random names could be in the right
+   * order by chance.
    */
   readonly byName?: true;
   /** It does not retry a deletion that was not confirmed. */
@@ -63,15 +64,29 @@ interface SequentialNode {
   readonly fencing: string;
 }
 
-/** The permissions of a new node: everything for all clients. */
+// `int`, `text` and `flag` encode the fields of a request in ZooKeeper's wire format.
+
+/**
+ * The permissions of a new node: a list of one entry, which gives all five rights (31) to all
+ * clients.
+ */
 export const EVERYBODY = [int(1), int(31), text('world'), text('anyone')];
+/** The flags for the kind of a new node. */
+const PERSISTENT = 0;
 const EPHEMERAL_SEQUENTIAL = 3;
+const NO_DATA = int(0);
+const NO_WATCH = flag(false);
 export const ANY_VERSION = int(-1);
 const RETRY_DELAY: Millis = 50;
 
 export const isRefusedWith = (error: unknown, code: number): boolean =>
   error instanceof ZookeeperRefusal && error.code === code;
 
+/**
+ * The name of a contender's node is also its token for the release. `session.said` makes an entry
+ * for the run's event log, in which `1` means that a release or an extension took effect, and `0`
+ * that it did not.
+ */
 class WaitQueue {
   readonly #session: ZookeeperSession;
   readonly #context: LockContext;
@@ -92,10 +107,11 @@ class WaitQueue {
     const answer = await this.#session.ask(
       'create',
       text(`${folder}/${name}`),
-      int(0),
+      NO_DATA,
       ...EVERYBODY,
       int(EPHEMERAL_SEQUENTIAL),
     );
+    // Each call reads the next field of the answer: the node's full path, and then its czxid.
     return { own: answer.text().slice(folder.length + 1), fencing: String(answer.long()) };
   }
 
@@ -107,7 +123,7 @@ class WaitQueue {
       if (!isRefusedWith(error, NO_NODE)) throw error;
     }
     await this.#session
-      .ask('create', text(folder), int(0), ...EVERYBODY, int(0))
+      .ask('create', text(folder), NO_DATA, ...EVERYBODY, int(PERSISTENT))
       .catch((error: unknown) => {
         if (!isRefusedWith(error, NODE_EXISTS)) throw error;
       });
@@ -116,7 +132,8 @@ class WaitQueue {
 
   /** The names of the nodes in the queue, in their order. */
   async #nodes(folder: string): Promise<string[]> {
-    const answer = await this.#session.ask('children', text(folder), flag(false));
+    const answer = await this.#session.ask('children', text(folder), NO_WATCH);
+    // The answer is a count, followed by that many names.
     return Array.from({ length: answer.int() }, answer.text).sort(
       this.#mistakes.byName ? undefined : byNumber,
     );
@@ -187,6 +204,8 @@ class WaitQueue {
     this.#alive = alive;
     const reportsLoss =
       !this.#mistakes.hidesLoss && ZOOKEEPER_OPTIONS.lost.read(this.#context.options) === 'leave';
+    // Through `leaveSignal`, the holder is told to stop its work when the session may have expired.
+    // It is this process and no separate program, so it never leaves unnoticed.
     const holder: HolderStatus = { program: false, leaveSignal: alive, hasLeft: async () => false };
     return {
       outcome: 'granted',
@@ -241,7 +260,7 @@ class WaitQueue {
   async extend(key: string, token: string): Promise<ReleaseOrExtension> {
     try {
       await this.#session.ask('sync', text('/'));
-      await this.#session.ask('exists', text(`${queuePathOf(key)}/${token}`), flag(false));
+      await this.#session.ask('exists', text(`${queuePathOf(key)}/${token}`), NO_WATCH);
       return { outcome: 'done', until: this.#session.until, answers: [this.#session.said('1')] };
     } catch (error) {
       if (isRefusedWith(error, NO_NODE)) {

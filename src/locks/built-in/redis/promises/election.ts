@@ -15,11 +15,15 @@ const BECOME_LEADER = `redis.call('hset', key, 'leader', token, 'ends', now + tt
 
 const SCRIPTS: LockScripts = {
   acquire: `${READ_RECORD}if ends > now and leader ~= token then return 0 end ${BECOME_LEADER}`,
+  // A release changes nothing, and only reports whether the caller is the recorded leader.
   release: `${READ_RECORD}return leader == token and 1 or 0`,
   extend: `${READ_RECORD}if leader ~= token or ends <= now then return 0 end ${BECOME_LEADER}`,
 };
 
-/** A candidate keeps its identity, so it may lead again before its own lease has ended. */
+/**
+ * Other locks use a new token for each attempt. A candidate always uses the same one, its identity,
+ * so it may lead again before its own lease has ended.
+ */
 const connectWith =
   (scripts: LockScripts): LockDefinition['connect'] =>
   async (context) => {

@@ -14,8 +14,8 @@ import { type LockScripts, ON_ONE_PRIMARY, scriptedLock } from './scripted-lock.
 const PERIOD = parsePeriod('1s');
 
 /**
- * `setting` is the length of the period. 20 ms are added to the time, because a timer may fire
- * slightly early.
+ * `setting` is the length of the period in milliseconds. A script returns 1 for success and 0 for a
+ * refusal. 20 ms are added to the time, because a timer may fire slightly early.
  */
 const SCRIPTS: LockScripts = {
   acquire: `local period = math.floor((now + 20) / setting)
@@ -25,6 +25,7 @@ redis.call('set', key, period) return 1`,
   extend: 'return 1',
 };
 
+/** The period is the one that the run asks for (`contract.oncePer`), or else one second. */
 const connectWith =
   (scripts: LockScripts): LockDefinition['connect'] =>
   (context) =>

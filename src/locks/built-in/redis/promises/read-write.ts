@@ -20,14 +20,20 @@ const START = `${DROP_EXPIRED}local member, first = (setting == 1 and 'r' or 'w'
 /** A writer is always alone in the set, so it is enough to look at the first member. */
 const HAS_WRITER = `first and first:sub(1, 1) == 'w'`;
 
-/** `isBlocked` is the Lua condition under which an acquire is refused. */
+/**
+ * `isBlocked` is the Lua condition under which an acquire is refused. `leaseFor` is the Lua code
+ * that gives a member a new lease and returns 1, which means success.
+ */
 const connectWith = (isBlocked: string): LockDefinition['connect'] => {
   const scripts: LockScripts = {
     acquire: `${START}if ${isBlocked} then return 0 end ${leaseFor('member')}`,
     release: `${START}return redis.call('zrem', key, member)`,
     extend: `${START}if not redis.call('zscore', key, member) then return 0 end ${leaseFor('member')}`,
   };
-  return (context) => scriptedLock(context, scripts, Number(context.shared === true));
+  return (context) => {
+    const isReader = context.shared === true;
+    return scriptedLock(context, scripts, Number(isReader));
+  };
 };
 
 export const readWrite: LockDefinition = {
@@ -36,11 +42,13 @@ export const readWrite: LockDefinition = {
   sentence:
     'A read-write lock on Redis: a sorted set with the lease of each reader, or of one writer.',
   contract: { readWrite: true },
+  // A writer blocks everybody, and any holder blocks a writer.
   connect: connectWith(`(${HAS_WRITER}) or (first and setting == 0)`),
 };
 
 export const readWriteBlindWriter = withMistake(readWrite, 'A read-write lock')(
   'read-write-blind-writer',
   'a writer looks for other writers, and not for readers',
+  // Tokens are hexadecimal, so a `w` can only be the mark of a writer.
   connectWith(`table.concat(redis.call('zrange', key, 0, -1)):find('w')`),
 );

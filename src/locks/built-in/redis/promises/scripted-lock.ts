@@ -58,7 +58,7 @@ export const scriptedLock = async (
   });
   const run = (script: string, key: string, token: string) =>
     node.run(PRELUDE + script, key, [token, ttl, setting]);
-  const change = async (
+  const releaseOrExtend = async (
     script: string,
     key: string,
     token: string,
@@ -74,6 +74,7 @@ export const scriptedLock = async (
         outcome: 'granted',
         token,
         start,
+        // Set for a reader of a read-write lock.
         ...(shared && { shared }),
         answers: [{ ...answer, said: 'granted' }],
       };
@@ -86,6 +87,7 @@ export const scriptedLock = async (
       };
     }
     const reason = answer.detail ?? answer.said;
+    // Redis rejected the script with an error, or the request never left.
     if (answer.said === 'refused' || answer.said === 'unsent') {
       return { outcome: 'refused', reason, answers: [answer] };
     }
@@ -96,8 +98,8 @@ export const scriptedLock = async (
   return {
     acquireAs,
     acquire: (key) => acquireAs(key, randomBytes(16).toString('hex')),
-    release: (key, token) => change(scripts.release, key, token),
-    extend: (key, token) => change(scripts.extend, key, token),
+    release: (key, token) => releaseOrExtend(scripts.release, key, token),
+    extend: (key, token) => releaseOrExtend(scripts.extend, key, token),
     [Symbol.asyncDispose]: async () => node.close(),
   };
 };
