@@ -2,9 +2,15 @@
  * The check `data` of the judge. It reads the recorded answers of the user's invariants, such as
  * "the stock is not negative", and decides which failures are bugs of the application.
  *
- * Invariants are checked after calls that ran one after the other, after each *trial* (two calls at
- * once, with one request held back), and after a scenario of the lock. A failure in the middle of
- * the application's work is *discounted*: it is reported, but does not count.
+ * Each answer is a `verify` event, whose field `after` says when the invariant was checked:
+ * - `setup`: after the data was prepared.
+ * - `turns`: after calls of the application that ran one after the other.
+ * - `trial`: after two calls at once, during which the test held back one request to a server.
+ * - `control`: after the calls of a failed trial were repeated one after the other.
+ * - `run`: after a scenario that injected faults into the application's lock.
+ *
+ * A failure in the middle of the application's work is *discounted*: it is shown, but fails
+ * nothing.
  */
 
 import { hasSucceeded, isSqlWork, subjectOf, useOf } from '../../history/call-requests.ts';
@@ -36,35 +42,37 @@ const doubt = (text: string, { line }: { readonly line: number }): Finding => ({
 });
 
 /**
- * The writes that show work on the data, as opposed to work on the lock. In SQL the topic `lock`
- * only means that the proxy could not rule the lock out. A table may hold the lock if the test saw
- * the lock change there, or if the table refused a write before the fault. Such tables count only
- * if the instances write nowhere else.
+ * Selects the successful writes to the application's data, and leaves out those to its lock.
+ *
+ * The test's proxy gives a request the topic `lock` if it concerns the lock. An SQL statement gets
+ * that topic whenever the proxy cannot rule the lock out, so SQL is sorted by its table instead.
  */
 const writesOfWork = (requests: readonly Exchange[], faultAt: Nanos): Exchange[] => {
-  const attempts = requests.filter(
+  const possibleWrites = requests.filter(
     (request) =>
       ['write', 'unknown'].includes(useOf(request)) &&
       (request.topic !== 'lock' || isSqlWork(request)),
   );
+  // Drops the writes to tables that seem to hold the lock. If the application writes nowhere else,
+  // those tables must hold its data too, and all writes are kept.
   const outsideLockTables = (
-    showsLock: (request: Exchange) => boolean,
+    revealsLockTable: (request: Exchange) => boolean,
     writes: Exchange[],
   ): Exchange[] => {
-    const tables = new Set(
-      attempts.filter((request) => request.topic === 'lock' && showsLock(request)).map(subjectOf),
+    const lockTables = new Set(
+      possibleWrites
+        .filter((request) => request.topic === 'lock' && revealsLockTable(request))
+        .map(subjectOf),
     );
-    const elsewhere = writes.filter((request) => !tables.has(subjectOf(request)));
+    const elsewhere = writes.filter((request) => !lockTables.has(subjectOf(request)));
     return elsewhere.length > 0 ? elsewhere : writes;
   };
-  const unwatched = outsideLockTables(
-    ({ changes }) => changes.length > 0,
-    attempts.filter(hasSucceeded),
-  );
-  return outsideLockTables(
-    (request) => (request.reply?.at ?? NEVER) < faultAt && !hasSucceeded(request),
-    unwatched,
-  );
+  const changedLock = ({ changes }: Exchange): boolean => changes.length > 0;
+  // A write that fails although there is no fault yet is probably a refused attempt at the lock.
+  const failedBeforeFault = (request: Exchange): boolean =>
+    (request.reply?.at ?? NEVER) < faultAt && !hasSucceeded(request);
+  const remainingWrites = outsideLockTables(changedLock, possibleWrites.filter(hasSucceeded));
+  return outsideLockTables(failedBeforeFault, remainingWrites);
 };
 
 /**
@@ -73,7 +81,8 @@ const writesOfWork = (requests: readonly Exchange[], faultAt: Nanos): Exchange[]
  */
 const stoppedWritingBeforeFault = ({ begin, faults, traffic }: RunState): boolean => {
   const [fault] = faults.all;
-  if (!fault || begin.data?.trials) return false;
+  const isRunOfTrials = begin.data?.trials;
+  if (!fault || isRunOfTrials) return false;
   const requests = begin.contenders.flatMap((instance) => traffic.sentBy(instance, 0, NEVER));
   const writes = writesOfWork(requests, fault.injectAt);
   return writes.length > 0 && writes.every(({ at }) => at < fault.injectAt);
@@ -81,11 +90,17 @@ const stoppedWritingBeforeFault = ({ begin, faults, traffic }: RunState): boolea
 
 const MID_WORK = 'an invariant may be false in the middle of the work';
 
-/** The failure was seen during the work, and the invariant held whenever that work was paused. */
+/**
+ * The invariant failed while an application was working in a loop. The test then stopped the
+ * application between two rounds of that loop, and the invariant was true at each such stop.
+ */
 const heldBetweenRounds = ({ betweenRounds = [] }: EventOf<'verify'>): boolean =>
   betweenRounds.length > 0 && betweenRounds.every(({ result }) => result === 'holds');
 
-/** Such an answer proves nothing, whether it is true or false. */
+/**
+ * `atWork` names the instances that were still working during the check. Such an answer proves
+ * nothing, whether it is true or false.
+ */
 const wasAskedDuringWork = ({ atWork = [] }: EventOf<'verify'>): boolean => atWork.length > 0;
 
 const isDiscounted = (failure: EventOf<'verify'>): boolean =>
@@ -109,6 +124,9 @@ export class DataCheck implements Checker {
   readonly name = 'data';
   readonly #run: RunState;
   readonly #answers: Numbered<'verify'>[] = [];
+  /**
+   * The record of each trial, by the name of its step. The trial's answers have the same `step`.
+   */
   readonly #races = new Map<string, Numbered<'race'>>();
   #firstCallAt: Nanos | undefined;
 
@@ -152,7 +170,10 @@ export class DataCheck implements Checker {
     };
   }
 
-  /** Discounted failures are in none of the arguments. `asked` counts the conclusive answers. */
+  /**
+   * `asked` counts the answers that can prove something. Discounted failures are in none of the
+   * arguments. A finding with `counts` is a proved bug, and any other is a doubt.
+   */
   #verdictOf(
     findings: readonly Finding[],
     failures: readonly EventOf<'verify'>[],
@@ -160,7 +181,9 @@ export class DataCheck implements Checker {
   ): CheckVerdict {
     if (findings.some(({ counts }) => counts)) return 'fail';
     if (asked > 0 && findings.length === 0 && !stoppedWritingBeforeFault(this.#run)) return 'pass';
-    // A scenario has a verdict on its lock, even if the invariants have shown nothing.
+    // The invariants have proved nothing. That spoils a run of trials, which tests only the data,
+    // and any run in which an invariant could not be checked. Otherwise the run is a scenario that
+    // still has a verdict on its lock, and this check only informs.
     const needsAnswer =
       this.#run.begin.data?.trials || failures.some(({ result }) => result === 'error');
     return needsAnswer ? 'inconclusive' : 'info';
@@ -173,10 +196,11 @@ export class DataCheck implements Checker {
     }
     if (after === 'turns') return inTurnFinding(answer, this.#firstCallAt ?? 0, this.#run);
     if (after === 'run') {
+      // There is no finding if a fault of the test may itself have destroyed the data.
       return scenarioFinding(answer, before, this.#run) ?? doubt(LOST_WRITES, answer);
     }
     const race = this.#races.get(step);
-    // The control repeats the trial's calls one after the other.
+    // A race is to blame only if the same calls leave the data correct when they do not overlap.
     const failsControl = this.#answers.some(
       (control) =>
         control.step === step && control.after === 'control' && control.result !== 'holds',

@@ -1,11 +1,14 @@
 /**
- * Turns a false answer of a user's invariant into a finding: the name of the bug, such as
- * `data:race`, the advice, and a *proof*, which is a list of requests and faults that fits one
- * screen. data-check.ts decides which answers get one.
+ * Turns a failure of a user's invariant, such as "the stock is not negative", into a finding: the
+ * name of the bug, such as `data:race`, the advice, and a *proof*, which is a list of requests and
+ * faults that fits one screen. data-check.ts decides which failures get one.
  *
- * There is one function for each situation: calls that ran one after the other, a scenario of the
- * lock, and a trial. In a trial, one request of a call was *held* back while another instance (the
- * *rival*) made the same call. A *breach* is a named bug with its proof.
+ * A *call* is one unit of the application's work, and sends *requests* (each an `Exchange`) to the
+ * servers. There is one exported function for each situation that can precede the failure:
+ * - `inTurnFinding`: calls ran one after the other.
+ * - `raceFinding`: a *trial*. The test held back one request of a first call (`held`), while
+ *   another instance (the `rival`) made the same call.
+ * - `scenarioFinding`: several instances worked while the test injected faults into their lock.
  */
 
 import { withoutBackground } from '../../history/background.ts';
@@ -39,9 +42,13 @@ import {
 } from './mistakes-of-call.ts';
 
 const REQUESTS_SHOWN = 16;
+/** Which requests a proof keeps first. An unrelated read is one of data that no request writes. */
+const RANK = { withRemark: 0, ordinary: 1, repeat: 2, unrelatedRead: 3 } as const;
 const LONGEST_INVARIANT = 100;
 
+/** The result of one check of an invariant, with the number of its line in the history. */
 type Answer = EventOf<'verify'> & { readonly line: number };
+/** The name of a bug in the handling of data. `BREACHES` has the usual advice for each name. */
 type DataBreach = Extract<BreachName, `data:${string}`>;
 /** Replaces the general title or advice of a bug. */
 type Wording = Partial<Pick<Breach, 'title' | 'advice'>>;
@@ -77,33 +84,37 @@ const findingFor = (
     to: at,
     lines: [...new Set(proof.map((one) => one.line))].toSorted((one, other) => one - other),
     counts: true,
+    // The report counts the times of the proof from `zero`.
     breach: { name, advice: BREACHES[name].advice, ...wording, proof, zero: from },
   };
 };
 
 /**
- * The lines of a proof for these requests. Repeated failed attempts are shown once. If there are
- * too many requests, those with a remark are kept first, then the writes and the reads of what is
- * written, then repeats, and last the other reads.
+ * The lines of a proof for these requests. Repeated failed attempts are shown once, with their
+ * number. If there are too many requests, those with the lowest rank are kept.
  */
 const requestLines = (
   requests: readonly Exchange[],
   remarks: ReadonlyMap<Exchange, string> = new Map(),
 ): ProofLine[] => {
+  // A signature is equal for requests that do the same thing with the same outcome.
   const groups = [
     ...grouped(requests, (one) =>
       hasSucceeded(one) || remarks.has(one) ? `${one.id}` : `${one.by} ${signatureOf(one)}`,
     ).values(),
   ];
+  // The subject of a request is its table or key.
   const writtenSubjects = requests.filter((one) => useOf(one) === 'write').map(subjectOf);
   const rankOf = ([one]: readonly [Exchange, ...Exchange[]]): number => {
-    if (remarks.has(one)) return 0;
-    if (useOf(one) === 'read' && !writtenSubjects.includes(subjectOf(one))) return 3;
+    if (remarks.has(one)) return RANK.withRemark;
+    if (useOf(one) === 'read' && !writtenSubjects.includes(subjectOf(one))) {
+      return RANK.unrelatedRead;
+    }
     const isRepeat = requests.some(
       (other) =>
         other.line < one.line && other.by === one.by && signatureOf(other) === signatureOf(one),
     );
-    return isRepeat ? 2 : 1;
+    return isRepeat ? RANK.repeat : RANK.ordinary;
   };
   const shown = groups
     .toSorted((one, other) => rankOf(one) - rankOf(other) || one[0].line - other[0].line)
@@ -185,13 +196,18 @@ export const inTurnFinding = (
   };
 };
 
-/** The requests that both calls of a trial sent to the data. */
+/**
+ * The requests with which the two calls of a trial may have read or changed data. The first call
+ * began at `from`, and both had ended at `at`. The rival's commits of empty transactions are left
+ * out.
+ */
 const interleavingOf = (
   { fault, from, at, rival }: EventOf<'race'>,
   held: Exchange,
   { traffic }: RunState,
 ): Interleaving => {
-  // Replies decide, since the first request of a loop's round was sent when the last round ended.
+  // A request is selected by the time of its reply. In an application that works in a loop, the
+  // first request of a call was already sent when the previous call ended.
   const requestsOf = (instance: string, since: Nanos): Exchange[] =>
     traffic
       .sentBy(instance, 0, at)
@@ -199,6 +215,7 @@ const interleavingOf = (
         (one) =>
           one === held || (isWork(one) && one.reply && one.reply.at >= since && one.reply.at <= at),
       );
+  // If the instance was killed, its call ended with the held request.
   const first = requestsOf(held.by, from).filter(
     ({ line }) => fault !== 'kill' || line <= held.line,
   );
@@ -213,14 +230,19 @@ interface Diagnosis {
   readonly wording?: Wording;
 }
 
-/** The first call went on after its lock had ended. `late` is its first write after that. */
+/**
+ * The first call went on after its lock had ended. `late` is its first write after the held request
+ * was let through.
+ */
 const staleHolder = (
   { fault, rival }: EventOf<'race'>,
   calls: Interleaving,
   late: Exchange | undefined,
 ): Diagnosis => {
   const { held } = calls;
+  // The late write may be only the release of a lock that is stored in a table.
   const writesData = late !== undefined && isSurelyData(late, calls);
+  // A conditional write, such as one with a fencing token, that the database refused before `late`.
   const refused = writesData ? ignoredRefusal(calls, late) : undefined;
   return {
     name: 'data:stale-holder',
@@ -239,13 +261,17 @@ const staleHolder = (
   };
 };
 
-/** `hasExpired`: a key of the first call expired while its request was held. */
+/**
+ * Names the bug that a trial has shown. `race.fault` is what the test did to the first call while
+ * its request was held: the value `race` means that it injected no fault. `hasExpired` says that a
+ * key of the first call expired in that time.
+ */
 const diagnosisOf = (
   race: EventOf<'race'>,
   calls: Interleaving,
   hasExpired: boolean,
 ): Diagnosis => {
-  const { fault, rival, barrier, enteredAfter, isComplete } = race;
+  const { fault, rival, barrier, enteredAfter, isComplete: madeAllWrites } = race;
   const victim = calls.held.by;
   const request = requestInWords(calls.held);
   if (fault === 'kill') {
@@ -254,16 +280,20 @@ const diagnosisOf = (
       happened: `${victim} was killed before ${request}, and ${rival} made the same call.`,
     };
   }
-  const lostLock =
-    enteredAfter !== undefined || (hasExpired && (fault === 'race' || barrier !== undefined));
+  // `barrier` is the server that refused the rival's first try. `enteredAfter` is set if a later
+  // try got in while the request was still held.
+  const wasRivalKeptOut = barrier !== undefined;
+  const didRivalGetInLater = enteredAfter !== undefined;
+  const lostLock = didRivalGetInLater || (hasExpired && (fault === 'race' || wasRivalKeptOut));
   const late = lateWrite(calls);
-  if (lostLock && (late || isComplete)) return staleHolder(race, calls, late);
-  if (fault !== 'race' && !isComplete) {
+  if (lostLock && (late || madeAllWrites)) return staleHolder(race, calls, late);
+  if (fault !== 'race' && !madeAllWrites) {
     return {
       name: 'data:half-done',
       happened: `${victim} was held up at ${request}, and did not finish its call.`,
     };
   }
+  // The order of the requests may prove a particular mistake, such as a read before the lock.
   const { remarks = [], ...wording } = mistakeOfRace(calls) ?? {};
   return {
     name: 'data:race',
@@ -284,6 +314,7 @@ export const raceFinding = (
   if (!held) return undefined;
   const calls = interleavingOf(race, held, run);
   const changesOfFirstCall = calls.first.flatMap(({ changes }) => changes);
+  // The expiry of a key that the first call had created, before its held request was let through.
   const expiry = run.entries.all.find(
     ({ created, ended }) =>
       changesOfFirstCall.includes(created) && ended?.what === 'expired' && ended.at < releasedAt,
@@ -318,9 +349,12 @@ export const scenarioFinding = (
       losesKeys || cutsReplication || movesNodeClock,
   );
   // With `isApart`, the data has a server of its own, which no fault hits.
-  if (losesWrites && !(overlap && run.begin.data?.isApart)) return undefined;
+  const isDataOutOfReach = run.begin.data?.isApart;
+  if (losesWrites && !(overlap && isDataOutOfReach)) return undefined;
   const lines = faultLines(run, 0, answer.at);
-  if (overlap && (effects.length > 0 || run.begin.longWork)) {
+  // A fault, or work that was made to outlast the lease, can end a lock while its holder works.
+  const mayHaveLostLock = effects.length > 0 || run.begin.longWork;
+  if (overlap && mayHaveLostLock) {
     const entry = {
       at: overlap.from ?? 0,
       line: overlap.lines.at(-1) ?? 0,

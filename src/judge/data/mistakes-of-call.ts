@@ -1,10 +1,15 @@
 /**
  * Names the programming mistake behind a broken invariant, where the recorded requests prove it.
  *
- * In a trial, the test holds back one request of a call of the application, while a second instance
- * (the *rival*) makes the same call. From the order of their requests, this file recognises three
- * mistakes: the instances lock different keys, release the lock before they commit, or read before
- * they lock. It also finds the write of a holder that went on after its lock had ended.
+ * A call is one unit of the application's work, and an `Exchange` is one of its requests to a
+ * server, with the reply. In a trial, the test holds back one request of a call, while a second
+ * instance (the *rival*) makes the same call. From the order of their requests, this file
+ * recognises three mistakes: the instances lock different keys, release the lock before they
+ * commit, or read before they lock. It also finds the write of a holder that went on after its lock
+ * had ended.
+ *
+ * `line` numbers the requests in the order in which they were sent, and `at` is the time of
+ * sending.
  */
 
 import { hasSucceeded, locksIn, subjectOf, useOf } from '../../history/call-requests.ts';
@@ -48,10 +53,14 @@ const dataWrites = (requests: readonly Exchange[]): Exchange[] => {
   );
 };
 
+/** The reads of the table or key that `write` changes. */
 const readsOf = (write: Exchange, requests: readonly Exchange[]): Exchange[] =>
   requests.filter((one) => useOf(one) === 'read' && isSameSubject(one, write));
 
-/** The commit of its transaction, or the write itself. */
+/**
+ * The request with which a write takes effect. That is the commit of its transaction if the write
+ * was part of one (`deferred`), and otherwise the write itself.
+ */
 const commitOf = (write: Exchange, requests: readonly Exchange[]): Exchange =>
   (write.reply?.deferred &&
     requests.find(
@@ -63,6 +72,7 @@ const commitOf = (write: Exchange, requests: readonly Exchange[]): Exchange =>
 /** Looks for one mistake in the requests of the call `own`. Each rule is tried both ways round. */
 type Rule = (own: readonly Exchange[], other: readonly Exchange[]) => CallMistake[];
 
+/** Both calls took a lock, but they have no key in common, so neither kept the other out. */
 const differentKeys: Rule = (own, other) => {
   const locks = locksIn(own);
   const otherLocks = locksIn(other);
@@ -84,11 +94,14 @@ const differentKeys: Rule = (own, other) => {
   ];
 };
 
+/** `own` released its lock before its write took effect, and `other` read the old data between. */
 const releaseBeforeCommit: Rule = (own, other) =>
   locksIn(own).flatMap(({ acquire, release }) =>
     dataWrites(own).flatMap((write): CallMistake[] => {
       const commit = commitOf(write, own);
-      if (!release || write.line < acquire.line || commit.line < release.line) return [];
+      // A lock without a release ends with its transaction, and so never before the commit.
+      const releasesTooEarly = release && write.line >= acquire.line && commit.line >= release.line;
+      if (!releasesTooEarly) return [];
       const read = readsOf(write, other).find(
         (one) => doneAt(one) > release.at && doneAt(one) < doneAt(commit),
       );
@@ -110,6 +123,10 @@ const releaseBeforeCommit: Rule = (own, other) =>
     }),
   );
 
+/**
+ * `own` read the data, `other` changed it, and only then did `own` get the lock. It went on to
+ * write without reading the data again.
+ */
 const readBeforeLock: Rule = (own, other) =>
   locksIn(own).flatMap(({ acquire }) =>
     dataWrites(other).flatMap((write): CallMistake[] => {
@@ -120,7 +137,8 @@ const readBeforeLock: Rule = (own, other) =>
       const readsAgain = readsOf(write, own).some(
         ({ line }) => line > acquire.line && line < (nextWrite?.line ?? 0),
       );
-      if (!read || !nextWrite || readsAgain || write.at > doneAt(acquire)) return [];
+      const wasChangedAfterGrant = write.at > doneAt(acquire);
+      if (!read || !nextWrite || readsAgain || wasChangedAfterGrant) return [];
       return [
         {
           title: 'It reads before it locks',
@@ -145,18 +163,20 @@ export const mistakeOfRace = ({ first, rival }: Interleaving): CallMistake | und
 
 /**
  * Whether this write certainly changes data, and not the lock. A table in which the rival's write
- * was refused may hold the lock, so a write to it may be the release.
+ * was refused may hold the lock, so a write to it may be the release. So may a request of unknown
+ * use, such as a script.
  */
 export const isSurelyData = (write: Exchange, { rival }: Interleaving): boolean =>
   useOf(write) !== 'unknown' &&
   !rival.some((one) => useOf(one) === 'write' && !hasSucceeded(one) && isSameSubject(one, write));
 
-/** The first write of the first call that took effect after its request was let go. */
+/** The first write of the first call that took effect after the held request was let through. */
 export const lateWrite = ({ first, held }: Interleaving): Exchange | undefined => {
   // A write before the held request takes effect only with its commit, which may come after it.
   const writes = dataWrites(first).map((one) =>
     one.line < held.line ? commitOf(one, first) : one,
   );
+  // A script or a stored function may write too, unless it is known to be the release of a lock.
   const releases = locksIn(first).map(({ release }) => release);
   const ofUnknownUse = first.filter((one) => useOf(one) === 'unknown' && !releases.includes(one));
   return [...writes, ...ofUnknownUse].find((one) => one.line >= held.line && hasSucceeded(one));
@@ -165,6 +185,7 @@ export const lateWrite = ({ first, held }: Interleaving): Exchange | undefined =
 /**
  * A conditional write, such as one with a fencing token, that worked for the rival and changed
  * nothing for the first call. That call ignored the refusal, and went on to the write `late`.
+ * The two writes are matched by their `shape`, which is the statement without its values.
  */
 export const ignoredRefusal = (
   { first, rival, held }: Interleaving,

@@ -18,17 +18,22 @@ import type { Nanos } from '../../model/time.ts';
 import { RECORDING_LAG } from '../../model/tolerances.ts';
 
 /**
- * Whether every change before this time is recorded. That is certain if the watch went on for long
- * enough afterwards, or if each store has shown the effect of a later request.
+ * Whether every change before this time is recorded. The record ends at `entries.end`, and a change
+ * may appear in it up to `RECORDING_LAG` late.
  */
 export const isRecordedUntil = (at: Nanos, { entries }: RunState): boolean => {
   if (at + RECORDING_LAG <= entries.end) return true;
   if (at > entries.end) return false;
-  const isLater = (change: Change | undefined): boolean => (change?.exchange?.at ?? 0) > at;
-  return (
-    storesOf(entries.all.filter(({ created, ended }) => isLater(created) || isLater(ended))).size >=
-    entries.stores.length
+  // The time is just before the end. A store reports its changes in order, so its record is
+  // complete if it shows that a later request created or ended an entry (a key of the lock).
+  const isByLaterRequest = (change: Change | undefined): boolean =>
+    (change?.exchange?.at ?? 0) > at;
+  const completeStores = storesOf(
+    entries.all.filter(
+      ({ created, ended }) => isByLaterRequest(created) || isByLaterRequest(ended),
+    ),
   );
+  return completeStores.size >= entries.stores.length;
 };
 
 /**
@@ -41,23 +46,34 @@ export const mayHideGrant = (
   { traffic }: RunState,
 ): boolean => {
   const lock = lockNameOf(key);
-  if (!lock || !belongsToSession(lock) || !reply || reply.error || reply.refused) return false;
+  const endsWithConnection = lock !== undefined && belongsToSession(lock);
+  if (!endsWithConnection || !reply || reply.error || reply.refused) return false;
   return traffic
     .connectionsOf(by, at, reply.at + RECORDING_LAG)
     .some((event) => event.connection === connection && event.state === 'closed');
 };
 
-/** The earliest time at which a request can have reached its server. */
+/**
+ * The earliest time at which a request can have reached its server. That is when it was sent,
+ * unless the test had cut the sender's link to that server: the request then waited until the cut
+ * was undone (`healAt`).
+ */
 export const earliestArrival = ({ by, node, at, reply }: Exchange, { faults }: RunState): Nanos => {
   const links = linksOf(by, [node]);
-  // A cut link may still pass requests until the test has proved the cut. But if the cut lets
-  // replies pass, a reply that arrives only after the healing shows that the request was held.
-  const hasHeldRequest = ({ direction, injectAt, provedAt, healAt }: FaultSpan): boolean =>
-    ((direction === 'upstream' || direction === 'both') && provedAt <= at) ||
-    (direction === 'upstream' &&
+  const hasHeldRequest = ({ direction, injectAt, provedAt, healAt }: FaultSpan): boolean => {
+    // A cut begins at `injectAt`, but may still pass requests until a check shows its effect at
+    // `provedAt`. The direction `upstream` holds back requests, and lets replies pass.
+    const holdsRequests = direction === 'upstream' || direction === 'both';
+    if (holdsRequests && provedAt <= at) return true;
+    // The request was sent before that check. Had it slipped through, its reply would have come
+    // long before the cut was undone.
+    return (
+      direction === 'upstream' &&
       injectAt <= at &&
       provedAt + RECORDING_LAG < healAt &&
-      (reply?.at ?? NEVER) > healAt);
+      (reply?.at ?? NEVER) > healAt
+    );
+  };
   const cuts = faults.all.filter(
     (fault) => hasHeldRequest(fault) && fault.targets.some((link) => links.includes(link)),
   );
@@ -65,23 +81,28 @@ export const earliestArrival = ({ by, node, at, reply }: Exchange, { faults }: R
 };
 
 /**
- * How long the holder certainly went on working after this moment, not counting its pauses. A
- * report of a lost lock ends the work. If the holder left at an unknown time (`left`), only the
- * time until it was last seen in the critical section counts.
+ * How long the holder certainly went on working after this moment. Its work ends when it leaves the
+ * critical section, reports a lost lock, or dies. The result is zero or less if it did not work on.
  */
 export const workedOnAfter = (
   { process, exited, confirmedAt = 0 }: Turn,
   moment: Nanos,
   { entries, pauses }: RunState,
 ): Nanos => {
-  if (exited?.how === 'left' && confirmedAt <= moment) return 0;
-  const end = Math.min(
-    exited?.how === 'left' ? confirmedAt : (exited?.since ?? exited?.at ?? NEVER),
-    entries.end,
-  );
-  return end - moment - pauses.withTap(process, moment, end);
+  // Such a holder is certain to have worked only until it was last seen inside, at `confirmedAt`.
+  const leftAtUnknownTime = exited?.how === 'left';
+  if (leftAtUnknownTime && confirmedAt <= moment) return 0;
+  // If the report of the exit was read late, `since` is the earliest time at which it was written.
+  const earliestExit = leftAtUnknownTime ? confirmedAt : (exited?.since ?? exited?.at ?? NEVER);
+  const end = Math.min(earliestExit, entries.end);
+  // While the process or the test's proxy was paused, the holder could not react.
+  const pausedFor = pauses.withTap(process, moment, end);
+  return end - moment - pausedFor;
 };
 
-/** Whether the watch covers this key. A contender that uses another lock name is not watched. */
+/**
+ * Whether the watch covers this key. A run that lists its `keys` watches only those, so a contender
+ * that uses another lock name is not watched.
+ */
 export const isWatched = (key: string, { begin: { keys } }: RunState): boolean =>
   keys.length === 0 || keys.includes(key);

@@ -29,8 +29,9 @@ import { touchOnlyYourOwn } from './touch-own.ts';
 import { wakeUp } from './wake-up.ts';
 
 /**
- * Whether a fault had stepped the clock of the accused contender. It may then take any lease for
- * expired, or write one that is, so its breach is not reported.
+ * Whether a fault had moved the wall clock of the accused contender (the process at fault) before
+ * the breach ended. With a wrong clock, even a correct lock may take a valid lease for expired, or
+ * write a lease that is already over. So such a breach is not reported.
  */
 const hasWrongClock = (
   { contenders: [accused = ''], to = NEVER }: Finding,
@@ -40,7 +41,10 @@ const hasWrongClock = (
     .disturbing(accused, 'process', 0, to)
     .some(({ kind }) => effectsOf(kind).movesContenderClock);
 
-/** The results of one duty's rules. A rule that found nothing gives undefined. */
+/**
+ * The results of one duty's rules. An `Accusation` names a breach and the events that prove it. A
+ * rule that found nothing gives undefined.
+ */
 type DutyResults = Iterable<Accusation | undefined>;
 
 /**
@@ -49,8 +53,12 @@ type DutyResults = Iterable<Accusation | undefined>;
  */
 const recordedDuties = (run: RunState): DutyResults[] => {
   if (!run.entries.wereWatched) return [];
+  // The holders whose key ended while they were in the critical section.
   const losses = lossesIn(run);
+  // The times in which a contender waited although the lock had room and no fault was active.
   const stalls = stallsIn(run);
+  // A PostgreSQL connection that kept its lock after the release. If there is one, it stands for
+  // the whole duty "let go", whose other rules also look for locks that were left behind.
   const connectionLeak = keptByConnection(run);
   return [
     enterOnlyOnGrant(run),
@@ -66,12 +74,13 @@ const recordedDuties = (run: RunState): DutyResults[] => {
  * The breaches of a run. The rules are grouped in tiers, and only the first tier with a finding is
  * reported, so that each bug is named by the rule closest to its cause. For example, a mix-up of
  * lock names also looks like the deletion of a foreign key, and a delayed takeover like a stall.
- * The last tier counts only where the record of the servers shows no request at fault.
  */
 export const breachesIn = (run: RunState): Finding[] => {
   const tiers = [
+    // Bugs that the test provoked on purpose, so that their cause is known.
     [keepNamesApart(run), takeOverInTime(run), keepThroughShutdown(run), letGoAfterFailure(run)],
     recordedDuties(run),
+    // Bugs that are inferred from behaviour, where the servers' record shows no request at fault.
     [sharedSession(run), stayHealthy(run)],
   ];
   return tiers.map((duties) => findingsOf(duties, run)).find(({ length }) => length > 0) ?? [];

@@ -22,58 +22,72 @@ import { type Accusation, changeLine, endLine, enterLine, exchangeLine } from '.
 
 const STATEMENTS_SHOWN = 3;
 
-/** Accuses the turn's holder if its entry stayed on the server well after its release. */
+/** Without a recorded attempt or release, the history has only the hold, and `to` is its end. */
+const hasKnownEndOfRelease = ({ asked, release }: Turn): boolean => Boolean(asked || release);
+
+/**
+ * Accuses the turn's holder if its entry stayed on the server well after its release. The holder
+ * (`asker`) is a process, or one thread of it. It left the critical section at `exited.at`, and had
+ * finished its release at `turn.to`.
+ */
 const keptAfterRelease = (turn: Turn, entry: Entry, run: RunState): Accusation | undefined => {
   const { asker, process, key, exited } = turn;
+  // The request that took the lock.
   const grant = entry.created.exchange;
-  if (
-    !grant ||
-    !(turn.asked || turn.release) ||
-    exited?.how !== 'done' ||
-    turn.gaveUpRelease ||
-    turn.died
-  ) {
+  // Only a holder that finished both its work and its release must be rid of the lock.
+  const wasReleaseCutShort = turn.gaveUpRelease || turn.died;
+  if (!grant || !hasKnownEndOfRelease(turn) || exited?.how !== 'done' || wasReleaseCutShort) {
     return undefined;
   }
   const closed = run.traffic
     .connectionsOf(process, grant.at, NEVER)
     .find(({ connection, state }) => connection === grant.connection && state === 'closed');
-  const until = Math.min(entry.ended?.earliestAt ?? entry.to, closed?.at ?? NEVER, run.entries.end);
-  const idleUntil = turn.to + CLEANUP_TIME;
+  // The lock certainly stayed until its own end, that of its connection, or that of the record.
+  const keptUntil = Math.min(
+    entry.ended?.earliestAt ?? entry.to,
+    closed?.at ?? NEVER,
+    run.entries.end,
+  );
+  const cleanupDeadline = turn.to + CLEANUP_TIME;
+  if (keptUntil < cleanupDeadline) return undefined;
   // A process may hand its lock from one of its threads to the next.
-  if (
-    until < idleUntil ||
-    run.turns.ofOwner(entry, exited.at, idleUntil).some((other) => other.asker !== asker)
-  ) {
-    return undefined;
-  }
+  const isWantedByOtherThread = run.turns
+    .ofOwner(entry, exited.at, cleanupDeadline)
+    .some((other) => other.asker !== asker);
+  if (isWantedByOtherThread) return undefined;
   const sent = run.traffic
-    .lockRequestsOf(process, grant.at, idleUntil)
+    .lockRequestsOf(process, grant.at, cleanupDeadline)
     .filter(({ id }) => id > grant.id);
   // A statement that is still running on the lock's connection may be the release.
   const isStillBusy = sent.some(
-    ({ connection, reply }) => connection === grant.connection && (reply?.at ?? NEVER) > idleUntil,
+    ({ connection, reply }) =>
+      connection === grant.connection && (reply?.at ?? NEVER) > cleanupDeadline,
   );
   if (isStillBusy) return undefined;
-  const calmSince = Math.max(
+  // The lock is not to blame for the time of a fault that hit this process or the server, nor for a
+  // pause of the process or of the test's proxy.
+  const undisturbedSince = Math.max(
     turn.to,
     ...run.faults
-      .disturbing(process, 'servers', exited.at, idleUntil + BUSY_DELAY)
+      .disturbing(process, 'servers', exited.at, cleanupDeadline + BUSY_DELAY)
       .map(({ healedAt }) => healedAt),
   );
-  const keptFor = until - calmSince - run.pauses.withTap(process, turn.to, until);
+  const pausedFor = run.pauses.withTap(process, turn.to, keptUntil);
+  const keptFor = keptUntil - undisturbedSince - pausedFor;
   const releaseOnOtherConnection = sent.find(
     ({ at, unlocks, connection, reply }) =>
       at >= exited.at && unlocks && reply?.refused && connection !== grant.connection,
   );
-  if (keptFor < (releaseOnOtherConnection ? CLEANUP_TIME : BUSY_DELAY)) return undefined;
+  // A refused release shows the mistake itself, so it needs less time as evidence.
+  const allowedTime = releaseOnOtherConnection ? CLEANUP_TIME : BUSY_DELAY;
+  if (keptFor < allowedTime) return undefined;
   const proof = [changeLine(entry.created, `on connection ${grant.connection}`), ...endLine(turn)];
   if (releaseOnOtherConnection) {
     return {
       name: 'residue:wrong-connection',
       contenders: [asker],
       key,
-      text: `${asker} took the lock on one connection, and sent its release on another. The first kept the lock for ${span(releaseOnOtherConnection.at, until)} more.`,
+      text: `${asker} took the lock on one connection, and sent its release on another. The first kept the lock for ${span(releaseOnOtherConnection.at, keptUntil)} more.`,
       proof: [
         ...proof,
         exchangeLine(
@@ -89,14 +103,16 @@ const keptAfterRelease = (turn: Turn, entry: Entry, run: RunState): Accusation |
       other.process !== process &&
       other.key === key &&
       other.to > turn.to &&
-      other.from < until - BUSY_DELAY,
+      other.from < keptUntil - BUSY_DELAY,
   );
-  if (!rivalAsked || (turn.isInferred && !turn.release)) return undefined;
+  // An application does not report its releases, so one of its requests must show the release.
+  const isReleaseUnseen = turn.isInferred && !turn.release;
+  if (!rivalAsked || isReleaseUnseen) return undefined;
   return {
     name: 'residue:kept-by-connection',
     contenders: [asker],
     key,
-    text: `${asker} had finished its release, and its open connection kept the lock for ${span(turn.to, until)} more.`,
+    text: `${asker} had finished its release, and its open connection kept the lock for ${span(turn.to, keptUntil)} more.`,
     proof: [
       ...proof,
       ...sent
@@ -113,11 +129,14 @@ const keptAfterRelease = (turn: Turn, entry: Entry, run: RunState): Accusation |
  * later holds of that process rest on the lock that it left behind.
  */
 export const keptByConnection = (run: RunState): Accusation | undefined => {
-  if (!isPostgres(run.begin) || run.contract.leader || run.contract.oncePer) return undefined;
-  for (const entry of run.entries.all.filter(({ created }) => created.ephemeral)) {
+  // The lock of an election, or of work that is due once in each period, may stay on purpose.
+  const mayStayTaken = run.contract.leader || run.contract.oncePer;
+  if (!isPostgres(run.begin) || mayStayTaken) return undefined;
+  const connectionLocks = run.entries.all.filter(({ created }) => created.ephemeral);
+  for (const entry of connectionLocks) {
     for (const turn of run.turns.ofOwner(entry, entry.created.earliestAt, entry.to)) {
-      const accusation =
-        entry.created.earliestAt <= (turn.entered?.at ?? 0) && keptAfterRelease(turn, entry, run);
+      const enteredOnThisEntry = entry.created.earliestAt <= (turn.entered?.at ?? 0);
+      const accusation = enteredOnThisEntry && keptAfterRelease(turn, entry, run);
       if (accusation) return accusation;
     }
   }
@@ -134,7 +153,9 @@ const SESSION_LOCK = / pg_(?:try_)?advisory_lock /;
  * were both granted the lock through PgBouncer, without a fault, they had shared a session.
  */
 export function* sharedSession(run: RunState): Generator<Accusation> {
-  if (run.begin.topology !== 'postgresql-pooled' || !hasOneHolder(run.contract)) return;
+  const usesPgBouncer = run.begin.topology === 'postgresql-pooled';
+  if (!usesPgBouncer || !hasOneHolder(run.contract)) return;
+  // The last statement that asked for the lock before the hold, if that statement succeeded.
   const grantOf = ({ process, from, entered }: HeldTurn) => {
     const last = run.traffic
       .lockRequestsOf(process, from, entered.at)
@@ -146,6 +167,7 @@ export function* sharedSession(run: RunState): Generator<Accusation> {
     .toSorted((one, other) => one.entered.line - other.entered.line);
   for (const [index, later] of held.entries()) {
     const earlier = held[index - 1];
+    // The earlier holder must be another process, which finished its work after the later entered.
     if (
       earlier?.exited?.how !== 'done' ||
       earlier.exited.line < later.entered.line ||

@@ -17,7 +17,9 @@ import { type Accusation, changeLine, exchangeLine } from './proof.ts';
 import type { Stall } from './stalls.ts';
 
 interface Waiter {
-  /** Its pending attempt at the lock. */
+  /**
+   * Its pending attempt at the lock, which was made by `turn.asker`, a thread of `turn.process`.
+   */
   readonly turn: Turn;
   /** What its present attempt has put on the servers, and kept throughout the stall. */
   readonly entries: readonly Entry[];
@@ -33,10 +35,14 @@ export const deadlockIn = (
   { from, to, turns: [{ key, process }] }: Stall,
   run: RunState,
 ): Accusation | undefined => {
-  // Look only at the end of the stall, for as long as a correct waiter may leave a free lock alone.
-  const since = to - run.lock.longestWait - run.pauses.withTap(process, from, to);
+  // A correct waiter may leave a free lock alone for `longestWait`, and for as long as its process
+  // or the test's proxy is paused. A deadlock must fill a window of that length at the stall's end.
+  const pausedFor = run.pauses.withTap(process, from, to);
+  const since = to - run.lock.longestWait - pausedFor;
+  // The changes of the last moment may not be recorded yet.
   const until = to - RECORDING_LAG;
   if (since < from) return undefined;
+  // The entries that existed throughout that window, and the attempts that waited throughout it.
   const lastingEntries = run.entries.ofKey(key, since).filter((entry) => entry.to >= until);
   const waiters = run.turns.all
     .filter(
@@ -55,23 +61,30 @@ export const deadlockIn = (
     );
   // With a reentrant lock, the inner acquire may be waiting for the contender's own outer hold.
   const mayWaitForItself = run.contract.reentrant && run.faults.all.length === 0;
-  const isFirst = (entry: Entry): boolean =>
+  const isOldestAtLocation = (entry: Entry): boolean =>
     lastingEntries.find((other) => locationOf(other) === locationOf(entry)) === entry;
   const waitsFor = ({ turn, entries, watch }: Waiter, entry: Entry): boolean => {
-    const { queued, entry: name } = entry.created;
-    if (entry.owner === turn.process && !(mayWaitForItself && entries.includes(entry))) {
-      return false;
+    const { queued: isPlaceInQueue, entry: placeName } = entry.created;
+    if (entry.owner === turn.process) {
+      const isOwnOuterHold = mayWaitForItself && entries.includes(entry);
+      if (!isOwnOuterHold) return false;
     }
-    if (queued) {
-      return name !== undefined && watch?.keys?.some((watched) => watched.endsWith(name)) === true;
+    // In a queue, a waiter waits for the place whose path it watches.
+    if (isPlaceInQueue) {
+      return (
+        placeName !== undefined &&
+        watch?.keys?.some((watched) => watched.endsWith(placeName)) === true
+      );
     }
-    // Without a queue, both must own a part of the lock, on another server or in another key.
-    return isFirst(entry) && entries.some(isFirst);
+    // Without a queue, the oldest entry at a location owns that part of the lock. A waiter that
+    // owns one part waits for every other part.
+    return isOldestAtLocation(entry) && entries.some(isOldestAtLocation);
   };
   const blocks = (blocker: Waiter, waiter: Waiter): boolean =>
     blocker.entries.some((entry) => waitsFor(waiter, entry));
-  // A waiter in a cycle both blocks a waiter and is blocked by one. Removing any other waiter can
-  // expose more of them, so there is one pass for each waiter.
+  // A waiter in a cycle both blocks a waiter and is blocked by one, so each pass removes the
+  // waiters that do not. A removal can leave further waiters without a partner, and so the pass is
+  // repeated.
   let cycle = waiters;
   for (let pass = 0; pass < waiters.length; pass += 1) {
     const remaining = cycle;

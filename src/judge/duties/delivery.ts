@@ -50,16 +50,25 @@ const linesOf = ({ copy: actor, key, began, ended, outcome }: JobAttempt): Proof
   ...(ended ? [{ ...ended, actor, text: `${OUTCOME_VERBS[outcome]} job ${key}` }] : []),
 ];
 
-/** One violation if the job waited for an attempt beyond its deadline; otherwise none. */
+/**
+ * One violation if the job waited for an attempt beyond its deadline; otherwise none. The job's
+ * `known` is when it was submitted or first seen, and `work.drained` is when the test stopped
+ * waiting for jobs.
+ */
 const overdueViolations = (job: QueuedJob, run: RunState): DeliveryViolation[] => {
   const { work, faults, begin } = run;
   const { key, tries, known } = job;
+  // Only a job that never began, or whose attempt was interrupted, has a wait. The wait counts from
+  // the end of the last fault at the earliest.
   const wait = work.drained && waitOf(job, work.drained.at, run);
   if (!wait || !work.drained || !begin.jobs) return [];
   const dataLoss = dataLossIn(known.at, wait.to, run);
+  // After a loss of data the deadline need not have passed. It is enough that the job had still not
+  // run at the end, although a worker had had time to retry (`BACKOFF`).
   const isLostWithServer =
     dataLoss !== undefined && wait.to === work.drained.at && wait.to - wait.from >= BACKOFF;
-  if (wait.to - wait.from < nanos(begin.jobs.deadline) && !isLostWithServer) return [];
+  const isWithinDeadline = wait.to - wait.from < nanos(begin.jobs.deadline);
+  if (isWithinDeadline && !isLostWithServer) return [];
   const lastTry = tries.findLast(({ began }) => began.at < wait.to);
   const fault = faults.all.findLast(
     ({ injectAt }) => injectAt <= (lastTry?.ended?.at ?? wait.from),
@@ -95,10 +104,12 @@ const overdueViolations = (job: QueuedJob, run: RunState): DeliveryViolation[] =
 
 /** One violation if two attempts at the job both took effect; otherwise none. */
 const repeatViolations = ({ key, tries }: QueuedJob, run: RunState): DeliveryViolation[] => {
+  // An attempt takes effect if it finishes, and no earlier one had the same idempotency key.
   const [first, second] = withEffect(tries);
   if (!first || !second) return [];
   const hasKeys = first.idempotency !== undefined && second.idempotency !== undefined;
-  const slowness = run.faults.all.filter(({ kind }) => effectsOf(kind).slowsApproach);
+  // The faults that delayed a copy before it took its lock, which may have provoked the repeat.
+  const delaysBeforeLock = run.faults.all.filter(({ kind }) => effectsOf(kind).slowsApproach);
   return [
     {
       name: hasKeys ? 'delivery:changing-key' : 'delivery:repeated',
@@ -107,7 +118,7 @@ const repeatViolations = ({ key, tries }: QueuedJob, run: RunState): DeliveryVio
       dataLoss: dataLossIn(first.began.at, second.began.at, run),
       contenders: [first.copy, second.copy],
       text: `Job ${key} was done by ${first.copy}, and again by ${second.copy} ${span(first.began.at, second.began.at)} later${hasKeys ? ', with another Idempotency-Key' : ''}.`,
-      proof: [...slowness.map(faultLine), ...linesOf(first), ...linesOf(second)],
+      proof: [...delaysBeforeLock.map(faultLine), ...linesOf(first), ...linesOf(second)],
     },
   ];
 };
@@ -137,9 +148,8 @@ const sharedKeyViolations = ({ work }: RunState): DeliveryViolation[] => {
 };
 
 /**
- * Turns a violation that happened to `count` jobs into a failure or a caveat. The result is empty
- * if the stated promise allows the violation. Two cases are a caveat even then: a useless
- * idempotency key, and a run that finished no job.
+ * Turns a violation that happened to `count` jobs into a failure, a caveat, or nothing. A caveat
+ * has `counts: false`, and its `why` tells the user why it fails nothing.
  */
 const findingsFor = (violation: DeliveryViolation, count: number, run: RunState): Finding[] => {
   const { name, harm, dataLoss } = violation;
@@ -154,15 +164,13 @@ const findingsFor = (violation: DeliveryViolation, count: number, run: RunState)
     run,
   );
   if (isForbiddenBy(promise) && !dataLoss) return [finding];
-  if (
-    promise &&
-    !isForbiddenBy(promise) &&
-    !isAboutIdempotencyKey &&
-    withEffect(run.work.attempts).length > 0
-  ) {
+  // What the stated promise allows is not reported, with two exceptions: an idempotency key that
+  // does not work, and a run that finished no job at all.
+  const isAllowedByPromise = promise !== undefined && !isForbiddenBy(promise);
+  if (isAllowedByPromise && !isAboutIdempotencyKey && withEffect(run.work.attempts).length > 0) {
     return [];
   }
-  // A caveat is no bug, so it loses the bug's name and proof.
+  // A caveat is no bug, so the fields with the bug's name and proof are dropped.
   const { breach: _breach, class: _class, ...plainFinding } = finding;
   if (dataLoss) {
     const why = 'the servers may have lost data in a restart or failover';
@@ -225,16 +233,19 @@ export class DeliveryCheck implements Checker {
   conclude() {
     const run = this.#run;
     const jobs = jobsOf(run);
-    const late = jobs.flatMap((job) => overdueViolations(job, run));
+    const overdue = jobs.flatMap((job) => overdueViolations(job, run));
     const repeats = jobs.flatMap((job) => repeatViolations(job, run));
+    // Each kind of violation is reported once, and those that a loss of data excuses are kept
+    // apart.
     const violationsByKind = grouped(
-      [...late, ...repeats, ...sharedKeyViolations(run)],
+      [...overdue, ...repeats, ...sharedKeyViolations(run)],
       ({ name, dataLoss }) => `${name} ${dataLoss !== undefined}`,
     );
     const findings = [...violationsByKind.values()].flatMap((same) =>
       findingsFor(same[0], same.length, run),
     );
-    const doubts = late.length > 0 ? [] : undrainedQueueFindings(jobs, run);
+    const doubts = overdue.length > 0 ? [] : undrainedQueueFindings(jobs, run);
+    // The jobs whose work the test made fail on purpose.
     const failed = jobs.filter((job) => hasOutcome(job, 'failed'));
     const effective = new Set(withEffect(run.work.attempts));
     const doneOnce = jobs.filter(
@@ -246,7 +257,7 @@ export class DeliveryCheck implements Checker {
       submitted: run.work.submissions.length,
       once: doneOnce.length,
       repeated: repeats.length,
-      overdue: late.length,
+      overdue: overdue.length,
       failed: failed.length,
       retried: failed.filter(({ tries }) => tries.length > 1).length,
       // These jobs were done again, but their idempotency key kept the repeat from taking effect.

@@ -4,8 +4,10 @@
  * entry (its key, or its place in a queue), with no other entry ahead of it. A typical bug is a
  * lock that takes a timeout for a success.
  *
- * A turn is one attempt with its hold. Its `asker` is a contender, or one thread of its `process`.
- * A store is one server, or a cluster that replicates by consensus. Each rule returns an
+ * A turn is one attempt (which begins at `from`) with its hold (which begins at `entered`). Its
+ * `asker` is a `process`, or one thread of it. A store is one server, or a cluster that replicates
+ * by consensus. An entry was recorded from `from` to `to`. Changes are recorded late, so a change's
+ * `earliestAt` is the earliest time at which it can have happened. Each rule returns an
  * `Accusation` (a bug with the history lines that prove it), or undefined if nothing is proved.
  */
 
@@ -59,9 +61,9 @@ const predecessorOf = (entry: Entry, run: RunState): Entry | undefined =>
     );
 
 /**
- * Whether the waiter cannot have seen its entry at the head of the queue. `freed` made the entry
- * first, but every request that was answered since then reached the servers after the entry was
- * gone.
+ * Whether the waiter cannot have seen its entry at the head of the queue. `freed` is the removal of
+ * the entry ahead of it. The waiter could learn of that only from a later reply, but each of those
+ * requests reached the servers after the waiter's own entry was gone too.
  */
 const missedItsTurn = (
   entry: Entry,
@@ -86,7 +88,11 @@ const missedItsTurn = (
 const wasFirst = (entry: Entry, turn: HeldTurn, run: RunState): boolean => {
   const ahead = predecessorOf(entry, run);
   if (!ahead) return true;
+  // No removal of the entry ahead is recorded. It may still have gone, if the recording of its
+  // server stopped before the end of the run.
   if (!ahead.ended) return ahead.to < run.entries.end;
+  // The entry ahead must have gone while this entry still existed, and before the contender
+  // entered.
   const wasInTime =
     ahead.ended.line < (entry.ended?.line ?? NEVER) && ahead.ended.earliestAt <= turn.entered.at;
   return wasInTime && !missedItsTurn(entry, ahead.ended, turn, run);
@@ -103,9 +109,12 @@ const mayHaveUnrecordedGrant = (
   run: RunState,
 ): boolean => {
   const { stores } = run.entries;
+  // On PostgreSQL, the record misses a lock whose connection closed right after the last request.
   if (exchanges.slice(-1).some((last) => mayHideGrant(last, key, run))) return true;
+  // `STORE` is the name of a consensus cluster, whose replies come under the names of its members.
   const hasAnswered = (store: string): boolean =>
     store === STORE || exchanges.some(({ node, reply }) => node === store && reply);
+  // The stores whose changes were not recorded throughout the attempt.
   const unwatched = stores.filter(
     (store) => run.entries.watchedSince(store, entered.at + RECORDING_LAG) > from,
   );
@@ -130,6 +139,7 @@ const enteredWithoutGrant = (turn: HeldTurn, run: RunState): Accusation | undefi
   const entries = run.entries
     .ofKey(key, from, entered.at + 2 * RECORDING_LAG)
     .filter(({ created }) => created.earliestAt <= entered.at);
+  // In doubt, an entry that another process wrote counts as a grant to this one.
   const ownEntries = entries.filter(
     (entry) => entry.owner === process || !isOwnersAlone(entry, entered.at, run),
   );
@@ -157,6 +167,7 @@ const enteredWithoutGrant = (turn: HeldTurn, run: RunState): Accusation | undefi
       proof: [...lines, ...ownEntries.map(({ created }) => changeLine(created))],
     };
   }
+  // No store had granted the lock. So if the contender had an entry, that was a place in a queue.
   const place = ownEntries.at(-1);
   const ahead = place && predecessorOf(place, run);
   if (place?.ended && place.to < entered.at) {
@@ -189,7 +200,8 @@ const enteredWithoutGrant = (turn: HeldTurn, run: RunState): Accusation | undefi
 
 /**
  * Whether the process got a further grant while these two threads asked, which expired before any
- * of its threads entered. The reply to that grant may have come late, and would explain this entry.
+ * of its threads entered. The reply to that grant may have come late. The thread of `turn` may then
+ * have entered because of that reply, and not on the key of its sibling.
  */
 const hasSpareGrant = (turn: HeldTurn, sibling: HeldTurn, run: RunState): boolean => {
   const since = Math.min(turn.from, sibling.from);
@@ -213,7 +225,8 @@ const hasSpareGrant = (turn: HeldTurn, sibling: HeldTurn, run: RunState): boolea
 
 /**
  * A thread entered on the entry of a sibling (another thread of its process) that was still in the
- * critical section. The servers cannot tell the two apart, so the rule above sees a grant here.
+ * critical section. The servers cannot tell the two apart, so `enteredWithoutGrant` sees a grant
+ * here.
  */
 const onSiblingsGrant = (turn: HeldTurn, run: RunState): Accusation | undefined => {
   const { asker, process, key, entered } = turn;
@@ -225,15 +238,16 @@ const onSiblingsGrant = (turn: HeldTurn, run: RunState): Accusation | undefined 
         line < entered.line && exited?.how === 'done' && exited.line > entered.line,
     );
   if (!sibling || hasSpareGrant(turn, sibling, run)) return undefined;
-  // An older record may have expired by the lock's own rule.
-  const shared = run.entries.ofTurn(sibling, sibling.entered.at).filter((entry) => {
+  // The sibling's entries that were certainly still valid. An entry that is older than half of its
+  // longest possible life (`orphanLifetimeOf`) may have expired by the lock's own rule.
+  const siblingEntries = run.entries.ofTurn(sibling, sibling.entered.at).filter((entry) => {
     const age = entered.at - lastWrite(entry, sibling.entered.at).earliestAt;
-    return (
-      age < orphanLifetimeOf(run) / 2 &&
-      (entry.ended ? entry.ended.earliestAt : entry.to) > entered.at
-    );
+    const earliestEnd = entry.ended ? entry.ended.earliestAt : entry.to;
+    return age < orphanLifetimeOf(run) / 2 && earliestEnd > entered.at;
   });
-  if (!shared[0] || storesOf(shared).size < run.servers.grantsNeeded) return undefined;
+  if (!siblingEntries[0] || storesOf(siblingEntries).size < run.servers.grantsNeeded) {
+    return undefined;
+  }
   return {
     name: 'grant:no-grant',
     contenders: [asker, sibling.asker],
@@ -242,7 +256,7 @@ const onSiblingsGrant = (turn: HeldTurn, run: RunState): Accusation | undefined 
     advice:
       'Give each hold a token of its own, or let the threads of a process take turns before they ask the servers.',
     proof: [
-      changeLine(shared[0].created),
+      changeLine(siblingEntries[0].created),
       ...enterLine(sibling),
       ...askLine(turn),
       ...enterLine(turn),
@@ -257,10 +271,12 @@ const onSiblingsGrant = (turn: HeldTurn, run: RunState): Accusation | undefined 
  */
 const despiteTooFewReplicas = (turn: HeldTurn, run: RunState): Accusation | undefined => {
   const { asker, process, key, from, entered, exited } = turn;
+  // Only a WAIT has `replicas`: the number that it asks for. Its reply has the number that it got.
   const wait = run.traffic
     .lockRequestsOf(process, from, entered.at)
     .findLast(({ replicas }) => replicas);
   const grant = run.entries.ofTurn(turn, from, entered.at).at(-1)?.created;
+  // WAIT covers only the earlier writes of its own connection.
   if (
     !wait?.reply ||
     wait.reply.at > entered.at ||
@@ -280,6 +296,7 @@ const despiteTooFewReplicas = (turn: HeldTurn, run: RunState): Accusation | unde
         node !== grant.node && owner !== undefined && owner !== process && since > entered.at,
     );
   const sentAt = grant.exchange.at;
+  // The key was lost in a failover if it was never replicated to the server that granted the rival.
   const wasLost =
     rival &&
     hasOneHolder(run.contract) &&
@@ -301,8 +318,8 @@ const despiteTooFewReplicas = (turn: HeldTurn, run: RunState): Accusation | unde
 };
 
 /**
- * Whether we are sure to watch the right key. On PostgreSQL the preflight only infers which row or
- * number is the lock, so some grant of this run must confirm that.
+ * Whether we are sure to watch the right key. On PostgreSQL, an earlier run has only inferred which
+ * row or advisory lock is the lock, so some grant of this run must confirm that.
  */
 const isKeyConfirmed = ({ begin, entries, turns }: RunState): boolean =>
   !isPostgres(begin) ||
@@ -310,8 +327,10 @@ const isKeyConfirmed = ({ begin, entries, turns }: RunState): boolean =>
 
 export function* enterOnlyOnGrant(run: RunState): Generator<Accusation | undefined> {
   if (!isKeyConfirmed(run)) return;
+  // Semaphores and read-write locks have several holders, and so have their own rules.
   if (run.contract.permits || run.contract.readWrite) yield* enterOnlyWithRoom(run);
   const hasReplicas = arrangementOf(run.begin.topology)?.abilities.includes('replication');
+  // A hold can be judged only if its attempt (`asked`) and the changes of its key are recorded.
   for (const turn of run.turns.held.filter(({ asked, key }) => asked && isWatched(key, run))) {
     if (hasOneHolder(run.contract)) {
       yield enteredWithoutGrant(turn, run) ?? onSiblingsGrant(turn, run);

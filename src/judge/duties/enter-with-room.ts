@@ -3,8 +3,10 @@
  * contenders may hold the lock at once. It finds a contender that entered although the present
  * holders (its `blockers`) left no room for it, and names the request at fault.
  *
- * A turn is one attempt at the lock with its hold, and an entry is what a contender has stored on
- * the server. Each rule returns an `Accusation` (a bug with its proof), or undefined.
+ * A turn is one attempt at the lock (which begins at `from`) with its hold (from `entered` to
+ * `exited`). Its `asker` is a `process`, or one thread of it. An entry is what a contender has
+ * stored on the server, from `from` to `to`. Each rule returns an `Accusation` (a bug with its
+ * proof), or undefined.
  */
 
 import { storesOf } from '../../history/entries.ts';
@@ -34,12 +36,12 @@ const withoutShare = (
     run.traffic.lockRequestsOf(process, heldTurn.from, heldTurn.entered.at);
   const hasWritten = (heldTurn: HeldTurn): boolean =>
     attemptOf(heldTurn).some(({ changes }) => changes.length > 0);
-  if (
-    hasWritten(turn) ||
-    run.entries.ofKey(key, entered.at).some(({ owner = process }) => owner === process)
-  ) {
-    return undefined;
-  }
+  if (hasWritten(turn)) return undefined;
+  // An entry whose owner is unknown may be this contender's.
+  const mayHaveEntry = run.entries
+    .ofKey(key, entered.at)
+    .some(({ owner }) => owner === undefined || owner === process);
+  if (mayHaveEntry) return undefined;
   const earlier = run.turns.held.filter(
     (other) => other.asker === asker && other.entered.line < entered.line,
   );
@@ -76,23 +78,21 @@ const withoutRoom = (
         .ofTurn(holder, entered.at)
         .findLast(({ created }) => created.earliestAt >= holder.from) ?? [],
   );
+  // `session` is the measured lease. A hold counts as unexpired for half of that
+  // (`leastRemaining`).
   const isYoung = ({ from }: HeldTurn): boolean =>
     entered.at - from < leastRemaining(run.lock.session ?? ASSUMED_LEASE);
-  if (
-    new Set(entries).size < holders.length ||
-    storesOf(entries).size > 1 ||
-    !holders.every(isYoung)
-  ) {
-    return undefined;
-  }
-  if (
-    run.servers.grantsNeeded > 1 ||
-    run.faults
-      .between(0, entered.line)
-      .some(({ kind }) => !effectsOf(kind).atRequest && !effectsOf(kind).stallsHolder)
-  ) {
-    return undefined;
-  }
+  const hasEachOwnEntry = new Set(entries).size >= holders.length;
+  const areOnOneServer = storesOf(entries).size <= 1;
+  if (!hasEachOwnEntry || !areOnOneServer || !holders.every(isYoung)) return undefined;
+  // If a grant needs several servers, the entries on one of them prove nothing.
+  if (run.servers.grantsNeeded > 1) return undefined;
+  // A fault that only hits one request, or only holds a contender up, does not explain the entry.
+  // Any other fault might, such as a clock that jumps.
+  const mayBeDueToFault = run.faults
+    .between(0, entered.line)
+    .some(({ kind }) => !effectsOf(kind).atRequest && !effectsOf(kind).stallsHolder);
+  if (mayBeDueToFault) return undefined;
   return {
     name: 'grant:no-room',
     contenders: [asker],
@@ -123,6 +123,7 @@ export const lostPlace = (
 const afterLostPlace = (turn: HeldTurn, run: RunState): Accusation | undefined => {
   const { from, entered } = turn;
   const place = run.entries.ofTurn(turn, from, entered.at + RECORDING_LAG).at(-1);
+  // The place must belong to a session (`ephemeral`), and have come and gone during this attempt.
   if (!place?.ended || !place.created.ephemeral || place.from < from || place.to >= entered.at) {
     return undefined;
   }
@@ -130,7 +131,8 @@ const afterLostPlace = (turn: HeldTurn, run: RunState): Accusation | undefined =
     holder.entered.at < place.from &&
     run.entries.ofTurn(holder, holder.entered.at).some(({ to }) => to > place.to);
   const holders = run.turns.held.filter((holder) => holder.to > place.to && heldThroughout(holder));
-  if (blockersOf(run.contract, turn, holders).length === 0) return undefined;
+  const hadRoom = blockersOf(run.contract, turn, holders).length === 0;
+  if (hadRoom) return undefined;
   return lostPlace(turn, place.created, place.ended, [...askLine(turn), ...enterLine(turn)]);
 };
 
@@ -140,11 +142,15 @@ const afterLostPlace = (turn: HeldTurn, run: RunState): Accusation | undefined =
  */
 export function* enterOnlyWithRoom(run: RunState): Generator<Accusation | undefined> {
   let inside: HeldTurn[] = [];
-  for (const turn of run.turns.held.filter(
+  // A hold can be judged only if its attempt (`asked`) and the changes of its key are recorded. The
+  // exit `left` means that the holder left at an unknown time.
+  const judgeableTurns = run.turns.held.filter(
     ({ asked, key, exited }) => asked && isWatched(key, run) && exited?.how !== 'left',
-  )) {
+  );
+  for (const turn of judgeableTurns) {
     const { from, entered } = turn;
     inside = [...inside.filter(({ exited }) => (exited?.line ?? NEVER) > entered.line), turn];
+    // Only holders that still have an entry count. The result is empty if they leave room.
     const blockers = blockersOf(
       run.contract,
       turn,

@@ -1,7 +1,8 @@
 /**
  * Finds an application that keeps its lock after its work has failed, as when a `finally` is
  * missing. The test makes the work of one copy (one instance of the application) fail, and this
- * file checks that the lock is given up. That is part of the duty "let go".
+ * file checks that the lock is given up. A leak is returned as an `Accusation`, which
+ * is a named bug with the lines of the run's history that prove it.
  *
  * A copy may keep its lock while it waits to retry the work, so only a long wait without a retry
  * proves a leak.
@@ -19,6 +20,7 @@ import { BACKOFF } from '../../model/tolerances.ts';
 import { entryUnder, LONGEST_RETRY_WAIT } from '../checkers/availability/left-lease.ts';
 import { type Accusation, changeLine } from './proof.ts';
 
+/** The test fails either the work on one key, or an SQL statement, which has no key. */
 const failureLine = ({ at, line, copy, key }: WorkFailure): ProofLine => ({
   at,
   line,
@@ -28,8 +30,7 @@ const failureLine = ({ at, line, copy, key }: WorkFailure): ProofLine => ({
 
 /**
  * Proves the leak from the record of the server: the copy's entry (its key or row) stayed, and no
- * expiry was about to end it. A copy that does not lock each piece of work separately, such as a
- * leader, may keep its entry, but must then go on working.
+ * expiry was about to end it.
  */
 const keptEntry = (
   failure: WorkFailure,
@@ -38,11 +39,19 @@ const keptEntry = (
   const { copy, at } = failure;
   const entry = entryUnder(failure, run);
   if (!entry || entry.to - at < LONGEST_RETRY_WAIT) return undefined;
+  // A renewal counts only if it came later than a pause before a retry (`BACKOFF`) can explain.
   const renewal = renewalsOf(entry).findLast((change) => change.at > at + BACKOFF);
-  const isKeptAlive = renewal !== undefined || entry.created.ephemeral === true;
-  const isKept = hasPhases(run.begin.foundLock)
-    ? isKeptAlive || (expiryOf(entry) === NEVER && storedEndOf(entry) === undefined)
-    : isKeptAlive && run.work.attempts.every(({ began }) => began.at < at);
+  const livesWithSession = entry.created.ephemeral === true;
+  const isKeptAlive = renewal !== undefined || livesWithSession;
+  // The entry has no time to live, and its value states no end of a lease either.
+  const neverExpires = expiryOf(entry) === NEVER && storedEndOf(entry) === undefined;
+  const hasAllWorkStopped = run.work.attempts.every(({ began }) => began.at < at);
+  // An application that locks each piece of work separately must give the entry up. Any other, such
+  // as a leader, may keep its entry, but must then go on working.
+  const locksEachPieceOfWork = hasPhases(run.begin.foundLock);
+  const isKept = locksEachPieceOfWork
+    ? isKeptAlive || neverExpires
+    : isKeptAlive && hasAllWorkStopped;
   if (!isKept) return undefined;
   return {
     text: `The work of ${copy} failed. ${span(at, entry.to)} later it still ${renewal ? 'renewed' : 'had'} the lock, and no other copy had entered.`,
@@ -56,8 +65,7 @@ const keptEntry = (
 
 /**
  * Proves the leak without a record of the server. The test kills the copy in the end, and if only
- * that lets a rival in, the copy had the lock. This proves nothing if the copy has worked again
- * meanwhile: it may have released the lock and won it back each time, since its timer fires first.
+ * that lets a rival in, the copy had the lock.
  */
 const keptUntilKilled = (
   failure: WorkFailure,
@@ -65,15 +73,17 @@ const keptUntilKilled = (
 ): Pick<Accusation, 'text' | 'proof'> | undefined => {
   const { copy, at } = failure;
   const kill = turns.deaths.find((death) => death.contender === copy && death.at > at);
+  // The first work that another copy began after the failure.
   const next = work.successorOf(failure);
   if (!kill || !next || next.began.at < kill.at || kill.at - at < LONGEST_RETRY_WAIT) {
     return undefined;
   }
-  if (
-    work.attempts.some(({ key, began }) => key === next.key && began.at > at && began.at < kill.at)
-  ) {
-    return undefined;
-  }
+  // If the copy has worked again meanwhile, it may have released the lock and won it back each
+  // time, because its timer fires before those of its rivals.
+  const hasWorkedAgain = work.attempts.some(
+    ({ key, began }) => key === next.key && began.at > at && began.at < kill.at,
+  );
+  if (hasWorkedAgain) return undefined;
   return {
     text: `The work of ${copy} failed. No other copy entered for ${span(at, kill.at)}, until the test killed ${copy}.`,
     proof: [
@@ -87,10 +97,12 @@ const keptUntilKilled = (
 /** Judges the last failure of the run, unless another fault may have hindered the release. */
 export function* letGoAfterFailure(run: RunState): Generator<Accusation> {
   const failure = run.work.failures.at(-1);
-  if (!failure || run.faults.all.some(({ kind }) => !effectsOf(kind).sparesLock)) return;
+  const mayBeHindered = run.faults.all.some(({ kind }) => !effectsOf(kind).sparesLock);
+  if (!failure || mayBeHindered) return;
+  // If another copy worked later, the lock did become free, and only the kill can prove a leak.
+  const hasOtherCopyWorked = run.work.successorOf(failure) !== undefined;
   const evidence =
-    (run.work.successorOf(failure) ? undefined : keptEntry(failure, run)) ??
-    keptUntilKilled(failure, run);
+    (hasOtherCopyWorked ? undefined : keptEntry(failure, run)) ?? keptUntilKilled(failure, run);
   if (evidence) {
     yield {
       ...evidence,

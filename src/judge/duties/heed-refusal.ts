@@ -3,9 +3,11 @@
  * silently set the key again (`silentRetake`), or go on as if its refused renewals had succeeded
  * (`ignoredRefusal`).
  *
- * A turn is one attempt at the lock with its hold, an entry is the holder's key on one server, and
- * an exchange is a request with its reply. Each rule returns an `Accusation` (a bug with the
- * history lines that prove it), or undefined.
+ * A turn is one attempt at the lock with its hold, made by an `asker` (a `process`, or one thread
+ * of it). An application does not report its attempts, so its turns are inferred from its requests
+ * (`isInferred`). An entry is the holder's key on one server or cluster (a store), and an exchange
+ * is a request with its reply and the `changes` that it made. Each rule returns an `Accusation` (a
+ * bug with the history lines that prove it), or undefined.
  */
 
 import type { Entry } from '../../history/entries.ts';
@@ -35,42 +37,42 @@ import { type Accusation, changeLine, endLine, enterLine, exchangeLine } from '.
  */
 const silentRetake = (turn: HeldTurn, loss: ProofLine, run: RunState): Accusation | undefined => {
   const { asker, key, exited } = turn;
-  const own = run.entries.ofTurn(turn, loss.at, exited?.at ?? run.entries.end);
-  const wasUsed = (entry: Entry, before: Nanos): boolean =>
+  const ownEntries = run.entries.ofTurn(turn, loss.at, exited?.at ?? run.entries.end);
+  const wasHeldByRival = (entry: Entry, before: Nanos): boolean =>
     entry.owner !== turn.process &&
     run.turns
       .ofOwner(entry, loss.at, before)
       .some(({ entered }) => entered && entered.at > loss.at && entered.at < before);
-  const retaken = own.find(({ created, from }) => {
-    const isLater = created.line > loss.line && (created.exchange?.at ?? 0) > turn.entered.at;
+  const retaken = ownEntries.find(({ created, from }) => {
+    const isSetAfterLoss =
+      created.line > loss.line && (created.exchange?.at ?? 0) > turn.entered.at;
+    // `resumes`: an expired row still named this holder, so nobody else has had the lock meanwhile.
+    if (!isSetAfterLoss || created.resumes) return false;
     const hasQuorum =
-      storesOf(own.filter((other) => other.from <= from + ROUND_TRIP && other.to > from)).size >=
-      run.servers.grantsNeeded;
-    // If the lease was extended after a rival's hold, the run fails anyway. So the holder gets no
-    // time to react.
+      storesOf(ownEntries.filter((other) => other.from <= from + ROUND_TRIP && other.to > from))
+        .size >= run.servers.grantsNeeded;
+    // A holder normally gets some time to notice the loss and stop. It gets none if a rival has
+    // held the lock in between, and the holder still extended its lease and finished its work,
+    // because the run then fails anyway.
     const followsRival =
       (turn.extendedAt ?? 0) > loss.at &&
       exited?.how === 'done' &&
-      run.entries.ofKey(key, loss.at, from).some((other) => wasUsed(other, from));
-    const reaction = followsRival ? 0 : REACTION_TIME;
-    return (
-      isLater &&
-      !created.resumes &&
-      hasQuorum &&
-      workedOnAfter(turn, created.exchange?.reply?.at ?? run.entries.end, run) > reaction
-    );
+      run.entries.ofKey(key, loss.at, from).some((other) => wasHeldByRival(other, from));
+    const timeToReact = followsRival ? 0 : REACTION_TIME;
+    const retakenAt = created.exchange?.reply?.at ?? run.entries.end;
+    return hasQuorum && workedOnAfter(turn, retakenAt, run) > timeToReact;
   });
-  // Another thread of the process may have taken the free lock, which is legitimate.
-  const mayHaveAsked = (other: Turn): boolean =>
+  if (!retaken) return undefined;
+  // Another thread of the process may have taken the free lock, which is legitimate. Only a
+  // reported attempt of the same asker is certain not to be another thread's.
+  const mayBeOtherThread = (other: Turn): boolean =>
     other !== turn && (other.asker !== asker || !other.asked || other.isInferred === true);
-  if (
-    !retaken ||
-    run.turns
-      .ofOwner(retaken, retaken.from - ROUND_TRIP, retaken.from + REACTION_TIME)
-      .some(mayHaveAsked)
-  ) {
-    return undefined;
-  }
+  const turnsAtRetake = run.turns.ofOwner(
+    retaken,
+    retaken.from - ROUND_TRIP,
+    retaken.from + REACTION_TIME,
+  );
+  if (turnsAtRetake.some(mayBeOtherThread)) return undefined;
   return {
     name: 'continuity:silent-retake',
     contenders: [asker],
@@ -86,11 +88,11 @@ const silentRetake = (turn: HeldTurn, loss: ProofLine, run: RunState): Accusatio
 };
 
 /**
- * The first two renewals on one server, if the holder saw both replies and still worked on. The
- * second must be sent well after the first reply, not counting pauses, in which the holder sees
- * nothing.
+ * Two of these renewals on one server that show that the holder ignored their replies: it sent the
+ * second well after the first reply, and worked on after the second reply. Pauses of the holder or
+ * of the test's proxy do not count, since the holder sees nothing during them.
  */
-const twoOutlastedRenewals = (
+const twoIgnoredRenewals = (
   exchanges: readonly Exchange[],
   { turn }: WatchedLoss,
   run: RunState,
@@ -115,7 +117,8 @@ type IsRenewal = (exchange: Exchange) => boolean;
  * request that sets an expiry, and whose shape never created or removed an entry.
  */
 const renewalRecogniser = ({ entries, begin }: RunState): IsRenewal => {
-  // Another thread of an application may be asking, with a script that also sets an expiry.
+  // The shapes that acquire the lock are excluded. Such a script may also set an expiry, and
+  // another thread of an application may be sending it.
   const renewalShapes = shapesOf(entries.all.flatMap(renewalsOf), begin.foundLock?.acquires);
   if (renewalShapes.size > 0) return ({ shape }) => renewalShapes.has(shape);
   const otherShapes = shapesOf(entries.all.flatMap(({ created, ended }) => [created, ended]));
@@ -123,6 +126,9 @@ const renewalRecogniser = ({ entries, begin }: RunState): IsRenewal => {
     setsExpiry === true && !otherShapes.has(shape) && reply?.refused === true;
 };
 
+/**
+ * Whether the application elects a leader, which takes the lock once for a whole `term` of work.
+ */
 const isLeader = ({ begin, contract }: RunState): boolean =>
   begin.foundLock?.tenure === 'term' && (begin.application?.leads ?? contract.leader) === true;
 
@@ -146,17 +152,17 @@ const ignoredRefusal = (
   const { stores } = run.entries;
   const quorum = run.servers.grantsNeeded;
   const end = exited?.at ?? run.entries.end;
-  // The renewals of another hold, or of a key that was taken again, are no refusals.
-  if (run.turns.ofOwner({ owner: process, key }, change.at, end).length > 1 || !turn.asked) {
-    return undefined;
-  }
-  const own = run.entries.ofTurn(turn, change.at, end);
-  if (storesOf(own.filter(({ to }) => to > change.at + ROUND_TRIP)).size >= quorum) {
-    return undefined;
-  }
+  // The renewals must be this hold's: its attempt is recorded, and the process has no other turn.
+  const hasOtherTurn = run.turns.ofOwner({ owner: process, key }, change.at, end).length > 1;
+  if (hasOtherTurn || !turn.asked) return undefined;
+  // A holder that has the key on enough servers again may rightly renew it.
+  const ownEntries = run.entries.ofTurn(turn, change.at, end);
+  const storesWithKey = storesOf(ownEntries.filter(({ to }) => to > change.at + ROUND_TRIP));
+  if (storesWithKey.size >= quorum) return undefined;
+  // An application may hold several locks at once. A renewal must then name this key.
   const hasOneLock =
     !turn.isInferred || run.turns.ofProcess(process, change.at, end).filter(wasHeld).length === 1;
-  const answered = run.traffic
+  const answeredRenewals = run.traffic
     .lockRequestsOf(process, change.at, end)
     .filter(
       (exchange) =>
@@ -167,10 +173,13 @@ const ignoredRefusal = (
     );
   const pairsByServer = (exchanges: readonly Exchange[]): (readonly Exchange[])[] =>
     [...grouped(exchanges, ({ node }) => node).values()]
-      .flatMap((ofNode) => [twoOutlastedRenewals(ofNode, loss, run) ?? []])
+      .flatMap((ofNode) => [twoIgnoredRenewals(ofNode, loss, run) ?? []])
       .filter(({ length }) => length > 0);
-  const refusals = pairsByServer(answered.filter(({ changes }) => changes.length === 0));
-  const renewals = pairsByServer(answered.filter(({ changes }) => changes.length > 0));
+  // Each list has one pair of renewals for each server that refused them, or accepted them.
+  const refusedPairs = pairsByServer(
+    answeredRenewals.filter(({ changes }) => changes.length === 0),
+  );
+  const acceptedPairs = pairsByServer(answeredRenewals.filter(({ changes }) => changes.length > 0));
   const accusation = (shownRequests: readonly Exchange[], remark: string) => ({
     contenders: [asker] as const,
     key,
@@ -182,18 +191,19 @@ const ignoredRefusal = (
     ],
   });
   // A lock that counts a minority as enough also ignores the refusals of the others.
-  if (renewals[0] && quorum > 1) {
+  if (acceptedPairs[0] && quorum > 1) {
     return {
-      ...accusation(renewals[0], 'on a minority'),
+      ...accusation(acceptedPairs[0], 'on a minority'),
       name: 'continuity:minority-renewal',
-      text: `${asker} had its key on only ${renewals.length} of ${plural(stores.length, 'server')}. It renewed it there, and worked on.`,
+      text: `${asker} had its key on only ${acceptedPairs.length} of ${plural(stores.length, 'server')}. It renewed it there, and worked on.`,
     };
   }
-  // A job ends by itself, but a leader that ignores one refusal leads forever. So one is enough.
-  const [refusal] = answered;
+  // A job ends by itself, but a leader that ignores one refusal leads forever. So for a leader, a
+  // single refused renewal is enough evidence.
+  const [refusal] = answeredRenewals;
   const ledOnFor = timeLedAfter(refusal, turn, run);
   if (
-    !refusals[0] &&
+    !refusedPairs[0] &&
     refusal?.changes.length === 0 &&
     ledOnFor > timeToStepDown(run.lock.session ?? ASSUMED_LEASE)
   ) {
@@ -203,16 +213,21 @@ const ignoredRefusal = (
       text: `${asker} had lost its key. Its renewal was refused, and it stayed the leader for ${span(0, ledOnFor)} more.`,
     };
   }
+  // With a quorum of 3 out of 5 servers, for example, 2 servers may refuse.
   const tolerableRefusals = quorum === 1 ? 0 : stores.length - quorum;
-  if (!refusals[0] || refusals.length <= tolerableRefusals) return undefined;
+  if (!refusedPairs[0] || refusedPairs.length <= tolerableRefusals) return undefined;
   return {
-    ...accusation(refusals[0], 'nothing was renewed'),
+    ...accusation(refusedPairs[0], 'nothing was renewed'),
     name: 'continuity:ignored-refusal',
     text: `${asker} had lost its key. Its renewals were refused, and it sent further ones and worked on.`,
   };
 };
 
-/** Judges each lost lock, unless the lock reported a failed extension or removed the key itself. */
+/**
+ * Judges each lost lock, unless the lock reported a failed extension or removed the key itself. For
+ * a `watched` loss, the change that ended the key is recorded. For an `unreported` one, the key was
+ * only found to be missing on the servers in `without`.
+ */
 export function* heedRefusal(
   run: RunState,
   { watched, unreported }: Losses,

@@ -3,8 +3,10 @@
  * must neither stop nor fall behind. keep.ts applies them to each `WatchedLoss`, which is the
  * recorded end of a holder's entry (its key on a server) during its hold.
  *
- * A turn is one attempt at the lock with its hold, and an exchange is a request with its reply.
- * Each rule returns an `Accusation` (a bug with the history lines that prove it), or undefined.
+ * A turn is one attempt at the lock with its hold, and an exchange is a request with its reply. A
+ * turn with `isExtendedOnDemand` is exempt, because the test decides when its lease is renewed. A
+ * pause is a time in which the holder's process, or the test's proxy, did not run. Each rule
+ * returns an `Accusation` (a bug with the history lines that prove it), or undefined.
  */
 
 import { type Entry, renewalsOf } from '../../history/entries.ts';
@@ -19,7 +21,10 @@ import { workedOnAfter } from './allowances.ts';
 import type { WatchedLoss } from './losses.ts';
 import { type Accusation, changeLine, endLine, enterLine, exchangeLine } from './proof.ts';
 
-/** The requests that kept an entry alive during a hold. */
+/**
+ * The requests that kept an entry alive during a hold: its renewals, and for an entry that ends
+ * with its session (`ephemeral`), the heartbeats of that session.
+ */
 const keepAliveRequests = (
   entry: Entry,
   { process, entered, exited }: HeldTurn,
@@ -46,15 +51,12 @@ const lateRenewal = (entry: Entry, turn: HeldTurn, run: RunState): Exchange | un
   if (entry.ended?.what !== 'expired' || exited?.how !== 'done' || turn.isExtendedOnDemand) {
     return undefined;
   }
-  const isAlone = run.turns.ofOwner(entry, entered.at, exited.at).length === 1;
-  if (
-    !turn.asked ||
-    turn.isInferred ||
-    !isAlone ||
-    run.traffic.disconnectsOf(process, entered.at, exited.at).length > 0
-  ) {
-    return undefined;
-  }
+  // The request can be taken for a renewal only if nothing else explains it, such as another
+  // attempt or a reconnect. That needs a program that reports its attempts.
+  const reportsAttempts = turn.asked !== undefined && !turn.isInferred;
+  const isOnlyTurn = run.turns.ofOwner(entry, entered.at, exited.at).length === 1;
+  const wasDisconnected = run.traffic.disconnectsOf(process, entered.at, exited.at).length > 0;
+  if (!reportsAttempts || !isOnlyTurn || wasDisconnected) return undefined;
   const since = entry.ended.earliestAt;
   return run.traffic
     .lockRequestsOf(process, since, exited.at)
@@ -78,11 +80,16 @@ const renewalOfEarlierHold = (
   for (const earlier of earlierHolds) {
     const [entry] = run.entries.ofTurn(earlier, earlier.entered.at);
     if (!entry) continue;
+    // If this hold had two renewals, the earlier hold must have had a third.
     const timelyRenewal = keepAliveRequests(entry, earlier, run)[renewalCount];
-    const isSilent =
+    // A late renewal shows a difference only if this hold sent no request at all.
+    const isThisHoldSilent =
       run.traffic.lockRequestsOf(process, entered.at, exited?.at ?? run.entries.end).length === 0;
-    const renewal = timelyRenewal ?? (isSilent ? lateRenewal(entry, earlier, run) : undefined);
-    // A holder that was paused renews late, so this hold must have lasted for as long.
+    const renewal =
+      timelyRenewal ?? (isThisHoldSilent ? lateRenewal(entry, earlier, run) : undefined);
+    // This hold must have reached the age at which the earlier hold sent that renewal. For a timely
+    // renewal, the time until this key expired counts. For a late one, all of this hold's work
+    // does.
     const timeToRenew = timelyRenewal
       ? change.at - entered.at
       : workedOnAfter(turn, entered.at, run);
@@ -105,14 +112,16 @@ export const stoppedRenewing = (loss: WatchedLoss, run: RunState): Accusation | 
     return undefined;
   }
   const renewals = keepAliveRequests(entry, turn, run);
-  const since = renewals.at(-1)?.at ?? entered.at;
+  const lastRenewedAt = renewals.at(-1)?.at ?? entered.at;
+  const unrenewedFor = change.at - lastRenewedAt;
+  // No fault hit the holder or the servers, its pauses were negligible, and it stayed connected.
   const isUndisturbed =
     run.faults.disturbing(process, 'servers', from, change.at).length === 0 &&
-    run.pauses.withTap(process, from, change.at) < (change.at - since) / 10 &&
+    run.pauses.withTap(process, from, change.at) < unrenewedFor / 10 &&
     run.traffic.disconnectsOf(process, entered.at, change.at).length === 0;
-  if (!isUndisturbed || change.at - since < nearlyAll(run.lock.lease ?? run.lock.session ?? 0)) {
-    return undefined;
-  }
+  // A key that expired well within one lease of its last renewal did not lack a renewal.
+  const expiredEarly = unrenewedFor < nearlyAll(run.lock.lease ?? run.lock.session ?? 0);
+  if (!isUndisturbed || expiredEarly) return undefined;
   // A lock may limit its renewals on purpose. So another hold must show that it renews more often,
   // and sooner.
   const comparison = renewalOfEarlierHold(loss, renewals.length, run);
@@ -147,12 +156,14 @@ const failedLastRenewal = (
   const sent = run.traffic
     .sentBy(process, entered.at, end)
     .filter(({ topic }) => topic === 'lock' || (topic === 'heartbeat' && entry.created.ephemeral));
+  // The last attempt consists of the requests that were sent within a moment of the very last one.
   const attempt = sent.filter(({ at }) => at > (sent.at(-1)?.at ?? 0) - REACTION_TIME);
   // A client may have given up a request that a fault has delayed.
   const hasFailed = ({ at, reply }: Exchange): boolean =>
     reply?.error === true ||
     run.faults.disturbing(process, 'links', at, reply?.at ?? entry.to).length > 0;
   const failed = attempt.findLast(hasFailed);
+  // A later heartbeat, or a later request that changed the key, on the same server.
   const makesUpForFailure = ({ node, line, topic, changes }: Exchange): boolean =>
     node === failed?.node && line > failed.line && (topic === 'heartbeat' || changes.length > 0);
   return attempt.some(makesUpForFailure) ? undefined : failed;
@@ -185,6 +196,7 @@ export const abandonedRenewal = (loss: WatchedLoss, run: RunState): Accusation |
   const lease = run.lock.lease ?? run.lock.session;
   if (change.what !== 'expired' || lease === undefined || turn.isExtendedOnDemand) return undefined;
   const failed = failedLastRenewal(loss, run);
+  // The renewal must have failed before the key expired, and the work must have gone on well after.
   if (
     !failed ||
     failed.at > change.earliestAt ||
@@ -193,10 +205,12 @@ export const abandonedRenewal = (loss: WatchedLoss, run: RunState): Accusation |
     return undefined;
   }
   const silence = workedOnAfter(turn, failed.at, run);
-  const wasBrief = run.faults
+  // Each fault hit only a single request and was over before the expiry, so a retry would have
+  // worked.
+  const wereFaultsBrief = run.faults
     .disturbing(process, 'servers', entered.at, turn.exited?.at)
     .every(({ kind, healedAt }) => effectsOf(kind).atRequest && healedAt < change.at);
-  if (!wasBrief || silence <= lease + BACKOFF || !renewsMoreOften(loss, failed, run)) {
+  if (!wereFaultsBrief || silence <= lease + BACKOFF || !renewsMoreOften(loss, failed, run)) {
     return undefined;
   }
   return {
@@ -231,10 +245,15 @@ export const shrinkingLease = (
   );
   const first = writes[0];
   const last = writes.at(-1);
+  // The key expired, or a renewal itself ended it. Requests of one `shape` differ only in their
+  // values.
   const hasRunOut =
     change.what === 'expired' ||
     (change.by === process && change.exchange?.shape === last?.write.exchange?.shape);
   if (!first || !last || writes.length <= TREND_LENGTH || !hasRunOut) return undefined;
+  // For each renewal: the time since the previous write, and by how much the new lease is shorter.
+  // For example, a lease of 3 s that is renewed to 2.8 s after 1 s has `passed` 1 s and `lost` 0.2
+  // s.
   const steps = writes.slice(1).map(({ write, timeLeft }, index) => {
     const before = writes[index] ?? first;
     return { passed: write.at - before.write.at, lost: before.timeLeft - timeLeft };
@@ -242,10 +261,12 @@ export const shrinkingLease = (
   const trend = steps.slice(-TREND_LENGTH);
   // The lease shrinks, but by much less than the time that passes, so the expiry still moves.
   const fallsBehind = trend.every(({ passed, lost }) => lost > 0 && lost < passed / 2);
-  // The key ran out before its next renewal was due.
+  // The last lease was shorter than the interval between renewals, and clearly shorter than the
+  // first.
   const wasDueLater =
     last.timeLeft < Math.max(...trend.map(({ passed }) => passed)) &&
     last.timeLeft < 0.8 * first.timeLeft;
+  // The only faults were slow links, and pauses explain less than half of what the lease has lost.
   const isUndisturbed =
     run.faults
       .disturbing(process, 'servers', entered.at, change.at)

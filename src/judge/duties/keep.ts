@@ -3,8 +3,9 @@
  * finds a lock that deletes its own key too early. keep-renewing.ts has the rules about renewals.
  *
  * A `WatchedLoss` is the recorded change that ended a holder's entry (its key on a server) during
- * its hold. A turn is one attempt at the lock with its hold. Each rule returns an `Accusation` (a
- * bug with the history lines that prove it), or undefined.
+ * its hold. A turn is one attempt at the lock with its hold, made by an `asker` (a `process`, or
+ * one thread of it). A change was recorded at `at`, and happened at `earliestAt` or later. Each
+ * rule returns an `Accusation` (a bug with the history lines that prove it), or undefined.
  */
 
 import { lastWrite, renewalsOf } from '../../history/entries.ts';
@@ -26,8 +27,9 @@ const reportsItsAttempts = ({ asked, isInferred }: Turn): boolean =>
   asked !== undefined && !isInferred;
 
 /**
- * Whether faults hit some servers during the hold, and spared the holder and a quorum. A server
- * that confirmed a renewal after its fault is spared.
+ * Whether faults hit only a minority of the servers during the hold, and did not hold up the
+ * holder. The lock could then have been kept. A server that confirmed a renewal after its fault was
+ * over does not count as hit.
  */
 const metMinorityFault = ({ turn, entry, change }: WatchedLoss, run: RunState): boolean => {
   const faults = run.faults.disturbing(turn.process, 'servers', turn.from, change.at);
@@ -45,8 +47,9 @@ const metMinorityFault = ({ turn, entry, change }: WatchedLoss, run: RunState): 
       run.servers.hitBy(fault).filter((server) => !hasRecovered(server, fault)),
     ),
   );
-  // Any pause can make the last renewal time out. An earlier one matters only if it took much of
-  // the lease.
+  // The holder was held up by a fault that was aimed at it, or by a pause of its process or of the
+  // test's proxy. Any pause since the last renewal can make the next one time out. Earlier pauses
+  // matter only if they took more than a tenth of the lease.
   const lastRenewedAt = Math.max(turn.from, lastWrite(entry, change.at).earliestAt - RECORDING_LAG);
   const wasHeldUp =
     faults.some(({ targets }) => targets.some(isContenderName)) ||
@@ -63,14 +66,17 @@ const metMinorityFault = ({ turn, entry, change }: WatchedLoss, run: RunState): 
 /** Whether the holder worked on after its lock had deleted the key, and so was not told. */
 const workedOnUnaware = ({ turn, change }: WatchedLoss, run: RunState): boolean => {
   // A lock may give its key up when it cannot renew it, if it tells its holder at once. Without a
-  // fault it has no reason to. A later confirmed renewal, or finished work, shows that the holder
-  // got no signal.
+  // fault of the holder or the servers, it has no reason to give the key up.
   const isUnprovoked =
     reportsItsAttempts(turn) &&
     run.faults.disturbing(turn.process, 'servers', turn.from, change.at).length === 0;
-  const isMisled = isUnprovoked && (turn.extendedAt ?? 0) > change.earliestAt;
-  const timeToReact = isUnprovoked && turn.exited?.how === 'done' ? 0 : REACTION_TIME;
-  const allowedTime = isMisled ? OUTPUT_DELAY : RECORDING_LAG + timeToReact;
+  // The holder normally gets time to react to a signal. These two cases show that it got no signal,
+  // so only the inaccuracy of the record is allowed for.
+  const reportedRenewalAfterwards = isUnprovoked && (turn.extendedAt ?? 0) > change.earliestAt;
+  const finishedItsWork = isUnprovoked && turn.exited?.how === 'done';
+  const timeToReact = finishedItsWork ? 0 : REACTION_TIME;
+  const allowedTime = reportedRenewalAfterwards ? OUTPUT_DELAY : RECORDING_LAG + timeToReact;
+  // A lock that reported a failed extension has told its holder.
   return workedOnAfter(turn, change.at, run) > allowedTime && !turn.wasRefusedExtension;
 };
 
@@ -81,14 +87,11 @@ const workedOnUnaware = ({ turn, change }: WatchedLoss, run: RunState): boolean 
 const earlyRelease = (loss: WatchedLoss, run: RunState): Accusation | undefined => {
   const { turn, entry, change } = loss;
   const { asker, process, key, entered, exited } = turn;
-  if (
-    change.what !== 'deleted' ||
-    change.by !== process ||
-    change.earliestAt < entered.at ||
-    exited?.how === 'left'
-  ) {
-    return undefined;
-  }
+  const isOwnDeletion = change.what === 'deleted' && change.by === process;
+  const mayPrecedeHold = change.earliestAt < entered.at;
+  // `left`: the holder left at an unknown time, so the deletion may be its ordinary release.
+  const mayFollowHold = exited?.how === 'left';
+  if (!isOwnDeletion || mayPrecedeHold || mayFollowHold) return undefined;
   const isSilent = workedOnUnaware(loss, run);
   if (!isSilent && !(reportsItsAttempts(turn) && metMinorityFault(loss, run))) return undefined;
   return {
@@ -118,6 +121,7 @@ const innerRelease = (hold: Hold, run: RunState): Accusation | undefined => {
   const { asker, process, key, from, entered, asked } = turn;
   const entry = lossOf(hold, run)?.entry;
   const removal = entry?.ended;
+  // The holder itself must have deleted its key, between its recorded attempt and its entering.
   if (
     !asked ||
     !entry ||
@@ -127,27 +131,25 @@ const innerRelease = (hold: Hold, run: RunState): Accusation | undefined => {
   ) {
     return undefined;
   }
-  const isOnlyGrant = run.entries
+  // No other entry can have carried the hold, and no other turn of the process can have deleted
+  // this.
+  const deletedAllEntries = run.entries
     .ofTurn(turn, from, entered.at)
     .every(({ ended }) => ended?.what === 'deleted' && ended.by === process);
-  if (
-    !isOnlyGrant ||
-    entry.created.earliestAt < from ||
-    run.turns.ofOwner(entry, from, entered.at).length > 1
-  ) {
-    return undefined;
-  }
-  if (
-    run.faults
-      .disturbing(process, 'servers', from, entered.at)
-      .some(({ kind }) => !effectsOf(kind).atRequest)
-  ) {
-    return undefined;
-  }
-  const releases = run.traffic
+  const isFromEarlierAttempt = entry.created.earliestAt < from;
+  const hasOtherTurn = run.turns.ofOwner(entry, from, entered.at).length > 1;
+  if (!deletedAllEntries || isFromEarlierAttempt || hasOtherTurn) return undefined;
+  // The lock must cope with a fault that hits a single request. Any larger fault excuses it.
+  const isExcusedByFault = run.faults
+    .disturbing(process, 'servers', from, entered.at)
+    .some(({ kind }) => !effectsOf(kind).atRequest);
+  if (isExcusedByFault) return undefined;
+  // If an earlier release (a request of the same `shape`) got no reply, the deletion was its retry,
+  // and the server has counted both.
+  const unansweredReleases = run.traffic
     .lockRequestsOf(process, entry.created.earliestAt, removal.earliestAt)
     .filter(({ shape, reply }) => shape === removal.exchange?.shape && !reply);
-  const repeated = releases.filter((release) => release !== removal.exchange).slice(-1);
+  const repeated = unansweredReleases.filter((release) => release !== removal.exchange).slice(-1);
   return {
     name: 'continuity:inner-release',
     contenders: [asker],
@@ -167,6 +169,7 @@ const innerRelease = (hold: Hold, run: RunState): Accusation | undefined => {
   };
 };
 
+/** Applies the rules to each loss. The first rule that finds a bug names it. */
 export function* keepIt(
   run: RunState,
   losses: readonly WatchedLoss[],

@@ -3,10 +3,12 @@
  * the servers may keep the others out for longer than the servers need to clean up. Typical bugs
  * are a renewal timer that outlives the hold, and a key without an expiry.
  *
- * An entry is what a contender has stored on a server: a key, or a place in a queue. A turn is one
- * attempt at the lock with its hold and release. For an application, turns are inferred from its
- * requests (`isInferred`). A stall is a time in which a contender waits although the lock has room
- * and no fault is active. Each rule returns an `Accusation` (a bug with its proof), or undefined.
+ * An entry is what a contender has stored on a server: a key, or a place in a queue. An `ephemeral`
+ * entry ends with its owner's session. A turn is one attempt at the lock with its hold (from
+ * `entered` to `exited`) and release, and lasts from `from` to `to`. For an application, turns are
+ * inferred from its requests (`isInferred`). A stall is a time in which a contender waits although
+ * the lock has room and no fault is active. Each rule returns an `Accusation` (a bug with its
+ * proof), or undefined.
  */
 
 import {
@@ -47,6 +49,7 @@ const endLinesOf = (turn: Turn | undefined, before: Nanos, run: RunState): Accus
   const last = run.traffic
     .lockRequestsOf(turn.process, turn.from, Math.min(turn.to, before))
     .findLast(({ changes }) => changes.length === 0);
+  // After finished work, only a request of the release is of interest.
   return [
     ...(last && last.at >= (turn.exited?.how === 'done' ? turn.exited.at : 0)
       ? [exchangeLine(last)]
@@ -69,11 +72,12 @@ const adviceOnStrayRenewal = (turn: Turn, wasReentered: boolean): string | undef
  * lease.
  */
 const stillRenewed = (entry: Entry, run: RunState): Accusation | undefined => {
-  // An application keeps asking and is refused by its own key, so such attempts do not use the
-  // entry.
+  // An application may keep asking while its own old key refuses it. Such a failed attempt, which
+  // began after the entry was created, gives no reason to renew the entry.
   const mayUseEntry = (turn: Turn): boolean =>
     !turn.isInferred || wasHeld(turn) || turn.from <= entry.from;
   const renewal = renewalsOf(entry).find(({ exchange, ttl }) => {
+    // The owner must have been idle for the length of the lease (`ttl`) before this renewal.
     const idleSince = (exchange?.at ?? 0) - nanos(ttl ?? Number.POSITIVE_INFINITY);
     return (
       exchange &&
@@ -89,6 +93,7 @@ const stillRenewed = (entry: Entry, run: RunState): Accusation | undefined => {
   // After failed work, an application may be waiting to retry. failed-work.ts judges that case.
   if (turn.exited?.how === 'failed' || run.work.failures.length > 0) return undefined;
   const [creatingTurn] = creatingTurnsOf(entry, run);
+  // A failed attempt created the entry, and a later attempt of the same asker entered on it.
   const wasReentered =
     creatingTurn !== undefined &&
     !creatingTurn.entered &&
@@ -120,6 +125,7 @@ const isAbandoned = (entry: Entry, { from, to }: Stall, run: RunState): boolean 
         other.created.key === entry.created.key &&
         other.from > entry.from,
     );
+  // In a lock with several holders, the entry may belong to one that was inside during the stall.
   const isHeld =
     !hasOneHolder(run.contract) &&
     creatingTurns.some(
@@ -150,16 +156,20 @@ const hasTimedOut = (entry: Entry, { from, to }: Stall, { lock, traffic }: RunSt
 const blockingEntryOf = (stall: Stall, run: RunState): Entry | undefined => {
   const { from, to, turns } = stall;
   const [waiter] = turns;
-  const waitedFor = to - from - run.pauses.withTap(waiter.process, from, to);
-  if (waitedFor < orphanLifetimeOf(run) + BUSY_DELAY) return undefined;
+  // The time in which the waiter's process, or the test's proxy, did not run.
+  const pausedFor = run.pauses.withTap(waiter.process, from, to);
+  if (to - from - pausedFor < orphanLifetimeOf(run) + BUSY_DELAY) return undefined;
   const lasting = run.entries
     .ofKey(waiter.key, from + RECORDING_LAG)
     .filter((entry) => entry.to >= to - RECORDING_LAG);
+  // A lock that needs 3 of 5 servers, for example, is not blocked by entries on 2 of them.
   const { grantsNeeded } = run.servers;
   const dispensableStores = grantsNeeded === 1 ? 0 : run.entries.stores.length - grantsNeeded;
   if (storesOf(lasting).size <= dispensableStores) return undefined;
+  // Some locks keep their key while they are free, so that its presence proves nothing.
   if (hasOneHolder(run.contract)) return run.begin.staysWhenFree ? undefined : lasting[0];
-  // A shared key also has the entries of holders, and may have counts that never expire.
+  // The key of a lock with several holders also has the entries of rightful holders, and may have
+  // counts that never expire. So only an abandoned entry of a session is certain to be a leftover.
   return lasting.find((entry) => entry.created.ephemeral && isAbandoned(entry, stall, run));
 };
 
@@ -171,6 +181,7 @@ const blockingLeftover = (stall: Stall, run: RunState): Accusation | undefined =
   const { from, to, turns } = stall;
   const [waiter] = turns;
   const entry = blockingEntryOf(stall, run);
+  // A lock for work that is due once in each period (`oncePer`) leaves its key behind on purpose.
   if (entry?.owner === undefined || run.contract.oncePer) return undefined;
   const { owner, key, created } = entry;
   const neverExpires = !created.ephemeral && lastWrite(entry, to).ttl === undefined;
@@ -208,6 +219,7 @@ const mayReleaseLater = (turn: HeldTurn, { turns, entries }: RunState): boolean 
   const next = turns
     .ofOwner({ owner: turn.process, key: turn.key }, turn.to, NEVER)
     .find((other) => other !== turn && wasHeld(other));
+  // A next hold without an attempt of its own (`asked`) ran under the same grant.
   return next ? !next.asked : turn.to + BACKOFF > entries.end;
 };
 
@@ -221,7 +233,9 @@ const neverReleased = (
   run: RunState,
 ): Accusation | undefined => {
   const { asker, process, key, entered, exited } = turn;
+  // The holder must have finished its work, and the test must not have cancelled its release.
   if (exited?.how !== 'done' || turn.gaveUpRelease) return undefined;
+  // The entries of its grant must still have been there when it left, and all must have expired.
   const own = run.entries
     .ofTurn(turn, exited.at)
     .filter(({ from }) => from < entered.at + RECORDING_LAG);
@@ -233,12 +247,12 @@ const neverReleased = (
   ) {
     return undefined;
   }
+  // A lock that is left to expire after SIGTERM, or after failed work, is not judged here.
   if (run.faults.shutdownOf(process, exited.at) || run.work.failures.length > 0) return undefined;
-  // An application may keep its lock on purpose, or be busy under it until its lease ends.
-  if (
-    turn.isInferred &&
-    (turn.release || run.begin.foundLock?.tenure !== 'work' || mayReleaseLater(turn, run))
-  ) {
+  // An application owes a release only if it is known to release its lock after each piece of work.
+  // Even then, it may still be busy under the lock after the work that the test sees.
+  const releasesAfterEachHold = run.begin.foundLock?.tenure === 'work';
+  if (turn.isInferred && (turn.release || !releasesAfterEachHold || mayReleaseLater(turn, run))) {
     return undefined;
   }
   const write = lastWrite(entry, exited.at);
@@ -255,19 +269,19 @@ const neverReleased = (
     ({ at, reply }) =>
       at > exited.at && reply && !reply.error && reply.at + REACTION_TIME < entry.to,
   );
-  // A cancellation does not hinder the release that the program repeats. Nor does a slow link that
-  // has carried a later request in time.
+  // Two kinds of fault do not excuse a missing release: a cancellation, after which the program
+  // repeats its release, and a slow link that has carried a later request in time.
   const hinders = ({ cancels, delaysLinks }: FaultEffects): boolean =>
     !cancels && !(delaysLinks && isLinkWorking);
+  // Any other fault excuses it, as does a closed connection or the death of the process.
   const isDisturbed =
     run.faults
       .disturbing(process, 'servers', exited.at, exited.at + REACTION_TIME)
       .some(({ kind }) => hinders(effectsOf(kind))) ||
     run.traffic.disconnectsOf(process, Math.min(entry.from, entered.at), entry.to).length > 0 ||
     run.turns.ofOwner(entry, exited.at, entry.to).some(({ died }) => died && died.at < entry.to);
-  if (isDisturbed || sent.some(({ shape }) => releaseShapes.has(shape)) || !entry.ended) {
-    return undefined;
-  }
+  const sentRelease = sent.some(({ shape }) => releaseShapes.has(shape));
+  if (isDisturbed || sentRelease || !entry.ended) return undefined;
   return {
     name: 'residue:never-released',
     contenders: [asker],
@@ -289,6 +303,7 @@ const neverReleased = (
  */
 const failedAttempt = (entry: Entry, run: RunState): Accusation | undefined => {
   const { created } = entry;
+  // This concerns a plain key on a single server, with a count that a write increased (`adds`).
   if (
     !hasOneHolder(run.contract) ||
     run.servers.grantsNeeded > 1 ||
@@ -297,6 +312,7 @@ const failedAttempt = (entry: Entry, run: RunState): Accusation | undefined => {
   ) {
     return undefined;
   }
+  // The first two attempts must be of the same asker, and both must have ended without the lock.
   const [first, second] = run.turns.ofOwner(entry, created.earliestAt, entry.to);
   if (
     !first?.asked ||
@@ -308,21 +324,16 @@ const failedAttempt = (entry: Entry, run: RunState): Accusation | undefined => {
   const writes = renewalsOf(entry).filter(
     ({ earliestAt }) => earliestAt > created.earliestAt && earliestAt <= second.to,
   );
+  // A second change of the count may have undone the first.
   const [addition, undoing] = writes.filter(({ adds }) => adds);
+  if (!addition || undoing || addition.earliestAt < second.from) return undefined;
+  // A contender whose reply was lost cannot know that it has left a count.
   const gotReplies =
     run.faults.disturbing(first.process, 'links', first.from, second.to).length === 0 &&
     created.exchange?.reply;
   const isProlonged = writes.some(({ what }) => what === 'renewed');
-  if (
-    !addition ||
-    undoing ||
-    addition.earliestAt < second.from ||
-    !gotReplies ||
-    !isProlonged ||
-    entry.to < second.to + CLEANUP_TIME
-  ) {
-    return undefined;
-  }
+  const wasCleanedUp = entry.to < second.to + CLEANUP_TIME;
+  if (!gotReplies || !isProlonged || wasCleanedUp) return undefined;
   const failureOf = ({ process, from, to }: Turn): ProofLine[] =>
     run.traffic
       .lockRequestsOf(process, from, to)
@@ -348,18 +359,20 @@ const failedAttempt = (entry: Entry, run: RunState): Accusation | undefined => {
  */
 const revivedKey = (turn: HeldTurn, run: RunState): Accusation | undefined => {
   const { asker, process, key, entered, exited } = turn;
-  if (exited?.how !== 'done' || !turn.asked || run.contract.oncePer || run.begin.staysWhenFree) {
-    return undefined;
-  }
+  const keepsKeyOnPurpose = run.contract.oncePer || run.begin.staysWhenFree;
+  if (exited?.how !== 'done' || !turn.asked || keepsKeyOnPurpose) return undefined;
   const own = run.entries.ofTurn(turn, exited.at, exited.at + orphanLifetimeOf(run));
   const released = own.find(
     ({ ended, from }) => from < exited.at && ended?.what === 'deleted' && ended.by === process,
   )?.ended;
+  // A request is a renewal if one of the same `shape` (its text without values) has renewed a key.
   const isRenewal = ({ shape }: Exchange): boolean =>
     shape !== released?.exchange?.shape &&
     run.entries.all.some((entry) =>
       renewalsOf(entry).some(({ exchange }) => exchange?.shape === shape),
     );
+  // The entries that were created after the release, and stayed until they expired. The request
+  // must be too late to belong to the acquire, and the process must not have begun another attempt.
   const revived = own.filter((entry) => {
     const { exchange, line } = entry.created;
     if (
@@ -392,8 +405,8 @@ const revivedKey = (turn: HeldTurn, run: RunState): Accusation | undefined => {
 };
 
 /**
- * In two holds of an application, the server refused the release and kept the key. For a lock that
- * the test can direct, behaviour/healthy-holder.ts finds the same bug.
+ * In two holds of an application, before any fault, the server refused the release and kept the
+ * holder's own key. For other locks, behaviour/healthy-holder.ts finds the same bug.
  */
 const refusedReleases = (run: RunState): Accusation | undefined => {
   const [first, second] = run.turns.held.flatMap((turn) => {
@@ -424,11 +437,13 @@ const refusedReleases = (run: RunState): Accusation | undefined => {
   };
 };
 
+/** Applies each rule of this file to the entries, holds or stalls that it is about. */
 export function* letGo(run: RunState, stalls: readonly Stall[]): Generator<Accusation | undefined> {
   for (const entry of run.entries.all) yield stillRenewed(entry, run) ?? failedAttempt(entry, run);
   yield refusedReleases(run);
   for (const turn of run.turns.held) yield revivedKey(turn, run);
   for (const stall of stalls) yield blockingLeftover(stall, run);
+  // A missing release can be recognised only if some hold has shown what a release looks like.
   const releaseShapes = shapesOf(run.entries.all.map(releaseOf));
   if (releaseShapes.size > 0) {
     for (const turn of run.turns.held) yield neverReleased(turn, releaseShapes, run);

@@ -22,21 +22,24 @@ export interface WatchedLoss {
 export interface Losses {
   readonly watched: readonly WatchedLoss[];
   /**
-   * The key was only found to be missing, as after a restart of its server, which reports no
-   * change. Losses in a failover are left out.
+   * Losses that only a later reading of the key has shown. A server that restarts, for example,
+   * reports no change. Losses in a failover (where the server was `promoted`) are left out.
    */
   readonly unreported: readonly (Loss & { readonly turn: HeldTurn })[];
 }
 
 export const lossesIn = (run: RunState): Losses => {
+  // A hold is one stay in the critical section. Its turn also covers the attempt before it.
   const losses = run.holds.all.flatMap((hold) => {
     const loss = lossOf(hold, run);
     return loss ? [{ ...loss, hold, turn: run.turns.of(hold) }] : [];
   });
   return {
     watched: losses.flatMap(({ hold, turn, entry }) => {
-      const isDuringHold =
-        entry && entry.to >= hold.enterAt && entry.to < (turn.exited?.at ?? run.entries.end);
+      // A holder that never left was inside until the end of the record.
+      const leftAt = turn.exited?.at ?? run.entries.end;
+      // A loss has an `entry` only if the watch saw the key end, which was at `entry.to`.
+      const isDuringHold = entry && entry.to >= hold.enterAt && entry.to < leftAt;
       return isDuringHold && entry.ended ? [{ turn, entry, change: entry.ended }] : [];
     }),
     unreported: losses.filter(({ how, promoted }) => how === 'missing' && !promoted),

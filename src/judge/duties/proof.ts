@@ -5,7 +5,8 @@
  * relevant faults and the advice.
  *
  * An exchange is a request with its reply, a change is what happened to a key on a server, and a
- * turn is one contender's attempt at the lock with its hold.
+ * turn is one attempt at the lock with its hold, made by an `asker`. Each event has a time (`at`)
+ * and the number of its line in the history (`line`).
  */
 
 import type { Entry } from '../../history/entries.ts';
@@ -27,6 +28,7 @@ import { sqlAdvice } from './sql-advice.ts';
 /** A proof shows at most this many faults, the latest ones. */
 const FAULTS_SHOWN = 2;
 
+/** Names the key that changed, or its part (`entry`), such as a field or a place in a queue. */
 const nameOf = ({ key, entry }: Change): string =>
   entry === undefined ? keyInWords(key) : `${entry} in ${key}`;
 
@@ -37,6 +39,8 @@ export const exchangeLine = (
   { at, line, by, node, text, reply, changes: [change] }: Exchange,
   remark?: string,
 ): ProofLine => {
+  // The change shows when the request reached the server. So it tells a slow request from a slow
+  // reply.
   const arrival =
     change && change.at - at > ROUND_TRIP ? `arrived after ${span(at, change.at)}` : undefined;
   const delivery =
@@ -83,6 +87,7 @@ const CHANGES_IN_WORDS: Readonly<Record<Change['what'], string>> = {
  */
 export const changeLine = (change: Change, remark?: string): ProofLine => {
   const { exchange, command, at, line, node = 'servers', what } = change;
+  // If the request was a script, `command` is what the script did to the key, such as `DEL orders`.
   if (exchange) {
     return exchangeLine(
       { ...exchange, text: command ? `${exchange.text}: ${command}` : exchange.text },
@@ -126,6 +131,8 @@ export const endLine = (
   { asker, exited, died, confirmedAt }: Turn,
   before: Nanos = Number.POSITIVE_INFINITY,
 ): ProofLine[] => {
+  // A holder with the exit `left` went at an unknown time. Show when it was last seen inside
+  // instead.
   if (exited?.how === 'left' && confirmedAt) {
     return [{ at: confirmedAt, line: exited.line, actor: asker, text: 'is still inside' }];
   }
@@ -136,17 +143,17 @@ export const endLine = (
 };
 
 /**
- * Whether this process shares a session with the owner of the entry. A place in a queue is named
- * after its owner's session, so the sign is that this process has asked for a place of the same
- * name.
+ * Whether this process shares a session with the owner of the entry (a key or a place in a queue).
+ * A place in a queue is named after its owner's session. So the two share a session if this process
+ * has sent the same kind of request (`shape`) for a place of the same name.
  */
 export const sharesSession = (
   process: string,
-  { created: { queued, entry = '', exchange } }: Entry,
+  { created: { queued, entry: placeName = '', exchange } }: Entry,
   before: Nanos,
   { traffic }: RunState,
 ): boolean => {
-  const place = queued && exchange?.keys?.find((key) => key.endsWith(entry));
+  const place = queued && exchange?.keys?.find((key) => key.endsWith(placeName));
   return (
     !!place &&
     traffic
@@ -183,7 +190,8 @@ export interface Accusation {
 const commitLineOf = ({ actor, at, line }: ProofLine, run: RunState): ProofLine[] => {
   const sent = run.traffic.lockRequestsOf(actor, at, run.entries.end);
   const request = sent.find((exchange) => exchange.line === line);
-  if (!request?.reply?.deferred) return [];
+  const isInTransaction = request?.reply?.deferred;
+  if (!request || !isInTransaction) return [];
   const commit = sent.find(
     (exchange) =>
       exchange.commits && exchange.connection === request.connection && exchange.line > line,
@@ -191,6 +199,9 @@ const commitLineOf = ({ actor, at, line }: ProofLine, run: RunState): ProofLine[
   return commit ? [exchangeLine(commit)] : [];
 };
 
+/**
+ * The advice from the table of all breaches. Some of it depends on the kind and number of servers.
+ */
 const usualAdvice = (name: BreachName, { servers, entries, begin }: RunState): string => {
   const { advice } = BREACHES[name];
   return typeof advice === 'string'
@@ -210,6 +221,7 @@ export const findingOf = (
   const times = lines.map(({ at }) => at);
   const from = Math.min(...times);
   const to = Math.max(...times);
+  // The faults that hit the culprit's process, its links or any server.
   const faults = run.faults
     .disturbing(processOf(contenders[0]), 'servers', faultsSince ?? from, to)
     .slice(-FAULTS_SHOWN)
@@ -219,6 +231,7 @@ export const findingOf = (
     (one, other) => one.at - other.at,
   );
   return {
+    // A name such as `release:foreign-delete` consists of the check that fails, and a class.
     check: checkOf(name),
     class: breachClassOf(name),
     text,

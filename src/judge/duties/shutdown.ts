@@ -4,7 +4,8 @@
  * finish its work under its lock, but it must not work on without the lock. That is part of the
  * duty "keep it".
  *
- * A hold is one stay in the critical section, and its turn also covers the attempt before it.
+ * A hold is one stay in the critical section, and its turn also covers the attempt before it. An
+ * entry is the holder's key on a server. An `Accusation` is a bug with the events that prove it.
  */
 
 import type { Hold } from '../../history/grant.ts';
@@ -47,10 +48,10 @@ const wasLeaseSecure = (
 ): boolean => {
   const lease = lock.lease ?? lock.session;
   if (lease === undefined) return false;
-  return (
-    at - from < leastRemaining(lock.earliestExpiry) ||
-    (lock.renews && pauses.withTap(process, at - lease, at) < renewalInterval(lease))
-  );
+  const isYoung = at - from < leastRemaining(lock.earliestExpiry);
+  // The time in which the holder's process or the test's proxy did not run, during the last lease.
+  const pausedFor = pauses.withTap(process, at - lease, at);
+  return isYoung || (lock.renews && pausedFor < renewalInterval(lease));
 };
 
 /** The end of the lock as it was recorded on the server, if the holder itself caused it. */
@@ -59,13 +60,18 @@ const watchedEnd = (hold: Hold, run: RunState): LockEnd | undefined => {
   const { entry, how, at = NEVER } = lossOf(hold, run) ?? {};
   if (!entry?.ended) return undefined;
   const end = { at, line: changeLine(entry.ended, 'and the lock is free') };
+  // `ended.by` is the process whose request ended the entry, and is absent if no request did.
   if (entry.ended.by === turn.process && how === 'removed') {
     return { ...end, words: 'released its lock' };
   }
-  if (entry.created.ephemeral && entry.ended.by === undefined && run.lock.timeout === undefined) {
+  // An entry that belongs to a session without a timeout can end only with its connection.
+  const endsOnlyWithConnection = entry.created.ephemeral && run.lock.timeout === undefined;
+  if (endsOnlyWithConnection && entry.ended.by === undefined) {
     return { ...end, words: 'closed the connection of its lock' };
   }
-  return how !== 'removed' && wasLeaseSecure(turn, at, run)
+  // An expiry is the holder's doing only if it must have stopped renewing.
+  const hasExpired = how !== 'removed';
+  return hasExpired && wasLeaseSecure(turn, at, run)
     ? { ...end, words: 'let its lease run out' }
     : undefined;
 };
@@ -76,12 +82,14 @@ const endByRival = (hold: Hold, run: RunState): LockEnd | undefined => {
   const rival = holds.all.find(
     (other) => other !== hold && other.key === hold.key && other.endAt > hold.enterAt,
   );
-  const isSecure =
-    rival &&
-    (lock.timeout === undefined ? lock.renews : wasLeaseSecure(turns.of(hold), rival.enterAt, run));
-  if (!rival || !isSecure || lock.evidence === 'grants' || grantedEntriesOf(hold, run).length > 0) {
-    return undefined;
-  }
+  if (!rival) return undefined;
+  // Unless the lock would otherwise have lasted, the rival may have got in by an ordinary expiry.
+  const wouldHaveLasted =
+    lock.timeout === undefined ? lock.renews : wasLeaseSecure(turns.of(hold), rival.enterAt, run);
+  if (!wouldHaveLasted) return undefined;
+  // A lock that the servers do show is judged by `watchedEnd` alone.
+  const isSeenOnServers = lock.evidence === 'grants' || grantedEntriesOf(hold, run).length > 0;
+  if (isSeenOnServers) return undefined;
   const actor = processOf(rival.contender);
   return {
     at: rival.enterAt,
@@ -96,23 +104,21 @@ const endByRival = (hold: Hold, run: RunState): LockEnd | undefined => {
  */
 export function* keepThroughShutdown(run: RunState): Generator<Accusation> {
   const { faults, holds, turns, begin, contract } = run;
-  if (!faults.all.some(({ kind }) => effectsOf(kind).terminates) || !hasOneHolder(contract)) return;
+  const hadSigterm = faults.all.some(({ kind }) => effectsOf(kind).terminates);
+  if (!hadSigterm || !hasOneHolder(contract)) return;
   for (const hold of holds.all) {
     const turn = turns.of(hold);
     const { asker, process, key, exited } = turn;
     const end = watchedEnd(hold, run) ?? endByRival(hold, run);
     const signal = end && faults.shutdownOf(process, end.at);
-    if (
-      !end ||
-      !signal ||
-      hold.enterAt > signal.injectAt ||
-      faults.disturbing(process, 'servers', turn.from, end.at).length > 0
-    ) {
-      continue;
-    }
-    // Work that SIGTERM has stopped may never report its end. Only an open request to the test's
-    // work address shows that unfinished work went on until the process died.
-    if (exited?.how !== 'done' && begin.witness !== 'work') continue;
+    if (!end || !signal || hold.enterAt > signal.injectAt) continue;
+    // Another fault, of this process or of the servers, may have ended the lock.
+    if (faults.disturbing(process, 'servers', turn.from, end.at).length > 0) continue;
+    // Work that SIGTERM has stopped may never report its end. So the holder must either have
+    // finished, or do its work as an HTTP call to the test, which sees how long that call is open.
+    const hasFinished = exited?.how === 'done';
+    const isWorkAnHttpCall = begin.witness === 'work';
+    if (!hasFinished && !isWorkAnHttpCall) continue;
     const workedOn = workedOnAfter(turn, end.at, run);
     if (workedOn <= RECORDING_LAG + REACTION_TIME) continue;
     yield {

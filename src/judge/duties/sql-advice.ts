@@ -53,7 +53,12 @@ const forSession = ({ form }: LockName): Advice => {
 
 /** Undefined if the key is no lock on PostgreSQL, or the usual advice fits. */
 export const sqlAdvice = (mistake: Mistake, key: string): string | undefined => {
+  // On PostgreSQL, the key describes the lock, as in `advisory lock 42` or `row of jobs (orders)`.
   const lock = lockNameOf(key);
-  if (lock?.form === 'lease-row') return forRow(lock.table, lock.column)[mistake];
-  return lock && (lock.form === 'record' ? forRow(lock.table) : forSession(lock))[mistake];
+  if (!lock) return undefined;
+  // A row that has the end of its lease in `column`.
+  if (lock.form === 'lease-row') return forRow(lock.table, lock.column)[mistake];
+  // A row without such a column. The advice then uses a column named `expires`.
+  if (lock.form === 'record') return forRow(lock.table)[mistake];
+  return forSession(lock)[mistake];
 };

@@ -4,7 +4,8 @@
  * for its cause, such as a leftover key or a missed notification.
  *
  * A turn is one attempt at the lock with the hold that may follow, and its asker is the contender,
- * or the thread of a contender, that made it.
+ * or the thread of a contender, that made it. An application does not report its attempts, so its
+ * turns are inferred from its requests (`isInferred`).
  */
 
 import type { RunState } from '../../history/run-state.ts';
@@ -22,7 +23,10 @@ export interface Stall extends TimeSpan {
   readonly turns: readonly [Turn, ...Turn[]];
 }
 
-/** Joins the consecutive attempts of one asker into waits. A hold or a long break ends a wait. */
+/**
+ * Joins the consecutive attempts of one asker into waits. A hold or a long break ends a wait, and
+ * so does `end`, the end of the record.
+ */
 const waitsOf = (turns: readonly Turn[], end: Nanos): Stall[] => {
   const waits: { from: Nanos; to: Nanos; turns: [Turn, ...Turn[]] }[] = [];
   for (const turn of turns) {
@@ -40,10 +44,14 @@ const waitsOf = (turns: readonly Turn[], end: Nanos): Stall[] => {
   return waits;
 };
 
-/** The parts of a wait that lie outside the busy times, if they are long enough to matter. */
+/**
+ * The parts of a wait that lie outside the busy times, if they last longer than a busy machine may
+ * take for a step (`BUSY_DELAY`). The busy times must be sorted by their start.
+ */
 const withoutBusyTimes = (stall: Stall, busy: readonly TimeSpan[]): Stall[] => {
   const parts: Stall[] = [];
   let { from } = stall;
+  // An empty span at the end of the wait closes the last part.
   for (const span of [...busy, { from: stall.to, to: stall.to }]) {
     if (span.from - from > BUSY_DELAY) parts.push({ ...stall, from, to: span.from });
     from = Math.max(from, span.to);
@@ -52,16 +60,21 @@ const withoutBusyTimes = (stall: Stall, busy: readonly TimeSpan[]): Stall[] => {
 };
 
 /**
- * The times in which every permit had a holder. A single reader also fills a read-write lock, since
- * another reader may have to wait behind a writer that the first keeps out.
+ * The times in which every permit of the lock had a holder. Only a semaphore has more than one
+ * permit. A read-write lock counts as full with a single reader, because a writer may be waiting
+ * for that reader, and further readers may be waiting behind the writer.
  */
 const fullTimes = ({ turns, entries, contract: { permits = 1 } }: RunState): TimeSpan[] => {
-  let ends: Nanos[] = [];
+  // When each present holder leaves, the latest first.
+  let exitTimes: Nanos[] = [];
   return turns.held.flatMap(({ entered, exited }) => {
-    ends = [...ends.filter((end) => end > entered.at), exited?.at ?? entries.end].toSorted(
-      (one, other) => other - one,
-    );
-    const to = ends[permits - 1];
+    exitTimes = [
+      ...exitTimes.filter((exitAt) => exitAt > entered.at),
+      exited?.at ?? entries.end,
+    ].toSorted((one, other) => other - one);
+    // With 2 permits and holders that leave at 9 s and 5 s, the lock is full until 5 s. With only
+    // one holder it is not full, and this is undefined.
+    const to = exitTimes[permits - 1];
     return to === undefined ? [] : [{ from: entered.at, to }];
   });
 };
@@ -78,8 +91,11 @@ export const stallsIn = (run: RunState): Stall[] => {
     ({ isInferred, entered, grantedAt: from = entered?.at, to }) =>
       isInferred && from !== undefined ? [{ from, to }] : [],
   );
+  // The times in which waiting is legitimate. The index groups spans by a name, which is not needed
+  // here, so all have the empty name.
   const busy = new SpanIndex<TimeSpan>();
   for (const span of [...fullTimes(run), ...applicationHolds, ...faults]) busy.add('', span);
+  // A wait can be judged only if its attempts (`asked`) and the changes of its key are recorded.
   const turnsByAsker = grouped(
     run.turns.all.filter(({ asked, key }) => asked && isWatched(key, run)),
     ({ asker }) => asker,
@@ -92,7 +108,8 @@ export const stallsIn = (run: RunState): Stall[] => {
 
 /**
  * The longest time for which the servers, or the lock's own rule, may keep the lock for an owner
- * that has vanished.
+ * that has vanished. `outlivesOwner` is the time that the servers enforce. If that is 0, the lock
+ * may still store a lease in the value of its key (`hiddenLease`).
  */
 export const orphanLifetimeOf = ({ lock }: RunState): Nanos =>
   lock.outlivesOwner || (lock.hiddenLease ?? 0);

@@ -4,8 +4,9 @@
  * and c1's release deletes c2's key without comparing the token.
  *
  * `accuse` judges each recorded change of an entry. Most helpers rule out legitimate changes, such
- * as the takeover of an expired record. A turn is one attempt at the lock with its hold, and an
- * exchange is a request with its reply.
+ * as the takeover of an expired record. A change was made by the process `by`. Its request
+ * (`exchange`) was sent at `earliestAt`, and it was recorded at `at`. A change with `adds` adds to
+ * a count or a list. A turn is one attempt at the lock with its hold, and `ttl` is a time to live.
  */
 
 import { type Entry, expiryOf, lastWrite } from '../../history/entries.ts';
@@ -48,6 +49,8 @@ const holdOn = (entry: Entry, at: Nanos, run: RunState): HeldTurn | undefined =>
     .ofOwner(entry, at)
     .filter(wasHeld)
     .find((turn) => {
+      // The hold depends on its newest entry on that server, and on any other that the same request
+      // created.
       const latest = run.entries
         .ofTurn(turn, entry.from, Math.max(at, turn.entered.at))
         .findLast(({ node }) => node === entry.node);
@@ -61,17 +64,21 @@ const holdOn = (entry: Entry, at: Nanos, run: RunState): HeldTurn | undefined =>
 const isRecord = ({ key }: Entry): boolean => lockNameOf(key)?.form === 'record';
 
 /**
- * The age from which a lock may take this entry for expired. If the entry's value contains a time,
- * its time to live on the server may be only a clean-up.
+ * The age from which a lock may take this entry for expired, counted from its owner's last write.
+ * To allow for error, that is only half of the known lease (`leastRemaining`). If the lease is
+ * unknown, the entry is protected only for a moment (`RECORDING_LAG`).
  */
 const earliestEndOf = ({ stored }: Entry, { ttl }: Change, { lock }: RunState): Nanos => {
-  if (!stored?.isDated) {
-    return ttl === undefined || lock.hiddenLease !== undefined
-      ? RECORDING_LAG
-      : leastRemaining(nanos(ttl));
+  const hasTimeInValue = stored?.isDated;
+  if (!stored || !hasTimeInValue) {
+    // `hiddenLease`: the lock keeps a lease of its own, which the server does not enforce.
+    const isTtlTheLease = ttl !== undefined && lock.hiddenLease === undefined;
+    return isTtlTheLease ? leastRemaining(nanos(ttl)) : RECORDING_LAG;
   }
-  const ahead = stored.end ? certainlyAhead(stored.end) : 0;
-  return Math.max(RECORDING_LAG, leastRemaining(nanos(Math.min(ahead, ttl ?? ahead))));
+  // The time in the value may be the real end of the lease, and the time to live only a clean-up.
+  // The shorter of the two counts.
+  const storedLease = stored.end ? certainlyAhead(stored.end) : 0;
+  return Math.max(RECORDING_LAG, leastRemaining(nanos(Math.min(storedLease, ttl ?? storedLease))));
 };
 
 /**
@@ -81,6 +88,7 @@ const earliestEndOf = ({ stored }: Entry, { ttl }: Change, { lock }: RunState): 
 const mayTakeOver = (change: Change, entry: Entry, run: RunState): boolean => {
   const sentAt = change.earliestAt;
   const turns = run.turns.ofOwner({ owner: change.by, key: entry.key }, sentAt);
+  // A `self-driven` program does not report its attempts, so any request may belong to one.
   const hasUnknownPurpose =
     run.lock.evidence === 'self-driven' && !turns.some(({ asked }) => asked);
   const isAcquiring =
@@ -90,8 +98,11 @@ const mayTakeOver = (change: Change, entry: Entry, run: RunState): boolean => {
   if (!isAcquiring) {
     return isRecord(entry) && !turns.some(wasHeld) && change.at - write.earliestAt > RECORDING_LAG;
   }
-  // A semaphore may keep its free permits in a list, which goes with the last one that is taken.
-  if (run.contract.permits && entry.created.adds && entry.created.entry === undefined) return true;
+  // A semaphore may keep its free permits in a list. Taking the last permit deletes that list.
+  const mayBeListOfPermits =
+    run.contract.permits && entry.created.adds && entry.created.entry === undefined;
+  if (mayBeListOfPermits) return true;
+  // The entry may look expired because a fault has moved a clock, or because it is old enough.
   return (
     run.faults.movedClockFor(change.by ?? '', write.at, change.at) ||
     change.at - write.earliestAt > earliestEndOf(entry, write, run)
@@ -101,6 +112,7 @@ const mayTakeOver = (change: Change, entry: Entry, run: RunState): boolean => {
 /** Whether the change made the entry last longer than its owner had set it to. */
 const prolongs = (change: Change, entry: Entry, run: RunState): boolean => {
   if (isRecord(entry)) return true;
+  // The previous write to the entry.
   const { at, ttl } = entry.updates.findLast(({ line }) => line < change.line) ?? entry.created;
   if (ttl === undefined) return false;
   const newTtl = change.ttl ?? Number.POSITIVE_INFINITY;
@@ -111,20 +123,21 @@ const prolongs = (change: Change, entry: Entry, run: RunState): boolean => {
   // The server ran this write later, and left no less time to live. That proves a new lease without
   // comparing clocks.
   const restartsLease = newTtl >= ttl && !change.adds && !mayBeRepair;
-  // A row counts as renewed only if its end has moved, however little.
-  const margin = lockNameOf(entry.key) ? -CLOCK_ERROR : CLOCK_ERROR;
+  // Otherwise the two expiries are compared. For a row on PostgreSQL, it is enough that the expiry
+  // did not clearly move back. For any other key, it must clearly have moved on.
+  const isPostgresLock = lockNameOf(entry.key) !== undefined;
+  const margin = isPostgresLock ? -CLOCK_ERROR : CLOCK_ERROR;
   if (!restartsLease && change.at + nanos(newTtl) < at + nanos(ttl) + margin) return false;
-  // A key with entries of several contenders has one time to live.
+  // A key with entries of several contenders has one time to live. A contender that has its own
+  // entry in the key may renew that, although this prolongs the others too.
   return !run.entries
     .ofKey(entry.key, change.at, change.at + CLOCK_ERROR)
     .some(({ owner, node, from }) => owner === change.by && node === entry.node && from < entry.to);
 };
 
 /**
- * For a lock with several holders: whether this entry is the victim's alone. Holders may share a
- * count or a time to live, but a separate key for the writer, or for a period, has one holder. A
- * contender may swap the value of a period's key to see whether it is the first, so that counts
- * only if it then enters.
+ * For a lock with several holders: whether this entry is the victim's alone, so that no other
+ * contender may write to it.
  */
 const belongsToOneHolder = (
   { created, key }: Entry,
@@ -132,10 +145,15 @@ const belongsToOneHolder = (
   { by, earliestAt }: Change,
   { contract, turns }: RunState,
 ): boolean => {
-  if (created.key === key || created.entry !== undefined || created.adds) return false;
-  return contract.oncePer
-    ? turns.ofOwner({ owner: by, key }, earliestAt).some(wasHeld)
-    : contract.readWrite === true && !victim?.shared;
+  // Holders may share the lock's main key, the parts of a key, and a count.
+  const isMainKey = created.key === key;
+  const isPartOfKey = created.entry !== undefined;
+  if (isMainKey || isPartOfKey || created.adds) return false;
+  // Work that is due once in each period has a key for each period. A contender may swap that key's
+  // value just to see whether it is the first, so its write counts only if it then enters.
+  if (contract.oncePer) return turns.ofOwner({ owner: by, key }, earliestAt).some(wasHeld);
+  // The separate key of a read-write lock's writer has one holder. A `shared` holder is a reader.
+  return contract.readWrite === true && !victim?.shared;
 };
 
 /**
@@ -148,19 +166,16 @@ const storesResult = (
   { begin, turns, traffic }: RunState,
 ): boolean => {
   const { what, by, at, earliestAt, ttl = Number.POSITIVE_INFINITY } = change;
-  if (
-    what !== 'overwritten' ||
-    begin.foundLock?.tenure !== 'period' ||
-    at + nanos(ttl) < expiryOf(entry)
-  ) {
-    return false;
-  }
+  const leavesLockTakenAfterWork = begin.foundLock?.tenure === 'period';
+  const shortensLife = at + nanos(ttl) < expiryOf(entry);
+  if (what !== 'overwritten' || !leavesLockTakenAfterWork || shortensLife) return false;
+  // The end of the writer's last hold.
   const exited = turns
     .ofOwner({ owner: by, key: entry.key }, 0, earliestAt)
     .findLast(wasHeld)?.exited;
   if (by === undefined || !exited || exited.how === 'died' || exited.at > earliestAt) return false;
-  // Only the first write after the work ends that turn. After a write or an attempt, the copy has
-  // begun its next one.
+  // Only the first write after the work can be its result. If the process has since had another
+  // write answered, or has sent a request that acquires the lock, it has begun its next turn.
   const beginsNextTurn = (request: Exchange): boolean =>
     request.changes.some(({ key }) => key === entry.key)
       ? request.reply !== undefined
@@ -198,8 +213,10 @@ const adviceOnAcquire = ({ key }: Entry, { begin }: RunState): string => {
 /** The line of the proof that shows the change at fault. */
 const offendingLine = (change: Change, entry: Entry, victim: HeldTurn): ProofLine => {
   const { exchange } = change;
-  // A proof lists requests in the order in which they were sent. Requests of the same moment are
-  // listed in the order in which the server ran them.
+  // A proof lists requests in the order in which they were sent. The request at fault may have been
+  // sent before the victim's, and have arrived after it. If the two were almost simultaneous, the
+  // line gets the time of its arrival, so that the proof shows the order in which the server ran
+  // them.
   const wasOvertaken =
     exchange !== undefined && exchange.line < (entry.created.exchange?.line ?? 0);
   const isRace = wasOvertaken && change.at - exchange.at < CLOCK_ERROR;
@@ -222,21 +239,22 @@ const accuse = (change: Change, entry: Entry, run: RunState): Accusation | undef
   const { name, verb } = BREACH_BY_CHANGE[what];
   const turn = run.turns.ofOwner({ owner: culprit, key: entry.key }, change.earliestAt).at(-1);
   // The start of the phase in which the culprit made the change: its release, hold or attempt.
-  const since = [turn?.exited?.at, turn?.entered?.at, turn?.from].find(
+  const phaseStart = [turn?.exited?.at, turn?.entered?.at, turn?.from].find(
     (at) => at !== undefined && at <= change.earliestAt,
   );
   // The culprit may have checked whose key it is in a separate request, which the proof then shows.
   const check = run.traffic
-    .lockRequestsOf(culprit, since ?? change.at, change.earliestAt)
+    .lockRequestsOf(culprit, phaseStart ?? change.at, change.earliestAt)
     .findLast(
       ({ id, node, shape, changes }) =>
         shape !== 'BEGIN' && id !== exchange?.id && node === exchange?.node && changes.length === 0,
     );
-  const isAcquire = what !== 'deleted' && turn?.asked !== undefined && since === turn.from;
+  const isAcquire = what !== 'deleted' && turn?.asked !== undefined && phaseStart === turn.from;
   const specificAdvice = (): string | undefined => {
     if (sharesSession(culprit, entry, change.at, run)) return OWN_IDENTITY;
     if (isAcquire) return adviceOnAcquire(entry, run);
-    return victim.shared && turn?.shared ? READER_ADVICE : undefined;
+    const areBothReaders = victim.shared && turn?.shared;
+    return areBothReaders ? READER_ADVICE : undefined;
   };
   return {
     name,

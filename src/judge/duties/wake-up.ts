@@ -4,9 +4,10 @@
  * no fault was active. They find a deadlock, an endless error, a missing reconnect, or a missed
  * notification. Backoff, lock delays and fair queues are legitimate reasons to wait.
  *
- * An entry is a contender's key or place in a queue on the server, and a turn is one attempt at the
- * lock. Each rule returns an `Accusation` (a bug with the history lines that prove it), or
- * undefined.
+ * An entry is a contender's key or place in a queue on the server, and lasts from `from` to `to`. A
+ * turn is one attempt at the lock, and a stall's `turns` are those of its waiter. A request that
+ * `listens` asks the server to announce a change, as SUBSCRIBE does. Each rule returns an
+ * `Accusation` (a bug with the history lines that prove it), or undefined.
  */
 
 import type { Entry } from '../../history/entries.ts';
@@ -53,6 +54,7 @@ const openingOf = (
   { from: stalledAt, to, turns: [{ key, process }] }: Stall,
   run: RunState,
 ): Opening | undefined => {
+  // Only the time in which the changes on all servers were recorded can be judged.
   const from = Math.max(
     stalledAt,
     Math.max(...run.entries.stores.map((store) => run.entries.watchedSince(store, to))),
@@ -73,32 +75,32 @@ const openingOf = (
   const entries = run.entries
     .ofKey(key, since, to - RECORDING_LAG)
     .filter((entry) => !isOfOtherPermit(entry));
-  // Permits are not always granted in the order of a queue.
+  const lastsToEnd = (entry: Entry): boolean => entry.to >= to - RECORDING_LAG;
+  // Permits are not always granted in the order of a queue, so any other waiter may have been due.
   if (
     run.contract.permits &&
-    entries.some((entry) => entry.owner !== process && entry.to >= to - RECORDING_LAG)
+    entries.some((entry) => entry.owner !== process && lastsToEnd(entry))
   ) {
     return undefined;
   }
-  const [first] = entries.filter((entry) => entry.to >= to - RECORDING_LAG);
-  if (first && !(first.created.queued && first.owner === process)) return undefined;
-  // An owner that has queued again waits behind its own abandoned entry.
-  if (
-    first &&
-    entries.some(
-      (entry) =>
-        entry.owner === process && entry.from > first.from && entry.to >= to - RECORDING_LAG,
-    )
-  ) {
-    return undefined;
+  // The oldest entry that lasted keeps the waiter out, unless it is the waiter's own place in a
+  // queue.
+  const head = entries.find(lastsToEnd);
+  if (head) {
+    const isOwnPlace = head.created.queued && head.owner === process;
+    // An owner that has queued again waits behind its own abandoned entry.
+    const hasQueuedAgain = entries.some(
+      (entry) => entry.owner === process && entry.from > head.from && lastsToEnd(entry),
+    );
+    if (!isOwnPlace || hasQueuedAgain) return undefined;
   }
   const lastBlocker = entries
-    .filter((entry) => entry.from < (first?.from ?? to) && entry !== first)
+    .filter((entry) => entry.from < (head?.from ?? to) && entry !== head)
     .toSorted((one, other) => other.to - one.to)[0];
   return {
-    from: Math.max(from, lastBlocker?.to ?? from, first?.from ?? from),
+    from: Math.max(from, lastBlocker?.to ?? from, head?.from ?? from),
     lastBlocker,
-    place: first,
+    place: head,
   };
 };
 
@@ -108,11 +110,11 @@ const handoversIn = (run: RunState): Nanos[] =>
     const released = run.entries
       .ofKey(key, from, entered.at)
       .findLast(({ owner, to }) => owner !== process && to <= entered.at);
-    const isCalm =
+    const isUndisturbedHandover =
       asked &&
       released?.ended?.what === 'deleted' &&
       run.faults.disturbing(process, 'servers', from, entered.at).length === 0;
-    return isCalm ? [entered.at - released.to] : [];
+    return isUndisturbedHandover ? [entered.at - released.to] : [];
   });
 
 /** How long this waiter may leave the free lock alone. */
@@ -124,18 +126,20 @@ const allowedWaitOf = (
 ): Nanos => {
   const { process, from } = stall.turns[0];
   const slowest = handovers.reduce((most, time) => Math.max(most, time), 0);
-  // A waiter that was certainly notified gets less time. Its notification must not have been lost
-  // on the way or gone to another waiter, and it must have had no error, after which it may back
-  // off.
+  // A waiter that was certainly notified of the release gets less time than one that must poll.
   const wasNotified =
+    // Another contender's entry was deleted by a request.
     lastBlocker?.ended?.what === 'deleted' &&
     lastBlocker.ended.by !== undefined &&
     lastBlocker.owner !== process &&
+    // The waiter had asked to be notified, and stayed connected.
     run.traffic.sentBy(process, from, stall.to).some(({ listens }) => listens) &&
     run.traffic.disconnectsOf(process, from, stall.to).length === 0 &&
+    // It got no error afterwards, which would allow it to back off.
     !run.traffic
       .lockRequestsOf(process, from, stall.to)
       .some(({ reply }) => reply?.error && reply.at > lastBlocker.to) &&
+    // No other process was waiting, so the notification cannot have gone to another.
     run.turns.all.every(
       (turn) =>
         turn.process === process ||
@@ -161,6 +165,7 @@ const neverGranted = (
 ): Accusation | undefined => {
   const [{ asker, process, key }] = turns;
   const sent = run.traffic.lockRequestsOf(process, from, to);
+  // An `unready` server, such as one that is loading its data, can grant the lock to nobody.
   const errors = sent.filter(({ reply }) => reply?.error && reply.errorKind !== 'unready');
   const last = errors.at(-1);
   // The asker has recovered from an error if the same request has worked since.
@@ -170,6 +175,7 @@ const neverGranted = (
     ),
   );
   const first = errors.find(({ shape, at }) => at > (workedAt.get(shape) ?? 0));
+  // The errors must have gone on for at least half of the time in which the lock was free.
   if (!first || !last || last.at - first.at < (to - from) / 2) return undefined;
   const error = errorInWords(last);
   const lacksScript = last.reply?.errorKind === 'unknown-script';
@@ -190,7 +196,8 @@ const neverGranted = (
 
 /**
  * Whether the waiter may be in a queue that we do not see. A fair lock on Redis keeps its queue in
- * other keys, where the place of a waiter that is gone may last.
+ * other keys, where the place of a waiter that is gone may last. There are two signs of that: the
+ * server answered an attempt without granting the free lock, or another waiter had died before.
  */
 const mayBeQueued = (
   { turns: [{ process }] }: Stall,
@@ -219,6 +226,7 @@ const neverReconnects = (
   const { asker, process, key } = turn;
   const faults = run.faults.disturbing(process, 'servers', turn.from, to);
   const outage = faults.reduce((sum, { injectAt, healedAt }) => sum + healedAt - injectAt, 0);
+  // Only faults that hit a single request (`atRequest`) are brief enough for this rule.
   if (faults.some(({ kind }) => !effectsOf(kind).atRequest) || to - from < allowedWait + outage) {
     return undefined;
   }
@@ -251,6 +259,13 @@ const adviceOnSleep = (
   return undefined;
 };
 
+/**
+ * An application does not report its attempts, which are only inferred from its requests. So it may
+ * have stopped waiting, unless it still has a place in the queue.
+ */
+const mayHaveGivenUp = ({ isInferred }: Turn, { place }: Opening): boolean =>
+  isInferred === true && !place;
+
 /** The waiter slept for longer than `allowedWait` while the lock was free. */
 const lostWakeUp = (
   stall: Stall,
@@ -262,6 +277,8 @@ const lostWakeUp = (
   const { from, lastBlocker, place } = opening;
   const turn = turns.findLast((attempt) => attempt.from <= from + RECORDING_LAG) ?? turns[0];
   const { asker, process, key } = turn;
+  // After a lost connection, the waiter's sleep counts only from its first answered request.
+  // `connectedAt` is undefined if there was none.
   const cutOffAt = run.traffic.disconnectsOf(process, turn.from, to - RECORDING_LAG).at(-1);
   const connectedAt =
     cutOffAt === undefined
@@ -269,14 +286,14 @@ const lostWakeUp = (
       : run.traffic.sentBy(process, cutOffAt, to).find(({ reply }) => reply)?.at;
   const asleepSince = Math.max(from, connectedAt ?? from);
   const sent = run.traffic.lockRequestsOf(process, asleepSince, to - RECORDING_LAG);
+  // It waited until the end of the stall, and sent requests only at the beginning.
   const isAsleep =
     (turn.entered?.at ?? turn.to) >= to &&
     sent.every(({ at }) => at < asleepSince + BUSY_DELAY / 2);
-  // An application may have given up, unless it is still in the queue.
   if (
     !isAsleep ||
-    (turn.isInferred && !place) ||
     to - asleepSince < allowedWait ||
+    mayHaveGivenUp(turn, opening) ||
     mayBeQueued(stall, opening, sent, run)
   ) {
     return undefined;
@@ -288,6 +305,7 @@ const lostWakeUp = (
     lastBlocker ??
     run.entries.ofKey(key, turn.from, from).findLast(({ owner }) => owner !== process)
   )?.ended;
+  // A request with which the waiter took back the key of a failed attempt.
   const undoing = lastRequests.find(
     ({ changes }) => !place && changes.some(({ what }) => what === 'deleted'),
   );
@@ -327,6 +345,7 @@ export function* wakeUp(
   run: RunState,
   stalls: readonly Stall[],
 ): Generator<Accusation | undefined> {
+  // A lock for work that is due once in each period (`oncePer`) refuses contenders on purpose.
   if (stalls.length === 0 || run.contract.oncePer) return;
   const deadlocks = stalls.flatMap((stall) => deadlockIn(stall, run) ?? []);
   yield* deadlocks;
@@ -336,10 +355,11 @@ export function* wakeUp(
     const opening = openingOf(stall, run);
     if (!opening) continue;
     const [{ process }] = stall.turns;
+    // A starting ZooKeeper may accept a connection and never answer it. The lock is not to blame.
     if (awaitsHandshake(process, opening.from, stall.to, run)) continue;
-    const allowedWait =
-      allowedWaitOf(stall, opening, handovers, run) +
-      run.pauses.withTap(process, opening.from, stall.to);
+    // The time in which the waiter's process, or the test's proxy, did not run.
+    const pausedFor = run.pauses.withTap(process, opening.from, stall.to);
+    const allowedWait = allowedWaitOf(stall, opening, handovers, run) + pausedFor;
     yield neverGranted(stall, opening, allowedWait, run) ??
       lostWakeUp(stall, opening, allowedWait, run);
   }

@@ -5,6 +5,9 @@
  * - advice on a mistake that the history proves, such as an error that was taken for a grant;
  * - `causeUnknown`, if a correct lock might have failed in the same way; or
  * - nothing.
+ *
+ * An overlap is two holders in the critical section at once. A finding with `counts` is one that
+ * counts against the lock.
  */
 
 import {
@@ -30,13 +33,18 @@ const STOP_THE_WORK =
   'A program stops the work by printing `lost KEY`, and a module by aborting its `lost` signal.';
 const WITHOUT_SIGNAL = 'If your library offers no way to do that, make the work safe to run twice.';
 
+/** Words the advice for a missing precaution so that it fits this kind of lock and program. */
 const precautionAdvice = (precaution: PrecautionName, { run: { lock, begin } }: Facts): string => {
+  // The servers may end the lock (`timeout`), or a time in the key's value may (`hiddenLease`).
   const expires = lock.timeout !== undefined || lock.hiddenLease !== undefined;
-  const timer = lock.session === undefined || begin.application ? 'lease' : 'session';
-  const advice = PRECAUTIONS[precaution].advice(expires ? timer : undefined);
+  // For an application, `session` only holds its measured lease, so the advice says "lease".
+  const wordForTimer = lock.session === undefined || begin.application ? 'lease' : 'session';
+  const advice = PRECAUTIONS[precaution].advice(expires ? wordForTimer : undefined);
   if (precaution !== 'no-lost-signal') return advice;
+  // The lock does not tell its holder of a loss. Add what this kind of program can do about that.
   if (begin.application) return `${advice} ${WITHOUT_SIGNAL}`;
-  return lock.evidence === 'self-driven' ? advice : `${advice} ${STOP_THE_WORK}`;
+  const isDirectedByTest = lock.evidence !== 'self-driven';
+  return isDirectedByTest ? `${advice} ${STOP_THE_WORK}` : advice;
 };
 
 const NO_RECONNECTION =
@@ -55,30 +63,41 @@ const CAUSE_ADVICE: Partial<Readonly<Record<Cause['kind'], string>>> = {
   minority: 'Enter only after a majority of the servers has granted the lock.',
 };
 
+/** The advice for a failed check, such as `release`. Undefined if that check has not failed. */
 const adviceOfCheck = (name: string, checks: readonly CheckResult[]): string | undefined => {
   const findings = checks.flatMap((check) =>
     check.name === name ? check.findings.filter(({ counts }) => counts) : [],
   );
   if (findings.length === 0) return undefined;
+  // If fencing tokens went wrong only after faults, the servers have lost the counter behind them.
   const lostItsCounter = name === 'fencing' && !findings.some(({ withoutFault }) => withoutFault);
   return lostItsCounter ? DURABLE_COUNTER : violationNamed(name)?.advice;
 };
 
+/**
+ * What the judge has already decided about the run.
+ * - `asExpected`: the run came out as its scenario, or the user, said that it must or may.
+ * - `accepted`: set if the failure is expected only because the user has chosen to accept it.
+ * - `mistakes`: the violations that a correct lock of this kind avoids, by their names, such as
+ *   `mutual-exclusion:overrun`. `violationInWords` gives that name for a finding.
+ */
 type Judged = Pick<RunResult, 'asExpected' | 'accepted' | 'mistakes' | 'checks'>;
 
-/**
- * The findings that count as the lock's own mistakes. Empty if the scenario exists to show this
- * failure.
- */
-const findingsChargedToLock = (
-  { asExpected, accepted, mistakes = [], checks }: Judged,
-  { run }: Facts,
-): Finding[] => {
+/** Whether the run failed as intended, because its scenario exists to demonstrate that failure. */
+const isIntendedFailure = ({ asExpected, accepted }: Judged, { run }: Facts): boolean => {
+  if (!asExpected) return false;
+  // A failure that the user puts up with is still the lock's mistake.
+  if (accepted !== undefined) return false;
+  // So is a failure that the scenario allows, but does not require.
   const { expectation } = run.begin;
-  const isOnlyTolerated =
-    accepted !== undefined ||
-    (expectation.kind === 'violations' && expectation.required.length === 0);
-  if (asExpected && !isOnlyTolerated) return [];
+  const requiresNoFailure = expectation.kind === 'violations' && expectation.required.length === 0;
+  return !requiresNoFailure;
+};
+
+/** The findings that count as the lock's own mistakes. A missed performance threshold is none. */
+const findingsChargedToLock = (judged: Judged, facts: Facts): Finding[] => {
+  if (isIntendedFailure(judged, facts)) return [];
+  const { mistakes = [], checks } = judged;
   return checks
     .flatMap((check) => (check.name === 'thresholds' ? [] : check.findings))
     .filter((finding) => finding.counts && mistakes.includes(violationInWords(finding)));
@@ -91,27 +110,33 @@ export const remedyOf = (
   facts: Facts,
 ): Remedy => {
   const remedy = adviceOn(judged, overlap, facts);
+  // A missing precaution explains the failure, whether or not there is also a bug.
+  if (remedy.precaution) return remedy;
   const charges = findingsChargedToLock(judged, facts);
-  return remedy.precaution || charges.length === 0 || provesBug(charges, facts)
-    ? remedy
-    : { causeUnknown: true };
+  // Nothing is held against the lock, so no cause is missing.
+  if (charges.length === 0) return remedy;
+  // Any other advice says that the lock has a bug, so the history must prove one.
+  return provesBug(charges, facts) ? remedy : { causeUnknown: true };
 };
 
+/** The advice on the most important mistake. The most specific explanation is tried first. */
 const adviceOn = (
   { mistakes = [], checks }: Judged,
   overlap: DiagnosedOverlap | undefined,
   facts: Facts,
 ): Remedy => {
   const mistake = leadingMistake(mistakes);
-  if (
-    mistake === undefined ||
-    checks.some(({ findings }) => findings.some(({ counts, breach }) => counts && breach))
-  ) {
-    return {};
-  }
+  if (mistake === undefined) return {};
+  const hasBreach = checks.some(({ findings }) =>
+    findings.some(({ counts, breach }) => counts && breach),
+  );
+  if (hasBreach) return {};
+  // The lock failed only after the test had moved the clocks of its contenders, so it relies on
+  // them.
   if (skewBehind(checks, facts).length > 0) {
     return { precaution: 'no-server-clock', advice: precautionAdvice('no-server-clock', facts) };
   }
+  // Nobody got the lock, because a holder whose work had failed left its lease to expire.
   if (mistake === 'liveness' && waitedOutLease(facts.run)) {
     return {
       precaution: 'no-release-on-failure',
@@ -119,7 +144,9 @@ const adviceOn = (
     };
   }
   const leadingOverlap = overlap && mistake === violationInWords(overlap) ? overlap : undefined;
+  // The first holder's lock ended with its connection, and it worked on with a new connection.
   if (leadingOverlap && reconnectionIn(leadingOverlap.cause)) return { advice: NO_RECONNECTION };
+  // The check `grant` fails if the lock was granted with a lease that was already over.
   const precaution =
     mistake === 'grant'
       ? 'no-validity-check'

@@ -2,7 +2,8 @@
  * Writes the sentences that explain a run of an application: why it failed with an overlap (two
  * instances doing the same work at once), or what a pass has shown. The test does not control an
  * application's lock, so the sentences speak only of its work. The messages call an instance a
- * "copy", and a stay in the critical section a "hold".
+ * "copy", and a stay in the critical section a "hold". The `Narrator` has the facts of the run, and
+ * formats its times.
  */
 
 import { effectsOf } from '../../model/fault-kinds.ts';
@@ -15,6 +16,7 @@ import { absorptionOf } from '../checkers/safety/safeguards.ts';
 import type { Narrator } from './narrator.ts';
 import { faultsBefore } from './self-driven.ts';
 
+/** `entering` is the hold that began while the hold `inside` still lasted. */
 export const describeApplicationOverlap = (
   { inside, entering }: Overlap,
   narrator: Narrator,
@@ -23,15 +25,17 @@ export const describeApplicationOverlap = (
   const first = processOf(inside.contender);
   const second = processOf(entering.contender);
   const delay = span(inside.enterAt, entering.enterAt);
-  const evidence =
-    begin.witness === 'work'
-      ? `${first} was still working: its call to $WORK_URL was open`
-      : `By its own lines, ${first} was still inside`;
+  // An application shows its work either by an HTTP call to the test, or by lines that it writes.
+  const isWorkAnHttpCall = begin.witness === 'work';
+  const evidence = isWorkAnHttpCall
+    ? `${first} was still working: its call to $WORK_URL was open`
+    : `By its own lines, ${first} was still inside`;
   return [
     begin.application?.leads
       ? `${second} became the leader ${narrator.at(entering.enterAt)}. By its log, ${first} had not stepped down.`
       : `${first} began work on ${keyInProse(inside.key)} ${narrator.at(inside.enterAt)}, and ${first === second ? 'again' : `${second} began it`} ${delay} later. ${evidence}.`,
     faultsBefore(entering.enterAt, narrator),
+    // `session` is the lease that a first, exploring run (the preflight) has measured.
     ...(lock.session === undefined
       ? []
       : [`In the preflight, its lock ended after about ${duration(millis(lock.session))}.`]),
@@ -39,7 +43,12 @@ export const describeApplicationOverlap = (
 };
 
 /**
- * `values` are the figures of the check `coverage`, which describe the hold that the run tested.
+ * A run picks one hold to test, and aims its fault at that. `values` come from the check
+ * `coverage`:
+ * - `holder`, `key`, `line`: whose hold it was, on which key, and its first line in the history.
+ * - `end`, `stayMillis`: how it ended (see `sentenceByEnd`), and how long it lasted.
+ * - `takeoverMillis`: the time from its end until another copy entered, if one did.
+ * - `grants`: the number of all holds in the run.
  */
 export const describeApplicationPass = (
   values: CheckResult['values'],
@@ -50,10 +59,10 @@ export const describeApplicationPass = (
     ? 'the leadership'
     : keyInProse(String(values['key']));
   const hold = facts.run.holds.all.find(({ enterLine }) => enterLine === values['line']);
-  const during = facts.faults.filter(
+  const faultsDuringHold = facts.faults.filter(
     ({ injectAt, healedAt }) => hold && injectAt < hold.endAt && healedAt > hold.enterAt,
   );
-  const faults = during.map(({ words }) => `"${words}"`);
+  const faults = faultsDuringHold.map(({ words }) => `"${words}"`);
   const through = faults.length > 0 ? ` through ${list(faults)}` : '';
   const stay = duration(Number(stayMillis));
   const takeover =
@@ -75,7 +84,7 @@ export const describeApplicationPass = (
   }
   // No fault met the tested hold, but the servers restarted at another time and the work resumed.
   const outage =
-    during.length === 0 &&
+    faultsDuringHold.length === 0 &&
     facts.faults.find(
       ({ kind, healAt }) =>
         effectsOf(kind).losesKeys && holds.all.some(({ enterAt }) => enterAt > healAt),
@@ -83,8 +92,9 @@ export const describeApplicationPass = (
   if (outage) {
     return [count, `The work went on after an outage of ${span(outage.injectAt, outage.healAt)}.`];
   }
-  // A second instance did enter, and an idempotency key or a fencing token made that harmless.
-  const hadRival = holds.all.some(
+  // A second instance did enter, and an idempotency key or a fencing token made that harmless
+  // (`absorptionOf`). The usual sentence, that no other copy entered, would then be false.
+  const hadHarmlessOverlap = holds.all.some(
     (other) =>
       hold &&
       other.key === hold.key &&
@@ -92,5 +102,5 @@ export const describeApplicationPass = (
       other.enterAt < hold.endAt &&
       absorptionOf([hold, other], facts.run),
   );
-  return hadRival ? [count] : [count, sentenceByEnd[end as keyof typeof sentenceByEnd]];
+  return hadHarmlessOverlap ? [count] : [count, sentenceByEnd[end as keyof typeof sentenceByEnd]];
 };

@@ -3,8 +3,8 @@
  * was cut at 0.50 s, so the key never reached redis-2. redis-1 went down at 0.90 s. redis-2 became
  * the primary without the key, and gave the lock to c2 at 3.10 s."
  *
- * cause/failover.ts has found what happened. `first` is the server of the earlier grant, and
- * `second` that of the later one.
+ * cause/failover.ts has found what happened. The `Narrator` has the facts of the run, and its `at`
+ * formats a time, as in "at 0.50 s".
  */
 
 import { effectsOf } from '../../model/fault-kinds.ts';
@@ -14,6 +14,13 @@ import { deposingFault, type Failover, onlyNode } from '../cause/failover.ts';
 import { grantedOn, type Holder } from '../cause/holder.ts';
 import type { Narrator } from './narrator.ts';
 
+/**
+ * The server `first` granted the lock to the `earlier` holder, and `second` granted it to the
+ * `later` one, at `okAt`. `how` says how both could:
+ * - `first-stale`, `second-stale`: that server had already been replaced as the primary.
+ * - `promoted`: `second` replaced `first`, and did not have the key.
+ * - `unrecorded`: that probably happened too, but the history lacks the promotion.
+ */
 export const describeFailover = (
   { first, second, how, earlier, later }: Failover & Holders,
   narrator: Narrator,
@@ -48,6 +55,7 @@ export const describeKeyLeftBehind = (
   until: Nanos,
   narrator: Narrator,
 ): string[] => {
+  // The holder's primary is known only if exactly one server had its key.
   const primary = onlyNode(holder);
   if (primary === undefined || primary === successor) return [];
   return [
@@ -56,6 +64,9 @@ export const describeKeyLeftBehind = (
   ];
 };
 
+/**
+ * The evidence that `successor` lacked the key: a cut of the replication, or a reading of the key.
+ */
 const describeReplication = (
   primary: string,
   successor: string,
@@ -64,6 +75,7 @@ const describeReplication = (
   { facts, at }: Narrator,
 ): string[] => {
   const grantedAt = grantedOn(primary, holder);
+  // A fault certainly acts from `provedAt`, when a check showed its effect, until `healAt`.
   const cut = facts.faults.findLast(
     ({ kind, nodes, provedAt, healAt }) =>
       effectsOf(kind).cutsReplication &&
@@ -75,6 +87,8 @@ const describeReplication = (
   if (cut) {
     return [`Replication was cut ${at(cut.injectAt)}, so the key never reached ${successor}.`];
   }
+  // The test reads the key from each server now and then. `null` means that a server did not have
+  // it.
   const observation = facts.run.snapshots
     .within(holder.grant.key, grantedAt, until)
     .findLast((snapshot) => snapshot.nodes[successor] === null);
@@ -91,9 +105,10 @@ const describeDeposal = (
   const fault = deposingFault(primary, holder, until, facts);
   if (!fault) return [];
   const grantedAt = grantedOn(primary, holder);
-  // A fault injected before the grant but proved after it acted after the grant, since the node
-  // still answered.
+  // The fault took effect some time between `injectAt` and `provedAt`. If the grant lies between
+  // the two, the primary was still answering then, so the sentence names the time of the grant.
   const since = fault.provedAt <= grantedAt ? fault.injectAt : Math.max(fault.injectAt, grantedAt);
+  // Each of these effects is a phrase, such as "went down" or "lost its sentinels".
   const { silencesNode, demotesPrimary } = effectsOf(fault.kind);
   return [`${primary} ${silencesNode ?? demotesPrimary} ${at(since)}.`];
 };

@@ -2,6 +2,10 @@
  * Writes the sentences about one holder of a lock, from which the explanation of a failure is
  * built: when and on which nodes (servers) it got the lock, and what was wrong with that grant. The
  * `Narrator` formats times and lists of nodes.
+ *
+ * A grant is a successful acquire. Its attempt began at `start`, and returned at `okAt` with a
+ * lease until `firstLeaseEnd`. The holder's `leaseEnd` includes later extensions, and is `Infinity`
+ * for a lock without a lease.
  */
 
 import { duration, list } from '../../model/phrases.ts';
@@ -9,13 +13,18 @@ import { millis, type Nanos } from '../../model/time.ts';
 import type { Holder } from '../cause/holder.ts';
 import type { Narrator } from './narrator.ts';
 
-/** Such as `c1 got lock:orders on redis-3 and redis-4 at 0.71 s`, without a full stop. */
+/**
+ * Such as `c1 got lock:orders on redis-3 and redis-4 at 0.71 s`, without a full stop. `lock` is how
+ * the clause names the lock.
+ */
 export const grantClause = (
-  { grant, nodes: granting }: Holder,
+  { grant, nodes: grantingNodes }: Holder,
   { nodes, at }: Narrator,
   lock = grant.key,
-): string =>
-  `${grant.contender} got ${lock}${granting.size === 0 ? '' : ` on ${nodes([...granting.keys()])}`} ${at(grant.okAt)}`;
+): string => {
+  const where = grantingNodes.size === 0 ? '' : ` on ${nodes([...grantingNodes.keys()])}`;
+  return `${grant.contender} got ${lock}${where} ${at(grant.okAt)}`;
+};
 
 export const describeGrant = (holder: Holder, narrator: Narrator): string => {
   const { grant, leaseEnd } = holder;
@@ -34,16 +43,24 @@ export const describeLateGrant = (holder: Holder, narrator: Narrator): string =>
 };
 
 /**
- * Says so if the test itself kept the holder in the critical section before `until`; otherwise
- * empty. That only stands in for long work under a running lease, so it is not the cause of the
- * failure.
+ * The test can keep a holder from leaving the critical section, to simulate long work. If it began
+ * to do so before `until`, this says so, so that the user does not take the long stay for the bug.
  */
-export const describeDetention = ({ hold }: Holder, until: Nanos, { facts }: Narrator): string[] =>
-  (facts.run.turns.of(hold).detained?.from ?? until) < until
+export const describeDetention = (
+  { hold }: Holder,
+  until: Nanos,
+  { facts }: Narrator,
+): string[] => {
+  const { detained } = facts.run.turns.of(hold);
+  return detained && detained.from < until
     ? [`The test kept ${hold.contender} inside, as long work would.`]
     : [];
+};
 
-/** Says that the holder had no majority of the nodes. Empty if it had one. */
+/**
+ * Says that the holder had no majority of the nodes. Empty if it had one. `votes` is `expired` if
+ * the first nodes' grants had run out while the holder waited for the slow ones, which are `nodes`.
+ */
 export const describeMinority = (
   { grant, nodes, votes }: Holder,
   { facts }: Narrator,

@@ -8,12 +8,20 @@ import { plural } from '../../model/phrases.ts';
 
 interface Counts {
   readonly holds: number;
-  /** Attempts that found no room. For scheduled work: periods in which a second copy asked. */
+  /**
+   * Attempts that found the lock full. For work that is due once in each period: the periods in
+   * which a second copy (another instance of the application) asked too.
+   */
   readonly contended: number;
+  /** How many faults the test injected. */
   readonly faults: number;
 }
 
-/** Undefined for an ordinary lock with one holder, which pass.ts describes. */
+/**
+ * The `Contract` says what the lock promises: a number of `permits`, `readWrite` access, or a
+ * period (`oncePer`) with its length in `words`. The result is undefined for an ordinary lock with
+ * one holder, which pass.ts describes.
+ */
 export const describeKeptPromise = (
   { permits, readWrite, oncePer }: Contract,
   { holds, contended, faults }: Counts,

@@ -16,22 +16,29 @@ import { describeKeyLeftBehind } from './failover.ts';
 import { describeDetention, describeGrant } from './holder.ts';
 import type { Narrator } from './narrator.ts';
 
-/** Explains a lock that was lost although no second holder happened to enter. */
+/**
+ * Explains a lock that was lost, at the time `at`, although no second holder happened to enter.
+ * `without` names the nodes that were seen without the key. If the loss came from a failover
+ * (`promoted`), that is the new primary.
+ */
 export const describeLostLock = (
   { hold, grant, leaseEnd, at, without, promoted }: UnmetLoss,
   narrator: Narrator,
 ): string[] => {
   const holder = holderOf(hold, grant, leaseEnd, narrator.facts);
   const [primary] = without;
+  // Only a node that once had the key can have lost it.
   const losses = without
     .filter((node) => holder.nodes.has(node))
     .map((node) => keyLossOf(node, holder, at, narrator.facts));
+  // A hold that did not end with an orderly `exit` has no known time of leaving.
   const until =
     hold.end === 'exit'
       ? `before ${hold.contender} left ${narrator.at(hold.certainAt)}`
       : `while ${hold.contender} was inside`;
   return [
     describeGrant(holder, narrator),
+    // Says so if the test itself kept the holder in the critical section.
     ...describeDetention(holder, at, narrator),
     ...(promoted && primary !== undefined
       ? [
@@ -43,7 +50,14 @@ export const describeLostLock = (
   ];
 };
 
-/** One or two sentences for each kind of loss. */
+/**
+ * One or two sentences for each way (`how`) in which nodes lost the key:
+ * - `restarted`: the node came back without it. With `isPresumed`, a request may have removed it.
+ * - `stepped`, `reset`: it expired because the test moved the node's clock, or moved it back.
+ * - `replaced`: the node copied its data from another primary, which lacked the key.
+ * - `missed`: it expired because a renewal had not reached the node.
+ * - `gone`: no fault explains it. `removal` says what ended the key, if that was recorded.
+ */
 export const describeKeyLosses = (
   losses: readonly KeyLoss[],
   { grant: { contender } }: Holder,
@@ -55,7 +69,7 @@ export const describeKeyLosses = (
   const gone = lossesBy('gone');
   const restarted = lossesBy('restarted').filter(({ isPresumed }) => !isPresumed);
   const presumed = losses.filter(({ isPresumed }) => isPresumed);
-  const unwatched = gone.filter(({ removal }) => !removal);
+  const unexplained = gone.filter(({ removal }) => !removal);
   const nodesOf = (some: readonly KeyLoss[]): string =>
     narrator.nodes(some.map(({ node }) => node));
   const sentences: string[] = [];
@@ -84,9 +98,9 @@ export const describeKeyLosses = (
   }
   const removals = gone.flatMap(({ removal }) => removal ?? []);
   sentences.push(...describeRemovals(removals, contender, narrator));
-  if (unwatched.length > 0) {
+  if (unexplained.length > 0) {
     sentences.push(
-      `${contender}'s key disappeared from ${nodesOf(unwatched)}. The history does not show why.`,
+      `${contender}'s key disappeared from ${nodesOf(unexplained)}. The history does not show why.`,
     );
   }
   return sentences;
@@ -105,6 +119,10 @@ const describeMovedClocks = (
   return `${clocks} ${whenEach(losses, verb, narrator)}, and there ${owner}'s lease was over.`;
 };
 
+/**
+ * Such as `c2 deleted c1's key`. `by` is the process whose request ended the key, if one did. An
+ * ephemeral key is one that ends with its owner's session.
+ */
 const describeRemoval = ({ what, by, wasEphemeral }: Removal, owner: string): string => {
   const key = `${owner}'s key`;
   if (what === 'expired') {
@@ -112,7 +130,8 @@ const describeRemoval = ({ what, by, wasEphemeral }: Removal, owner: string): st
   }
   if (what === 'dropped') return `${key} was evicted or flushed`;
   if (by === undefined) return `${key} was ${what === 'deleted' ? 'removed' : what}`;
-  return `${by} ${what === 'overwritten' ? 'overwrote' : what} ${by === processOf(owner) ? 'its own key' : key}`;
+  const verb = what === 'overwritten' ? 'overwrote' : what;
+  return `${by} ${verb} ${by === processOf(owner) ? 'its own key' : key}`;
 };
 
 /** One sentence for all servers on which the key ended in the same way. */

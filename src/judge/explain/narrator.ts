@@ -17,7 +17,11 @@ export class Narrator {
   constructor(facts: Facts) {
     const { turns, lock } = facts.run;
     this.facts = facts;
-    this.start = turns.all.find(({ asked }) => asked || lock.evidence === 'self-driven')?.from ?? 0;
+    // A turn is one attempt at the lock with its hold, and has `asked` if the attempt is recorded.
+    // A `self-driven` program reports only its holds, so its first turn counts even without that.
+    const reportsOnlyHolds = lock.evidence === 'self-driven';
+    const firstTurn = turns.all.find(({ asked }) => asked || reportsOnlyHolds);
+    this.start = firstTurn?.from ?? 0;
   }
 
   /**

@@ -6,7 +6,8 @@
  * at 2.15 s."
  *
  * `earlier` and `later` are the holders in the order of their grants, and `inside` and `entering`
- * in the order in which they entered. In an overrun, the earlier lease had already ended.
+ * in the order in which they entered. A grant is a successful acquire, which returned at `okAt`. In
+ * an overrun, the earlier holder worked on after its lease had ended.
  */
 
 import type { FaultSpan } from '../../history/fault-spans.ts';
@@ -51,6 +52,7 @@ import { describeKill, describeUnseenOverrun } from './unseen-lock.ts';
 
 type CauseOfKind<K extends Cause['kind']> = Extract<Cause, { readonly kind: K }>;
 
+/** The full explanation. A cause has `Holders` only if the history records both grants. */
 export const describeOverlap = (finding: DiagnosedOverlap, narrator: Narrator): string[] => {
   const { cause } = finding;
   if (!hasHolders(cause)) return describeWithoutGrants(finding, cause, narrator);
@@ -95,6 +97,7 @@ export const describeBreachedOverlap = (
   if (cause.kind === 'failover') return [breach.text, ...describeFailover(cause, narrator)];
   if (cause.kind === 'same-token') return [breach.text, ...describeOverlap(finding, narrator)];
   const at = narrator.at(entering.enterAt);
+  // `breach` is a finding. Its field `breach` names the bug, and its last contender is the victim.
   const enteredWithoutGrant = breach.breach !== undefined && isUngranted(breach.breach);
   const harmedFirstHolder = breach.contenders.at(-1) === inside.contender;
   if (enteredWithoutGrant || !harmedFirstHolder) {
@@ -168,6 +171,8 @@ const describeCause = (
 ): string[] => {
   const { earlier, later } = cause;
   const { at } = narrator;
+  // In a `split-brain`, both leases ran at once. The test may have kept the first holder inside to
+  // provoke that, and the explanation then says so.
   const detention =
     finding.class === 'split-brain' ? describeDetention(earlier, later.grant.okAt, narrator) : [];
   const gotItToo = `${grantClause(later, narrator, 'the lock')}.`;
@@ -254,6 +259,7 @@ const describeServerFreeze = (
 ): string[] => {
   if (!serverFreeze) return [];
   const { injectAt, healAt } = serverFreeze;
+  // A fault that was never undone has an infinite `healAt`.
   const until = Number.isFinite(healAt) ? `to ${time(healAt)}` : 'on';
   return [
     `${earlier.grant.contender} could not renew its lock while ${nodes(serverFreeze.nodes)} froze, from ${time(injectAt)} ${until}.`,
@@ -262,7 +268,8 @@ const describeServerFreeze = (
 
 const describeOverrun = (cause: CauseOfKind<'overrun'>, narrator: Narrator): string[] => {
   const { earlier, later, holderPause } = cause;
-  // The end of a lease is already known from the grant.
+  // What ended the earlier key on the servers. An expiry is left out if the sentence about the
+  // grant has already named the end of the lease.
   const removals = removalsOf(earlier.hold, later.grant.okAt, narrator.facts.run).filter(
     ({ what }) => what !== 'expired' || !Number.isFinite(earlier.leaseEnd),
   );
@@ -272,6 +279,7 @@ const describeOverrun = (cause: CauseOfKind<'overrun'>, narrator: Narrator): str
     : [...removalSentences, describeLongHold(cause, narrator)];
 };
 
+/** Says so if the first holder learnt of its loss only after the second had got the lock. */
 const describeLateSignal = (
   { earlier: { hold }, later }: CauseOfKind<'overrun'>,
   { at }: Narrator,
@@ -287,13 +295,14 @@ const describePause = (
 ): string => {
   const { contender, okAt, firstLeaseEnd } = earlier.grant;
   const paused = `${contender} was paused from ${narrator.time(Math.max(holderPause.from, okAt))} to ${narrator.time(holderPause.to)}`;
+  // A lock without a known lease, such as one that ends with a session, has an infinite lease end.
   if (!Number.isFinite(firstLeaseEnd)) return `${paused}, and lost the lock meanwhile.`;
   return holderPause.to >= lostAt
     ? `${paused}, and its lease ended meanwhile.`
     : `${paused}, and was still inside when its lease ended.`;
 };
 
-/** Explains an overrun without a pause. */
+/** Explains an overrun without a pause. `lostAt` is when the first holder's lock ended. */
 const describeLongHold = (
   { earlier: { hold, grant }, later, lostAt, reconnection }: CauseOfKind<'overrun'>,
   narrator: Narrator,
@@ -301,17 +310,23 @@ const describeLongHold = (
   const { facts, time } = narrator;
   const { contender, firstLeaseEnd, start } = grant;
   const { hiddenLease, evidence } = facts.run.lock;
+  // The test cannot see this lock on its servers, so it knows little of the lease.
   if (evidence === 'unseen') return describeUnseenOverrun(grant, lostAt, facts);
+  // A lock may end with its connection. If the holder reconnected, `describeReconnection` tells
+  // that.
   const closedAt = reconnection ? undefined : connectionEndOf(grant, later.grant, facts.run);
   if (closedAt !== undefined) {
     return `${contender}'s connection ended ${narrator.at(Math.min(closedAt, lostAt))}, and ${contender} stayed inside.`;
   }
   const renewedAt = lastRenewalOf(hold, lostAt, facts.run);
+  // Some locks keep their lease in the key's value, where the server does not enforce it. Its
+  // length is then `hiddenLease`, or `lapseOf` gives the time at which it ran out.
   const lease = hiddenLease ?? Math.min(firstLeaseEnd, lapseOf(hold, facts.run)) - start;
-  // A lease that is stored in the key's value is known to have ended only once it is old enough.
+  // Such a lease is known to have ended only if nearly all of it had passed since the last renewal.
   if (!Number.isFinite(firstLeaseEnd) && lostAt - (renewedAt ?? start) < nearlyAll(lease)) {
     return `${contender} stayed inside after its key had gone.`;
   }
+  // Long work gets the blame only if the holder finished it, without a loss report or a fault.
   if (
     hold.end !== 'exit' ||
     hold.lossReported ||
@@ -336,6 +351,7 @@ const describeKeyTheft = (
     ? `${thief} extended its lease ${narrator.at(at)}, but the key on ${narrator.nodes(nodes)} was ${victim.contender}'s.`
     : `${thief} released the lock ${narrator.at(at)}, and deleted ${victim.contender}'s key on ${narrator.nodes(nodes)}.`;
 
+/** The earlier holder entered the critical section only after its lease had expired. */
 const describeLateEntry = ({ earlier, later }: Overlap, { facts }: Narrator): string[] => {
   const { contender, lossReported, enterAt, endAt } = earlier;
   const wasHeldUp =
@@ -358,6 +374,9 @@ const describeWithoutGrants = (
 ): string[] => {
   switch (cause.kind) {
     case 'self-driven': {
+      // These programs take their locks by themselves, and the test sees only their holds. An
+      // `application` is judged by its work. Any other service has a `witness` of its holds, such
+      // as its log. The remaining programs report their holds to the test.
       const { application, witness } = narrator.facts.run.begin;
       if (application) return describeApplicationOverlap(overlap, narrator);
       return witness
@@ -380,6 +399,7 @@ const describeWithoutGrants = (
   }
 };
 
+/** Why no server can have granted the lock to the contender that entered. */
 const describeUngranted = (entry: UngrantedEntry): string => {
   switch (entry.proof) {
     case 'too-few-servers':
@@ -392,8 +412,8 @@ const describeUngranted = (entry: UngrantedEntry): string => {
 };
 
 /**
- * Whether a server can lose a grant in this fault. One that only freezes or is cut off keeps what
- * it granted, unless another can take its place. A consensus cluster always keeps it.
+ * Whether a server can lose a grant in this fault. A server that only freezes or is cut off keeps
+ * what it granted, unless another can take its place. A consensus cluster always keeps it.
  */
 const mayLoseGrants = ({ kind }: FaultSpan, { servers }: RunState): boolean => {
   const { losesKeys, movesNodeClock } = effectsOf(kind);
@@ -403,6 +423,7 @@ const mayLoseGrants = ({ kind }: FaultSpan, { servers }: RunState): boolean => {
   );
 };
 
+/** What may have become of the key of a contender that was acquiring from `from` to `to`. */
 const describeMissingKey = (
   { contender, from, to }: CauseOfKind<'entry-without-key'>,
   { inside, entering }: Overlap,
@@ -411,6 +432,7 @@ const describeMissingKey = (
   const { facts } = narrator;
   const removals = removalsOf(inside.contender === contender ? inside : entering, to, facts.run);
   if (removals.length > 0) return describeRemovals(removals, contender, narrator);
+  // A fault of the servers that began or ended during the attempt.
   const change = facts.changeOfServers(from, to);
   return change && mayLoseGrants(change, facts.run)
     ? [`"${change.words}" was under way, in which a server can lose a grant.`]

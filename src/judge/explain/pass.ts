@@ -30,14 +30,17 @@ export const describePass = (
   narrator: Narrator,
 ): string[] => {
   const { facts } = narrator;
+  // Each check stores some figures by name. A missing figure counts as 0.
   const value = (check: CheckName, name: string): number =>
     Number(checks.find((result) => result.name === check)?.values[name] ?? 0);
   const grants = value('coverage', 'grants');
   const holds = value('mutual-exclusion', 'holds');
+  // How often a contender asked for the lock while another had it.
   const contended = value('coverage', 'contended');
+  // The run has passed, so any overlap of two holders was excused, and its `why` gives the reason.
   const [excusedOverlap] = checks.find(({ name }) => name === 'mutual-exclusion')?.findings ?? [];
   const coverage = checks.find(({ name }) => name === 'coverage');
-  // Only the run of an application has this figure.
+  // The run of an application, which is judged by its work alone. Only such a run has this figure.
   if (coverage?.values['stayMillis'] !== undefined) {
     return [
       ...describeApplicationPass(coverage.values, narrator),
@@ -51,20 +54,25 @@ export const describePass = (
       excusedOverlap.why === undefined ? '' : ` That does not count: ${excusedOverlap.why}.`;
     return [`${plural(grants, 'grant')}. ${excusedOverlap.text}${excuse}`];
   }
-  const promise = describeKeptPromise(facts.run.contract, {
+  // A semaphore, a read-write lock, or a lock for work that is due once in each period.
+  const specialLockSentences = describeKeptPromise(facts.run.contract, {
     holds,
     contended,
     faults: facts.faults.length,
   });
-  if (promise) return promise;
+  if (specialLockSentences) return specialLockSentences;
+  // The history records only who was inside, and no acquires.
   if (grants === 0) {
     return [
       `${plural(holds, 'hold')}, and never two at once. The history does not record the attempts of other contenders.`,
     ];
   }
+  // A service whose holds were read from a `witness`, such as its log or its requests.
   if (facts.run.begin.witness) {
     return describeServicePass(holds, (name) => value('coverage', name), facts.run.begin);
   }
+  // Copies (instances) of a program that takes its locks by itself, and reports its holds. Either
+  // each copy chooses its keys (`lockPer` is `key`), or a queue hands out jobs.
   if (facts.run.lock.evidence === 'self-driven') {
     const rival =
       facts.run.begin.lockPer === 'key' ? 'was waiting for the key' : 'was at work meanwhile';
@@ -72,6 +80,7 @@ export const describePass = (
       `${plural(holds, 'hold')}, and never two of one key. ${plural(contended, 'time')} another copy ${rival}.`,
     ];
   }
+  // Optimistic concurrency has no holders. A write is refused if the value changed since its read.
   if (facts.run.begin.stores === 'compare') {
     return [
       `${plural(grants, 'change')} stored, and none lost. ${plural(contended, 'time')} two had read the same, and the later one was refused.`,
@@ -86,9 +95,14 @@ export const describePass = (
 /** What the lock did under the faults. */
 const describeSurvival = (passFacts: PassFacts, narrator: Narrator): string[] => {
   const { facts, at } = narrator;
+  // A holder that kept its lock through a fault of its servers, while others made `attempts`.
   const { survived } = passFacts.survivedFaults;
+  // The longest time in which the places of dead waiters blocked the lock's queue.
   const { longest: blocked } = passFacts.deadWaiters;
+  // A holder that left because its lock reported a loss, and the times when the lock refused
+  // everybody.
   const { leftInTime, refusals } = passFacts;
+  // Only for servers whose protocol the test cannot read. Its sentences cover the refusals too.
   const kills = survivedKills(passFacts, facts);
   const refusal = kills ? undefined : refusals.at(-1);
   const sentences: string[] = [];
@@ -111,19 +125,26 @@ const describeBlockedQueue = ({ entries, from, to }: BlockedQueue, { at }: Narra
   `The lock was free ${at(from)}, and the next grant came ${at(to)}.`,
 ];
 
+/** The lock refused everybody after a fault. The event's `detail` says that in words. */
 const describeRefusal = ({ at, detail }: EventOf<'milestone'>, { facts }: Narrator): string[] => {
   const fault = facts.faults.findLast(({ injectAt }) => injectAt < at);
   return [`${fault ? `After "${fault.words}" ` : ''}${detail}, so no holder could lose it.`];
 };
 
+/**
+ * Such as "c1 held orders on all 3 nodes when redis-1 went down. redis-2 and redis-3 still had its
+ * key, and refused others 12 times." `nodes` had the holder's key at first, and `lostOn` lost it.
+ */
 const describeSurvivedFault = (survived: SurvivedFault, narrator: Narrator): string[] => {
   const { grant, nodes, hits, attempts, unanswered, refused, refusedBy, lostOn, ended } = survived;
   const { contender, key } = grant;
   const faults = [...hits].map(([kind, hit]) => describeHit(kind, [...hit]));
   const stillRefusing = nodes.filter((node) => refusedBy.has(node) && !lostOn.has(node));
   const until = ended ? ` before ${contender} ${ended.how} ${narrator.at(ended.at)}` : '';
+  // The servers of a consensus cluster all have the same keys, so they are not listed.
+  const where = narrator.facts.run.servers.isReplicatedQuorum ? '' : ` on ${narrator.nodes(nodes)}`;
   return [
-    `${contender} held ${key}${narrator.facts.run.servers.isReplicatedQuorum ? '' : ` on ${narrator.nodes(nodes)}`} when ${list(faults)}.`,
+    `${contender} held ${key}${where} when ${list(faults)}.`,
     stillRefusing.length > 0
       ? `${list(stillRefusing)} still had its key, and refused others ${plural(refused, 'time')}${until}.`
       : `Others asked ${plural(attempts, 'time')}${until}, and ${unanswered === attempts ? 'no node answered' : 'none got it'}.`,

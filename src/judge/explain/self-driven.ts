@@ -2,7 +2,7 @@
  * Writes the sentences that explain an overlap (two holders of one lock at once) of self-driven
  * programs. Such programs report only when they enter and leave the critical section, and not how
  * they got the lock. So the explanation can only name the faults that came before, such as a pause
- * of the first holder.
+ * of the first holder. The `Narrator` has the facts of the run, and formats its times.
  */
 
 import { processOf } from '../../model/life.ts';
@@ -13,9 +13,13 @@ import type { Narrator } from './narrator.ts';
 
 const FAULTS_SHOWN = 3;
 
-/** The last faults and promotions before a moment, as a sentence. */
+/**
+ * The last faults and promotions (a server became the primary) before a moment, as a sentence. Each
+ * fault began at `injectAt`, and describes itself in `words`.
+ */
 export const faultsBefore = (moment: Nanos, narrator: Narrator): string => {
   const { facts } = narrator;
+  // A consensus cluster, such as etcd, calls its primary the leader.
   const role = facts.run.servers.isReplicatedQuorum ? 'leader' : 'primary';
   const faults = facts.faults
     .filter(({ injectAt }) => injectAt <= moment)
@@ -28,26 +32,33 @@ export const faultsBefore = (moment: Nanos, narrator: Narrator): string => {
   return last.length === 0 ? 'No fault came before it.' : `Faults before that: ${last.join('; ')}.`;
 };
 
+/**
+ * The overlap's `earlier` and `later` are its two holders in the order in which they got the lock.
+ * `entering` is whichever entered while the other was inside, which began the overlap.
+ */
 export const describeSelfDriven = (overlap: Overlap, narrator: Narrator): string[] => {
   const { facts } = narrator;
   const earlier = overlap.earlier.contender;
   const later = overlap.later.contender;
-  const { key, enterAt: from } = overlap.entering;
-  const before = facts.faults.filter(({ injectAt }) => injectAt <= from);
-  const holderFault = before.findLast(
-    ({ targets, healedAt }) => targets.includes(processOf(earlier)) && healedAt >= from,
+  const { key, enterAt: overlapAt } = overlap.entering;
+  // A fault that was aimed at the earlier holder's process, and still lasted when the overlap
+  // began.
+  const holderFault = facts.faults.findLast(
+    ({ targets, injectAt, healedAt }) =>
+      injectAt <= overlapAt && targets.includes(processOf(earlier)) && healedAt >= overlapAt,
   );
   if (holderFault) {
-    const until = Number.isFinite(holderFault.healedAt)
+    // A fault that was never undone has an infinite `healedAt`.
+    const when = Number.isFinite(holderFault.healedAt)
       ? `from ${narrator.time(holderFault.injectAt)} to ${narrator.time(holderFault.healedAt)}`
       : narrator.at(holderFault.injectAt);
     return [
-      `${processOf(earlier)} was held up ${until} (${holderFault.words}).`,
-      `${later} took over ${keyInProse(key)} ${narrator.at(from)}, and ${earlier} went on.`,
+      `${processOf(earlier)} was held up ${when} (${holderFault.words}).`,
+      `${later} took over ${keyInProse(key)} ${narrator.at(overlapAt)}, and ${earlier} went on.`,
     ];
   }
   return [
-    `${later} took over ${keyInProse(key)} ${narrator.at(from)}, while ${earlier} was at work on it.`,
-    faultsBefore(from, narrator),
+    `${later} took over ${keyInProse(key)} ${narrator.at(overlapAt)}, while ${earlier} was at work on it.`,
+    faultsBefore(overlapAt, narrator),
   ];
 };

@@ -24,20 +24,26 @@ import { faultsBefore } from './self-driven.ts';
 const describeLoss = (hold: Hold, moment: Nanos, narrator: Narrator): string | undefined => {
   const { run } = narrator.facts;
   const { how, entry, at = NEVER } = lossOf(hold, run) ?? {};
+  // The process whose request ended the key. Undefined if the server ended the key by itself.
   const by = entry?.ended?.by;
   if (how === 'removed' && at <= moment) {
     if (by === undefined) return `the server dropped the key ${narrator.at(at)}`;
     return `${by === entry?.owner ? 'its own copy' : by} removed the key ${narrator.at(at)}`;
   }
-  const end = Math.min(
-    leaseOf(hold, run)?.end ?? NEVER,
-    how === 'lapsed' || how === 'expired' ? at : NEVER,
-  );
-  return end - ROUND_TRIP <= moment
-    ? `its lease ended ${narrator.at(Math.min(end, moment))}`
+  // The key `expired` on the server, or a lease that is stored in its value `lapsed`.
+  const ranOutAt = how === 'lapsed' || how === 'expired' ? at : NEVER;
+  const leaseEnd = Math.min(leaseOf(hold, run)?.end ?? NEVER, ranOutAt);
+  // A lease is seen up to one round trip after it began, so it may have ended that much sooner.
+  return leaseEnd - ROUND_TRIP <= moment
+    ? `its lease ended ${narrator.at(Math.min(leaseEnd, moment))}`
     : undefined;
 };
 
+/**
+ * The hold `entering` began while the hold `inside` lasted. The sentences follow the order of their
+ * grants, which may differ. A hold's `certainAt` is the last time at which it certainly still
+ * lasted.
+ */
 export const describeServiceOverlap = (
   { inside, entering }: Overlap,
   narrator: Narrator,
@@ -46,9 +52,11 @@ export const describeServiceOverlap = (
   const grantedAt = (hold: Hold): Nanos => leaseOf(hold, run)?.grantedAt ?? hold.enterAt;
   const [earlier, later] =
     grantedAt(inside) <= grantedAt(entering) ? [inside, entering] : [entering, inside];
-  const isLate = earlier.enterAt - grantedAt(earlier) > ROUND_TRIP;
+  // The time of the grant is shown only if it clearly differs from the start of the hold.
+  const enteredLongAfterGrant = earlier.enterAt - grantedAt(earlier) > ROUND_TRIP;
+  const gotLockAt = enteredLongAfterGrant ? grantedAt(earlier) : earlier.enterAt;
   const loss = describeLoss(earlier, later.enterAt, narrator);
-  const start = `${earlier.contender} got ${earlier.key} ${narrator.at(isLate ? grantedAt(earlier) : earlier.enterAt)}${loss === undefined ? '' : `, and ${loss}`}.`;
+  const start = `${earlier.contender} got ${earlier.key} ${narrator.at(gotLockAt)}${loss === undefined ? '' : `, and ${loss}`}.`;
   const faults = faultsBefore(entering.enterAt, narrator);
   if (run.begin.witness === 'log') {
     return [
@@ -57,6 +65,7 @@ export const describeServiceOverlap = (
       `By their logs, ${later.contender} entered ${narrator.at(later.enterAt)}, and ${earlier.contender} was at work from ${narrator.time(earlier.enterAt)} to ${narrator.time(earlier.certainAt)}.`,
     ];
   }
+  // Where requests are the witness, a hold lasts from the grant until the release is sent.
   return [
     start,
     faults,
@@ -65,7 +74,10 @@ export const describeServiceOverlap = (
   ];
 };
 
-/** `value` returns a figure of the check `coverage` by its name. */
+/**
+ * `holds` is the number of holds. `value` returns a figure of the check `coverage` by its name.
+ * `Begin` has the settings of the run, in which `ttl` is the length of the lease.
+ */
 export const describeServicePass = (
   holds: number,
   value: (name: string) => number,

@@ -16,7 +16,10 @@ import { list } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { Handlers } from '../checkers/checker.ts';
 
-/** `redis-1 and redis-2 went down`. */
+/**
+ * Such as `redis-1 and redis-2 went down`. If this kind of fault keeps a node from answering, its
+ * effect `silencesNode` is a phrase such as "went down" or "froze".
+ */
 export const describeHit = (kind: string, nodes: readonly string[]): string =>
   effectsOf(kind).movesNodeClock
     ? `the clock of ${list(nodes)} jumped`
@@ -32,7 +35,8 @@ export interface SurvivedFault {
   /** Nodes by the kind of fault that hit them. */
   readonly hits: Map<string, Set<string>>;
   /**
-   * Nodes without its key: they were silenced, or have granted the lock to another contender since.
+   * Nodes that no longer protect the holder: a fault keeps them from answering, or they have since
+   * granted the lock to another contender.
    */
   readonly lostOn: Set<string>;
   /** Attempts of other contenders until the end of the lease. None was granted. */
@@ -49,8 +53,9 @@ export interface SurvivedFault {
 }
 
 /**
- * Whether the node had an unexpired key of this grant. Only extensions that the node confirmed
- * count.
+ * Whether the node had an unexpired key of this grant at the time `when`. `answers` are the nodes'
+ * replies to the acquire. In a consensus cluster (`isReplicatedQuorum`), what one node has granted
+ * or extended holds on all of them.
  */
 const hadKey = (
   { answers, extensions, firstLeaseEnd }: Grant,
@@ -58,15 +63,20 @@ const hadKey = (
   when: Nanos,
   isReplicatedQuorum: boolean,
 ): boolean => {
-  const last = extensions.findLast(
+  // An extension that would still run at `when` counts only if this node has applied it.
+  const lastExtension = extensions.findLast(
     (extension) => extension.end <= when || isReplicatedQuorum || hasExtended(extension, node),
   );
-  if ((last?.end ?? firstLeaseEnd) <= when) return false;
+  if ((lastExtension?.end ?? firstLeaseEnd) <= when) return false;
   return answers.some(
     (answer) => (isReplicatedQuorum || answer.node === node) && answer.said === 'granted',
   );
 };
 
+/**
+ * A node answers `1` if it has applied the extension. If the lock does not report its nodes'
+ * answers, its own result (`confirmed`) stands for all of them.
+ */
 const hasExtended = ({ answers, confirmed }: LeaseExtension, node: string): boolean =>
   answers.length === 0
     ? confirmed
@@ -77,7 +87,9 @@ const newSurvivedFault = (grant: Grant, since: Nanos, { servers }: RunState): Su
   since,
   nodes: servers.isReplicatedQuorum
     ? servers.nodes
-    : grant.answers.flatMap(({ node }) => (hadKey(grant, node, since, false) ? node : [])),
+    : grant.answers.flatMap(({ node }) =>
+        hadKey(grant, node, since, servers.isReplicatedQuorum) ? node : [],
+      ),
   hits: new Map(),
   lostOn: new Set(),
   attempts: 0,
@@ -96,28 +108,36 @@ export class SurvivedFaults {
     this.#run = run;
   }
 
+  /**
+   * The judge calls these while it reads the history. A fault is `proved` once a check has shown
+   * its effect. An acquire ends as `fail` if it was refused, and as `info` if its outcome is
+   * unknown.
+   */
   readonly on: Handlers = {
     fault: ({ step, phase }) => {
       const fault = this.#run.faults.of(step);
-      if (fault && phase === 'proved') this.#hit(fault);
+      if (fault && phase === 'proved') this.#noteFault(fault);
     },
-    'fail acquire': (event) => this.#failed(event),
-    'info acquire': (event) => this.#failed(event),
-    closed: (hold) => this.#closed(hold),
+    'fail acquire': (event) => this.#countFailedAttempt(event),
+    'info acquire': (event) => this.#countFailedAttempt(event),
+    closed: (hold) => this.#noteEndOfHold(hold),
   };
 
   #hadKey(grant: Grant, node: string, when: Nanos): boolean {
     return hadKey(grant, node, when, this.#run.servers.isReplicatedQuorum);
   }
 
-  #hit({ kind, nodes, provedAt }: FaultSpan): void {
+  /**
+   * Picks the holder to follow, if there is none yet, and records which nodes the fault has hit.
+   */
+  #noteFault({ kind, nodes, provedAt }: FaultSpan): void {
     const { silencesNode, movesNodeClock, isolatesPrimary } = effectsOf(kind);
     if (!silencesNode && !movesNodeClock && !isolatesPrimary) return;
     const grants = this.#run.holds.unfinished().holds.flatMap(({ grant }) => grant ?? []);
-    const running = grants.filter(
+    const liveGrants = grants.filter(
       ({ releaseInvokedAt, leaseEnd }) => releaseInvokedAt === undefined && leaseEnd > provedAt,
     );
-    const holderGrant = running.find((grant) =>
+    const holderGrant = liveGrants.find((grant) =>
       nodes.some((node) => this.#hadKey(grant, node, provedAt)),
     );
     // An earlier candidate is replaced only if it has ended without any attempt of a rival.
@@ -132,7 +152,8 @@ export class SurvivedFaults {
     }
   }
 
-  #failed({ writer, key, at, answers = [] }: EventOf<'fail' | 'info'>): void {
+  /** Counts an attempt of a rival (`writer`) for the holder's key, during the holder's lease. */
+  #countFailedAttempt({ writer, key, at, answers = [] }: EventOf<'fail' | 'info'>): void {
     const { survived } = this;
     if (
       !survived ||
@@ -154,7 +175,7 @@ export class SurvivedFaults {
     for (const { node, said, at: when } of answers) {
       if (said === 'granted' && when >= since) lostOn.add(node);
     }
-    // A refusal with a detail was a server error.
+    // Only refusals that the holder's key has caused count. One with a `detail` was a server error.
     const refusals = answers.filter(
       ({ node, said, at: when, detail }) =>
         said === 'refused' &&
@@ -167,7 +188,8 @@ export class SurvivedFaults {
     for (const { node } of refusals) refusedBy.add(node);
   }
 
-  #closed({ contender, grant, certainAt, endAt, end }: Hold): void {
+  /** `certainAt` is the last time at which the holder was certainly inside. */
+  #noteEndOfHold({ contender, grant, certainAt, endAt, end }: Hold): void {
     if (!this.survived || grant !== this.survived.grant) return;
     const { leaseEnd } = grant;
     if (leaseEnd < certainAt) {

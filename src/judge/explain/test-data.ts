@@ -26,8 +26,10 @@ const describeLostUpdates = (
 };
 
 /**
- * Empty if nothing was written. `fenced`: the resource checks fencing tokens. `stores`: the data is
- * in the lock's own database.
+ * Describes the state of the data, from the results of the check `ledger`. Empty if nothing was
+ * written. The last argument has the settings of the run:
+ * - `fenced`: the ledger refuses requests with an old fencing token.
+ * - `stores`: the data is in the lock's own database, which can reject a stale holder's write.
  */
 export const describeTestData = (
   overlap: Finding,
@@ -36,13 +38,17 @@ export const describeTestData = (
 ): string[] => {
   const ledger = checks.find(({ name }) => name === 'ledger');
   const [misuse] = ledger?.findings ?? [];
-  // The data of a semaphore or a reader can be misused without a lost update.
+  // The check can fail (its finding `counts`) without a lost update, for example if the data
+  // changed under a reader. That finding's own text then says what happened.
   if (misuse?.counts && !ledger?.values['lost']) return [misuse.text];
   const {
+    // Updates that the ledger confirmed, and those of them that were lost afterwards.
     acknowledged = 0,
     lost = 0,
+    // Requests that were refused because of an old fencing token, or with their transaction.
     fencedOff = 0,
     rolledBack = 0,
+    // Updates whose outcome is unknown.
     indeterminate = 0,
   } = ledger?.values ?? {};
   if (Number(lost) > 0) return describeLostUpdates(Number(lost), overlap, checks, fenced);
@@ -63,6 +69,8 @@ export const describeTestData = (
   }
   if (Number(acknowledged) === 0) return [];
   if (stores) return ['No update was lost.'];
+  // No update was lost although two holders overlapped. That is luck, unless fencing protects the
+  // data.
   const tokensRise = checks.some(({ name, verdict }) => name === 'fencing' && verdict === 'pass');
   return [
     fenced && tokensRise

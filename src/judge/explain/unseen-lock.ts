@@ -4,7 +4,9 @@
  * sentences say what happened around the lock and which readings remain possible.
  *
  * The first two functions explain why a second holder got in. The others say what a passed run has
- * shown about killed servers. `session` is the lock's lease, as it was measured before the run.
+ * shown about killed servers. `session` is the lock's lease, as it was measured before the run, and
+ * is undefined if the lock was not seen to expire. A grant is a successful acquire, which returned
+ * at `okAt`. A fault began at `injectAt`, and was undone at `healAt`.
  */
 
 import type { FaultSpan } from '../../history/fault-spans.ts';
@@ -17,6 +19,7 @@ import { mayHaveExpired } from '../checkers/overlap/inferred-class.ts';
 import type { Narrator } from './narrator.ts';
 import type { PassFacts } from './pass-facts.ts';
 
+/** The faults that killed servers. Only a kill has the effect `losesKeys`. */
 const killsOf = ({ faults }: Facts): readonly FaultSpan[] =>
   faults.filter(({ kind }) => effectsOf(kind).losesKeys);
 
@@ -27,6 +30,7 @@ export const describeUnseenOverrun = (
   facts: Facts,
 ): string => {
   const { session } = facts.run.begin;
+  // The last fault since the grant that hit this holder, its links or any server.
   const fault = facts.run.faults.disturbing(contender, 'servers', okAt, until).at(-1);
   if (session === undefined) {
     return `${contender} lost the lock${fault ? ` after "${fault.words}"` : ''}, and worked on.`;
@@ -50,12 +54,15 @@ export const describeKill = (
   const running = facts.run.servers.nodes.filter((node) => !downAfter.includes(node));
   const wentDown = `${list(kill.nodes)} went down ${at(kill.injectAt)}`;
   if (running.length === 0) return [`${wentDown}.`];
+  // Every server that ran at the later grant had been down at the earlier one, and so never saw it.
   if (running.every((node) => downBefore.includes(node))) {
     return [
       `Only ${list(kill.nodes)} ran when ${contender} got the lock.`,
       `${wentDown}, and ${list(running)} came back without that lock.`,
     ];
   }
+  // The grants are so far apart that an ordinary expiry explains the second as well as the kill
+  // does.
   if (session !== undefined && mayHaveExpired(later.okAt - earlier.okAt, session)) {
     return [
       `${wentDown}.`,
@@ -77,7 +84,11 @@ export interface SurvivedKills {
   readonly refusedAlone: readonly string[];
 }
 
-/** Undefined unless the servers' protocol is unknown, and a kill tested the lock. */
+/**
+ * Undefined unless the lock is `unseen` on its servers, and a kill tested it. Each kill belongs to
+ * a `step` of the scenario. In such a step, either the kill began while somebody held the lock
+ * (`stepsWithHolder`), or the test waited for a holder and the lock granted nothing (`refusals`).
+ */
 export const survivedKills = (
   { stepsWithHolder, refusals }: PassFacts,
   facts: Facts,
@@ -91,6 +102,8 @@ export const survivedKills = (
   if (withHolder.length + refused.length === 0) return undefined;
   return {
     withHolder: withHolder.map(({ nodes }) => nodes),
+    // If all other servers were already down at the kill, the killed one had granted the lock
+    // alone.
     grantedAlone: withHolder.flatMap(({ injectAt, nodes }) =>
       otherServerCount > 0 && facts.downAt(injectAt).length === otherServerCount ? nodes : [],
     ),
@@ -123,6 +136,7 @@ export const describeSurvivedKills = (
       'Nothing shows which server is the primary, so it may never have been the last one: --trials 5 makes that unlikely.',
     );
   }
+  // A holder left in time because its lock reported the loss. That may depend on the short lease.
   if (withHolder.length > 0 && leftInTime && session !== undefined) {
     sentences.push(
       `With a lease of more than ${duration(session)}, a holder may stay for longer: try the one that you use, with --ttl.`,

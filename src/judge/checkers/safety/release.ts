@@ -17,8 +17,9 @@ export class ReleaseCheck implements Checker {
   readonly name = 'release';
   readonly #findings = new GrantFindings();
   #releaseCount = 0;
+  /** history/holds.ts adds to this list while the history is read. */
   readonly #thefts: readonly Theft[];
-  /** Releases without recorded answers, which cannot be checked. */
+  /** Releases for which the servers' answers were not recorded, so that a theft would not show. */
   #uncheckedCount = 0;
 
   /**
@@ -32,12 +33,16 @@ export class ReleaseCheck implements Checker {
   }
 
   readonly on: Handlers = {
+    // Called for each release that a contender reports as successful.
     'ok release': ({ answers = [] }) => {
       this.#releaseCount += 1;
       if (answers.length === 0) this.#uncheckedCount += 1;
     },
   };
 
+  /**
+   * `owner` is the grant (the successful acquire) that the key on the server `node` belonged to.
+   */
   #addFinding({ owner, node, thief, at, line }: Theft): void {
     this.#findings.add({
       finding: {
@@ -45,6 +50,7 @@ export class ReleaseCheck implements Checker {
         text: `${thief} released or extended ${owner.key} on ${node}, where it was ${owner.contender}'s.`,
         key: owner.key,
         contenders: [owner.contender, thief],
+        // The lines of the history that show the grant and the theft.
         lines: [owner.okLine, line],
         counts: true,
       },
@@ -59,12 +65,16 @@ export class ReleaseCheck implements Checker {
     return `none ${this.#uncheckedCount > 0 ? 'seen to be ' : ''}of somebody else's key`;
   }
 
-  conclude(_: Nanos, before: readonly CheckResult[]) {
+  /**
+   * Called after the last event. The results of the earlier checks show whether two holders
+   * overlapped, and a theft that led to such an overlap is marked as part of that failure.
+   */
+  conclude(_: Nanos, earlierResults: readonly CheckResult[]) {
     for (const theft of this.#thefts) this.#addFinding(theft);
     const thefts = this.#thefts.length;
     const isUnjudged = this.#releaseCount === 0 || this.#isUnseen;
-    const unlessFailed: CheckVerdict = isUnjudged ? 'info' : 'pass';
-    const verdict: CheckVerdict = thefts > 0 ? 'fail' : unlessFailed;
+    const verdictWithoutTheft: CheckVerdict = isUnjudged ? 'info' : 'pass';
+    const verdict: CheckVerdict = thefts > 0 ? 'fail' : verdictWithoutTheft;
     return {
       name: this.name,
       verdict,
@@ -73,7 +83,7 @@ export class ReleaseCheck implements Checker {
         value: this.#summary(thefts, isUnjudged),
       },
       values: { releases: this.#releaseCount, thefts },
-      findings: this.#findings.all(before),
+      findings: this.#findings.all(earlierResults),
     } as const;
   }
 }

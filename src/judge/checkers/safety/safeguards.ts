@@ -1,7 +1,7 @@
 /**
  * Judges the safeguards with which an application can make a failed lock harmless. In a test, the
- * application does its work by calling the test's work address, an HTTP endpoint. Such a call (a
- * "piece" of work) may carry two headers:
+ * application does its work by calling the test's work address, an HTTP endpoint. Such a call
+ * may carry two headers:
  * - `Idempotency-Key`: of several calls with the same key, only the first takes effect.
  * - `Fencing-Token`: a call whose token is lower than an earlier one is refused.
  *
@@ -17,8 +17,12 @@ import { plural } from '../../../model/phrases.ts';
 import type { Finding } from '../../../model/verdict.ts';
 import type { Checker } from '../checker.ts';
 
-/** Why the overlap of two calls did no harm; undefined if both could take effect. */
+/**
+ * Explains why two overlapping calls did no harm. `holds` has one hold for each call. Undefined if
+ * both calls could take effect.
+ */
 export const absorptionOf = (holds: readonly Hold[], { work }: RunState): string | undefined => {
+  // The record of each call, with the values of its two headers and its outcome.
   const [one, other] = holds.map((hold) => work.of(hold));
   if (!one || !other) return undefined;
   if (one.idempotency !== undefined && one.idempotency === other.idempotency) {
@@ -27,28 +31,37 @@ export const absorptionOf = (holds: readonly Hold[], { work }: RunState): string
   if (one.fencing === undefined || other.fencing === undefined || one.fencing === other.fencing) {
     return undefined;
   }
-  return (one.fencing < other.fencing ? one : other).outcome === 'done'
+  const callWithLowerToken = one.fencing < other.fencing ? one : other;
+  return callWithLowerToken.outcome === 'done'
     ? undefined
     : 'the call with the lower Fencing-Token took no effect';
 };
 
+/** Whether the first call with a token is another call than this one, and was completed. */
+const isOtherCompletedCall = (first: JobAttempt, attempt: JobAttempt): boolean =>
+  first !== attempt && first.outcome === 'done';
+
 /**
- * A caveat about the first fencing token that two copies used for one key, or nothing. After the
- * servers have lost data, a single copy may also get an old token again.
+ * Reports the first fencing token that was given out twice for one key, as a list of at most one
+ * finding. The finding is a caveat: it is shown to the user, but does not fail the run.
  */
 const reusedToken = (run: RunState): Finding[] => {
-  const fenced = run.work.attempts.filter(({ fencing }) => fencing !== undefined);
-  for (const [key, attempts] of grouped(fenced, (attempt) => attempt.key)) {
+  const callsWithToken = run.work.attempts.filter(({ fencing }) => fencing !== undefined);
+  for (const [key, attempts] of grouped(callsWithToken, (attempt) => attempt.key)) {
     const firstByToken = new Map<bigint | undefined, JobAttempt>();
     const lastByCopy = new Map<string, JobAttempt>();
     for (const attempt of attempts) {
       const { copy, fencing, began } = attempt;
       const first = firstByToken.get(fencing) ?? attempt;
-      const isNewToCopy = lastByCopy.get(copy)?.fencing !== fencing;
+      const repeatsOwnLastToken = lastByCopy.get(copy)?.fencing === fencing;
       firstByToken.set(fencing, first);
       lastByCopy.set(copy, attempt);
-      if (first === attempt || first.outcome !== 'done' || !isNewToCopy) continue;
+      const wasTokenUsedBefore = isOtherCompletedCall(first, attempt);
+      // A copy may make several calls in a row under one grant, and so with one token.
+      if (!wasTokenUsedBefore || repeatsOwnLastToken) continue;
+      // A restart or failover between the two calls, which may have reset the counter of tokens.
       const loss = dataLossIn(first.began.at, began.at, run);
+      // A copy that returns to one of its own tokens is reported only after such a fault.
       if (!loss && first.copy === copy) continue;
       return [
         {

@@ -5,7 +5,7 @@
  *
  * The rules judge by behaviour, so they work on any server. Each returns an `Accusation` (a bug
  * with the history lines that prove it), or undefined. A turn is one contender's attempt at the
- * lock, with its hold and release.
+ * lock, with its hold (from `entered` to `exited`) and its release, which returned at `to`.
  */
 
 import type { Round } from '../../../history/rounds.ts';
@@ -27,10 +27,12 @@ import { calmHoldsIn, holdsIn, isAttempt } from './calm-holds.ts';
 
 /** A lock that renews its lease lost it, or reported it lost, in two undisturbed holds. */
 const needlessLoss = (holds: readonly HeldTurn[], run: RunState): Accusation | undefined => {
+  // The losses that the servers recorded, each with the change that ended the holder's key.
   const losses = run.lock.renews && holds.length > 0 ? lossesIn(run).watched : [];
   const [first, second] = holds.flatMap((turn) => {
     const change = losses.find((loss) => loss.turn === turn)?.change;
-    const at = change?.at ?? (turn.exited?.how === 'lost' ? turn.exited.at : undefined);
+    const reportedLostAt = turn.exited?.how === 'lost' ? turn.exited.at : undefined;
+    const at = change?.at ?? reportedLostAt;
     return at === undefined ? [] : [{ turn, change, after: span(turn.entered.at, at) }];
   });
   if (!run.lock.renews || !first || !second) return undefined;
@@ -49,17 +51,16 @@ const needlessLoss = (holds: readonly HeldTurn[], run: RunState): Accusation | u
 };
 
 /**
- * In two holds, the lock reported an event well after its release had returned. A report that was
- * already under way during the release does not count.
+ * In two holds, the lock reported a loss or a renewal well after its release had returned. A report
+ * that was already under way during the release does not count.
  */
 const lateReport = (holds: readonly HeldTurn[], { pauses }: RunState): Accusation | undefined => {
   const [first, second] = holds.flatMap((turn) => {
     const { lateReport: report, process, exited, to } = turn;
-    return report &&
-      exited?.how === 'done' &&
-      report.at - to - pauses.withTap(process, to, report.at) > REACTION_TIME
-      ? [{ turn, report }]
-      : [];
+    if (!report || exited?.how !== 'done') return [];
+    // A pause of the process, or of the test's proxy, delays a report through no fault of the lock.
+    const pausedFor = pauses.withTap(process, to, report.at);
+    return report.at - to - pausedFor > REACTION_TIME ? [{ turn, report }] : [];
   });
   if (!first || !second) return undefined;
   const { asker, key, to } = first.turn;
@@ -85,22 +86,21 @@ const stillHeld = (round: Round, run: RunState): Accusation | undefined => {
   const rival =
     holder &&
     run.turns.all.find(({ from, process }) => from > holder.to && process !== holder.process);
-  if (
-    holder?.exited?.how !== 'done' ||
-    !rival ||
-    run.faults.all.length > 0 ||
-    run.contract.leader ||
-    run.contract.oncePer
-  ) {
-    return undefined;
-  }
+  if (holder?.exited?.how !== 'done' || !rival || run.faults.all.length > 0) return undefined;
+  const staysTakenOnPurpose = run.contract.leader || run.contract.oncePer;
+  if (staysTakenOnPurpose) return undefined;
+  // The rival waited until the next hold, or until the experiment gave up.
   const end = next?.entered.at ?? round.to;
+  // A request that it sent well before that end shows that it really asked, and was kept out.
   const request = run.traffic
     .sentBy(rival.process, rival.from, end - BUSY_DELAY)
     .findLast(isAttempt);
   if (!request) return undefined;
   const keptOutFor = end - holder.to - run.pauses.longest(rival.process, holder.to, end);
+  // The rival may sleep between two attempts (`BACKOFF`), and some servers keep a lock closed for a
+  // while after its session has ended (`lockDelay`).
   if (keptOutFor < BACKOFF + nanos(run.begin.lockDelay ?? 0)) return undefined;
+  // `isAttempt` matches any request about the lock. After the holder has left, that is its release.
   const release = run.traffic.sentBy(holder.process, holder.exited.at, end).findLast(isAttempt);
   return {
     name: 'residue:still-held',
@@ -118,6 +118,7 @@ const stillHeld = (round: Round, run: RunState): Accusation | undefined => {
 
 /** Applies the three rules of this file to the rounds (timed steps) of the two experiments. */
 export function* stayHealthy(run: RunState): Generator<Accusation | undefined> {
+  // A hold is calm if no fault, pause or slow server disturbed it.
   const holds = run.rounds.of('health').flatMap((round) => calmHoldsIn(round, run));
   yield needlessLoss(holds, run);
   yield lateReport(holds, run);

@@ -16,20 +16,18 @@ import { type Accusation, endLine, enterLine, exchangeLine } from '../proof.ts';
 import { holdsIn } from './calm-holds.ts';
 
 /**
- * The round's second holder of this key, if it entered before the first had left. The result has
- * one element or none.
+ * Finds an intrusion: the round's second holder of this key entered before the first had left. The
+ * result has one element or none. Each contender is given as its turn, which is its attempt at the
+ * lock (from `from`) with its hold (from `entered` to `exited`).
  */
 const intrusionIn = (round: Round, key: string, run: RunState) => {
   const holds = holdsIn(round, run);
   const [holder, intruder] = holds.filter((turn) => turn.key === key);
-  if (
-    !holder?.exited ||
-    !intruder ||
-    holder.exited.how === 'left' ||
-    holder.exited.line < intruder.entered.line
-  ) {
-    return [];
-  }
+  if (!holder?.exited || !intruder) return [];
+  // The exit `left` means that the holder had gone at an unknown time before that line.
+  const mayHaveLeftFirst =
+    holder.exited.how === 'left' || holder.exited.line < intruder.entered.line;
+  if (mayHaveLeftFirst) return [];
   return [
     {
       holder,
@@ -39,11 +37,17 @@ const intrusionIn = (round: Round, key: string, run: RunState) => {
   ];
 };
 
-/** Yields the first intrusion that neither a fault nor an expired lease can explain. */
+/**
+ * Yields the first intrusion that neither a fault nor an expired lease can explain, as an
+ * `Accusation`: a named bug with the lines of the run's history that prove it.
+ */
 export function* keepNamesApart(run: RunState): Generator<Accusation | undefined> {
   const [control] = run.rounds.of('one-name');
   const key = control && holdsIn(control, run)[0]?.key;
+  // A lock that already fails the control has a different bug.
   if (!control || key === undefined || intrusionIn(control, key, run).length > 0) return;
+  // The age before which the holder's lock cannot have expired. A lease that the lock keeps in its
+  // key's value (`hiddenLease`) is trusted for half of its length.
   const shortestLease = Math.min(
     run.lock.earliestExpiry,
     leastRemaining(run.lock.hiddenLease ?? NEVER),
@@ -59,7 +63,9 @@ export function* keepNamesApart(run: RunState): Generator<Accusation | undefined
   if (!intrusion?.neighbour) return;
   const { holder, intruder, neighbour } = intrusion;
   const sent = run.traffic.lockRequestsOf(intruder.process, intruder.from, intruder.entered.at);
-  // The intruder may have been granted the lock by a statement that changed the other name's row.
+  // The request that granted the lock to the intruder is its last one that changed the key. If none
+  // did, it may be a successful SQL write that hit the other name's row, whose changes are not
+  // recorded.
   const grant =
     sent.findLast(({ changes }) => changes.length > 0) ??
     sent.findLast(({ shape, reply }) => /^(?:UPDATE|INSERT) /.test(shape) && !reply?.refused);

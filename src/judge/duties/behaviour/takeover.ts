@@ -63,18 +63,19 @@ const takeoverIn = ({ from, to }: Round, run: RunState): Takeover[] => {
   const firstAttempt = attempts[0];
   const lastAttempt = attempts.find(wasHeld) ?? attempts.at(-1);
   if (!holder?.died || !firstAttempt || !lastAttempt) return [];
+  // The wait ended when the rival entered, or else with the round.
   const end = Math.min(lastAttempt.entered?.at ?? NEVER, to);
-  const paused = run.pauses.withTap(firstAttempt.process, end - BUSY_DELAY, end);
-  // A request that was sent well before the rival entered must have been refused.
+  // The lock became free at some unknown time before `end`. Two facts show until when it was still
+  // taken. Both allow for the time in which the rival's process, or the test's proxy, was paused.
+  const pausedAtEnd = run.pauses.withTap(firstAttempt.process, end - BUSY_DELAY, end);
+  const pausedInTotal = run.pauses.withTap(firstAttempt.process, firstAttempt.from, end);
+  // First, a request that was sent well before the rival entered must have been refused.
   const lastRefusedRequest = run.traffic
-    .sentBy(firstAttempt.process, firstAttempt.from, end - REACTION_TIME - paused)
+    .sentBy(firstAttempt.process, firstAttempt.from, end - REACTION_TIME - pausedAtEnd)
     .findLast(isAttempt);
-  // The lock was also taken until one backoff before the end, or the rival would have got it
-  // sooner.
-  const certainlyTakenUntil = Math.max(
-    lastRefusedRequest?.at ?? 0,
-    end - BACKOFF - run.pauses.withTap(firstAttempt.process, firstAttempt.from, end),
-  );
+  // Second, a rival sleeps for at most `BACKOFF` between attempts, so the lock was not free for
+  // longer.
+  const certainlyTakenUntil = Math.max(lastRefusedRequest?.at ?? 0, end - BACKOFF - pausedInTotal);
   const diedAt = holder.died.at;
   return [
     {
@@ -112,7 +113,10 @@ const linesOf = (
 /** What the takeovers from fresh holders show about the normal delay. */
 interface Control {
   readonly slowest: Takeover;
-  /** The slowest fresh takeover, plus the spread of the fresh ones, plus a margin. */
+  /**
+   * The slowest fresh takeover, plus the spread of the fresh ones, plus a margin. After takeovers
+   * of 3 s and 4 s, that is 4 s + 1 s + 0.5 s.
+   */
   readonly maxNormalDelay: Nanos;
 }
 
@@ -144,7 +148,8 @@ const growingLease = (
   run: RunState,
 ): Accusation | undefined => {
   const [afterLittle, afterMuch] = takeoversOf(`takeover-after-${cause}`, run);
-  // A holder dies at any point between two renewals, so equal leases can give unequal delays.
+  // A holder dies at any point between two renewals, so equal leases can give unequal delays. They
+  // may differ by half of the time for which a dead holder's lock can last.
   const tolerance = Math.max(BUSY_DELAY, leastRemaining(orphanLifetimeOf(run)));
   if (!afterLittle || !afterMuch) return undefined;
   if (afterLittle.maxDelay <= maxNormalDelay) return undefined;
@@ -163,17 +168,19 @@ const growingLease = (
       ...linesOf(slowest, 'just after it entered'),
       ...linesOf(afterMuch, circumstanceOf(afterMuch)),
     ],
+    // The report would add the faults since this time. The proof already shows the deaths.
     faultsSince: NEVER,
   };
 };
 
 /**
  * The lock of a dead holder stayed taken for as long as another process (the culprit) lived, and
- * became free soon after that process was killed too.
+ * became free soon after that process was killed too. The culprit either held a lock of another
+ * name (`usesOtherName`), or was idle after a fault had hit its own, earlier hold.
  */
 const keptAlive = (
   takeover: Takeover,
-  usesOtherName: boolean,
+  { usesOtherName }: { readonly usesOtherName: boolean },
   { slowest, maxNormalDelay }: Control,
 ): Accusation | undefined => {
   const { holder, diedAt, minDelay, maxDelay, secondKill } = takeover;
@@ -196,6 +203,7 @@ const keptAlive = (
       ...linesOf(takeover, `while ${culprit} ${role}`),
       ...linesOf(slowest, `after ${culprit} was restarted`),
     ],
+    // The report adds the latest faults that hit the culprit, however early they came.
     faultsSince: 0,
   };
 };
@@ -208,9 +216,9 @@ export function* takeOverInTime(run: RunState): Generator<Accusation | undefined
     growingLease('wait', control, run) ??
     growingLease('holds', control, run);
   for (const takeover of takeoversOf('takeover-after-fault', run)) {
-    yield keptAlive(takeover, false, control);
+    yield keptAlive(takeover, { usesOtherName: false }, control);
   }
   for (const takeover of takeoversOf('takeover-beside-name', run)) {
-    yield keptAlive(takeover, true, control);
+    yield keptAlive(takeover, { usesOtherName: true }, control);
   }
 }
