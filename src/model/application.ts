@@ -53,7 +53,7 @@ export interface ApplicationTraits {
    * if it was not measured.
    */
   readonly takeover?: Millis | null;
-  /** Both copies got work, without a fault. */
+  /** In the preflight, which runs two copies, each got work without any fault. */
   readonly takesTurns?: true;
   /** Its command ends after its work, and is started again. */
   readonly runsOnce?: true;
@@ -74,8 +74,8 @@ export interface ApplicationTraits {
    */
   readonly workStatement?: string;
   /**
-   * For a migration or a periodic job: the last requests before a hold. Each is the `count`-th of
-   * its shape.
+   * For a migration or a periodic job: the last requests before a hold. Each is the `count`-th
+   * request with that text, ignoring values.
    */
   readonly approach?: readonly { readonly shape: string; readonly count: number }[];
 }
@@ -116,15 +116,17 @@ export const patienceOf = ({ lease, interval, backOff = interval }: LeaseTiming)
   Math.round((lease === undefined ? LEAST_PATIENCE : 1.5 * lease + LATE_TAKEOVER) + backOff);
 
 /**
- * How long work must last to test whether the lock is renewed. It outlasts a second lease too,
- * unless that is long, because the first duplicate of a job may go to the busy copy and wait there.
+ * How long work must last to test whether the lock is renewed. When the lease ends, a queue may
+ * hand the job to the busy copy again, where it waits unseen. So the work also outlasts a second
+ * lease, though at most `LEAST_PATIENCE` is added for that.
  */
 export const longWorkOf = (timing: LeaseTiming): Millis =>
   patienceOf(timing) + Math.round(Math.min(0.75 * (timing.lease ?? 0), LEAST_PATIENCE));
 
 /**
- * The time that the real lease lasts at least. A measured lease is longer, since it includes the
- * wait for the other copy's next attempt.
+ * A lower bound for the real lease. A lease that was timed by a takeover includes the wait for the
+ * other copy's next attempt, so that wait is subtracted, after a margin of a tenth. For example, 10
+ * s with a back-off of 2 s gives 7 s. The result is never below half of the measured lease.
  */
 export const certainLeaseOf = ({
   lease,
@@ -150,8 +152,8 @@ export const endsWithHolder = ({
 const RARE_WORK: Millis = 10_000;
 
 /**
- * Whether the copies start only when the story begins, so that the story does not miss their first
- * hold.
+ * Whether the copies start only when the story begins. If their work is rare or happens only once,
+ * the story would otherwise miss their first hold.
  */
 export const startsWithStory = ({ worksOnce, interval }: ApplicationTraits): boolean =>
   worksOnce === true || interval > RARE_WORK;

@@ -2,11 +2,11 @@
  * Works out which of the user's questions a test answers, such as "What if the holder dies?" (see
  * question.ts). Reports group their results by these questions.
  *
- * A story is a script of steps that inject faults while contenders compete for the lock. Its
- * question follows from the effects of its faults and from whom they hit, so a new scenario needs
- * no entry here. For example, a story that kills a contender inside the critical section asks
- * `holder-dies`. A fault is `mild` if a pass says little, such as a pause that is shorter than the
- * lease.
+ * A `Story` is a scenario's list of steps. Each step waits for its trigger (`when`), and may then
+ * inject a fault while contenders (processes) compete for the lock. The story's question follows
+ * from the effects of its faults and from whom they hit, so a new scenario needs no entry here. For
+ * example, a story that kills a contender inside the critical section asks `holder-dies`. A fault
+ * is `mild` if a pass says little, such as a pause that is shorter than the lease.
  */
 
 import { DATA_FAULTS } from './data.ts';
@@ -46,7 +46,10 @@ const awaits = ({ when }: Step, type: 'enter' | 'exit'): boolean =>
 const contenderOf = ({ when }: Step): string | undefined =>
   when.on === 'event' ? when.by : undefined;
 
-/** The steps that waited for an `enter`, and after which no step has waited for its `exit`. */
+/**
+ * The steps whose contender is still in the critical section: they waited for its `enter`, and no
+ * later step has waited for its `exit`, or for anybody's.
+ */
 const openHolds = (steps: readonly Step[]): Step[] =>
   steps.filter((step, at) => {
     const ends = (later: Step): boolean =>
@@ -54,7 +57,10 @@ const openHolds = (steps: readonly Step[]): Step[] =>
     return awaits(step, 'enter') && !steps.slice(at + 1).some(ends);
   });
 
-/** How long these steps take. Infinite if one of them waits for anything but a fixed time. */
+/**
+ * How long these steps take. A step `on: 'previous'` begins `plus` milliseconds after the step
+ * before it. Any other wait, or a wait of a whole lease (`ttl`), counts as infinite.
+ */
 const lengthOf = (steps: readonly Step[]): number =>
   steps.reduce(
     (sum, { when }) =>
@@ -67,19 +73,23 @@ const injectionsOf = (story: Story): Injection[] =>
   story.steps.flatMap((step, at, steps) => {
     if (!('inject' in step)) return [];
     const { inject: fault } = step;
+    // Faults of a process name it in `contender`, and faults of the network in `from`.
     const targets: unknown[] = [fault['contender'] ?? fault['from'] ?? []].flat();
     const hold = openHolds(steps.slice(0, at + 1)).find(
       (opened) => targets.includes('the holder') || targets.includes(contenderOf(opened)),
     );
     const healedAt = steps.findIndex((later) => 'heal' in later && later.heal.includes(step.name));
+    // A fault ends after the time in `for`, or when a later step heals it by name.
     const length =
       step.for ?? (healedAt < 0 ? undefined : lengthOf(steps.slice(at + 1, healedAt + 1)));
+    // `detain` keeps the holder inside. With `until: 'done'`, it does so only until its step is
+    // over.
+    const isDetainedBeyondStep = (hold?.detain?.until ?? 'done') !== 'done';
     return {
       fault,
       effects: effectsOf(fault.kind),
       hitsHolder: hold !== undefined,
-      holderStays:
-        (hold?.detain?.until ?? 'done') !== 'done' || longestHold(story) > story.workload.ttl,
+      holderStays: isDetainedBeyondStep || longestHold(story) > story.workload.ttl,
       isBrief: typeof length === 'number' && length < story.workload.ttl,
       isHealed: length !== undefined,
     };
@@ -100,6 +110,7 @@ type Rule = (
 
 const strength = (isFull: boolean | undefined) => (isFull ? 'full' : 'mild');
 
+/** Whether the story waits for a new primary, or (`inTurn`) repeats its faults on every server. */
 const replacesPrimary = ({ steps, inTurn }: Story): boolean =>
   inTurn === true || steps.some((step) => 'await' in step && step.await === 'promotion');
 
@@ -109,6 +120,8 @@ const replacesPrimary = ({ steps, inTurn }: Story): boolean =>
  * ones.
  */
 const RULES: readonly (readonly [QuestionId | undefined, Rule])[] = [
+  // A jump of a server's (node's) clock is the full test. A jump of a contender's clock alone is
+  // mild.
   [
     'clock-jump',
     ({ effects }) =>
@@ -121,7 +134,8 @@ const RULES: readonly (readonly [QuestionId | undefined, Rule])[] = [
     ({ effects }, story) => (effects.deposesPrimary && replacesPrimary(story) ? 'full' : undefined),
   ],
   // Independent servers have no primary. Their failover is that a minority stays down, and the
-  // others go on granting.
+  // others go on granting. `losesKeys` marks a kill, after which a server has only what is on its
+  // disk.
   [
     'failover',
     ({ fault, effects, isBrief }, _, topology) =>
@@ -132,6 +146,8 @@ const RULES: readonly (readonly [QuestionId | undefined, Rule])[] = [
         ? 'full'
         : undefined,
   ],
+  // A restart is fully tested only if the server comes back, and was killed while the lock was
+  // held.
   [
     'server-restart',
     (injection, { coverage }) =>
@@ -139,6 +155,7 @@ const RULES: readonly (readonly [QuestionId | undefined, Rule])[] = [
         ? strength(injection.isHealed && coverage.faultsMeetLiveLock !== false)
         : undefined,
   ],
+  // Some servers stop or hand over, but the story does not wait for a new primary.
   [
     'failover',
     (injection) =>
@@ -146,6 +163,7 @@ const RULES: readonly (readonly [QuestionId | undefined, Rule])[] = [
         ? 'mild'
         : undefined,
   ],
+  // A deploy sends SIGTERM.
   ['deploy', ({ effects }) => effects.terminates && 'full'],
   ['work-fails', ({ effects }) => effects.failsWork && 'full'],
   [
@@ -159,6 +177,7 @@ const RULES: readonly (readonly [QuestionId | undefined, Rule])[] = [
     ({ effects, hitsHolder, isBrief }) =>
       effects.hitsContender && effects.stallsHolder && hitsHolder ? strength(!isBrief) : undefined,
   ],
+  // Lost requests cut a holder off only if it stays inside. Otherwise the next rule takes them.
   [
     'holder-cut-off',
     ({ effects, hitsHolder, holderStays, isBrief }) =>
@@ -168,6 +187,7 @@ const RULES: readonly (readonly [QuestionId | undefined, Rule])[] = [
     'slow-request',
     ({ effects }) => (effects.losesRequests || effects.holdsReplies ? 'full' : undefined),
   ],
+  // These faults only delay requests, and lose none.
   [
     'slow-request',
     ({ effects }) =>
@@ -180,22 +200,24 @@ const RULES: readonly (readonly [QuestionId | undefined, Rule])[] = [
  * faults, since a failure could then belong to any of them.
  */
 export const askedBy = (story: Story, topology: TopologyKind): Asked | undefined => {
-  // A story with a single trial of the user's data asks the question of that trial's fault.
+  // A trial is one fault at one request. A story whose only trial checks the user's data asks the
+  // first question that `DATA_FAULTS` lists for its fault. `learn` is a trial without a fault.
   const [dataTrial, ...more] = dataTrialsIn(story);
   const [dataQuestion] =
     dataTrial && dataTrial.fault !== 'learn' && more.length === 0
       ? DATA_FAULTS[dataTrial.fault]
       : [];
   if (dataQuestion) return { question: dataQuestion, mild: true };
+  // Random faults and trials are series of unrelated faults.
   if (story.random || hasTrials(story)) return undefined;
   if (faultsOf(story).length === 0) {
     return isLongWork(story) ? { question: 'long-work' } : undefined;
   }
   const injections = injectionsOf(story);
   for (const [question, rule] of RULES) {
-    const found = injections.flatMap((injection) => rule(injection, story, topology) ?? []);
-    if (found.length > 0) {
-      return question && { question, ...(!found.includes('full') && { mild: true }) };
+    const strengths = injections.flatMap((injection) => rule(injection, story, topology) ?? []);
+    if (strengths.length > 0) {
+      return question && { question, ...(!strengths.includes('full') && { mild: true }) };
     }
   }
   return undefined;
@@ -208,10 +230,13 @@ export const askedBy = (story: Story, topology: TopologyKind): Asked | undefined
 export const askedByTrial = ({ phase, fault, lasts }: Trial): Asked | undefined => {
   const effects = typeof fault === 'object' ? effectsOf(fault.kind) : undefined;
   const asks = (question: QuestionId): Asked => ({ question, mild: true });
+  // A string names something that the proxy does to one request, such as `late-reply`.
   if (typeof fault === 'string') {
-    return asks(phase === 'holding' && lasts === 'lease' ? 'holder-cut-off' : 'slow-request');
+    const blocksHolderForWholeLease = phase === 'holding' && lasts === 'lease';
+    return asks(blocksHolderForWholeLease ? 'holder-cut-off' : 'slow-request');
   }
   if (effects?.delaysLinks) return asks('slow-request');
+  // The remaining questions are about the holder, and this contender only waits for the lock.
   if (phase === 'waiting') return undefined;
   if (effects?.killsContender) return asks('holder-dies');
   return effects?.hitsContender && effects.stallsHolder ? asks('holder-paused') : undefined;

@@ -108,14 +108,17 @@ export interface Claim {
   readonly period?: number | undefined;
 }
 
-/** Whether two claims on one key compete for the same permits. */
+/** Whether two claims on one key compete. Two readers do not, nor does the work of two periods. */
 export const conflicts = (a: Claim, b: Claim): boolean =>
   !(a.shared && b.shared) && a.period === b.period;
 
 export const permitsFor = (contract: Contract, claim: Claim): number =>
   claim.permits ?? contract.permits ?? 1;
 
-/** The holders that must keep this claim out. Empty if there is room for it. */
+/**
+ * The holders that must keep this claim out: all that conflict with it, if they use up the permits.
+ * Empty if there is room for it. `holders` may include the claim itself.
+ */
 export const blockersOf = <Holder extends Claim>(
   contract: Contract,
   claim: Claim,

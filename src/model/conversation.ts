@@ -18,6 +18,7 @@ export const TAP = 'tap';
 interface OnConnection {
   /** The contender whose process has the connection. */
   readonly by: string;
+  /** The name of the server. */
   readonly node: string;
   /** Unique in the run. */
   readonly connection: number;
@@ -63,7 +64,9 @@ export interface RequestLine extends OnConnection {
   readonly keys?: readonly string[];
   /** It waits until this many replicas have the earlier writes of its connection. */
   readonly replicas?: number;
-  /** It lets the `deferred` requests of its connection take effect. */
+  /**
+   * It commits a transaction: the earlier requests whose replies were `deferred` now take effect.
+   */
   readonly commits?: true;
   /**
    * It is a release that may be refused: `pg_advisory_unlock`, or a script that only compares and
@@ -80,8 +83,8 @@ export interface RequestLine extends OnConnection {
   /** The errors that PostgreSQL can give to it. Only the first request of each shape lists them. */
   readonly errors?: readonly string[];
   /**
-   * This many requests of its contender and shape came before it, and have no lines. None of them
-   * concerned the lock.
+   * The number of earlier requests with the same contender and `shape` that were not recorded. None
+   * of them concerned the lock.
    */
   readonly omitted?: number;
 }
@@ -152,7 +155,7 @@ export interface ChangeLine {
   readonly node?: string;
   /** The number of the database on Redis, unless it is 0. */
   readonly db?: number;
-  /** One of `begin.keys`, or the key of a self-driven program's hold. */
+  /** One of the keys in the history's first line, or a key that a program has chosen by itself. */
   readonly key: string;
   /**
    * Where the key has parts: a field, a member, or a place in a queue. A change of the whole key
@@ -169,8 +172,8 @@ export interface ChangeLine {
   /** The write adds to the value, such as to a count or a list. The entry stays its creator's. */
   readonly adds?: true;
   /**
-   * The row's lease had run out, and it still named this owner. So nobody else has had the lock
-   * meanwhile.
+   * For a lock in a table: the row's lease had run out, but the row still named this owner. So
+   * nobody else has had the lock meanwhile.
    */
   readonly resumes?: true;
   /** The entry is a member of a sorted set. */
@@ -241,10 +244,14 @@ export const isBlindness = <Line extends { readonly type: string }>(
   line.type === 'tap-full' || line.type === 'tap-overloaded' || line.type === 'unreadable';
 
 /**
- * Whether this problem makes the recorded holds of a service unreliable. `witness` is the source of
- * those holds, and undefined if the lock reports them itself. Every witness needs correct requests,
- * even a log, which uses them to date a release. But a long run may go on with a full record,
- * unless the requests are the witness.
+ * Whether this problem makes the recorded holds (stays in the critical section) unreliable.
+ * `witness` is the evidence from which a service's holds are derived, such as its `log` or its
+ * `requests`. It is undefined if the lock reports its own holds, which no problem of the tap
+ * affects.
+ *
+ * A full record only stops the writing of requests, so it matters only if they are that evidence.
+ * Unreadable or delayed requests spoil any evidence: even holds from a log need them to date a
+ * release.
  */
 export const hidesHolds = ({ type }: Blindness, witness: Witness | undefined): boolean =>
   type === 'tap-full' ? witness === 'requests' : witness !== undefined;

@@ -3,8 +3,9 @@
  * says how to start it. Its traits are what the preflight, a first exploring run, has found out:
  * for example its key, its lease, and whether it renews. Later runs are planned from the traits.
  *
- * A contender is the test's process that runs the lock through a driver, and a copy is one instance
- * of the user's program. A story is the script of faults for one run.
+ * A contender is one of the test's processes that compete for the lock. Its driver is the code that
+ * talks to the user's program or module. A copy is one instance of that program. A story is the
+ * script of faults for one run.
  */
 
 import { relative } from 'node:path';
@@ -32,7 +33,7 @@ export type Source = (
 ) & {
   /** A shell command that prepares the servers of `--on` for it. */
   readonly setup?: string;
-  /** The value of `--data`. */
+  /** The database of `--data`, such as `postgresql`, or the command that starts one. */
   readonly data?: string;
 };
 
@@ -60,11 +61,11 @@ export const RENEWAL_TTL: Millis = 2_000;
  * servers.
  */
 export interface ReportedTraits {
-  /** The program's name for its lock: the word after `enter`. */
+  /** The program's name for its lock: `orders` if it prints `enter orders`. */
   readonly word: string;
-  /** It prints `try` before each attempt, and waits for a line. */
+  /** It prints `try` before each attempt, and waits until the test answers with a line on stdin. */
   readonly asks: boolean;
-  /** It entered without waiting for a line. */
+  /** It entered the critical section without waiting for that answer. */
   readonly entersUnasked?: true;
   /** A detail of its grant that cannot be honoured, such as `fencing=none`. */
   readonly unreadable?: string;
@@ -110,7 +111,10 @@ export interface LockTraits extends Omit<ReportedTraits, 'asks' | 'entersUnasked
   readonly askedTtl?: Millis;
   /** The names of the user's servers, where no server shows the lock. */
   readonly serverNames?: readonly string[];
-  /** Its servers announce the address of a link, so all contenders use that link. */
+  /**
+   * Its servers tell clients which address to use. So all contenders share one proxy (link) to each
+   * server, instead of having their own.
+   */
   readonly sharesLinks?: true;
   /** It renews its lease or its session during a hold. */
   readonly renews?: true;
@@ -162,8 +166,8 @@ export interface LockTraits extends Omit<ReportedTraits, 'asks' | 'entersUnasked
 }
 
 /**
- * Whether the test can see on the servers who has the lock. `traits` is undefined during the
- * preflight.
+ * Whether the test can see on the servers who has the lock: it speaks their protocol, and has not
+ * failed to find the lock there. `traits` is undefined during the preflight.
  */
 export const isOnRecord = (on: TopologyKind, traits: LockTraits | undefined): boolean =>
   can(on, 'protocol') && !traits?.unseen;
@@ -186,11 +190,12 @@ export const leaseToRequest = (traits: LockTraits, ofStory: Millis): Millis =>
  * Whether the lock may have a lease that the server does not enforce. A key that never expires and
  * belongs to no session may have one in its value, even in a form that the preflight cannot read.
  */
-export const hasHiddenLease = ({ on, traits }: CustomLock): boolean =>
-  traits.leaseInValue === true ||
-  ((can(on, 'redis') || lockNameOf(traits.key)?.form === 'record') &&
-    !hasLease(traits) &&
-    !traits.renews);
+export const hasHiddenLease = ({ on, traits }: CustomLock): boolean => {
+  if (traits.leaseInValue === true) return true;
+  // On PostgreSQL, a `record` is a row that has no column for the end of a lease.
+  const isPlainValue = can(on, 'redis') || lockNameOf(traits.key)?.form === 'record';
+  return isPlainValue && !hasLease(traits) && !traits.renews;
+};
 
 /**
  * The facts about an application (a service that is judged by its work alone). Undefined for any
@@ -199,21 +204,28 @@ export const hasHiddenLease = ({ on, traits }: CustomLock): boolean =>
 export const applicationOf = (traits: LockTraits | undefined): Application | undefined => {
   if (!traits?.service?.application) return undefined;
   const { application, log, callsWork = false } = traits.service;
+  // `hasPhases`: the lock is released after each piece of work. Assume so if it was not found.
+  const mayReleaseAfterWork = !traits.foundLock || hasPhases(traits.foundLock);
+  // The test can prolong work that calls its HTTP endpoint, and a leader stays until it is deposed.
+  const canStayInside = callsWork || log?.leader;
   return {
     ...application,
     callsWork,
     lease: fixedLease(traits),
+    // The longest wait for another copy to take over from a dead holder.
     takeoverLimit: Math.max(
       takeoverLimitOf(fixedLease(traits) ?? traits.askedTtl),
       application.jobs?.deadline ?? 0,
     ),
+    // Another copy gets the same key after successful work. A job is done only once, and a leader
+    // keeps its lock.
     handsOver:
       application.takesTurns === true &&
       !application.jobs &&
       !traits.contract?.leader &&
-      (!traits.foundLock || hasPhases(traits.foundLock)),
+      mayReleaseAfterWork,
     renews: traits.renews === true,
-    longestHold: callsWork || log?.leader ? Number.POSITIVE_INFINITY : (traits.jobDuration ?? 0),
+    longestHold: canStayInside ? Number.POSITIVE_INFINITY : (traits.jobDuration ?? 0),
     isLeader: log?.leader !== undefined || traits.contract?.leader === true,
     period: traits.contract?.oncePer?.length,
   };
@@ -263,7 +275,7 @@ export interface CustomLockAssignment {
   /** The program's whole environment, except for the variables of the contender. */
   readonly environment: Readonly<Record<string, string>>;
   readonly copy: CopyAssignment;
-  /** The file in REDLOCK_CHAOS_EVENTS. */
+  /** The file in REDLOCK_CHAOS_EVENTS, in which a self-driven program reports its holds. */
   readonly workLog: string;
   /**
    * The story has only trials (single faults at single requests). These neither count attempts nor

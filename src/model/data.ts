@@ -4,8 +4,9 @@
  * A *call* is one unit of the application's work, such as one run of `--load`. It sends *requests*
  * to the servers, such as SQL statements. In a *trial*, the test holds back one request of a call,
  * while a second instance (the *rival*) makes the same call. Then it checks the user's
- * *invariants*: conditions that the data must always meet, such as "the stock is not negative". In
- * field names, a *copy* is an instance of the application.
+ * *invariants*: conditions that the data must always meet, such as "the stock is not negative". A
+ * *copy* is an instance of the application. A *self-driven* application needs no `--load`, because
+ * it works in a loop of its own.
  */
 
 import type { QuestionId } from './question.ts';
@@ -54,13 +55,14 @@ export interface CallRequest {
   /** Which of the call's requests of this shape it is, from 1. */
   readonly count: number;
   /**
-   * The shape of a commit. Background work commits too, so a commit is found through the last
-   * statement of its transaction. The other fields then describe that statement.
+   * Set if the request to hold back is a commit, and then has the commit's shape. Background work
+   * commits too, so the trap first finds the last statement of the call's transaction, which the
+   * other fields describe, and then holds back the commit that follows it.
    */
   readonly followedBy?: string;
   /**
-   * Families of keys that the trap must ignore, because idle instances send the same request on
-   * them.
+   * Patterns of keys, such as `worker:*:alive`, that the trap must ignore, because idle instances
+   * send the same request on them.
    */
   readonly notOn?: readonly string[];
   /** It may change data. */
@@ -81,8 +83,8 @@ export interface DataTrial {
 }
 
 /**
- * What the first run has learned by making calls one after the other. A *signature* stands for a
- * request with its kind of reply: see history/call-requests.ts.
+ * What the first run has learned by making calls one after the other. A *signature* is a string
+ * that stands for a request and its kind of reply, so that two calls can be compared.
  */
 export interface CallProfile {
   /** The requests of one call. The list is empty if the test cannot tell one call from the next. */
@@ -97,7 +99,7 @@ export interface CallProfile {
   readonly repeats: boolean;
   /** The signatures of the requests that idle instances send, such as polls. */
   readonly background: readonly string[];
-  /** The key families of those requests. The same command on another key belongs to a call. */
+  /** The key patterns of those requests. The same command on another key belongs to a call. */
   readonly idleKeys?: readonly string[];
   /** The longest time between two requests of a call. */
   readonly gap: Millis;
@@ -108,8 +110,8 @@ export interface CallProfile {
   /** The data can be restored under running copies. Otherwise each trial needs fresh servers. */
   readonly restores: boolean;
   /**
-   * The request with which each round of the application's loop begins. Only a *self-driven*
-   * application has one, which works without `--load`. One round then counts as one call.
+   * The request with which each round of the application's loop begins. Only a self-driven
+   * application has one. One round then counts as one call.
    */
   readonly loop?: CallRequest;
   /** The invariant also holds while a self-driven copy works. */

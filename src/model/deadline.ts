@@ -82,6 +82,7 @@ export const namedWithin = async <T>(limit: Millis, what: string, work: Promise<
   }
 };
 
+// Only differences between readings are used, so the clock's origin does not matter.
 const { now } = clockFrom('0');
 const MAX_POLL_PAUSE: Millis = 500;
 

@@ -55,6 +55,7 @@ export interface Begin {
   readonly topology: string;
   /** How many servers must grant a lock there, and which must be up. */
   readonly deciding?: QuorumRule;
+  /** Where the servers ran: `docker`, `local` or `external`. */
   readonly infra: string;
   readonly seed: string;
   /** The user's question that the story answers, such as what happens if the holder dies. */
@@ -77,9 +78,9 @@ export interface Begin {
    */
   readonly lockDelay?: Millis;
   /**
-   * No server shows the lock, or its key has several holders, so that only its holders tell who has
-   * it. `session` is then the longest time that it lasted in the preflight after its holder was
-   * killed or stopped; absent if it stayed.
+   * Only the holders' own lines show who has the lock, because no server shows it or its key has
+   * several holders. `session` is then the longest time for which the lock outlived a killed or
+   * stopped holder in the preflight, and is absent if the lock never ended.
    */
   readonly unseen?: true;
   /** The preflight could read the servers, and did not find the lock there. */
@@ -114,9 +115,10 @@ export interface Begin {
    */
   readonly witness?: Witness;
   /**
-   * The service is judged by its work alone, and `session` is its measured lease. `leads`: its
-   * holder is a leader, and leaves only if it loses its lock. `unkept`: the story keeps no holder
-   * inside, as in a hunt.
+   * Set if the service is judged by its work alone. The field `session` then has its measured
+   * lease.
+   * - `leads`: its holder is a leader, and leaves only if it loses its lock.
+   * - `unkept`: the test does not prolong any holder's work, as with the command `hunt`.
    */
   readonly application?: Pick<ApplicationTraits, 'interval' | 'backOff' | 'isLeaseSeen'> & {
     readonly leads?: true;
@@ -148,13 +150,15 @@ export interface Begin {
   /** Older histories have this in place of `askedTtl`, and only in a run with `longWork`. */
   readonly hiddenTtl?: Millis;
   /**
-   * The lease that a lock was asked for, if its key does not expire with it. The key's value may
-   * say when that ends.
+   * The lease that was requested from a lock whose key does not expire when the lease ends. The end
+   * of the lease may be stored in the key's value instead.
    */
   readonly askedTtl?: Millis;
   /** The servers that hold the lock's keys. */
   readonly nodes: readonly string[];
+  /** How the run should come out. */
   readonly expectation: Expectation;
+  /** How it would come out with the built-in lock of the same kind. */
   readonly reference?: Reference;
   readonly thresholds: readonly string[];
   /** What the run must have seen in order to count, beside contention and a grant. */
@@ -165,10 +169,12 @@ export interface Begin {
 }
 
 /**
- * `commit`: the lock and the holder's writes are one transaction. Its commit is the release, so
- * only that confirms the writes, after `exit`. `compare`: optimistic concurrency without holders. A
- * write is refused if the value has changed since it was read. An acquire is the whole attempt to
- * store a change, from the read to the write.
+ * How the protected data is written if it is in the lock's own database.
+ * - `commit`: the lock and the holder's writes are one transaction. Its commit is the release, so
+ *   only that confirms the writes, after `exit`.
+ * - `compare`: optimistic concurrency without holders. A write is refused if the value has changed
+ *   since it was read. An acquire is the whole attempt to store a change, from the read to the
+ *   write.
  */
 export type StorageMode = 'commit' | 'compare';
 
@@ -315,7 +321,7 @@ export interface Exit {
 /**
  * A program has reported nothing since it entered, so it is still in the critical section. Written
  * when it was stopped, or is about to be killed, together with its contender. For an application,
- * its witness writes it. `op` is the acquire's.
+ * the code that observes its holds writes it. `op` is the acquire's.
  */
 export interface Inside {
   readonly type: 'inside';
@@ -541,10 +547,12 @@ export interface QueueEntry {
 export const FOR_EVER = -1;
 
 /**
- * `null`: no such key. `pttl` is -1 for a key without expiry, and absent where the node cannot tell
- * now. `lease`: how long it was given for, where the node tells. `content`: what a key of several
- * parts stores, if `value` has only the parts that name its holder. `error`: the node did not
- * answer.
+ * The lock's key on one node, or `null` if the node has no such key.
+ * - `pttl`: the time that is left. It is -1 without expiry, and absent if the node cannot tell now.
+ * - `lease`: the full length of the lease, if the node tells it.
+ * - `content`: all that a key of several parts stores, if `value` has only the parts that name its
+ *   holder.
+ * - `error`: the node did not answer.
  */
 export type ObservedKey =
   | {

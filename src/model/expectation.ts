@@ -19,8 +19,8 @@ import {
 } from './failures.ts';
 
 /**
- * The part of a violation's name after the colon: why two holders overlapped, or which rule the
- * lock broke.
+ * The part of a violation's name after the colon: why two holders overlapped (`overrun`: one worked
+ * on after its lease), or which rule the lock broke (a breach, such as `foreign-delete`).
  */
 export type ViolationClass = OverlapClass | BreachClass;
 export const VIOLATION_CLASSES: readonly ViolationClass[] = [
@@ -28,7 +28,7 @@ export const VIOLATION_CLASSES: readonly ViolationClass[] = [
   ...BREACH_NAMES.map(breachClassOf),
 ];
 
-/** A violation by check, and by class where it has one. */
+/** A failed check, such as `mutual-exclusion`. Without a class, it stands for any failure of it. */
 export interface Violation {
   readonly check: CheckName;
   readonly class?: ViolationClass;
@@ -37,6 +37,7 @@ export interface Violation {
 /** The default expectation. */
 export const NOTHING_VIOLATED: Expectation = { kind: 'violations', required: [], allowed: [] };
 
+/** Every failure that makes a lock unsafe, as opposed to unavailable. */
 export const SAFETY_VIOLATIONS: readonly Violation[] = CHECK_NAMES.filter(isSafetyCheck).map(
   (check) => ({ check }),
 );

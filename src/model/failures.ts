@@ -133,6 +133,7 @@ interface HuntCauseRow {
   readonly dependsOnTime: boolean;
 }
 
+// The combinations of the two flags that occur.
 const CERTAIN = { isStandstill: false, dependsOnTime: false } as const;
 const TIMED = { isStandstill: false, dependsOnTime: true } as const;
 const STANDSTILL = { isStandstill: true, dependsOnTime: true } as const;

@@ -1,8 +1,8 @@
 /**
  * Works out how a program names the lock's key after its job. Such a program reports that a worker
- * (`who`, such as `c1/job-7`) has entered a `key` (such as `orders`), but the key on the server may
- * be `bull:orders:7:lock`. `namingsIn` looks for the job's name in the server's keys, and returns
- * the prefix and suffix around it.
+ * (its `writer`, such as `c1/job-7`) has entered a `key` (such as `orders`), but the key on the
+ * server may be `bull:orders:7:lock`. `namingsIn` looks for the job's name in the server's keys,
+ * and returns the prefix and suffix around it.
  */
 
 /** A rule for the server's key: `prefix`, the job's name, and `suffix`. */
@@ -17,7 +17,7 @@ export interface JobLock {
   readonly suffix: string;
 }
 
-/** The `enter` or `exit` of a job. */
+/** The report that a job has entered or left the critical section. */
 export interface JobLine {
   readonly writer: string;
   readonly key: string;

@@ -4,9 +4,11 @@
  * names are cached, because reading a history needs several for each line.
  */
 
+/** By writer, and then by the number of the incarnation. */
 const cachedNames = new Map<string, string[]>();
-/** Limits the cache, since a damaged history may name very many writers. */
+/** These limit the cache, since a damaged history may have very many writers, or huge numbers. */
 const MAX_CACHED_WRITERS = 10_000;
+const MAX_CACHED_INCARNATION = 1_000;
 
 export const incarnationName = (writer: string, incarnation: number): string => {
   if (writer === last.writer && incarnation === last.incarnation) return last.name;
@@ -21,7 +23,7 @@ const nameOf = (writer: string, incarnation: number): string => {
   const known = cachedNames.get(writer)?.[incarnation];
   if (known !== undefined) return known;
   const name = `${writer}#${incarnation}`;
-  if (incarnation > 1_000 || cachedNames.size >= MAX_CACHED_WRITERS) return name;
+  if (incarnation > MAX_CACHED_INCARNATION || cachedNames.size >= MAX_CACHED_WRITERS) return name;
   const names = cachedNames.get(writer) ?? [];
   names[incarnation] = name;
   cachedNames.set(writer, names);
@@ -46,7 +48,7 @@ export const holderIncarnation = ({
   readonly incarnation: number;
 }): string => incarnationName(contender, incarnation);
 
-/** The process that a `kill` or `death` line is about. */
+/** The process that a `kill` or `death` line is about. Its field `of` has the incarnation. */
 export const endedIncarnation = ({
   contender,
   of,

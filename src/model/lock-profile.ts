@@ -34,12 +34,18 @@ export type Steering = 'orders' | 'gates' | 'work-address' | 'none';
 
 /** A built-in lock has no traits, and takes orders. */
 export const steeringOf = (traits: LockTraits | undefined): Steering => {
+  // Only a program that takes its locks by itself has a `jobDuration`.
   if (traits?.jobDuration === undefined) return 'orders';
+  // `busiestKey` is a key that the service takes again and again. It is set only if the test can
+  // hold the instances back.
   if (traits.service?.busiestKey !== undefined) return 'gates';
   return traits.service?.callsWork ? 'work-address' : 'none';
 };
 
-/** Whether the test can bring a contender to acquire, wait, hold or release. */
+/**
+ * Whether the test can bring a contender to acquire, wait, hold or release. A service has these
+ * phases only if its lock was found, and is taken and released for each piece of work.
+ */
 export const canChoosePhase = (traits: LockTraits | undefined): boolean =>
   steeringOf(traits) === 'orders' ||
   (steeringOf(traits) === 'work-address' && hasPhases(traits?.foundLock));
@@ -51,7 +57,10 @@ export interface LockProfile {
   readonly steering: Steering;
   /** How long its own work takes. Zero if it takes orders, since the story then decides that. */
   readonly usualHold: Millis;
-  /** What shows the holds of a service. Undefined if the lock reports them itself. */
+  /**
+   * The evidence of when a service holds its lock, such as its log. Undefined if the lock reports
+   * them itself.
+   */
   readonly witness: Witness | undefined;
   /** Its instances stop asking for the lock when the test wants them to. */
   readonly fallsIdle: boolean;
@@ -101,12 +110,14 @@ const renewalOf = ({ traits }: CustomLock): Renewal => {
 export const profileOf = (customLock: CustomLock): LockProfile => {
   const { source, on, traits } = customLock;
   const { service } = traits;
+  // How many servers must grant the lock, and how many must be up for that.
   const { grants, needs } = ARRANGEMENTS[on];
   const steering = steeringOf(traits);
   return {
     steering,
     usualHold: traits.jobDuration ?? 0,
     witness: service && witnessOf(service),
+    // A service without work of its own asks for the lock only while the test sends it load.
     fallsIdle: steering === 'orders' || service?.hasOwnWork === false,
     isInProcess: source.kind === 'module',
     hasLease: hasLease(traits),
@@ -115,14 +126,17 @@ export const profileOf = (customLock: CustomLock): LockProfile => {
     delay: traits.delay ?? 0,
     renewal: renewalOf(customLock),
     givesUp: traits.givesUp === true,
-    // The preflight does not fill a semaphore, so it sees none of its waiters.
+    // The preflight does not fill a semaphore, so it sees none of its waiters. Assume that they
+    // queue.
     queues: traits.queues === true || traits.contract?.permits !== undefined,
     waitsForReplicas: traits.waitsForReplicas === true,
-    // Without replicas, WAIT protects nothing.
+    // Waiting for replicas (Redis's WAIT) protects nothing if the servers have none.
     waitsUntilDurable:
       traits.waitsForDisk === true || (traits.waitsForReplicas === true && can(on, 'replication')),
     staysWhenFree: traits.staysWhenFree === true,
     isObserved: isOnRecord(on, traits),
+    // `unseen`: the preflight did not find the lock on the servers. `locks`: a service's keys on
+    // Redis.
     hasKnownKey:
       (steering === 'orders' && !traits.unseen) ||
       (steering === 'gates' && service?.locks !== undefined),

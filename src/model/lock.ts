@@ -54,9 +54,9 @@ export interface Granted {
   /** When the holder entered, if the servers were asked about the grant after that. */
   readonly enteredAt?: Nanos;
   /**
-   * The servers show no running lease, and the holder enters all the same. The history gets `info`
-   * in place of `ok`, so the hold has no grant. `since` is set if they showed for certain that it
-   * has none: the start of the acquire, which becomes the hold's `keylessSince`.
+   * The servers show no running lease, and the holder enters all the same. The history then records
+   * the outcome of the acquire as unknown. If the servers showed for certain that the holder has no
+   * lease, `since` is the time at which the acquire began.
    */
   readonly unknownLease?: { readonly reason: string; readonly since?: Nanos };
 }
@@ -102,7 +102,7 @@ export type ReleaseOrExtension =
   | Refused
   | Unanswered;
 
-/** The resource's answer: its value, or the value that a write has replaced. */
+/** The answer of the protected data: the value that was read, or that a write has replaced. */
 export interface Stored {
   readonly outcome: 'done';
   readonly value: string;

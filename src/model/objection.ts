@@ -26,6 +26,7 @@ export const needsWorkAddress = (why: string): Objection => ({
   inShort: 'needs work that calls $WORK_URL/KEY',
 });
 
+/** The error for a scenario that was asked for, and cannot run with this lock. */
 export class UnfitError extends UsageError {
   readonly inShort: string;
 

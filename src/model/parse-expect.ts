@@ -20,19 +20,23 @@ export const parseExpect = (text: string, where = `--expect ${text}`): Expectati
   };
   const [word, checkName, className, ...rest] = text.split(':');
   if (rest.length > 0) refuse('too many parts');
+  // A pass is expressed as violations of which none is required, and none allowed.
   if (word === 'holds' && checkName === undefined) {
     return { kind: 'violations', required: [], allowed: [] };
   }
   if ((word === 'unavailable' || word === 'any') && checkName === undefined) return { kind: word };
   if (word !== 'violated') return refuse('not known');
   if (checkName === undefined) {
+    // Any safety check may fail, and (`anyOf`) at least one must.
     return { kind: 'violations', required: [], allowed: SAFETY_VIOLATIONS, anyOf: true };
   }
   const check =
     CHECK_NAMES.find((name) => name === checkName) ??
     refuse(`no check is called "${checkName}"; there are ${CHECK_NAMES.join(', ')}`);
   if (className === undefined) return { kind: 'violations', required: [{ check }], allowed: [] };
-  // The classes of a check are its named bugs (breaches), or else the kinds of overlap.
+  // A breach is a named bug of the form `check:class`, such as `release:foreign-delete`. A check
+  // without breaches, such as `mutual-exclusion`, takes the reasons for an overlap, such as
+  // `overrun`.
   const breaches = BREACH_NAMES.filter((name) => checkOf(name) === check).map(breachClassOf);
   const classes: readonly ViolationClass[] = breaches.length > 0 ? breaches : OVERLAP_CLASSES;
   const known =

@@ -18,10 +18,10 @@ export interface Period {
   readonly words: string;
 }
 
-/** A job with an ID of its own is due only once. */
+/** One endless period, for a job with an ID of its own, which is due only once. */
 export const EVER: Period = { length: Number.POSITIVE_INFINITY, words: 'history' };
 
-/** A run does not wait for the next period if that is longer. */
+/** A test waits for the next period to begin only if periods are at most this long. */
 export const LONGEST_AWAITED_PERIOD: Millis = MINUTE;
 
 /** In a failover test, the timer of one instance fires this long after the period begins. */
@@ -66,6 +66,7 @@ export const parsePeriod = (typed: string): Period => {
 /** 1970 began on a Thursday, and weeks begin on Monday. */
 const MONDAY = 4 * DAY;
 
+/** When period 0 begins. */
 const firstStart = ({ length }: Period): Millis => (length === 7 * DAY ? MONDAY : 0);
 
 /** The number of the period in which a time lies. */

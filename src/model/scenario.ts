@@ -33,6 +33,7 @@ export interface Extension {
 
 /** What one contender does differently from the others. */
 export interface Role {
+  /** `hold`, `think`, `retry` and `extend` replace those of `ContenderSettings`. */
   readonly hold?: Range;
   readonly think?: Range;
   readonly retry?: Range;
@@ -65,6 +66,7 @@ export interface ContenderSettings {
   readonly contenders: number;
   /** The resource they all want. Default `orders`. */
   readonly resource?: string;
+  /** The lease that they ask for. */
   readonly ttl: Millis;
   /**
    * The resource checks fencing tokens: it refuses any that is lower than an earlier one. Only for
@@ -178,12 +180,14 @@ export const TRIGGER_EVENTS = [
 export type TriggerEvent = (typeof TRIGGER_EVENTS)[number];
 
 /**
- * Keeps the contender whose `enter` triggered the step in its critical section until another
- * contender, or a certain one, has left its own, or until this step is done. The exit gates of all
- * contenders that can trigger the step close in advance, so that none leaves too early.
+ * Keeps the contender whose `enter` triggered the step in its critical section. The exit gates of
+ * all contenders that can trigger the step close in advance, so that none leaves too early.
  */
 export interface Detain {
   readonly gate: Extract<GateName, 'exit'>;
+  /**
+   * It stays until any other contender has left, until a named one has, or until the step is done.
+   */
   readonly until: 'another-exit' | `exit of ${string}` | 'done';
   /**
    * The holder leaves by itself after this time. It must be less than the lease, or the holder
@@ -394,14 +398,16 @@ export const wherever = (
 export const isLongWork = (story: Story): boolean =>
   faultsOf(story).length === 0 && longestHold(story) > story.workload.ttl;
 
+/** Whether a step is a trial: a directed experiment with one fault at one request. */
 export const hasTrials = ({ steps }: Story): boolean => steps.some((step) => 'trial' in step);
 
+/** The trials that check the user's data, and not the lock. */
 export const dataTrialsIn = ({ steps }: Story): DataTrial[] =>
   steps.flatMap((step) => ('trial' in step && step.trial.data) || []);
 
 /**
- * Whether the story tests the user's data. It then records no holds, and is judged by the user's
- * invariants alone.
+ * Whether the story tests the user's data. It then records no holds, and is judged only by the
+ * user's invariants, the conditions that the data must always meet.
  */
 export const testsData = (story: Story): boolean => dataTrialsIn(story).length > 0;
 
@@ -410,6 +416,8 @@ export const longestHold = ({ workload: { hold, roles = {} } }: Story): Millis =
 
 const faultsOfStep = (step: Step): FaultSpec[] => {
   if ('inject' in step) return [step.inject];
+  // A trial's fault may also be a string, such as `late-reply`. The proxy applies that to one
+  // request, and it has no `FaultSpec`.
   return 'trial' in step && typeof step.trial.fault === 'object' ? [step.trial.fault] : [];
 };
 
@@ -421,7 +429,8 @@ export const faultsOf = ({ random, steps }: Story): FaultSpec[] => [
 
 /**
  * Whether the story kills a Redis that has no primary to copy its keys from. Its own disk then
- * decides whether it still has the lock's keys.
+ * decides whether it still has the lock's keys. `single` is one Redis, and `independent` several
+ * that do not replicate.
  */
 export const restartsFromDisk = (topology: TopologyKind, story: Story): boolean =>
   (topology === 'single' || topology === 'independent') &&

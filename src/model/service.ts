@@ -77,7 +77,8 @@ export const hasInvariant = ({ verify, verifySql }: ServiceOptions): boolean =>
 /**
  * What shows the holds of a service.
  * - `work`: its calls to the work address. A hold lasts from the arrival of a call to its answer.
- * - `events`: the events file, if no server shows its lock.
+ * - `events`: the file in REDLOCK_CHAOS_EVENTS, to which it writes its holds, if no server shows
+ *   its lock.
  * - `log`: its own output. A hold lasts from the message for the grant to the message for the
  *   release.
  * - `requests`: its requests to Redis. A hold lasts from the reply that grants the key to the
@@ -96,8 +97,8 @@ export interface ServiceLocks {
    */
   readonly parts?: readonly number[];
   /**
-   * The shapes of the requests that were seen to acquire such a key. Absent in the runs of older
-   * versions.
+   * The shapes (texts without values, such as `SET NX`) of the requests that were seen to acquire
+   * such a key. Absent in the runs of older versions.
    */
   readonly acquires?: readonly string[];
   /**
@@ -111,7 +112,9 @@ export interface ServiceLocks {
 export interface ServiceLog {
   /** Lines of the preflight. Each run recognises the format from them. */
   readonly sample: readonly string[];
-  /** What the key on Redis has before and after the name in a message. */
+  /**
+   * What turns the name in a message into the key on Redis, such as the `lock:` of `lock:orders`.
+   */
   readonly prefix: string;
   readonly suffix: string;
   /** Its holds end long after their release. */
@@ -144,6 +147,10 @@ export interface ServiceTraits {
   readonly application?: ApplicationTraits;
 }
 
+/**
+ * A service that is judged by its work, and neither calls the work address nor logs its holds,
+ * reports them in the events file.
+ */
 export const witnessOf = ({ callsWork, log, application }: ServiceTraits): Witness => {
   if (callsWork) return 'work';
   if (log) return 'log';
@@ -159,10 +166,16 @@ export const matchesPattern = (pattern: string, key: string): boolean => {
   );
 };
 
-/** Splits a key, and keeps the separators: `order:7` gives `order`, `:` and `7`. */
+/**
+ * Splits a key, and keeps the separators: `order:7` gives `order`, `:` and `7`. `-` and `_`
+ * separate only a name from a number, as in `order-7`.
+ */
 export const partsOf = (key: string): string[] => key.split(/([:/{}|#.]|(?<=\D)[-_](?=\d))/);
 
-/** The number of parts of a key. It splits only at separators that do not occur inside an ID. */
+/**
+ * The number of parts of a key. Unlike `partsOf`, it splits only at separators that do not occur
+ * inside an ID, so that all keys of one lock have the same number.
+ */
 export const countParts = (key: string): number => key.split(/[:/|#]/).length;
 
 export const isLockKey = ({ pattern, parts }: ServiceLocks, key: string): boolean =>

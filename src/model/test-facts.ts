@@ -3,8 +3,10 @@
  * the planned work has an answer. These facts are stored in the JSON report. The exit code follows
  * from them and the runs alone, so `merge` and `report` come to the same answer later.
  *
- * A trial is one fault at one request. The sweep makes the trials of the lock. Those of the data
- * check the user's invariants, the conditions that the data must always meet.
+ * A trial injects one fault at one request, and has an answer if it clearly passed or failed. The
+ * sweep is the series of trials that tries each fault at each request of the lock. Other trials
+ * interrupt one call of the application, and then check the user's invariants, the conditions that
+ * the data must always meet.
  */
 
 /**
@@ -26,6 +28,7 @@ export interface TestFacts {
   /** Present if the command has an invariant. */
   readonly data?: DataFacts;
   readonly sweep: {
+    /** How many requests of the lock get faults. */
     readonly requests: number;
     /** Further requests of the lock, which got no faults. */
     readonly leftOut?: number;
@@ -39,6 +42,7 @@ export interface TestFacts {
   };
 }
 
+/** The trials of the user's data under one kind of fault. */
 export interface DataFaultFacts {
   readonly trials: number;
   /** The trials after which every invariant held. */
@@ -46,18 +50,21 @@ export interface DataFaultFacts {
   /** A trial has broken an invariant, also on fresh servers. */
   readonly isBroken?: true;
   /**
-   * The number of trials without an answer. It is stored only after an ignored bug, where it does
-   * not follow from the other fields. Read it through `trialsLeftIn`.
+   * The number of trials without an answer. It is stored only if a trial found a bug that
+   * `--ignore` names. The trials then go on, and the other fields do not say how many found that
+   * bug. Read it through `trialsLeftIn`.
    */
   readonly left?: number;
   /**
-   * Why this fault was not tried. `trials` is then 0, unless the test itself is to blame, in which
-   * case they count as left.
+   * Why this fault was not tried. If the fault does not apply, `trials` is 0. If the test itself
+   * failed to prepare it, `trials` has the planned number, and all of them lack an answer.
    */
   readonly skipped?: string;
 }
 
-/** The trials without an answer. A fault needs no more of them after a bug that is not ignored. */
+/**
+ * The trials without an answer. A bug that is not ignored settles the fault, so none are left then.
+ */
 export const trialsLeftIn = ({ trials, held, isBroken, left }: DataFaultFacts): number =>
   left ?? (isBroken ? 0 : trials - held);
 

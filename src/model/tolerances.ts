@@ -11,8 +11,8 @@ import { type Nanos, nanos } from './time.ts';
 // How exact the history is.
 
 /**
- * A timer may fire this much before its period begins. With more, a late job of one period would
- * count for the next.
+ * The timer of a periodic job may fire this much before its period begins. If this were larger, a
+ * late job of one period would count for the next.
  */
 export const TIMER_ERROR: Nanos = nanos(20);
 /** Two readings of a key's expiry agree to this much, since servers count by their wall clocks. */
@@ -27,8 +27,8 @@ export const OUTPUT_DELAY: Nanos = nanos(50);
  */
 export const RECORDING_LAG: Nanos = nanos(250);
 /**
- * A monitor that samples may notice an event this late: a step of the wall clock, or a program's
- * pause in a history without `allGaps`.
+ * An event that is found by polling may be noticed this late: a step of the wall clock, or the
+ * pause of a program in a history that does not record every pause.
  */
 export const SAMPLING_DELAY: Nanos = nanos(1_000);
 
@@ -45,13 +45,13 @@ export const ROUND_TRIP: Nanos = nanos(100);
  */
 export const REACTION_TIME: Nanos = nanos(400);
 /**
- * A holder that wakes this shortly before its lease ends cannot leave in time. With more, a pause
- * would excuse a missing precaution.
+ * A paused holder that wakes this shortly before its lease ends cannot leave in time. If this were
+ * larger, a pause would excuse a lock that never tells its holder to stop.
  */
 export const WAKING_TIME: Nanos = nanos(200);
 /**
- * A holder that reports its loss must have left this soon after it. With more, a run would pass
- * because no rival happened to ask.
+ * A holder that reports its loss must have left this soon after it. If this were larger, a holder
+ * that works on would pass whenever nobody else happened to ask for the lock.
  */
 export const TIME_TO_LEAVE: Nanos = nanos(500);
 /** A key may stay this long after its owner released it or was refused. */

@@ -12,7 +12,7 @@ export interface TrapSpec {
   readonly contender: string;
   /** Only requests to these servers count. Default: all that store keys. */
   readonly nodes?: readonly string[];
-  /** Only requests with one of these topics count. */
+  /** Only requests about these things count, such as the `lock` or a `heartbeat`. */
   readonly topics: readonly Topic[];
   /** Only requests of this shape (their text without values, such as `SET NX`) count. */
   readonly shape?: string;
@@ -20,7 +20,10 @@ export interface TrapSpec {
   readonly notOn?: readonly string[];
   /** It springs at the `count`-th such request from now on. */
   readonly count: number;
-  /** It lets that request pass, and springs at the next of this shape on the same connection. */
+  /**
+   * If set, the `count`-th request passes. The trap springs at the next request on its connection
+   * that has this shape, such as `COMMIT`.
+   */
   readonly followedBy?: string;
   /**
    * - `request`: the request is held back, and the trap springs at once.
@@ -29,25 +32,30 @@ export interface TrapSpec {
    */
   readonly holds: 'request' | 'reply';
   /**
+   * What else the trap holds back once it has sprung.
    * - `connection`: it holds back only what follows on the request's connection, in the same
    *   direction.
    * - `contender`: it holds back all further traffic between the contender and `nodes`, in both
    *   directions and on new connections too.
-   * - `machine`: the same, for all servers. `close` spares the connection of the request.
+   * - `machine`: like `contender`, but for all servers. `Trap.close` then leaves the connection of
+   *   the caught request open.
    */
   readonly scope: 'connection' | 'contender' | 'machine';
 }
 
 /**
  * A request's first key, with `*` in place of its numbers and ids: `worker:17:alive` gives
- * `worker:*:alive`. Empty if the request has no key.
+ * `worker:*:alive`. A part of eight or more characters with a digit counts as an id. Empty if the
+ * request has no key.
  */
 export const keyFamilyOf = ({ keys }: { readonly keys?: readonly string[] | undefined }): string =>
   (keys?.[0] ?? '').replaceAll(/[^:]+/g, (part) =>
     part.length >= 8 && /\d/.test(part) ? '*' : part.replaceAll(/\d+/g, '*'),
   );
 
-/** The request that has sprung a trap, as its line has it. */
+/**
+ * The request that has sprung a trap, with the `id` and `text` that the run's history has for it.
+ */
 export interface TrappedRequest {
   readonly id: number;
   readonly node: string;
@@ -61,8 +69,9 @@ export interface TrappedRequest {
 }
 
 /**
- * `READONLY` is only for requests whose shape was seen to write, and `OOM` if its first write needs
- * memory. `NOSCRIPT` is only for EVALSHA.
+ * The errors that a trap can give in place of Redis, each only where Redis could. `READONLY` needs
+ * a request that is known to write, `OOM` one whose first write takes memory, and `NOSCRIPT` an
+ * EVALSHA.
  */
 const REDIS_ERRORS = ['NOSCRIPT', 'READONLY', 'LOADING', 'OOM'] as const;
 

@@ -5,8 +5,9 @@
  * c2 in meanwhile.
  *
  * The victim is the contender that the fault hits, and the rival is the one that competes with it.
- * The tap is the proxy that can catch a single request. A "fault of the catalogue" is an ordinary
- * fault, such as a kill or a pause.
+ * The tap is the proxy that can catch a single request. A trial's fault is either something that
+ * the tap does to that request (`RequestFault`), or an ordinary fault, such as a kill or a pause
+ * (`FaultSpec`).
  */
 
 import type { DataTrial } from './data.ts';
@@ -31,7 +32,7 @@ export const SIBLING = 'c1/2';
  * - `acquiring`: it asks for a free lock.
  * - `waiting`: it asks for a taken lock, and waits or gives up.
  * - `waking`: it has been waiting, and the holder releases the lock.
- * - `working`: a self-driven program, whose phase the test cannot choose.
+ * - `working`: it takes its locks by itself, so the test cannot choose the phase.
  */
 export const PHASES = [
   'starting',
@@ -59,8 +60,8 @@ export type RequestFault = (typeof REQUEST_FAULTS)[number];
 
 /**
  * How long the fault lasts.
- * - `moment`: shorter than usual timeouts. A fault of the tap hits only the request's connection;
- *   for any longer time it hits all.
+ * - `moment`: shorter than usual timeouts. The tap then disturbs only the request's connection. For
+ *   any longer fault, it disturbs all of the victim's connections.
  * - `lease`: until the contender's lease or session is over.
  * - `timeouts`: until its acquire or release has ended, with all of its retries.
  */
@@ -112,13 +113,13 @@ export interface Trial {
    */
   readonly race?: true;
   /**
-   * The fault comes at this request of the phase, from 1. Without it, a fault of the catalogue
-   * comes when the phase begins.
+   * The fault comes at this request of the phase, from 1. Without it, an ordinary fault comes when
+   * the phase begins.
    */
   readonly request?: number;
-  /** Heartbeats count, in place of the lock's requests. */
+  /** `request` counts the requests that keep a session alive, and not those about the lock. */
   readonly heartbeat?: true;
-  /** Only requests of this shape count. */
+  /** Only requests of this shape (their text without values, such as `SET NX`) count. */
   readonly shape?: string;
   /**
    * On independent servers: the fault hits that request to each of these. Default: all servers
@@ -126,7 +127,7 @@ export interface Trial {
    */
   readonly nodes?: readonly string[];
   /**
-   * A fault of the catalogue comes while the reply is held back. Without a fault, the trial only
+   * An ordinary fault comes while the reply is held back. Without a fault, the trial only
    * shows the lock's requests.
    */
   readonly fault?: RequestFault | FaultSpec;
@@ -147,25 +148,29 @@ export interface Trial {
 }
 
 /**
- * The topics of the requests that trials aim at, apart from heartbeats. Usually these are the
- * lock's own requests, and bytes that the tap cannot parse. But any request of a new process may
- * matter to its lock, and so may any request of an application whose phases are not known.
+ * Which requests a trial may aim at, apart from heartbeats. Usually these are the lock's own
+ * requests (`lock`), and bytes that the tap cannot parse (`burst`). All `other` requests are added
+ * where any of them may matter to the lock: in a new process, and in an application whose phases
+ * are not known.
  */
 export const sweptTopics = (
   { witness }: { readonly witness?: Witness } = {},
   phase?: LockPhase,
-): TrapSpec['topics'] =>
-  (witness === 'work' && phase === 'working') || phase === 'starting'
-    ? ['lock', 'burst', 'other']
-    : ['lock', 'burst'];
+): TrapSpec['topics'] => {
+  // The witness `work` means that the application shows its holds by calling the test's HTTP
+  // endpoint.
+  const hasUnknownPhases = witness === 'work' && phase === 'working';
+  return hasUnknownPhases || phase === 'starting' ? ['lock', 'burst', 'other'] : ['lock', 'burst'];
+};
 
 export const victimOf = ({ victim = VICTIM }: Trial): string => victim;
 
 export const rivalOf = (trial: Trial): string =>
   trial.sibling ? SIBLING : (trial.against ?? (victimOf(trial) === VICTIM ? RIVAL : VICTIM));
 
+/** What a probe needs from the third contender's settings in the scenario. */
 interface ThirdRole {
-  /** The field of its role that must be true. */
+  /** The setting that must be on: it takes a lock of another name, or it is a reader. */
   readonly field: 'otherName' | 'shared';
   readonly purpose: string;
 }
@@ -185,7 +190,10 @@ export const thirdRoleOf = ({ probe }: Trial): ThirdRole | undefined => probe &&
 export const hasSecondWaiter = ({ phase, fault, lasts = 'moment', rival }: Trial): boolean =>
   phase === 'waiting' && fault !== undefined && lasts !== 'moment' && rival !== 'gone';
 
-/** The contenders that take part in the trial. */
+/**
+ * The contenders that take part in the trial. In a `takeover` after a fault, the rival dies as the
+ * next holder, so the third must take over.
+ */
 export const castOf = (trial: Trial): string[] => [
   victimOf(trial),
   rivalOf(trial),

@@ -56,8 +56,9 @@ export interface Finding {
   readonly lines: readonly number[];
   /** The same lines as they stand in logs of other programs. */
   readonly quotes?: readonly Quote[];
-  /** Whether it counts against the lock; a shown overlap that does not count says why. */
+  /** Whether it counts against the lock. A finding that does not is still shown. */
   readonly counts: boolean;
+  /** Why it does not count. */
   readonly why?: string;
   /** It happened between two holds that overlapped, and so belongs to their overlap. */
   readonly ofOverlap?: boolean;
@@ -88,8 +89,9 @@ export interface CheckResult {
   readonly verdict: CheckVerdict;
   /** Two short phrases for the report's line: what was measured, and its value. */
   readonly measured: { readonly what: string; readonly value: string };
+  /** The measurements by name. `null`: there was nothing to measure. */
   readonly values: Readonly<Record<string, number | string | null>>;
-  /** The same by contender, or by step of the story, where the check tells them apart. */
+  /** The same by contender, or by step of the scenario, where the check tells them apart. */
   readonly by?: Readonly<Record<string, Readonly<Record<string, number | null>>>>;
   /**
    * `values` counts all findings. Only the first 100, and the longest of each class and key, are
@@ -168,6 +170,7 @@ export interface RunResult {
   readonly topology: string;
   /** The topology is `other`, but the server is the built-in MariaDB. */
   readonly on?: 'mysql';
+  /** Where the servers ran: `docker`, `local` or `external`. */
   readonly infra: string;
   readonly seed: string;
   /** 1, 2, … where a run is repeated. */
@@ -184,6 +187,7 @@ export interface RunResult {
   readonly verdict: Verdict;
   /** In words: `holds`, `violated: mutual-exclusion:split-brain`, … */
   readonly expected: string;
+  /** The outcome matches `expected`. So an expected violation is `asExpected` too. */
   readonly asExpected: boolean;
   /**
    * Why the failure is accepted, usually in the user's words. Absent if it is not, or if nothing
@@ -202,16 +206,16 @@ export interface RunResult {
    * Absent if the history names no such lock. Proved bugs come first.
    */
   readonly mistakes?: readonly string[];
-  /** If the lock failed without breaking a duty: the precaution that would have prevented it. */
+  /** If the lock failed without a bug: the optional safeguard, such as renewal, that it lacks. */
   readonly precaution?: PrecautionName;
   /**
-   * The lock failed, and the history proves neither a bug nor a missing precaution nor a limit.
-   * Such a run has no `advice`.
+   * The lock failed, and the history proves neither a bug, nor a missing precaution, nor a limit
+   * that all locks of its kind have. Such a run has no `advice`.
    */
   readonly causeUnknown?: true;
   /**
-   * What to change, if a precaution is missing or the cause is certain. A breach has its own
-   * advice.
+   * What to change, if a precaution is missing or the cause is certain. A proved bug has its advice
+   * in `Finding.breach`.
    */
   readonly advice?: string;
   /** What kept the run from counting: unproved faults, missed triggers, damage of the file. */

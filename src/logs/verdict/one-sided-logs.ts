@@ -3,8 +3,8 @@
  * violation. For example, they have only one worker, or no two workers ever took the same lock.
  * Such logs earn no pass, and the sentences here tell the user what to add.
  *
- * A known source is a program, such as Patroni, whose messages are built in. `wording.plainLocks`
- * is set exactly if one is being judged.
+ * The logs have already been searched. `finder` has looked for overlapping holds (stays in the
+ * critical section), and `repeats`, if present, for jobs that ran twice in one period.
  */
 
 import { EVER } from '../../model/period.ts';
@@ -15,24 +15,37 @@ import type { JudgedLogs } from '../overlaps/judge-logs.ts';
 import type { LogReading } from '../reading/log-reading.ts';
 import { isThreadName, namesProcess } from '../reading/workers.ts';
 
-/**
- * Whether a known source or the user says which name is the lock's. Otherwise that name may really
- * be a token that is new for each hold.
- */
-const hasCertainNames = ({ wording, roles }: LogReading): boolean =>
-  wording.plainLocks !== undefined || roles.some(({ key }) => key === ADDED.asked.key);
+/** Whether the log is from a program whose messages we recognise, such as Patroni. */
+const isOfKnownProgram = ({ wording }: LogReading): boolean => wording.plainLocks !== undefined;
+
+/** The value of `--who`, with which the user says where a line names its worker. */
+const whoOptionOf = ({ wording }: LogReading): string | undefined => wording.asked.who;
+
+/** Whether the user's options, such as `--key`, have found the names of the locks in the lines. */
+const hasNamesFromUser = ({ roles }: LogReading): boolean =>
+  roles.some(({ key: keyField }) => keyField === ADDED.asked.key);
+
+/** Whether one of the fields that identify a worker differs between processes, as `pid` does. */
+const hasProcessField = ({ roles }: LogReading): boolean =>
+  roles.some(({ who: workerFields }) => workerFields.some(namesProcess));
 
 /**
- * Whether the workers of a known source may all be threads of one process. That shows nothing: the
- * source is meant to keep processes apart, and a pool gives each run to another thread.
+ * Whether we can be sure of the locks' names. A name that we have only guessed may really be a
+ * token that is new for each hold.
+ */
+const hasCertainNames = (reading: LogReading): boolean =>
+  isOfKnownProgram(reading) || hasNamesFromUser(reading);
+
+/**
+ * Whether the workers of a known program may all be threads of one process. That shows nothing: the
+ * program is meant to keep processes apart, and a pool gives each run to another thread.
+ * `workers.first` has the first hundred names.
  */
 const hasOnlyThreads = ({ logs, workers }: JudgedLogs): boolean =>
   workers.first.every(isThreadName) &&
   logs.every(
-    ({ reading: { wording, roles } }) =>
-      wording.plainLocks !== undefined &&
-      wording.asked.who === undefined &&
-      !roles.some(({ who }) => who.some(namesProcess)),
+    ({ reading }) =>
+      isOfKnownProgram(reading) && whoOptionOf(reading) === undefined && !hasProcessField(reading),
   );
 
 /**
@@ -57,13 +70,17 @@ const whyNoCompetition = (judged: JudgedLogs): string | undefined => {
   if (hasOnlyThreads(judged)) {
     return `${list(workers.first.slice(0, 3))} may be threads of one process. Add the logs of the other processes; or say which field names the worker, with --who.`;
   }
+  // `haveRivals` says whether two workers wanted the same lock. It is undefined unless the logs are
+  // from a known lock or election, whose losers log too.
   if (haveRivals === false) {
     return `Each lock has the lines of only one worker. Add the logs of the others that wanted it. ${KEY_ADVICE}`;
   }
+  // Two workers have held the same lock at some time, so they could have overlapped.
   if (finder.wasShared) return undefined;
   if (keys.first.join() === workers.first.join()) {
     return `The locks have the names of the workers, so no overlap can show. ${KEY_ADVICE}`;
   }
+  // No lock had two holders. That is suspicious only if we may have misread the locks' names.
   return logs.some(({ reading }) => hasCertainNames(reading))
     ? undefined
     : `No two workers have had the same lock, so no overlap can show. ${KEY_ADVICE}`;
@@ -71,11 +88,15 @@ const whyNoCompetition = (judged: JudgedLogs): string | undefined => {
 
 /**
  * Whether a log has lines but no lock event. A worker on standby begins no job, so such a log is
- * the only sign of it.
+ * the only sign of it. `writerOf` gives rotated files, such as `app.log` and `app.log.1`, one name.
  */
 const hasStandby = ({ logs }: JudgedLogs): boolean => {
-  const active = new Set(logs.flatMap(({ name, matched }) => (matched > 0 ? writerOf(name) : [])));
-  return logs.some(({ name, reading }) => reading.firstLine !== '' && !active.has(writerOf(name)));
+  const withEvents = new Set(
+    logs.flatMap(({ name, matched: eventCount }) => (eventCount > 0 ? writerOf(name) : [])),
+  );
+  return logs.some(
+    ({ name, reading }) => reading.firstLine !== '' && !withEvents.has(writerOf(name)),
+  );
 };
 
 /**
@@ -84,15 +105,20 @@ const hasStandby = ({ logs }: JudgedLogs): boolean => {
  */
 const whyNoOtherStarts = (judged: JudgedLogs): string | undefined => {
   const { workers, repeats, finder, logs } = judged;
+  // A repeat that was found needs no more logs, and a standby shows that other workers are
+  // included.
   if (repeats?.count || hasStandby(judged)) return undefined;
   const isAlone = workers.count === 1 || hasOnlyThreads(judged);
-  if (isAlone && logs.some(({ reading }) => reading.wording.asked.who === '')) {
+  // With `--who ''`, the user says that the logs are complete, and each run counts as a worker.
+  if (isAlone && logs.some(({ reading }) => whoOptionOf(reading) === '')) {
     return 'These logs have only one run, and nothing to compare it with.';
   }
   if (isAlone) {
     return "These logs show only one process, and another may have run the job too. Add the logs of the others, or name the worker with --who. If these are all runs of all workers, say so: --who ''";
   }
-  return repeats?.tightest || finder.wasShared ? undefined : whyNoCompetition(judged);
+  // `tightest` is the job with the least time between two starts.
+  const hasJobWithTwoStarts = repeats?.tightest !== undefined;
+  return hasJobWithTwoStarts || finder.wasShared ? undefined : whyNoCompetition(judged);
 };
 
 /**
@@ -101,16 +127,20 @@ const whyNoOtherStarts = (judged: JudgedLogs): string | undefined => {
  */
 export const oneSided = (judged: JudgedLogs): string[] => {
   const { finder, repeats, haveRivals } = judged;
+  // The period `EVER` is for job queues whose logs report successes. Each success counts as a hold.
   if (repeats?.period === EVER && finder.holds === 0) {
     return ['No line says that a job succeeded, so it is unknown how often each ran.'];
   }
-  if (finder.holds + finder.exits === 0) return [];
+  const hasLockEvents = finder.holds + finder.exits > 0;
+  if (!hasLockEvents) return [];
   if (hasOnlyCopies(judged)) return [COPIES_MESSAGE];
-  // `haveRivals` is known only for a lock or an election, which needs two competing workers even
-  // with --once-per.
-  if (repeats && haveRivals === undefined) {
+  // A scheduled job only needs the starts of the other workers. A known lock or election needs two
+  // competing workers, even with --once-per.
+  const isKnownLockOrElection = haveRivals !== undefined;
+  if (repeats && !isKnownLockOrElection) {
     return [whyNoOtherStarts(judged)].filter((reason) => reason !== undefined);
   }
+  // Repeats show in the starts alone, so do not ask for the missing releases.
   if (repeats && finder.exits === 0) {
     return [whyNoCompetition(judged)].filter((reason) => reason !== undefined);
   }

@@ -1,10 +1,11 @@
 /**
  * Reads the value of a log field such as `event` or `msg`, which is the name of an event or a short
  * message, and says what change it states. `lock.acquired` states `enter`: the worker has entered
- * the critical section. `RELEASE` states `exit`.
+ * the critical section. `RELEASE` states `exit`, and `lock lost` states `inside`: the worker is
+ * still at work.
  *
  * A value is explicit if it is clearly about a lock, and vague if it may be about anything, as
- * `got request` is.
+ * `got ticket` is.
  */
 import { plainStatementIn } from './plain-wording.ts';
 import type { LoggedChange } from './statement.ts';
@@ -23,10 +24,10 @@ import {
 
 /** With one of these in the name of an event, nothing has changed yet, or never will. */
 const NO_CHANGE_WORDS = new Set([
-  ...DENIALS,
-  ...REVERSALS,
-  ...OTHER_LOCKS,
-  ...OTHER_THINGS,
+  ...DENIALS, // not, cannot, waiting
+  ...REVERSALS, // failed, denied, busy
+  ...OTHER_LOCKS, // shared, stale
+  ...OTHER_THINGS, // request, status
   ...wordSet(
     'fails unable wait try trying tried attempt attempting timed acquiring start started requested skip retry pending contended',
   ),
@@ -39,7 +40,7 @@ const LONGEST_EVENT_NAME = 60;
 export const LONGEST_MESSAGE = 8_192;
 
 /**
- * The change that the name of an event states, as `lock.acquired`, `ACQUIRE` and `got request` all
+ * The change that the name of an event states, as `lock.acquired`, `ACQUIRE` and `got ticket` all
  * do. Undefined if it states none.
  */
 export const changeInField = (value: string): LoggedChange | undefined => {
@@ -52,18 +53,23 @@ export const changeInField = (value: string): LoggedChange | undefined => {
   ) {
     return undefined;
   }
+  // `VERBS` maps forms such as `acquired` to their change, and `BASE_VERBS` forms such as
+  // `acquire`.
   const changes = words.map((word) => VERBS.get(word) ?? BASE_VERBS.get(word));
   if (changes.includes('exit')) return 'exit';
   // A leader that has lost its leadership stops. A worker that has lost a lock may work on.
   if (words.includes('lost')) return words.includes('leadership') ? 'exit' : 'inside';
-  return changes.includes('enter') || words.join() === 'lock' ? 'enter' : undefined;
+  const isJustLock = words.join() === 'lock';
+  return changes.includes('enter') || isJustLock ? 'enter' : undefined;
 };
 
+/** The change that a sentence such as `acquired lock orders` states beyond doubt. */
 const explicitChangeIn = (value: string): LoggedChange | undefined => {
   const statement =
     value.length > LONGEST_MESSAGE
       ? plainStatementIn(value.slice(0, LONGEST_MESSAGE))
       : plainStatementIn(value);
+  // `isIfHeld` marks a failed release, which a worker that never had the lock may log too.
   return statement?.isVague || statement?.isIfHeld ? undefined : statement?.change;
 };
 
@@ -72,16 +78,18 @@ export const changeInMessage = (value: string): LoggedChange | undefined =>
   explicitChangeIn(value) ?? changeInField(value);
 
 /**
- * Whether a value with a verb may be about anything: `got request`, `connection released`. A verb
+ * Whether a value with a verb may be about anything: `got ticket`, `connection released`. A verb
  * alone is not vague.
  */
 export const isVague = (value: string): boolean => {
+  // Words such as `successfully` and `the` do not say what the value is about.
   const words = wordsIn(value.slice(0, LONGEST_MESSAGE)).filter(
     (word) => !SUCCESS.has(word) && !QUALIFIERS.has(word),
   );
-  const isEventName =
+  // A name without spaces that has a word for a lock, such as `lock.acquired` or `mutex_released`.
+  const isLockEventName =
     !value.trim().includes(' ') && words.some((word) => NOUNS.has(word) || word === 'resource');
-  return words.length > 1 && !isEventName && explicitChangeIn(value) === undefined;
+  return words.length > 1 && !isLockEventName && explicitChangeIn(value) === undefined;
 };
 
 /**

@@ -6,31 +6,36 @@
  * if the words around it may negate it, as in `has not acquired lock orders`. The result is a
  * `Statement`, whose change is `enter` for an acquire, `exit` for a release, or `inside` for a
  * worker that is still at work.
+ *
+ * A token's `word` is its text in lower case, and is empty for a quoted name. A phrase is explicit
+ * if it has a word for a lock, and otherwise vague, as `acquired orders` is.
  */
 import type { LoggedChange, Statement } from './statement.ts';
 import { type Token, tokensOf, wordSet } from './tokens.ts';
 import {
-  AUXILIARIES,
-  BASE_VERBS,
-  CONNECTORS,
-  DENIALS,
-  LEADING,
-  NO_NAMES,
-  NOUNS,
-  OTHER_LOCKS,
-  OTHER_THINGS,
-  QUALIFIERS,
-  REVERSALS,
-  SUCCESS,
-  VERBS,
-  WEAK_VERBS,
+  AUXILIARIES, // is, has, been
+  BASE_VERBS, // acquire, release
+  CONNECTORS, // for, on, named
+  DENIALS, // not, cannot, waiting
+  LEADING, // became leader, stopped leading
+  NO_NAMES, // in, after, by
+  NOUNS, // lock, mutex, lease
+  OTHER_LOCKS, // shared, stale
+  OTHER_THINGS, // request, status
+  QUALIFIERS, // the, distributed, exclusive
+  REVERSALS, // failed, denied, busy
+  SUCCESS, // succeeded, ok
+  VERBS, // acquired, released, renewed
+  WEAK_VERBS, // got, took, left
 } from './vocabulary.ts';
 
 type Tokens = readonly Token[];
 
 /**
  * A statement that is still described by indexes of tokens: its first and last token, and those
- * that name the lock.
+ * that name the lock. `isKind`: the name may only be a kind of lock, as in `shipping lock`.
+ * `isLeading`: the phrase is about leadership. `isIfHeld`: it is an exit only if the worker had the
+ * lock.
  */
 interface Phrase extends Pick<Statement, 'isVague' | 'isKind' | 'isLeading' | 'isIfHeld'> {
   readonly change: LoggedChange;
@@ -122,13 +127,13 @@ const verbFirst = (tokens: Tokens, first: number): Phrase | undefined => {
   if (!isNoun(tokens, noun)) return undefined;
   const [name] = nameAfter(tokens, noun);
   const last = endOf(tokens, name, noun);
+  // A base form such as `acquire` counts only if a word such as `succeeded` follows.
   const change =
     changeOf(verb, wordAt(tokens, noun)) ??
     (SUCCESS.has(wordAt(tokens, last + 1)) ? BASE_VERBS.get(verb) : undefined);
-  if (
-    !change ||
-    (hasKind && [OTHER_LOCKS, DENIALS].some((words) => words.has(wordAt(tokens, next))))
-  ) {
+  if (!change) return undefined;
+  // `acquired shared lock` and `acquired no lock` do not make the worker the only holder.
+  if (hasKind && [OTHER_LOCKS, DENIALS].some((words) => words.has(wordAt(tokens, next)))) {
     return undefined;
   }
   return name === undefined && hasKind
@@ -230,7 +235,9 @@ const isNegated = (
   { change, first, last, names, isIfHeld }: Phrase,
   message: string,
 ): boolean => {
+  // `read lock acquired`
   if (OTHER_LOCKS.has(wordAt(tokens, first - 1))) return true;
+  // `could not release lock` is negative by its form, and still ends the hold.
   if (isIfHeld) return false;
   if (hasDenialBefore(tokens, first)) return true;
   // `acquired lock failed`, `got lock request`
@@ -240,12 +247,15 @@ const isNegated = (
   if (hasFalseName) return true;
   // `lock acquired = false`
   const answer = wordAt(tokens, last + (['=', ':'].includes(wordAt(tokens, last + 1)) ? 2 : 1));
+  // `got lock timeout`
   const isOtherThing =
     names.length === 0 &&
     OTHER_THINGS.has(wordAt(tokens, last + 1)) &&
     WEAK_VERBS.has(wordAt(tokens, first));
   const isQuestion = message.charAt((tokens[last]?.to ?? 0) - 1) === '?';
   if (isOtherThing || NEGATIVE_ANSWERS.has(answer) || isQuestion) return true;
+  // A later word such as `failed` undoes an acquire, but the work is over even if its release
+  // fails.
   return change !== 'exit' && tokens.some((_, at) => at > last && isReversal(tokens, at));
 };
 
@@ -285,6 +295,7 @@ const wordsAfter = (tokens: Tokens, last: number): string[] => {
 
 const statementOf = (tokens: Tokens, { first, last, names, ...rest }: Phrase): Statement => {
   const texts = names.map((at) => tokens[at]?.text ?? '');
+  // In `Lock 0x7f3a acquired on orders.lock`, the first of two names may only be an address.
   const [key, otherKey] = texts.length > 1 && ADDRESS.test(texts[0] ?? '') ? texts.slice(1) : texts;
   const more = key !== undefined && otherKey === undefined ? wordsAfter(tokens, last) : [];
   return {

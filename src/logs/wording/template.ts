@@ -17,15 +17,18 @@ export const isTemplate = (text: string): boolean =>
 export const escapePattern = (text: string): string =>
   text.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&');
 
-/** An escaped character, a class of characters, or spaces that no quantifier follows. */
+/**
+ * Captures spaces that no quantifier follows. It also matches escapes and classes such as `[a ]`,
+ * without capturing, so that the spaces in those are left alone.
+ */
 const SPACES = /\\.|\[(?:\\.|[^\]\\])*\]|(\s+)(?![\s*+?{])/g;
 
 const anySpacesFor = (source: string): string => (/\p{Script=Han}/u.test(source) ? '\\s*' : '\\s+');
 
 /**
  * Rewrites a regular expression so that its spaces match any number of spaces. In one with Chinese
- * characters they also match none, since our list of a log's messages adds spaces around Chinese
- * words.
+ * characters they also match none, because users copy patterns from our listing of a log's
+ * messages, which adds spaces around Chinese words.
  */
 export const withAnySpaces = (source: string): string =>
   source.replaceAll(SPACES, (text, spaces) => (spaces === undefined ? text : anySpacesFor(source)));
@@ -36,6 +39,8 @@ export const literalsOf = (template: string): string[] =>
 
 /** What a named slot matches, given the fixed texts before and after it. */
 const valuePattern = (name: string, before: string, after: string): string => {
+  // A slot ends at the first occurrence of the text after it. With no text after it, it takes all
+  // it can.
   const lazy = after === '' ? '' : '?';
   const isSeveralWords = name.endsWith('.');
   if (isSeveralWords) return `.+${lazy}`;
@@ -53,18 +58,16 @@ const slotPattern = (name: string, before: string, after: string, isRepeated: bo
   return isRepeated ? value : `(?<${name.replace('...', '')}>${value})`;
 };
 
+/** The regular expression for a template, with a named group for each named slot. */
 export const templatePattern = (template: string): RegExp => {
   // Fixed texts get the even indexes, and the names of slots the odd ones.
   const parts = template.trim().split(SLOT);
+  const isRepeatedSlot = (name: string, at: number): boolean =>
+    parts.slice(0, at).some((earlier, place) => place % 2 === 1 && earlier === name);
   const body = parts.map((part, at) =>
     at % 2 === 0
       ? withAnySpaces(escapePattern(part))
-      : slotPattern(
-          part,
-          parts[at - 1] ?? '',
-          parts[at + 1] ?? '',
-          parts.slice(0, at).some((earlier, place) => place % 2 === 1 && earlier === part),
-        ),
+      : slotPattern(part, parts[at - 1] ?? '', parts[at + 1] ?? '', isRepeatedSlot(part, at)),
   );
   // `locked` must not match within `unlocked`.
   const start = /^\w/.test(parts[0] ?? '') ? '(?<![a-z])' : '';

@@ -13,7 +13,9 @@ export interface Token extends Span {
    */
   readonly word: string;
   readonly isQuoted: boolean;
+  /** It ends in one of `:.!?`, is one of `,;)`, or is in square brackets like `[INFO]`. */
   readonly endsClause: boolean;
+  /** It ends in one of `.!?`. */
   readonly endsSentence: boolean;
 }
 
@@ -31,6 +33,7 @@ const JOINED =
   /(?<=(?:^|\s)lock)[._:-](?=(?:acquired|released)(?:\s|$))|\[(?=lock\] )|(?<=\[lock)\](?= )/gi;
 
 export const tokensOf = (text: string): Token[] => {
+  // The first test is only a shortcut, which spares most lines the slower replacement.
   const message = /lock[\]._:-]/i.test(text) ? text.replace(JOINED, ' ') : text;
   const tokens: Token[] = [];
   TOKEN.lastIndex = 0;
@@ -40,13 +43,13 @@ export const tokensOf = (text: string): Token[] => {
     let end = raw.length;
     while (!isQuoted && end > 1 && STOPS.includes(raw.charAt(end - 1))) end -= 1;
     const bare = isQuoted ? raw.slice(1, -1) : raw.slice(0, end);
+    const endsInStop = end < raw.length;
     tokens.push({
       text: bare,
       word: isQuoted ? '' : bare.toLowerCase(),
       isQuoted,
-      endsClause:
-        end < raw.length || raw === ',' || raw === ';' || raw === ')' || raw.charAt(0) === '[',
-      endsSentence: end < raw.length && !raw.endsWith(':'),
+      endsClause: endsInStop || raw === ',' || raw === ';' || raw === ')' || raw.charAt(0) === '[',
+      endsSentence: endsInStop && !raw.endsWith(':'),
       from: match.index,
       to: match.index + raw.length,
     });

@@ -5,8 +5,10 @@
  * Most objects allow unknown fields, so that documents of later versions can be read.
  *
  * A run is one scenario (a named plan of faults) on one lock. Its checks produce findings, and a
- * finding may carry a breach: a broken rule, with the requests that prove it. docs/glossary.md has
- * the other terms.
+ * finding may carry a breach: a broken rule, with the requests that prove it. A question is a
+ * situation such as "what if the holder dies?", and the scorecard is the summary that answers the
+ * questions. The comments at `TestFacts` and `RunResult`, and docs/glossary.md, explain the other
+ * terms.
  */
 import { z } from 'zod';
 import type { BreachName, CheckName, OverlapClass, PrecautionName } from '../../model/failures.ts';
@@ -32,7 +34,11 @@ const sentences = z.array(z.string());
 const texts = z.record(z.string(), z.string());
 const names = (description: string) => z.array(z.string()).readonly().describe(description);
 
-/** What the command `test` records in addition to its runs. `last.json` stores it too. */
+/**
+ * What the command `test` records in addition to its runs. `last.json` stores it too. Here a trial
+ * is one fault at one request. The `sweep` makes such trials at each request of the lock, and those
+ * of `data` check the user's invariants (conditions on their data).
+ */
 export const testFactsSchema = z.object({
   required: names('the ids of the questions that the lock must survive'),
   ignored: names('the names of known bugs, which do not fail the test'),
@@ -288,6 +294,7 @@ const totals = z.looseObject({
   verdicts: z.record(verdict, count).describe('how many runs came to each'),
 });
 
+/** The repetitions of one scenario on one lock, as `--trials` makes them, summed up. */
 const trials = z.looseObject({
   scenario: z.string(),
   lock: z.string(),
@@ -309,6 +316,7 @@ const trials = z.looseObject({
   took: millis.describe('milliseconds, the median'),
 });
 
+/** The causes of failures, each with the runs that show it. */
 const entries = z.array(
   z.looseObject({
     name: z.exactOptional(z.string().describe('of a breach, a precaution, or else a violation')),
@@ -322,8 +330,10 @@ const entries = z.array(
   }),
 );
 
+/** A precaution is an optional safeguard that the lock lacks. A limit is common to its kind. */
 const groups = z.looseObject({ bugs: entries, precautions: entries, limits: entries });
 
+/** How one lock did in one situation. */
 const answer = z.looseObject({
   lock: z.string(),
   id: questionId,

@@ -28,9 +28,11 @@ const escapeProperty = (text: string): string =>
 
 /** Keeps as many lines as fit into a message, and replaces the rest by their number. */
 const truncateToLimit = (lines: readonly string[]): readonly string[] => {
+  // The last line is measured with the largest number that it can have.
   const fits = (count: number): boolean =>
     [...lines.slice(0, count), `and ${lines.length} more`].join('\n').length <= MESSAGE_LIMIT;
   if (lines.join('\n').length <= MESSAGE_LIMIT) return lines;
+  // The first line is kept even if it is too long.
   const count = Math.max(
     1,
     lines.findIndex((_, index) => !fits(index + 1)),
@@ -45,6 +47,8 @@ const annotationLine = (level: 'error' | 'notice', { title, lines }: Annotation)
 
 export const renderGithub = (reported: Reported): string => {
   const { skipped, failure, display } = reported;
+  // The scorecard is the summary that all formats share. Its `test` is set only for the command
+  // `test`.
   const { groups, test } = scorecardOf(reported);
   const errors: Annotation[] = [
     ...(failure === undefined ? [] : [{ title: 'Not all runs could be made', lines: [failure] }]),
@@ -56,8 +60,10 @@ export const renderGithub = (reported: Reported): string => {
     ...groups
       .flatMap((group) => group.runs)
       .filter(({ status }) => status !== 'passed')
-      .map(({ result, word, mistakes }) => ({
-        title: `${shortTitleOf(result)}: ${word}`,
+      .map(({ result, word: verdictWord, mistakes }) => ({
+        title: `${shortTitleOf(result)}: ${verdictWord}`,
+        // The reason in one sentence, the bugs or the limit behind it, and the full account. The
+        // set drops lines that these have in common.
         lines: [
           ...new Set([
             reasonOf(result),
@@ -67,6 +73,7 @@ export const renderGithub = (reported: Reported): string => {
         ],
       })),
   ];
+  // If there are too many errors, the last place goes to one that lists the rest.
   const shown = errors.length > MAX_ERRORS ? errors.slice(0, MAX_ERRORS - 1) : errors;
   const hidden = errors.slice(shown.length).map(({ title }) => title);
   return [

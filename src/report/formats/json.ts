@@ -48,6 +48,8 @@ const groupsOf = ({ groups }: Scorecard): Groups => {
   const entriesOf = (wanted: GroupName): GroupEntry[] =>
     (groups.find(({ name }) => name === wanted)?.entries ?? []).map(
       ({ mistake, runs: ownRuns }) => {
+        // The scorecard lists a run with several bugs only under its first. Here it is listed under
+        // each.
         const runs = mistake?.shownBy ?? ownRuns;
         const mistakeFields = mistake && {
           name: mistake.name,
@@ -76,35 +78,41 @@ export interface QuestionEntry {
   readonly id: QuestionId;
   readonly question: string;
   readonly outcome: AnswerOutcome;
+  /** Every failure was expected by its scenario, or accepted by the user. */
   readonly accepted?: true;
+  /** The answer and its evidence in words. */
   readonly text: string;
   /** Indexes into the document's `runs`. */
   readonly runs: readonly number[];
+  /** The scenarios for this question that were not run. */
   readonly skipped: readonly string[];
 }
 
-const questionsOf = ({ runs, skipped, failure, test }: Omit<Runs, 'version'>): QuestionEntry[] =>
-  [...grouped(scoredRunsOf({ runs, ...(test && { test }) }), ({ result }) => result.lock)].flatMap(
-    ([lock, ownRuns]) => {
-      if (!isCustomLock({ lock })) return [];
-      const { answers } = answersOf({
-        runs: ownRuns,
-        skipped: skipped.filter((run) => run.lock === lock),
-        isIncomplete: failure !== undefined || hasEndedEarly(test),
-        data: test?.data,
-      });
-      return answers.map((answer) => ({
-        lock,
-        id: answer.id,
-        question: answer.question,
-        outcome: answer.outcome,
-        ...(answer.isAccepted && { accepted: true }),
-        text: `${answer.label}: ${partsInWords(answer.parts)}`,
-        runs: answer.runs.map(({ index }) => index),
-        skipped: answer.skipped.map(({ scenario }) => scenario),
-      }));
-    },
-  );
+/** The answers for each of the user's own locks. Built-in locks get none. */
+const questionsOf = ({ runs, skipped, failure, test }: Omit<Runs, 'version'>): QuestionEntry[] => {
+  const scoredRuns = scoredRunsOf({ runs, ...(test && { test }) });
+  const runsByLock = grouped(scoredRuns, ({ result }) => result.lock);
+  return [...runsByLock].flatMap(([lock, ownRuns]) => {
+    if (!isCustomLock({ lock })) return [];
+    const { answers } = answersOf({
+      runs: ownRuns,
+      skipped: skipped.filter((run) => run.lock === lock),
+      // An error, the time limit or an early bug kept some scenarios from running.
+      isIncomplete: failure !== undefined || hasEndedEarly(test),
+      data: test?.data,
+    });
+    return answers.map((answer) => ({
+      lock,
+      id: answer.id,
+      question: answer.question,
+      outcome: answer.outcome,
+      ...(answer.isAccepted && { accepted: true }),
+      text: `${answer.label}: ${partsInWords(answer.parts)}`,
+      runs: answer.runs.map(({ index }) => index),
+      skipped: answer.skipped.map(({ scenario }) => scenario),
+    }));
+  });
+};
 
 /** The overall verdict, which only the command `test` has. */
 const answerOf = ({ test, headline, scope }: Scorecard): Pick<JsonDocument, 'answer'> =>
@@ -124,6 +132,7 @@ export interface JsonDocument extends Runs {
   readonly answer?: {
     readonly exitCode: number;
     readonly headline: string;
+    /** What fails the test, what it tried, and what it left out. */
     readonly notes: readonly string[];
     /** The `--require` option that demands everything that the lock survives today. */
     readonly pin?: string;
@@ -144,6 +153,7 @@ export interface JsonDocument extends Runs {
  */
 const UNSAFE = /(?!\n)[\p{C}\p{Zl}\p{Zp}]/gu;
 
+/** Writes each UTF-16 code unit as a JSON escape. */
 const escapeUnits = (text: string): string =>
   text.replace(/./gs, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 

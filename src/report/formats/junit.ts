@@ -35,17 +35,19 @@ const ENTITIES: Readonly<Record<string, string>> = {
 const escapeXml = (text: string): string =>
   escapeText(text).replace(/[&<>"]/g, (character) => ENTITIES[character] ?? '');
 
+/** The test case of a run. `testFacts` is present only for the command `test`. */
 const testOf = (
-  { result: run, status, word, mistakes }: ScoredRun,
+  { result: run, status, word: verdictWord, mistakes }: ScoredRun,
   cwd: string,
-  test: Reported['test'],
+  testFacts: Reported['test'],
 ): TestCase => ({
   suite: run.scenario,
   name: titleOf(run),
   seconds: durationOf(run) / 1_000,
   ...(status !== 'passed' && { outcome: status === 'failed' ? 'failure' : 'error' }),
-  message: `${word}: ${reasonOf(run)}`,
-  lines: [...narrativeOf(run, cwd, { test }), ...classInWords(run, mistakes)],
+  message: `${verdictWord}: ${reasonOf(run)}`,
+  // The full account of the run, and then the bugs or the limit behind its failure.
+  lines: [...narrativeOf(run, cwd, { test: testFacts }), ...classInWords(run, mistakes)],
 });
 
 /**
@@ -74,7 +76,8 @@ const testsOf = ({ skipped, failure, display, ...commandRuns }: Reported): TestC
       lines: [],
     }),
   ),
-  // Without this test, a report with missing runs would be green.
+  // `failure` says why the command ended early. Without this test, a report with missing runs would
+  // be green.
   ...(failure === undefined
     ? []
     : [

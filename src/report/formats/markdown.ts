@@ -30,7 +30,7 @@ const MAX_DETAILED_RUNS = 20;
 const MAX_BLOCK_LENGTH = 6_000;
 const LONGEST_NAME = 80;
 const LONGEST_REASON = 400;
-const MOST_PARTS = 60;
+const MAX_ANSWER_PARTS = 60;
 
 const SIGNS = { passed: '✅', failed: '❌', error: '⚠️' } as const;
 
@@ -38,22 +38,27 @@ const SIGNS = { passed: '✅', failed: '❌', error: '⚠️' } as const;
 const EXPECTED_FAILURE = '🟡';
 
 /**
- * A limit of this kind of lock, or a missing optional safeguard, fails the job too, but must not
- * look like a bug.
+ * A limit of this kind of lock, or a missing optional safeguard, may fail the CI job too, but must
+ * not look like a bug.
  */
 const isNoBug = ({ failureClass }: ScoredRun): boolean =>
   failureClass === 'limit' || failureClass === 'precaution';
 
 const signOf = (run: ScoredRun): string => {
+  // A run passes if it came out as expected. If it passed and is not green, its failure was
+  // expected.
   if (run.status === 'passed') return run.colour === 'green' ? SIGNS.passed : EXPECTED_FAILURE;
   return isNoBug(run) ? SIGNS.error : SIGNS[run.status];
 };
 
 /** The sign before the headline. A job that fails always gets a cross or a warning. */
 const headlineSign = ({ headline, groups, failure, test }: Scorecard): string => {
+  // The command `test` has a verdict of its own, which the headline's colour shows.
   if (test) return { red: SIGNS.failed, yellow: SIGNS.error, green: SIGNS.passed }[headline.colour];
   const failed = groups.flatMap(({ runs }) => runs).filter(({ status }) => status !== 'passed');
-  if (groups.length === 0 || failure !== undefined || !failed.every(isNoBug)) return SIGNS.failed;
+  const hasNoRuns = groups.length === 0;
+  const hasEndedEarly = failure !== undefined;
+  if (hasNoRuns || hasEndedEarly || !failed.every(isNoBug)) return SIGNS.failed;
   if (failed.length > 0) return SIGNS.error;
   return headline.colour === 'green' ? SIGNS.passed : EXPECTED_FAILURE;
 };
@@ -65,6 +70,10 @@ const code = (text: string): string => {
   return `<code>${shown.replace(/[^\w ]/gu, (character) => `&#${character.codePointAt(0)};`)}</code>`;
 };
 
+/**
+ * A scenario's name is shown as code. A generated scenario gets a description in plain words
+ * instead.
+ */
 const nameOf = ({ result }: ScoredRun): string => {
   const name = runNameOf(result);
   return name === result.scenario ? code(name) : name;
@@ -93,11 +102,12 @@ const tableOf = ({ lock }: Scorecard, runs: readonly ScoredRun[]): string[] => {
   const rowOf = (run: ScoredRun): string[] => {
     const { result } = run;
     const trialSuffix = result.trial === undefined ? '' : ` (${result.trial})`;
+    // `accepted` is the user's reason for tolerating this failure.
     const verdict = `${run.label}${result.accepted === undefined ? '' : `: ${code(result.accepted)}`}`;
-    const nameCells =
-      result.scenario === ''
-        ? ['logs', '']
-        : [code(result.scenario), `${code(result.lock)}${trialSuffix}`];
+    const isCheckOfLogs = result.scenario === '';
+    const nameCells = isCheckOfLogs
+      ? ['logs', '']
+      : [code(result.scenario), `${code(result.lock)}${trialSuffix}`];
     const cells = isCustomLock
       ? [`${nameOf(run)}${trialSuffix}`, verdict]
       : [...nameCells, verdict, code(expectedInWords(result))];
@@ -128,9 +138,12 @@ const ANSWER_SIGNS = {
   grey: '➖',
 } as const;
 
+/**
+ * A row of the "what if" table. Each part of the answer is plain text, or the name of a scenario.
+ */
 const answerRow = ({ colour, question, label, parts }: Answer): string[] => {
   const shown = parts
-    .slice(0, MOST_PARTS)
+    .slice(0, MAX_ANSWER_PARTS)
     .map((part) =>
       typeof part === 'string'
         ? prose(cutTo(part, LONGEST_REASON)).replaceAll('|', '&#124;')
@@ -150,6 +163,7 @@ const prose = (text: string): string =>
 
 /**
  * A bug or a missing safeguard: its title, the requests that prove it (`breach`), and the advice.
+ * `shownBy` are the runs in which it appeared.
  */
 const mistakeBlocks = ({ kind, title, breach, advice, shownBy }: SharedMistake): string[] => [
   `#### ${prose(title)}`,
@@ -194,6 +208,7 @@ export const renderMarkdown = (reported: Reported): string => {
   }: Group): string[] => {
     const content = [meaning ?? [], advice ?? [], entries.flatMap(entryBlocks)].flat();
     if (needsAction) return [`### ${title}`, ...content];
+    // A report of a single run has nothing to fold away.
     return runs.length === 1
       ? content
       : folded(`${title}: ${plural(members.length, 'run')}`, content);
@@ -205,6 +220,8 @@ export const renderMarkdown = (reported: Reported): string => {
     `## ${headlineSign(card)} redlock-chaos: ${headlineInWords(headline, code)}`,
     ...(failure === undefined ? [] : [codeBlock([`Not all runs could be made: ${failure}`])]),
     ...(lock?.isCustom ? [`Your lock: ${code(lock.shortName)} on ${prose(servers)}.`] : []),
+    // Advice on failures that `test` lets pass, then what could not be observed, and what was not
+    // tested.
     ...(card.test?.remedies ?? []).map(prose),
     ...scope.witness,
     ...scope.questions.map(prose),
@@ -214,10 +231,12 @@ export const renderMarkdown = (reported: Reported): string => {
           '### What if …',
           ...table(
             ['situation', 'answer'],
+            // `test` shows only the effect on the user's work, and not the evidence.
             card.table.map((row) => answerRow(card.test ? { ...row, parts: [row.effect] } : row)),
           ),
         ]
       : []),
+    // `pin` is the `--require` option that demands everything that the lock survives today.
     ...(card.test?.pin ? [PIN_IN_WORDS, codeBlock([card.test.pin])] : []),
     ...groups.filter(({ needsAction }) => !needsAction).flatMap(groupBlocks),
     ...(runs.length > MAX_ROWS

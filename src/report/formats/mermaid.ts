@@ -18,6 +18,8 @@ import { escapeText } from '../text/escape.ts';
 const LEDGER = 'ledger';
 /** A longer diagram is unreadable. */
 const MAX_STEPS = 80;
+/** Many events draw nothing, so more are kept than there are steps. */
+const MAX_EVENTS = MAX_STEPS * 20;
 
 /** Escapes characters that Mermaid interprets, and `#` itself. */
 const escapeMermaid = (words: string): string =>
@@ -28,7 +30,7 @@ const escapeMermaid = (words: string): string =>
 
 /**
  * The finding to draw: the overlap of two holders that decided the verdict, or else the first
- * failure.
+ * finding of a failed check that `counts` against the lock.
  */
 const violationOf = ({ checks }: RunResult): Finding | undefined =>
   decisiveOverlap(checks) ??
@@ -46,6 +48,7 @@ const lineRangeOf = (
 ): readonly [first: number, last: number] => {
   const first = Math.min(...lines);
   const last = Math.max(...lines);
+  // `ofOverlap` marks a finding, such as a lost update, that arose between two overlapping holders.
   const isConsequence = (finding: Finding): boolean =>
     finding.ofOverlap === true &&
     finding.contenders.every((name) => contenders.includes(name)) &&
@@ -63,7 +66,8 @@ const lineRangeOf = (
 
 /**
  * Tracks what is still in effect after this event: the faults that are not healed, and each
- * contender's grant and entry until it leaves the critical section.
+ * contender's grant and entry until it leaves the critical section. The map has a fault under the
+ * name of its step, a grant (a successful acquire) under `c1`, and an entry under `c1 inside`.
  */
 const trackInEffect = (inEffect: Map<string, HistoryEvent>, event: HistoryEvent): void => {
   if (event.type === 'fault' && event.phase === 'inject') {
@@ -94,20 +98,23 @@ const eventsOf = async (
   const before = new Map<string, HistoryEvent>();
   const during: HistoryEvent[] = [];
   await new HistoryReader(bytes).read((event, line) => {
+    // A milestone is something that the test waited for, such as the promotion of a replica.
     const isRelevant =
       event.type === 'fault' || event.type === 'milestone' || contenders.includes(event.writer);
     if (!isRelevant || line > last) return;
     if (line < first) trackInEffect(before, event);
-    else if (during.length < MAX_STEPS * 20) during.push(event);
+    else if (during.length < MAX_EVENTS) during.push(event);
   });
   return [...before.values(), ...during];
 };
 
 /** Turns events into Mermaid's text. An event's `writer` is the process that logged it. */
 class Diagram {
+  /** The id of each name. The contenders come first. */
   readonly #participants = new Map<string, string>();
   readonly #inside = new Set<string>();
   readonly #steps: string[] = [];
+  /** The moment from which the notes count their times. */
   readonly #zero: Nanos;
   readonly #contenderCount: number;
   #hasNotedOverlap = false;
@@ -135,7 +142,7 @@ class Diagram {
     this.#step(`Note over ${participants}: ${escapeMermaid(`${span(this.#zero, at)}: ${words}`)}`);
   }
 
-  see(event: HistoryEvent): void {
+  draw(event: HistoryEvent): void {
     if (event.type === 'ok') {
       this.#ok(event);
     } else if (event.type === 'enter') {
@@ -143,12 +150,14 @@ class Diagram {
     } else if (event.type === 'exit') {
       this.#exit(event);
     } else if (event.type === 'gap') {
+      // A gap is a time in which the process did not run.
       this.#note(
         [event.writer],
         `${event.writer} goes on, held up for ${span(event.from, event.to)}`,
         event.to,
       );
     } else if (event.type === 'fault' && (event.phase === 'inject' || event.phase === 'healed')) {
+      // Put the note over the servers that the fault affects, or else over whatever it acts on.
       this.#note(
         event.nodes.length > 0 ? event.nodes : event.targets,
         `${event.phase === 'healed' ? 'over: ' : ''}${event.detail}`,
@@ -159,7 +168,10 @@ class Diagram {
     }
   }
 
-  /** Draws a successful operation `f`, with an arrow to each server that answered yes. */
+  /**
+   * Draws a successful operation, whose kind is `f`. A server says yes to an acquire with
+   * `granted`, and to an extension or release with `1`. Each yes becomes an arrow.
+   */
   #ok({ writer, f, key, answers = [] }: EventOf<'ok'>): void {
     if (f === 'write') {
       this.#step(
@@ -215,7 +227,7 @@ export const renderMermaid = async ({ runs, historyOf }: Reported): Promise<stri
     if (!violation || violation.lines.length === 0) continue;
     const events = await eventsOf(run, violation, historyOf(run));
     const diagram = new Diagram(violation.contenders, events[0]?.at ?? 0);
-    for (const event of events) diagram.see(event);
+    for (const event of events) diagram.draw(event);
     return `%% ${escapeMermaid(titleOf(run))}\n%% ${escapeMermaid(violation.text)}\n${diagram}\n`;
   }
   return 'sequenceDiagram\n  participant p1 as redlock-chaos\n  Note over p1: no violation was seen\n';

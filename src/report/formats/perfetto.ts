@@ -48,7 +48,10 @@ class Trace {
     return text;
   }
 
-  overlaps({ checks }: RunResult): void {
+  /**
+   * Adds a span for each time with two holders, named after its cause (`class`) if that is known.
+   */
+  addOverlaps({ checks }: RunResult): void {
     const findings = checks.flatMap((check) =>
       check.name === 'mutual-exclusion' ? check.findings : [],
     );
@@ -59,12 +62,16 @@ class Trace {
     }
   }
 
-  see(event: HistoryEvent, line: number): void {
+  /** Adds one event. Its `writer` is the process that logged it, and decides the track. */
+  add(event: HistoryEvent, line: number): void {
+    // Perfetto shows `args` as the details of a span. The writer's own count of lines, `seq`, is
+    // left out.
     const { writer, incarnation, seq: _, at, type, ...rest } = event;
     const args = { line, ...rest };
     // A killed process is restarted under the same name, as a new incarnation.
     const idPrefix = `${writer}#${incarnation}`;
     // An operation begins with `invoke`, and ends with `ok`, `fail` or `info` (outcome unknown).
+    // `op` is its number, and `f` its kind, such as `acquire`.
     if (event.type === 'invoke') {
       this.#begin(writer, `${idPrefix} ${event.op}`, `${event.f} ${event.key}`, at, args);
     } else if (event.type === 'ok' || event.type === 'fail' || event.type === 'info') {
@@ -80,6 +87,7 @@ class Trace {
     } else if (event.type === 'exit') {
       this.#end(`${idPrefix} inside ${event.op} ${event.key}`, at, args);
     } else if (event.type === 'gap') {
+      // A gap is a time in which the process did not run.
       this.#begin(writer, `${idPrefix} gap`, 'held up', event.from, args);
       this.#end(`${idPrefix} gap`, event.to);
     } else if (event.type === 'fault') {
@@ -87,10 +95,12 @@ class Trace {
     } else if (event.type === 'milestone' || event.type === 'kill') {
       this.#moment(writer, event.type === 'kill' ? args : event, at);
     } else if (event.type === 'death') {
-      this.#died(event.contender, event.of, at);
+      const { contender, of: deadIncarnation } = event;
+      this.#died(contender, deadIncarnation, at);
     }
   }
 
+  /** A fault is one span, from its injection until it is undone. `step` identifies it. */
   #fault(
     { phase, step, detail, writer, at }: Extract<HistoryEvent, { type: 'fault' }>,
     args: object,
@@ -99,6 +109,7 @@ class Trace {
     if (phase === 'healed') this.#end(`fault ${step}`, at, args);
   }
 
+  /** Marks a kill, or a milestone such as a promotion. Only a milestone has `what` and `detail`. */
   #moment(track: string, args: object, at: Nanos): void {
     const { what = 'kill', detail = '' } = args as { what?: string; detail?: string };
     this.#write(track, { ph: 'i', name: `${what} ${detail}`.trim(), at, args });
@@ -125,6 +136,7 @@ class Trace {
   }
 
   #write(writer: string, { at = 0, id, ...event }: TraceEvent): void {
+    // The threads and jobs of a process, such as `c1/2`, share the track of `c1`.
     const track = `${this.#title}${processOf(writer)}`;
     let pid = this.#tracks.get(track);
     if (pid === undefined) {
@@ -132,6 +144,8 @@ class Trace {
       this.#tracks.set(track, pid);
       this.#write(writer, { ph: 'M', name: 'process_name', args: { name: track } });
     }
+    // A span needs an id that is unique in the whole trace. `s: 'g'` draws an instant across all
+    // tracks.
     const scopeOrId = id === undefined ? { s: 'g' } : { id: `${pid} ${id}` };
     // `ts` is in microseconds.
     this.#text += `,\n${JSON.stringify({ ...event, cat: 'lock', pid, tid: 0, ts: at / 1_000, ...scopeOrId })}`;
@@ -148,9 +162,9 @@ export async function* renderPerfetto({
   const tracks = new Map<string, number>();
   for (const [index, run] of runs.entries()) {
     const trace = new Trace(runs.length === 1 ? '' : `${index + 1}. ${titleOf(run)}: `, tracks);
-    trace.overlaps(run);
+    trace.addOverlaps(run);
     for await (const batch of streamEvents(historyOf(run))) {
-      for (const [event, line] of batch) trace.see(event, line);
+      for (const [event, line] of batch) trace.add(event, line);
       yield trace.take();
     }
   }

@@ -22,6 +22,7 @@ import { html } from './text.ts';
 /** The content security policy. The page loads nothing from the network. */
 const POLICY = "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'";
 
+/** The paragraph below a group's title, which explains the title and says what to do. */
 const adviceOf = ({ meaning, advice }: Group): string => {
   const text = [meaning ?? [], advice ?? []].flat().join(' ');
   return text === '' ? '' : `<p class="advice">${html(text)}</p>\n`;
@@ -36,14 +37,17 @@ const summaryOf = (
   group: Group,
   { result, status, label, colour, why }: ScoredRun,
 ): string => {
-  const isWarning = (status === 'failed' || hasFailed(result)) && group.colour !== 'red';
+  // `status` is what CI sees. The command `test` lets some failures pass, such as a known limit,
+  // and only `hasFailed` still shows those.
+  const hasLockFailed = status === 'failed' || hasFailed(result);
+  const isWarning = hasLockFailed && group.colour !== 'red';
   const sign = icon(isWarning ? 'warning' : status, group.colour);
   const labelColour = group.colour === 'green' ? 'green' : colour;
   return `<summary class="row">${sign}<b class="name">${html(nameOn(card, result))}</b> <span class="word ${labelColour}">${label}</span> <span class="why">${html(why)}</span> <span class="time">${duration(durationOf(result))}</span></summary>`;
 };
 
 /**
- * The section of a group. It has a card for each entry: a mistake (a bug or a missing safeguard)
+ * The section of a group. It has a box for each entry: a mistake (a bug or a missing safeguard)
  * with its runs, or runs alone.
  */
 async function* groupOf(card: Scorecard, group: Group, reported: Reported): AsyncGenerator<string> {
@@ -51,10 +55,13 @@ async function* groupOf(card: Scorecard, group: Group, reported: Reported): Asyn
   yield `<section id="${name}" class="group"><h2>${html(title)} <span class="count">${plural(runs.length, 'run')}</span></h2>\n`;
   yield adviceOf(group);
   for (const { mistake, runs: members } of entries) {
+    // A run with several bugs is listed only under its first. The boxes of its other bugs link to
+    // it.
     const elsewhere = mistake?.shownBy.filter((run) => !members.includes(run));
     yield `<div class="card">\n${mistake ? mistakeOf(mistake, elsewhere) : ''}`;
     for (const run of members) {
-      const details = await runDetails(run.result, reported, mistake !== undefined);
+      const isAdviceShownAbove = mistake !== undefined;
+      const details = await runDetails(run.result, reported, isAdviceShownAbove);
       yield `<details id="run-${run.index}" class="run">${summaryOf(card, group, run)}\n<div class="details">${details}</div></details>\n`;
     }
     yield '</div>\n';
@@ -69,7 +76,8 @@ const onlyRunOf = async (group: Group, reported: Reported): Promise<string> => {
   if (!run) return '';
   const advice = adviceOf(group);
   const heading = mistakes.length > 0 || advice !== '' ? `<h2>${html(group.title)}</h2>\n` : '';
-  const details = await runDetails(run.result, reported, mistakes.length > 0);
+  const isAdviceShownAbove = mistakes.length > 0;
+  const details = await runDetails(run.result, reported, isAdviceShownAbove);
   return `<section>${heading}${advice}<div class="card">${mistakes.map((mistake) => mistakeOf(mistake)).join('')}
 <article id="run-${run.index}" class="run"><div class="details">${details}</div></article></div></section>\n`;
 };
@@ -77,6 +85,8 @@ const onlyRunOf = async (group: Group, reported: Reported): Promise<string> => {
 export async function* renderHtml(reported: Reported): AsyncGenerator<string> {
   const { version, runs, skipped } = reported;
   const card = scorecardOf(reported);
+  // `card.lock` is set only if all runs tested the same lock.
+  const mainClass = card.lock ? '' : ' class="several-locks"';
   const onlyRun = runs.length + skipped.length === 1 ? runs[0] : undefined;
   yield `<!doctype html>
 <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
@@ -84,9 +94,10 @@ export async function* renderHtml(reported: Reported): AsyncGenerator<string> {
 <title>${html(headlineInWords(card.headline))} · redlock-chaos</title>
 <style>${readFileSync(reportPagePath('css'), 'utf8')}</style></head><body>
 <div class="top"><p class="brand"><b>redlock-chaos</b> ${html(version)}</p></div>
-${headerOf(card, runs, onlyRun)}<main${card.lock ? '' : ' class="several-locks"'}>\n${ratesOf(card, runs)}`;
+${headerOf(card, runs, onlyRun)}<main${mainClass}>\n${ratesOf(card, runs)}`;
   const urgentGroups = card.groups.filter(({ needsAction }) => needsAction);
   const otherGroups = card.groups.filter(({ needsAction }) => !needsAction);
+  // The table of "what if" questions, which is already HTML, goes between the two kinds of group.
   for (const section of [...urgentGroups, questionsOf(card), ...otherGroups]) {
     if (typeof section === 'string') yield section;
     else if (onlyRun) yield await onlyRunOf(section, reported);

@@ -18,7 +18,11 @@ interface ShownMistake extends Pick<Mistake, 'kind' | 'title'> {
   readonly advice: readonly string[];
 }
 
-/** `elsewhere` are the runs that show this mistake too, but are listed under another bug. */
+/**
+ * The HTML of one mistake. Its `kind`, such as `bug` or `precaution`, is a CSS class, and decides
+ * whether the advice is labelled "To fix" or "To be safer". `elsewhere` are the runs that show this
+ * mistake too, but are listed under another bug.
+ */
 export const mistakeOf = (
   { kind, title, breach, advice }: ShownMistake,
   elsewhere: readonly ScoredRun[] = [],

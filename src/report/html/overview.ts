@@ -35,13 +35,16 @@ const FILES_SHOWN = 5;
  * names the log files.
  */
 const subjectOf = ({ lock, servers }: Scorecard, runs: readonly RunResult[]): string => {
+  // `lock` is set only if all runs tested the same one.
   if (lock) {
     return `${lock.isCustom ? 'Your lock' : 'The built-in lock'} <code title="${html(lock.name)}">${html(lock.shortName)}</code> on ${html(servers)}`;
   }
+  // Findings in logs quote their lines, and so name the files.
   const quotes = runs.flatMap(({ checks }) =>
     checks.flatMap(({ findings }) => findings.flatMap(({ quotes = [] }) => quotes)),
   );
   const files = [...new Set(quotes.map(({ file }) => file))];
+  // The name of the lock is empty in a check of logs.
   const locks = new Set(runs.flatMap((run) => run.lock || []));
   if (locks.size > 0) return `${plural(locks.size, 'lock')} on ${html(servers)}`;
   const hiddenCount = files.length - FILES_SHOWN;
@@ -51,7 +54,10 @@ const subjectOf = ({ lock, servers }: Scorecard, runs: readonly RunResult[]): st
   ]);
 };
 
-/** Whether the verdict of a single run was expected, and why. */
+/**
+ * A paragraph on whether the verdict of a single run was expected. `accepted` is the user's reason
+ * for tolerating its failure.
+ */
 const remarkOn = (run: RunResult): string => {
   const remark =
     run.accepted === undefined
@@ -84,14 +90,16 @@ export const headerOf = (
 ): string => {
   const { headline, scope, failure } = card;
   const subject = subjectOf(card, runs);
+  // A check of logs has no scenario.
   const about = runs.some(({ scenario }) => scenario !== '') ? ABOUT_RUNS : ABOUT_LOGS;
+  // Advice on failures that `test` lets pass, what could not be observed, and what was not tested.
+  const notes = [...(card.test?.remedies ?? []), ...scope.witness, ...scope.questions];
   return [
     `<header>\n<h1>${icon(ICONS[headline.colour], headline.colour)}<span>${html(headlineInWords(headline))}</span></h1>\n`,
     subject === '' ? '' : `<p class="subject">${subject}</p>\n`,
     onlyRun ? remarkOn(onlyRun) : '',
-    ...[...(card.test?.remedies ?? []), ...scope.witness, ...scope.questions].map(
-      (text) => `<p class="remark">${prose(text)}</p>\n`,
-    ),
+    ...notes.map((text) => `<p class="remark">${prose(text)}</p>\n`),
+    // `pin` is the `--require` option that demands everything that the lock survives today.
     card.test?.pin
       ? `<p class="remark">${PIN_IN_WORDS} <code>${html(card.test.pin)}</code></p>\n`
       : '',
@@ -113,7 +121,10 @@ const partOf = (part: AnswerPart): string => {
     : html(part.name);
 };
 
-/** The short answer, which opens to the full one if that says more. */
+/**
+ * The short answer (the `effect` on the user's work), which opens to the evidence if that says
+ * more.
+ */
 const foldedEvidence = (effect: string, parts: readonly AnswerPart[]): string =>
   partsInWords(parts) === effect
     ? prose(effect)
@@ -132,6 +143,7 @@ export const questionsOf = ({ table, test }: Scorecard): string => {
 
 /** How often each scenario failed. Empty unless one was repeated with `--trials`. */
 export const ratesOf = (card: Scorecard, runs: readonly RunResult[]): string => {
+  // `asTrials` gives one summary for each scenario and lock, with the `count` of its runs.
   const rows = asTrials(runs)
     .filter(({ count }) => count > 1)
     .map(

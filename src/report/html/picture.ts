@@ -52,25 +52,36 @@ const byTime = (bars: readonly Bar[]): Bar[] =>
 /** The share of the picture's width that is reserved for the label of a fault. */
 const LABEL_SHARE = 0.16;
 
-/** Puts faults into as few lanes as possible without collisions. */
+/**
+ * Puts faults into as few lanes as possible without collisions. A short bar still occupies its lane
+ * for `labelDuration`, the stretch of the time axis that its label covers.
+ */
 const faultLanes = (
   marks: readonly NemesisMark[],
   pictureTime: (moment: Nanos) => PictureTime,
   labelDuration: PictureTime,
 ): PictureLane[] => {
   const lanes: Bar[][] = [];
-  const occupiedUntil = (bar: Bar | undefined): PictureTime =>
-    bar ? Math.max(bar[2], bar[1] + labelDuration) : Number.NEGATIVE_INFINITY;
+  const occupiedUntil = (bar: Bar | undefined): PictureTime => {
+    if (!bar) return Number.NEGATIVE_INFINITY;
+    const [, start, end] = bar;
+    return Math.max(end, start + labelDuration);
+  };
   for (const { kind, from, to, label } of marks) {
     const freeLane = lanes.find((bars) => occupiedUntil(bars.at(-1)) < pictureTime(from)) ?? [];
-    if (freeLane.length === 0) lanes.push(freeLane);
+    const isNewLane = freeLane.length === 0;
+    if (isNewLane) lanes.push(freeLane);
     freeLane.push([kind, pictureTime(from), pictureTime(to), label]);
   }
   return lanes.map((bars, index) => ({ name: index === 0 ? 'faults' : '', bars }));
 };
 
+/**
+ * The lanes for one lock key. Each process gets one with its waits, holds and pauses. Each server
+ * (node) gets one that shows whose key it stored at each time.
+ */
 const lanesOf = (
-  { key, lanes, nodes }: KeyTimeline,
+  { key, lanes, nodes: storedKeys }: KeyTimeline,
   pictureTime: (moment: Nanos) => PictureTime,
 ): PictureLane[] => {
   const contenders = lanes.map(({ contender, segments, pauses }) => ({
@@ -82,14 +93,14 @@ const lanesOf = (
       ),
     ),
   }));
-  const names = [...new Set(nodes.map(({ node }) => node))].sort((first, second) =>
+  const names = [...new Set(storedKeys.map(({ node }) => node))].sort((first, second) =>
     first.localeCompare(second, 'en', { numeric: true }),
   );
   const serverLanes = names.map((name) => ({
     name,
     key,
     bars: byTime(
-      nodes.flatMap(({ node, contender = '', from, to }) =>
+      storedKeys.flatMap(({ node, contender = '', from, to }) =>
         node === name ? [['key', pictureTime(from), pictureTime(to), contender] as const] : [],
       ),
     ),
@@ -97,9 +108,10 @@ const lanesOf = (
   return [...contenders, ...serverLanes];
 };
 
-export const pictureOf = ({ zero, from, to, keys, nemesis }: Timeline): Picture => {
-  // From nanoseconds to milliseconds with two decimals.
+export const pictureOf = ({ zero, from, to, keys, nemesis: faults }: Timeline): Picture => {
+  // From nanoseconds to milliseconds with two decimals. `zero` is the start of the workload.
   const pictureTime = (moment: Nanos): PictureTime => Math.round((moment - zero) / 1e4) / 100;
+  // Only a segment of waiting that ended in a grant has `granted`.
   const waits = keys.flatMap(({ lanes }) =>
     lanes.flatMap(({ segments }) =>
       segments.flatMap((wait) =>
@@ -113,7 +125,7 @@ export const pictureOf = ({ zero, from, to, keys, nemesis }: Timeline): Picture 
     from: pictureTime(from),
     to: pictureTime(to),
     lanes: [
-      ...faultLanes(nemesis, pictureTime, LABEL_SHARE * (pictureTime(to) - pictureTime(from))),
+      ...faultLanes(faults, pictureTime, LABEL_SHARE * (pictureTime(to) - pictureTime(from))),
       ...keys.flatMap((key) => lanesOf(key, pictureTime)),
     ],
     overlaps: keys.flatMap(({ key, overlaps }) =>
