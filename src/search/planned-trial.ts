@@ -18,15 +18,16 @@ export interface PlannedTrial {
   /** No other trial shares its run, for example because it changes the servers for good. */
   readonly isAlone?: true;
   /**
-   * Names a sequence of trials that need fresh processes or a further contender. Only trials of the
-   * same series precede it in a run. Plain trials, which have no series, may follow it.
+   * Trials with the same `series` form a sequence that needs fresh processes or a further
+   * contender. A run must therefore begin with the series, and may then go on with trials that have
+   * none.
    */
   readonly series?: string;
   /** It must meet servers that nothing has used yet, so its run has no warm-up. */
   readonly isCold?: true;
   /**
-   * Later plans depend on its outcome. So it is run whatever other trials have found, and a bug
-   * does not end a batch that begins with it.
+   * Later plans depend on its outcome. So it is run whatever other trials have found, and a run
+   * that begins with it does not stop early when it finds a bug.
    */
   readonly isEssential?: true;
 }

@@ -1,7 +1,7 @@
 /**
  * Runs a story again to see whether a failure repeats, and counts how often it does. A story is the
- * list of steps that a run plays. The sweeps use this to confirm a suspected bug, and `hunt` also
- * to compare smaller versions of a failing story.
+ * list of steps that a run plays. The searches for bugs use this to confirm a suspected one. The
+ * `hunt` command also uses it to compare smaller versions of a failing story.
  */
 
 import type { Story } from '../model/scenario.ts';
@@ -19,6 +19,7 @@ export interface Score {
 }
 
 interface RepeatsOptions {
+  /** `discard` deletes the folder of a run that is not needed as evidence. */
   readonly runner: Pick<StoryRunner, 'discard'>;
   /** How many repeats may run at once. */
   readonly jobs: number;
@@ -71,6 +72,7 @@ export class Repeats {
     let left = runs;
     let failed = 0;
     let passed = 0;
+    // Each worker calls this function until it returns false. `stop` aborts the other runs.
     await onWorkers(Math.min(jobs, runs), this.#options.signal, async (signal, stop) => {
       if (left === 0) return false;
       left -= 1;
@@ -84,7 +86,8 @@ export class Repeats {
         if (result) runner.discard(result);
         passed += 1;
       }
-      if (runs - passed < minFailures || failed >= enoughFailures) stop();
+      const mostPossibleFailures = runs - passed;
+      if (mostPossibleFailures < minFailures || failed >= enoughFailures) stop();
       return true;
     });
     return failed >= minFailures;
@@ -93,7 +96,8 @@ export class Repeats {
   /** Adds one run to the story's score. `failedRun` is undefined if the failure did not show. */
   #count(story: Story, failedRun: RunResult | undefined): void {
     const { result, count, runs } = this.scoreOf(story);
-    // A run that was cut short makes a poorer proof than an earlier one.
+    // `failure` is an error of the test's infrastructure, not the bug. A run that was cut short by
+    // one is poor evidence, and is kept only if there is no other.
     const isBetterProof = failedRun && (failedRun.failure === undefined || count === 0);
     this.#scores.set(story, {
       story,

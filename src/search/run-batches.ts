@@ -1,7 +1,8 @@
 /**
- * The loop that works off a queue of trials. It starts a batch, which is one run with several
- * trials, whenever the queue needs one and the command's scheduler has a free place. It ends when
- * the queue is empty and no batch is running, since a running batch may still give trials back.
+ * The loop that works off a queue of trials, which are single experiments. It starts a batch, which
+ * is one run with several trials, whenever the queue needs one and the command's scheduler has a
+ * free place. It ends when the queue is empty and no batch is running, since a running batch may
+ * still give trials back.
  */
 
 import { type OnInternalError, reportingTo } from '../model/errors.ts';
@@ -30,14 +31,17 @@ export const runBatches = async <Trial extends PlannedTrial>(
 ): Promise<void> => {
   const running = new Set<Promise<unknown>>();
   const errors: unknown[] = [];
-  // The most runs at once. It drops after an overloaded run, and slowly grows back after others.
+  // The most runs at once. After an overloaded run it drops to one less than are running. It grows
+  // back by one for every two other runs.
   let limit = Number.POSITIVE_INFINITY;
   const goesOn = (): boolean => !signal.aborted && errors.length === 0;
   const runNext = async (place: Disposable): Promise<void> => {
     using _ = place;
     if (!goesOn()) return;
+    // The queue may no longer need a run after the wait for a place.
     const batch = queue.open();
     if (!batch) return;
+    // An internal error (a bug of this tool) is reported and swallowed. Other errors are thrown.
     const outcome = await run(batch, () => running.size).catch(reportingTo(onInternalError));
     batch.close();
     // There is no outcome after an internal error. Each trial then gets a run of its own, so that
@@ -47,13 +51,15 @@ export const runBatches = async <Trial extends PlannedTrial>(
   };
   while (goesOn() && (queue.needsRun || running.size > 0)) {
     if (!queue.needsRun || running.size + 1 > limit) {
+      // Look again when a run ends, or when a batch stops taking trials and so leaves some to
+      // others.
       await Promise.race([...running, queue.nextClose()]);
       continue;
     }
-    const batch = runNext(await admit())
+    const pendingRun = runNext(await admit())
       .catch((error: unknown) => errors.push(error))
-      .finally(() => running.delete(batch));
-    running.add(batch);
+      .finally(() => running.delete(pendingRun));
+    running.add(pendingRun);
   }
   await Promise.all(running);
   if (errors.length > 0) throw errors[0];

@@ -2,9 +2,10 @@
  * Runs a list of trials, and decides which of their failures are bugs. A trial is one experiment,
  * usually one fault at one request. Several trials share a run, and are then called a batch.
  *
- * The search retries trials that get no answer, confirms each suspected bug once, applies
- * `--ignore`, and stops at the time limit. The sweeps of the lock and of the data both use it, and
- * supply what is their own as `SearchRules`. README.md in this folder has an example.
+ * The search retries trials that get no answer (neither a pass nor a bug), confirms each suspected
+ * bug once, applies `--ignore`, and stops at the time limit. The tests of a lock and of an
+ * application's data both use it, and each supplies its own `SearchRules`. README.md in this folder
+ * has an example.
  */
 
 import type { OnInternalError } from '../model/errors.ts';
@@ -46,8 +47,9 @@ export interface BatchOutcome<Trial, Suspected> {
  * - `bug`: it is confirmed, by its own repeat or by an earlier one.
  * - `ignored-bug`: the same, for a bug that the user has chosen to ignore.
  * - `not-repeated`: it did not show again.
- * - `control-failed`: the control fails too, so the program under test is not to blame.
- * - `needless`: another trial of its group has settled the matter.
+ * - `control-failed`: the control run (see `SearchRules.control`) fails too, so the program under
+ *   test is not to blame.
+ * - `needless`: another trial of its group (see `SearchRules.groupOf`) has settled the matter.
  * - `undecided`: the time ran out, or the control gave no answer.
  */
 export type Decision =
@@ -63,10 +65,11 @@ export type BatchHooks = Pick<StoryRun, 'onStep' | 'isWanted'>;
 
 /**
  * What a workload supplies. The search calls `run`, `control` and `confirm` only while it holds a
- * place of the scheduler. So they must not ask for another place, and must make one run at a time.
+ * place, which is the scheduler's permission for one run (`--jobs` sets their number). So they must
+ * not ask for another place, and must make one run at a time.
  */
 export interface SearchRules<Trial, Suspected> {
-  /** Makes one run whose story lists these trials. Resolves to undefined if it was cut short. */
+  /** Makes one run whose steps are these trials. Resolves to undefined if it was cut short. */
   run(trials: readonly Trial[], hooks: BatchHooks): Promise<RunResult | undefined>;
   /** The names of the bugs that a run shows while it is still going on. */
   bugsSoFar(findings: RunFindings, trials: readonly Trial[]): readonly string[];
@@ -77,7 +80,8 @@ export interface SearchRules<Trial, Suspected> {
    */
   confirm(suspicion: Suspected, firstRun: RunResult): Promise<boolean>;
   /**
-   * Makes a control run, in which a correct and a faulty program would behave alike.
+   * Makes a control run, in which a correct and a faulty program would behave alike. If that fails
+   * too, the fault alone causes the failure.
    * @returns undefined if that run gave no answer
    */
   control?(suspicion: Suspected): Promise<'passes' | 'fails' | undefined>;
@@ -132,6 +136,10 @@ export class Search<Trial extends PlannedTrial, Suspected extends Suspicion<Tria
   readonly #knownBugs: Set<string>;
   /** For each bug, the decision on its latest suspicion. */
   readonly #latestDecisions = new Map<string, Promise<unknown>>();
+  /**
+   * Groups whose remaining trials are needless. `undefined` (no group) is looked up, but never
+   * added.
+   */
   readonly #settledGroups = new Set<string | undefined>();
   readonly #groupsWithPassedControl = new Set<string | undefined>();
 
@@ -190,6 +198,8 @@ export class Search<Trial extends PlannedTrial, Suspected extends Suspicion<Tria
     runsAtOnce: () => number,
   ): Promise<'done' | 'overloaded'> {
     const { signal, discard, onNoAnswer } = this.#options;
+    // The run lists all `planned` trials, but executes only those that it claims before another run
+    // does. Those are `batch.taken`.
     const result = await this.#rules.run(batch.planned, {
       onStep: () => onProgress?.({ waiting: queue.size, timeLeft: queue.timeLeft(runsAtOnce()) }),
       isWanted: this.#stepFilterOf(batch),
@@ -199,11 +209,14 @@ export class Search<Trial extends PlannedTrial, Suspected extends Suspicion<Tria
 
     const { judged, absent, failed, unreached, suspicions, isOverloaded } =
       await this.#rules.outcomeOf(result, batch.taken);
+    // An essential trial is always run, because later plans depend on its outcome.
     const dropNeedlessTrials = (): void =>
       queue.drop((trial) => !trial.isEssential && this.#isSettled(trial));
     queue.giveBack(unreached, failed);
     dropNeedlessTrials();
     if (!signal.aborted) {
+      // The reason is an infrastructure error, or else the first thing that made the run
+      // inconclusive.
       for (const trial of failed) onNoAnswer(trial, result.failure ?? result.doubts[0]);
     }
 
@@ -217,7 +230,10 @@ export class Search<Trial extends PlannedTrial, Suspected extends Suspicion<Tria
     return isOverloaded ? 'overloaded' : 'done';
   }
 
-  /** Tells a run, before each step of its story, whether to play that step. */
+  /**
+   * Tells a run, before each step, whether to execute it. The run stops taking trials once it shows
+   * a bug that ends the batch, unless it began with an essential trial.
+   */
   #stepFilterOf(batch: Batch<Trial>): BatchHooks['isWanted'] {
     if (batch.taken[0]?.isEssential) return async (step) => batch.claim(step);
     return claimUntilFind(batch, (findings) =>

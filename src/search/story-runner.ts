@@ -46,6 +46,7 @@ export const planStory = (
 /** The user's options have been checked by now, so a story that does not fit is our own mistake. */
 const planOwnStory = (run: StoryRun, subject: Subject): RunPlan => {
   const { story, seed, name, workload = subject.workload, topology = subject.topology } = run;
+  // A run may ask for other servers than the workload's usual ones, which must then be allowed.
   const overrides = { lockOptions: {}, extraTopology: run.topology };
   try {
     return planRun(scenarioOf(story, topology, name), workload, overrides, seed);
@@ -75,6 +76,7 @@ export interface StoryRun extends Pick<ExecuteOptions, 'isWanted'> {
 export class StoryRunner<Tested extends Workload = Workload> implements Disposable {
   readonly subject: Subject<Tested>;
   readonly #options: Omit<ExecuteOptions, 'signal'>;
+  /** The folders of this runner's runs that are still to be removed. */
   readonly #folders = new Set<string>();
 
   constructor(subject: Subject<Tested>, options: Omit<ExecuteOptions, 'signal'>) {
@@ -96,6 +98,7 @@ export class StoryRunner<Tested extends Workload = Workload> implements Disposab
   /** @returns undefined if the signal has cut the run short */
   async run(run: StoryRun): Promise<RunResult | undefined> {
     const { seed, signal, onStep, mayBePartial, isUrgent, isWanted } = run;
+    // Only a few runs may start their servers at once. `execute` frees the slot after the start.
     using slot = await this.#options.pool?.testbedStarts.take(isUrgent);
     if (signal.aborted) return undefined;
     const result = await execute(planOwnStory(run, this.subject), {
@@ -112,7 +115,9 @@ export class StoryRunner<Tested extends Workload = Workload> implements Disposab
       signal,
     });
     this.#folders.add(result.folder);
-    if (!signal.aborted || mayBePartial || result.failure === undefined) return result;
+    // A run that finished before the abort reached it has no `failure`, and is complete.
+    const wasCutShort = signal.aborted && result.failure !== undefined;
+    if (!wasCutShort || mayBePartial) return result;
     this.discard(result);
     return undefined;
   }

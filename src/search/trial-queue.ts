@@ -4,7 +4,8 @@
  * one run are its batch. The queue asks for another run only if that saves more time than it costs.
  *
  * Trials can share a run if they need the same lease, and are either all plain or all of one
- * series. A series is a sequence that must come first in its run; see planned-trial.ts.
+ * series. A series is a sequence that needs fresh processes, and so must come first in its run. A
+ * trial is plain if it has no series, and does not need a run to itself (`isAlone`).
  */
 
 import { availableParallelism } from 'node:os';
@@ -27,7 +28,7 @@ interface QueueOptions<Trial> extends TimeEstimates<Trial> {
 
 /** These two limit the size of a run's story and of its history. */
 const MOST_STEPS = 200;
-const LONGEST_BATCH = 120_000;
+const LONGEST_BATCH: Millis = 120_000;
 /** How often a trial is run at most, if it gets no answer. */
 const TRIES = 3;
 /**
@@ -36,10 +37,7 @@ const TRIES = 3;
  */
 const STARTING_PROCESSORS = 2;
 
-/**
- * This many of the first runs begin with plain trials. They alternate with runs for the other
- * trials.
- */
+/** How many runs are reserved for plain trials at the beginning, since those find most bugs. */
 const EARLY_RUNS = 5;
 
 /** Waiting trials that can share a run. */
@@ -94,8 +92,8 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
   /** The batch of another run, if one is needed. Close it when that run ends. */
   open(): Batch<Trial> | undefined {
     const groups = this.#groupsInNeed().toSorted((first, second) => second.gain - first.gain);
-    // Every second start is for trials that have no run. The others go to plain trials, which find
-    // most bugs, and later where they gain most.
+    // The 1st, 3rd, … 9th run go to plain trials. The 2nd, 4th, … go to a group that has no run
+    // yet. In all other cases, the run goes to the group that gains most from it.
     const starts = this.#batches.length;
     const isNext = ({ trials: [first], runs }: Group<Trial>): boolean =>
       starts % 2 === 1 ? runs === 0 : starts < 2 * EARLY_RUNS && isPlain(first);
@@ -173,16 +171,22 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
       .map((trials) => {
         const batches = batchesOn(trials);
         if (batches.length === 0) return { trials, runs: 0, gain: this.#timeOf(trials) };
-        // A series that has no run yet will bring one, and its own work.
-        const leaders = groups.filter(([first]) => canFollow(first, trials[0]));
+        // A run goes on with plain trials after its series. So a waiting series adds its work to
+        // this group, and adds a run too if it has none yet.
+        const precedingSeries = groups.filter(([first]) => canFollow(first, trials[0]));
         const runs =
-          batches.length + leaders.filter((leader) => batchesOn(leader).length === 0).length;
+          batches.length +
+          precedingSeries.filter((series) => batchesOn(series).length === 0).length;
         const work = this.#timeOf([
           ...trials,
-          ...leaders.flat(),
-          ...batches.flatMap(({ taken }) => taken.slice(-1)),
+          ...precedingSeries.flat(),
+          ...batches.flatMap(({ taken }) => taken.slice(-1)), // the trials that are running now
         ]);
-        return { trials, runs, gain: work / runs - (work + startTime + warmUp) / (runs + 1) };
+        // For example, 60 s of work take 30 s on two runs. If a third needs 6 s to get ready, they
+        // take (60 + 6) / 3 = 22 s, which gains 8 s.
+        const timeNow = work / runs;
+        const timeWithAnotherRun = (work + startTime + warmUp) / (runs + 1);
+        return { trials, runs, gain: timeNow - timeWithAnotherRun };
       })
       .filter(
         ({ runs, gain }) => runs === 0 || gain > (startTime * STARTING_PROCESSORS) / processors,

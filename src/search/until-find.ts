@@ -1,7 +1,7 @@
 /**
- * Ends a batch, which is a run with several trials, as soon as it has found a bug. The user then
- * learns of the bug early, and time is left to confirm it. A run is normally judged only at its
- * end, so this judges its unfinished history every few seconds, between two trials.
+ * Ends a batch, which is a run with several trials (experiments), as soon as it has found a bug.
+ * The user then learns of the bug early, and time is left to confirm it. A run is normally judged
+ * only at its end, so this judges its unfinished history every few seconds, between two trials.
  */
 
 import { checkHistory } from '../judge/check-history.ts';
@@ -22,25 +22,27 @@ const hasBreach = ({ checks }: RunFindings): boolean =>
   checks.some(({ findings }) => findings.some(({ breach }) => breach));
 
 /**
- * Makes the function that a run asks before each step whether to play it. It claims the step's
- * trial for the batch, unless `hasFind` says that the findings so far should end the batch.
+ * Makes the function that a run asks before each step whether to play it. Several runs may list the
+ * same trial, and the first to claim it plays it. The function claims the step's trial for the
+ * batch, unless `hasFind` says that the findings so far should end the batch.
  */
 export const claimUntilFind = <Trial extends PlannedTrial>(
   batch: Batch<Trial>,
   hasFind: (soFar: RunFindings) => boolean,
 ): NonNullable<StoryRun['isWanted']> => {
-  const { now } = clockFrom(newOrigin());
+  const { now } = clockFrom(newOrigin()); // counts from this moment
   let nextCheck = SHORTEST_INTERVAL;
   return async (step, history) => {
     const next = batch.planned.find((trial) => trial.name === step && batch.canTake(trial));
+    // A series is a sequence of related trials with which a run begins. Ordinary trials follow it.
     const endsSeries = next !== undefined && next.series !== batch.taken.at(-1)?.series;
     if (endsSeries || (next && now() >= nextCheck)) {
       // Each check reads the whole history, so checks get rarer as that grows.
       nextCheck = now() + Math.max(SHORTEST_INTERVAL, now() / 4);
       const soFar = judgedOutcome(await checkHistory(history));
-      // A series may consist of probes, which test a lock by its behaviour. The judge lets a
-      // probe's breach stand for all others of its run, even if that bug is known or ignored. So no
-      // plain trials may follow it.
+      // Some series test a lock by its behaviour alone. A breach in such a series hides all other
+      // breaches of the run from the verdict, even if it is a known or ignored bug. Further trials
+      // in this run would be wasted.
       if (hasFind(soFar) || (endsSeries && hasBreach(soFar))) batch.close();
     }
     return batch.claim(step);

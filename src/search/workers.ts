@@ -1,6 +1,6 @@
 /**
- * Runs a task over and over in several concurrent loops, called workers. `hunt` runs its random
- * schedules this way, and `Repeats` the repeats of a failure.
+ * Runs a task over and over in several concurrent loops, called workers. The `hunt` command uses it
+ * to try random faults, and `Repeats` to repeat a failed run.
  */
 
 /**

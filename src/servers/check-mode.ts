@@ -32,9 +32,11 @@ export const checkMode = async (
   mode: Runtime['mode'],
   { topology, counters, compose, say, signal }: ModeRequirements,
 ): Promise<void> => {
+  // A role is a server's job, such as `primary`. A kind is a product, such as Redis or etcd.
   const { roles } = ARRANGEMENTS[topology];
   const kinds = kindsOf(roles);
   if (mode === 'local') {
+    // `ownProgram` finds a program that is installed on this machine.
     await Promise.all(kinds.map((kind) => kind.check?.(roles, ownProgram)));
     return;
   }

@@ -17,8 +17,8 @@ import type { ClusterPlan, NodePlan } from './runtime/plan.ts';
 const DATA_PORT = 16_499;
 
 /**
- * Plans a database from our docker-compose.yml under another name, namespace and port. The port is
- * simply appended to the command, because both databases obey their last `--port`.
+ * Plans a database from our docker-compose.yml under another name, network namespace and port. The
+ * port is simply appended to the command, because both databases obey their last `--port`.
  */
 const planDatabase = (
   database: Database,
@@ -30,8 +30,9 @@ const planDatabase = (
   const command = [...service.command, `--port=${place.port}`];
   return {
     ...place,
+    // The role of a server that the test treats as a black box.
     role: 'other',
-    processControls: false,
+    processControls: false, // no fault steps its clock or slows its disk
     program: database === 'mysql' ? 'mariadbd' : 'postgres',
     service: servicePlan(place.name, service, command),
   };
@@ -42,6 +43,7 @@ const planDatabase = (
  * `--server` would.
  */
 export const useMysql = (plan: ClusterPlan): ClusterPlan => {
+  // `places` are the plans of the removed Redis servers. MariaDB takes the first one's address.
   const { places, nodes, namespaces } = replaceServers(plan, ['mysql']);
   return {
     ...plan,
@@ -63,11 +65,12 @@ export const withDataServer = (plan: ClusterPlan, data: string | undefined): Clu
     namespace: first.name,
     port: DATA_PORT,
   });
-  // A server that a command starts borrows only the place of this node, not its program.
+  // For a shell command, PostgreSQL's plan is only a template, and its program is dropped.
   const { program: _, ...place } = node;
   return {
     ...plan,
     namespaces: [{ ...first, ports: [...first.ports, DATA_PORT] }, ...otherNamespaces],
+    // `database` is PostgreSQL's role.
     dataNode: database
       ? { ...node, role: database === 'mysql' ? 'other' : 'database' }
       : commandNode(data, place),

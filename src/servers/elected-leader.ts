@@ -60,7 +60,7 @@ export const electedLeader = <V extends ElectingMember>(
     },
     title: 'leader',
     followsProof: 'it follows another',
-    whyNoPromotion: async () => '',
+    whyNoPromotion: async () => '', // the members give no reason
     ...(transferLeadership && {
       async handOver() {
         const views = await leaderViews();

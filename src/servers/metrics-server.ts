@@ -42,6 +42,7 @@ export class MetricsServer extends HttpConnection {
     const { body } = await this.ask({ method: 'GET', path: this.#api.metrics });
     const known = names.find((name) => body.includes(`\n${name} `));
     if (known === undefined) return 0;
+    // A line is the name, a space and the value. The 2 skips the newline and that space.
     const from = body.indexOf(`\n${known} `) + known.length + 2;
     return Number(body.slice(from, body.indexOf('\n', from)));
   }
@@ -102,11 +103,14 @@ export class MetricsProbe extends HttpConnection implements Probe {
   readonly #server: MetricsServer;
 
   constructor(name: string, address: Address, api: MetricsApi, server: MetricsServer) {
-    super(name, address, api, 1);
+    super(name, address, api, 1); // a single socket, whose fate the probe reports
     this.#probe = api.probeRequest;
     this.#server = server;
   }
 
+  /**
+   * Reads the counter before a fault. The returned function sends the probe's request during it.
+   */
   async prepareArrival(): Promise<ArrivalTest> {
     await this.#server.countProbes();
     return (limit) => this.#server.arrival(() => answeredWithin(limit, this.send(this.#probe)));

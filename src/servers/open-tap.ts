@@ -23,7 +23,8 @@ let crash: unknown;
  */
 export const startTapThread = (): Worker | undefined => {
   const { file, options } = programOf('src/servers/tap-thread');
-  if (thread || options.length > 0) return thread;
+  const isFromSource = options.length > 0; // Node.js then needs options to load TypeScript
+  if (thread || isFromSource) return thread;
   thread = new Worker(file).on('error', (error) => {
     thread = undefined;
     crash = error;
@@ -59,10 +60,13 @@ export const openTap = async (
   options: Omit<TapOptions, 'links' | 'servers'>,
 ): Promise<Tap> => {
   const servers = cluster.lockNodes.map(({ name, role }) => {
+    // The role `other` is a server of unknown kind. Only a server with an `admin` address is
+    // watched.
     const isOurs = role !== 'other' && plan.nodes.some((node) => node.name === name);
     const admin = isOurs ? cluster.addresses.get(name) : undefined;
     return { name, role, ...(admin && { admin }) };
   });
+  // If the thread has crashed, that is the real cause of the failure.
   const onFailure = (error: InfrastructureError): void =>
     options.onFailure(
       thread || crash === undefined
@@ -70,8 +74,9 @@ export const openTap = async (
         : new InfrastructureError(`the tap: ${messageOf(crash)}`, { cause: crash }),
     );
   const links: TappedLink[] = cluster.links.filter(({ ofContenders }) => ofContenders);
-  // Only a test of the data taps the server of `--data`. In a test of the lock, the judge would
-  // mistake the application's queries for requests of the lock.
+  // The server of `--data` keeps the application's data. It is tapped only in a test of that data
+  // (`recordsAll`). In a test of the lock, its queries would be mistaken for requests of the lock.
+  // All contenders get the same address for it, so no contender is named.
   const address = options.keys.recordsAll && cluster.serversFor('').data;
   if (address) {
     servers.push({ name: DATA_NODE, role: 'other' });
@@ -80,7 +85,7 @@ export const openTap = async (
       from: 'contenders',
       to: DATA_NODE,
       address,
-      onSwitch() {},
+      onSwitch() {}, // no fault ever takes this link down
     });
   }
   return Tap.open(await portToHost(), { ...options, onFailure, servers, links });

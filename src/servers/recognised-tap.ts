@@ -27,7 +27,8 @@ const isRedisCommand = (chunk: Buffer): boolean =>
   /^\*\d+\r\n/.test(chunk.toString('latin1', 0, 16));
 
 export const openRecognisedTap: OpenKindTap = (context) => {
-  if (!context.keys.recordsAll) return {};
+  const isDataTest = context.keys.recordsAll;
+  if (!isDataTest) return {}; // without a protocol, the tap records bursts
   const redis = openRedisTap(context);
   const postgres = openPostgresTap(context);
   const recognise = (firstChunk: Buffer): KindTap | undefined => {
@@ -36,6 +37,7 @@ export const openRecognisedTap: OpenKindTap = (context) => {
   };
   return {
     protocol(connection) {
+      // The first chunk, from either side, chooses the parser for the whole connection.
       let chosen: Protocol | undefined;
       return {
         fromClient(chunk) {

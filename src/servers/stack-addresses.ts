@@ -48,6 +48,7 @@ export class StackAddresses {
     nodes: readonly NodePlan[],
     runtime: Pick<Runtime, 'ipAddressOf'>,
   ): Promise<StackAddresses> {
+    // A run has one stack at most, and each of its nodes refers to the whole of it.
     const stack = nodes.find((node) => node.stack)?.stack;
     const servers = stack?.servers.map(async (server) => ({
       ...server,

@@ -58,6 +58,8 @@ export const startCluster = async ({
   const kinds = startedKindsOf(roles);
   const program = (name: string, wanted: NodeRole): Promise<Program> =>
     runtime.program(name, plan.nodes.find(({ role }) => role === wanted) as NodePlan, signal);
+  // Fail before anything starts if a program is missing or too old. `dataNode` is the extra server
+  // for the application's data (`--data`).
   await Promise.all(kinds.map((kind) => kind.check?.(roles, program)));
   for (const node of [...plan.nodes, plan.dataNode]) {
     if (node?.program) await runtime.program(node.program, node, signal);
@@ -71,6 +73,7 @@ export const startCluster = async ({
     Promise.all(plan.namespaces.map((namespace) => openLinks(runtime, namespace, signal))),
   );
   const links = namespaces.flatMap((namespace) => namespace.links);
+  // A link that a fault will take down must be prepared before its first connection.
   if (plan.outages) await Promise.all(links.map((link) => link.prepareOutages()));
   const allNodes = [
     ...plan.nodes.map((node) => connect(runtime, node)),
@@ -93,6 +96,7 @@ export const startCluster = async ({
   };
   try {
     const context: StartContext = { runtime, plan, links, signal, withRole, start };
+    // `other` is a server of unknown kind, which a command of the user starts.
     const describeWait = ({ name }: StartedKind): string =>
       name === 'other'
         ? 'the setup of the servers to succeed'
@@ -181,14 +185,16 @@ const startDataNode = async (
   await runtime.startNodes([plan], signal);
   const node = connect(runtime, plan);
   await using server = node.server;
+  // A server of unknown kind asks the runtime whether its process still runs.
   if (server instanceof OtherServer) server.startedBy(runtime);
   await waitForAnswer(node, runtime, READY_LIMIT, signal);
 };
 
+/** Connects to a server that the user runs. We never stop it, so it always counts as running. */
 const connectExternal = ({ name, role, endpoint }: ExternalNode): Node => ({
   name,
   role,
-  server: kindOf(role).connect(name, endpoint, true),
+  server: kindOf(role).connect(name, endpoint, /* isExternal */ true),
   runs: async () => true,
 });
 
@@ -229,6 +235,7 @@ interface StartedClusterOptions {
   /** The links of each network namespace, which has its own Toxiproxy. */
   readonly namespaces: readonly NamespaceLinks[];
   readonly ready: readonly (readonly [StartedKind, ReadyServers])[];
+  /** The direct addresses of servers from the user's own compose file (`--stack`). */
   readonly stackAddresses: StackAddresses;
 }
 
@@ -299,6 +306,7 @@ class StartedCluster implements Cluster {
     this.#setup = setup;
   }
 
+  /** The Redis with the test's own data, which lock holders update. */
   get ledger(): Address {
     return this.addresses.get('ledger') as Address;
   }
@@ -316,6 +324,7 @@ class StartedCluster implements Cluster {
           .filter(({ to }) => lockNodeNames.has(to))
           .map((link) => ({ name: link.to, address: link.address })),
         ...(dataNode && { data: this.runtime.address(dataNode.namespace, dataNode.port) }),
+        // Defaults. A kind that needs more, such as Redis with Sentinel, overrides them below.
         sentinels: [],
         natMap: {},
         announced: this.#stackAddresses.announced(usedLinks),
@@ -329,6 +338,7 @@ class StartedCluster implements Cluster {
     return admin ? [`${admin.host}:${admin.port}`, ...this.#stackAddresses.direct(node)] : [];
   }
 
+  /** Checks the parts that no fault touches: every Toxiproxy, and the ledger. */
   async checkHarness(limit: Millis): Promise<void> {
     await Promise.all([
       ...this.#namespaces.map((namespace) => namespace.check(limit)),
@@ -344,6 +354,7 @@ class StartedCluster implements Cluster {
     ]);
   }
 
+  /** Opens a test connection over a link, to see what a fault does to that link. */
   probe(link: Link): Probe {
     const { role, server } = this.node(link.to);
     const probe = kindOf(role).probe(`the link ${link.name}`, link.address, server);

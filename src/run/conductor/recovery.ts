@@ -1,7 +1,8 @@
 /**
  * Waits for the lock to work again at the end of a run. Surviving a fault is not enough: once it is
- * healed, contenders must be granted the lock again, as often and as soon as the story's `recovery`
- * says. The outcome goes into the history as a milestone, which the judge reads.
+ * healed, contenders must be granted the lock again, as often and as soon as the scenario's
+ * `recovery` says. The outcome is written to the history (the run's event log), from which the
+ * verdict is made later.
  */
 
 import { isGrant } from '../../history/is-grant.ts';
@@ -23,20 +24,24 @@ const CONTENTION_LIMIT: Millis = 10_000;
 const HANDOVER_LIMIT: Millis = 8_000;
 
 /**
- * A fault may have orphaned a session. Only a run that outlasts that session can tell it from a
- * lock that is stuck.
+ * How long to wait for a lock that ends with its owner's session. After a fault, the session of a
+ * vanished owner may still block the lock. Only a run that outlasts that session can tell this from
+ * a lock that is stuck. The result is 0 if no such wait is needed.
  */
-const sessionPatience = (begin: Begin): Millis => {
+const orphanedSessionLimit = (begin: Begin): Millis => {
   const { session, evidence, outlivesOwner } = lockModelOf(begin);
-  return session !== undefined && evidence === 'grants'
-    ? millis(outlivesOwner) + HANDOVER_LIMIT
-    : 0;
+  // With any other evidence, the servers do not show the lock, or the attempts are not recorded.
+  const isVisibleSessionLock = session !== undefined && evidence === 'grants';
+  return isVisibleSessionLock ? millis(outlivesOwner) + HANDOVER_LIMIT : 0;
 };
 
 export interface RecoveryOptions {
+  /** How many `grants` must come `within` what time. `unhealed`: while the faults still last. */
   readonly recovery: Story['recovery'];
+  /** The first line of the history, which describes the lock. */
   readonly begin: Begin;
   readonly contenders: Pick<ContenderControl, 'recover'>;
+  /** Tells whether a contender has yet asked for the lock while another held it. */
   readonly contention: LiveContention;
   readonly watch: Watch;
   readonly log: NemesisLog;
@@ -57,20 +62,26 @@ export const awaitRecovery = async ({
   signal,
 }: RecoveryOptions): Promise<boolean> => {
   const { grants, within, unhealed } = wanted;
-  watch.mark();
-  contenders.recover();
+  watch.mark(); // earlier grants do not count
+  contenders.recover(); // lets all compete freely again
+  // A scenario asks for no grants if its work does not come again.
   if (grants === 0) return true;
   const when = unhealed ? 'while the faults last' : 'after everything was healed';
+  /** Waits for `until - from`. Both times count from the start of the recovery. */
   const awaitGrants = async (from: Millis, until: Millis): Promise<boolean> => {
-    // Each wait sees all events since the mark.
+    // `watch.next` replays all events since the mark, so a second wait counts from 0 again.
     let grantCount = 0;
-    const granted = (event: HistoryEvent): boolean => {
+    const isLastWantedGrant = (event: HistoryEvent): boolean => {
       if (!isGrant(event, begin)) return false;
       grantCount += 1;
       return grantCount === grants;
     };
-    const last = await unlessLate(watch.next(granted, until - from, signal), undefined, signal);
-    if (last) {
+    const lastGrant = await unlessLate(
+      watch.next(isLastWantedGrant, until - from, signal),
+      undefined,
+      signal,
+    );
+    if (lastGrant) {
       log.milestone(RECOVERY, 'recovered', `${grants} more grants ${when}`);
     } else {
       log.milestone(
@@ -79,13 +90,14 @@ export const awaitRecovery = async ({
         `${missedInWords({ seen: grantCount, wanted: grants, within: until })} ${when}`,
       );
     }
-    return last !== undefined;
+    return lastGrant !== undefined;
   };
-  const patience = unhealed ? 0 : sessionPatience(begin);
+  const extendedLimit = unhealed ? 0 : orphanedSessionLimit(begin);
   const recovered =
-    (await awaitGrants(0, within)) || (patience > within && (await awaitGrants(within, patience)));
+    (await awaitGrants(0, within)) ||
+    (extendedLimit > within && (await awaitGrants(within, extendedLimit)));
   // Programs that a fault has ended come back one by one. The first may take all these grants
-  // alone, which would prove nothing.
+  // alone, which would prove nothing. So wait until another has competed with it.
   if (recovered && contention.isMissing) {
     await unlessLate(
       watch.next(() => !contention.isMissing, CONTENTION_LIMIT, signal),

@@ -1,6 +1,6 @@
 /**
- * Computes the overall deadline of a run, which ends it if anything hangs. Every wait in a story
- * has its own limit, so the deadline is the sum of those, plus time to start and to stop.
+ * Computes the overall deadline of a run, which ends it if anything hangs. Every wait in the run's
+ * steps has its own limit, so the deadline is the sum of those, plus time to start and to stop.
  */
 
 import { LONGEST_SETTLE } from '../../model/data.ts';
@@ -15,18 +15,24 @@ import type { Trial } from '../../model/trial.ts';
 const START_AND_STOP_LIMIT: Millis = 120_000;
 
 /**
- * A trial is a step that plays a whole experiment. Each of its waits has a limit, and the first one
- * that is missed ends the story, so it cannot use them all.
+ * A trial is a step that runs a whole experiment, such as one fault at one request. This is less
+ * than the sum of its waits' limits, because the first wait that times out ends the steps.
  */
 const TRIAL_LIMIT: Millis = 90_000;
-/** A trial of the data may start instances, make several calls, and check after each. */
+/**
+ * A trial of the application's data may start instances and send several requests. After each, it
+ * may wait up to `LONGEST_SETTLE` for the user's invariants to come true.
+ */
 const DATA_TRIAL_LIMIT: Millis = 4 * LONGEST_SETTLE;
 /** How many leases a trial may wait for, in addition to its limit. */
 const TRIAL_LEASES = 20;
 /** A trial that probes the lock's behaviour repeats its experiment up to this often. */
 const PROBE_ROUNDS = 4;
 
-/** How long a trigger waits on purpose. */
+/**
+ * The longest deliberate delay of a trigger: a fixed time, a random time, or a pause after the
+ * previous step. `inMillis` turns the word `ttl` into the length of the lease.
+ */
 const delayOf = (when: Trigger, ttl: Millis): Millis => {
   if (when.on === 'time') return when.at;
   if (when.on === 'chance') return when.between[1];
@@ -34,20 +40,27 @@ const delayOf = (when: Trigger, ttl: Millis): Millis => {
 };
 
 const longestTrial = ({ lasts, probe }: Trial, ttl: Millis): Millis => {
-  const round = TRIAL_LIMIT + TRIAL_LEASES * ttl + (typeof lasts === 'number' ? lasts : 0);
+  // A fault's length may also be a word, such as `moment`. The other two terms cover those.
+  const faultTime = typeof lasts === 'number' ? lasts : 0;
+  const round = TRIAL_LIMIT + TRIAL_LEASES * ttl + faultTime;
   return probe ? PROBE_ROUNDS * round : round;
 };
 
 /** The wait for the trigger and the proof of the fault may each take the step's limit. */
 const longestStep = (step: Step, ttl: Millis): Millis => {
+  // `patience` is how long a request that is locked out goes on trying.
   if ('trial' in step && step.trial.data) return DATA_TRIAL_LIMIT + (step.trial.data.patience ?? 0);
+  // `atLatest`, if set, replaces `limit` as the longest wait for the trigger.
   const { when, limit = DEFAULT_LIMIT, atLatest = limit } = step;
   const faultTime = 'inject' in step && step.for !== undefined ? inMillis(step.for, ttl) : 0;
   const trialTime = 'trial' in step ? longestTrial(step.trial, ttl) : 0;
   return atLatest + limit + delayOf(when, ttl) + faultTime + trialTime;
 };
 
-/** The recovery may also wait for an orphaned session, which lasts twice its length. */
+/**
+ * After the steps, the run waits up to `recovery.within` for the lock to work again. It may also
+ * wait for the session of a dead holder, which can last twice its `ttl`.
+ */
 export const deadlineOf = ({ steps, recovery, workload: { ttl } }: Story): Millis =>
   START_AND_STOP_LIMIT +
   recovery.within +

@@ -1,5 +1,8 @@
 /**
- * The history file of one run, as the conductor writes it. It adds the first line, which describes
+ * The history file (the event log) of one run. Several writers append to it: the contenders, the
+ * proxy (`tap`), the fault injector (`nemesis`), and the code that leads the run (`conductor`).
+ *
+ * This class writes as the conductor. It adds the first line, which describes
  * the run, and the last, which says how many lines each writer wrote. With those counts the judge
  * can tell a complete history from a damaged one.
  */
@@ -15,7 +18,9 @@ import { Tally } from './tally.ts';
 export class RunHistory extends LiveHistory {
   readonly begin: Begin;
   readonly nemesisWriter: HistoryWriter;
+  /** Counts lines, grants and faults. */
   readonly tally: Tally;
+  /** Notes when each step was triggered, and when its fault was injected and healed. */
   readonly schedule = new Schedule();
 
   constructor(options: LiveHistoryOptions, progress: RunProgress, begin: Begin) {
@@ -25,7 +30,7 @@ export class RunHistory extends LiveHistory {
     this.tally = new Tally(progress, begin);
     this.watch.onEvent((event) => this.tally.observe(event));
     this.watch.onEvent((event) => this.schedule.observe(event));
-    this.writer.append(begin, 0);
+    this.writer.append(begin, 0); // at time 0 of the run
   }
 
   /**
@@ -33,11 +38,12 @@ export class RunHistory extends LiveHistory {
    * has died, the lines in the file count.
    */
   end(counted: ReadonlyMap<string, number>, tapLines: number): void {
-    this.finish();
+    this.finish(); // copies the writers' last lines
+    // The keys name a writer and its process: `c1#2` is c1 after one restart.
     const counts: { [writer: string]: number } = {
       ...Object.fromEntries(this.tally.lines),
       ...Object.fromEntries(counted),
-      'conductor#1': this.writer.count + 1,
+      'conductor#1': this.writer.count + 1, // including the line that is written below
     };
     if (tapLines > 0) counts[`${TAP}#1`] = tapLines;
     if (this.nemesisWriter.count > 0) counts['nemesis#1'] = this.nemesisWriter.count;

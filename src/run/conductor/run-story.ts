@@ -1,6 +1,6 @@
 /**
- * Plays a story, which is what a scenario does on one kind of servers, while the contenders compete
- * for the lock. The nemesis goes through the story's steps and injects their faults. Then every
+ * Runs the steps of a scenario (its `story` for these servers) while the contenders compete for the
+ * lock. The fault injector, `Nemesis`, goes through the steps and injects their faults. Then every
  * fault is healed, even after an error, and the lock must be seen to work again. That last part is
  * called the recovery.
  */
@@ -27,7 +27,7 @@ import { hasProvedStandstill } from './proved-standstill.ts';
 import { awaitRecovery } from './recovery.ts';
 import type { RunHistory } from './run-history.ts';
 
-const REST_LIMIT: Millis = 1_000;
+const STOP_ATTEMPTS_LIMIT: Millis = 1_000;
 
 export interface StoryContext {
   readonly story: Story;
@@ -35,9 +35,13 @@ export interface StoryContext {
   readonly key: string;
   readonly cluster: Cluster;
   readonly contenders: Contenders;
+  /** Controls the proxy that records the contenders' requests, and can hold one back. */
   readonly tap: TapControl;
   readonly history: RunHistory;
-  /** The workload's view of the run. Where it has a key or contenders, they replace those above. */
+  /**
+   * Overrides and hooks for the kind of program under test, such as a whole application. If it has
+   * a key or contenders, they replace those above.
+   */
   readonly stage: Stage;
   readonly clock: Clock;
   readonly seed: string;
@@ -48,7 +52,9 @@ export interface StoryContext {
   readonly observationsWritten: () => Promise<void>;
   /** Asked before each step. If it says no, that step is skipped. */
   readonly isWanted?: ((step: string) => Promise<boolean>) | undefined;
-  /** Must end the run. */
+  /**
+   * Called if a contender connects directly to a server, and so escapes a fault. Must end the run.
+   */
   readonly onBypass: (error: BypassError) => void;
 }
 
@@ -65,6 +71,7 @@ export const runStory = async ({
 }: StoryContext): Promise<Nanos> => {
   const { story, contenders, clock, signal, progress } = context;
   const { watch } = history;
+  // `watch` follows the history file, and is told to read each line that is written.
   const log = new NemesisLog(history.nemesisWriter, clock, () => watch.look());
   const injectedFaults = new InjectedFaults(log);
   const onWait = (step: Step): void => progress(progressOfStep(step), step.name);
@@ -79,12 +86,14 @@ export const runStory = async ({
     ...stage,
   });
   const { begin } = history;
-  const { permits } = begin.contract ?? MUTEX;
+  const { permits } = begin.contract ?? MUTEX; // set only for a semaphore
   const contention = new LiveContention(begin);
   watch.onEvent((event) => contention.observe(event, watch.run.turns));
-  // A trial that is stuck for a proved reason makes the wait for a recovery needless.
+  // A step that is `stuck` has already waited for the lock in vain. If the history since that step
+  // began proves a bug that blocks the lock, waiting for a recovery would show nothing new.
   const isStuckByBug = async (): Promise<boolean> => {
-    const since = history.schedule.entries.find(({ at }) => 'stuck' in at)?.at['triggered'];
+    const stuckStep = history.schedule.entries.find(({ at }) => 'stuck' in at);
+    const since = stuckStep?.at['triggered'];
     if (since === undefined) return false;
     await context.observationsWritten();
     return hasProvedStandstill(history.file, nanos(since));
@@ -100,12 +109,14 @@ export const runStory = async ({
       log,
       signal,
     });
-    await stage.settle?.();
+    await stage.settle?.(); // waits for work that the faults have delayed
     if (!hasRecovered || !permits) return;
+    // A semaphore must also show that it has lost no permit.
+    const takesLocksByItself = begin.work; // then we cannot keep its holders waiting
     progress(`waiting for ${permits} holders at once`);
     await fillPermits({
       story,
-      contenders: begin.work ? undefined : contenders,
+      contenders: takesLocksByItself ? undefined : contenders,
       watch,
       log,
       signal,
@@ -122,13 +133,14 @@ export const runStory = async ({
   const start = clock.now();
   contenders.go();
   await stage.go?.();
+  const mustRecoverDuringFaults = story.recovery.unhealed;
   let healed = false;
   try {
     const isComplete = await nemesis.run(start);
-    if (isComplete && story.recovery.unhealed) {
+    if (isComplete && mustRecoverDuringFaults) {
       await recover();
       // Attempts after the healing say nothing about the lock during the fault.
-      await contenders.stopAttempts(REST_LIMIT);
+      await contenders.stopAttempts(STOP_ATTEMPTS_LIMIT);
     }
   } finally {
     progress('healing');
@@ -137,6 +149,6 @@ export const runStory = async ({
     healed = await injectedFaults.heal();
   }
   if (injectedFaults.failure !== undefined) throw injectedFaults.failure;
-  if (healed && !story.recovery.unhealed && !(await isStuckByBug())) await recover();
+  if (healed && !mustRecoverDuringFaults && !(await isStuckByBug())) await recover();
   return start;
 };

@@ -1,5 +1,5 @@
 /**
- * Collects the content of `schedule.json` in a run's folder: when each step of the story was
+ * Collects the content of `schedule.json` in a run's folder: when each step of the scenario was
  * triggered, and when its fault was injected, proved and healed. While `run.json` has the plan,
  * this shows how it went.
  */
@@ -20,6 +20,8 @@ export class Schedule {
   readonly #entries = new Map<string, ScheduleEntry>();
 
   observe(event: HistoryEvent): void {
+    // A `milestone` reports a step's progress apart from its fault, such as `triggered` or
+    // `missed`.
     if (event.type !== 'fault' && event.type !== 'milestone') return;
     const entry = this.#entries.get(event.step) ?? { step: event.step, at: {} };
     this.#entries.set(event.step, entry);

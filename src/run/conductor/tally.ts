@@ -13,11 +13,17 @@ import type { Phase } from '../../model/verdict.ts';
 export class Tally {
   readonly #progress: RunProgress;
   readonly #begin: Begin;
-  /** The highest line number of each writer: a writer that has died cannot report it. */
+  /**
+   * The highest line number of each writing process, by names such as `c1#2` (c1 after one
+   * restart). A process that has died cannot report that number itself.
+   */
   readonly lines = new Map<string, number>();
   /** Each step's `inject` line. */
   readonly #injected = new Map<string, EventOf<'fault'>>();
-  /** `nanos`: the sum of the times from injection to proof. */
+  /**
+   * A fault is `proved` once a check has shown that it took effect. `nanos` is the sum of the times
+   * from injection to proof.
+   */
   readonly #faults = { injected: 0, proved: 0, healed: 0, nanos: 0 };
   grants = 0;
 
@@ -55,7 +61,7 @@ export class Tally {
     return this.#faults.injected > 0;
   }
 
-  /** Undefined where there was no fault. */
+  /** The report's summary of the faults. Undefined if there was no fault. */
   get faultPhase(): Phase | undefined {
     const { injected, proved, healed, nanos } = this.#faults;
     if (injected === 0) return undefined;

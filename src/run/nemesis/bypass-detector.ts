@@ -80,6 +80,10 @@ export class BypassDetector implements Disposable {
     }
   }
 
+  /**
+   * The links from contenders to servers that the fault acts on. Links between servers are left
+   * out.
+   */
   #linksOf({ fault }: InjectedFault): Cluster['links'] {
     return this.#options.cluster.links.filter(
       ({ name, ofContenders }) => ofContenders && fault.targets.includes(name),
@@ -92,6 +96,7 @@ export class BypassDetector implements Disposable {
     contender: string,
     connected: ReadonlySet<string>,
   ): readonly string[] {
+    // A link from `contenders` is shared by all who have none of their own.
     const ownLinks = this.#linksOf(injected).filter(
       ({ from }) => from === contender || from === 'contenders',
     );

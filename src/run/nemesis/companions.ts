@@ -5,6 +5,9 @@
  *
  * For example, with three permits, c1 enters, and two companions fill the semaphore. If c2 then
  * enters too, there are four holders, and the semaphore has failed.
+ *
+ * Companions are steered by two gates, at which the test can make a contender wait: one before it
+ * acquires, and one before it exits the critical section.
  */
 
 import type { HistoryEvent } from '../../model/event.ts';
@@ -17,7 +20,9 @@ import type { Watch } from '../../testbed/watch.ts';
 import type { AcquireGates } from './acquire-gates.ts';
 import type { NemesisLog } from './nemesis-log.ts';
 
+/** How long the companions get to take their permits. */
 const FILL_LIMIT: Millis = 10_000;
+/** How long to wait for another contender to be granted or refused a dead holder's permit. */
 const ANSWER_LIMIT: Millis = 1_000;
 
 interface CompanionsOptions {
@@ -56,6 +61,10 @@ export class Companions {
     return this.#options.watch.run.turns.isInside(name);
   }
 
+  /**
+   * A holder that exits normally is forgotten at once, so one that is known but not inside has
+   * died.
+   */
   get #isHolderDead(): boolean {
     return this.#holder !== undefined && !this.#isInside(this.#holder);
   }
@@ -69,7 +78,7 @@ export class Companions {
     const isAnswer = (event: HistoryEvent): boolean =>
       event.type === 'enter' || (event.type === 'fail' && event.f === 'acquire');
     if (this.#isHolderDead) {
-      watch.mark();
+      watch.mark(); // only later events count
       await unlessLate(watch.next(isAnswer, ANSWER_LIMIT, signal), undefined, signal);
     }
     await this.#dismiss();
@@ -84,7 +93,9 @@ export class Companions {
     if (this.#names.length === 0 || this.#holder !== undefined || !this.#isInside(holder)) return;
     this.#holder = holder;
     await this.#setExitGates('closed');
+    // The holder may have left during that wait.
     if (this.#holder === holder) await this.#acquireGates.let(this.#names);
+    // The companions that are still awaited. There are none once the holder has left or died.
     const outside = (): string[] =>
       this.#holder === holder && !this.#isHolderDead
         ? this.#names.filter((name) => !this.#isInside(name))

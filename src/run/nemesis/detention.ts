@@ -7,8 +7,8 @@
  * entered. Instead, the exit gates of all candidates close in advance. When one of them has
  * triggered the step, the gates of the others open again.
  *
- * For each step the nemesis calls `prepare`, then `stopClosingGates` once the trigger has come or
- * was missed, and then `detain` if it came.
+ * For each step of a scenario, the fault injector calls `prepare`, then `stopClosingGates` once the
+ * trigger has come or was missed, and then `detain` if it came.
  */
 
 import { within } from '../../model/deadline.ts';
@@ -34,8 +34,8 @@ export interface DetentionOptions {
 }
 
 /**
- * A way to keep holders in their critical section. An application has its own, which needs no
- * gates, and so lacks the optional methods.
+ * A way to keep holders in their critical section. `Detention` is the usual one. A user's
+ * application has no gates, so it gets another implementation, without the methods for gates.
  */
 export interface Detainer
   extends Pick<Detention, 'detain' | 'release' | 'releaseAll' | 'ended'>,
@@ -46,12 +46,13 @@ export interface Detainer
 
 export class Detention {
   readonly #options: DetentionOptions;
+  /** Decides when a detained holder may leave, and whether another contender has challenged it. */
   readonly #holdObserver: HoldObserver;
   /** Contenders that only fill a semaphore. The class `Companions` controls their exit gates. */
   readonly #companions: readonly string[];
   /**
-   * Contenders that held the lock already when a step for an `enter` was armed. Their exit gates
-   * close when they have left.
+   * Contenders that already held the lock when `prepare` was called for a step that waits for an
+   * `enter`. Their present hold cannot trigger the step, so their exit gates close only after it.
    */
   #previousHolders: { readonly names: Set<string>; readonly atMost: Millis } | undefined;
   /** Resolves when the detained holder has been released. */
@@ -96,10 +97,12 @@ export class Detention {
     return this.#open(this.#candidatesOf(step));
   }
 
+  /** All contenders and their threads that ask for the lock, except the companions. */
   get #askers(): readonly string[] {
     return this.#options.contenders.askers.filter((name) => !this.#companions.includes(name));
   }
 
+  /** Who can trigger the step: the contender that it names with `by`, or else anybody. */
   #candidatesOf({ when, detain }: Step): readonly string[] {
     if (!detain || when.on !== 'event') return [];
     return when.by === undefined ? this.#askers : [when.by];
@@ -112,8 +115,9 @@ export class Detention {
 
   /**
    * Keeps this holder inside, and opens the exit gates of all others. The holder is released when
-   * the exit that `until` names has happened. With `until: 'done'` it stays until `release` is
-   * called. Either way, its gate opens by itself after `atMost`.
+   * the exit that `until` names (`another-exit`, or `exit of c2`) has happened. With
+   * `until: 'done'` it stays until `release` is called. Either way, its gate opens by itself after
+   * `atMost`.
    */
   async detain(step: string, holder: string, { until, atMost }: Detain): Promise<void> {
     const { watch, signal, observationsWritten } = this.#options;
@@ -121,9 +125,9 @@ export class Detention {
     await this.#open(this.#askers.filter((name) => name !== holder));
     if (until === 'done') return;
     const isOver = (): boolean => this.#holdObserver.isOver(holder, until);
-    const release = async (): Promise<void> => {
+    const releaseWhenOver = async (): Promise<void> => {
       if (!isOver()) await unlessLate(watch.next(isOver, atMost, signal), undefined, signal);
-      this.#report(step, this.#holdObserver.whyUntested(holder, until));
+      this.#reportIfUntested(step, this.#holdObserver.whyUntested(holder, until));
       // The servers must be read before the holder leaves. Afterwards nothing could show whether
       // its key was still there when another contender entered.
       await within(OBSERVATION_LIMIT, 'observing the servers', observationsWritten()).catch(
@@ -132,23 +136,23 @@ export class Detention {
       await this.release(holder);
     };
     // `ended` awaits it, and reports its failure.
-    this.#released = release();
+    this.#released = releaseWhenOver();
     this.#released.catch(() => {});
   }
 
   /**
-   * To be called before a fault is injected. The returned function reports the holder if it had
-   * left by then.
+   * To be called before a fault is injected. Call the returned function when the fault lands. If
+   * the holder's gate has opened by then, it reports that the step has tested nothing.
    */
   watchHolder(step: string, holder: string): () => void {
     const endedBeforeFault = this.#holdObserver.endedBeforeFault(holder);
     return () => {
-      this.#options.watch.look();
-      this.#report(step, endedBeforeFault());
+      this.#options.watch.look(); // reads the newest events
+      this.#reportIfUntested(step, endedBeforeFault());
     };
   }
 
-  #report(step: string, why: string | undefined): void {
+  #reportIfUntested(step: string, why: string | undefined): void {
     if (why !== undefined) this.#options.reportUntested(step, why);
   }
 

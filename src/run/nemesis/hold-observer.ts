@@ -1,11 +1,12 @@
 /**
- * Decides when a detained holder may leave, and whether its stay has tested the lock. The test
- * detains a holder by closing the gate at the exit of its critical section.
+ * Decides when a detained holder may leave, and whether its hold (its time in the critical section)
+ * has tested the lock. The test detains a holder by closing the gate at the exit of its critical
+ * section.
  *
- * A stay has tested the lock if, after the fault, another contender either entered too or got a
+ * A hold has tested the lock if, after the fault, another contender either entered too or got a
  * server's answer to its acquire. If the holder's gate opens before that, nobody has challenged it,
  * and the step has tested nothing. A holder that leaves by itself or dies is not reported here,
- * because the judge deals with those cases.
+ * because the checks after the run deal with those cases.
  */
 
 import type { Turns } from '../../history/turns.ts';
@@ -18,6 +19,7 @@ import {
   isContenderName,
 } from '../../model/scenario.ts';
 
+/** What a detention waits for: `another-exit`, `exit of c2`, or the end of its step (`done`). */
 type DetainedUntil = Detain['until'];
 
 interface ObservedHold {
@@ -36,7 +38,9 @@ interface ObservedHold {
 
 export class HoldObserver {
   readonly #settings: ContenderSettings;
+  /** The latest hold of each contender. */
   readonly #holds = new Map<string, ObservedHold>();
+  /** For each detained contender, the hold in which it was detained. */
   readonly #detained = new Map<string, ObservedHold | undefined>();
   /**
    * Contenders that have sent an acquire since the last fault on servers: an earlier request may be
@@ -45,9 +49,12 @@ export class HoldObserver {
   #askedSinceFault: Set<string> | undefined;
   /** The number of acquires each contender has sent. */
   readonly #attempts = new Map<string, number>();
-  /** Contenders that wait at the acquire gate, since their role allows no more attempts. */
+  /**
+   * Contenders that have used up the attempts that the scenario allows them, and now stand still.
+   */
   readonly #outOfAttempts = new Set<string>();
 
+  /** What the lock promises, such as the number of holders that it admits. */
   readonly #contract: Contract;
   /**
    * The lock is a semaphore or a read-write lock, so others may rightly be inside beside a holder.
@@ -62,7 +69,8 @@ export class HoldObserver {
   }
 
   /**
-   * Must be called with every event of the history, in order. `turns` must have that event already.
+   * Must be called with every event of the history, in order. `turns`, the record of who is asking
+   * for the lock and who holds it, must already include that event.
    */
   see(event: HistoryEvent, turns: Turns): void {
     switch (event.type) {
@@ -98,6 +106,7 @@ export class HoldObserver {
   }
 
   #entered({ writer: contender, shared }: EventOf<'enter'>, turns: Turns): void {
+    // The present holders that should have kept this contender out. `shared` marks a reader.
     const blockers = turns
       .blockersOf(contender, this.#contract, { shared })
       .map(({ asker }) => asker);
@@ -115,18 +124,18 @@ export class HoldObserver {
   }
 
   #acquireSent(contender: string): void {
-    this.#end(contender, 'left');
+    this.#end(contender, 'left'); // whoever asks again has left its last hold
     this.#askedSinceFault?.add(contender);
     this.#attempts.set(contender, (this.#attempts.get(contender) ?? 0) + 1);
   }
 
   #gate({ writer, gate, state, early }: EventOf<'gate'>): void {
     if (gate === 'exit') {
-      // A holder that leaves early was not released. The checks decide whether it has tested the
-      // lock.
+      // `early` means that the holder left by itself, although nobody had opened the gate.
       if (state === 'passed') this.#end(writer, early ? 'left' : 'released');
       return;
     }
+    // The other gate comes before an acquire. A contender waits there after its last attempt.
     const maxAttempts = this.#settings.roles?.[writer]?.attempts ?? Number.POSITIVE_INFINITY;
     if (state === 'waiting' && (this.#attempts.get(writer) ?? 0) >= maxAttempts) {
       this.#outOfAttempts.add(writer);
@@ -149,6 +158,8 @@ export class HoldObserver {
   #fault({ phase, nodes, targets }: EventOf<'fault'>): void {
     // A fault on contenders alone changes no server.
     if (nodes.length === 0 && targets.every(isContenderName)) return;
+    // Once a fault is `proved` to have taken effect, or its healing begins, earlier answers say
+    // nothing about the servers' new state.
     if (phase === 'proved') this.#askedSinceFault = new Set();
     if (phase === 'proved' || phase === 'heal') {
       for (const hold of this.#openHolds()) hold.answered.clear();
@@ -156,7 +167,10 @@ export class HoldObserver {
   }
 
   #answer({ type, writer, f, answers = [] }: EventOf<'ok' | 'fail'>, turns: Turns): void {
-    if (f !== 'acquire' || this.#askedSinceFault?.has(writer) === false) return;
+    if (f !== 'acquire') return;
+    const wasSentBeforeFault = this.#askedSinceFault?.has(writer) === false;
+    if (wasSentBeforeFault) return;
+    // A lock that admits several holders is tested only by a refusal while it is full.
     if (this.#allowsCompany && (type === 'ok' || !turns.isFull(this.#contract))) return;
     // An acquire that only timed out does not count. An empty list means that the lock does not
     // report its servers' answers, and then one is assumed.
@@ -191,6 +205,10 @@ export class HoldObserver {
     return hold.end !== undefined || includesAwaited(hold.exits, until) || this.#allOthersFinished;
   }
 
+  /**
+   * Whether all but the holder are out of attempts. Companions, which only fill a semaphore's other
+   * permits, do not count.
+   */
   get #allOthersFinished(): boolean {
     return (
       this.#outOfAttempts.size ===
@@ -199,8 +217,8 @@ export class HoldObserver {
   }
 
   /**
-   * Remembers the holder's present hold. The returned function says, in words, if its time ran out
-   * before the fault landed.
+   * Remembers the holder's present hold. The returned function says, in words, if the holder's gate
+   * has opened before the fault landed.
    */
   endedBeforeFault(holder: string): () => string | undefined {
     const hold = this.#holds.get(holder);
@@ -213,11 +231,10 @@ export class HoldObserver {
     const hold = this.#holdOf(holder);
     // If all others have used up their attempts, the checks judge what those showed.
     if (hold === undefined || hold.end === 'left' || this.#allOthersFinished) return undefined;
-    if (
-      [hold.overlapped, hold.exits, hold.answered].some((names) => includesAwaited(names, until))
-    ) {
-      return undefined;
-    }
+    const wasChallenged = [hold.overlapped, hold.exits, hold.answered].some((names) =>
+      includesAwaited(names, until),
+    );
+    if (wasChallenged) return undefined;
     return `${holder} had to leave before any server had answered ${awaitedContender(until) ?? 'another contender'}. Try a longer --ttl, or raise \`atMost\` in a scenario file`;
   }
 }

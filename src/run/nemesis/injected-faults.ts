@@ -1,7 +1,7 @@
 /**
  * Keeps the list of faults that a run has injected and not yet healed. It heals them in reverse
- * order, proves each healing, and writes both into the history. Each healing has a deadline of its
- * own, so that it still happens after the run was interrupted.
+ * order, checks that each healing has worked (its proof), and records both in the run's history.
+ * Each healing has a deadline of its own, so that it still happens after the run was interrupted.
  */
 
 import { within } from '../../model/deadline.ts';
@@ -17,8 +17,8 @@ export class InjectedFaults {
   /** Faults that are not healed yet, in the order of their injection. */
   readonly #faults: InjectedFault[] = [];
   /**
-   * A step and a fault's own duration may both ask for its healing: it is healed once, and both
-   * wait for that.
+   * The healings in progress. A `heal` step and a fault's own timer may ask for the same healing.
+   * The fault is then healed once, and both callers wait for that.
    */
   readonly #underWay = new Map<InjectedFault, Promise<boolean>>();
   readonly #failures = new Map<InjectedFault, unknown>();
@@ -44,8 +44,9 @@ export class InjectedFaults {
 
   /**
    * Heals the faults of these steps, or all faults; last first. Never throws: the history has a
-   * failed healing as `unhealed`. A healing that failed because another fault was in its way is
-   * tried again when all are healed.
+   * failed healing as `unhealed`. A fault whose healing throws stays in the list, so a later call
+   * tries again.
+   * @returns whether every healing was proved
    */
   async heal(steps?: readonly string[]): Promise<boolean> {
     const selected = this.#faults
@@ -53,6 +54,7 @@ export class InjectedFaults {
       .reverse();
     let allHealed = true;
     for (const injected of selected) {
+      // Another caller may have healed it during an earlier wait of this loop.
       if (this.#faults.includes(injected)) {
         allHealed = (await this.#healOnce(injected)) && allHealed;
       }

@@ -11,9 +11,11 @@ import type { Step } from '../../model/scenario.ts';
 import { millis, type Nanos } from '../../model/time.ts';
 
 /**
- * If the step was triggered by an `enter`, the time counts from the holder's request, because a
- * server may have granted the lock long before.
- * @param turns every attempt of the run, from its request to its release
+ * The delay counts from the event that triggered the step. If that is an `enter` into the critical
+ * section, it counts from the holder's request for the lock instead, because a server may have
+ * granted the lock long before.
+ * @param turns every attempt of the run, from its request to its release; `held` has those that got
+ *   the lock
  * @returns the explanation for the user, or undefined if the fault was in time
  */
 export const whyLate = (
@@ -23,12 +25,12 @@ export const whyLate = (
   turns: Turns,
 ): string | undefined => {
   if (landsWithin === undefined) return undefined;
-  const asked =
+  const request =
     type === 'enter'
       ? turns.held.findLast(({ asker, entered }) => asker === writer && entered.at === at)?.asked
       : undefined;
-  const delay = millis(landedAt - (asked?.at ?? at));
-  const moment = asked ? `${writer} had asked for the lock` : 'its event';
+  const delay = millis(landedAt - (request?.at ?? at));
+  const moment = request ? `${writer} had asked for the lock` : 'its event';
   return delay > landsWithin
     ? `its fault landed ${duration(delay)} after ${moment}, and had to land within ${duration(landsWithin)}. Run it again with --jobs 1, and let a program print \`enter\` right after its grant`
     : undefined;

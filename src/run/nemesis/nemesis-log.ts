@@ -47,7 +47,8 @@ export class NemesisLog {
   }
 
   /**
-   * To be written before the fault acts. `meantFor`: how long it is to last, if the story says so.
+   * To be written before the fault acts. `meantFor`: how long it is to last, if the scenario says
+   * so.
    */
   injection(injected: InjectedFault, meantFor: Millis | undefined): void {
     const { direction } = injected.fault;

@@ -1,8 +1,9 @@
 /**
- * The nemesis runs the steps of a story, one after the other. A story is what a scenario does on
- * one kind of servers. Each step waits for its trigger, and then acts: it injects a fault, heals
- * some, waits for a promotion, plays a trial, or opens and closes the gates at which contenders
- * wait. A fault must be proved before the next step begins.
+ * The fault injector ("nemesis" is Jepsen's word). It runs the steps of a scenario, which are in
+ * `story`, one after the other. Each step waits for its trigger, and then acts: it injects a fault,
+ * heals some, waits for a new primary, runs a scripted experiment (a trial), or opens and closes
+ * the gates at which contenders wait. A fault must be proved to have taken effect before the next
+ * step.
  *
  * For example, a step of `failover` waits until a contender enters, and kills the primary. It also
  * detains that holder, which means keeping it in its critical section, so that the fault hits a
@@ -65,17 +66,21 @@ type HealStep = Extract<Step, { readonly heal: unknown }>;
 
 export interface NemesisOptions {
   readonly story: Story;
+  /** The first line of the run's history, which describes the lock. */
   readonly begin: Begin;
   /** The lock's key. */
   readonly key: string;
   readonly cluster: Cluster;
   readonly contenders: ContenderControl;
+  /** Controls the proxy that records the contenders' requests, and can hold one back. */
   readonly tap: TapControl;
+  /** Follows the events of the history, and waits for them. */
   readonly watch: Watch;
-  /** Replaces the exit gates of the contenders. */
+  /** Keeps holders in their critical section. By default, gates at its exit do that. */
   readonly detainer?: Detainer;
+  /** Makes a holder's work fail, for the fault `fail-work`. */
   readonly failWork?: FailWork | undefined;
-  /** Creates the workload's player of trials. */
+  /** Creates the object that runs the `trial` steps, which depends on what is under test. */
   readonly trialsOf: (options: TrialsOptions) => TrialRunner;
   readonly log: NemesisLog;
   readonly injectedFaults: InjectedFaults;
@@ -106,6 +111,7 @@ export class Nemesis {
   readonly #promotions: Promotions;
   readonly #detention: Detainer;
   readonly #trials: TrialRunner | undefined;
+  /** Extra contenders that take a semaphore's other permits, so that it behaves like a mutex. */
   readonly #companions: Companions;
   /** The healings of faults with a duration (`for`). */
   readonly #selfHealing: Promise<boolean>[] = [];
@@ -115,6 +121,7 @@ export class Nemesis {
   #heldKey: string | undefined;
   /** The exits of contenders that have left by themselves, and have no further attempt. */
   readonly #earlyExits: HistoryEvent[] = [];
+  /** Lets several faults act on one target at once, and be healed in any order. */
   readonly #activeEffects = new ActiveEffects();
   /** Acquires that failed since the step was armed, or since the last grant. */
   #refusals = 0;
@@ -156,18 +163,19 @@ export class Nemesis {
    * @throws UsageError if the lock turns out not to support this story
    */
   async run(start: Nanos): Promise<boolean> {
-    let gated = false;
+    // Waiting for a `gate` trigger closes all acquire gates. They open again after that step.
+    let areGatesClosed = false;
     let succeeded = true;
     const { steps } = this.#options.story;
     const { isWanted } = this.#options;
     for (const [index, step] of steps.entries()) {
       if (isWanted && !(await isWanted(step.name))) continue;
-      if (gated) await this.#acquireGates.open();
-      gated = step.when.on === 'gate'; // waiting for that trigger closes the acquire gates
+      if (areGatesClosed) await this.#acquireGates.open();
+      areGatesClosed = step.when.on === 'gate';
       succeeded = await this.#step(step, steps[index + 1], start);
       if (!succeeded) break;
     }
-    if (gated) await this.#acquireGates.open();
+    if (areGatesClosed) await this.#acquireGates.open();
     if (!succeeded) await this.#detention.releaseAll();
     await this.#detention.ended();
     await this.#companions.finish();
@@ -189,22 +197,25 @@ export class Nemesis {
     this.#trials?.see?.(event);
     this.#countAttempts(event);
     const hasOneAttempt = this.#options.story.workload.roles?.[event.writer]?.attempts === 1;
-    if (event.type === 'exit' && (event.lost || event.left) && hasOneAttempt) {
+    // `lost`: its lock told it that it was lost. `left`: its program went on without waiting.
+    const hasLeftByItself = event.type === 'exit' && (event.lost || event.left);
+    if (hasLeftByItself && hasOneAttempt) {
       this.#earlyExits.push(event);
     }
   }
 
   /** Counts grants and refusals, which explain why a trigger may not have come. */
   #countAttempts(event: HistoryEvent): void {
-    // Where holds are inferred, no `enter` shows while the reply to an acquire is held back. So
-    // the creation of a key counts as a grant too.
+    // With a `witness`, holds are inferred from evidence such as a service's log. No `enter` shows
+    // there while the reply to an acquire is held back, so the creation of a key counts too.
     if (
       event.type === 'enter' ||
       (this.#options.begin.witness && event.type === 'change' && event.what === 'created')
     ) {
       this.#enters += 1;
     }
-    // A program may end when its lock refuses it.
+    // A death counts, because a program may exit when its lock refuses it. A failure with `waits`
+    // does not, because that acquire goes on waiting inside the lock.
     if (
       event.type === 'death' ||
       (event.type === 'fail' && event.f === 'acquire' && !event.waits)
@@ -228,6 +239,7 @@ export class Nemesis {
       signal,
       failWork: this.#options.failWork,
       holder: this.#triggeredBy,
+      // The servers that voted for the contender's latest grant.
       votesOf: (contender) =>
         grantingNodes(
           watch.run.holds.grants.findLast((grant) => grant.contender === contender) ?? {
@@ -249,6 +261,7 @@ export class Nemesis {
     // the action.
     const armsNextFirst = 'let' in step || 'heal' in step;
     if (next && armsNextFirst) await this.#arm(next);
+    // `until: 'done'` keeps the holder inside for just this step's action.
     const detained = step.detain?.until === 'done' ? trigger?.writer : undefined;
     // A holder that left before the fault landed has tested nothing.
     const checkHolderIsInside =
@@ -283,6 +296,8 @@ export class Nemesis {
       atGate: this.#acquireGates.waiting,
     };
     const entersBefore = this.#enters;
+    // `presentHolder` lets a holder that is already inside trigger the step, without a new event.
+
     const trigger =
       this.#detention.presentHolder?.(step) ??
       (await unlessLate(
@@ -304,7 +319,8 @@ export class Nemesis {
    * The trigger has not come in time. That has one of four outcomes:
    * - The step is `refusable`, and the lock refused everybody: it begins without a holder.
    * - The step has `atLatest`: it begins now.
-   * - The step has `leftOut`: the story does not fit the lock. A `UsageError` makes the run a skip.
+   * - The step has `leftOut`, a reason why the scenario does not fit such a lock. A `UsageError`
+   *   makes the run a skip.
    * - Otherwise the step is missed, and the run proves nothing.
    */
   async #withoutTrigger(step: Step, wasGranted: boolean): Promise<StepStart> {
@@ -320,14 +336,14 @@ export class Nemesis {
       await this.#detention.cancel?.(step);
       return { kind: 'begins' };
     }
-    const key =
+    const becauseOfKey =
       step.when.on === 'key'
         ? `, because the lock's key ${step.when.state === 'absent' ? 'stayed' : 'was not seen'}`
         : '';
     log.milestone(
       step.name,
       'missed',
-      `the moment of step "${step.name}" did not come within ${step.limit ?? DEFAULT_LIMIT} ms${key}. Run it again with --jobs 1; in a scenario file, check \`when\` or raise \`limit\``,
+      `the moment of step "${step.name}" did not come within ${step.limit ?? DEFAULT_LIMIT} ms${becauseOfKey}. Run it again with --jobs 1; in a scenario file, check \`when\` or raise \`limit\``,
     );
     // On a busy machine, a key may come and go between two looks. That says nothing about the lock.
     const isKeyOverlooked = step.when.on === 'key' && wasGranted;
@@ -339,6 +355,7 @@ export class Nemesis {
   #refusalIn({ refusable, atLatest }: Step): string | undefined {
     if (!refusable) return undefined;
     if (this.#refusals >= REFUSALS) return `the lock refused everybody ${this.#refusals} times`;
+    // A lock that blocks never refuses. With `atLatest`, waiting that long counts as a refusal.
     const wasAsked = this.#hasWaited || this.#refusals > 0;
     return atLatest !== undefined && wasAsked
       ? `the lock let nobody in for ${duration(atLatest)}`
@@ -381,7 +398,10 @@ export class Nemesis {
     return true;
   }
 
-  /** A primary that the fault deposes is replaced before the trial goes on. */
+  /**
+   * Injects a fault for a trial. If the fault removes the primary, and the servers have a failover
+   * (`succession`), this also waits for the new primary.
+   */
   async #injectInTrial(name: string, fault: AimableFault): Promise<boolean> {
     if ((await this.#inject({ name }, fault, DEFAULT_LIMIT, () => {})) === undefined) return false;
     const { deposesPrimary, handsOver } = effectsOf(fault.kind);
@@ -390,6 +410,10 @@ export class Nemesis {
     return !isReplaced || this.#promotions.waitFor(name, 'promotion', PROMOTION_LIMIT);
   }
 
+  /**
+   * With `losesKey`, the healed servers must come back without the lock's key, or the step has
+   * tested nothing.
+   */
   async #heal({ name, heal, losesKey }: HealStep): Promise<boolean> {
     const { injectedFaults, cluster, key, log } = this.#options;
     const nodes = injectedFaults.active.flatMap(({ step, fault }) =>
@@ -398,6 +422,7 @@ export class Nemesis {
     const isHealed = await injectedFaults.heal(heal);
     if (!isHealed || !losesKey) return isHealed;
     const observed = await cluster.observe(key);
+    // Only `null` shows that the key is gone. A server that did not answer may still have it.
     const nodesWithKey = [...new Set(nodes)].filter((node) => observed[node] !== null);
     if (nodesWithKey.length > 0) {
       log.milestone(
@@ -419,10 +444,10 @@ export class Nemesis {
     const { log, injectedFaults, signal, progress, clock, story } = this.#options;
     const fault = await this.#aim(step, checked);
     if (!fault) return undefined;
-    const named = { step, kind: checked.kind, fault };
-    injectedFaults.push(named);
+    const injected = { step, kind: checked.kind, fault };
+    injectedFaults.push(injected);
     log.injection(
-      named,
+      injected,
       meantFor === undefined ? undefined : inMillis(meantFor, story.workload.ttl),
     );
     progress(fault.words);
@@ -447,13 +472,14 @@ export class Nemesis {
         return { proved: false, detail: messageOf(error) };
       },
     );
-    log.proof(named, proof);
+    log.proof(injected, proof);
     return proof.proved ? injectedAt : undefined;
   }
 
   /**
-   * Undefined if the fault has no target now, or another fault is in its way. The history then has
-   * the step as missed.
+   * Resolves the fault's targets, such as `primary`, to actual servers or contenders. Undefined if
+   * the fault has no target now, or another fault is in its way. The history then has the step as
+   * missed.
    */
   async #aim(step: string, checked: AimableFault): Promise<AimedFault | undefined> {
     const { log, signal } = this.#options;
@@ -472,8 +498,9 @@ export class Nemesis {
   }
 
   /**
-   * The time of the proof is part of the fault's. An abort only ends the waiting: the end of the
-   * run heals every fault.
+   * Heals the fault when it has lasted for `after`. That counts from the injection, and so includes
+   * the time that the proof took. An abort only ends the waiting: the end of the run heals every
+   * fault.
    */
   #healLater(step: string, after: Millis | 'ttl', injectedAt: Nanos): Promise<boolean> {
     const { injectedFaults, signal, story, clock } = this.#options;

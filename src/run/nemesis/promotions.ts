@@ -1,7 +1,7 @@
 /**
- * Plays the steps `await: promotion` and `await: demotion`. A promotion means that another server
- * has become the primary or leader. A demotion means that the old one now follows it. The servers
- * are asked through `cluster.succession`, and the outcome is written into the history.
+ * Runs the scenario steps `await: promotion` and `await: demotion`. A promotion means that another
+ * server has become the primary or leader. A demotion means that the old one now follows it. The
+ * servers are asked through `cluster.succession`, and the outcome is written into the history.
  */
 
 import { until } from '../../model/deadline.ts';
@@ -29,6 +29,7 @@ export class Promotions {
     this.#options = options;
   }
 
+  /** Notes who is the primary. Call it before the first fault. */
   async prepare(): Promise<void> {
     this.#primary = await this.#succession?.primary();
   }
@@ -39,9 +40,10 @@ export class Promotions {
   async waitFor(step: string, what: 'promotion' | 'demotion', limit: Millis): Promise<boolean> {
     const { log, signal, progress } = this.#options;
     progress(`waiting for ${what}`);
-    const looking = what === 'promotion' ? this.#promoted() : this.#demoted();
+    const poll = what === 'promotion' ? this.#pollForNewPrimary() : this.#pollForDemotedPrimary();
+    // Polls until a server is named. After `limit`, the result is undefined.
     const node = await unlessLate(
-      until(limit, what, looking, signal, SUCCESSION_INTERVAL),
+      until(limit, what, poll, signal, SUCCESSION_INTERVAL),
       undefined,
       signal,
     );
@@ -63,23 +65,25 @@ export class Promotions {
     return true;
   }
 
+  /** Undefined if the servers have no failover. Every wait then times out. */
   get #succession(): Succession | undefined {
     return this.#options.cluster.succession;
   }
 
-  #promoted(): () => Promise<string | undefined> {
+  #pollForNewPrimary(): () => Promise<string | undefined> {
     return async () => {
       const primary = await this.#succession?.primary();
       return primary === this.#primary ? undefined : primary;
     };
   }
 
-  #demoted(): () => Promise<string | undefined> {
+  #pollForDemotedPrimary(): () => Promise<string | undefined> {
     const former = this.#formerPrimary ?? '';
     return async () => ((await this.#succession?.follows(former)) ? former : undefined);
   }
 }
 
+/** By the word that this kind of server uses for the role. */
 const MISSED_TEXT = {
   primary: {
     promotion: 'no replica was promoted',

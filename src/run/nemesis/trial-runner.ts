@@ -1,7 +1,8 @@
 /**
- * A trial is a step of a story that directs all contenders through one experiment, such as "delay
- * the second request of an acquire, and let another contender try meanwhile". Each workload plays
- * its own trials. The nemesis only hands them over, and injects the faults that they ask for.
+ * A trial is a step of a scenario that directs the competing processes (contenders) through one
+ * experiment, such as "delay the second request of an acquire, and let another contender try
+ * meanwhile". Tests of a lock, of an application and of its data each implement `TrialRunner`. The
+ * fault injector passes such steps to it, and injects the faults that it asks for.
  */
 
 import type { AimableFault } from '../../faults/fault.ts';
@@ -15,15 +16,20 @@ import type { Watch } from '../../testbed/watch.ts';
 import type { NemesisLog } from './nemesis-log.ts';
 
 export interface TrialsOptions {
+  /** The first line of the history (the run's event log), which describes the lock. */
   readonly begin: Begin;
   readonly settings: ContenderSettings;
   readonly contenders: ContenderControl;
+  /** Controls the proxy that records the contenders' requests, and can hold one back. */
   readonly tap: TapControl;
+  /** Follows the events of the history, and waits for them. */
   readonly watch: Watch;
   readonly log: NemesisLog;
   readonly clock: Clock;
   readonly signal: AbortSignal;
-  /** Injects a fault under the name of a step. Resolves to whether the fault was proved. */
+  /**
+   * Injects a fault under the name of a step. Resolves to whether a check has proved its effect.
+   */
   readonly inject: (step: string, fault: AimableFault) => Promise<boolean>;
   /** Heals the fault of that step. Resolves to whether the healing was proved. */
   readonly heal: (step: string) => Promise<boolean>;
@@ -32,6 +38,6 @@ export interface TrialsOptions {
 export interface TrialRunner {
   /** Is called with every event of the history. */
   see?(event: HistoryEvent): void;
-  /** @returns whether the story can go on with its next step */
+  /** @returns whether the scenario can go on with its next step */
   run(step: string, trial: Trial): Promise<boolean>;
 }

@@ -29,7 +29,7 @@ export interface TriggerContext extends FaultContext {
   readonly start: Nanos;
   /** Absent unless the work is due once in each period. */
   readonly periods?: RunPeriods | undefined;
-  /** Contenders that wait at their acquire gate. */
+  /** Contenders that wait at their acquire gate, where the test can stop them before an attempt. */
   readonly atGate: ReadonlySet<string>;
   /**
    * The `exit` lines of contenders that have only one attempt, and have already left by themselves.
@@ -41,7 +41,7 @@ export interface TriggerContext extends FaultContext {
 const pauseUntil = (moment: Nanos, { clock, signal }: TriggerContext): Promise<void> =>
   pause(Math.max(0, millis(moment - clock.now())), signal);
 
-/** A predicate that is true for the `count`-th matcherOf event only. */
+/** A predicate that is true for the `count`-th matching event only. */
 const nth = (
   count: number,
   matches: (event: HistoryEvent) => boolean,
@@ -58,7 +58,10 @@ const OUTCOMES: readonly HistoryEvent['type'][] = ['ok', 'fail', 'info'];
 
 type EventTrigger = Extract<Trigger, { on: 'event' }>;
 
-/** Lines of the tap, and pauses of a contender's program, never trigger a step. */
+/**
+ * Lines of the recording proxy (`TAP`) never trigger a step. Nor does a pause (`gap`) of a program
+ * that a contender has started, as opposed to a pause of the contender itself.
+ */
 const hasType = (event: HistoryEvent, type: EventTrigger['type']): boolean => {
   if (event.writer === TAP || (event.type === 'gap' && event.program)) return false;
   return type === 'done' ? OUTCOMES.includes(event.type) : event.type === type;
@@ -75,9 +78,11 @@ const askerOf = (event: HistoryEvent, { askers }: TriggerContext): string => {
 
 /** Whether the event is one of those that the trigger describes. */
 const isMatch = (event: HistoryEvent, trigger: EventTrigger, context: TriggerContext): boolean => {
+  // `f` is the operation, such as acquire or release. Only some events have one.
   const { type, by, key, held, f = 'acquire' } = trigger;
   if (!hasType(event, type)) return false;
   const asker = askerOf(event, context);
+  // `held` asks for an event of another contender about the key that the holder has.
   if (held && (asker === context.holder || !hasKey(event, context.heldKey))) return false;
   if (by !== undefined && asker !== by) return false;
   if (key !== undefined && !hasKey(event, key)) return false;
@@ -93,9 +98,10 @@ const gatherAtAcquireGate = async (
   limit: Millis,
 ): Promise<void> => {
   await Promise.all(contenders.askers.map((name) => contenders.gate(name, 'acquire', 'closed')));
-  watch.look();
+  watch.look(); // reads the newest events, which update `atGate`
   const areAllWaiting = (): boolean => contenders.askers.every((name) => atGate.has(name));
   if (areAllWaiting()) return;
+  // `mark` makes `next` ignore earlier events. It reads new ones first, hence the second check.
   watch.mark();
   if (!areAllWaiting()) await watch.next(areAllWaiting, limit, signal);
 };
@@ -107,7 +113,8 @@ const gatherAtAcquireGate = async (
 const KEY_INTERVAL = { present: 2, absent: 25 } as const satisfies Record<string, Millis>;
 
 /**
- * Resolves when the key is present, or absent, on all these nodes, as seen over their admin links.
+ * Resolves when the key is present, or absent, on all these nodes, as seen over the test's own
+ * connections, which no fault affects.
  */
 const waitForKey = async (
   { nodes: selector, state }: Extract<Trigger, { on: 'key' }>,
@@ -119,6 +126,7 @@ const waitForKey = async (
   const seen = async (): Promise<true | undefined> => {
     const observed = await cluster.observe(key);
     const hasState = ({ name }: { readonly name: string }): boolean => {
+      // `null` means that there is no such key. A node that failed to answer has neither state.
       const there = observed[name];
       return state === 'absent'
         ? there === null
@@ -137,7 +145,9 @@ const waitForPeriod = async (
   const { periods, clock } = context;
   const lead = nanos(trigger.before);
   if (periods) {
-    await pauseUntil(periods.startOf(periods.numberAt(clock.now() + lead) + 1) - lead, context);
+    // The first period that begins more than `lead` from now.
+    const nextPeriod = periods.numberAt(clock.now() + lead) + 1;
+    await pauseUntil(periods.startOf(nextPeriod) - lead, context);
   }
 };
 

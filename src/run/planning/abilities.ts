@@ -1,8 +1,8 @@
 /**
- * Checks that a story's servers can do what its faults need, and explains it to the user if they
- * cannot. For example, cutting replication needs the ability `replication`, which a single Redis
- * lacks. Each fault lists the abilities that it needs, and model/topology.ts says which servers
- * have them.
+ * Checks that the servers can do what the faults of a scenario (its `story` for those servers)
+ * need, and explains it to the user if they cannot. For example, cutting replication needs the
+ * ability `replication`, which a single Redis lacks. Each fault lists the abilities that it needs,
+ * and model/topology.ts says which servers have them.
  */
 
 import { checkFault } from '../../faults/catalogue.ts';
@@ -61,6 +61,7 @@ const MISSING: Readonly<Record<Ability, MissingAbility>> = {
   queues: { objection: (servers) => `needs a queue of waiters, and ${servers} keeps none` },
 };
 
+/** Explains the first needed ability that these servers lack. Undefined if they have all. */
 export const missingAmong = (
   needed: readonly Ability[],
   topology: TopologyKind,
@@ -76,6 +77,10 @@ export const missingAmong = (
   };
 };
 
+/**
+ * Undefined if the servers support the story, and otherwise the reason why they do not. A step that
+ * looks at the lock's key (`on: 'key'`, `losesKey`) needs servers whose protocol we can read.
+ */
 export const supportedByServers = ({
   story,
   topology,

@@ -1,7 +1,8 @@
 /**
  * Derives from the plan of a run which servers and which links it needs from the compose file. A
  * link is a Toxiproxy proxy in front of a server. Contenders share their links, unless a fault must
- * hit only one of them. This file also checks that the story names only servers that exist.
+ * hit only one of them. This file also checks that the scenario's steps name only servers that
+ * exist.
  */
 
 import { UsageError } from '../../model/errors.ts';
@@ -21,6 +22,10 @@ import { wrongServers } from './scenario-file/wrong-names.ts';
 export const serversToPlan = (topology: TopologyKind): TopologyKind =>
   topology === 'other' ? 'independent' : topology;
 
+/**
+ * `apart` lists the servers, or the contenders, that get links of their own. `others` says whether
+ * any contenders are left to use the shared links.
+ */
 export const clusterRequirements = ({ topology, story, needs }: RunPlan): ClusterRequirements => ({
   topologies: [serversToPlan(topology)],
   apart: needs.nodesWithOwnLinks,
@@ -29,8 +34,8 @@ export const clusterRequirements = ({ topology, story, needs }: RunPlan): Cluste
     others: needs.contenders.length < story.workload.contenders,
   },
   ...(story.servers && { servers: story.servers }),
-  outages: needs.outages,
-  processControls: needs.processControls,
+  outages: needs.outages, // whether a fault takes links down
+  processControls: needs.processControls, // whether one steps a server's clock or slows its disk
 });
 
 /**
@@ -48,7 +53,7 @@ export const checkNodes = (plan: RunPlan, compose: ComposeFile): void => {
       `${compose.path} has no server with the role ${missing}, which ${words} needs`,
     );
   }
-  // Random faults have become steps.
+  // The random faults have been turned into steps by now, so their section is not checked again.
   const { random: _, ...story } = plan.story;
   const [mistake] = wrongServers(plan.topology, story, compose);
   if (mistake) throw new UsageError(`${plan.scenario.name}: ${mistake.message}`);

@@ -1,7 +1,7 @@
 /**
- * Turns the `random` section of a story into ordinary steps, by drawing from the run's seed. Each
- * drawn fault becomes three steps: a wait, the fault while a holder is inside, and its healing. The
- * plan can then be printed, stored and replayed like any other.
+ * Turns the `random` section of a scenario into ordinary steps, by drawing from the run's seed.
+ * Each drawn fault becomes three steps: a wait, the fault while a holder is inside, and its
+ * healing. The plan can then be printed, stored and replayed like any other.
  */
 
 import { draw, drawOne, randomFrom } from '../../model/random.ts';
@@ -18,8 +18,10 @@ export const withDrawnFaults = (story: Story, seed: string): Story => {
     const healAfter = Math.round(draw(random, randomFaults.for));
     const name = `random-${index + 1}`;
     return [
+      // Every step needs an action. An empty `let` does nothing, so this step only waits.
       { name: `${name}-wait`, when: { on: 'previous', plus: wait }, let: [] },
-      // The holder is detained until the fault is proved: a fault without a holder tests nothing.
+      // A fault without a holder tests nothing. So the next holder is kept in its critical section
+      // until the fault has taken effect, but for less than its lease.
       {
         name,
         when: { on: 'event', type: 'enter' },

@@ -1,7 +1,7 @@
 /**
- * Options on the command line, such as `--contenders 5` or `--ttl 3000`, override what a scenario's
- * story says. This file has their type, applies some of them, and refuses values with which the
- * story cannot run.
+ * Options on the command line, such as `--contenders 5` or `--ttl 3000`, override the settings in a
+ * scenario's `story`, its part for one kind of servers. This file has their type, applies some of
+ * them, and refuses values with which the story cannot run.
  */
 
 import type { Contract } from '../../model/contract.ts';
@@ -26,6 +26,7 @@ export interface Overrides {
   readonly ttl?: Millis;
   /** How long each holder works. */
   readonly holdTime?: Millis;
+  /** What the lock promises if it is not a plain mutex, such as a number of permits. */
   readonly contract?: Contract;
   readonly lockOptions: LockOptions;
   readonly expect?: Expectation;
@@ -43,7 +44,8 @@ export interface Overrides {
 }
 
 /**
- * The story's options that the lock has, and the requested ones.
+ * Merges the story's lock options with those from the command line, which win. An option that the
+ * lock lacks is dropped if it comes from the story, and is an error if it was requested.
  * @throws UsageError for an unknown option or a wrong value
  */
 export const lockOptionsOf = (
@@ -57,6 +59,7 @@ export const lockOptionsOf = (
       hint: `Its options: ${Object.keys(lock.options).join(', ') || 'none'}. What they mean: redlock-chaos list ${lock.name}.`,
     });
   }
+  // Reading an option throws if its value is wrong.
   for (const option of Object.values(lock.options)) option.read(requested);
   const supported = Object.entries(story.options ?? {}).filter(
     ([name]) => lock.options[name] !== undefined,
@@ -73,6 +76,7 @@ export const withContenders = (story: Story, contenders = story.workload.contend
     });
   }
   const changed = { ...story, workload: { ...story.workload, contenders } };
+  // With fewer contenders, a step may name one that no longer exists.
   const [unknown] = unknownReferences(changed);
   if (unknown) {
     throw new UsageError(`--contenders ${contenders}: ${unknown.message}`, {
@@ -92,6 +96,7 @@ export const checkLease = (
   lock: LockDefinition,
   lockOptions: LockOptions,
 ): void => {
+  // A lock such as Redlock subtracts an allowance for clock drift, which the lease must exceed.
   const least = lock.leastTtl?.(lockOptions) ?? 0;
   if (!Number.isInteger(ttl) || ttl <= least) {
     const why =

@@ -1,4 +1,8 @@
-/** Makes the plan of one run from a scenario and a workload, before any server starts. */
+/**
+ * Makes the plan of one run before any server starts. The workload (the lock or application under
+ * test) adapts the scenario to itself, and this file adds what the faults of the resulting steps
+ * need.
+ */
 
 import { checkFault } from '../../faults/catalogue.ts';
 import type { FaultNeeds } from '../../faults/fault.ts';
@@ -12,7 +16,15 @@ export interface RunPlan extends ScenarioPlan {
   readonly needs: RunNeeds;
 }
 
-/** What the faults of a story need from the machine and from the links. */
+/**
+ * What the faults need from the machine and from the links, the proxies where network faults act.
+ * Each field combines the needs of all faults:
+ * - `nodesWithOwnLinks`: servers that must be cut off from other servers individually.
+ * - `outages`: links must be able to go down.
+ * - `processControls`: a server's clock is stepped, or its disk slowed.
+ * - `contenderClocks`: a contender's clock is stepped.
+ * - `throttleCounts`: the system must report how often a server's CPU was throttled.
+ */
 interface RunNeeds
   extends Pick<
     FaultNeeds,

@@ -29,6 +29,10 @@ export const mapRoles = (story: Story, change: (role: Role) => Role): Story => {
   return { ...story, workload: { ...workload, roles: Object.fromEntries(roles) } };
 };
 
+/**
+ * Stops all holders from extending their leases, including those with settings (a role) of their
+ * own.
+ */
 export const withoutExtensions = (story: Story): Story => {
   const { extend: _, ...workload } = story.workload;
   return mapRoles({ ...story, workload }, ({ extend: __, ...role }) => role);
@@ -51,13 +55,17 @@ export const keptBy = (step: Step): readonly string[] => ('keep' in step ? step.
 export const awaitsPromotion = (step: Step): boolean =>
   'await' in step && step.await === 'promotion';
 
+/** Whether the step injects a fault with this effect, such as `cutsLinks`. */
 export const injects = (step: Step, effect: keyof FaultEffects): boolean =>
   'inject' in step && effect in effectsOf(step.inject.kind);
 
 export const hasFault = (story: Story, effect: keyof FaultEffects): boolean =>
   faultsOf(story).some(({ kind }) => effect in effectsOf(kind));
 
-/** Whether the lock is granted while replication is cut, and a replica without it is promoted. */
+/**
+ * Whether the lock is granted while replication is cut, and a replica without it is promoted.
+ * `faultsMeetLiveLock: false` marks a story whose faults need not hit a held lock.
+ */
 export const losesLockInFailover = (story: Story): boolean =>
   story.coverage.faultsMeetLiveLock !== false &&
   hasFault(story, 'cutsReplication') &&
@@ -66,7 +74,10 @@ export const losesLockInFailover = (story: Story): boolean =>
 export const waitsFor = ({ when }: Step, type: TriggerEvent): boolean =>
   when.on === 'event' && when.type === type;
 
-/** Whether the trigger waits until a contender has been answered several times. */
+/**
+ * Whether the trigger waits until a contender has been answered several times. `done` stands for
+ * any outcome of an operation.
+ */
 export const countsAnswers = (when: Trigger): boolean =>
   when.on === 'event' && when.type === 'done' && when.count !== undefined;
 
@@ -84,7 +95,10 @@ export const expectsOverrun = ({ expect }: Story): boolean =>
   expect.kind === 'violations' &&
   expect.required.some((violation) => violation.class === 'overrun');
 
-/** How many leases the story waits for, one after the other. */
+/**
+ * How many leases the story waits for, one after the other: one for each step that waits for a
+ * `ttl` or for the key to vanish, and one if a holder works past its lease.
+ */
 export const leasesAwaited = (story: Story): number => {
   const waits = story.steps.filter(
     ({ when }) =>

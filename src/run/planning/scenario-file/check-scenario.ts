@@ -27,7 +27,10 @@ export const faultSchema = z.discriminatedUnion(
   ],
 );
 
-/** Checks the faults in all three places where a story can have them. */
+/**
+ * Checks the faults in all three places where a story can have them. The story is not validated
+ * yet: `at` and `entriesOf` read any value safely, and `below` prefixes the paths of mistakes.
+ */
 const mistakesOfFaults = (story: Readonly<Record<string, unknown>>): FileMistake[] => {
   const check = (path: FileMistake['path'], fault: unknown): FileMistake[] =>
     isRecord(fault) ? below(path, findMistakes(faultSchema, fault, keyLocationOf)) : [];
@@ -75,14 +78,22 @@ export const mistakesIn = (value: unknown): FileMistake[] => [
 ];
 
 /** The default lease. A failover takes seconds, and a lease that ends sooner would show nothing. */
-const ttlFor = (topology: TopologyKind): Millis => (can(topology, 'succession') ? 10_000 : 2_000);
+const ttlFor = (topology: TopologyKind): Millis => {
+  const hasFailover = can(topology, 'succession');
+  return hasFailover ? 10_000 : 2_000;
+};
 
-/** By default the first step waits for a holder, unless all contenders wait for a step. */
+/**
+ * By default the first step waits until a contender enters the critical section. But if all are
+ * listed as `waiting`, none can enter before a step lets it, so the step begins at once
+ * (`previous`).
+ */
 const firstMoment = ({
   contenders,
   roles = {},
   waiting = [],
 }: ParsedStory['workload']): Trigger => {
+  // `askers` is the number of a contender's threads that ask for the lock.
   const extraThreads = Object.values(roles).reduce((sum, { askers = 1 }) => sum + askers - 1, 0);
   const doAllWait = new Set(waiting).size >= contenders + extraThreads;
   return doAllWait ? { on: 'previous' } : { on: 'event', type: 'enter' };
@@ -100,13 +111,17 @@ const completeStory = (
     steps: steps.map((step, index) => ({
       ...step,
       name: step.name ?? defaultStepName(index),
+      // A trial directs the contenders itself, so it does not wait for a holder.
       when: step.when ?? (index === 0 && !step.trial ? firstMoment(workload) : { on: 'previous' }),
     })),
     recovery: recovery ?? { grants: 3, within: ttl + 20_000 },
   };
 };
 
-/** The default built-in lock for these servers. */
+/**
+ * The first correct built-in lock for these servers, with fencing tokens if the story needs them.
+ * The list is empty if there is none.
+ */
 const usualLock = (topology: TopologyKind, { workload }: ParsedStory): string[] => {
   const lock = SOUND_LOCKS.find(
     ({ topologies, fenced }) => topologies.includes(topology) && (!workload.fenced || fenced),
@@ -114,6 +129,7 @@ const usualLock = (topology: TopologyKind, { workload }: ParsedStory): string[] 
   return lock ? [lock.name] : [];
 };
 
+/** Adds all defaults, and drops `$schema`, which is only for editors. */
 const complete = ({ $schema: _, stories, locks, ...otherFields }: ParsedScenario): Scenario => {
   const present = TOPOLOGY_KINDS.flatMap((topology) => {
     const story = stories[topology];

@@ -136,15 +136,16 @@ export const loadScenarios = async (
       : 'A module exports it: export default defineScenario({ … }).';
     throw new UsageError(`${path}: holds no scenario`, { hint });
   }
+  // In a list of scenarios, the path of each mistake begins with the scenario's index.
   const inEach = (find: (scenario: unknown) => FileMistake[]): FileMistake[] =>
     Array.isArray(value) ? value.flatMap((one, index) => below([index], find(one))) : find(value);
-  const listed = (mistakes: readonly FileMistake[]): UsageError =>
+  const errorListing = (mistakes: readonly FileMistake[]): UsageError =>
     refusal(path, [...new Set(mistakes.toSorted(order).map(describe))]);
   const mistakes = inEach(mistakesIn);
   const wrongNames = inEach((scenario) => wrongNamesIn(scenario, known));
-  if (mistakes.length > 0) throw listed([...mistakes, ...wrongNames]);
+  if (mistakes.length > 0) throw errorListing([...mistakes, ...wrongNames]);
   return {
     scenarios: [value].flat().map(completeScenario).map(withInferredNeeds),
-    wrongNames: wrongNames.length > 0 ? listed(wrongNames) : undefined,
+    wrongNames: wrongNames.length > 0 ? errorListing(wrongNames) : undefined,
   };
 };

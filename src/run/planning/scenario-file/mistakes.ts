@@ -56,7 +56,7 @@ export const unknownValue = (
 ): string => {
   const similar = similarValue(value, known);
   if (similar !== undefined) return `${quote(value)}: not known. Did you mean ${similar}?`;
-  // `violated` stands for `violated:ledger` too.
+  // To keep the list short, a value such as `violated:ledger` is left out if `violated` is in it.
   const distinct = known.filter((one) => !known.some((other) => one.startsWith(`${other}:`)));
   const expected = choice([...distinct, ...types]);
   if (value !== undefined) return `${quote(value)}: expected ${expected}`;
@@ -112,15 +112,19 @@ const isAboutWholeValue = ({ path, code }: Issue): boolean =>
   path.length === 0 && code !== 'unrecognized_keys';
 
 /**
- * None of several forms fits. If the value has one of them, only the mistakes within that form are
- * reported.
+ * Explains a value that fits no alternative of a union. `errors` has the issues of each
+ * alternative.
+ *
+ * If an alternative objects only to something inside the value, such as one key of a map, the user
+ * meant that alternative, and only its issues are reported. Otherwise one message lists the values
+ * and types that the union accepts.
  */
 const mistakesOfUnion = ({
   errors,
   input,
 }: Extract<Issue, { readonly code: 'invalid_union' }>): FileMistake[] => {
-  const inside = errors.find((issues) => !issues.some(isAboutWholeValue));
-  if (inside) return inside.flatMap(toMistakes);
+  const issuesOfIntendedForm = errors.find((issues) => !issues.some(isAboutWholeValue));
+  if (issuesOfIntendedForm) return issuesOfIntendedForm.flatMap(toMistakes);
   const issues = errors
     .flat()
     .filter(isAboutWholeValue)
@@ -133,6 +137,8 @@ const mistakesOfUnion = ({
   const types = issues.flatMap((issue) =>
     issue.code === 'invalid_type' ? [TYPES[issue.expected] ?? issue.expected] : [],
   );
+  // If the type is right but a limit or pattern is broken, as by -1 for a duration, that issue says
+  // more than the list. A likely misspelling says more than either.
   const limitIssue =
     similarValue(input, known) === undefined
       ? issues.find(({ code }) => !code.startsWith('invalid_') || code === 'invalid_format')
@@ -174,13 +180,16 @@ const toMistakes = (issue: Issue): FileMistake[] => {
   }
 };
 
-const keysAround = ({ path }: FileMistake): string => JSON.stringify(path.slice(0, -1));
+const parentPathOf = ({ path }: FileMistake): string => JSON.stringify(path.slice(0, -1));
 
-/** A misspelt key leads to two mistakes: it is unknown, and the right one is missing. */
+/**
+ * A misspelt key leads to two mistakes: it is unknown, and the right one is missing. Only the first
+ * is worth reporting.
+ */
 const explains = (misspelt: FileMistake, missing: FileMistake): boolean =>
   missing.message.startsWith('missing') &&
   misspelt.message === didYouMean(String(missing.path.at(-1))) &&
-  keysAround(misspelt) === keysAround(missing);
+  parentPathOf(misspelt) === parentPathOf(missing);
 
 /** `placeOf`: where a key belongs that stands in the wrong place. */
 export const findMistakes = (

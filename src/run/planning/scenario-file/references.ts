@@ -1,7 +1,7 @@
 /**
- * Finds references in a user's story that lead nowhere: a contender `c4` where there are only
- * three, or a `heal` of a step that does not exist. The story has not been validated yet, so
- * nothing is assumed about its shape.
+ * Finds references in a story (one list of steps in a user's scenario file) that lead nowhere: a
+ * contender `c4` where there are only three, or a `heal` of a step that does not exist. The story
+ * has not been validated yet, so nothing is assumed about its shape.
  */
 
 import { isRecord } from '../../../model/is-record.ts';
@@ -30,6 +30,7 @@ const unknownContenders = (story: Readonly<Record<string, unknown>>): FileMistak
   if (typeof contenders !== 'number') return [];
   const mistakeAt = (path: FileMistake['path'], name: string | undefined): FileMistake[] => {
     if (name === undefined || !ASKER_NAME.test(name)) return [];
+    // `c1/2` is the second thread of c1. A contender's role says how many it has (`askers`).
     const [contender = '', number = '1'] = name.split('/');
     if (Number(contender.slice(1)) > contenders) {
       return [
@@ -47,6 +48,7 @@ const unknownContenders = (story: Readonly<Record<string, unknown>>): FileMistak
         ]
       : [];
   };
+  // `textsIn` yields every string with its path. The last key on that path is the string's field.
   const named = textsIn(story).flatMap(([path, text]) =>
     NAMING_CONTENDERS.includes(path.findLast((one) => typeof one === 'string') ?? '')
       ? mistakeAt(path, contenderIn(text))
@@ -100,6 +102,10 @@ const randomStepNames = (random: unknown): string[] => {
   return Array.from({ length: Math.min(times, 1_000) }, (_, index) => `random-${index + 1}`);
 };
 
+/**
+ * Checks the names of steps, and the references to them: a `heal` must name an earlier step, and
+ * `coverage` may list only steps that inject a fault.
+ */
 const unknownStepNames = ({
   steps,
   random,
@@ -133,7 +139,8 @@ export const unknownReferences = (story: unknown): FileMistake[] =>
 
 /** Steps that wait for another primary where no server can become one. */
 export const impossiblePromotions = (topology: TopologyKind, story: unknown): FileMistake[] => {
-  if (can(topology, 'succession') || !isRecord(story)) return [];
+  const hasFailover = can(topology, 'succession');
+  if (hasFailover || !isRecord(story)) return [];
   const waiting = entriesOf(story.steps).filter(
     ([, step]) => isRecord(step) && step.await !== undefined,
   );

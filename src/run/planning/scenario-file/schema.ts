@@ -45,6 +45,10 @@ const redisSettings = z.record(
   }),
 );
 
+/**
+ * The short forms of `expect`. `violated` may be narrowed to a check, to a class of overlap between
+ * holders, or to one broken safety rule (a breach).
+ */
 const EXPECTATIONS = [
   'holds',
   'violated',
@@ -69,6 +73,7 @@ const extend = z.strictObject({
     .enum(['leave', 'stay'])
     .describe('What the holder does when an extension is refused: leave, or keep working.'),
 });
+/** What one contender does differently from the others. */
 const role = z.strictObject({
   hold: range.optional(),
   think: range.optional(),
@@ -200,6 +205,7 @@ const trigger = z
   ])
   .meta({ id: 'when' });
 
+/** Keeps the holder that triggered a step waiting at the exit of its critical section. */
 const detain = z.strictObject({
   gate: z.literal('exit'),
   until: z
@@ -215,6 +221,7 @@ const detain = z.strictObject({
   atMost: millis.describe('Milliseconds. Less than the lease, or the holder overruns it.'),
 });
 
+/** A step has exactly one of these keys. */
 const ACTIONS = ['inject', 'await', 'heal', 'let', 'keep', 'trial'] as const;
 
 const recovery = z.strictObject({
@@ -259,16 +266,16 @@ const servers = z.strictObject({
 });
 
 /**
- * The parts that are described differently for two uses. The JSON Schema for editors has them in
- * full. When a file is loaded they accept anything, since check-scenario.ts and wrong-names.ts give
- * better messages.
+ * The schemas of a fault and of a lock's name, which differ between two uses. The JSON Schema for
+ * editors has them in full. When a file is loaded they accept anything, since check-scenario.ts and
+ * wrong-names.ts give better messages.
  */
-interface OpenForms {
+interface PluggableSchemas {
   readonly fault: z.ZodType<object>;
   readonly lock: z.ZodType<string, string>;
 }
 
-const formOf = ({ fault, lock }: OpenForms) => {
+const buildSchemas = ({ fault, lock }: PluggableSchemas) => {
   const step = z
     .strictObject({
       name: z
@@ -433,13 +440,17 @@ const formOf = ({ fault, lock }: OpenForms) => {
   return { scenario, story, step };
 };
 
-const { scenario, story, step } = formOf({ fault: z.looseObject({}), lock: z.string() });
+const { scenario, story, step } = buildSchemas({ fault: z.looseObject({}), lock: z.string() });
 export const scenarioSchema = scenario;
 export type ParsedScenario = z.output<typeof scenario>;
 export type ParsedStory = z.output<typeof story>;
 
-export const scenarioSchemaWith = (forms: OpenForms): z.ZodType => formOf(forms).scenario;
+export const scenarioSchemaWith = (forms: PluggableSchemas): z.ZodType =>
+  buildSchemas(forms).scenario;
 
+/**
+ * For the hint about a misplaced key. If a key is valid in several places, the first one is named.
+ */
 const KEY_LOCATIONS: readonly (readonly [where: string, keys: readonly string[]])[] = [
   ['in a step, beside `inject`', ['for']],
   ['in a step, beside `when`', Object.keys(step.shape).filter((key) => key !== 'name')],

@@ -10,7 +10,7 @@ import { dataTrialSchema } from '../../../model/data-schema.ts';
 import { CONTENDER_NAME } from '../../../model/scenario.ts';
 import { PHASES, PROBES, REQUEST_FAULTS, TRIAL_LENGTHS } from '../../../model/trial.ts';
 
-/** `fault`: the form of a fault of the catalogue. */
+/** `fault`: the schema of an ordinary fault, as a step's `inject` has it. */
 export const trialForm = (fault: z.ZodType<object>) =>
   z
     .strictObject({
@@ -82,6 +82,7 @@ export const trialForm = (fault: z.ZodType<object>) =>
         .describe("A second fault, for a moment, at c1's next request."),
     })
     .refine(
+      // A fault that is a plain word acts on one request, so the trial must say which.
       (trial) =>
         typeof trial.fault !== 'string' || trial.request !== undefined || trial.shape !== undefined,
       'this fault needs a request: add request: 1',

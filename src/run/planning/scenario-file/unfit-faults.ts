@@ -1,7 +1,7 @@
 /**
- * Finds faults in a user's story that cannot act on its servers, such as a replication fault on a
- * single Redis, or a clock step aimed at a sentinel. The story has not been validated yet, so
- * nothing is assumed about its shape.
+ * Finds faults in a story (one list of steps in a user's scenario file) that cannot act on its
+ * servers, such as a replication fault on a single Redis, or a clock step aimed at a sentinel. The
+ * story has not been validated yet, so nothing is assumed about its shape.
  */
 
 import { checkFault } from '../../../faults/catalogue.ts';
@@ -19,8 +19,11 @@ interface FaultInStory extends Pick<CheckedFault, 'needs'> {
   readonly spec: FaultSpec;
 }
 
-/** Empty for a malformed fault, which is reported elsewhere. */
-const checked = (path: FileMistake['path'], value: unknown): FaultInStory[] => {
+/**
+ * Looks up what the fault needs from its servers. Empty for a malformed fault, which is reported
+ * elsewhere.
+ */
+const withNeeds = (path: FileMistake['path'], value: unknown): FaultInStory[] => {
   if (!isRecord(value)) return [];
   const spec = value as FaultSpec;
   try {
@@ -33,16 +36,18 @@ const checked = (path: FileMistake['path'], value: unknown): FaultInStory[] => {
 
 const faultsIn = (story: unknown): FaultInStory[] => [
   ...entriesOf(at(story, 'steps')).flatMap(([index, step]) =>
-    checked(['steps', index, 'inject'], at(step, 'inject')),
+    withNeeds(['steps', index, 'inject'], at(step, 'inject')),
   ),
   ...entriesOf(at(at(story, 'random'), 'faults')).flatMap(([index, fault]) =>
-    checked(['random', 'faults', index], fault),
+    withNeeds(['random', 'faults', index], fault),
   ),
 ];
 
+/** Names a fault for a message. `lose`, the loss of data on disk, changes what it needs. */
 const inWords = ({ kind, lose }: FaultSpec): string =>
   lose === undefined ? kind : `${kind} with \`lose\``;
 
+/** Finds faults that need an ability, such as replication, which these servers lack. */
 export const unsupportedFaults = (topology: TopologyKind, story: unknown): FileMistake[] =>
   faultsIn(story).flatMap(({ path, spec, needs }) => {
     const objection = missingAmong(needs.abilities, topology);
@@ -64,6 +69,7 @@ export const misplacedSentinels = (story: unknown, sentinels: readonly string[])
   faultsIn(story)
     .filter(({ needs }) => needs.keyServers)
     .flatMap(({ path, spec }) =>
+      // These two fields of a fault can name servers.
       ['nodes', 'to']
         .flatMap((key) => textsIn(spec[key], [...path, key]))
         .filter(([, name]) => sentinels.includes(name))

@@ -1,8 +1,8 @@
 /**
  * Finds names in a user's scenario that this command does not know: a lock that is not built in, a
  * server that the compose file lacks, or a fault that these servers do not support. They are kept
- * apart from other mistakes, because they do no harm in a story that is not run. The scenario has
- * not been validated yet, so nothing is assumed about its shape.
+ * apart from other mistakes, because they do no harm in a story (the steps for one kind of servers)
+ * that is not run. The scenario has not been validated yet, so nothing is assumed about its shape.
  */
 
 import { isAvailable, nodeNamesIn, nodeWordsFor } from '../../../faults/target.ts';
@@ -47,7 +47,7 @@ const didYouMean = (name: string, known: readonly string[]): string | undefined 
 };
 
 const lockNamesIn = (scenario: unknown): Named => [
-  // A map in place of a name is reported as malformed elsewhere.
+  // A name has a path such as `locks, 0`. Anything deeper is reported as malformed elsewhere.
   ...textsIn(at(scenario, 'locks'), ['locks']).filter(([path]) => path.length <= 2),
   ...keysOf(at(scenario, 'expect'), 'expect'),
   ...entriesOf(at(scenario, 'broken')).flatMap(([index, broken]) =>
@@ -61,11 +61,15 @@ const valuesOf = (story: unknown, key: string): Named =>
     .flatMap((part) => textsIn(at(story, part), [part]))
     .filter(([path]) => path.findLast((one) => typeof one === 'string') === key);
 
+/**
+ * Checks how a story refers to servers: by names such as `redis-1`, or by words such as `primary`.
+ */
 export const wrongServers = (
   topology: TopologyKind,
   story: unknown,
   compose: ComposeFile,
 ): FileMistake[] => {
+  // A story may choose the number of independent Redis servers.
   const independent = at(at(story, 'servers'), 'independent');
   const services = servicesFor(compose, {
     topologies: [topology],
@@ -79,30 +83,37 @@ export const wrongServers = (
   if (ARRANGEMENTS[topology].roles.some((wanted) => !nodes.some(({ role }) => role === wanted))) {
     return [];
   }
-  const all = nodes.map(({ name }) => name);
-  const targets = nodes.filter(({ role }) => role !== 'ledger').map(({ name }) => name);
+  const allServers = nodes.map(({ name }) => name);
+  // The ledger stores the test's own data. It may be configured, but no fault may aim at it.
+  const faultTargets = nodes.filter(({ role }) => role !== 'ledger').map(({ name }) => name);
   const there = `on ${topologyInWords(topology)}`;
-  // Server names differ by one digit, so the most similar one would be a bad guess.
-  const noServer = (name: string, hint = `The servers are ${targets.join(', ')}`): string =>
+  // Server names differ by one digit, so the hint lists them all instead of guessing one.
+  const noServer = (name: string, hint = `The servers are ${faultTargets.join(', ')}`): string =>
     `no server is called ${quote(name)} ${there}. ${hint}`;
+  // `inTurn` repeats the steps for each server, and allows "this server" and "the others".
   const turnWords = at(story, 'inTurn') ? TURN_WORDS : [];
-  const selected = valuesOf(story, 'nodes').filter(([, text]) => !turnWords.includes(text));
+  const selectors = valuesOf(story, 'nodes').filter(([, text]) => !turnWords.includes(text));
   const hintFor = (name: string): string | undefined => {
     if (TURN_WORDS.includes(name)) return 'That word needs `inTurn: true`';
     return /\d$/.test(name) ? undefined : didYouMean(name, nodeWordsFor(nodes));
   };
-  const named = selected.filter(([, text]) => nodeNamesIn(text).length > 0);
-  const unmatched = selected.filter(([, word]) => !isAvailable(word, nodes));
+  const serverNames = selectors.filter(([, text]) => nodeNamesIn(text).length > 0);
+  // Words that fit none of these servers, such as `primary` on a single Redis.
+  const unmatchedWords = selectors.filter(([, word]) => !isAvailable(word, nodes));
   const sentinels = nodes.filter(({ role }) => role === 'sentinel').map(({ name }) => name);
   return [
     ...(sentinels.length > 0 ? misplacedSentinels(story, [...sentinels, 'sentinels']) : []),
-    ...unknownAmong(targets, named, (name) => noServer(name, hintFor(name))),
-    ...unmatched.map(([path, word]) => ({
+    ...unknownAmong(faultTargets, serverNames, (name) => noServer(name, hintFor(name))),
+    ...unmatchedWords.map(([path, word]) => ({
       path,
       message: `${quote(word)} matches no server ${there}`,
     })),
-    ...unknownAmong(targets, valuesOf(story, 'to'), noServer),
-    ...unknownAmong(all, keysOf(at(at(story, 'servers'), 'nodes'), 'servers', 'nodes'), noServer),
+    ...unknownAmong(faultTargets, valuesOf(story, 'to'), noServer),
+    ...unknownAmong(
+      allServers,
+      keysOf(at(at(story, 'servers'), 'nodes'), 'servers', 'nodes'),
+      noServer,
+    ),
   ];
 };
 

@@ -27,7 +27,7 @@ export interface ConsulCall {
   readonly blocks?: boolean;
   /** The session that it renews, destroys or asks about. */
   readonly session?: string;
-  /** The time to live of the session that it creates. */
+  /** The time to live of the session that it creates. Infinite if the request sets none. */
   readonly ttl?: Millis;
 }
 
@@ -42,6 +42,7 @@ const textOf = (object: unknown, name: string): string => String(fieldOf(object,
 export const shortId = (session: string): string => session.slice(0, 8);
 
 const keyCall = (method: string, key: string, query: URLSearchParams): ConsulCall => {
+  // `index` makes a read wait for a change. `index=0` does not, so it counts as absent.
   const used = LOCK_PARAMETERS.filter(
     (parameter) => query.has(parameter) && (parameter !== 'index' || query.get(parameter) !== '0'),
   );
@@ -68,6 +69,7 @@ const keyCall = (method: string, key: string, query: URLSearchParams): ConsulCal
   };
 };
 
+/** A transaction is a list of operations, each either on a key (`KV`) or on a session. */
 const transactionCall = (body: unknown): ConsulCall => {
   const operations = (Array.isArray(body) ? body : []).map((operation) => {
     const pair = fieldOf(operation, 'kv');
@@ -80,6 +82,7 @@ const transactionCall = (body: unknown): ConsulCall => {
     };
   });
   const writes = operations.flatMap(({ verb, key, pair, session }): ConsulWrite[] => {
+    // An operation on a session. Deleting that releases its locks.
     if (key === undefined) {
       return verb === 'delete'
         ? [{ kind: 'destroy', session: textOf(fieldOf(session, 'session'), 'id') }]

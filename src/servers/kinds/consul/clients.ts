@@ -20,9 +20,10 @@ const hostAndPort = ({ host, port }: Address): string => `${host}:${port}`;
 export const consulClients: ClientSupport = {
   defaultAddress: 'localhost:8500',
   variable: 'CONSUL_HTTP_ADDR',
-  leaseStep: 1,
-  sessions: true,
+  leaseStep: 1, // a lease may be any whole number of milliseconds
+  sessions: true, // a lock lasts as long as its owner's session
   answerLimit: ANSWER_LIMIT,
+  // `open` registers a resource, so that it is closed when the client is done.
   async addresses({ nodes }, open) {
     const [first, ...others] = nodes.map(({ address }) => address);
     if (!first) throw new UsageError('there is no Consul for this lock');
@@ -51,7 +52,7 @@ export const consulClients: ClientSupport = {
     return {
       nodes: nodes.map((node) => `http://${hostAndPort(node.address)}`),
       url,
-      sentinels: [],
+      sentinels: [], // only Redis has them
       variables: { CONSUL_HTTP_ADDR: hostAndPort(address) },
     };
   },

@@ -13,7 +13,7 @@ import { sendRequest } from '../../../model/http.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Attributed } from '../../links/tap/attribution.ts';
 import { keepAttached } from '../../links/tap/keep-attached.ts';
-import { lockPlaceOf } from '../../links/tap/lock-place.ts';
+import { type LockPlace, lockPlaceOf } from '../../links/tap/lock-place.ts';
 import type { KeyWatch, KindContext } from '../../links/tap/protocol.ts';
 import { pathOfKey } from './key-path.ts';
 import { type ConsulWrites, reportedUpTo } from './writes.ts';
@@ -23,28 +23,32 @@ const LIST_LIMIT: Millis = 1_000;
 interface KeyValue {
   readonly Key: string;
   readonly Session?: string;
+  /** Changes if the key is deleted and created again. */
   readonly CreateIndex: number;
   /** Grows each time that a session other than the holder acquires the key. */
   readonly LockIndex: number;
 }
 
 interface Snapshot {
+  /** Consul's version number of this state. A later state has a higher one. */
   readonly index: number;
   readonly entries: readonly KeyValue[];
 }
 
 interface Holder extends KeyValue {
   readonly Session: string;
-  /** A time before which it had not acquired the key. */
+  /** A time before which it had not acquired the key. It is 0 until the acquire is identified. */
   since: Millis;
 }
 
+/** Whether the session still has the key, and has not lost and regained it in between. */
 const isSameHold = (holder: Holder, entry: KeyValue | undefined): boolean =>
   holder.Session === entry?.Session &&
   holder.CreateIndex === entry.CreateIndex &&
   holder.LockIndex >= entry.LockIndex;
 
 export class ConsulWatch implements KeyWatch {
+  /** Resolves when the first attempt to query each server has succeeded or failed. */
   readonly attached: Promise<void>;
   readonly #context: KindContext;
   readonly #writes: ConsulWrites;
@@ -60,10 +64,12 @@ export class ConsulWatch implements KeyWatch {
     this.#context = context;
     this.#writes = writes;
     const { exact, patterns } = context.keys;
+    // One known key is watched by its prefix. Otherwise all keys are read, and filtered here.
     const path = pathOfKey(exact.length === 1 && patterns.length === 0 ? exact.join() : '');
     this.#urls = context.servers.flatMap(({ admin }) =>
       admin ? [`http://${admin.host}:${admin.port}/v1/${path}?recurse`] : [],
     );
+    // `keepAttached` calls `#watch` again whenever it ends, as it does when a server is killed.
     const attempts = this.#urls.map((url) =>
       keepAttached(this.#closed.signal, (onAttached) => this.#watch(url, onAttached)),
     );
@@ -74,6 +80,7 @@ export class ConsulWatch implements KeyWatch {
     const response = await sendRequest(url, { method: 'GET', signal });
     const body = await text(response);
     const index = Number(response.headers['x-consul-index']);
+    // 404 means that there is no such key yet.
     if (![200, 404].includes(response.statusCode ?? 0) || !(index > 0)) {
       throw new Error(`status ${response.statusCode}`);
     }
@@ -95,60 +102,77 @@ export class ConsulWatch implements KeyWatch {
       for (;;) {
         this.#onSnapshot(snapshot);
         onAttached();
+        // Blocks until there is a later state. `stale` lets a follower answer by itself.
         snapshot = await this.#ask(`${url}&stale&index=${this.#index}`, this.#closed.signal);
       }
     } finally {
       this.#queryCount -= 1;
-      if (this.#queryCount === 0) this.#end();
+      if (this.#queryCount === 0) this.#turnOff();
     }
   }
 
-  #isWatched = (key: string): boolean => lockPlaceOf(this.#context.keys, key, false) !== undefined;
+  /** The lock to which a key belongs, if any. Consul's locks keep no queue of waiters. */
+  #placeOf(key: string): LockPlace | undefined {
+    return lockPlaceOf(this.#context.keys, key, /* isQueued */ false);
+  }
+
+  #isWatched = (key: string): boolean => this.#placeOf(key) !== undefined;
 
   #onSnapshot({ index, entries }: Snapshot): void {
-    if (index <= (this.#index ?? 0)) return;
+    if (index <= (this.#index ?? 0)) return; // another server has reported this state already
     const byKey = new Map(entries.map((entry) => [entry.Key, entry]));
-    if (this.#writes.mayHaveMissed(this.#isWatched, (key) => byKey.get(key)?.Session)) this.#end();
+    // Turning the watch off marks the gap. This snapshot then turns it on again, as a first one.
+    if (this.#writes.mayHaveMissed(this.#isWatched, (key) => byKey.get(key)?.Session)) {
+      this.#turnOff();
+    }
     const isFirst = this.#index === undefined;
     this.#index = index;
     if (isFirst) this.#context.write({ type: 'watch', state: 'on' });
     for (const [key, holder] of this.#holders) {
       if (isSameHold(holder, byKey.get(key))) continue;
       this.#holders.delete(key);
-      this.#report(holder, true);
+      this.#report(holder, 'lost');
     }
     for (const { Session, ...entry } of entries) {
       if (Session === undefined || this.#holders.has(entry.Key)) continue;
       const holder = { ...entry, Session, since: 0 };
       this.#holders.set(entry.Key, holder);
+      // Nobody knows which request acquired a key that was held before the watch began.
       if (isFirst) this.#write(holder, 'created', {});
-      else this.#report(holder, false);
+      else this.#report(holder, 'acquired');
     }
   }
 
-  #end(): void {
-    this.#writes.attribution.flush();
+  #turnOff(): void {
+    this.#writes.attribution.flush(); // writes the changes that still wait for their author
     this.#holders.clear();
     if (this.#index !== undefined) this.#context.write({ type: 'watch', state: 'off' });
     this.#index = undefined;
   }
 
-  /** Writes that a holder has got or lost its key, once the request behind that is decided. */
-  #report(holder: Holder, isRemoval: boolean): void {
+  /**
+   * Records that a holder has got or lost its key. `attribution` first looks for the request that
+   * caused this (the author), and may wait briefly for replies before it calls back.
+   */
+  #report(holder: Holder, event: 'acquired' | 'lost'): void {
+    const isRemoval = event === 'lost';
     const { Key: key, Session: session } = holder;
     const change = {
-      subject: `${isRemoval} ${key}`,
-      after: reportedUpTo(),
+      subject: `${isRemoval} ${key}`, // one request causes each subject only once
+      after: reportedUpTo(), // requests that were answered before this time are ruled out
       key,
       session,
       isRemoval,
+      // A getter, because the acquire may be identified while this change is waiting.
       get since() {
         return holder.since;
       },
       mayBeExpiry: (at: Millis) => isRemoval && this.#writes.mayHaveExpired(session, at),
     };
     this.#writes.attribution.report(change, ({ author, suspects, isUnprompted }) => {
+      // A certain author is the only suspect. `passedAt` is when its request went to the server.
       if (author.request !== undefined) holder.since = suspects[0]?.request.passedAt ?? 0;
+      // Unprompted means that no request can have caused it.
       const removal = isUnprompted ? 'expired' : 'deleted';
       this.#write(holder, isRemoval ? removal : 'created', author);
     });
@@ -159,7 +183,7 @@ export class ConsulWatch implements KeyWatch {
     what: 'created' | 'deleted' | 'expired',
     author: Attributed<never>['author'],
   ): void {
-    const place = lockPlaceOf(this.#context.keys, Key, false);
+    const place = this.#placeOf(Key);
     if (place) {
       this.#context.write({
         type: 'change',
@@ -167,11 +191,12 @@ export class ConsulWatch implements KeyWatch {
         what,
         ...author,
         ...(what === 'created' && { value: Session }),
-        ephemeral: true,
+        ephemeral: true, // it ends with its session
       });
     }
   }
 
+  /** Resolves when all changes so far are in the history. */
   async caughtUp(): Promise<void> {
     const snapshot = await Promise.any(this.#urls.map((url) => this.#list(url)));
     if (this.#index !== undefined) this.#onSnapshot(snapshot);

@@ -34,6 +34,7 @@ const startConsul = async ({
   const [first] = servers.values();
   return {
     version: (await first?.version()) ?? 'unknown',
+    // `succession` finds the leader, for faults that aim at it.
     ...(servers.size > 1 && { succession: electedLeader(servers) }),
   };
 };
@@ -45,9 +46,10 @@ export const consul: ServerKind = {
     name: 'consul',
     program: 'consul',
     paths: { consul: '/bin/consul', sh: '/bin/sh', rm: '/bin/rm' },
-    optional: true,
+    optional: true, // `images build` skips it if Consul is not installed
   },
   connect: (name, endpoint) => new ConsulServer(name, endpoint),
+  // A probe connects through a proxy, to check that a network fault works there.
   probe: (name, endpoint, server) =>
     new MetricsProbe(name, endpoint, CONSUL_API, server as ConsulServer),
   clients: consulClients,

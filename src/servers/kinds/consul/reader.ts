@@ -12,6 +12,10 @@ import type { Reply, Request } from '../../links/tap/protocol.ts';
 import { type ConsulCall, consulCallOf, shortId } from './calls.ts';
 import type { ConsulWrites } from './writes.ts';
 
+/**
+ * Classifies a request: it keeps a session alive, concerns the lock, or is unrelated. Only a
+ * request that creates a session has a `ttl`.
+ */
 const topicOf = (call: ConsulCall, keys: LockKeys): Topic => {
   if (call.name === 'PUT session/renew') return 'heartbeat';
   const isAboutSession = call.session !== undefined || call.ttl !== undefined;
@@ -22,7 +26,8 @@ const topicOf = (call: ConsulCall, keys: LockKeys): Topic => {
 const resultOf = ({ name, ttl }: ConsulCall, body: string): string => {
   const json = jsonIn(body);
   if (typeof json === 'boolean') return String(json);
-  if (ttl !== undefined) {
+  const createsSession = ttl !== undefined;
+  if (createsSession) {
     return `session ${shortId(String((json as { readonly ID?: string } | undefined)?.ID))}`;
   }
   const isOneKey = Array.isArray(json) && json.length === 1 && json[0]?.LockIndex !== undefined;
@@ -35,18 +40,22 @@ export const consulReader = (keys: LockKeys, writes: ConsulWrites): MessageReade
   // For each request without a reply, oldest first, the function that describes its reply.
   const unanswered: ((response: HttpMessage) => Reply)[] = [];
   return {
+    // `described` maps each complete message of the chunk, and drops those that give undefined. A
+    // message that `continues` is a later part of a streamed body, and is skipped.
     requestsIn: (chunk, newRequest) =>
       described(messages.client.read(chunk), (message): Request | undefined => {
         if (message.continues) return undefined;
         const call = consulCallOf(message);
         const sent = newRequest();
         const topic = topicOf(call, keys);
-        const settle = writes.follow(call, sent);
+        const onReply = writes.follow(call, sent);
         unanswered.push(({ start: [, status], body }) => {
-          settle(Number(status), body);
+          onReply(Number(status), body);
           if (status !== '200') return { request: sent.id, text: status, error: true };
           return { request: sent.id, text: topic === 'lock' ? resultOf(call, body) : status };
         });
+        // Unrelated requests may have the user's data, so only their name is recorded. `shape` is
+        // what all repetitions of a request have in common, whatever their key.
         if (topic === 'other') return { id: sent.id, topic, text: call.name, shape: call.name };
         const named = call.keys.filter((key) => keys.concerns(key));
         return {
@@ -55,7 +64,7 @@ export const consulReader = (keys: LockKeys, writes: ConsulWrites): MessageReade
           text: call.text,
           shape: call.shape,
           keys: named,
-          ...(call.blocks && { listens: true }),
+          ...(call.blocks && { listens: true }), // it waits for a change
         };
       }),
     repliesIn: (chunk) =>

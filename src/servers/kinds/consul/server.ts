@@ -20,10 +20,12 @@ import { pathOfKey } from './key-path.ts';
  * delays such requests until it knows its leader, which takes up to ten seconds.
  */
 const READ_LIMIT: Millis = 500;
+const NANOS_PER_MILLI = 1e6;
 
 export const CONSUL_API: MetricsApi = {
   healthRequest: { method: 'GET', path: '/v1/status/leader' },
   metrics: '/v1/agent/metrics?format=prometheus',
+  // Only the test's checks of network faults send this, so its counter shows whether one arrived.
   probeRequest: { method: 'GET', path: '/v1/status/peers' },
   probeCounters: [
     'consul_api_http_count{method="GET",path="v1_status_peers"}',
@@ -122,8 +124,8 @@ export class ConsulServer extends MetricsServer implements Server, ElectingMembe
   }
 
   /**
-   * Reads a key's holder. Consul does not say how long a session has left, so the remaining time is
-   * known only for one without a TTL, which never expires.
+   * Reads a key's holder, or null if it is free. Consul does not say how long a session has left,
+   * so the remaining time (`pttl`) is known only for one without a TTL, which never expires.
    */
   async observe(key: string): Promise<ObservedKey> {
     const value = (await this.#lockedKeys(key)).find(({ Key }) => Key === key)?.Session;
@@ -136,7 +138,9 @@ export class ConsulServer extends MetricsServer implements Server, ElectingMembe
   }
 
   /**
-   * The `delay` includes one more TTL, because Consul may keep a session for up to twice its TTL.
+   * Describes the session that holds a key. `delay` is how long the lock may stay blocked after the
+   * session's TTL has passed. Besides Consul's lock delay it includes one more TTL, because Consul
+   * may keep a session for up to twice its TTL.
    */
   async session(key: string): Promise<LockSession | undefined> {
     const seen = await this.observe(key);
@@ -145,9 +149,13 @@ export class ConsulServer extends MetricsServer implements Server, ElectingMembe
       this.metric(...RENEWAL_COUNTERS),
       this.#sessionInfo(seen.value),
     ]);
-    const ttl = session && millisOf(session.TTL);
+    const ttl = session && millisOf(session.TTL); // 0 if the session never expires
     return (
-      session && { ttl: ttl || undefined, delay: (ttl ?? 0) + session.LockDelay / 1e6, renewals }
+      session && {
+        ttl: ttl || undefined,
+        delay: (ttl ?? 0) + session.LockDelay / NANOS_PER_MILLI,
+        renewals,
+      }
     );
   }
 }

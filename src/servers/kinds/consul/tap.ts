@@ -13,6 +13,8 @@ import { ConsulWrites } from './writes.ts';
 export const consulTap: OpenKindTap = (context) => {
   const writes = new ConsulWrites();
   return {
+    // The callback runs if a connection cannot be parsed. Its requests are then unknown, so a
+    // change can no longer be blamed on a request just because no other was seen.
     protocol: (connection) =>
       observedProtocol(connection, consulReader(context.keys, writes), () =>
         writes.attribution.noteUnknownRequests(),

@@ -1,7 +1,8 @@
 /**
  * Tracks the writes and sessions that clients have sent to Consul. The watch that records who holds
  * each key (`key-watch.ts`) sees only states, and asks this class two things:
- * - Which request caused a change? Each write is a suspect, among which `Attribution` decides.
+ * - Which request caused a change? Each write is a suspect, which says whether it did, may have, or
+ *   did not cause the change. `Attribution` compares these answers.
  * - May a key have been acquired and lost again between two states that the watch has seen?
  */
 import type { Millis } from '../../../model/time.ts';
@@ -28,16 +29,13 @@ export interface HolderChange extends ReportedChange, Holding {
   readonly isRemoval: boolean;
 }
 
-/**
- * `Attribution` orders writes by a position. Consul's replies to writes have no index, so we use
- * their time. The watch reports a write within this time of its reply.
- */
+/** The watch reports a write within this time of its reply. */
 const WATCH_LAG: Millis = 5_000;
 const MAX_SESSIONS = 10_000;
 /** Bounds the unseen acquires, which pile up while the watch is off, or on a server of the user. */
 const MAX_UNSEEN = 10_000;
 
-/** The position (a time) up to which the watch has certainly reported all writes. */
+/** The time up to which the watch has certainly reported all writes. */
 export const reportedUpTo = (): bigint => BigInt(Math.floor(now() - WATCH_LAG));
 
 /** Whether a write, if it succeeds, takes the key from that session. */
@@ -55,6 +53,10 @@ const ends = (write: ConsulWrite, { key, session }: Holding): boolean => {
 export class ConsulSuspect implements Suspect<HolderChange> {
   readonly request: SentRequest;
   readonly writes: readonly ConsulWrite[];
+  /**
+   * When Consul answered with status 200; undefined until then. `Attribution` orders writes by this
+   * field, and a time must do, because Consul's replies to writes have no index.
+   */
   position: bigint | undefined;
 
   constructor(writes: readonly ConsulWrite[], request: SentRequest) {
@@ -64,8 +66,10 @@ export class ConsulSuspect implements Suspect<HolderChange> {
 
   /** The write of this request that may have ended that holding, if there is one. */
   endOf(holding: Holding): ConsulWrite | undefined {
-    const isEarlier = this.position !== undefined && this.position < holding.since;
-    return isEarlier || this.request.passedAt === undefined
+    const wasAnsweredBeforeHolding = this.position !== undefined && this.position < holding.since;
+    // `passedAt` is when the proxy passed the request on. A fault may still be holding it back.
+    const isUnsent = this.request.passedAt === undefined;
+    return wasAnsweredBeforeHolding || isUnsent
       ? undefined
       : this.writes.find((write) => ends(write, holding));
   }
@@ -97,29 +101,32 @@ export class ConsulWrites {
    */
   readonly #unseenAcquires = new Map<ConsulSuspect, Omit<Holding, 'since'>>();
 
+  /** True also for a session whose creation was not seen, since nothing rules its expiry out. */
   mayHaveExpired(session: string, at: Millis): boolean {
     return at >= (this.#sessions.get(session)?.lastsUntil ?? at);
   }
 
   /**
    * Whether a key may have been acquired and lost since the last call, without the watch seeing its
-   * holder.
+   * holder. It also forgets the acquires that are now accounted for, so call it once for each
+   * state.
    */
   mayHaveMissed(
     isWatched: (key: string) => boolean,
     holderOf: (key: string) => string | undefined,
   ): boolean {
+    // If some requests could not be parsed, any of them may have been an acquire.
     let isMissed = !this.attribution.knowsAllRequests;
     for (const [suspect, { key, session }] of this.#unseenAcquires) {
       const since = suspect.request.passedAt;
-      if (since === undefined) continue;
+      if (since === undefined) continue; // it has not reached Consul yet
       const isSeen = !isWatched(key) || holderOf(key) === session;
-      const isOver =
+      const mayHaveEndedUnseen =
         !isSeen &&
         (this.mayHaveExpired(session, now()) ||
           this.attribution.suspects.some((candidate) => candidate.endOf({ key, session, since })));
-      isMissed ||= isOver;
-      if (isSeen || isOver) this.#unseenAcquires.delete(suspect);
+      isMissed ||= mayHaveEndedUnseen;
+      if (isSeen || mayHaveEndedUnseen) this.#unseenAcquires.delete(suspect);
     }
     return isMissed;
   }
@@ -139,9 +146,13 @@ export class ConsulWrites {
     return (status, body) => {
       if (status === 200) this.#noteSession(call, request, body);
       if (call.writes.length === 0) return;
+      // Consul refuses with the body `false`, or with a client error. After a server error the
+      // write may still have happened, unless the session was invalid.
       const isRefused =
         status === 200 ? body.trim() === 'false' : status < 500 || body.includes('invalid session');
       if (status === 200) suspect.position = BigInt(Math.ceil(now()));
+      // Either way, changes that were waiting for this reply are decided now. A refused request has
+      // changed nothing, and is no longer a suspect.
       if (!isRefused) return this.attribution.review();
       this.#unseenAcquires.delete(suspect);
       this.attribution.clear(suspect);
@@ -150,13 +161,14 @@ export class ConsulWrites {
 
   /** Remembers how long a session lasts at least, after its creation or renewal. */
   #noteSession(call: ConsulCall, { passedAt }: SentRequest, body: string): void {
+    // Only a creation has a `ttl`, and its session's id is in the reply. A renewal keeps the TTL.
     const id =
       call.ttl === undefined
         ? call.session
         : (jsonIn(body) as { readonly ID?: string } | undefined)?.ID;
     const ttl = call.name === 'PUT session/renew' ? this.#sessions.get(id ?? '')?.ttl : call.ttl;
     if (id === undefined || ttl === undefined || passedAt === undefined) return;
-    this.#sessions.delete(id);
+    this.#sessions.delete(id); // so that it becomes the newest entry
     this.#sessions.set(id, { ttl, lastsUntil: passedAt + ttl });
     const [oldest = id] = this.#sessions.keys();
     if (this.#sessions.size > MAX_SESSIONS) this.#sessions.delete(oldest);

@@ -98,11 +98,13 @@ const deleteRange = (request: Fields): EtcdCall => ({
 const hasSucceeded = (reply: Fields): boolean => reply.integer('succeeded', 2) !== 0n;
 
 /**
- * Interprets the operations of one branch of a transaction. Each finds its own reply within the
- * transaction's, provided that this branch ran.
+ * Interprets the operations of one branch of a transaction. `isSuccess` selects the branch that
+ * runs if the comparisons hold. An operation's reply is at the same index in the transaction's
+ * `responses`, provided that this branch ran.
  */
 const branchOf = (operations: readonly Fields[], isSuccess: boolean): EtcdCall[] =>
   operations.flatMap((operation, index) =>
+    // An operation has one of these four fields. They are in the order of their numbers, 1 to 4.
     Object.entries({ range, put, delete_range: deleteRange, txn }).flatMap(
       ([name, read], position) =>
         operation.messages(`request_${name}`, position + 1).map((request): EtcdCall => {
@@ -135,6 +137,7 @@ const txn = (request: Fields): EtcdCall => {
   const failure = branchOf(request.messages('failure', 3), false);
   const all = [...success, ...failure];
   const ranges = [...compared, ...all.flatMap((call) => call.ranges ?? [])];
+  // A transaction is named after its success branch, such as `Put` or `Put+Range`.
   const variant = success.map(({ name }) => name).join('+');
   return {
     name: 'Txn',
@@ -174,6 +177,7 @@ const watchReply = (reply: Fields): string => {
   return reply.integer('created', 3) ? 'watching' : 'progress';
 };
 
+/** A message on a watch stream creates a watch, cancels one, or asks for progress. */
 const watch = (request: Fields): EtcdCall => {
   const [watched] = request.messages('create_request', 1).map(rangeIn);
   if (watched) {

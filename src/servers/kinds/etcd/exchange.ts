@@ -36,6 +36,7 @@ const STATUS_NAMES = [
 interface Pending {
   readonly call: EtcdCall;
   readonly request: Request;
+  /** Tells `EtcdWrites` how the call has ended. */
   readonly settle: (outcome: CallOutcome) => void;
 }
 
@@ -50,7 +51,8 @@ const topicOf = ({ name, lease, ranges = [] }: EtcdCall, keys: LockKeys): Topic 
 
 /**
  * Whether a message is the reply to this call. On a watch's stream, events come between the
- * replies.
+ * replies. On any other, the next message is the reply. Fields are read by JSON name and protobuf
+ * number.
  */
 const isReplyTo = ({ name }: EtcdCall, reply: () => Fields): boolean => {
   if (name === 'Watch') return reply().integer('created', 3) !== 0n;
@@ -75,6 +77,8 @@ export class EtcdExchange {
     const call = etcdCallOf(this.#path, fields);
     const { name, detail, variant, listens } = call;
     const topic = topicOf(call, this.#keys);
+    // Unrelated calls may have the user's data, so only their name is recorded. `shape` is what all
+    // repetitions of a call have in common, whatever their keys, such as `Txn Put`.
     const text = topic === 'other' ? name : `${name} ${detail}`.trim();
     const shape = topic === 'other' ? name : `${name} ${variant ?? ''}`.trim();
     const keys = [...new Set(call.ranges?.map(({ key }) => key))].filter(
@@ -86,8 +90,9 @@ export class EtcdExchange {
       text,
       shape,
       keys,
-      ...(topic === 'lock' && listens && { listens }),
+      ...(topic === 'lock' && listens && { listens }), // it waits for a change
     };
+    // A request for a watch's progress is not paired with a reply.
     if (name !== 'WatchProgress') {
       this.#pending.push({ call, request, settle: this.#writes.follow(call, sent) });
     }
@@ -98,6 +103,7 @@ export class EtcdExchange {
   reply(fields: () => Fields): Reply {
     const index = this.#pending.findIndex(({ call }) => isReplyTo(call, fields));
     const [pending] = index < 0 ? [] : this.#pending.splice(index, 1);
+    // A message that answers no request, such as an event of a watch.
     if (!pending) {
       return {
         text: this.#lastCall?.name.startsWith('Watch')
@@ -106,7 +112,9 @@ export class EtcdExchange {
       };
     }
     const { call, request, settle } = pending;
-    if (call.ranges === undefined && call.lease === undefined) {
+    // Such a call changes no key or lease, so its reply need not be parsed.
+    const namesNoKeyOrLease = call.ranges === undefined && call.lease === undefined;
+    if (namesNoKeyOrLease) {
       return { request: request.id, text: 'OK' };
     }
     const reply = fields();

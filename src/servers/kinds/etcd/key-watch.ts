@@ -24,12 +24,16 @@ import type { EtcdWrites } from './writes.ts';
 
 const CATCH_UP_STEP: Millis = 5;
 const LIST_LIMIT: Millis = 1_000;
+/** etcd's notation for the range of all keys. Its JSON API has keys and values in base64. */
 const EVERY_KEY = { key: toBase64('\0'), range_end: toBase64('\0') };
 
 interface KeyValue {
   readonly key: string;
   readonly value?: string;
   readonly lease?: string;
+  /**
+   * The revision of the key's last change. etcd numbers all changes of a cluster in one sequence.
+   */
   readonly mod_revision: string;
 }
 
@@ -45,6 +49,7 @@ interface WatchMessage {
   };
 }
 
+/** The id of the key's lease, or 0 if it has none. */
 const leaseOf = ({ lease = '0' }: KeyValue): bigint => BigInt(lease);
 
 /** The gateway sends the messages of a stream as one JSON value on each line. */
@@ -73,6 +78,7 @@ const shutdownOf = ({ host, port }: Address): Disposable & { readonly signal: Ab
 };
 
 export class EtcdWatch implements KeyWatch {
+  /** Resolves when the first attempt to watch each member has succeeded or failed. */
   readonly attached: Promise<void>;
   readonly #context: KindContext;
   readonly #writes: EtcdWrites;
@@ -89,6 +95,7 @@ export class EtcdWatch implements KeyWatch {
     this.#context = context;
     this.#writes = writes;
     this.#members = context.servers.flatMap(({ admin }) => admin ?? []);
+    // `keepAttached` calls `#watch` again whenever it ends, as it does when a member is killed.
     const attempts = this.#members.map((member) =>
       keepAttached(this.#closed.signal, (onAttached) => this.#watch(member, onAttached)),
     );
@@ -110,7 +117,8 @@ export class EtcdWatch implements KeyWatch {
 
   async #watch(member: Address, onAttached: () => void): Promise<void> {
     const listing = await this.#list(member);
-    const reportedUpTo = this.#revision ?? this.#begin(listing);
+    // The first stream turns the watch on. A later one goes on from what has been reported.
+    const reportedUpTo = this.#revision ?? this.#turnOn(listing);
     const body = { create_request: { ...EVERY_KEY, start_revision: String(reportedUpTo + 1n) } };
     using shutdown = shutdownOf(member);
     const signal = AbortSignal.any([shutdown.signal, this.#closed.signal]);
@@ -124,6 +132,8 @@ export class EtcdWatch implements KeyWatch {
       for await (const { result } of messagesOf(response)) {
         if (!result || result.canceled) return;
         onAttached();
+        // Skip what another member has reported. This is read once for the whole message, because
+        // the events of one transaction share a revision.
         const reported = this.#revision ?? 0n;
         for (const { type, kv } of result.events ?? []) {
           if (BigInt(kv.mod_revision) > reported) this.#onEvent(kv, type === 'DELETE');
@@ -131,29 +141,32 @@ export class EtcdWatch implements KeyWatch {
       }
     } finally {
       this.#streamCount -= 1;
-      if (this.#streamCount === 0) this.#end();
+      if (this.#streamCount === 0) this.#turnOff();
     }
   }
 
   /** Turns the watch on, reports the existing keys, and returns their revision. */
-  #begin({ header, kvs = [] }: Listing): bigint {
+  #turnOn({ header, kvs = [] }: Listing): bigint {
     this.#context.write({ type: 'watch', state: 'on' });
     for (const entry of kvs) {
       this.#entries.set(entry.key, entry);
-      this.#write(entry, 'created', {});
+      this.#write(entry, 'created', {}); // its author is unknown
     }
     this.#revision = BigInt(header.revision);
     return this.#revision;
   }
 
-  #end(): void {
-    this.#writes.attribution.flush();
+  #turnOff(): void {
+    this.#writes.attribution.flush(); // writes the changes that still wait for their author
     this.#entries.clear();
     this.#revision = undefined;
     this.#context.write({ type: 'watch', state: 'off' });
   }
 
-  /** The lock to which a key belongs, if any. A place in a queue is named after its lease. */
+  /**
+   * The lock to which a key belongs, if any. Waiters queue by creating keys such as
+   * `orders/<lease id>`, with the id in decimal or hexadecimal.
+   */
   #placeOf(entry: KeyValue): LockPlace | undefined {
     const key = fromBase64(entry.key);
     const isQueued =
@@ -165,6 +178,7 @@ export class EtcdWatch implements KeyWatch {
   #onEvent(event: KeyValue, isRemoval: boolean): void {
     const revision = BigInt(event.mod_revision);
     const before = this.#entries.get(event.key);
+    // The event of a removal has no value or lease, so the key's last state is used.
     const entry = isRemoval ? before : event;
     this.#revision = revision;
     if (isRemoval) this.#entries.delete(event.key);
@@ -175,14 +189,17 @@ export class EtcdWatch implements KeyWatch {
     const mayBeExpiry = (at: Millis): boolean =>
       isRemoval && this.#writes.mayHaveExpired(lease, at);
     const change = {
-      subject: `${isRemoval} ${key}`,
-      after: revision - 1n,
+      subject: `${isRemoval} ${key}`, // one request causes each subject only once
+      after: revision - 1n, // requests that were answered up to this revision are ruled out
       key,
       isRemoval,
       revision,
       lease,
       mayBeExpiry,
     };
+    // `report` looks for the client request that caused the change (its author), and may wait
+    // briefly for replies before it calls back. `isUnprompted` means that no request can have
+    // caused it.
     this.#writes.attribution.report(change, ({ author, isUnprompted }) => {
       const isSame = before?.value === entry.value && before?.lease === entry.lease;
       const update = isSame ? 'renewed' : 'overwritten';
@@ -196,7 +213,8 @@ export class EtcdWatch implements KeyWatch {
     const place = this.#placeOf(entry);
     if (!place) return;
     const exists = what !== 'deleted' && what !== 'expired';
-    // etcd's own lock service stores no value, so the lease identifies the owner.
+    // A value is left out if it may be the user's data. etcd's own lock service stores no value, so
+    // the lease identifies the owner.
     const value =
       exists && this.#context.keys.showsValueOf(place.key)
         ? fromBase64(entry.value ?? '') || entry.lease
@@ -204,6 +222,7 @@ export class EtcdWatch implements KeyWatch {
     const ttl = exists ? this.#writes.ttlOf(leaseOf(entry)) : undefined;
     const lifetime = {
       ...(ttl !== undefined && { ttl }),
+      // An ephemeral key is removed when its lease ends.
       ...(entry.lease !== undefined && { ephemeral: true as const }),
     };
     this.#context.write({
@@ -216,6 +235,7 @@ export class EtcdWatch implements KeyWatch {
     });
   }
 
+  /** Resolves when all changes up to etcd's present revision are in the history. */
   async caughtUp(): Promise<void> {
     const { header } = await Promise.any(this.#members.map((member) => this.#list(member)));
     while (this.#revision !== undefined && this.#revision < BigInt(header.revision)) {

@@ -11,14 +11,14 @@ import { ETCD_API, EtcdServer } from './server.ts';
 import { startEtcd } from './start.ts';
 
 /**
- * The addresses for clients of etcd. Clients that ask members for the addresses of the others get
- * names that do not resolve here.
+ * How the user's program reaches etcd. It must use the addresses in `ETCD_ENDPOINTS`: a client that
+ * asks a member for the addresses of the others gets names that do not resolve here.
  */
 const etcdClients: ClientSupport = {
   defaultAddress: 'localhost:2379',
   variable: 'ETCD_ENDPOINTS',
-  leaseStep: 1_000,
-  answerLimit: 1_000,
+  leaseStep: 1_000, // in milliseconds: etcd's leases are whole seconds
+  answerLimit: 1_000, // a member that takes more milliseconds than this counts as silent
   async addresses({ nodes: members }) {
     const nodes = members.map(({ address: { host, port } }) => `http://${host}:${port}`);
     const [url] = nodes;
@@ -34,9 +34,10 @@ export const etcd: ServerKind = {
     name: 'etcd',
     program: 'etcd',
     paths: { etcd: '/usr/bin/etcd', sh: '/bin/sh' },
-    optional: true,
+    optional: true, // `images build` skips it if etcd is not installed
   },
   connect: (name, endpoint) => new EtcdServer(name, endpoint),
+  // A probe connects through a proxy, to check that a network fault works there.
   probe: (name, endpoint, server) =>
     new MetricsProbe(name, endpoint, ETCD_API, server as EtcdServer),
   clients: etcdClients,

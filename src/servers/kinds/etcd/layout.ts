@@ -1,7 +1,10 @@
 /**
  * Describes etcd for planning and reports: the roles of its servers, and the arrangements that
- * `--on` can select, which are a cluster of three members, or a single one. `Layout` explains the
- * fields.
+ * `--on` can select, which are a cluster of three members, or a single one.
+ *
+ * `words` are the names in messages. `grants` says how many servers must grant a lock, and `needs`
+ * how many must be up. `abilities` decide which faults apply: for example, the cluster replaces a
+ * lost leader (`succession`), and changes it on request (`handover`).
  */
 import { defineLayout } from '../../../model/layout.ts';
 
@@ -15,7 +18,7 @@ export const etcd = defineLayout({
       words: 'etcd',
       roles: ['member'],
       abilities: ['protocol', 'succession', 'handover', 'server-links', 'consensus', 'queues'],
-      hasOwnLinks: true,
+      hasOwnLinks: true, // each member has its own proxies to the others, so any can be cut off
       grants: 'one',
       needs: 'majority',
     },

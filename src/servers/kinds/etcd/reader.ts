@@ -38,6 +38,7 @@ const grpcReader = (open: OpenExchange): MessageReader => {
     const exchange = streams.get(event.stream);
     if (event.type === 'message') return exchange?.reply(() => protobufFields(event.bytes));
     if (event.type === 'reset') return close(event.stream);
+    // A call ends with headers that have its status, where 0 means success.
     const status = event.headers.get('grpc-status');
     if (status === undefined) return undefined;
     streams.delete(event.stream);
@@ -46,6 +47,7 @@ const grpcReader = (open: OpenExchange): MessageReader => {
       : exchange?.failure(Number(status), event.headers.get('grpc-message') ?? '');
   };
   return {
+    // `described` maps each complete message of the chunk, and drops those that give undefined.
     requestsIn: (chunk, newRequest) =>
       described(frames.client.read(chunk), (event) => {
         if (event.type === 'message') {
@@ -76,6 +78,8 @@ interface GatewayBody {
 const gatewayReader = (open: OpenExchange): MessageReader => {
   const messages = { client: new HttpMessages(), server: new HttpMessages() };
   const unanswered: EtcdExchange[] = [];
+  // The exchanges whose request and reply are being read. A body may be a stream of JSON values,
+  // and all but the first of them have `continues`.
   let requesting: EtcdExchange | undefined;
   let answering: EtcdExchange | undefined;
   return {

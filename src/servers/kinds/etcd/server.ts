@@ -4,7 +4,7 @@
  * serializable (answered from local data), so that they work while a fault cuts the member off.
  */
 import { fromBase64, toBase64 } from '../../../model/base64.ts';
-import type { ObservedKey } from '../../../model/event.ts';
+import { FOR_EVER, type ObservedKey } from '../../../model/event.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
 import type { ElectingMember, LeaderView } from '../../elected-leader.ts';
@@ -28,7 +28,8 @@ export const ETCD_API: MetricsApi = {
     body: JSON.stringify({ key: toBase64('\0'), serializable: true, count_only: true }),
   },
   metrics: '/metrics',
-  // Computes a hash of the data. Only probes do that, so the metric counts them.
+  // Computes a hash of the data. Only the test's checks of network faults (probes) ask for that, so
+  // the metric shows whether their request has arrived.
   probeRequest: { method: 'POST', path: '/v3/maintenance/hash', body: '{}' },
   probeCounters: [
     'grpc_server_started_total{grpc_method="Hash",grpc_service="etcdserverpb.Maintenance",grpc_type="unary"}',
@@ -48,10 +49,10 @@ const ATTEMPT_SUFFIX =
  */
 const lockOf = ({ key, lease = '' }: EtcdKeyValue): string => {
   const name = fromBase64(key);
-  const place = name.slice(name.lastIndexOf('/') + 1);
+  const lastSegment = name.slice(name.lastIndexOf('/') + 1);
   if (lease === '') return name;
-  return [lease, BigInt(lease).toString(16)].includes(place)
-    ? name.slice(0, -place.length - 1)
+  return [lease, BigInt(lease).toString(16)].includes(lastSegment)
+    ? name.slice(0, -lastSegment.length - 1)
     : name.replace(ATTEMPT_SUFFIX, '');
 };
 
@@ -97,10 +98,15 @@ export class EtcdServer extends MetricsServer implements Server, ElectingMember 
     return { id, keys: Number(count) };
   }
 
-  /** Reads a lock's holder. If the lock is a queue (`key/…`), that is its oldest entry. */
+  /**
+   * Reads a lock's holder. If the lock is a queue (`key/…`), that is its oldest entry. The result
+   * is null if the lock is free. `pttl` is the rest of the lease and `lease` its full length, in
+   * milliseconds.
+   */
   async observe(key: string): Promise<ObservedKey> {
     const range = {
       key: toBase64(key),
+      // `0` is the character after `/`, so the range includes everything below `key/`.
       range_end: toBase64(`${key}0`),
       serializable: true,
       sort_target: 'CREATE',
@@ -113,7 +119,7 @@ export class EtcdServer extends MetricsServer implements Server, ElectingMember 
     if (!first) return null;
     // etcd's own lock service stores no value, so the lease identifies the owner.
     const value = fromBase64(first.value ?? '') || (first.lease ?? '');
-    if (first.lease === undefined) return { value, pttl: -1 };
+    if (first.lease === undefined) return { value, pttl: FOR_EVER };
     const left = await this.call('lease/timetolive', { ID: first.lease }, LEASE_LIMIT).catch(
       () => undefined,
     );

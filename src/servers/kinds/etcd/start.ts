@@ -24,6 +24,7 @@ export const startEtcd = async (context: StartContext): Promise<ReadyServers> =>
   const peerLinks = links.filter(({ from, to }) => names.includes(from) && names.includes(to));
   await Promise.all(peerLinks.map((link) => link.disable()));
   const started = context.start(planned);
+  // `until` polls such a function for as long as it gives undefined.
   const hasLog = async (name: string): Promise<true | undefined> =>
     // The process may not exist yet.
     (await runtime.has(name, `${name}.data/member/wal`).catch(() => false)) || undefined;
@@ -38,6 +39,7 @@ export const startEtcd = async (context: StartContext): Promise<ReadyServers> =>
   await Promise.all(peerLinks.map((link) => link.enable()));
   await started;
   await Promise.all(nodes.map((node) => waitUntilReady(node, signal)));
+  // Only a cluster can change its leader (`succession`). A `lone-member` is not in this map.
   const members = new Map(context.withRole('member').map((node) => [node.name, serverOf(node)]));
   const [first] = nodes;
   const { version = 'unknown' } = first ? await serverOf(first).call('maintenance/status') : {};

@@ -13,6 +13,8 @@ import { EtcdWrites } from './writes.ts';
 export const etcdTap: OpenKindTap = (context) => {
   const writes = new EtcdWrites();
   return {
+    // The callback runs if a connection cannot be parsed. Its requests are then unknown, so a
+    // change can no longer be blamed on a request just because no other was seen.
     protocol: (connection) =>
       observedProtocol(connection, etcdReader(context.keys, writes), () =>
         writes.attribution.noteUnknownRequests(),

@@ -45,8 +45,13 @@ interface Lease {
 class EtcdSuspect implements Suspect<EtcdChange> {
   readonly request: SentRequest;
   readonly #call: EtcdCall;
+  /**
+   * The revision in the reply, which is etcd's number for its latest change. Undefined without a
+   * reply.
+   */
   position: bigint | undefined;
   reply: Fields | undefined;
+  /** The call has failed, or the client has given it up. */
   isAbandoned = false;
 
   constructor(call: EtcdCall, request: SentRequest) {
@@ -55,6 +60,7 @@ class EtcdSuspect implements Suspect<EtcdChange> {
   }
 
   involvement(change: EtcdChange): Involvement {
+    // Revoking a lease removes its keys, but the reply does not say which.
     if (this.#call.name === 'LeaseRevoke') {
       return change.isRemoval && change.lease === this.#call.lease ? 'may' : 'did-not';
     }
@@ -70,14 +76,18 @@ class EtcdSuspect implements Suspect<EtcdChange> {
 
   /** Whether the request made the change through this one write. */
   #involvementOf(write: EtcdWrite, { isRemoval, revision, lease }: EtcdChange): Involvement {
+    // For `Lock` and `Campaign`, the server creates the caller's key in a queue. It removes that
+    // key again only if the call is abandoned.
     if (write.kind === 'enqueue') return !isRemoval || this.isAbandoned ? 'may' : 'did-not';
     const isOtherKind = isRemoval !== (write.kind === 'delete');
+    // A put without `lease` keeps the key's present one.
     const hasOtherLease = write.kind === 'put' && (write.lease ?? lease) !== lease;
     if (isOtherKind || hasOtherLease) return 'did-not';
     if (!this.reply) return 'may';
     if (this.position !== revision) return 'did-not';
     // The revision alone is no proof: a request that writes nothing is answered with the revision
-    // of another's change.
+    // of another's change. `isDoneBy` reads from the reply whether the write happened, for calls
+    // whose reply tells.
     if (!write.isDoneBy) return 'may';
     return write.isDoneBy(this.reply) ? 'did' : 'did-not';
   }
@@ -92,6 +102,7 @@ export class EtcdWrites {
     return this.#leases.get(lease)?.ttl;
   }
 
+  /** False for 0, which is no lease. True for a lease whose grant or renewal was not seen. */
   mayHaveExpired(lease: bigint, at: Millis): boolean {
     return lease !== 0n && at >= (this.#leases.get(lease)?.lastsUntil ?? at);
   }
@@ -105,23 +116,31 @@ export class EtcdWrites {
     const mayWrite = call.name === 'LeaseRevoke' || (call.writes ?? []).length > 0;
     if (mayWrite) this.attribution.add(suspect);
     return (outcome) => {
-      if (typeof outcome === 'object') this.#noteLease(call, request, outcome);
+      const isReply = typeof outcome === 'object';
+      if (isReply) this.#noteLease(call, request, outcome);
       if (!mayWrite) return;
-      if (typeof outcome === 'object') {
+      if (isReply) {
         suspect.reply = outcome;
         suspect.position = outcome.messages('header', 1)[0]?.integer('revision', 3) || undefined;
       } else {
         suspect.isAbandoned = true;
       }
+      // A `Lock` or `Campaign` may have created and removed its key before it failed.
       const isRefused =
         typeof outcome === 'number' &&
         REFUSALS.includes(outcome) &&
         call.writes?.[0]?.kind !== 'enqueue';
+      // A refused request is no longer a suspect. Either way, changes that were waiting for this
+      // outcome are decided now.
       if (isRefused) this.attribution.clear(suspect);
       else this.attribution.review();
     };
   }
 
+  /**
+   * Remembers how long a lease lasts at least, counted from when the proxy passed its grant or
+   * renewal on to etcd (`passedAt`).
+   */
   #noteLease({ name, lease }: EtcdCall, { passedAt }: SentRequest, reply: Fields): void {
     if (lease === undefined || passedAt === undefined || name === 'LeaseTimeToLive') return;
     // etcd refuses to revoke a lease that has expired, so a revoked one did not expire.

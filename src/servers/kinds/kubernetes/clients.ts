@@ -27,19 +27,21 @@ const kubeconfigFor = (server: string): string => {
 export const kubernetesClients: ClientSupport = {
   defaultAddress: 'the cluster in ~/.kube/config',
   variable: 'KUBECONFIG',
-  leaseStep: SECOND,
-  answerLimit: 1_000,
+  leaseStep: SECOND, // a Lease lasts whole seconds
+  answerLimit: 1_000, // a server that takes more milliseconds than this counts as silent
+  // Shown if the test cannot find the program's lock.
   unseenHint:
     'Only a Lease with a holderIdentity counts as a lock: for any other object, use --server.',
-  hasElections: true,
+  hasElections: true, // most locks here are leader elections, whose winners never release
   async addresses({ nodes: [node] }) {
     if (!node) throw new UsageError('there is no API server for this lock');
     const url = `https://${node.address.host}:${node.address.port}`;
     return {
       nodes: [url],
       url,
-      sentinels: [],
+      sentinels: [], // only Redis has them
       variables: {},
+      // The caller writes this file, and sets the variable to its path.
       files: { KUBECONFIG: kubeconfigFor(url) },
     };
   },
