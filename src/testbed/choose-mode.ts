@@ -42,12 +42,15 @@ export interface ModeContext {
 const BASIC_ROLES = ['toxiproxy', 'ledger'];
 
 /**
- * Why the basic images could not be pulled, or undefined if they could. A command tries only once,
- * since a pull may take half a minute to fail.
+ * Resolves to the reason why the basic images could not be pulled, or to undefined if they could.
+ * The result is kept for all runs of this process, since a pull may take half a minute to fail.
  */
 let pullFailure: Promise<string | undefined> | undefined;
 
-/** @returns why that failed, or undefined if Docker should be used */
+/**
+ * Pulls the basic images that are missing, to find out whether Docker is usable.
+ * @returns why a pull failed, or undefined if Docker should be used
+ */
 const pullBasicImages = async (
   docker: Docker,
   { say, signal }: ModeContext,
@@ -60,7 +63,8 @@ const pullBasicImages = async (
       ),
     ),
   ];
-  // An image that the user has named is part of the test, so local processes are no substitute.
+  // An image is a template such as `${NAME:-default}`. If the user's environment changes its value,
+  // the user has chosen that image for the test, and local processes are no substitute.
   const hasUsersImage = images.some(
     (image) => interpolate(image, userValue) !== interpolate(image, () => undefined),
   );
@@ -110,7 +114,7 @@ export const chooseMode = async (
       isWithoutDocker(cause) ? 'Docker is not running, and is not needed' : messageOf(cause),
     );
   }
-  // An engine whose ports cannot be reached is refused before anything is pulled.
+  // This throws for a remote engine whose ports we cannot reach, before anything is pulled.
   portAccessTo(findEndpoint(), publishAddress);
   if (choice === 'auto' && composeFile === undefined) {
     pullFailure ??= pullBasicImages(docker, context);
@@ -126,12 +130,15 @@ export const chooseMode = async (
       });
     }
   }
+  // Old versions of Docker expose loopback ports to the local network. With `publishAddress`, the
+  // user has chosen the exposure.
   const warning = publishAddress === undefined ? await openPorts(docker) : undefined;
   if (warning !== undefined) say(warning);
   return 'docker';
 };
 
 export interface OpenOptions {
+  /** The run's name, from `newProject`. */
   readonly project: string;
   /** The servers may outlive this process. */
   readonly outlivesUs: boolean;

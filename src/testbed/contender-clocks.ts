@@ -45,16 +45,19 @@ const isGo = (pid: number): boolean => {
 };
 
 /**
- * Whether the process has mapped the file with the offset, or has ended. Go bypasses libc and asks
- * the kernel's library (the vDSO) for the time. The preload library leaves the vDSO writable when
- * it has redirected it, which shows that Go follows too.
+ * Whether the process reads its time with the offset in `file`. A process that has ended passes
+ * too.
  */
 const followsClock = (pid: number, file: string): boolean => {
   try {
     const maps = readFileSync(`/proc/${pid}/maps`, 'latin1');
-    return (
-      maps === '' || (maps.includes(basename(file)) && (/rwxp .*\[vdso\]/.test(maps) || !isGo(pid)))
-    );
+    const hasEnded = maps === '';
+    if (hasEnded) return true;
+    const hasMappedOffset = maps.includes(basename(file));
+    // Go bypasses libc, and asks the kernel's library (the vDSO) for the time. Our library leaves
+    // the vDSO writable when it has redirected it.
+    const isVdsoRedirected = /rwxp .*\[vdso\]/.test(maps);
+    return hasMappedOffset && (isVdsoRedirected || !isGo(pid));
   } catch {
     return !existsSync(`/proc/${pid}`);
   }
@@ -68,14 +71,20 @@ export class ContenderClocks implements Disposable {
     this.#folder = makeTempFolder(project);
   }
 
-  /** A restarted contender gets the same file, and so keeps its stepped clock. */
+  /**
+   * The file with the contender's offset, which is created if it is missing. A restarted contender
+   * gets the same file, and so keeps its stepped clock.
+   */
   fileOf(name: string): string {
     const file = join(this.#folder, `${name}.knobs`);
     createControls(file);
     return file;
   }
 
-  /** Lets the contender's program, if it has one, start with the library. */
+  /**
+   * Adds the library to the environment in a contender's start-up settings, if the lock is a
+   * program of the user. Also notes that for `checkProgram`.
+   */
   assign(assignment: Assignment): Assignment {
     const { customLock, name } = assignment;
     this.#hasPrograms = customLock?.source.kind === 'program';
@@ -100,6 +109,8 @@ export class ContenderClocks implements Disposable {
     if (process.platform !== 'linux') {
       throw new UsageError('a program can get another clock only on Linux');
     }
+    // `until` polls as long as it gets undefined. The group's leader is a shell of ours, and is
+    // skipped.
     const allFollow = async () =>
       [...membersOf([group]).keys()].every(
         (pid) => pid === group || followsClock(pid, this.fileOf(name)),

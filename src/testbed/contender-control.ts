@@ -1,5 +1,5 @@
 /**
- * What faults and the nemesis, the part of a run that injects them, may do to contenders. A
+ * What the fault injector may do to contenders. A
  * contender is a process that competes for the lock, such as `c1`. contenders.ts implements this.
  *
  * An *asker* is one thread or job of a contender that asks for the lock, such as `c1/2`. A *gate*
@@ -15,8 +15,9 @@ import type { Millis } from '../model/time.ts';
 export type GateState = 'open' | 'closed';
 
 /**
- * What is known of a contender that runs the user's program. The contender itself is no process.
- * It is an object in the run's supervisor, which starts the program and may start it again.
+ * What is known of a contender that runs the user's program. The contender itself is no process. It
+ * is an object in the supervisor, a Node.js process of ours that starts the program and may start
+ * it again.
  */
 export interface Supervision {
   /** The supervisor has confirmed a stop. It starts no program until the contender is resumed. */
@@ -39,10 +40,10 @@ export interface ContenderControl {
    */
   gate(asker: string, gate: GateName, state: GateState, atMost?: Millis): Promise<void>;
   /**
-   * Asks an asker to cancel its pending acquire or release; with `operation`, only that one. During
-   * a hold, `release` cancels the coming release before it has sent anything. The history gets a
-   * `cancel` line when the lock hears of it.
-   * @returns false if there was nothing to cancel, or the lock lacks the trait `cancels`
+   * Asks an asker to cancel its pending acquire or release; with `operation`, only that one. While
+   * the asker holds the lock, `release` cancels the coming release before that has sent anything.
+   * The history gets a `cancel` line when the lock hears of it.
+   * @returns false if there was nothing to cancel, or the lock does not support cancelling
    */
   cancel(asker: string, operation?: Cancellable): Promise<boolean>;
   /** Opens all gates of all contenders, and lifts the limits on attempts. */
@@ -55,24 +56,25 @@ export interface ContenderControl {
   /** Undefined if the contender has ended, or has a process of its own and so no supervisor. */
   supervisionOf?(contender: string): Supervision | undefined;
   /**
-   * Counts its traffic to the tap (the proxy in front of the servers) and to the work address. It
+   * Counts its traffic to the servers, and to the test's HTTP server behind `WORK_URL`. It
    * is defined only for programs. Traffic after a stop or a kill shows that the signal has missed
    * the program.
    */
   readonly trafficOf?: ((contender: string) => Promise<ClientTraffic>) | undefined;
   /** The id of the process that the user's command has started. Undefined if none runs. */
   programOf?(contender: string): Promise<number | undefined>;
-  /** SIGSTOP to the whole group. */
+  /** Sends SIGSTOP to all processes of the contender. */
   stop(contender: string): void;
-  /** SIGCONT to the whole group. */
+  /** Sends SIGCONT to all processes of the contender. */
   resume(contender: string): void;
   /**
-   * Writes the `kill` event, kills the whole group, and resolves when the history has its `death`.
+   * Writes a `kill` event into the run's history, kills all its processes, and resolves when the
+   * history has its `death` event.
    * @throws BypassError if its program lives on
    */
   kill(contender: string, reason: string): Promise<void>;
   /**
-   * Starts the contender again, as its next *incarnation*, and resolves when that has connected. If
+   * Starts the contender again, and resolves when it has connected. If
    * another fault keeps it from its servers, this resolves after a while, and the contender keeps
    * trying.
    */

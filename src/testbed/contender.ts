@@ -14,12 +14,13 @@ import type { ContenderHost, HostListener } from './contender-host.ts';
 export interface ContenderOptions {
   readonly name: string;
   readonly incarnation: number;
+  /** Provides the process in which the contender runs: one of its own, or a shared one. */
   readonly openHost: (listener: HostListener) => ContenderHost;
   /** Called after each line that it has written into the history. */
   readonly onWrite: () => void;
   /**
-   * Called when the user's program has ended by itself. Returns whether that is allowed. If so, a
-   * new incarnation starts, unless the run is ending.
+   * Called when the user's program has ended by itself, with whether it was asking for the lock.
+   * Returns whether that is allowed. If so, a new incarnation starts, unless the run is ending.
    */
   readonly onProgramEnd: (wasAcquiring: boolean) => boolean;
   /** Called when it has ended without a `done` message. */
@@ -52,8 +53,9 @@ export class Contender {
   /**
    * The number of lines that it has written into the history, from its `done` or `failed` message.
    */
-  #count: number | undefined;
+  #lineCount: number | undefined;
   #failure: string | undefined;
+  /** The report that the user's program has ended by itself, if it has. */
   #programEnd: Extract<FromContender, { readonly type: 'ended' }> | undefined;
 
   /** Starts the contender. It connects to the servers when it gets its assignment. */
@@ -97,7 +99,7 @@ export class Contender {
 
   /** The number of lines that it reports to have written. */
   get count(): number | undefined {
-    return this.#count;
+    return this.#lineCount;
   }
 
   /** The error that it reported, if any. */
@@ -118,6 +120,7 @@ export class Contender {
       case 'wrote':
         this.#options.onWrite();
         break;
+      // The replies to `ask`.
       case 'gate-set':
       case 'wall':
       case 'traits':
@@ -128,26 +131,31 @@ export class Contender {
         this.#replies.delete(message.id);
         break;
       case 'done':
-        this.#count = message.count;
+        this.#lineCount = message.count;
         break;
       case 'ended':
         this.#programEnd = message;
         this.#rejectReady(new CrashError(`${this.name}: ${message.message}`, message.lastLines));
         break;
+      // These are about the process, and not about this contender's part in the run.
       case 'idle':
       case 'described':
       case 'loaded':
         break;
       case 'failed':
-        this.#count = message.count;
+        this.#lineCount = message.count;
         this.#failure = message.message;
         this.#rejectReady(new InfrastructureError(`contender ${this.name}: ${message.message}`));
         break;
     }
   }
 
-  /** Its last message says how the incarnation ended. Its process may live on in the pool. */
+  /**
+   * Works out from the contender's messages how it has ended. The exit code cannot tell, since the
+   * process may live on to serve another run.
+   */
   #incarnationEnded(code: number | null, signal: NodeJS.Signals | null): void {
+    // This has no effect if `ready` has settled already.
     this.#rejectReady(
       new InfrastructureError(
         `contender ${this.name} ended before it was ready (${signal ?? `code ${code}`})`,
@@ -156,12 +164,14 @@ export class Contender {
         },
       ),
     );
-    const isDone = this.#count !== undefined && this.#failure === undefined;
-    if (isDone) return;
+    // Only `done` and `failed` bring a line count, and `failed` also sets the failure.
+    const hasSentDone = this.#lineCount !== undefined && this.#failure === undefined;
+    if (hasSentDone) return;
     // A contender that we have killed has not failed, and stays dead even if its program had just
     // ended.
     const programEnd = this.#killed ? undefined : this.#programEnd;
-    if (!this.#killed && !programEnd) this.#failure ??= deathInWords(code, signal);
+    const isUnexplained = !this.#killed && !programEnd;
+    if (isUnexplained) this.#failure ??= deathInWords(code, signal);
     this.#options.onDeath(code, signal);
     if (programEnd && !this.#options.onProgramEnd(programEnd.wasAcquiring)) {
       this.#failure = programEnd.message;

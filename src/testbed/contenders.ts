@@ -5,7 +5,8 @@
  *
  * An *asker* is one thread or job of a contender, such as `c1/2`. A *gate* is a point at which the
  * test can make an asker wait, before it acquires the lock or before it leaves the critical
- * section.
+ * section. An *assignment* is the message that tells a contender its lock, its servers and its
+ * workload.
  */
 
 import { appendFileSync } from 'node:fs';
@@ -68,7 +69,7 @@ export interface ContendersOptions {
   /** Called after each line that a contender has written. */
   readonly onWrite: () => void;
   /**
-   * Whether the program of a custom lock may end now, to be restarted as by a supervisor.
+   * Whether the user's program may end by itself now. It is then restarted, as systemd would do.
    * `wasAcquiring`: it was waiting for the lock.
    */
   readonly mayEnd?: (wasAcquiring: boolean) => boolean;
@@ -86,8 +87,9 @@ export class Contenders implements ContenderControl, AsyncDisposable {
   readonly #pool: TestbedPool;
   #supervisor: Supervisor | undefined;
   #assignmentOf: AssignmentOf | undefined;
-  /** Known once the contenders have their assignments. */
+  /** Tells how many askers each contender has. Known once the contenders have their assignments. */
   #workload: Pick<Assignment['workload'], 'roles'> = {};
+  /** By contender: until when a fault blocks its event loop. */
   readonly #blockedUntil = new Map<string, Nanos>();
   /** The state of each acquire gate. A contender that restarts finds it unchanged. */
   readonly #isAcquireGateClosed = new Map<string, boolean>();
@@ -95,14 +97,18 @@ export class Contenders implements ContenderControl, AsyncDisposable {
   readonly #closedExitGates = new Map<string, Millis | undefined>();
   /** Contenders that a fault has stopped. */
   readonly #stopped = new Set<string>();
+  /**
+   * The last phase of the run has begun, in which all gates are open and attempts are not limited.
+   */
   #recovering = false;
+  /** The contenders have been told to stop. */
   #finishing = false;
-  /** The test bed sets it once its listeners are open. */
+  /** Counts a program's connections and requests. testbed.ts sets it once the proxies listen. */
   trafficOf: ((name: string) => Promise<ClientTraffic>) | undefined;
 
   constructor(options: ContendersOptions) {
     this.#options = options;
-    this.#pool = options.pool ?? new TestbedPool(1);
+    this.#pool = options.pool ?? new TestbedPool(1); // sized for one CPU
     if (options.clockSteps) this.#clocks = new ContenderClocks(options.project);
   }
 
@@ -158,7 +164,8 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     if (this.#finishing) return true;
     if (incarnation >= MAX_INCARNATIONS || !this.#options.mayEnd?.(wasAcquiring)) return false;
     this.restart(name).catch(() => {}); // its error is recorded in the history
-    // Its program had ended just before the stop, and the fault still lasts.
+    // The program ended just before a fault paused it. That pause still lasts, so it applies to the
+    // new incarnation.
     if (this.#stopped.has(name)) this.stop(name);
     return true;
   }
@@ -179,9 +186,12 @@ export class Contenders implements ContenderControl, AsyncDisposable {
   async #connect(member: Contender, assignment: Assignment, signal: AbortSignal): Promise<void> {
     const what = `contender ${member.name} connecting`;
     this.#workload = assignment.workload;
+    // A user's lock holds one of the start slots during this block: until it is ready, or for
+    // START_SLOT_LIMIT.
     {
       using _ = assignment.customLock && (await this.#options.pool?.programStarts.take());
       signal.throwIfAborted();
+      // If a fault will step its clock, the assignment gets the variables that make that possible.
       member.tell(this.#clocks?.assign(assignment) ?? assignment);
       await within(START_SLOT_LIMIT, what, member.ready, signal).catch(() => {});
     }
@@ -208,6 +218,7 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     return this.alive.flatMap((name) => this.#askersOf(name));
   }
 
+  /** Such as `c1` and `c1/2`. */
   #askersOf(contender: string): readonly string[] {
     return askersOf(this.#workload, contender);
   }
@@ -239,8 +250,8 @@ export class Contenders implements ContenderControl, AsyncDisposable {
       closed,
       ...(atMost !== undefined && { atMost }),
     }));
-    // A stopped contender reads the message when it continues, before anything else; a blocked one
-    // when its event loop is free.
+    // A stopped contender cannot confirm, but reads the message first when it continues. A blocked
+    // one confirms when its event loop is free, so it gets that much longer.
     if (member.host.isStopped) return;
     const blockedFor = Math.max(
       0,
@@ -326,17 +337,19 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     const member = this.#living(name);
     if (!member) return;
     this.#stopped.delete(name);
-    // After the kill, nobody could say any more whether its program was in the critical section.
-    const holdRecorded = (): Promise<unknown> => member.ask((id) => ({ type: 'look', id }));
+    // `look` makes the contender record whether its program is still in the critical section. After
+    // the kill, nobody could tell.
+    const recordIfInside = (): Promise<unknown> => member.ask((id) => ({ type: 'look', id }));
     if (this.#options.customLock) {
-      await within(HOLD_CHECK_LIMIT, `${name} checking on its program`, holdRecorded()).catch(
+      await within(HOLD_CHECK_LIMIT, `${name} checking on its program`, recordIfInside()).catch(
         () => {},
       );
     }
     // Its program may have ended meanwhile, and been started again.
     await this.#kill(this.#living(name) ?? member, reason);
     const { trafficOf } = this;
-    // Once it has been started again, the connections may be those of its next incarnation.
+    // `checkDeath` throws if the connections stay open, since the kill has then missed the program.
+    // After a restart they prove nothing: they may be those of the next incarnation.
     if (trafficOf) {
       await checkDeath(
         name,
@@ -351,8 +364,9 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     const assignment = this.#assignmentOf?.(name, incarnations + 1);
     const askers = this.#askersOf(name);
     if (assignment) {
-      // A fault that is healed after the last attempts restarts its victim, which must not begin
-      // again.
+      // The askers that start at a closed acquire gate. A gate keeps its latest state, or else that
+      // of the run's start. While the run is finishing, all are closed: healing a fault may restart
+      // a contender then, and it must make no new attempt.
       const waiting = askers.filter(
         (asker) =>
           this.#finishing ||
@@ -398,7 +412,7 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     return reply?.type === 'program' ? reply.pid : undefined;
   }
 
-  /** What the driver reports about the custom lock. */
+  /** What the user's lock reports about its own abilities. */
   async traits(name: string): Promise<ReportedTraits> {
     const answer = this.#living(name)?.ask((id) => ({ type: 'traits', id }));
     const reply = answer && (await within(REPLY_LIMIT, `the traits of ${name}`, answer));
@@ -457,7 +471,9 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     await member.kill();
   }
 
-  /** The number of lines that each writer reported. Writers that died are missing. */
+  /**
+   * How many history lines each incarnation reports to have written. Those that died are missing.
+   */
   get counts(): ReadonlyMap<string, number> {
     return new Map(
       this.#members.flatMap(({ name, incarnation, count }) =>

@@ -61,6 +61,7 @@ export class CopyResources implements Disposable {
    * local proxies usually listen on other loopback addresses.
    */
   readonly needsLocalhost: boolean;
+  /** The variables and files of `--env`, with their placeholders not yet filled in. */
   readonly #templates: Templates;
   /** The placeholders in use. */
   readonly #placeholders: readonly string[];
@@ -69,22 +70,29 @@ export class CopyResources implements Disposable {
    * folder.
    */
   readonly #folder: string;
-  /** The path of that folder that the copies get. */
+  /**
+   * The path by which the instances reach that folder: a short symbolic link, if they use
+   * `{folder}`.
+   */
   readonly #shortPath: string;
   readonly #reservations: Server[] = [];
   /**
    * A program that root starts may change to another user. That user may enter these folders, but
    * cannot list or guess their names.
    */
-  readonly #isShared = process.getuid?.() === 0;
+  readonly #isOpenToOtherUsers = process.getuid?.() === 0;
 
   /** @throws UsageError */
   constructor({ source, on, environment }: Omit<UsersProgram, 'lockName'>, project: string) {
     const database = DATABASES.find((name) => name === source.data);
+    // With `--data postgresql` or `--data mysql`, variables such as DATABASE_URL lead to that
+    // server.
     const databaseDefaults =
       database && databaseVariables(database, `{${DATA_NODE}.host}`, `{${DATA_NODE}.port}`);
-    this.#templates = templatesOf({ ...databaseDefaults, ...environment }, on === 'other');
-    // A replay does not have the variables of its run.
+    const hasUsersServers = on === 'other';
+    this.#templates = templatesOf({ ...databaseDefaults, ...environment }, hasUsersServers);
+    // The program must get each port that `--load` uses. A replay may lack one, since `--env` is
+    // not stored with a run.
     checkFreePorts(source, this.#templates);
     const programPlaceholders = placeholderNamesIn(templateTextsOf(source, this.#templates));
     this.needsLocalhost = programPlaceholders.some(
@@ -98,9 +106,13 @@ export class CopyResources implements Disposable {
     this.#shortPath = this.#placeholders.includes('folder')
       ? makeShortPath(this.#folder)
       : this.#folder;
-    if (this.#isShared) chmodSync(this.#folder, 0o711);
+    if (this.#isOpenToOtherUsers) chmodSync(this.#folder, 0o711);
   }
 
+  /**
+   * Makes the folders and reserves the ports of one instance, such as `c1`. `folder` is for the
+   * instance to write in. `fileFolder` is for its filled-in `--env` files, which it only reads.
+   */
   async create(copy: string): Promise<CopyAssignment> {
     const values: Record<string, string> = { folder: this.#makeFolder(copy, 0o1777) };
     for (const name of this.#placeholders.filter(isFreePort)) {
@@ -113,13 +125,14 @@ export class CopyResources implements Disposable {
   #makeFolder(copy: string, sharedMode: number): string {
     const path = join(this.#shortPath, `${copy}-${randomUUID().slice(-8)}`);
     mkdirSync(path);
-    chmodSync(path, this.#isShared ? sharedMode : 0o700);
+    chmodSync(path, this.#isOpenToOtherUsers ? sharedMode : 0o700);
     return path;
   }
 
   /**
-   * An instance that is down does not hold its port. So the run listens on a twin, `port +
-   * PORT_COUNT`. Other redlock-chaos commands try that twin first, and so stay off the port.
+   * Picks a port, and keeps other redlock-chaos commands off it, even while its instance is down.
+   * We cannot listen on the port itself, so we listen on a twin: 26017 for the port 20017. Every
+   * command takes a port only if it gets the twin.
    */
   async #reservePort(): Promise<number> {
     for (let tried = 0; tried < PORT_COUNT; tried += 1) {

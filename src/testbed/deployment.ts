@@ -19,8 +19,8 @@ import { externalServersOf, type UsersServers } from './users-servers.ts';
 
 export interface Deployment {
   /**
-   * Where our servers run. Beside external servers, ours are only Toxiproxy and the ledger, a Redis
-   * with the test's own data.
+   * Whether our servers run in Docker or as local processes. With external servers, ours are only
+   * Toxiproxy and the ledger, a Redis with the test's own data.
    */
   readonly mode: Runtime['mode'];
   /** The user's own servers, which keep the lock's keys. Default: ours do. */
@@ -41,6 +41,7 @@ export const withUsersServers = (
       return useExternalServers(plan, usersServers.servers, mode);
     case 'compose':
       return useStack(plan, usersServers);
+    // `--on mysql`: a MariaDB of ours, which is treated like a server of the user.
     case 'mysql':
       return useMysql(plan);
     case 'commands':
@@ -56,11 +57,12 @@ export const infraOf = ({ mode, usersServers }: Deployment): 'external' | Runtim
  * The external servers that speak Redis's protocol. Only there can the test remove a run's keys.
  */
 export const redisServersOf = ({ usersServers }: Deployment): readonly ExternalServer[] =>
+  // `other` is set for a server from `--server`, which may speak any protocol.
   externalServersOf(usersServers).filter(({ other }) => !other);
 
 /**
- * On external servers, every key of a run begins with the run's name. Not every server allows a
- * colon in a name.
+ * On external servers, every key of a run begins with the run's name (`project`). A colon follows
+ * on Redis. Other servers may not allow one in a name, and get a hyphen.
  */
 export const keyPrefixOf = (deployment: Deployment, project: string): string => {
   if (deployment.usersServers?.kind !== 'external') return '';
@@ -68,8 +70,8 @@ export const keyPrefixOf = (deployment: Deployment, project: string): string => 
 };
 
 /**
- * Environment variables for contenders. Certificate authorities are passed for external servers
- * only: loading them costs each contender 0.2 s on a slow machine.
+ * Environment variables for the processes that compete for the lock. Certificate authorities are
+ * passed for external servers only: loading them costs each process 0.2 s on a slow machine.
  */
 export const contenderEnvironment = ({ usersServers }: Deployment): NodeJS.ProcessEnv => {
   const { NODE_EXTRA_CA_CERTS } = process.env;
@@ -79,7 +81,7 @@ export const contenderEnvironment = ({ usersServers }: Deployment): NodeJS.Proce
 };
 
 /**
- * Chooses where our servers run. Beside external servers it prefers local processes, since a
+ * Chooses where our servers run. With external servers it prefers local processes, since a
  * container may not reach those servers.
  */
 export const modeFor = async (
@@ -90,7 +92,8 @@ export const modeFor = async (
   try {
     return await chooseMode('local', context);
   } catch (cause) {
-    // If both modes are missing, the error about Docker is the useful one.
+    // Local mode is not available. Docker is used if its engine answers. A UsageError means that
+    // this system cannot have local mode at all, so Docker's error would be the more useful one.
     if (cause instanceof UsageError || (await engineAnswers())) {
       return chooseMode('docker', context);
     }

@@ -36,37 +36,47 @@ export const environmentOfPrograms = (
 });
 
 /** The lock's servers with their direct addresses, which no fault affects. */
-const openServers = (cluster: Cluster): OpenServer[] =>
+const directServersOf = (cluster: Cluster): OpenServer[] =>
   cluster.lockNodes.flatMap(({ name, role }) => {
     const endpoint = cluster.addresses.get(name);
     return endpoint ? [{ name, role, endpoint }] : [];
   });
 
 /**
- * *Traits* are what the preflight, a first run, has found out about the lock. A `confined` lock
- * uses exactly the key that it is given, so its traits get this run's key. So do those of a lock on
- * an unknown kind of server. Its `word`, the name in its messages, follows if it was the key.
+ * Adapts the lock's *traits*, which a first exploring run has found, to this run's lock name. That
+ * name may differ from the first run's.
  */
-const traitsFor = (traits: LockTraits, on: CustomLock['on'], lockName: string): LockTraits =>
-  traits.confined || on === 'other'
-    ? { ...traits, key: lockName, word: traits.word === traits.key ? lockName : traits.word }
-    : traits;
+const traitsFor = (traits: LockTraits, on: CustomLock['on'], lockName: string): LockTraits => {
+  // A `confined` lock uses exactly the key that it is given. On an unknown kind of server (`other`)
+  // no key can be seen, so the given name stands for it.
+  const keyIsLockName = traits.confined || on === 'other';
+  if (!keyIsLockName) return traits;
+  // `word` is what the program calls the lock in its output, as in `enter orders`.
+  const printsItsKey = traits.word === traits.key;
+  return { ...traits, key: lockName, word: printsItsKey ? lockName : traits.word };
+};
 
 export interface ProgramContext {
   readonly environment: Readonly<Record<string, string>>;
+  /** The file in which a program may report its critical sections. */
   readonly workLog: string;
   /** The name of the lock, as the run calls it. */
   readonly lockName: string;
 }
 
-/** The part of a contender's assignment that tells it how to run the user's lock. */
+/**
+ * What a competing process needs to run the user's lock. `on` is the arrangement of servers, such
+ * as `sentinel`. The caller adds `copy`, the folders and ports of each instance.
+ */
 export const assignCustomLock = (
   { source, on, traits }: Omit<CustomLock, 'traits'> & { readonly traits?: LockTraits },
   cluster: Cluster,
   { environment, workLog, lockName: name }: ProgramContext,
 ): Omit<CustomLockAssignment, 'copy'> => {
+  // Where the key decides which server stores it, that kind of server adapts the name.
   const lockName = clientsOf(on)?.keyName?.(name) ?? name;
-  const servers = openServers(cluster);
+  const servers = directServersOf(cluster);
+  // How many servers must have the key: one, or a majority.
   const quorum = grantsNeeded({ topology: on, nodes: servers.map(({ name }) => name) });
   return {
     source,

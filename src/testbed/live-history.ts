@@ -20,18 +20,21 @@ export interface LiveHistoryOptions {
   readonly clock: Clock;
   /** The path of the work log. Only programs that do their own work have one. */
   readonly workLog?: string;
+  /** A program that enters its own lock again still counts as one holder. */
   readonly isReentrant?: boolean | undefined;
 }
 
 export class LiveHistory implements Disposable {
   readonly file: string;
   readonly clock: Clock;
-  /** The conductor's writer. */
+  /** Writes the lines of the main process. */
   readonly writer: HistoryWriter;
+  /** Passes new events to listeners. `look` makes it read the file. */
   readonly watch: Watch;
   readonly #tail: Tail;
   readonly #work: WorkLog | undefined;
 
+  /** `begin` is the history's first line, which describes the run. */
   constructor({ file, clock, workLog, isReentrant }: LiveHistoryOptions, begin?: Begin) {
     this.file = file;
     this.clock = clock;
@@ -39,6 +42,8 @@ export class LiveHistory implements Disposable {
     this.#tail = new Tail(file);
     this.watch = new Watch(() => this.#tail.read(), begin);
     if (workLog === undefined) return;
+    // `witness` names the evidence of holds. `events` is the work log. With any other, such as the
+    // program's log, holds arrive through `workLog.record`, and the file is not polled.
     const hasOtherWitness = (begin?.witness ?? 'events') !== 'events';
     const work = new WorkLog({
       file: workLog,
@@ -50,6 +55,8 @@ export class LiveHistory implements Disposable {
     });
     this.#work = work;
     this.watch.onEvent((event) => {
+      // A process that dies cannot report the end of its holds. `died` ends them, and returns the
+      // lines that say so.
       if (event.type === 'death') {
         for (const death of work.died(event)) this.writer.append(death, clock.now());
       }
@@ -86,9 +93,11 @@ export class LiveHistory implements Disposable {
    * proves that it has lasted until now.
    */
   async workDone(limit: Millis, signal: AbortSignal): Promise<void> {
-    const startedWork = this.#work?.inside ?? new Set();
+    // `inside` is a snapshot of the numbers of the open holds.
+    const openAtStart = this.#work?.inside ?? new Set();
     const isDone = (): boolean =>
-      ![...(this.#work?.inside ?? [])].some((hold) => startedWork.has(hold));
+      ![...(this.#work?.inside ?? [])].some((hold) => openAtStart.has(hold));
+    // `isDone` is checked after each event. A timeout is no error here.
     if (!isDone()) await unlessLate(this.watch.next(isDone, limit, signal), undefined, signal);
   }
 

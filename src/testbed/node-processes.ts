@@ -40,7 +40,8 @@ export class NodeProcesses implements AsyncDisposable {
 
   /**
    * Returns a waiting process, or else a new one. The most recently used one has most of its code
-   * compiled. A run that moves the contender's clock always needs a new process.
+   * compiled. `controls` is the file with a clock offset, and is set if a fault will move the
+   * contender's clock. That needs a new process, which replaces `Date` at its start.
    */
   take(start: NodeStart): ChildProcess {
     const latest = start.controls === undefined ? [...this.#idle].at(-1) : undefined;
@@ -53,7 +54,7 @@ export class NodeProcesses implements AsyncDisposable {
     return child;
   }
 
-  /** Ends a run's use of it. */
+  /** Removes a run's listeners from a process, and puts it into the pool. */
   giveBack(child: ChildProcess): void {
     for (const event of ['message', 'exit', 'close', 'error']) child.removeAllListeners(event);
     this.keep(child);
@@ -83,6 +84,7 @@ export class NodeProcesses implements AsyncDisposable {
       const child = this.#start({ project, log: devNull, environment: {}, controls: undefined });
       child.once('error', () => {}); // the run that needs it starts its own, and reports the error
       if (child.pid === undefined) return;
+      // `load` makes it import its code in advance. Its answer lets the next one start.
       child.once('message', startNext);
       child.send({ type: 'load' } satisfies ProcessMessage, () => {});
       this.keep(child);
@@ -97,7 +99,7 @@ export class NodeProcesses implements AsyncDisposable {
 
   #start({ project, log, environment, controls }: NodeStart): ChildProcess {
     const { file, options } = programOf(`src/testbed/contender/${this.#entry}`);
-    const clockSteps = [
+    const importAdjustableClock = [
       '--import',
       pathToFileURL(programOf('src/testbed/contender/clock-steps').file).href,
     ];
@@ -105,10 +107,12 @@ export class NodeProcesses implements AsyncDisposable {
     const output = openSync(log, 'a');
     const mark = newMark();
     try {
-      // A group of its own: a terminal's Ctrl-C is for the conductor, and a stop or kill is for the
-      // whole group.
-      const child = fork(file, [markFor(project)], {
-        execArgv: controls === undefined ? [...options] : [...options, ...clockSteps],
+      // `detached` gives it a process group: Ctrl-C then reaches only the main process, and a fault
+      // can signal the whole group. The argument only labels the process with its run, so that
+      // leftovers can be found.
+      const runLabel = markFor(project);
+      const child = fork(file, [runLabel], {
+        execArgv: controls === undefined ? [...options] : [...options, ...importAdjustableClock],
         detached: true,
         stdio: ['ignore', output, output, 'ipc'],
         // Node reads NODE_PATH only at its start, and the user's module may need it.

@@ -4,7 +4,8 @@
  * a pause or a kill must hit that lock and no other.
  *
  * A module may start further processes. Together they are the contender's *family*, and those that
- * have left its process group are *strays*. Signals go to all of them.
+ * have left its process group are *strays*. Strays are found by a *mark*, a number that they
+ * inherit. Signals go to the whole family.
  */
 
 import type { ChildProcess } from 'node:child_process';
@@ -16,7 +17,7 @@ import { markOf, type NodeProcesses, type NodeStart } from './node-processes.ts'
 
 export class OwnProcess implements ContenderHost {
   readonly #child: ChildProcess;
-  /** It has got a module, which may start processes outside its group. */
+  /** The contender runs a module of the user, which may start processes outside its group. */
   #hasFamily = false;
   #isKilled = false;
   /** The processes outside its group that a fault has stopped. */
@@ -26,15 +27,18 @@ export class OwnProcess implements ContenderHost {
     const child = processes.take(start);
     this.#child = child;
     child.on('message', (message: FromContender) => {
-      // A process that was killed after it sent `idle` ends as any other.
+      // `idle` means that the contender has finished, and offers its process for another run. If we
+      // have killed it meanwhile, the process is not reused, and its `exit` event follows.
       if (message.type !== 'idle' || this.#isKilled) return listener.onMessage(message);
       this.signal('SIGCONT'); // a fault may have stopped it after its last message
       processes.giveBack(child);
+      // The contender has ended, but its process has not, so there is no exit code and no signal.
       listener.onExit();
       listener.onClose(null, null);
     });
     child.once('exit', () => {
       listener.onExit();
+      // Our own kill has already reached the whole family.
       if (this.#hasFamily && !this.#isKilled) endFamily({ mark: markOf(child) });
     });
     // Its `exit` may come before its last message: `close` comes when the channel has been read to
@@ -52,7 +56,7 @@ export class OwnProcess implements ContenderHost {
   }
 
   get isStopped(): boolean {
-    return this.pid !== undefined && processTable.stateOf(this.pid) === 'T';
+    return this.pid !== undefined && processTable.stateOf(this.pid) === 'T'; // as in proc(5)
   }
 
   states(): readonly string[] {
@@ -68,6 +72,8 @@ export class OwnProcess implements ContenderHost {
     const { group } = this;
     if (group === undefined) return;
     if (signal === 'SIGKILL') this.#isKilled = true;
+    // The search stops each stray that it finds, so that none can fork meanwhile. Its result has
+    // the group as a negative id. SIGCONT needs no search: it goes to those that were stopped.
     const searchesForStrays = this.#hasFamily && signal !== 'SIGCONT';
     const strays = searchesForStrays
       ? stopFamily({ mark: markOf(this.#child), group }).filter((pid) => pid > 0)

@@ -19,14 +19,16 @@ import {
   templateTextsOf,
 } from './drivers/placeholders.ts';
 
+/** The placeholders of these servers by name, such as `{db}`, `{db.host}` and `{db.port}`. */
+const namedPlaceholdersOf = (servers: readonly string[]): string[] =>
+  serverPlaceholders(servers, false);
+
 /** The servers whose address, host or port is among the placeholders. */
 export const serversNamedIn = (
   placeholders: readonly string[],
   servers: readonly string[],
 ): string[] =>
-  servers.filter((name) =>
-    serverPlaceholders([name], false).some((one) => placeholders.includes(one)),
-  );
+  servers.filter((name) => namedPlaceholdersOf([name]).some((one) => placeholders.includes(one)));
 
 /**
  * The servers of `--server` and `--stack` have no standard variables, so only a placeholder can
@@ -37,7 +39,9 @@ export const checkNamesServer = (
   placeholders: readonly string[],
   servers: readonly string[],
 ): void => {
-  const known = [...new Set(serverPlaceholders(servers, servers.length === 1))];
+  // A single server is also the default one, for which `{server}`, `{host}` and `{port}` stand.
+  const hasDefaultServer = servers.length === 1;
+  const known = [...new Set(serverPlaceholders(servers, hasDefaultServer))];
   if (known.some((name) => placeholders.includes(name))) return;
   const [first = 'server'] = servers;
   throw new UsageError('the program is not told where its server is, and no fault would reach it', {
@@ -45,7 +49,10 @@ export const checkNamesServer = (
   });
 };
 
-/** @throws UsageError if `--load` uses a free port that the program does not get */
+/**
+ * @throws UsageError if `--load` uses a free port, such as `{listen2}`, that the program does not
+ *   get
+ */
 export const checkFreePorts = (source: Source, templates: Templates): void => {
   const passed = placeholderNamesIn(templateTextsOf(source, templates));
   const load = source.kind === 'program' ? (source.service?.load ?? '') : '';
@@ -67,6 +74,7 @@ const isNear = (typed: string, known: string): boolean => {
   return distance(one, other) <= (letters(one) === letters(other) ? 2 : 1);
 };
 
+/** A value such as `@config.yml`. */
 const SETTINGS_FILE = /^@.+\.(ya?ml|json|toml|ini|conf|cfg|properties|xml|env)$/;
 
 /** Warnings about what looks like a placeholder or a file, and is passed on as it is. */
@@ -78,19 +86,22 @@ export const nearMisses = (
   }: Pick<CustomLock, 'source' | 'on'> & { readonly environment: Templates['variables'] },
   servers: readonly string[],
 ): string[] => {
-  const templates = templatesOf(environment, on === 'other');
+  const hasUsersServers = on === 'other';
+  const hasDefaultServer = !hasUsersServers || servers.length === 1;
+  // The `--env` values, split into plain variables and the files that `@path` names.
+  const templates = templatesOf(environment, hasUsersServers);
   const known = [
     'listen',
     'listen2',
     'folder',
     'work',
     'job',
-    ...serverPlaceholders(source.data ? [DATA_NODE] : [], false),
-    ...serverPlaceholders(servers, on !== 'other' || servers.length === 1),
+    ...namedPlaceholdersOf(source.data ? [DATA_NODE] : []), // the server of `--data`
+    ...serverPlaceholders(servers, hasDefaultServer),
   ];
   // A run may have only one server of a cluster. `{etcd-2}` then stands for `{etcd-1}`.
   const isAbsentServer = (name: string): boolean =>
-    on !== 'other' && servers.length === 1 && known.includes(name.replace(/-\d+\b/, '-1'));
+    !hasUsersServers && servers.length === 1 && known.includes(name.replace(/-\d+\b/, '-1'));
   const unknown = placeholderNamesIn([
     ...templateTextsOf(source, templates),
     ...scriptsOf(source),
@@ -102,6 +113,7 @@ export const nearMisses = (
       ? []
       : [`{${name}} is no placeholder, and is passed on as it is. Did you mean {${meant}}?`];
   });
+  // A file that exists and has a placeholder would be in `templates.files` instead.
   const unreadFiles = Object.entries(templates.variables).filter(([, value]) =>
     SETTINGS_FILE.test(value),
   );

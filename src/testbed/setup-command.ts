@@ -42,25 +42,30 @@ const runCommand = async (
   { log, signal }: SetupContext,
 ): Promise<void> => {
   const stop = new AbortController();
-  const { end, output } = await within(
+  const { end: codeOrSignal, output } = await within(
     SETUP_LIMIT,
     setupTimeout,
     shell.run(script, stop.signal),
     signal,
   ).finally(() => stop.abort());
   appendFileSync(log, output);
-  if (end !== 0) throw setupFailure(end, output);
+  if (codeOrSignal !== 0) throw setupFailure(codeOrSignal, output);
 };
 
-/** The setup's `run` throws an InfrastructureError with the last line of a command that fails. */
+/**
+ * Wraps the script so that it can be run again when the servers have lost their data. `run` throws
+ * an InfrastructureError with the last line of a command that fails.
+ */
 export const setupOf = (script: string, program: UsersProgram, context: SetupContext): Setup => ({
   limit: SETUP_LIMIT,
   async run() {
     const { cluster, servers, copy, dump } = context;
+    // `withoutLinks` gives addresses that bypass the proxies in which faults act.
     await using shell = await openShell(program, copy, (open) =>
       withoutLinks(cluster, servers, open),
     );
     const command = (): Promise<void> => runCommand(script, shell, context);
+    // `fill` loads an earlier dump through these database clients, or else runs the command.
     await (dump ? dump.fill(new Stores(shell, program.on), command) : command());
   },
 });

@@ -25,6 +25,7 @@ const fallsDueSoon = (statements: readonly string[], now: Millis): boolean =>
 
 export class SetupDump {
   readonly #clock: Clock;
+  /** The dump, once one has been made. */
   #statements: readonly string[] | undefined;
   #isFirst = true;
 
@@ -37,17 +38,22 @@ export class SetupDump {
    * instead. That costs only time, so such a failure is not reported.
    */
   async fill(stores: Stores, setup: () => Promise<void>): Promise<void> {
-    const { sql } = stores;
+    const { sql } = stores; // the client of the SQL database, if the run has one
     if (sql && this.#statements) return await sql.load(this.#statements).catch(setup);
+    // Only the first run tries to make a dump.
     if (!sql || !this.#isFirst) return await setup();
     this.#isFirst = false;
     const wasEmpty = await sql.isEmpty().catch(() => false);
+    // A checksum of the data on all servers except the SQL database, or the error of reading it.
     const otherStoresBefore = await stores.fingerprint(sql).catch(asStoreError);
     const began = this.#clock.now();
     await setup();
     if (millis(this.#clock.now() - began) < SLOW_SETUP) return;
-    if (!wasEmpty || otherStoresBefore instanceof StoreError) return;
-    // The dump would miss what the setup has written to another store.
+    // The dump is loaded into an empty database, so it must hold nothing but the setup's work.
+    if (!wasEmpty) return;
+    // The dump would miss what the setup has written to another server, such as a Redis. So the
+    // data there must be readable, and unchanged.
+    if (otherStoresBefore instanceof StoreError) return;
     if (otherStoresBefore !== (await stores.fingerprint(sql).catch(asStoreError))) return;
     const now = this.#clock.wall();
     const statements = await sql.dump().catch(() => undefined);

@@ -52,7 +52,9 @@ const runScript = async (
   signal: AbortSignal,
 ): Promise<ShellResult> => {
   signal.throwIfAborted();
-  // All descendants inherit this mark, so that even a daemon can be found and ended.
+  // All descendants inherit this mark, so that even a daemon can be found and ended. It is passed
+  // in a variable, and the outer shell also stores it in a resource limit, which survives a cleared
+  // environment. That shell then becomes the script, which it gets as `$0`.
   const mark = newMark();
   const child = spawn(
     '/bin/sh',
@@ -63,6 +65,7 @@ const runScript = async (
       stdio: ['ignore', 'pipe', 'ignore'],
     },
   );
+  // The search for descendants skips processes that are older than this.
   const startedAt = Number(procStat(child.pid ?? 0)?.startedAt ?? 0);
   let output = '';
   child.stdout.setEncoding('utf8').on('data', (text: string) => {
@@ -96,6 +99,7 @@ export const withoutLinks = async (
   return {
     ...servers,
     nodes: await Promise.all(nodes),
+    // The database of `--data`.
     ...(servers.data && { data: await relayTo(servers.data) }),
   };
 };
@@ -108,6 +112,7 @@ export const openShell = (
 ): Promise<Shell> =>
   openTogether(async (open, close) => {
     const servers = await serversOf(open);
+    // How programs address this kind of server: its URLs, and variables such as REDIS_URL.
     const clients = clientsOf(on);
     if (!clients) throw new Error(`${on} has no clients`);
     const addresses = await clients.addresses(servers, open);
@@ -118,6 +123,7 @@ export const openShell = (
     const variables = {
       ...filled.environment,
       ...addresses.variables,
+      // Where the key decides which server stores it, that kind of server adapts the name.
       LOCK_KEY: clients.keyName?.(lockName) ?? lockName,
     };
     return {

@@ -1,7 +1,7 @@
 /**
  * Reads and resets the data on a run's servers, for the test of an application's data. That test
- * saves the data that `--setup` has left, restores it before each trial, and compares fingerprints
- * to tell whether a call has changed anything.
+ * saves the data that `--setup` has left, restores it before each experiment, and compares
+ * fingerprints (checksums) to tell whether a request has changed anything.
  *
  * A *store* is the client that does this for one PostgreSQL, MySQL or Redis server. Whatever cannot
  * be done ends in a StoreError with the reason, such as a denied permission.
@@ -58,7 +58,11 @@ const storeAt = (address: Address, variables: readonly string[]): DataServer['st
   return undefined;
 };
 
-/** The servers that may have data of the application. */
+/**
+ * The servers that may have data of the application. `nodes` are the lock's servers, and `data` is
+ * the separate database of `--data`, if there is one. `on` is the kind of the lock's servers, or
+ * `other` for the user's own.
+ */
 const dataServersOf = (
   { variables, servers: { nodes, data } }: ServerAccess,
   on: TopologyKind,
@@ -70,13 +74,15 @@ const dataServersOf = (
     const address = { host: variables['PGHOST'] ?? '', port: Number(variables['PGPORT']) };
     return [{ name: 'postgresql', store: postgresStore(address, 'postgres') }, ...ofDataOption];
   }
-  // Beside the server of `--data`, a server such as our etcd is taken to hold only locks.
-  if (data && on !== 'other' && !can(on, 'redis')) return ofDataOption;
-  const others = nodes.map(({ name, address }) => ({
+  // With `--data`, a server such as our etcd is taken to hold only locks. Redis and the user's own
+  // servers may still have data.
+  const isRedis = can(on, 'redis');
+  if (data && on !== 'other' && !isRedis) return ofDataOption;
+  const lockServers = nodes.map(({ name, address }) => ({
     name,
-    store: can(on, 'redis') ? redisStore(address) : storeAt(address, values),
+    store: isRedis ? redisStore(address) : storeAt(address, values),
   }));
-  return [...ofDataOption, ...others];
+  return [...ofDataOption, ...lockServers];
 };
 
 /** Runs an action on a server's store, and names the action and the server if it fails. */
@@ -99,7 +105,7 @@ const withStore = async <T>(
   }
 };
 
-/** One fingerprint for each table or key, by its name. */
+/** One fingerprint for each *part* of the data, a table or a key, by its name. */
 type Fingerprints = ReadonlyMap<string, string>;
 
 const fingerprintsOf = async (server: DataServer): Promise<Fingerprints> => {
@@ -128,7 +134,8 @@ const saveServer = async (server: DataServer): Promise<SavedData> => {
       const current = await withStore(server, 'reading', (store) => store.fingerprints());
       const changed = changedParts(saved, current ?? new Map());
       await withStore(server, 'restoring', () => restoreParts(changed));
-      // Data that had grown too large to be read may have new parts, which are still there.
+      // Without `current`, the data had grown too large to be read. All saved tables and keys were
+      // restored, but new ones are still there. This throws if the data is still too large.
       if (!current) await fingerprintsOf(server);
     },
   };
@@ -142,7 +149,7 @@ export class Stores {
     this.#servers = dataServersOf(shell, on);
   }
 
-  /** The database in which `--verify-sql` runs. */
+  /** The first SQL database, in which `--verify-sql` runs. Only SQL stores have `read`. */
   get sql(): SqlStore | undefined {
     return this.#servers
       .map(({ store }) => store)
@@ -154,6 +161,7 @@ export class Stores {
    * @throws StoreError if the test cannot see all of that data
    */
   async fingerprint(except?: Store): Promise<string> {
+    // A server without a store stays in the list, so that it causes the error.
     const servers = this.#servers.filter(({ store }) => !store || store !== except);
     const fingerprints = await Promise.all(servers.map(fingerprintsOf));
     return JSON.stringify(fingerprints.map((ofServer) => [...ofServer].sort()));

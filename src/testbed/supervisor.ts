@@ -36,15 +36,18 @@ export class Supervisor implements AsyncDisposable {
   #isAlive = true;
 
   constructor(start: Omit<NodeStart, 'controls'>, processes: NodeProcesses) {
+    // `controls` would give the process a clock of its own. Here each contender gets one in `open`.
     const child = processes.take({ ...start, controls: undefined });
     this.#child = child;
     this.#released = new Promise((resolve) => {
+      /** Ends our use of the process, and returns the contenders that it still had. */
       const release = (): Supervised[] => {
         this.#isAlive = false;
         resolve();
         return [...this.#contenders.values()];
       };
       child.on('message', (message: FromSupervisor) => {
+        // `from` wraps the message of one contender. `idle` offers the process for another run.
         if (message.type === 'from') this.#receive(message.contender, message.said);
         if (message.type !== 'idle' || child.killed) return;
         processes.giveBack(child);
@@ -98,7 +101,7 @@ export class Supervisor implements AsyncDisposable {
 
   /** Returns the process to its pool, or lets it end. All its contenders must have ended. */
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#send({ type: 'rest' });
+    this.#send({ type: 'rest' }); // it answers `idle`, or exits
     await within(ANSWER_LIMIT, 'the supervisor', this.#released).catch(() =>
       this.#child.kill('SIGKILL'),
     );
@@ -119,10 +122,12 @@ interface SupervisedOptions {
 /** One contender in the supervisor. */
 class Supervised implements ContenderHost {
   readonly #options: SupervisedOptions;
+  /** The process group of its program. Undefined until that has started. */
   group: number | undefined;
   isStopped = false;
   /**
-   * The stopped processes outside the program's group, once the supervisor has confirmed a stop.
+   * The stopped processes outside the program's group. Undefined unless the supervisor has
+   * confirmed a SIGSTOP that still lasts.
    */
   #stoppedStrays: readonly number[] | undefined;
   #killLimit: NodeJS.Timeout | undefined;
@@ -147,6 +152,7 @@ class Supervised implements ContenderHost {
 
   get supervision(): Supervision {
     return {
+      // Together these tell a fault whether it is normal to find no running process.
       isSuspended: this.#stoppedStrays !== undefined,
       mayAwaitStart: this.group === undefined || this.#runsOnce,
     };

@@ -40,7 +40,7 @@ export interface TestbedOptions
   readonly servers: ClusterPlan;
   /** Names of the contenders to start. */
   readonly contenders: readonly string[];
-  /** `contenders` lists every contender of the run, started or not. */
+  /** The options of the tap. Its `contenders` lists every contender of the run, started or not. */
   readonly tap: Pick<TapOptions, 'contenders' | 'keys' | 'onFailure'>;
   /** Absent for a built-in lock. */
   readonly program?: UsersProgram | undefined;
@@ -55,8 +55,9 @@ export interface TestbedOptions
 /** The lock that contenders compete for, and their workload. */
 export interface LockTask
   extends Pick<Assignment, 'seed' | 'lock' | 'lockOptions' | 'resource' | 'key' | 'workload'> {
+  /** How to run the user's lock. Absent for a built-in lock. */
   readonly customLock?: Omit<CustomLockAssignment, 'copy'>;
-  /** Contenders that make no attempt until their gate opens. */
+  /** Contenders that make no attempt until the scenario lets them. */
   readonly waiting: readonly string[];
   /** Replaces the lease that a contender asks for. */
   readonly ttlOf?: (contender: string) => Millis | undefined;
@@ -74,6 +75,7 @@ export class Testbed implements AsyncDisposable {
   /** The HTTP servers behind `WORK_URL`, which a program calls in place of its real work. */
   readonly work = new WorkAddresses();
   readonly #options: TestbedOptions;
+  /** The folders and ports of each contender's instance. Undefined for a built-in lock. */
   readonly #copies = new Map<string, CopyAssignment | undefined>();
   readonly #resources: CopyResources | undefined;
 
@@ -109,7 +111,9 @@ export class Testbed implements AsyncDisposable {
    */
   static async open(options: TestbedOptions): Promise<Testbed> {
     const { runtime, servers, history, origin, signal, doing, program } = options;
+    // `watch.look` reads the history's new lines, and is called whenever somebody has written one.
     const { writer, clock, watch } = history;
+    // Hands out a folder and free ports to each instance of the user's program.
     const resources = program && new CopyResources(program, runtime.project);
     const contenders = new Contenders({
       ...options,
@@ -121,6 +125,7 @@ export class Testbed implements AsyncDisposable {
     });
     let cluster: Cluster | undefined;
     try {
+      // The contenders and the tap's thread load their code while the servers start.
       for (const name of options.contenders) contenders.launch(name);
       startTapThread();
       cluster = await startCluster({
@@ -133,7 +138,8 @@ export class Testbed implements AsyncDisposable {
         doing?.('waiting for the end of --setup');
         const copy = await resources.create('setup');
         const log = join(options.logs, 'setup.log');
-        // A test of the data needs only the data that `--setup` leaves, so a dump may replace it.
+        // With an invariant (`--verify` or `--verify-sql`), the test needs only the data that
+        // `--setup` leaves. A dump from an earlier run may then replace the command.
         const dump = hasInvariant(serviceOptionsOf(program.source))
           ? options.pool?.setupDump
           : undefined;
@@ -147,7 +153,8 @@ export class Testbed implements AsyncDisposable {
         };
         const setup = setupOf(program.source.setup, program, context);
         await setup.run();
-        // The setup is repeated if all servers lose their data. That of `--data` never does.
+        // The cluster repeats the setup if a fault wipes all servers. With `--data`, the setup
+        // fills a separate database, which no fault wipes.
         if (program.source.data === undefined) cluster.setup = setup;
       }
       const tap = await openTap(cluster, servers, {
@@ -175,7 +182,8 @@ export class Testbed implements AsyncDisposable {
   }: LockTask): Promise<void> {
     const { history, origin, signal, pool, clockSteps } = this.#options;
     const serversFor = (name: string): LockServers => this.tap.tapped(name, linksFor(name));
-    // A module stays loaded in its process, with all that it remembers.
+    // Whether a contender's process may be reused by the next run. Not with a replaced clock, and
+    // not with a user's lock: a module would stay loaded, with all that it remembers.
     const mayStay = pool !== undefined && !clockSteps && !customLock;
     const copies = this.#copies;
     for (const name of this.#options.tap.contenders) {

@@ -31,13 +31,14 @@ export const externalServersOf = (
  */
 export const serverNamesOf = (usersServers: UsersServers | undefined): readonly string[] =>
   usersServers?.kind === 'external'
-    ? usersServers.servers.flatMap(({ other }) => other?.name ?? [])
+    ? // Only a server from `--server` has `other`. Those of `--own-redis` are known to be Redis.
+      usersServers.servers.flatMap(({ other }) => other?.name ?? [])
     : (usersServers?.servers.map(({ name }) => name) ?? []);
 
 /**
  * A *link* is a proxy in front of a server, in which network faults act. Usually each client has
- * its own. But a server that announces the address of a link to its clients sends them all to the
- * same one.
+ * its own. But a command with the placeholder `{announce}` gives its server the address of one
+ * link. The server passes that on to all clients, so they share the link.
  */
 export const sharesLinks = (usersServers: UsersServers | undefined): boolean =>
   usersServers?.kind === 'commands' &&

@@ -1,8 +1,8 @@
 /**
  * Follows a run's *history*, the file with all its events, while several processes append to it. It
- * keeps a `RunState` up to date, tells listeners of each event, and lets a step of a scenario wait
- * for one, such as "c1 enters the critical section". Events are always handled in the order of the
- * file.
+ * keeps a summary of the run (`RunState`) up to date, tells listeners of each event, and lets a
+ * step of a scenario wait for one, such as "c1 enters the critical section". Events are always
+ * handled in the order of the file.
  */
 
 import { RunState } from '../history/run-state.ts';
@@ -14,15 +14,16 @@ import type { Millis } from '../model/time.ts';
 type Listener = (event: HistoryEvent) => void;
 
 /**
- * Bounds the memory of a long run that never calls `mark`. At twice this number of events, the
- * proxy's (the tap's) and the oldest are dropped, so `next` no longer finds them.
+ * Bounds the memory of a long run that never calls `mark`. At twice this number of events, those of
+ * the recording proxy (the writer `TAP`) and the oldest are dropped, so `next` no longer finds
+ * them.
  */
 const KEPT_EVENTS = 50_000;
 
 export class Watch {
   /**
-   * The record that the judge will build from the same lines. It has each line before any listener
-   * does.
+   * The run so far, such as who holds the lock. It is updated with each event before any listener
+   * is called.
    */
   readonly run: RunState;
   #lineCount = 0;
@@ -33,9 +34,15 @@ export class Watch {
    * that inner call must go on in the order of the file.
    */
   #unread: HistoryEvent[] = [];
+  /**
+   * The events since the last call of `mark`. `next` searches them before it waits for new ones.
+   */
   #sinceMark: HistoryEvent[] = [];
 
-  /** `read` returns the events that were written since its last call. */
+  /**
+   * `read` returns the events that were written since its last call. `begin` is the history's first
+   * line, which describes the run.
+   */
   constructor(read: () => HistoryEvent[], begin?: Begin) {
     this.#read = read;
     this.run = new RunState(begin);

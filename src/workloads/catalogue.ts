@@ -1,4 +1,12 @@
-/** Chooses the workload for what the user has named, or for what a run folder has stored. */
+/**
+ * Chooses the *workload*: the code that drives the system under test during a run. There are three.
+ * - Lock: the test says when to acquire and when to release.
+ * - Application: the user's program takes its locks whenever its own work needs them.
+ * - Data: the test sends requests to the user's service, and checks only the user's invariants.
+ *
+ * A *custom lock* is any program or module of the user. Its `traits` are what a first exploring run
+ * has found out about it.
+ */
 
 import { LOCKS } from '../locks/built-in/catalogue.ts';
 import type { CustomLock } from '../model/custom-lock.ts';
@@ -16,24 +24,34 @@ import { withInvariants } from './data/with-invariants.ts';
 import { lockWorkload, type WorkloadWithLock } from './lock/lock-workload.ts';
 import { customLockDefinition } from './lock/planning/custom-lock-definition.ts';
 
-/** A custom lock is an application if its preflight has found that it takes no orders. */
+/** The workload for a built-in or custom lock. */
 export const workloadOf = (lock: LockDefinition): WorkloadWithLock => {
   const { customLock } = lock;
   if (!customLock) return lockWorkload(lock);
   const { traits } = customLock;
-  const workload =
-    steeringOf(traits) === 'orders' ? lockWorkload(lock) : applicationWorkload(lock, customLock);
+  const locksOnRequest = steeringOf(traits) === 'orders';
+  const workload = locksOnRequest ? lockWorkload(lock) : applicationWorkload(lock, customLock);
+  // `calls` is set if the user has given invariants. They are then checked after the faults too.
   return traits.calls ? withInvariants(workload, customLock, traits.calls) : workload;
 };
 
-/** @throws UsageError if the run names a built-in lock that does not exist */
+/**
+ * The workload for repeating a stored run. The *recipe* is the content of its `run.json`.
+ * @throws UsageError if the run names a built-in lock that does not exist
+ */
 export const workloadOfRecipe = ({ scenario, lock, customLock }: Recipe): Workload => {
   if (!customLock) return workloadOf(findByName('lock', lock, LOCKS));
-  const service = Object.values(scenario.stories).some(testsData) && dataServiceOf(customLock);
+  // A scenario has one list of steps (a story) for each arrangement of servers.
+  const isTestOfData = Object.values(scenario.stories).some(testsData);
+  const service = isTestOfData && dataServiceOf(customLock);
   return service ? dataWorkload(service) : workloadOf(customLockDefinition(customLock));
 };
 
-/** `run.json` has one form for all user's code. Of its traits, a run of the data uses only two. */
+/**
+ * `run.json` stores a service as a custom lock too. The data workload needs only two of its traits:
+ * the value of LOCK_TTL_MS, and what its requests send to the servers. Undefined without an
+ * invariant.
+ */
 const dataServiceOf = ({ source, on, traits }: CustomLock): DataService | undefined =>
   source.kind === 'program' && hasInvariant(source.service ?? {})
     ? { source, on, ttl: traits.askedTtl ?? DEFAULT_TTL, calls: traits.calls }

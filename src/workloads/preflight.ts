@@ -32,12 +32,15 @@ export const preflightOnKnownServers = (
   on: TopologyKind,
   options: PreflightOptions,
 ): Promise<CustomLock> =>
+  // The preflight is repeated on fewer servers if the lock uses only some of those that it is
+  // given.
   observeOnUsedServers(source, on, detectingApplications(options), (attemptOptions) =>
     asLockOrApplication(source, on, attemptOptions, () => observeLock(source, on, attemptOptions)),
   );
 
 /**
  * The preflight on servers that the user names, and whose protocol the test does not understand.
+ * The lock cannot be read there, so it is measured by its behaviour.
  * @throws UsageError naming a mistake in the lock, InfrastructureError if the lock does not run
  */
 export const preflightOnOpaqueServers = async (
@@ -50,6 +53,10 @@ export const preflightOnOpaqueServers = async (
   return customLock;
 };
 
+/**
+ * Gives the lock's preflight the check for an application. If that check holds, the preflight
+ * throws ApplicationFound.
+ */
 const detectingApplications = (options: PreflightOptions): LockPreflightOptions => ({
   ...options,
   actsAsApplication,
@@ -67,14 +74,21 @@ const asLockOrApplication = async <T>(
   preflightAsLock: () => Promise<T>,
 ): Promise<T | ObservedLock> => {
   if (source.kind !== 'program') return preflightAsLock();
-  const preflightAsApplication = (writesEvents: boolean): Promise<ObservedLock> => {
-    if (options.confinedOn !== undefined) throw ownWorkOnExternalServers(sourceInWords(source));
+  // `writesEvents`: the program reports its critical sections in the file REDLOCK_CHAOS_EVENTS.
+  const preflightAsApplication = ({
+    writesEvents,
+  }: {
+    readonly writesEvents: boolean;
+  }): Promise<ObservedLock> => {
+    // On the user's running Redis servers, only the key in LOCK_KEY may be touched.
+    const usesExternalServers = options.confinedOn !== undefined;
+    if (usesExternalServers) throw ownWorkOnExternalServers(sourceInWords(source));
     return preflightOfApplication(source, on, options, { writesEvents });
   };
-  if (source.service) return preflightAsApplication(false);
+  if (source.service) return preflightAsApplication({ writesEvents: false });
   return preflightAsLock().catch((error: unknown) => {
     if (!(error instanceof ApplicationFound)) throw error;
-    return preflightAsApplication(error instanceof EventsFound);
+    return preflightAsApplication({ writesEvents: error instanceof EventsFound });
   });
 };
 

@@ -19,6 +19,7 @@ import type { Suspension } from './suspension.ts';
 interface AskersRun {
   /** Tells the main process that the history has a new line. */
   readonly reportLines: () => void;
+  /** Its `over` resolves when no fault pauses the contender. A wait at a gate ends only then. */
   readonly suspension: Suspension;
 }
 
@@ -42,11 +43,13 @@ export class Asker implements Disposable {
     this.#writer = new HistoryWriter({ file: history, writer: name, incarnation, clock });
     this.recorder = new Recorder(this.#writer, clock, reportLines);
     this.gates = new Gates((line) => this.recorder.record(line), suspension.over);
+    // `waiting` lists the askers that make no attempt until the scenario lets them.
     if (waiting.includes(name)) this.gates.close('acquire');
   }
 
   /**
-   * Cancels its pending acquire or release.
+   * Cancels its pending acquire or release. Without `operation`, either one is cancelled. The lock
+   * calls back with the operation that it cancels, which is recorded as `f`.
    * @returns whether there was something to cancel
    */
   cancel(operation: Cancellable | undefined): boolean {

@@ -11,7 +11,11 @@ import type { HolderStatus } from '../../model/lock.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { Recorder } from './recorder.ts';
 
-/** The field of the `exit` line that says what was unusual about it, if anything was. */
+/**
+ * The field of the `exit` line that says what was unusual about it. `left`: the program left by
+ * itself. `lost`: it reported a lost lock. `leaseEnd`: the hold outlasted the ttl, and its lease
+ * ended by this time.
+ */
 const causeOfExit = (left: boolean, lost: boolean, leaseEnd: Nanos) => {
   if (left) return { left };
   if (lost) return { lost };
@@ -26,7 +30,7 @@ export class ActiveHold {
 
   /**
    * Writes `enter`. `op` is the number of the acquire. `holder` is undefined if the lock reports
-   * nothing about its holder.
+   * nothing about its holder. `shared` marks a reader of a read-write lock.
    */
   constructor(
     recorder: Recorder,
@@ -45,7 +49,10 @@ export class ActiveHold {
       ...(holder?.program && { program: true }),
       ...(shared && { shared }),
     });
+    // The program may still say `lost` or `renewed` after its release.
     holder?.onLateReport?.((said) => recorder.record({ type: 'late-report', key, said }));
+    // The user's code may leave by itself, so an open hold does not prove that it is inside. The
+    // recorder calls this after each pause of this process, and before a kill, to write that proof.
     if (holder?.program) {
       recorder.recordIfInside = async () => {
         if (!(await this.#hasLeft()) && this.#isOpen) recorder.record({ type: 'inside', op, key });
@@ -53,12 +60,15 @@ export class ActiveHold {
     }
   }
 
-  /** Aborts `stay` as soon as the holder leaves or reports a lost lock. */
+  /**
+   * Aborts `stay`, the caller's wait in the critical section, as soon as the holder leaves or
+   * reports a lost lock. Disposing of the result stops listening.
+   */
   endEarly(stay: AbortController): Disposable {
     const signal = this.#holder?.leaveSignal;
     const end = (): void => {
       // A program that reports a lost lock waits for our answer, so it is still in the critical
-      // section. If this process was just stopped, the report may be old.
+      // section. But if this process has just been paused (`standsStill`), the report may be old.
       if (!this.#recorder.standsStill) void this.#recorder.recordIfInside?.();
       stay.abort();
     };

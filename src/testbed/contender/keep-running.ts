@@ -1,7 +1,7 @@
 /**
- * Keeps one instance of the user's service running, as systemd would, and does nothing else. It
- * serves the test of the data, in which the main process makes every call to the service itself.
- * Each end of the service is recorded in the run's history.
+ * Keeps one instance of the user's service running, as systemd would, and does nothing else. It is
+ * used when the test checks the service's data, since the main process then sends every request
+ * itself. Each end of the service is recorded in the run's history.
  */
 
 import type { CustomLockAssignment } from '../../model/custom-lock.ts';
@@ -18,21 +18,23 @@ import { RERUN_PAUSE, type ServiceContext, slowDownRestarts } from './run-servic
 export const keepRunning = async (
   assignment: Assignment,
   program: CustomLockAssignment,
-  { host, gates, ready, rerun, onDiscovery, stop }: ServiceContext,
+  { host, gates, ready: reportReady, rerun: recordEnd, onDiscovery, stop }: ServiceContext,
 ): Promise<void> => {
-  ready();
+  reportReady();
   await gates.pass('acquire');
-  await slowDownRestarts(assignment, stop);
+  await slowDownRestarts(assignment, stop); // waits only after many restarts
   const { startService } = await import('../drivers/connect.ts');
+  // Resolves when `stop` aborts.
   const stopped = pause(LONGEST_TIMER, stop).catch(() => {});
   while (!stop.aborted) {
     try {
       await using running = await startService({ ...assignment, host }, program, onDiscovery);
+      // `ended` rejects with an EndedError when the service exits.
       await Promise.race([stopped, running.service.ended]);
     } catch (error) {
       if (!(error instanceof EndedError)) throw error;
       if (stop.aborted) return;
-      rerun(error.code);
+      recordEnd(error.code);
       await pause(RERUN_PAUSE, stop).catch(() => {});
     }
   }

@@ -38,9 +38,10 @@ import type { Recorder } from './recorder.ts';
 const LONGEST_WRITE: Millis = 50;
 
 export interface LoopOptions {
-  /** `name#incarnation`, unique in the run. */
+  /** The contender's name and the number of its start, such as `c1#2`. Unique in the run. */
   readonly who: string;
   readonly key: string;
+  /** The name of the protected value in the ledger. */
   readonly resource: string;
   readonly ttl: Millis;
   readonly clock: Clock;
@@ -52,8 +53,8 @@ export interface LoopOptions {
   readonly random: () => number;
   readonly gates: Gates;
   /**
-   * Resolves when the recovery begins: after the faults are healed, or before that in a story with
-   * `unhealed`. From then on attempts are not limited.
+   * Resolves when the *recovery* begins, the last phase of a run, in which the lock must work
+   * again. From then on attempts are not limited.
    */
   readonly recovery: Promise<void>;
   readonly recorder: Recorder;
@@ -68,11 +69,14 @@ export interface LoopOptions {
 
 /** A granted lock. */
 interface GrantedLock {
+  /** The number of the acquire. */
   readonly op: number;
   readonly token: string;
   /** Undefined if the resource does not check fencing tokens. */
   readonly fencing: string | undefined;
+  /** Set if the holder is the user's code, which may leave by itself or report a lost lock. */
   readonly holder: HolderStatus | undefined;
+  /** The holder is a reader of a read-write lock. */
   readonly shared: true | undefined;
   /** The latest possible end of the lease at the time of the grant. */
   readonly latestEnd: Nanos | undefined;
@@ -106,11 +110,13 @@ export class Loop {
     const { gates, behaviour, lock, random, running, stop } = this.#options;
     for (let attempt = 1; !stop.aborted; attempt += 1) {
       if (attempt > behaviour.attempts) await this.#awaitRecovery();
+      // A user's program says when it wants the lock. Other locks have nothing to wait for.
       await lock.lockRequested?.(stop).finally(running);
       await gates.pass('acquire');
       await this.#awaitTimer(attempt);
       if (stop.aborted) return;
-      const granted = lock.resource?.compares ? await this.#attemptChange() : await this.#attempt();
+      const isOptimistic = lock.resource?.compares;
+      const granted = isOptimistic ? await this.#attemptChange() : await this.#attempt();
       await this.#pause(draw(random, granted ? behaviour.think : behaviour.retry), stop);
     }
   }
@@ -148,6 +154,8 @@ export class Loop {
   async #attemptChange(): Promise<boolean> {
     const { behaviour, key, lock, random, stop } = this.#options;
     const op = this.#invoke('acquire');
+    // Here `acquire` locks nothing. Its token is the current version, which the write must still
+    // find.
     const version = await lock.acquire(key, stop).catch(unknownOutcome);
     if (version.outcome !== 'granted') {
       this.#recordFailure(op, 'acquire', version);
@@ -192,6 +200,8 @@ export class Loop {
         if (unknownLease === undefined) {
           this.#recordGrant(op, outcome);
         } else {
+          // The lock claims a grant, but the servers show no running lease. The holder enters
+          // anyway.
           this.#options.recorder.record({
             type: 'info',
             op,
@@ -212,8 +222,10 @@ export class Loop {
         };
       }
       this.#recordFailure(op, 'acquire', outcome);
-      // A lock that keeps waiting may be granted at any moment, even when the run ends.
-      if (outcome.outcome !== 'refused' || !outcome.waits) return undefined;
+      // A blocking acquire is reported as a series of refusals. It may be granted at any moment, so
+      // it is followed to its end, even when the run ends.
+      const isStillWaiting = outcome.outcome === 'refused' && outcome.waits;
+      if (!isStillWaiting) return undefined;
     }
   }
 
@@ -230,6 +242,7 @@ export class Loop {
     const read = await this.#read(grant);
     const readEnded = clock.now();
 
+    // `stay` aborts when the hold time is over, or earlier if the holder leaves or loses the lock.
     const stay = new AbortController();
     const earlyEnd = hold.endEarly(stay);
     const lease = this.#observedLease(grant);
@@ -243,8 +256,10 @@ export class Loop {
     earlyEnd[Symbol.dispose]();
 
     const mayWrite = await hold.mayWrite().finally(running);
+    // After a hold longer than the ttl, the judge needs to know when the lease really ended.
+    const needsLeaseEnd = mayWrite && millis(clock.now() - grant.since) > ttl;
     const [leaseEnd] = await Promise.all([
-      mayWrite && millis(clock.now() - grant.since) > ttl ? lease?.latestEnd() : undefined,
+      needsLeaseEnd ? lease?.latestEnd() : undefined,
       mayWrite && read.outcome === 'done' && this.#finishWork(read.value, grant),
     ]);
     const hasLeft = await hold.exit(leaseEnd);
@@ -273,16 +288,22 @@ export class Loop {
   async #finishWork(basis: string, grant: GrantedLock): Promise<void> {
     const { behaviour, ledger, resource, who } = this.#options;
     const { permits, oncePer } = behaviour.contract;
-    await (permits || oncePer || grant.shared ? this.#read(grant) : this.#write(basis, grant));
+    const mayOverlapOthers = permits || oncePer || grant.shared;
+    await (mayOverlapOthers ? this.#read(grant) : this.#write(basis, grant));
     if (permits) await ledger.leave(resource, who).finally(this.#options.running);
   }
 
+  /**
+   * Some locks keep the resource in their own database (`lock.resource`), and all others use the
+   * ledger. For a semaphore (`permits`), the read joins the ledger's set of holders, and
+   * `#finishWork` leaves it.
+   */
   async #read({ token, fencing }: ResourceCredentials): Promise<ResourceAnswer> {
     const { behaviour, recorder, key, ledger, lock, resource, who } = this.#options;
     const op = this.#invoke('read');
     const answer = lock.resource
       ? await lock.resource.read(key, token).catch(unknownOutcome)
-      : answerOf(
+      : fromLedger(
           fencing,
           await (behaviour.contract.permits
             ? ledger.join(resource, who)
@@ -299,15 +320,17 @@ export class Loop {
 
   async #write(basis: string, { token, fencing }: ResourceCredentials): Promise<ResourceAnswer> {
     const { key, ledger, lock, resource, who } = this.#options;
+    // The value is unique: it ends in the number that `#invoke` is about to give this write.
     const value = `${who}/${this.#op + 1}`;
     const op = this.#invoke('write', { value, basis });
     const answer = lock.resource
       ? await lock.resource.write(key, token, value).catch(unknownOutcome)
-      : answerOf(fencing, await ledger.write(resource, value, fencing));
+      : fromLedger(fencing, await ledger.write(resource, value, fencing));
     await this.#options.running();
     if (answer.outcome !== 'done') {
       this.#recordFailedAccess(op, 'write', answer);
     } else if (lock.resource && !lock.resource.compares) {
+      // The write is part of the lock's transaction, so `#recordCommit` records it at the release.
       this.#uncommitted = { op, replaced: answer.value };
     } else {
       this.#recordWrite(op, answer.value);
@@ -376,6 +399,7 @@ export class Loop {
     return outcome.outcome === 'done';
   }
 
+  /** Records a renewal that the user's lock has made and reported by itself. */
   #recordRenewal(token: string): void {
     const { recorder, key } = this.#options;
     const op = this.#invoke('extend', { token, reported: true });
@@ -391,6 +415,7 @@ export class Loop {
     const currentLease = lock.currentLease?.bind(lock, token);
     if (!currentLease || latestEnd === undefined) return undefined;
     const renewed = (until: Nanos): void => {
+      // `seen` marks a renewal that was only observed on the servers.
       const op = this.#invoke('extend', { token, seen: true });
       recorder.record({ type: 'ok', op, f: 'extend', key, until, answers: [] });
     };
@@ -469,7 +494,8 @@ export class Loop {
   }
 }
 
-const answerOf = (token: string | undefined, answer: LedgerAnswer): ResourceAnswer =>
+/** The ledger refuses a fencing token if it has seen a higher one. */
+const fromLedger = (token: string | undefined, answer: LedgerAnswer): ResourceAnswer =>
   'value' in answer
     ? { outcome: 'done', value: answer.value }
     : {

@@ -21,6 +21,7 @@ import { reportEnd, reportFailure, runContender } from './run-contender.ts';
 const tell = tellConductor<FromContender>;
 const newRun = (): Run => new Run({ tell, wall: clockFrom('0').wall });
 
+/** The state of the current run. It handles all messages that are not about the process itself. */
 let run = newRun();
 
 /** Tells the conductor which kinds of servers a module asks for, and ends this process. */
@@ -32,7 +33,7 @@ const describe = async (file: string): Promise<void> => {
     await tell({
       type: 'failed',
       message: error instanceof RedlockChaosError ? error.sentence : messageOf(error),
-      count: 0,
+      count: 0, // it has written no history lines
     });
   }
   process.exit();
@@ -51,21 +52,30 @@ const fail = (error: unknown): void => {
 
 /**
  * An uncaught error in a module's library would end the user's real process too, so it counts as
- * the end of the lock's program. Any other is a failure of the test. Only a module has `traits`.
+ * the end of the lock's program. Any other error is a failure of the test.
  */
 const onUncaughtError = (error: unknown): void => {
-  if (run.traits) {
-    void reportEnd(new EndedError(`it threw: ${messageOf(error)}`, false), run).then(killGroup);
+  const runsUsersModule = run.traits !== undefined;
+  if (runsUsersModule) {
+    const wasAcquiring = false;
+    void reportEnd(new EndedError(`it threw: ${messageOf(error)}`, wasAcquiring), run).then(
+      killGroup,
+    );
   } else {
     fail(error);
   }
 };
 
-/** Runs one incarnation. Then this process waits for another assignment, or ends. */
+/**
+ * Competes for the lock as the assignment says, until the conductor stops it. Then this process
+ * waits for another assignment, or ends.
+ */
 const serve = async (assignment: Assignment): Promise<void> => {
+  // A module may start processes. They inherit this mark, by which `endFamily` finds them.
   if (assignment.customLock) markOwnProcess();
   await runContender(assignment, run);
   run.closeHistory();
+  // `isClean`: no timer, connection or child process is left. `idle` offers this process for reuse.
   if (assignment.mayStay && (await isClean())) return tell({ type: 'idle' });
   process.exitCode = 0;
   process.disconnect();
@@ -74,13 +84,15 @@ const serve = async (assignment: Assignment): Promise<void> => {
 process.on('uncaughtException', onUncaughtError);
 process.on('unhandledRejection', onUncaughtError);
 process.on('disconnect', () => {
-  // The conductor is gone: end this process and all its child processes.
+  // An exit code is set if we have disconnected ourselves. Otherwise the conductor is gone, so this
+  // process ends with all its child processes.
   if (process.exitCode === undefined) killGroup();
   process.exit();
 });
 process.on('message', (message: ToContender) => {
   switch (message.type) {
     case 'assignment':
+      // An EndedError means that the user's lock has ended by itself.
       return void serve(message).catch((error: unknown) =>
         error instanceof EndedError ? reportEnd(error, run).then(killGroup) : fail(error),
       );
@@ -89,6 +101,7 @@ process.on('message', (message: ToContender) => {
       // `idle`.
       run = newRun();
       return writeOutputTo(message.file);
+    // A spare process imports its code before a run needs it.
     case 'load':
       return void import('../drivers/connect.ts').then(() => tell({ type: 'loaded' }));
     case 'describe':

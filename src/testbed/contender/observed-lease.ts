@@ -16,7 +16,10 @@ const CHECKS_PER_LEASE = 4;
 interface ObservedLeaseOptions {
   /** The latest possible end of the lease at the time of the grant. */
   readonly grantedUntil: Nanos;
-  /** Reads the lease from the servers; undefined if they do not tell. */
+  /**
+   * Reads from the servers when the lease ends: at `until` at the earliest, and at `latestEnd` at
+   * the latest. Undefined if they do not tell.
+   */
   readonly read: () => Promise<LeaseBounds | undefined>;
   /** Called after each renewal with the earliest end of the renewed lease. */
   readonly renewed: (until: Nanos) => void;
@@ -49,9 +52,11 @@ export class ObservedLease {
     const { read, renewed, clock } = this.#options;
     const lease = await read();
     if (!lease) return undefined;
-    // etcd deletes a key up to a second after its lease has ended. Until then it reports no time
-    // left, which is no renewal.
-    if (lease.until <= Math.max(this.#latestEnd, clock.now()) + ROUNDING) {
+    // A lease was renewed if it now certainly lasts beyond its latest possible end so far. It must
+    // also end in the future: etcd keeps an expired key for up to a second, and reports it as
+    // ending now.
+    const isSameLease = lease.until <= Math.max(this.#latestEnd, clock.now()) + ROUNDING;
+    if (isSameLease) {
       this.#latestEnd = Math.min(this.#latestEnd, lease.latestEnd);
     } else {
       this.#latestEnd = lease.latestEnd;

@@ -24,5 +24,8 @@ export const untilTick = (
   isFirst: boolean,
 ): Millis => {
   if (isFirst && period.length > LONGEST_AWAITED_PERIOD) return offset;
-  return startOfPeriod(periodOf(wallClock - offset, period) + 1, period) + offset - wallClock;
+  // Periods are numbered. At 1.1 s in the example above, the last tick was that of period 0.
+  const periodOfLastTick = periodOf(wallClock - offset, period);
+  const nextTick = startOfPeriod(periodOfLastTick + 1, period) + offset;
+  return nextTick - wallClock;
 };

@@ -18,7 +18,7 @@ import {
 
 /** The time between two measurements. */
 export const LOOK_EVERY: Millis = 100;
-/** Shorter stops are not recorded, like those of a contender's event loop. */
+/** Shorter stops are not recorded. */
 const SHORTEST_STOP: Nanos = nanos(50);
 /** The list of its processes is updated once in so many measurements. */
 const SEARCH_EVERY = 10;
@@ -28,11 +28,13 @@ const SEARCH_EVERY = 10;
  */
 const MEASUREMENTS_KEPT = 600;
 
+/** `cpu` is the CPU time that the program got during the stop. */
 export type Stop = Pick<Gap, 'from' | 'to' | 'cpu'>;
 
 export interface ProgramStopsOptions {
   readonly clock: Clock;
   readonly record: (stop: Stop) => void;
+  /** Starts a repeating timer. */
   readonly every: typeof every;
   /** The id of the shell that waits for the program, while one runs. */
   readonly leader: () => number | undefined;
@@ -55,11 +57,12 @@ export class ProgramStops implements Disposable {
   #isDisposed = false;
   #threads: ReadonlyMap<number, ThreadTime> = new Map();
   #lastAt: Nanos = 0;
+  /** A signal had stopped all its processes at the last measurement. */
   #wasStopped = false;
   /** The total CPU time at each measurement. */
   readonly #cpuTotals: { readonly at: Nanos; readonly sum: Nanos }[] = [];
   /** The stop that has not ended yet. */
-  #stop: { readonly from: Nanos; to: Nanos } | undefined;
+  #openStop: { readonly from: Nanos; to: Nanos } | undefined;
 
   constructor(options: ProgramStopsOptions) {
     this.#options = options;
@@ -86,10 +89,14 @@ export class ProgramStops implements Disposable {
     const { ran, waited } = shareSince(this.#threads, threads);
     this.#cpuTotals.push({ at: now, sum: (this.#cpuTotals.at(-1)?.sum ?? 0) + ran });
     if (this.#cpuTotals.length > MEASUREMENTS_KEPT) this.#cpuTotals.shift();
-    const from =
-      stopped && this.#wasStopped ? since : Math.max(now - waited, this.#cpuTotals[0]?.at ?? since);
-    if (now - from >= (now - since) / 2) {
-      this.#stop = { from: Math.min(from, this.#stop?.from ?? from), to: now };
+    // A program that a signal had stopped at both measurements has lost the whole interval.
+    // Otherwise its wait for a CPU is taken to have ended just now. That wait may span many
+    // intervals, but counts only back to the oldest measurement.
+    const oldestMeasurement = this.#cpuTotals[0]?.at ?? since;
+    const from = stopped && this.#wasStopped ? since : Math.max(now - waited, oldestMeasurement);
+    const hasLostHalfOfInterval = now - from >= (now - since) / 2;
+    if (hasLostHalfOfInterval) {
+      this.#openStop = { from: Math.min(from, this.#openStop?.from ?? from), to: now };
     } else {
       this.#recordStop();
     }
@@ -99,8 +106,8 @@ export class ProgramStops implements Disposable {
   }
 
   #recordStop(): void {
-    const stop = this.#stop;
-    this.#stop = undefined;
+    const stop = this.#openStop;
+    this.#openStop = undefined;
     if (stop && stop.to - stop.from > SHORTEST_STOP) {
       this.#options.record({ ...stop, cpu: this.#ranBetween(stop.from, stop.to) });
     }

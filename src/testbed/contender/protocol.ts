@@ -26,6 +26,7 @@ export interface Assignment {
   /** The zero of the clock that all processes of the run share. */
   readonly origin: Origin;
   readonly seed: string;
+  /** The name of the lock under test. */
   readonly lock: string;
   readonly lockOptions: Readonly<Record<string, string>>;
   /** The name of what the lock protects, such as `orders`. */
@@ -48,7 +49,7 @@ export interface Assignment {
 export type ProcessMessage =
   /** Writes its output into this file from now on. */
   | { readonly type: 'log'; readonly file: string }
-  /** Loads what a custom lock needs, ahead of any run; answered by `loaded`. */
+  /** Loads the code that runs a user's lock, ahead of any run; answered by `loaded`. */
   | { readonly type: 'load' };
 
 /** Messages to a contender, whether it has its own process or runs in a supervisor. */
@@ -74,14 +75,17 @@ export type RunMessage =
       readonly asker: string;
       readonly operation?: Cancellable;
     }
-  /** The recovery begins: opens all gates, and removes the limit on attempts. */
+  /**
+   * The last phase of the run begins, in which the lock must work again: opens all gates, and
+   * removes the limit on attempts.
+   */
   | { readonly type: 'recover' }
   /** Blocks the event loop for so long. */
   | { readonly type: 'block'; readonly for: Millis }
   /** Reads the wall clock; answered by `wall` with the same id. */
   | { readonly type: 'wall'; readonly id: number }
   /**
-   * Asks for the traits that the custom lock's driver reports. Answered by `traits` with the same
+   * Asks what the user's lock reports about its abilities. Answered by `traits` with the same
    * id.
    */
   | { readonly type: 'traits'; readonly id: number }
@@ -92,7 +96,7 @@ export type RunMessage =
   | { readonly type: 'look'; readonly id: number }
   /** Asks for the process id of its program; answered by `program` with the same id. */
   | { readonly type: 'program'; readonly id: number }
-  /** Finishes the current hold, then ends. */
+  /** Finishes its critical section, if it is in one, and then ends. */
   | { readonly type: 'stop' };
 
 export type ToContender =
@@ -115,13 +119,14 @@ export type FromContender =
   | { readonly type: 'cancelled'; readonly id: number; readonly found: boolean }
   | { readonly type: 'program'; readonly id: number; readonly pid: number | undefined }
   | { readonly type: 'looked'; readonly id: number }
+  /** `on`: the kinds of servers that the module asks for, such as `etcd`. */
   | { readonly type: 'described'; readonly on?: readonly string[] }
   /** The last event is written. `count`: the number of all events. */
   | { readonly type: 'done'; readonly count: number }
   /** Nothing is left of the run, and another one may follow. */
   | { readonly type: 'idle' }
   /**
-   * The custom lock's program has ended by itself. `message`: how, with its last output.
+   * The user's program has ended by itself. `message`: how, with its last output.
    * `wasAcquiring`: it did not hold the lock.
    */
   | {

@@ -14,8 +14,9 @@ import { SHORTEST_GAP } from '../../model/tolerances.ts';
 import { ownCpuTime } from '../../servers/runtime/processor-time.ts';
 
 /**
- * The usual time between two ticks. A recorded gap may begin this long before the real pause, and
- * the judge allows for half of the shortest gap. More ticks would cost CPU time.
+ * The usual time between two ticks: 20 ms, since the shortest recorded gap is 50 ms. A recorded gap
+ * may begin one tick before the real pause, and the judge tolerates up to 25 ms of that. More ticks
+ * would cost CPU time.
  */
 const TICK = 0.4 * millis(SHORTEST_GAP);
 
@@ -45,8 +46,8 @@ export class Recorder implements Disposable {
   #lastCpu: Nanos = 0;
   #ended = false;
   /**
-   * Records whether the custom lock's program is still in the critical section. Called after each
-   * gap.
+   * Set while the user's program holds the lock. It records whether that program is still in the
+   * critical section, and is called after each gap.
    */
   recordIfInside: (() => Promise<void>) | undefined;
 
@@ -93,10 +94,10 @@ export class Recorder implements Disposable {
   /** How late the next tick is, or how long the thread has waited for a CPU since the last one. */
   #delayAt(now: Nanos, waited: Nanos): Nanos {
     const elapsed = now - this.#lastTick;
-    return Math.max(
-      elapsed - nanos(this.#ticks.interval),
-      Math.min(waited - this.#lastWaited, elapsed - nanos(TICK)),
-    );
+    const lateness = elapsed - nanos(this.#ticks.interval);
+    // `isGap` adds one usual tick. The cap keeps that sum within the time that has really passed.
+    const waitForCpu = Math.min(waited - this.#lastWaited, elapsed - nanos(TICK));
+    return Math.max(lateness, waitForCpu);
   }
 
   #tick(): void {
@@ -105,8 +106,9 @@ export class Recorder implements Disposable {
     const waited = this.#ticks.waited();
     const delay = this.#delayAt(now, waited);
     if (isGap(delay)) {
-      // The process slept until its tick was due, so a short delay does not make a gap of the whole
-      // interval.
+      // The gap begins at the last tick, but is at most twice as long as the delay. With ticks 100
+      // ms apart, a delay of 40 ms gives a gap of 80 ms and not of 140 ms, since the process slept
+      // for most of the interval anyway.
       const from = Math.max(this.#lastTick, now - 2 * delay);
       this.#writer.append({ type: 'gap', from, to: now, cpu: used - this.#lastCpu }, now);
       this.#onWrite();
@@ -123,4 +125,5 @@ export class Recorder implements Disposable {
   }
 }
 
+/** The pause may have begun up to one tick before the delay did. */
 const isGap = (delay: Nanos): boolean => delay + nanos(TICK) > SHORTEST_GAP;

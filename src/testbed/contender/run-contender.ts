@@ -35,7 +35,8 @@ import { runService } from './run-service.ts';
 const RECONNECT_INTERVAL: Millis = 50;
 /**
  * A program that keeps ending while its server is down is started more slowly after this many
- * starts. The pause grows with the lease, since such a fault lasts longer then.
+ * starts: at most STARTS_EACH_LEASE times during one lease, since faults last longer with a longer
+ * lease.
  */
 const QUICK_STARTS = 10;
 const STARTS_EACH_LEASE = 20;
@@ -45,13 +46,14 @@ const STARTS_EACH_LEASE = 20;
  * @throws EndedError if its program ends by itself
  */
 export const runContender = async (original: Assignment, run: Run): Promise<void> => {
+  // A scenario may have this contender lock another name than the others do.
   const assignment = withOwnName(original);
   const { name, workload, customLock } = assignment;
   const clock = { ...clockFrom(assignment.origin), wall: run.wall };
   const askerNamed = (asker: string): Asker => new Asker(asker, assignment, clock, run);
   const first = askerNamed(name);
   run.askers = [first, ...askersOf(workload, name).slice(1).map(askerNamed)];
-  using stops = watchPauses(assignment, run, clock);
+  using stops = preparePauseRecording(assignment, run, clock);
   const ready = (): void => {
     run.record({ type: 'started', pid: process.pid });
     void run.tell({ type: 'ready' });
@@ -60,8 +62,9 @@ export const runContender = async (original: Assignment, run: Run): Promise<void
     stops?.[Symbol.dispose]();
     return run.tell({ type: 'done', count: run.end({ type: 'stopped', pid: process.pid }) });
   };
-  const { host } = run;
+  const { host } = run; // starts the user's program, if the lock is one
   if (host && customLock?.source.kind === 'program' && customLock.source.service) {
+    // When the test sends all requests itself, the service only has to be kept running.
     const serve = customLock.onlyKeepsRunning ? keepRunning : runService;
     await serve(assignment, customLock, {
       host,
@@ -76,8 +79,11 @@ export const runContender = async (original: Assignment, run: Run): Promise<void
     });
     return done();
   }
-  if (customLock && steeringOf(customLock.traits) !== 'orders') {
-    run.watchPauses(); // its work does not wait for `go`
+  // A lock that takes `orders` acquires and releases when our loop tells it to.
+  const doesOwnWork = customLock && steeringOf(customLock.traits) !== 'orders';
+  if (doesOwnWork) {
+    // Usually the scenario's start does this, but this program does not wait for it.
+    run.watchPauses();
     ready();
     await first.gates.pass('acquire');
     await runOwnWork(assignment, customLock, run);
@@ -103,9 +109,11 @@ const runLoops = async (
   { clock, first, ready, done }: Lifecycle,
 ): Promise<void> => {
   const { name, workload, customLock } = assignment;
+  // The ledger is the test's Redis with the data that holders update.
   await using ledger = new Ledger(assignment.ledger);
   run.death.signal.addEventListener('abort', () => void ledger[Symbol.asyncDispose]());
   await ledger.connected();
+  // A `late` contender connects only when the scenario first lets it acquire.
   const { late } = behaviourOf(workload, name);
   if (late) {
     ready();
@@ -121,6 +129,7 @@ const runLoops = async (
       ? await connectWithRetries(connect, first, run)
       : await connect();
   if (lock) {
+    // Each further asker has a lock object of its own, on the same client.
     for (const [index, asker] of run.askers.entries()) {
       asker.lock = index === 0 ? lock : lock.siblings?.[index - 1];
     }
@@ -137,7 +146,7 @@ const runLoops = async (
  * Prepares the recording of times in which the contender or its program could not run. That takes
  * CPU time, and pauses before the work do not matter, so it begins only with `run.watchPauses`.
  */
-const watchPauses = (
+const preparePauseRecording = (
   { customLock }: Assignment,
   run: Run,
   clock: Clock,
@@ -146,13 +155,16 @@ const watchPauses = (
   const { every } = suspension;
   const record = (stop: Stop): void => run.record({ type: 'gap', ...stop, program: true });
   const leader = (): number | undefined => host?.family.program?.leader.pid;
+  // `stops` measures the user's program from the kernel's counters, where the system has them.
   const stops =
     host && hasProcessorTime() ? new ProgramStops({ clock, every, record, leader }) : undefined;
-  // Only a scenario that directs a program needs to know exactly when a stop began.
+  // A timer's late ticks reveal pauses, and frequent ticks cost CPU time. Rare ones will do for a
+  // service, and for a run that only injects single faults at single requests (`mayBackOff`). Those
+  // need not know exactly when a pause began.
   const ticksRarely =
     stops &&
     (customLock?.traits?.service || customLock?.onlyKeepsRunning || customLock?.mayBackOff);
-  // A supervisor's CPU time is that of all its contenders, and none of it is the lock's.
+  // With a `host`, this process runs all contenders, and none of its CPU time is the lock's.
   const ticks: Partial<Ticks> = {
     every,
     ...(host && { used: () => 0 }),
@@ -249,7 +261,7 @@ const runOwnWork = async (
   await Promise.race([work.ended, pause(LONGEST_TIMER, stop.signal).catch(() => {})]);
 };
 
-/** Reports that the custom lock's program has ended. The conductor starts a new incarnation. */
+/** Reports that the custom lock's program has ended. The main process starts a new incarnation. */
 export const reportEnd = (
   { message, wasAcquiring, lastLines }: EndedError,
   run: Run,

@@ -37,21 +37,22 @@ const WORK_LOAD_PAUSE: Millis = USUAL_WORK / 2;
  */
 const JOB_PAUSE: Millis = 4 * USUAL_WORK;
 /**
- * A story begins with a backlog, so that its fault meets a worker that has fetched more jobs than
- * it has begun.
+ * A scenario begins with a backlog, so that its fault meets a worker that has fetched more jobs
+ * than it has begun.
  */
 const FIRST_JOBS = 3;
 /** The pause before a command that has ended is started again. */
 export const RERUN_PAUSE: Millis = 200;
 /**
- * After this many ends, a command that works only once is started more slowly. A migration behind a
- * stuck lock fails for a minute, and each start takes CPU time from the other runs.
+ * After this many ends, a command whose work is done only once, such as a migration, is started
+ * more slowly. A migration behind a stuck lock fails for a minute, and each start takes CPU time
+ * from the other runs.
  */
 const QUICK_RERUNS = 8;
 const SLOW_RERUN_PAUSE = 2_000;
 /**
- * A copy that ends at every start while its server is down must not use up its starts before the
- * server is back.
+ * After this many starts, an instance is started more slowly. The number of starts is limited, and
+ * one that keeps ending while its server is down must not use them up.
  */
 const QUICK_STARTS = 20;
 const SLOW_START_PAUSE = 1_000;
@@ -81,6 +82,7 @@ interface LoadPace {
   readonly burst: number;
 }
 
+/** Runs `--load` again and again, and logs its outcome whenever that changes. Throws at `stop`. */
 const sendLoad = async (
   service: ServiceProcess,
   { rest, burst }: LoadPace,
@@ -106,7 +108,8 @@ const loadPaceOf = (
   { workload }: Assignment,
   { traits, source }: CustomLockAssignment,
 ): LoadPace => {
-  const [retry] = workload.retry;
+  const [retry] = workload.retry; // the lower end of a range
+  // The command has the placeholder `{job}`, so each run of it submits a new job.
   const submitsJobs = source.kind === 'program' && source.service?.load?.includes(JOB);
   if (submitsJobs) return { rest: Math.max(JOB_PAUSE, retry), burst: traits ? FIRST_JOBS : 1 };
   const shortestPause = traits?.service?.callsWork ? WORK_LOAD_PAUSE : LEAST_LOAD_PAUSE;
@@ -134,8 +137,11 @@ const runCommand = async (
   const serve = async (): Promise<never> => {
     if (!hasOwnWork(customLock)) {
       await service.listening(stop);
-      // The first request opens connections and loads code.
-      if (traits && assignment.incarnation === 1 && !traits.service?.application?.worksOnce) {
+      // A first request opens connections and loads code before the scenario begins. It is left out
+      // if it would use up work that is done only once.
+      const warmsUp =
+        traits && assignment.incarnation === 1 && !traits.service?.application?.worksOnce;
+      if (warmsUp) {
         await service.load();
       }
       context.ready();
@@ -166,18 +172,20 @@ export const slowDownRestarts = async (
 const hasOwnWork = ({ traits }: CustomLockAssignment): boolean =>
   traits !== undefined && (traits.service?.hasOwnWork ?? true);
 
-/**
- * A command that runs once may fail because another copy has the lock. In a preflight, only the
- * first end of a copy that starts alone must be a success.
- */
+/** Whether this end of the command is part of its normal life, so that it is started again. */
 const isRunAgain = (
   { code }: EndedError,
   isFirstEnd: boolean,
   { name, incarnation, workload }: Assignment,
   { traits }: CustomLockAssignment,
 ): boolean => {
-  const isAlone = isFirstEnd && name === 'c1' && incarnation === 1 && workload.contenders === 1;
-  return traits ? traits.service?.application?.runsOnce === true : code === 0 || !isAlone;
+  // `runsOnce`: the preflight has seen that the command ends after each job.
+  if (traits) return traits.service?.application?.runsOnce === true;
+  // In the preflight, a command may fail just because another instance has, or had, the lock. Only
+  // the very first run of a single instance has no such excuse.
+  const isFirstRunAlone =
+    isFirstEnd && name === 'c1' && incarnation === 1 && workload.contenders === 1;
+  return code === 0 || !isFirstRunAlone;
 };
 
 /** Runs the command, and again after each end that is part of its normal life. */
@@ -218,14 +226,18 @@ export const runService = async (
     if (!isReady) context.ready();
     isReady = true;
   };
-  // The gate does not stop a service's own work. Either the test's proxy holds its first request
-  // back, or the service starts later.
+  const worksWithoutLoad = hasOwnWork(customLock);
   const startsLate = assignment.workload.roles?.[assignment.name]?.connects === 'late';
-  if (hasOwnWork(customLock) || startsLate) ready();
-  if (startsLate || (hasOwnWork(customLock) && steeringOf(customLock.traits) !== 'gates')) {
-    await gates.pass('acquire');
-  }
-  if (hasOwnWork(customLock) && service?.application && startsWithStory(service.application)) {
+  // The run does not wait for these to start. Any other service is ready when it listens.
+  if (worksWithoutLoad || startsLate) ready();
+  // Pausing the load does not stop a service's own work. If the test knows the lock's key, its
+  // proxy can hold the service's requests back. Otherwise the service must not start before its
+  // gate opens.
+  const isHeldBackByProxy = steeringOf(customLock.traits) === 'gates';
+  if (startsLate || (worksWithoutLoad && !isHeldBackByProxy)) await gates.pass('acquire');
+  // `application` is set for a service that is judged by its work alone. If that work is rare, or
+  // done only once, an earlier start would let the scenario miss it.
+  if (worksWithoutLoad && service?.application && startsWithStory(service.application)) {
     await started;
   }
   if (service?.application) await slowDownRestarts(assignment, stop);

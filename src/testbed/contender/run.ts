@@ -37,7 +37,7 @@ export class Run {
   readonly wall: RunOptions['wall'];
   readonly host: RunOptions['host'];
   readonly suspension: Suspension;
-  /** Aborts when the contender must finish its current hold and end. */
+  /** Aborts when the contender must finish its critical section and end. */
   readonly stop = new AbortController();
   /**
    * Aborts when a contender that shares its process with others is killed. It must leave no trace
@@ -45,6 +45,7 @@ export class Run {
    */
   readonly death = new AbortController();
   #start = (): void => {};
+  /** Resolves when the scenario begins. */
   readonly started = new Promise<void>((resolve) => {
     this.#start = resolve;
   });
@@ -52,7 +53,9 @@ export class Run {
   readonly recovery = new Promise<void>((resolve) => {
     this.#recover = resolve;
   });
-  /** Starts recording the times in which it could not run. run-contender.ts sets this. */
+  /**
+   * Starts recording the times in which the contender could not run. run-contender.ts sets this.
+   */
   watchPauses = (): void => {};
   /** The first has the contender's name. */
   askers: readonly Asker[] = [];
@@ -112,10 +115,12 @@ export class Run {
         return {
           type: 'traits',
           id,
+          // A built-in lock reports nothing: no name, no request for the lock, and no extension.
           traits: this.traits ?? { word: '', asks: false, extends: false },
         };
       case 'program':
         return { type: 'program', id, pid: this.host?.family.program?.pid };
+      // Before a kill: record whether the user's program is still in the critical section.
       case 'look':
         await Promise.all(this.askers.map(({ recorder }) => recorder.recordIfInside?.()));
         return { type: 'looked', id };
@@ -148,14 +153,16 @@ export class Run {
     return this.askers.map(({ recorder }) => recorder.end(body))[0] ?? 0;
   }
 
-  /** Lets its loops end. */
+  /**
+   * Lets the contender's loops end, wherever they wait: at a gate, for the start, or in a pause.
+   */
   finish(): void {
     this.#beginRecovery();
     this.#start();
     this.stop.abort();
   }
 
-  /** It writes no more lines. */
+  /** Closes the askers' writers, so that the contender writes no more lines. */
   closeHistory(): void {
     for (const asker of this.askers) asker[Symbol.dispose]();
   }

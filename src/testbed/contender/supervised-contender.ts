@@ -22,8 +22,11 @@ const { wall } = clockFrom('0');
 
 export class SupervisedContender {
   readonly #tell: (message: FromSupervised) => Promise<void>;
+  /** Holds back this contender's messages and timers between SIGSTOP and SIGCONT. */
   readonly #suspension = new Suspension();
+  /** The program, and all processes that it starts. */
   readonly #family: ProgramFamily;
+  /** The contender's state. It handles all messages except signals and the assignment. */
   readonly #run: Run;
 
   constructor(
@@ -40,6 +43,7 @@ export class SupervisedContender {
     });
     this.#run = new Run({
       tell: async (message) => (this.#isDead ? undefined : tell(message)),
+      // `controls` is the file in which a fault writes how far this contender's clock is ahead.
       wall: controls === undefined ? wall : () => wall() + leadIn(readFileSync(controls)),
       host: { family: this.#family, log: (text) => this.#isDead || appendFileSync(log, text) },
       suspension,
@@ -69,7 +73,10 @@ export class SupervisedContender {
     await this.end(1, null);
   }
 
-  /** Kills its programs. Its pending operations run to their end, but are no longer recorded. */
+  /**
+   * Kills its programs, and reports `code` and `signal` as if a process had exited. Both are null
+   * for a normal end. Pending operations run to their end, but are no longer recorded.
+   */
   async end(code: number | null, signal: NodeJS.Signals | null): Promise<void> {
     if (this.#isDead) return;
     this.#run.closeHistory();
@@ -86,7 +93,8 @@ export class SupervisedContender {
       void this.end(null, signal);
     } else if (signal === 'SIGSTOP') {
       this.#suspension.begin();
-      void this.#tell({ type: 'stopped', strays: this.#family.stop() });
+      const strays = this.#family.stop(); // the stopped processes outside the program's group
+      void this.#tell({ type: 'stopped', strays });
     } else {
       this.#family.resume();
       this.#suspension.end();
@@ -98,6 +106,7 @@ export class SupervisedContender {
     try {
       await runContender(assignment, this.#run);
     } catch (error) {
+      // An EndedError means that the user's program has ended by itself.
       if (!(error instanceof EndedError)) return this.fail(error);
       await reportEnd(error, this.#run);
     }

@@ -25,6 +25,7 @@ const fail = (error: unknown): void => {
 /** The run is over. Offers this process for the next one, or ends it. */
 const finishRun = async (): Promise<void> => {
   contenders.clear();
+  // `isClean`: no timer, connection or child process is left.
   if (await isClean()) await tell({ type: 'idle' });
   else process.exit();
 };
@@ -39,8 +40,10 @@ process.on('message', (message: ToSupervisor) => {
   switch (message.type) {
     case 'log':
       return writeOutputTo(message.file);
+    // A spare process imports its code before a run needs it.
     case 'load':
       return void import('../drivers/connect.ts').then(() => tell({ type: 'loaded' }));
+    // Adds a contender. `to` carries messages to it, and `from` carries its answers.
     case 'open': {
       const { contender } = message;
       return void contenders.set(

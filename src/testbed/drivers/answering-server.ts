@@ -19,6 +19,7 @@ const INTERVAL: Millis = 500;
 
 export class AnsweringServer {
   readonly #name: string;
+  /** Sends a probe that needs no knowledge of the protocol, and tells whether the server reacts. */
   readonly #server: KnockedServer;
   readonly #clock: Clock;
   #askedAt: Nanos = Number.NEGATIVE_INFINITY;
@@ -33,7 +34,10 @@ export class AnsweringServer {
     this.#clock = clock;
   }
 
-  /** The server's latest answer. It is asked again after an interval. */
+  /**
+   * What to record for an attempt that did not get the lock: `refused` if the server still answers,
+   * and `timeout` if not. The result is reused for INTERVAL.
+   */
   refusal(): Promise<readonly NodeAnswer[]> {
     const now = this.#clock.now();
     if (now - this.#askedAt >= nanos(INTERVAL)) {

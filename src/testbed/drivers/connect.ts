@@ -8,7 +8,8 @@
  * - `startService`: an unchanged application.
  *
  * An *asker* is one thread or job of a contender. `traits` are what the preflight, a first run, has
- * learned about the lock. A *link* is the contender's own proxy to a server, in which faults act.
+ * learned about the lock, so they are undefined during that run. A *link* is the contender's own
+ * proxy to a server, in which faults act.
  */
 
 import { dirname, join } from 'node:path';
@@ -56,8 +57,9 @@ const RECONNECT_LIMIT: Millis = 100;
 /** A silent server must not delay a holder for longer. */
 const LOOKUP_LIMIT: Millis = 100;
 /**
- * Attempts get longer with the number of contenders, so that their lookups do not keep the machine
- * busy.
+ * A long wait for the lock is recorded as a series of refused *attempts*, each with a lookup on the
+ * servers. Attempts get longer with the number of contenders, so that the lookups do not keep the
+ * machine busy.
  */
 const ATTEMPT_PER_CONTENDER: Millis = 10;
 const SHORTEST_ATTEMPT: Millis = 100;
@@ -73,6 +75,10 @@ const WARM_UP_RETRY: Millis = 100;
 /** The preflight refuses a lock that keeps a released key for longer. */
 const COOLDOWN_LIMIT: Millis = 5_000;
 const COOLDOWN_INTERVAL: Millis = 20;
+
+/** Whether the test can read on the servers who has the lock. */
+const isVisibleOnServers = ({ on, traits }: CustomLockAssignment): boolean =>
+  isOnRecord(on, traits);
 
 /** What a contender needs to run a program. The process that hosts the contender provides it. */
 export interface ProgramHost {
@@ -116,6 +122,7 @@ export const connectCustomLock = (
       clock,
       close,
     });
+    // Askers are numbered from 1, and the first has the contender's name.
     const [, ...others] = askersOf(contender.workload, contender.name);
     const siblings = others.map(
       (name, index) => new ObservedCustomLock(optionsOf(name, index + 2)),
@@ -141,12 +148,13 @@ const linksOf = ({ servers }: ContenderContext): ReadonlyMap<string, Address> =>
  */
 const openLookups = async (
   contender: ContenderContext,
-  { on, traits, quorum, servers }: CustomLockAssignment,
+  lock: CustomLockAssignment,
   clock: Clock,
   open: Open,
 ): Promise<{ readonly lookup: KeyLookup; readonly linkedLookup: KeyLookup }> => {
+  const { on, traits, quorum, servers } = lock;
   const clients = clientsFor(on);
-  const readableServers = isOnRecord(on, traits) ? servers : [];
+  const readableServers = isVisibleOnServers(lock) ? servers : [];
   const links = linksOf(contender);
   const linkedServers = readableServers.flatMap((server) => {
     const endpoint = links.get(server.name);
@@ -168,21 +176,20 @@ const openLookups = async (
   return { lookup, linkedLookup };
 };
 
-/**
- * A warm-up takes the lock once before the run. It is skipped where it would use up a period, leave
- * a record that keeps the others out, or use another lock name before its time.
- */
-const skipsWarmUp = (
-  { name, workload }: ContenderContext,
-  { on, traits }: CustomLockAssignment,
-): boolean => {
+/** A *warm-up* takes the lock once before the run. It is skipped where it would change that run. */
+const skipsWarmUp = ({ name, workload }: ContenderContext, lock: CustomLockAssignment): boolean => {
   const { oncePer, leader } = workload.contract ?? MUTEX;
   return Boolean(
+    // It would use up the work that is due once in each period.
     oncePer ||
+      // An elected leader, or a lock that its release does not free, would keep the others out.
       leader ||
-      traits?.keepsLock ||
+      lock.traits?.keepsLock ||
+      // This contender locks another name, which must not be used before the scenario does.
       workload.roles?.[name]?.otherName ||
-      (workload.cold && isOnRecord(on, traits)),
+      // The scenario asks for a cold start. That needs servers that the test can read, since
+      // otherwise only a grant shows that they are ready.
+      (workload.cold && isVisibleOnServers(lock)),
   );
 };
 
@@ -194,16 +201,18 @@ const openDriver = async (
   clock: Clock,
   open: Open,
 ): Promise<LockDriver> => {
-  const { source, on, traits } = lock;
+  const { source, traits } = lock;
   const { name, workload, history, incarnation, servers } = contender;
+  // Host names that the servers announce to clients must lead to this contender's links.
   const { hosts } = await openHostNames(servers.announced ?? [], source, open);
+  // A lock with a fixed lease is asked for the same ttl as in the preflight.
   const ttl = traits ? leaseToRequest(traits, workload.ttl) : workload.ttl;
   const start = (): Promise<LockDriver> =>
     startDriver(lock, contender, { hosts, addresses, word: traits?.word, ttl });
   if (!traits || incarnation !== 1) return open(await start());
   // Only a grant shows that unknown servers are ready.
   const readyBy = clock.now() + nanos(READINESS_LIMIT);
-  const mayBeStarting = (): boolean => !isOnRecord(on, traits) && clock.now() < readyBy;
+  const mayBeStarting = (): boolean => !isVisibleOnServers(lock) && clock.now() < readyBy;
   const warmUp: typeof acquireOnce = async (asker, askerName) => {
     await asker.wantsLock(AbortSignal.timeout(WARM_UP_LIMIT));
     if (skipsWarmUp(contender, lock)) return true;
@@ -224,13 +233,16 @@ const connect = async (
   const addresses = await clients.addresses(contender.servers, open);
   const { lookup, linkedLookup } = await openLookups(contender, lock, clock, open);
   const driver = await openDriver(contender, lock, addresses, clock, open);
-  // On an unknown protocol, only the programs report who holds the lock.
-  const isSeen = isOnRecord(on, traits);
+  // The key to watch. There is none if the servers do not show the lock, or if this contender locks
+  // another name than the one whose key the preflight has found.
+  const isSeen = isVisibleOnServers(lock);
   const key = isSeen && !roles?.[contender.name]?.otherName ? traits?.key : undefined;
   const hasWarmedUp = contender.incarnation === 1 && !skipsWarmUp(contender, lock);
+  // It is no use waiting for a key that stays on the servers when the lock is free.
   if (key !== undefined && hasWarmedUp && !traits?.staysWhenFree) {
     await awaitFreedKey(lookup, key, clock);
   }
+  // Where the key cannot be read, the test only checks that each server still answers.
   const unknownServers =
     isSeen || !traits
       ? []
@@ -245,10 +257,13 @@ const connect = async (
     // The value of a key with several holders does not show this contender's lease.
     key: hasOneHolder(contract) ? key : undefined,
     ttl,
+    // Whether the server expires the key: not if the lock ends with a session, or keeps its end in
+    // the key's value. The preflight assumes that it does.
     hasLease: !clients.sessions && (!traits || (hasLease(traits) && !traits.leaseInValue)),
     attemptLength: isSeen
       ? Math.max(SHORTEST_ATTEMPT, ATTEMPT_PER_CONTENDER * contenders)
       : UNSEEN_ATTEMPT,
+    // `mayBackOff`: this scenario counts no attempts, so they may grow longer.
     ...(lock.mayBackOff && { longestAttempt: Math.min(ttl / 2, LONGEST_ATTEMPT) }),
   };
 };
@@ -268,10 +283,14 @@ export const startWork = (contender: ContenderContext, lock: CustomLockAssignmen
     const addresses = await clientsFor(lock.on).addresses(contender.servers, open);
     const { ttl } = contender.workload;
     const program = open(await startDriver(lock, contender, { addresses, word: NO_WORD, ttl }));
+    // No line counts as a message, so this acquire settles only when the program ends.
     return { ended: program.asker(1).acquire(), [Symbol.asyncDispose]: close };
   });
 
-/** Starts a copy of a service. */
+/**
+ * Starts an instance of a service. `onDiscovery` is called when it asks a Redis Sentinel for the
+ * primary.
+ */
 export const startService = (
   {
     name,
@@ -347,7 +366,7 @@ const startWarm = async (
 
 /**
  * A lock may keep its key for a while after a release. The key of a warm-up must not refuse the
- * first attempt of the story.
+ * first attempt of the scenario. So this waits until the values that the key has now are gone.
  */
 const awaitFreedKey = async (lookup: KeyLookup, key: string, clock: Clock): Promise<void> => {
   const heldTokens = async (): Promise<string[]> =>
@@ -421,6 +440,7 @@ const startDriver = async (
   if (source.kind === 'module') {
     Object.assign(process.env, environment);
     resolveInThisProcess(hosts);
+    // A module gets the addresses as arguments, and needs them neither as variables nor as files.
     const { variables: _, files: __, ...moduleAddresses } = addresses;
     const promised = { ...(permits && { permits }), ...(oncePer && { period: oncePer.length }) };
     return ModuleDriver.connect(
@@ -429,6 +449,7 @@ const startDriver = async (
       lockName,
       {
         shared: role.shared === true,
+        // A reentrant lock is taken twice. This says when the inner of the two is released.
         innerRelease: reentrant && (isPreflight ? 'after-exit' : 'before-enter'),
       },
     );
@@ -444,6 +465,7 @@ const startDriver = async (
     output: 'pipe',
   });
   return new ProgramDriver(program, {
+    // For another lock name, the driver must find the name in the messages anew.
     word: role.otherName ? undefined : word,
     lockName,
     hasNoReaders: !isPreflight && !readWrite,

@@ -4,7 +4,8 @@
  * "granted" or "refused". So this class reads the rest from the lock's key on the servers: the
  * value (its *token*), the end of the lease, and which servers have it.
  *
- * A *contender* is one of the processes that compete for the lock.
+ * A *contender* is one of the processes that compete for the lock. The servers show only bounds for
+ * the end of a lease: `until` is the earliest, and `latestEnd` the latest.
  */
 
 import type { ReportedTraits } from '../../model/custom-lock.ts';
@@ -37,10 +38,12 @@ const LOOKUP_INTERVAL: Millis = 50;
 /** Longer than a released key may stay on a server. */
 const REMOVAL_LIMIT: Nanos = nanos(800);
 /**
- * A late holder may still delete another holder's key: it has this time to report the end of its
- * release.
+ * If a holder's key was gone before its release, the missing key does not show that the release is
+ * over. That release may still delete the next holder's key, so the driver gets this long to report
+ * its end.
  */
 const LATE_RELEASE: Millis = 2_000;
+/** How often the lookup after a grant is repeated if its result is unclear. */
 const LOOKUP_RETRIES = 4;
 /**
  * The reason with which timers are aborted. Without a reason, `abort` would create an error in each
@@ -71,6 +74,7 @@ export interface CustomLockOptions {
   /** False where the lock ends with a session or a connection. */
   readonly hasLease: boolean;
   readonly clock: Clock;
+  /** Knows from the run's history which tokens were granted to other contenders. */
   readonly otherHolders: OtherHolders;
   /**
    * A driver that waits for the lock counts as refused once in this time, because scenarios may
@@ -83,7 +87,7 @@ export interface CustomLockOptions {
   readonly close: () => Promise<void>;
 }
 
-/** What the servers show of the lease of a grant. */
+/** What the servers show of the lease of a grant. `from` is when the lookup began. */
 type ObservedLease =
   | { readonly state: 'running'; readonly ownKey: HeldKey; readonly from: Nanos }
   | { readonly state: 'over'; readonly ownKey?: HeldKey }
@@ -117,6 +121,7 @@ export class ObservedCustomLock implements Lock {
 
   async lockRequested(signal: AbortSignal): Promise<void> {
     await this.#options.driver.wantsLock(signal);
+    // `asks`: the lock waits for our go-ahead before each attempt, so its attempt can be delayed.
     if (!this.#options.hasLease && this.#options.traits().asks) await this.#awaitKeyRemoval(signal);
   }
 
@@ -155,6 +160,7 @@ export class ObservedCustomLock implements Lock {
     if (operation !== 'release' || !this.#isHolding) {
       return this.#cancellation.cancel(operation, onCancel);
     }
+    // The holder has not begun to release, so its release will start out cancelled.
     this.#cancellation.cancelNextRelease(onCancel);
     return true;
   }
@@ -167,12 +173,14 @@ export class ObservedCustomLock implements Lock {
     signal: AbortSignal,
   ): Promise<{ readonly answers: readonly NodeAnswer[] }> {
     const { key, refusals, clock, longestAttempt = 0 } = this.#options;
+    // An attempt lasts twice as long as the wait so far, within these two limits.
     const attemptLength = Math.max(
       this.#options.attemptLength,
       Math.min(longestAttempt, 2 * millis(clock.now() - this.#acquireStarted)),
     );
-    // Most attempts are over at once, and need no lookup. Servers that do not show the key are
-    // asked last: they may block a client that sends many requests that they do not understand.
+    // Most attempts are over at once, and need no lookup, so the servers are asked only halfway
+    // through. Servers that do not show the key are asked at the very end, since they may block a
+    // client that sends many requests that they do not understand.
     const answering = pause(key === undefined ? attemptLength : attemptLength / 2, signal).then(
       refusals,
     );
@@ -253,12 +261,15 @@ export class ObservedCustomLock implements Lock {
   async #lookUpLease(key: string, token: string | undefined): Promise<ObservedLease> {
     const { lookup, otherHolders, clock } = this.#options;
     const { held, complete, from } = await lookup.find(key);
+    // `held` has one entry for each value of the key. If the driver has reported no token, ours is
+    // the first value that is no other contender's.
     const ownKey = held.find(
       (heldKey) =>
         (token === undefined || heldKey.token === token) &&
         !otherHolders.has(heldKey.token, heldKey.until),
     );
     if (!ownKey) {
+      // `complete`: every server has answered, so the key is certainly gone.
       return complete
         ? { state: 'over' }
         : { state: 'unknown', reason: 'not every server told who has the lock' };
@@ -270,8 +281,9 @@ export class ObservedCustomLock implements Lock {
   }
 
   /**
-   * The program may report its grant late. The lease started when the key had its whole time to
-   * live.
+   * When the lease began, and until when it is safe. The program may report its grant late, so the
+   * start is worked out from the key: with a ttl of 1000 ms and 700 ms left, the lease began 300 ms
+   * before the lookup (`from`). `reportedEnd` is the end by the lock's own account.
    */
   #leaseOf(
     { until, latestEnd }: HeldKey,
@@ -279,6 +291,7 @@ export class ObservedCustomLock implements Lock {
     reportedEnd: Nanos,
   ): Pick<Granted, 'start' | 'until' | 'latestEnd'> {
     const { ttl } = this.#options;
+    // The key never expires.
     if (!Number.isFinite(until)) return { start: from, latestEnd };
     const start = Math.min(from, until - nanos(ttl));
     return { start, until: Math.min(until, reportedEnd, start + nanos(ttl)), latestEnd };
@@ -313,12 +326,15 @@ export class ObservedCustomLock implements Lock {
   /** The release is done when the driver says so, or when the key is gone. */
   async release(_: string, token: string): Promise<ReleaseOrExtension> {
     const { driver, key, lookup, clock } = this.#options;
-    // Before the lease ends, a release can only delete the holder's own key.
-    const before =
+    // A release after the end of the lease may delete another holder's key. To see that, the key is
+    // read before and after it. An earlier release can only delete the holder's own key.
+    const beforeLateRelease =
       key !== undefined && clock.now() >= this.#leaseEnd ? await lookup.find(key) : undefined;
     const done = new AbortController();
     const keyGone = async (): Promise<void> => {
-      if (before && !isHeldBy(before, token)) await pause(LATE_RELEASE, done.signal);
+      if (beforeLateRelease && !isHeldBy(beforeLateRelease, token)) {
+        await pause(LATE_RELEASE, done.signal);
+      }
       for (;;) {
         await pause(LOOKUP_INTERVAL, done.signal);
         const found = key === undefined ? undefined : await lookup.find(key);
@@ -342,7 +358,9 @@ export class ObservedCustomLock implements Lock {
       }
       return {
         outcome: 'done',
-        answers: before ? removalsBetween(before, await lookup.find(key ?? ''), clock.now()) : [],
+        answers: beforeLateRelease
+          ? removalsBetween(beforeLateRelease, await lookup.find(key ?? ''), clock.now())
+          : [],
       };
     } catch (error) {
       if (error instanceof EndedError) throw error;
@@ -361,8 +379,9 @@ const isHeldBy = ({ held }: LookupResult, token: string): boolean =>
   held.some((heldKey) => heldKey.token === token);
 
 /**
- * Each server's answer to a late release: `1` where the key is gone. A changed value proves
- * nothing, because the key's owner may have changed it.
+ * Infers each server's answer to a late release, in the form of Redis's DEL: `1` where the key is
+ * gone, and `0` where it is still there. A changed value proves nothing, because the key's owner
+ * may have changed it.
  */
 const removalsBetween = (
   before: LookupResult,

@@ -11,7 +11,10 @@ import type { ReportedTraits } from '../../model/custom-lock.ts';
 import type { HolderStatus } from '../../model/lock.ts';
 import type { Millis } from '../../model/time.ts';
 
-/** The driver has the lock. Every detail is optional. */
+/**
+ * The driver has the lock. Every detail is optional. `StatedClaim` adds `permits` for a semaphore,
+ * and `shared` for a reader.
+ */
 export interface DriverGrant extends StatedClaim {
   /** The value that the lock has written on the servers. */
   readonly token?: string;

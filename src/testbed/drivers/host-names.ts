@@ -48,6 +48,10 @@ const listenErrorInWords = ({
   return code === 'EACCES' ? `only root may listen on port ${port}` : message;
 };
 
+/**
+ * Opens a relay for each server that announces a name. `kind` says whether the user's lock is a
+ * program or a module. `open` registers what must be closed with the contender.
+ */
 export const openHostNames = async (
   servers: readonly AnnouncedAddress[],
   { kind }: Pick<Source, 'kind'>,
@@ -62,6 +66,7 @@ export const openHostNames = async (
         'this user cannot create a mount namespace (on Ubuntu, set kernel.apparmor_restrict_unprivileged_userns=0)',
     };
   }
+  // A range of loopback addresses for this contender alone. The first server gets address number 1.
   const network = open(await LoopbackNetwork.reserve());
   const hostsAt = (addressOf: (index: number) => string): Hosts =>
     new Map(
@@ -82,6 +87,7 @@ export const openHostNames = async (
   }
 };
 
+/** Wraps the command so that it runs in a mount namespace whose /etc/hosts has these names. */
 export const commandWithHosts = (hosts: Hosts, command: readonly string[]): readonly string[] =>
   hosts.size === 0
     ? command

@@ -18,8 +18,8 @@ interface ConnectedServer extends OpenServer {
 }
 
 /**
- * The key on one server: its value, `null` if it is absent, or an error. `follows` means that the
- * server is a replica, which grants no lock.
+ * The key on one server: its `value` and its milliseconds left (`pttl`), `null` if it is absent, or
+ * an `error`. `follows` means that the server is a replica, which grants no lock.
  */
 type KeyOnNode = ObservedKey | 'follows';
 
@@ -64,7 +64,7 @@ export interface KeyLookupOptions {
   readonly quorum: number;
   /** How long each server may take to answer. */
   readonly limit: Millis;
-  /** Servers round the rest of a lease down to a multiple of this. */
+  /** Servers round the rest of a lease down to a multiple of this, such as 1000 ms on etcd. */
   readonly leaseStep: Millis;
   /** Keys last as long as a session, whose end no server reports. */
   readonly sessions: boolean;
@@ -100,14 +100,19 @@ export class KeyLookup implements AsyncDisposable {
         hasValue(state) && state.value === token ? [state] : [],
       );
       const leases = keysWithValue.flatMap(({ pttl }) => {
+        // The server tells no time. A session's key then counts as endless, and any other is
+        // skipped.
         if (pttl === undefined) return sessions ? [Number.POSITIVE_INFINITY] : [];
         return [pttl === FOR_EVER || ignoresTtl ? Number.POSITIVE_INFINITY : pttl];
       });
-      // The lock is held for as long as a quorum of servers has the key.
+      // The lock is held for as long as a quorum of servers has the key: with a quorum of 3, for
+      // the third longest time. If fewer servers tell a time, the shortest counts.
       const leaseLeft = nanos(
         leases.toSorted((one, other) => other - one)[Math.min(quorum, leases.length) - 1] ?? 0,
       );
       const inferredAnswers = nodes.map(({ name, state, at }) => answerOf(name, state, token, at));
+      // The servers were read between `from` and now, and have rounded down. That gives the two
+      // bounds.
       const atMost =
         leases.length === 0 ? Number.POSITIVE_INFINITY : clock.now() + leaseLeft + nanos(leaseStep);
       return {
@@ -150,6 +155,7 @@ export class KeyLookup implements AsyncDisposable {
   async #stateOn({ name, role, server }: ConnectedServer, key: string): Promise<KeyOnNode> {
     const read = async (): Promise<KeyOnNode> => {
       const observed = server.observe(key);
+      // Only a server that can be either primary or replica is asked which it is now.
       const follows = roleDefinition(role).canLead ? server.follows?.() : false;
       // Both requests are sent at once. A replica's answer about the key does not matter, and
       // neither does its error.

@@ -15,8 +15,9 @@ type Operation<Subject> = (subject: Subject, signal: never) => unknown;
 export const takesSignal = (operation: Operation<never>): boolean => operation.length >= 2;
 
 /**
- * Whether its second parameter destructures `shared`. That needs a look at the source, since `(key,
- * { shared } = {})` has a length of 1.
+ * Whether its second parameter destructures `shared`, the option that asks a read-write lock for a
+ * reader's access. That needs a look at the source, since `(key, { shared } = {})` has a length of
+ * 1.
  */
 const takesShared = (operation: Operation<never>): boolean =>
   /^[^)]*,\s*\{[^}]*\bshared\b/.test(String(operation));
@@ -47,6 +48,7 @@ export class ModuleAsker implements AskerDriver {
   unreadable: string | undefined;
   /** Its `acquire` has looked at `shared`, so it is a read-write lock. */
   hasReadShared = false;
+  /** This asker is a reader. */
   readonly #shared: boolean;
 
   constructor(lock: OwnLock, key: string, shared = false) {
@@ -75,16 +77,21 @@ export class ModuleAsker implements AskerDriver {
     if (this.#grant === undefined || this.#grant === null || this.#grant === false) {
       return { refused: '`acquire` returned no grant' };
     }
+    // The module's optional `tell` describes a grant. `lost` is a signal that aborts if the lock is
+    // lost.
     const { token, fencing, validity, lost } = this.#lock.tell?.(this.#grant) ?? {};
     const fencingToken = fencing === undefined ? undefined : parseFencingToken(String(fencing));
     if (fencing !== undefined && fencingToken === undefined) {
       this.unreadable ??= `fencing=${fencing}`;
     }
     return {
+      // A module that ignores `shared` has granted an exclusive lock.
       ...(this.#shared && this.hasReadShared && { shared: true }),
       ...(token !== undefined && { token }),
       ...(fencingToken !== undefined && { fencing: fencingToken }),
       ...(validity !== undefined && { validity }),
+      // `program` marks the holder as the user's code. A module never leaves by itself, but the
+      // test's loop leaves when `lost` aborts.
       ...(lost && { holder: { program: true, leaveSignal: lost, hasLeft: async () => false } }),
     };
   }

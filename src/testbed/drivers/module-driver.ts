@@ -51,6 +51,7 @@ export const importFile = async (file: string): Promise<ModuleExports> => {
 export const loadModule = async (file: string): Promise<OwnLockModule> => {
   const exported = await importFile(file);
   const { default: connect, on } = exported;
+  // A semaphore exports `permits`. The result is a string, such as `permits=0`, if that is invalid.
   const claim = statedClaim({ ...exported });
   if (typeof claim === 'string') {
     throw new UsageError(`${file}: it exports ${claim}, and that is no number of permits`);
@@ -63,6 +64,7 @@ export const loadModule = async (file: string): Promise<OwnLockModule> => {
   return {
     connect: connect as OwnLockModule['connect'],
     contract: contractOfClaim(claim),
+    // The export `on` names the kinds of servers that the lock is for.
     ...(on !== undefined && { on: [on].flat().map(String) }),
   };
 };
@@ -85,7 +87,10 @@ const unloadable = (file: string, error: unknown): UsageError => {
 interface ModuleUse {
   /** It is a reader. */
   readonly shared?: boolean;
-  /** Set if each acquire takes the lock twice, to test that it is reentrant. */
+  /**
+   * Set if each acquire takes the lock twice, to test that it is reentrant. It says when the inner
+   * of the two is released.
+   */
   readonly innerRelease?: InnerRelease | undefined;
 }
 
@@ -106,18 +111,24 @@ export class ModuleDriver implements LockDriver {
   }
 
   get traits(): LockDriver['traits'] {
+    // The lock object may limit how many callers use it at once.
     const { askers = MOST_ASKERS, acquire, release } = this.#lock;
+    // What the first asker has seen: an invalid detail of a grant, and whether `acquire` has read
+    // the option `shared`, as only a read-write lock does.
     const unreadable = this.#askers.get(1)?.unreadable;
     const readWrite = this.#askers.get(1)?.hasReadShared || undefined;
     const contract = { ...this.#contract, ...(readWrite && { readWrite }) };
+    // A reentrant lock object takes all its callers for one holder.
+    const allowsSeveralAskers = askers >= 2 && !this.#use.innerRelease;
+    // A function supports cancelling if it declares a second parameter, for the signal. In the
+    // `acquire` of a read-write lock, that parameter may be there only for `shared`.
+    const operationsThatMayCancel = readWrite ? [release] : [acquire, release];
     return {
-      word: this.#key,
+      word: this.#key, // the lock's name
       ...(!isMutex(contract) && { contract }),
-      asks: true,
-      // A reentrant lock object takes all its callers for one holder.
-      ...(askers >= 2 &&
-        !this.#use.innerRelease && { askers: Math.min(Math.floor(askers), MOST_ASKERS) }),
-      ...([...(readWrite ? [] : [acquire]), release].some(takesSignal) && { cancels: true }),
+      asks: true, // it acquires only when the test tells it to
+      ...(allowsSeveralAskers && { askers: Math.min(Math.floor(askers), MOST_ASKERS) }),
+      ...(operationsThatMayCancel.some(takesSignal) && { cancels: true }),
       ...(unreadable !== undefined && { unreadable }),
     };
   }

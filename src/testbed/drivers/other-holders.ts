@@ -51,7 +51,10 @@ export class OtherHolders implements AsyncDisposable {
   has(token: string, leaseEnd: Nanos): boolean {
     this.#read();
     const grant = this.#grants.get(token);
-    if (!grant?.sharesValue) return grant !== undefined;
+    if (grant === undefined) return false;
+    if (!grant.sharesValue) return true;
+    // The value may be ours as well. The key is the other's only while that grant lasts, and if
+    // both leases end at the same time. `===` covers two endless leases.
     return (
       !grant.hasEnded &&
       (grant.leaseEnd === leaseEnd || Math.abs(grant.leaseEnd - leaseEnd) < SAME_END)
@@ -64,6 +67,10 @@ export class OtherHolders implements AsyncDisposable {
     return this.#grants.has(token);
   }
 
+  /**
+   * Reads the new events, except those of the recording proxy. `invoke` is the start of the
+   * operation `f`, and `ok` its success. `observed` is a reading of the key on all servers.
+   */
   #read(): void {
     for (const event of this.#tail.readWithoutTap()) {
       if (event.type === 'invoke' && event.f === 'release') this.#noteRelease(event);
@@ -79,7 +86,8 @@ export class OtherHolders implements AsyncDisposable {
 
   #noteGrant({ writer, token, key, at, until }: EventOf<'ok'>): void {
     if (token === undefined) return;
-    // Deleting first keeps the map in the order of the latest grants.
+    // Deleting first keeps the map in the order of the latest grants. After a grant to this
+    // contender, the token stays deleted.
     this.#grants.delete(token);
     if (writer !== this.#self) {
       this.#grants.set(token, {
@@ -94,7 +102,10 @@ export class OtherHolders implements AsyncDisposable {
     if (this.#grants.size > REMEMBERED_GRANTS && oldest !== undefined) this.#grants.delete(oldest);
   }
 
-  /** A key that no server has any more ends all earlier grants of it. */
+  /**
+   * A key that no server has any more (`null` on each) ends all grants of it from before the
+   * reading began (`from`).
+   */
   #noteObservation({ key, from, nodes }: EventOf<'observed'>): void {
     if (Object.values(nodes).some((state) => state !== null)) return;
     for (const grant of this.#grants.values()) {

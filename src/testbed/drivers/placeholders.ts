@@ -61,8 +61,9 @@ const fileOf = (path: string): Templates['files'][string] | undefined => {
 };
 
 /**
- * Reads the variables of `--env`, and the files that they name.
- * @param hasOwnServers `--server` or `--stack`. With `--on`, a value such as `@daily` or Java's
+ * Sorts the variables of `--env` into plain values and the files that `@path` names.
+ * @param hasOwnServers True with `--server` or `--stack`, where `@` always names a file. With
+ *   `--on` it does only if that file exists and has a placeholder, so that `@daily` or Java's
  *   `@argfile` is passed on as it is.
  * @throws UsageError if a file is missing
  */
@@ -70,8 +71,10 @@ export const templatesOf = (userVariables: Variables, hasOwnServers: boolean): T
   const variables: Record<string, string> = {};
   const files: Record<string, Templates['files'][string]> = {};
   for (const [name, value] of Object.entries(userVariables)) {
-    // A variable that is passed by its name alone may be a secret with any characters.
-    if (process.env[name] === value && !value.includes(LISTEN)) continue;
+    // `--env NAME` passes on our own variable. That may be a secret with any characters, so it is
+    // no template, unless it has `{listen}`. It reaches the program unchanged.
+    const isPassedByName = process.env[name] === value;
+    if (isPassedByName && !value.includes(LISTEN)) continue;
     const file = value.startsWith('@') ? fileOf(value.slice(1)) : undefined;
     if (file && (hasOwnServers || placeholderNamesIn([file.text]).length > 0)) {
       files[name] = file;
@@ -107,7 +110,9 @@ export const scriptsOf = (source: Source): string[] =>
     serviceOptionsOf(source).verify ?? [],
   ].flat();
 
-/** `host:port`, the host and the port of a URL, or of the first address in a list. */
+/**
+ * Turns `redis://db:6379/0` into `db:6379`, `db` and `6379`. Of a list, the first address counts.
+ */
 const partsOf = (address: string): string[] =>
   /([^/@,]+):(\d+)(?=$|[/,?])/.exec(address)?.slice(0, 3) ?? [];
 
@@ -126,13 +131,17 @@ const serverValues = (
     ...names.map((_, index) => addresses.nodes[index] ?? addresses.url),
     addresses.url,
   ].flatMap(partsOf);
+  // Our own servers always have a default address. The user's (`other`) do only if there is one
+  // server.
+  const hasDefault = on !== 'other' || names.length === 1;
   const values: Values = new Map(
-    serverPlaceholders(names, on !== 'other' || names.length === 1)
+    serverPlaceholders(names, hasDefault)
       .map((name, index) => [name, parts[index] ?? ''] as const)
-      .reverse(), // so that a server that is called `host` wins over the default
+      .reverse(), // the last entry wins, so a server that is called `host` overrides the default
   );
   // Some scenarios of `--on etcd` start only one member. There `{etcd-2}` stands for that one.
   const isShrunk = on !== 'other' && names.length === 1;
+  // `{data}`, `{data.host}` and `{data.port}` stand for the database of `--data`.
   const { data } = servers;
   const dataValues = new Map(
     data &&
@@ -168,6 +177,7 @@ export const fillPlaceholders = (
 ): FilledIn => {
   const { environment, copy } = lock;
   const serverValueOf = serverValues(lock.on, serverAddresses);
+  // `copy.values` has `{folder}` and the free ports. `{work}` is the URL of the test's HTTP server.
   const values = new Map([...Object.entries(copy.values), ['work', environment['WORK_URL']]]);
   const fill = (text: string): string =>
     text.replace(
@@ -185,6 +195,7 @@ export const fillPlaceholders = (
     ...Object.entries(copy.variables).map(([name, value]) => [name, fill(value)]),
     ...Object.entries(copy.files).map(([name, file]) => [name, write(name, file)]),
   ];
+  // Some clients read their addresses from a file, such as that in KUBECONFIG.
   const clientFiles = writeClientFiles(serverAddresses.addresses, copy.fileFolder, 'client');
   return { environment: { ...environment, ...Object.fromEntries(filled), ...clientFiles }, fill };
 };

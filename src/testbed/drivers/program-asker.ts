@@ -7,6 +7,9 @@
  * `enter` and waits again, or prints `refused`. The test answers `leave`, and the program releases
  * the lock. Its next message shows that the release is over. During a *hold*, while it has the
  * lock, it may also print `renewed` or `lost`.
+ *
+ * The test may cancel an operation with `cancel`. After a cancelled release, the program may print
+ * `unreleased`, and is then told to `leave` again.
  */
 
 import { EventEmitter, once } from 'node:events';
@@ -35,7 +38,10 @@ export class ProgramAsker implements AskerDriver {
   /** It has printed `try`, and waits for a line. */
   #waitsForGo = false;
   #isAcquiring = false;
-  /** Aborted when the current hold may have ended. */
+  /**
+   * Undefined outside a hold. Aborted when the hold may have ended: by a message, or the program's
+   * end.
+   */
   #hold: AbortController | undefined;
   #onRenewal: (() => void) | undefined;
   /** Gets a `lost` or `renewed` that comes after the release. */
@@ -61,7 +67,7 @@ export class ProgramAsker implements AskerDriver {
     return this.#hold !== undefined || this.#messages.some(({ type }) => type === 'enter');
   }
 
-  /** Its messages have `as=`. */
+  /** Its messages carry its number, as in `try orders as=2`. */
   get isNamed(): boolean {
     return this.#request?.asker !== undefined;
   }
@@ -85,7 +91,10 @@ export class ProgramAsker implements AskerDriver {
     }
   }
 
-  /** Ends its hold and its wait for a message. */
+  /**
+   * Called for a new message, or at the program's end. Either one interrupts a hold, and ends
+   * `#peek`'s wait.
+   */
   wake(): void {
     this.#hold?.abort();
     this.#changes.emit('change');
@@ -122,6 +131,7 @@ export class ProgramAsker implements AskerDriver {
     while (this.#messages[0]?.type === 'lost') this.#messages.shift();
   }
 
+  /** Waits for `try`, or until `signal` aborts. Any other message is left for `acquire`. */
   async wantsLock(signal: AbortSignal): Promise<void> {
     this.#dropLost();
     if (this.#waitsForGo) return;
@@ -140,6 +150,7 @@ export class ProgramAsker implements AskerDriver {
     this.#hold = undefined;
     for (;;) {
       const message = await this.#peek();
+      // A new `try` without an `enter` is a refusal too. It stays queued for the next attempt.
       if (message.type === 'try') {
         this.#isAcquiring = false;
         return { refused: 'it did not get the lock' };
@@ -148,7 +159,7 @@ export class ProgramAsker implements AskerDriver {
       if (message.type === 'lost') continue;
       if (message.type !== 'enter') return { refused: message.reason };
       this.#isAcquiring = false;
-      // The other fields of the message are the details of the grant.
+      // The remaining fields are the details of the grant, such as its token.
       const { key: _, type: __, unreadable: ___, asker: ____, ...grant } = message;
       return { ...grant, holder: this.#startHold() };
     }
@@ -157,6 +168,7 @@ export class ProgramAsker implements AskerDriver {
   #startHold(): HolderStatus {
     const hold = new AbortController();
     this.#hold = hold;
+    // The program may have moved on, or ended, before its `enter` was handled.
     if (this.#messages.length > 0 || this.#program.endError()) hold.abort();
     return {
       program: true,
@@ -185,6 +197,7 @@ export class ProgramAsker implements AskerDriver {
     this.#hold = undefined;
     this.#hasRepeatedRelease = false;
     this.#begin('leave', cancel);
+    // Any next message shows that the release is over.
     await this.#peek();
     return cancel?.aborted && !this.#hasRepeatedRelease ? 'cancelled' : 'released';
   }

@@ -38,7 +38,7 @@ export interface ProgramOptions {
   readonly word: string | undefined;
   /** `LOCK_KEY` in the program's environment: most programs use it as their word. */
   readonly lockName: string;
-  /** The run takes it for a lock with one holder. */
+  /** The run does not expect a read-write lock, so an `enter` as a reader is an error. */
   readonly hasNoReaders?: boolean;
   /** Gets the program's other output. */
   readonly log: (text: string) => void;
@@ -51,7 +51,9 @@ export class ProgramDriver implements LockDriver {
   readonly #closed: Promise<void>;
   readonly #askers = new Map<number, ProgramAsker>();
   #word: string | undefined;
+  /** Runs while a line may be the first message. Any further line cancels it. */
   #silenceTimer: NodeJS.Timeout | undefined;
+  /** The last lines of other output, for error messages. */
   #tail = new OutputTail();
   #loggedLength = 0;
   /**
@@ -59,9 +61,14 @@ export class ProgramDriver implements LockDriver {
    * the contender.
    */
   #unwrittenLog = '';
+  /** Set when the program has exited, or has broken the protocol. */
   #endReason: string | undefined;
   #entersUnasked = false;
+  /** The first invalid detail of an `enter`, such as `fencing=none`. */
   #unreadable: string | undefined;
+  /**
+   * What its `enter` messages have said about the kind of lock, such as `permits=3` or `shared`.
+   */
   #contract: Contract = MUTEX;
 
   constructor(program: ProgramProcess, options: ProgramOptions) {
@@ -92,6 +99,7 @@ export class ProgramDriver implements LockDriver {
   }
 
   get traits(): LockDriver['traits'] {
+    // Counts the askers 1, 2, … that have printed `try`, which is what `asks` means.
     let askers = 0;
     while (askers < MOST_ASKERS && this.#askers.get(askers + 1)?.asks) askers += 1;
     return {
@@ -123,8 +131,8 @@ export class ProgramDriver implements LockDriver {
   }
 
   /**
-   * Ends the program's part because this line breaks the protocol. Earlier output does not matter
-   * then.
+   * Treats the program as ended, because this line breaks the protocol. The error quotes only this
+   * line.
    */
   #endAt(line: string, reason: string): void {
     this.#tail = new OutputTail();
@@ -145,12 +153,15 @@ export class ProgramDriver implements LockDriver {
   #handleLine(line: string): void {
     const message = parseMessage(line);
     clearTimeout(this.#silenceTimer);
+    // While the word is unknown, a log line such as `try again` looks like a message. So the line
+    // is accepted only if silence follows, unless it cannot be a log line.
     if (this.#word === undefined && (message?.type === 'try' || message?.type === 'enter')) {
       const accept = (): void => {
         this.#word = message.key;
         this.#receive(message, line);
       };
-      // Several askers print their messages in a row, and no log line looks like those.
+      // No log line has the name in LOCK_KEY as its word, or `as=2`. Several askers also print
+      // their messages in a row, so no silence would follow.
       if (
         message.key === this.#options.lockName ||
         (message.type === 'try' && message.asker !== undefined)
@@ -189,7 +200,10 @@ export class ProgramDriver implements LockDriver {
     asker.receive(message);
   }
 
-  /** A library's callback may not know the asker. Its message is then about the holder. */
+  /**
+   * A library's callback may print `lost` or `renewed` without knowing the asker. The message then
+   * goes to the asker that holds the lock.
+   */
   #askerOf({ type, asker }: ProgramMessage): ProgramAsker {
     const isAboutHolder = asker === undefined && (type === 'lost' || type === 'renewed');
     return (
@@ -201,6 +215,7 @@ export class ProgramDriver implements LockDriver {
   /** What is wrong with the `as=` of a message, in words. Undefined if nothing is. */
   #namingMistakeIn(message: ProgramMessage): string | undefined {
     const { type, asker } = message;
+    // In a `try`, the only detail that can be invalid is the value of `as=`.
     if (type === 'try' && message.unreadable !== undefined) {
       return 'its askers must have numbers: as=1, as=2, …';
     }
@@ -212,7 +227,7 @@ export class ProgramDriver implements LockDriver {
 
   /**
    * The program does not wait for a line while it holds the lock, so it took `leave` for the next
-   * `go`. A preflight reports that itself.
+   * `go`. The preflight, in which no word is given, reports that itself. Any other run ends.
    */
   #enteredUnasked(word: string): void {
     this.#entersUnasked = true;

@@ -30,7 +30,7 @@ export class ProgramFamily {
   #program: ProgramProcess | undefined;
   /** When its first program started, in ticks since boot. Older processes need not be searched. */
   #firstStart: number | undefined;
-  /** What a fault has stopped, with negative ids for groups. */
+  /** What a fault has stopped. As in kill(2), a negative id means a process group. */
   #stopped: readonly number[] = [];
   #isClosed = false;
 
@@ -54,6 +54,8 @@ export class ProgramFamily {
       this.#options.label,
     );
     this.#program = program;
+    // The leader is the shell that heads the program's process group. It has no id if the start
+    // failed.
     const { pid } = program.leader;
     if (pid === undefined) return program;
     this.#firstStart ??= Number(procStat(pid)?.startedAt ?? 0);
@@ -90,6 +92,7 @@ export class ProgramFamily {
   stop(): readonly number[] {
     const groups = [...this.#commands].map((pid) => -pid);
     signalAll(groups, 'SIGSTOP');
+    // `stopFamily` stops the group and all other processes with the mark, and returns their ids.
     const members = this.#program
       ? stopFamily({ mark: this.#options.mark, group: this.#program.leader.pid }, this.#firstStart)
       : [];

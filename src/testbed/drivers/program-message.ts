@@ -16,6 +16,7 @@ interface EnterMessage extends StatedClaim {
   readonly key: string;
   readonly token?: string;
   readonly fencing?: string;
+  /** For how long the lease is safe to use, by the lock's own account. */
   readonly validity?: Millis;
   /** The first detail that could not be read, such as `fencing=none`. */
   readonly unreadable?: string;
@@ -37,7 +38,10 @@ type UnnamedMessage =
   | { readonly type: 'renewed'; readonly key: string }
   | { readonly type: 'unreleased'; readonly key: string };
 
-/** `asker`: the number in `as=2`. */
+/**
+ * `key` is the lock's name, here `orders`. `unreleased` follows a cancelled release. `asker` is the
+ * number in `as=2`.
+ */
 export type ProgramMessage = UnnamedMessage & { readonly asker?: number };
 
 const MESSAGE = /^(try|enter|refused|lost|renewed|unreleased)\s+(\S+)\s*(.*)$/i;
@@ -73,6 +77,7 @@ const messageFrom = (type: string, key: string, rest: string): UnnamedMessage | 
 
 const tryMessage = (key: string, words: readonly string[]): TryMessage | undefined => {
   if (!words.every((word) => TRY_DETAIL.test(word))) return undefined;
+  // A valid `as=` has been removed already, so any that is left is invalid.
   const unreadable = words.find((word) => word.includes('='));
   const isCancellable = words.some((word) => word.toLowerCase() === 'cancellable');
   return {
@@ -95,6 +100,7 @@ const enterMessage = (key: string, rest: string): EnterMessage => {
   const invalidName = ['fencing', 'validity'].find(
     (name) => details.has(name) && !(name in numbers),
   );
+  // Reads `permits=` and `shared`. The result is a string, such as `permits=0`, if that is invalid.
   const claim = statedClaim({
     ...Object.fromEntries(details),
     ...(/(?:^|\s)shared(?:\s|$)/i.test(rest) && { shared: true }),

@@ -36,7 +36,9 @@ export interface ProgramEnd {
 const START_VARIABLE = 'REDLOCK_CHAOS_START';
 /**
  * The shells report on descriptor 4: first the program's process id, and at its end the signal that
- * has killed it, if one did. Bash names that signal only outside its POSIX mode.
+ * has killed it, if one did. That is the leader's own complaint, such as `Killed`, so the leader's
+ * standard error goes to descriptor 4. Descriptor 3 saves the real one for the program. Bash names
+ * the signal only outside its POSIX mode.
  */
 const LEADER_SCRIPT = `[ -z "$BASH_VERSION" ] || set +o posix; exec 3>&2 2>&4; (exec /bin/sh -c "$${START_VARIABLE}" 2>&3 3>&-); exit $?`;
 /** Reported in place of the process id if there is no such program. */
@@ -56,7 +58,8 @@ const startScript = ({ command, environment }: ProgramStart): string => {
   const fragileVariables = Object.entries(environment).flatMap(([name, value]) =>
     survivesShell(name) ? [] : `${name}=${value}`,
   );
-  // `env` would take such a program for a variable.
+  // `env` sets those variables after the shell. It would take a program with `=` in its path for
+  // one more variable, so such a program is started through `nice -n0`, which changes nothing.
   const words =
     fragileVariables.length > 0
       ? [
@@ -69,6 +72,7 @@ const startScript = ({ command, environment }: ProgramStart): string => {
   return [
     `unset ${START_VARIABLE}`,
     `command -v -- ${shellWords([program])} >/dev/null || { echo ${MISSING} >&4; exit; }`,
+    // Stores a mark that all descendants inherit, so that a fault can find them.
     markingCommand('$$'),
     'echo $$ >&4',
     `exec ${shellWords(words)} 4>&-`,
@@ -121,10 +125,12 @@ export class ProgramProcess {
   }
 
   #endOf(program: string, code: number, leadersSignal: string | null): ProgramEnd {
-    const [first, wordsOfSignal] = this.#report.split('\n');
+    const [first, leadersComplaint] = this.#report.split('\n');
     if (first === MISSING) return { how: `there is no program ${program}` };
+    // An exit code of 137 may be the program's own. It means SIGKILL only if the leader has
+    // complained too.
     const reportedSignal =
-      wordsOfSignal &&
+      leadersComplaint &&
       Object.entries(constants.signals).find(
         ([, number]) => number === code - SIGNAL_EXIT_BASE,
       )?.[0];

@@ -53,7 +53,9 @@ export const newJobNumber = (): string => String(randomInt(1e8, 1e9));
 
 export class ServiceProcess implements AsyncDisposable {
   readonly #options: ServiceProcessOptions;
+  /** The descriptor of the output file. */
   readonly #output: number;
+  /** Starts processes so that a fault can pause or kill them all together. */
   readonly #family: ProgramFamily;
   /** Rejects when the service ends. */
   readonly ended: Promise<never>;
@@ -94,9 +96,10 @@ export class ServiceProcess implements AsyncDisposable {
       Math.max(0, fstatSync(this.#output).size - TAIL_BYTES),
     );
     for (const line of bytes.toString('utf8', 0, length).split('\n')) tail.add(line);
+    const wasAcquiring = false; // a service does not report when it asks for its lock
     throw new EndedError(
       `${how}; ${tail.summary ?? 'it printed nothing'}`,
-      false,
+      wasAcquiring,
       tail.lines,
       code,
     );
@@ -142,8 +145,8 @@ export class ServiceProcess implements AsyncDisposable {
   }
 
   /**
-   * No SIGTERM: a graceful shutdown would cut holds short, and the test is over. All that it has
-   * started ends too, as in a container.
+   * No SIGTERM: a graceful shutdown would cut critical sections short, and the test is over. All
+   * that it has started ends too, as in a container.
    */
   async [Symbol.asyncDispose](): Promise<void> {
     this.#family.end();

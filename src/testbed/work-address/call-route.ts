@@ -30,6 +30,8 @@ const KEY = '{key}';
 const LONGEST_KEY = 200;
 const DIGEST_LENGTH = 12;
 const FIELDS_SHOWN = 8;
+/** Hints name fields down to this level of a body, such as `body.order.customer.id`. */
+const DEEPEST_FIELD = 3;
 
 const withoutOuterSlashes = (path: string): string => path.replace(/^\/+|\/+$/g, '');
 
@@ -105,7 +107,10 @@ export const routeOf = ({ call: route, callKey }: ServiceOptions): KeyOfCall => 
         ? pattern.exec(withoutOuterSlashes(call.path))
         : null;
     if (!match) return undefined;
-    const key = callKey === undefined ? (match[1] ?? (match[0] || 'work')) : fieldOf(call, callKey);
+    // A route without `{key}` has its whole path as the key. The root path is called `work`.
+    const [wholePath, capturedKey] = match;
+    const key =
+      callKey === undefined ? (capturedKey ?? (wholePath || 'work')) : fieldOf(call, callKey);
     return key && shortened(key);
   };
 };
@@ -135,6 +140,6 @@ export const seenCallOf = (call: ApiRequest): SeenCall => ({
   route: `${call.method} ${call.path.slice(0, LONGEST_KEY)}`,
   fields: [
     ...[...call.query.keys()].map((name) => `query.${name}`),
-    ...fieldsIn(bodyOf(call), 'body', 3),
+    ...fieldsIn(bodyOf(call), 'body', DEEPEST_FIELD),
   ].slice(0, FIELDS_SHOWN),
 });

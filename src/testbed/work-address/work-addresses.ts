@@ -14,7 +14,7 @@ import { WORK_URL } from '../../model/application.ts';
 import type { ClientTraffic } from '../../model/client-traffic.ts';
 import { type ApiRequest, type SeenCall, seenCallOf } from './call-route.ts';
 
-/** A longer body is cut off, and so names no key. */
+/** A longer body is cut off, so its fields cannot be read. */
 const LONGEST_BODY = 1 << 20;
 const ROUTES_KEPT = 6;
 /** A request line whose target has a space, or a byte that is no printable ASCII. */
@@ -73,9 +73,11 @@ export class WorkAddresses implements Disposable {
   readonly seen = new Map<string, SeenCall>();
   /** A client has spoken something other than HTTP/1, such as TLS. */
   hasForeignClient = false;
-  /** A client has sent a key that needs percent-encoding. */
+  /** A client has put a value, such as its lock's key, into the URL without percent-encoding it. */
   hasUnencodedKey = false;
-  /** What is wrong with the first header that could not be read. */
+  /**
+   * What is wrong with the first header that could not be read. The owner of `onCall` sets this.
+   */
   wrongHeader: string | undefined;
 
   async open(copies: readonly string[]): Promise<void> {
@@ -95,7 +97,8 @@ export class WorkAddresses implements Disposable {
       });
       request.once('end', () => this.#called(callOf(copy, request, body, response)));
     });
-    // Codes that begin with HPE_ come from Node's HTTP parser.
+    // Codes that begin with HPE_ come from Node's HTTP parser. HPE_INVALID_EOF_STATE only means
+    // that the connection ended in the middle of a request.
     server.on('clientError', (error: NodeJS.ErrnoException & { rawPacket?: Buffer }, socket) => {
       if (UNENCODED_TARGET.test(error.rawPacket?.toString('latin1') ?? '')) {
         this.hasUnencodedKey = true;

@@ -3,8 +3,9 @@
  * facts go into the history's first line: how the lease ends, which lock the preflight has found,
  * and which witness (such as the log) shows when an instance is in its critical section.
  *
- * There are two cases. The preflight has either measured the lease by experiments, or read it from
- * the servers.
+ * The facts come from `traits`, the findings of the *preflight*, a first exploring run. It has
+ * either measured the lease by experiments (`service.application` is set), or read it from the
+ * servers. A *story* is the list of steps and faults of one run.
  */
 
 import { type ApplicationTraits, WORK_LIMIT } from '../../model/application.ts';
@@ -28,7 +29,8 @@ export const traitsOfApplication = (
     ? ofMeasuredApplication(traits, service, service.application, plan)
     : ofObservedProgram(lock, traits, plan);
   return {
-    work: true,
+    work: true, // it takes locks for its own work, and not on the test's orders
+    // Such as the number of permits, and whether it has fencing tokens.
     ...promisesOf(lock, plan),
     ...(service && { witness: witnessOf(service) }),
     ...(foundLock && { foundLock }),
@@ -56,20 +58,28 @@ const ofMeasuredApplication = (
   { interval, backOff, isLeaseSeen, jobs }: ApplicationTraits,
   { topology, story }: ScenarioPlan,
 ): WorkloadTraits => {
-  // Such an application has stories (lists of steps) of its own. So the report's question, such as
-  // a paused holder, is read from this story, and not from the scenario's usual one.
+  // `asked` is the situation under which the report lists this run, such as a paused holder. Such
+  // an application has stories of its own, so it is read from this story, and not from the
+  // scenario's usual one.
   const asked = askedBy(story, topology);
   const keepsHolders = keepsHoldersInside(story, service);
+  // How long a job may stay undone, unless the user has stated a deadline in `jobs`.
   const jobDeadline = applicationOf(traits)?.takeoverLimit ?? WORK_LIMIT;
   return {
     ...(asked && { asked }),
+    // The judge must not look for the lock on the servers.
     unseen: true,
+    // A number is a measured lease, and `null` means that none was found. The judge calls a lease
+    // whose end it cannot see a `session`.
     ...(typeof traits.ownTtl === 'number' && { session: story.workload.ttl }),
     ...(traits.renews && { renewed: true }),
     application: {
+      // The longest pause between two critical sections, and the longest sleep after a refusal.
       interval,
       ...(backOff && { backOff }),
+      // The lease was read from the key's time to live, and not timed by a takeover.
       ...(isLeaseSeen && { isLeaseSeen: true }),
+      // The holder is an elected leader, and leaves only if it loses the lock.
       ...(service.log?.leader && { leads: true }),
       ...(!keepsHolders && { unkept: true }),
     },
@@ -80,8 +90,12 @@ const ofMeasuredApplication = (
 
 /** Whether the story makes a holder stay in its critical section for longer than it would. */
 const keepsHoldersInside = (story: Story, { callsWork }: ServiceTraits): boolean =>
+  // A step keeps the holder inside until somebody else has had a turn, or the step is done.
   story.steps.some(({ detain }) => detain) ||
+  // A fault delays one of the application's requests before it takes its lock.
   hasFault(story, 'slowsApproach') ||
+  // The work is a call to the test's HTTP server, whose answer can be delayed while single requests
+  // get faults (trials).
   (callsWork === true && hasTrials(story));
 
 /**
@@ -93,13 +107,17 @@ const ofObservedProgram = (
   traits: LockTraits,
   plan: ScenarioPlan,
 ): WorkloadTraits => {
-  const isUnseen = !isOnRecord(plan.topology, traits);
+  const isUnseen = !isOnRecord(plan.topology, traits); // the servers do not show who has the lock
+  // A program that reports its jobs, and whose locks on Redis expire. `ownTtl: null` means that
+  // they do not.
   const hasLeasedJobs = !traits.service && can(plan.topology, 'redis') && traits.ownTtl !== null;
   return {
+    // The situation that the run tests, such as a paused holder, and how the lease ends.
     ...questionOf(lock, plan),
     ...leaseOf(lock, plan, { isUnseen }),
     ...(isUnseen && { unseen: true }),
     ...((hasLeasedJobs || traits.service) && lockPerKey(traits)),
+    // No key is known to belong to a job, so the history has no readings of the jobs' locks.
     ...(hasLeasedJobs && !isLockFound(traits) && { unwatched: true }),
   };
 };

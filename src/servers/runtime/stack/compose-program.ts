@@ -126,6 +126,7 @@ export const runCompose = async (
   });
   // An error in writing is ignored: if Compose does not read its input, its exit code says why.
   child.stdin?.on('error', () => {}).end('content' in input ? JSON.stringify(input.content) : '');
+  // A negative id means the process group, which includes the script's waiting `read`.
   const endGroup = (): void => {
     if (child.pid !== undefined) kill(-child.pid);
   };

@@ -23,17 +23,18 @@ interface Disk {
 export const diskOf = (stack: Stack, { services }: IsolatedFile, server: string): Disk => {
   const mountsOf = (name: string) => services[name]?.volumes ?? [];
   const volumes = namedVolumesIn(mountsOf(server).filter(({ read_only }) => !read_only));
-  const sharing = servicesOf(stack)
+  const servicesSharingDisk = servicesOf(stack)
     .map(([name]) => name)
     .filter(
       (name) =>
         name !== server &&
         namedVolumesIn(mountsOf(name)).some((volume) => volumes.includes(volume)),
     );
-  const running = sharing.find((name) => !stack.setups.includes(name));
-  if (running === undefined) return { volumes, setups: sharing };
+  // A setup can run again on the empty disk. Any other service keeps running, and needs its files.
+  const runningService = servicesSharingDisk.find((name) => !stack.setups.includes(name));
+  if (runningService === undefined) return { volumes, setups: servicesSharingDisk };
   throw new UsageError(
-    `${stack.project.file}: the disk of ${server} cannot be emptied, since it shares a writable volume with ${running}`,
+    `${stack.project.file}: the disk of ${server} cannot be emptied, since it shares a writable volume with ${runningService}`,
     {
       hint: 'Give each server a volume of its own, and mount shared files read-only (:ro).',
     },

@@ -53,9 +53,11 @@ export const isolateStack = (
   { run, labels, idleImage }: IsolateOptions,
 ): IsolatedStack => {
   const { project, servers } = stack;
-  const started = servicesOf(stack);
+  const startedServices = servicesOf(stack);
   const isServer = (name: string): boolean => servers.some((server) => server.name === name);
-  const mounts = new Map(started.map(([name]) => [name, isolateMounts(stack, name)]));
+  // Mounts of the user's files and folders become volumes, copies, or read-only mounts of single
+  // files.
+  const mounts = new Map(startedServices.map(([name]) => [name, isolateMounts(stack, name)]));
 
   const runSettingsOf = (name: string): Settings => ({
     container_name: containerName(run, name),
@@ -63,11 +65,15 @@ export const isolateStack = (
     pull_policy: 'never',
   });
 
+  /**
+   * The service's host name, DNS settings and networks. For a server they go to its idle container.
+   */
   const networkSettingsOf = (name: string, service: Service): Settings => {
     const { network_mode: mode = 'bridge' } = service;
     const settings = withKeys(service, (key) => NETWORK_KEYS.includes(key));
     const networks = {
       default: { aliases: hostNamesOf(project, name) },
+      // The user can let a service reach this machine and the internet, with a label.
       ...(hasOpenNetwork(service) && { open: {} }),
     };
     if (mode === 'bridge') return { ...settings, networks };
@@ -79,7 +85,10 @@ export const isolateStack = (
     };
   };
 
-  const copyOf = (name: string, service: Service) => ({
+  /**
+   * The service as the run starts it. `isCopiedKey` picks the settings that are safe as they are.
+   */
+  const isolatedService = (name: string, service: Service) => ({
     ...withKeys(service, isCopiedKey),
     ...(isServer(name)
       ? { network_mode: `service:${namespaceOwnerOf(name)}` }
@@ -94,7 +103,7 @@ export const isolateStack = (
     volumes: mounts.get(name)?.volumes ?? [],
   });
 
-  const namespaceOwnerFor = (name: string, service: Service): Settings => ({
+  const idleContainerFor = (name: string, service: Service): Settings => ({
     // A server may announce its host name, which would be the container's id.
     hostname: name,
     ...networkSettingsOf(name, service),
@@ -105,15 +114,18 @@ export const isolateStack = (
     cap_drop: ['ALL'],
   });
 
-  const services = started.map(([name, service]) => [name, copyOf(name, service)] as const);
-  const owners = started
+  const services = startedServices.map(
+    ([name, service]) => [name, isolatedService(name, service)] as const,
+  );
+  const idleContainers = startedServices
     .filter(([name]) => isServer(name))
-    .map(([name, service]) => [namespaceOwnerOf(name), namespaceOwnerFor(name, service)] as const);
-  const volumes = namedVolumesIn(services.flatMap(([, copy]) => copy.volumes));
+    .map(([name, service]) => [namespaceOwnerOf(name), idleContainerFor(name, service)] as const);
+  const volumes = namedVolumesIn(services.flatMap(([, service]) => service.volumes));
   const file = {
     name: run,
-    services: Object.fromEntries([...services, ...owners]),
+    services: Object.fromEntries([...services, ...idleContainers]),
     networks: {
+      // `external`: the run creates both networks itself, so Compose only joins them.
       default: { name: closedNetworkOf(run), external: true },
       open: { name: run, external: true },
     },

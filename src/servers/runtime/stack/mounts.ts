@@ -3,9 +3,10 @@
  * service cannot change the user's files. No folder of the user is mounted, not even read-only,
  * since a socket in it would still lead to the user's real server.
  *
- * A folder becomes a volume. That is empty if the folder seems to hold a server's data, and
- * otherwise gets a copy of it. A regular file is copied into the container, or mounted read-only. A
- * setup is a service that runs once to prepare the servers, such as a migration.
+ * A folder becomes a volume. The volume is empty if the folder seems to hold a server's data, and
+ * otherwise gets a copy of the folder's files. A regular file is copied into the container, or
+ * mounted read-only. A setup is a service that runs once to prepare the servers, such as a
+ * migration.
  */
 import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
@@ -42,8 +43,9 @@ export interface IsolatedMounts {
 
 /**
  * Guesses whether a mounted folder holds a server's data, so that the run should start with it
- * empty. A setup reads its input from folders of any name, so for it the path does not count. A
- * wrong guess harms nothing of the user's.
+ * empty. It must be mounted writable, and either be empty or unreadable to us, or be mounted at a
+ * typical path for data. A setup reads its input from folders of any name, so for a setup the path
+ * does not count. A wrong guess harms nothing of the user's.
  */
 const isDataFolder = ({ type, source = '', target, read_only }: Mount, isSetup: boolean): boolean =>
   type === 'bind' &&
@@ -60,6 +62,7 @@ const volumeFor = (source: string): string =>
 const isInside = (path: string, folder: string): boolean =>
   path.startsWith(posix.join(folder, '/'));
 
+/** The mounts that the service `name` gets in a run, in place of those in the user's file. */
 export const isolateMounts = (stack: Stack, name: string): IsolatedMounts => {
   const started = servicesOf(stack);
   const service = stack.project.services[name] as Service;
@@ -77,8 +80,9 @@ export const isolateMounts = (stack: Stack, name: string): IsolatedMounts => {
     if (holdsData) {
       return { volumes: [{ type: 'volume', source: volume, target, read_only }], copies: [] };
     }
-    // A server gets a shared copy read-only. What it wrote there would survive a fault that empties
-    // its disk.
+    // A server that shares the folder with a service that keeps running gets it read-only. A fault
+    // that empties the server's disk cannot remove a shared volume, so the server's writes would
+    // survive that fault.
     const isShared =
       stack.servers.some((server) => server.name === name) &&
       !othersThatMount(source).every(isSetup);
@@ -89,6 +93,7 @@ export const isolateMounts = (stack: Stack, name: string): IsolatedMounts => {
           source: volume,
           target,
           read_only: read_only || isShared,
+          // Otherwise Docker would first fill the volume with the image's files at this path.
           volume: { nocopy: true },
         },
       ],
@@ -104,6 +109,7 @@ export const isolateMounts = (stack: Stack, name: string): IsolatedMounts => {
     const tmpfs = [service.tmpfs ?? []]
       .flat()
       .map((entry): Mount => ({ type: 'tmpfs', target: entry.replace(/:.*/, '') }));
+    // The innermost mount that contains the path, which is the one with the longest target.
     const [enclosingMount] = [...service.volumes, ...tmpfs]
       .filter(({ target }) => isInside(path, target))
       .sort((one, other) => other.target.length - one.target.length);
@@ -117,8 +123,8 @@ export const isolateMounts = (stack: Stack, name: string): IsolatedMounts => {
 
   const replaceFile = ({ source = '', target, read_only, bind }: Mount): IsolatedMounts => {
     const stats = statOf(source);
-    // Under SELinux a mount would need a new label on the user's file. A private one (`Z`) would
-    // lock the user's own container out.
+    // A file that the service may write is copied. So is one with an SELinux option, since mounting
+    // it would change the label of the user's file.
     const needsCopy = !read_only || bind?.selinux !== undefined;
     if (needsCopy && stats?.isFile() && stats.size <= LARGEST_COPIED_FILE && canHoldFile(target)) {
       return {
@@ -126,6 +132,8 @@ export const isolateMounts = (stack: Stack, name: string): IsolatedMounts => {
         copies: [{ source: unescapedPath(source), target: unescapedPath(target) }],
       };
     }
+    // Any other file is mounted read-only. SELinux's shared label (`z`) is kept. The private one
+    // (`Z`) is dropped, since it would lock the user's own container out.
     const options = { create_host_path: false, ...(bind?.selinux === 'z' && { selinux: 'z' }) };
     return {
       volumes: [{ type: 'bind', source, target, read_only: true, bind: options }],

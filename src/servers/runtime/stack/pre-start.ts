@@ -29,9 +29,11 @@ const serviceWithHooks = (
     ...(index >= 0 && { [hookName(index)]: { condition: 'service_completed_successfully' } }),
   });
   const { platform, user, working_dir, extra_hosts, environment, labels } = service;
-  const setups = hooks.map(({ per_replica: _, ...hook }, index): [string, Service] => [
+  // `per_replica` is a key of hooks, and not of services, so it is dropped.
+  const hookServices = hooks.map(({ per_replica: _, ...hook }, index): [string, Service] => [
     hookName(index),
     {
+      // A hook without an image of its own runs in that of its service.
       ...(hook.image === undefined && { image: imageOf(project, name), platform, user }),
       working_dir,
       extra_hosts,
@@ -47,7 +49,7 @@ const serviceWithHooks = (
     },
   ]);
   return [
-    ...setups,
+    ...hookServices,
     [name, { ...service, volumes, depends_on: dependenciesAfterHook(hooks.length - 1) }],
   ];
 };

@@ -133,6 +133,7 @@ const SAFE_VALUES = new Map<string, (value: unknown) => boolean>([
   ['runtime', matches(/^(runc|crun|runsc)$/)],
   ['post_start', isUnprivileged],
   ['pre_stop', isUnprivileged],
+  // Reserving devices, such as a GPU, would give the copy hardware of this machine.
   ['deploy', (deploy) => !(deploy as Service['deploy'])?.resources?.reservations?.['devices']],
 ]);
 
@@ -145,15 +146,18 @@ export const isCopiedKey = (key: string): boolean =>
  */
 export const unsafeSettingOf = (service: Service): string | undefined => {
   for (const [key, value] of Object.entries(service)) {
-    const isListed = [HARMLESS_KEYS, NETWORK_KEYS, REPLACED_KEYS].some((keys) =>
+    const isSafeWithAnyValue = [HARMLESS_KEYS, NETWORK_KEYS, REPLACED_KEYS].some((keys) =>
       keys.includes(key),
     );
-    if (!value || key.startsWith('x-') || isListed) continue;
+    // `privileged: false` asks for nothing, and Compose ignores keys that begin with `x-`.
+    if (!value || key.startsWith('x-') || isSafeWithAnyValue) continue;
+    // An unknown key has no test, so each of its values counts as unsafe.
     const isSafe = SAFE_VALUES.get(key);
     const unsafe = [value].flat().find((item) => !isSafe?.(item));
     if (unsafe === undefined) continue;
     if (!isSafe) return key;
     if (typeof unsafe === 'string') return `${key}: ${unsafe}`;
+    // Only `deploy` and the two hooks have objects as values.
     return key === 'deploy' ? 'devices under deploy' : `a privileged ${key} hook`;
   }
   return undefined;

@@ -102,8 +102,10 @@ const roleOf = ({ file, services }: Project, name: string): string | undefined =
  * @throws UsageError if a needed service cannot run apart from the user's own containers
  */
 export const chooseStack = (userProject: Project, servers: readonly string[]): Stack => {
+  // Each `pre_start` hook becomes a service of its own, which runs once.
   const project = withHooksAsServices(userProject);
   const nonServers = Object.keys(project.services).filter((name) => !servers.includes(name));
+  // Another service waits for this one to exit, so it is meant to run once.
   const isAwaited = (name: string): boolean =>
     Object.values(project.services).some(
       ({ depends_on }) => depends_on[name]?.condition === 'service_completed_successfully',
@@ -114,8 +116,8 @@ export const chooseStack = (userProject: Project, servers: readonly string[]): S
   };
   const usesServer = (name: string): boolean =>
     dependenciesOf(project, name).some((dependency) => servers.includes(dependency));
-  // An application depends on the servers just as a setup does. It would compete for the lock, so a
-  // setup that depends on it is not started without a label.
+  // The user's application also depends on the servers, but must not be started, since it would
+  // compete for the lock.
   const isApplication = (name: string): boolean =>
     nonServers.includes(name) &&
     usesServer(name) &&
@@ -123,9 +125,10 @@ export const chooseStack = (userProject: Project, servers: readonly string[]): S
     roleOf(project, name) !== 'support';
   const isWanted = (name: string): boolean => {
     const role = roleOf(project, name);
-    return role === undefined
-      ? isSetup(name) && usesServer(name) && !dependenciesOf(project, name).some(isApplication)
-      : role !== 'unused';
+    if (role !== undefined) return role !== 'unused';
+    // Without a label, only the setups of our servers are started. One that depends on the
+    // application is left out, since it would start the application too.
+    return isSetup(name) && usesServer(name) && !dependenciesOf(project, name).some(isApplication);
   };
   const needed = new Set(
     [...servers, ...nonServers.filter(isWanted)].flatMap((name) => [
