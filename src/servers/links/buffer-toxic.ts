@@ -27,9 +27,10 @@ export const addBuffer = async (
     name: `${PREFIX}${randomUUID()}`,
     type: 'latency',
     stream,
-    toxicity: 0,
+    toxicity: 0, // the share of connections that it delays
     attributes: {},
   });
+  // `answerTo` adds a deadline, and puts this description into any error.
   await answerTo(`adding a buffer to ${proxy.name}`, added);
 };
 

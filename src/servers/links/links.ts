@@ -59,7 +59,10 @@ interface ProxyState {
   readonly toxics: readonly ListedToxic[];
 }
 
-/** Toxics that are not added to Toxiproxy. `Outage` switches permanent toxics for them instead. */
+/**
+ * These two types are not added to Toxiproxy one by one. Each contenders' link has a fixed set of
+ * toxics for them, which the class `Outage` switches on and off.
+ */
 type OutageToxic = Extract<Toxic, { readonly type: 'outage' | 'slow_close' }>;
 const isOutageToxic = (toxic: Toxic): toxic is OutageToxic =>
   toxic.type === 'outage' || toxic.type === 'slow_close';
@@ -122,17 +125,17 @@ export class Link {
       return name;
     }
     const { type, direction: stream, attributes } = toxic;
+    // Reuse a latency that an earlier fault has left at 0 ms (see `#placed`).
     const idle = [...this.#placed.values()].find(
       (placed) => this.#isIdle(placed) && placed.type === type && placed.stream === stream,
     );
     const name = idle?.name ?? this.#freeName(toxic.name);
     this.#wanted.set(name, toxic);
+    // A toxicity of 1 applies the toxic to all connections.
     const body = { name, type, stream, toxicity: 1, attributes };
     if (type === 'latency') {
-      await answerTo(
-        `changing ${type} on ${this.name}`,
-        (idle ?? (await this.#placeIdleLatency(body))).update(body),
-      );
+      const latency = idle ?? (await this.#placeIdleLatency(body));
+      await answerTo(`changing ${type} on ${this.name}`, latency.update(body));
     } else {
       await this.#place(body);
     }
@@ -148,16 +151,20 @@ export class Link {
     return placed;
   }
 
+  /**
+   * Adds a latency of 0 ms, and behind it a toxic that only buffers. Without that buffer, an update
+   * of the latency can deadlock Toxiproxy. The buffer must be added before the latency holds data.
+   */
   async #placeIdleLatency(body: ICreateToxicBody<unknown>): Promise<ToxiproxyToxic<unknown>> {
     const placed = await this.#place({ ...body, attributes: NO_DELAY });
     await addBuffer(this.#proxy, body.stream);
     return placed;
   }
 
-  #freeName(wanted: string): string {
-    let name = wanted;
+  #freeName(preferred: string): string {
+    let name = preferred;
     for (let number = 2; this.#wanted.has(name) || this.#placed.has(name); number += 1) {
-      name = `${wanted}-${number}`;
+      name = `${preferred}-${number}`;
     }
     return name;
   }
@@ -169,7 +176,7 @@ export class Link {
 
   /** Applies all wanted outages. A direction is down as long as at least one fault requires it. */
   async #updateOutage(): Promise<void> {
-    const wanted = (stream: Direction) => {
+    const combinedEffect = (stream: Direction) => {
       const toxics = [...this.#wanted.values()].filter(({ direction }) => direction === stream);
       const closing = toxics.reduce(
         (sum, toxic) => sum + (toxic.type === 'slow_close' ? toxic.attributes.delay : 0),
@@ -177,10 +184,11 @@ export class Link {
       );
       return { down: toxics.some(({ type }) => type === 'outage'), closing };
     };
+    // Listeners hear of an outage before it begins, and of its end only after it has ended.
     if (this.#wantedState !== 'up') await this.#notifyListeners();
     await this.#outage.change(() => ({
-      upstream: wanted('upstream'),
-      downstream: wanted('downstream'),
+      upstream: combinedEffect('upstream'),
+      downstream: combinedEffect('downstream'),
     }));
     if (this.#wantedState === 'up') await this.#notifyListeners();
   }
@@ -225,11 +233,13 @@ export class Link {
   /** The names of the toxics that are in effect, as Toxiproxy reports them. */
   async toxics(): Promise<string[]> {
     const { toxics } = await this.#state();
+    // An outage has no toxic under its own name, so the state of the fixed toxics answers for it.
     const isInEffect = ({ type, direction }: OutageToxic): boolean =>
       (type === 'outage' ? isDown : closesLate)(direction, toxics);
     const outageNames = [...this.#wanted]
       .filter(([, toxic]) => isOutageToxic(toxic) && isInEffect(toxic))
       .map(([name]) => name);
+    // Leave out the toxics that are no fault's own: the fixed ones, buffers and idle latencies.
     const ordinary = toxics.filter(
       (toxic) => !isOutageToxicName(toxic) && !isBuffer(toxic) && !this.#isIdle(toxic),
     );
@@ -321,6 +331,8 @@ export const openLinks = async (
   );
   signal.throwIfAborted();
   const listen = runtime.listenAddress(namespace.name);
+  // Forwards are proxies for our own admin connections. No fault acts on them, so they get no
+  // `Link`.
   const bodies = [...namespace.links, ...(namespace.forwards ?? [])].map(
     ({ name, port, upstream }) => ({
       name,

@@ -72,6 +72,7 @@ const outageToxics = (wanted: WantedOutages): readonly OutageToxicState[] => [
   },
   ...DIRECTIONS.flatMap((stream): OutageToxicState[] => {
     const { down: holds, closing } = wanted[stream];
+    // While the link is down, the end of a connection must not get through either.
     const delay = closing + (holds ? ENDLESS_DELAY : 0);
     const data = {
       name: `outage-data-${stream}`,
@@ -108,7 +109,7 @@ export class Outage {
     this.#proxy = proxy;
   }
 
-  /** Adds the permanent toxics, all switched off. */
+  /** Adds the permanent toxics, in the state in which they let everything pass. */
   async install(): Promise<void> {
     for (const { body } of outageToxics({ upstream: UP, downstream: UP })) {
       this.#toxics.set(
@@ -117,6 +118,7 @@ export class Outage {
       );
       this.#confirmed.set(body.name, body);
     }
+    // Without a buffering toxic behind them, an update of these toxics can deadlock Toxiproxy.
     for (const stream of DIRECTIONS) await addBuffer(this.#proxy, stream);
   }
 

@@ -14,14 +14,20 @@ const send = (message: FromChild): void => {
 export const sayToParent = (say: string): void => send({ say });
 
 /**
- * A test runner shows nothing but an error's message, so the hint and the choices are put into it.
+ * A test runner shows nothing but an error's message, so all advice in our own errors is put into
+ * it. `sentence` says what happened and what to try, and `choices` lists the options to which that
+ * advice refers.
  */
 const completeMessage = (error: unknown): string =>
   error instanceof RedlockChaosError
     ? [error.sentence, ...error.choices.map((choice) => `  ${choice}`)].join('\n')
     : messageOf(error);
 
-/** Answers every request of the parent with the result of `answerTo`. */
+/**
+ * Answers every request of the parent with the result of `answerTo`. Its parameter is typed `never`
+ * so that a handler for any type of request fits. `isUsage` lets the parent throw the same class of
+ * error again.
+ */
 export const answerCalls = (answerTo: (request: never) => Promise<unknown>): void => {
   process.on('message', async ({ id, request }: ChildCall) => {
     try {

@@ -46,7 +46,8 @@ export class ChildProgram implements AsyncDisposable {
     { detached = false, say = () => {} }: ChildProgramOptions = {},
   ) {
     const { file, options } = programOf(name);
-    // Without `execArgv` it would get the options of a test runner.
+    // Without `execArgv`, the child would inherit this process's Node.js options, such as those of
+    // a test runner.
     this.#child = fork(file, [], {
       execArgv: [...options],
       detached,
@@ -87,7 +88,7 @@ export class ChildProgram implements AsyncDisposable {
     return new Promise<Answer>((resolve, reject) => {
       this.#pending.set(id, { resolve: (answer) => resolve(answer as Answer), reject });
       this.#keepAlive(true);
-      // If it has ended, `close` rejects the call.
+      // If the child ends before it answers, the `close` handler rejects the call.
       if (this.#child.connected) {
         this.#child.send({ id, request } satisfies ChildCall, () => {});
       } else {

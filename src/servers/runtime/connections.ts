@@ -5,6 +5,9 @@
  *
  * In /proc, a process lists its sockets by inode, and the tables /proc/net/tcp and tcp6 give the
  * addresses for each inode.
+ *
+ * Each program runs in a process group whose leader is a process of ours. So the leader's own
+ * connections are left out.
  */
 
 import { execFile } from 'node:child_process';
@@ -67,11 +70,12 @@ const peerOf = (socket: string): string | undefined =>
   peers.tcp.get(socket) ?? peers.tcp6.get(socket);
 
 /**
- * A socket without a peer is mostly a listener or no TCP socket. It may yet connect, so that
- * finding is trusted only this long.
+ * A socket that has no remote address (peer) in the tables is usually a listener, or not TCP at
+ * all. But it may still connect, so we remember only this long that it had none.
  */
 const PEERLESS_CACHE_TIME: Millis = 2_000;
 const { now } = clockFrom('0');
+/** The inodes that had no peer at the last reading, and the time until which that is trusted. */
 let peerless = { sockets: new Set<string>(), until: 0 };
 
 /**
@@ -106,6 +110,7 @@ export const recentConnections = (): { readonly local: string; readonly remote: 
   const listening = new Set(
     sockets.filter(({ state }) => state === LISTENING_STATE).map(({ local }) => portOf(local)),
   );
+  // A socket on a port where something listens is the listener, or an incoming connection.
   return sockets
     .filter(({ local }) => !listening.has(portOf(local)))
     .map(({ local, remote }) => ({ local: decodeAddress(local), remote: decodeAddress(remote) }));

@@ -26,6 +26,8 @@ export const membersOf = (groups: readonly number[]): ReadonlyMap<number, ProcSt
   const members = new Map<number, ProcStat>();
   for (const pid of everyPid()) {
     const earlierGroup = known?.get(pid);
+    // A process whose id is in `groups` is that group's leader. The last scan may have seen it
+    // before it created the group.
     const isOutsider =
       earlierGroup !== undefined && !groups.includes(earlierGroup) && !groups.includes(pid);
     const stat = isOutsider ? undefined : procStat(pid);

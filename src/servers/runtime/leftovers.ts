@@ -60,8 +60,10 @@ export const endHost = async ({ owner }: Leftover): Promise<void> => {
 };
 
 /**
- * Reads the mark from a command line, if it is that of a contender, of a supervisor, or of the
- * shell that waits for a program. Each has the mark of its run as its last argument.
+ * Reads the mark from a command line. Three kinds of process have the mark of their run as their
+ * last argument: a contender (contender/main), the supervisor that starts the user's programs
+ * (contender/supervisor), and the shell around each such program, whose script uses
+ * REDLOCK_CHAOS_START and ends in `exit $?`.
  */
 const markOfContender = (command: string): OwnerMark | undefined =>
   readMark(
@@ -74,7 +76,9 @@ const contenderLeftovers = (): Leftover[] =>
   [...processTable.commands()].flatMap(([pid, command]) => {
     const mark = markOfContender(command);
     const remove = async (): Promise<void> => {
+      // Kills the process group that this process leads, and all descendants of its members.
       endFamily({ group: pid });
+      // `until` polls while it gets undefined. A process that has ended has no start time.
       await until(
         GONE_LIMIT,
         `the contender with process id ${pid} ending`,
@@ -88,7 +92,7 @@ const folderLeftovers = (): Leftover[] =>
   listTempFolders().map(({ path, ...found }) => ({
     ...found,
     remove: () => {
-      removeShortPath(path);
+      removeShortPath(path); // a link to the folder in /tmp, if there is one
       return removeFolder(path);
     },
   }));
@@ -121,10 +125,12 @@ export const cleanUp = async (mode: Runtime['mode']): Promise<string[]> => {
   const dead = (await findLeftovers(mode)).filter(
     ({ kept, owner }) => !kept && ownerState(owner) === 'dead',
   );
-  // First end the programs that these owners started. A run with a custom lock has a folder for as
-  // long as its programs may run, so its owner is among these.
+  // First kill the user's programs that these owners started, which have inherited a number derived
+  // from their owner (`marksOf`). No owner is missed, because a run keeps its folder for as long as
+  // its programs may run.
+  const startedSinceBoot = 0; // by default, only processes younger than this one are searched
   for (const owner of new Set(dead.map(({ owner }) => owner))) {
-    endFamily({ mark: marksOf(owner) }, 0);
+    endFamily({ mark: marksOf(owner) }, startedSinceBoot);
   }
   const outcomes = await Promise.allSettled(dead.map(({ remove }) => remove()));
   for (const outcome of outcomes) {

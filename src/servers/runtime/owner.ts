@@ -48,9 +48,11 @@ export const thisOwner = (): string =>
 export const ownerState = (owner: string): OwnerState => {
   const [, , pidNamespace, pid, start] = OWNER.exec(owner) ?? [];
   if (pidNamespace !== thisPidNamespace()) return 'unknown';
-  const found = processTable.startOf(Number(pid));
-  if (found === undefined && isHidden(Number(pid))) return 'unknown';
-  return found === start ? 'alive' : 'dead';
+  // Undefined if no process with this id is visible. Another start time means that the id was
+  // reused.
+  const currentStart = processTable.startOf(Number(pid));
+  if (currentStart === undefined && isHidden(Number(pid))) return 'unknown';
+  return currentStart === start ? 'alive' : 'dead';
 };
 
 /** The owner's process id, in its own PID namespace. */

@@ -110,8 +110,9 @@ export interface NodePlan {
   /** A program that must be installed, if the node's role does not say which. */
   readonly program?: string;
   /**
-   * Set if the node is a service of the user's compose file. Then `port` is forwarded to it, and
-   * `service` only lends its image to an idle container.
+   * Set if the node is a service of the user's own compose file (`--stack`), which Docker Compose
+   * starts. Then `port` is that of a proxy to the server. Of `service` only the image is used, for
+   * the idle containers that own the network namespaces of the user's servers.
    */
   readonly stack?: Stack;
 }
@@ -134,8 +135,8 @@ export interface ClusterPlan {
   readonly dataNode?: NodePlan;
   readonly externalNodes: readonly ExternalNode[];
   /**
-   * Whether contenders' links can be taken down. That needs Toxiproxy's toxics on them, which take
-   * CPU time for each connection and each packet.
+   * Whether contenders' links can be taken down. That needs permanent filters (toxics) in
+   * Toxiproxy, which take CPU time for each connection and each packet.
    */
   readonly outages: boolean;
   /** The scenario's settings that are applied after the servers have started. */

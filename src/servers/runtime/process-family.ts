@@ -3,11 +3,14 @@
  * including a daemon that has left its process group and lost its parent. A pause or a kill of the
  * program must reach all of them.
  *
- * Such a process is recognised by a mark, a number of 19 digits that it has inherited in two forms.
- * One is an environment variable. But a daemon may clear or overwrite its environment, and root in
- * a container may not read that of another user. So the other is the soft limit on file locks,
- * which everybody can read and Linux does not enforce (getrlimit(2)). `su` resets that limit, and
- * keeps the variable. Without /proc (macOS), only groups and parents are known.
+ * Such a process is recognised by a mark, a number of 19 digits that it inherits in two forms,
+ * since either may be lost:
+ * - An environment variable. A daemon may overwrite its environment, and root in a container may
+ *   not read that of another user.
+ * - The soft limit on file locks, which everybody can read and Linux does not enforce
+ *   (getrlimit(2)). `su` resets that limit.
+ *
+ * Without /proc (macOS), only groups and parents are known.
  */
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -30,7 +33,8 @@ export interface Family {
 
 /**
  * The twelve digits with which all marks of one owner begin. The owner is the redlock-chaos process
- * that started the families.
+ * that started the families. The digits come from a hash, and begin with 1 to 8, so that a whole
+ * mark has 19 digits and stays below 2^63.
  */
 export const marksOf = (owner: string): string =>
   String(
@@ -97,11 +101,11 @@ const straysOf = ({ mark, group }: Family, since: number): number[] => {
   }
   // If the group is that of this process, a signal to it would hit this process too. Its members
   // are then listed one by one.
-  return [...members].flatMap((entry) =>
-    entry.pid !== process.pid && (entry.group !== group || group === process.pid)
-      ? [entry.pid]
-      : [],
-  );
+  const canSignalGroup = group !== process.pid;
+  return [...members].flatMap((entry) => {
+    const isReachedByGroup = canSignalGroup && entry.group === group;
+    return entry.pid === process.pid || isReachedByGroup ? [] : [entry.pid];
+  });
 };
 
 /** Signals each process, and ignores failures: a process may have ended, or have become root's. */
@@ -113,10 +117,11 @@ export const signalAll = (pids: readonly number[], signal: NodeJS.Signals): void
   }
 };
 
+/** The start of this process, in ticks since boot. No family that it has started can be older. */
 const OWN_START = Number(procStat(process.pid)?.startedAt ?? 0);
 
 /**
- * Stops all members but this process, the group first.
+ * Pauses all members but this process with SIGSTOP, the group first.
  * @returns what was signalled, with a negative id for the group
  */
 export const stopFamily = (family: Family, since = OWN_START): number[] => {

@@ -69,6 +69,7 @@ const timeIn = (schedstat: string): ThreadTime => {
 /** Measures the threads of one process, and keeps their files open. */
 class ProcessMeter implements Disposable {
   readonly #pid: number;
+  /** The descriptor of the process's `stat` file, which has its state and its number of threads. */
   #stat: number | undefined;
   /** Descriptors by thread id. */
   readonly #threads = new Map<number, number>();
@@ -79,7 +80,8 @@ class ProcessMeter implements Disposable {
 
   /**
    * Adds its threads to `times`.
-   * @returns its state, which is `Z` if it has ended
+   * @returns its state as in proc(5), such as `T` if a signal has stopped it, or `Z` if it has
+   *   ended
    */
   measure(times: Map<number, ThreadTime>): string {
     try {
@@ -139,7 +141,7 @@ export class ProgramMeter implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    this.measure([]);
+    this.measure([]); // closes the files of all processes
   }
 }
 

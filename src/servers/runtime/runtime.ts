@@ -24,7 +24,10 @@ export type ProcessState = 'running' | 'stopped' | 'exited' | 'absent';
  */
 export const THROTTLE_PERIOD: Millis = 100;
 
-/** The start command of a server deletes its data if this file in its working folder is empty. */
+/**
+ * The name of a file in a server's working folder. The server's start command deletes all its data
+ * if this file is empty, and then fills the file. So emptying it simulates a lost disk.
+ */
 export const KEPT_FILE = 'kept';
 
 /** `stop`: SIGSTOP to the process. `freeze`: the engine's pause. */
@@ -95,7 +98,10 @@ export interface Runtime extends AsyncDisposable {
   state(node: string): Promise<ProcessState>;
   /** The id of the server's process, which changes when it restarts. */
   processId(node: string): Promise<number | undefined>;
-  /** Sets up a started stack again, after all its servers have lost their data. */
+  /**
+   * Repeats the stack's setup services, such as migrations, after all its servers have lost their
+   * data. Undefined without a stack.
+   */
   readonly stackSetup?: Setup | undefined;
   /** The address of a stack's server on the engine's network. */
   ipAddressOf?(node: string): Promise<string | undefined>;

@@ -18,7 +18,8 @@ const KEPT = 'kept-';
 
 /**
  * Creates a folder for the run `project`. All information is in its name, since a file inside would
- * be missing if the process were killed before writing it.
+ * be missing if the process were killed before writing it. The name is
+ * `<project>-<owner>.<random>`, or `<project>-<owner>.kept-<random>`.
  */
 export const makeTempFolder = (project: string, { kept = false } = {}): string =>
   mkdtempSync(join(tmpdir(), `${markFor(project)}.${kept ? KEPT : ''}`));

@@ -9,8 +9,8 @@ import { programOf } from './package-root.ts';
 
 /**
  * The watchdog is a shell, which starts in a millisecond. Its `read` returns when our end of the
- * pipe closes, however this process ends. It cleans twice, since containers that were being created
- * appear late.
+ * pipe closes, however this process ends. `"$@"` is the command `redlock-chaos clean`. It cleans
+ * twice, since containers that were being created appear late.
  */
 const SCRIPT = 'read -r _; "$@"; sleep 2; exec "$@"';
 

@@ -12,12 +12,16 @@ import { ZookeeperWrites } from './writes.ts';
 
 export const zookeeperTap: OpenKindTap = (context) => {
   const writes = new ZookeeperWrites();
+  // A connection that cannot be parsed may hide writes. From then on, a client is not named as the
+  // author of a change merely because no other client was seen to write.
+  const onUnreadable = (): void => writes.attribution.noteUnknownRequests();
+  const hasStartedAllServers = context.servers.every(({ admin }) => admin);
   return {
+    // `observedProtocol` forwards the bytes unchanged, and records the messages that the reader
+    // finds in them.
     protocol: (connection) =>
-      observedProtocol(connection, new ZookeeperReader(context.keys, writes), () =>
-        writes.attribution.noteUnknownRequests(),
-      ),
-    ...(context.servers.every(({ admin }) => admin) && {
+      observedProtocol(connection, new ZookeeperReader(context.keys, writes), onUnreadable),
+    ...(hasStartedAllServers && {
       watch: new ZookeeperWatch(context, writes),
     }),
   };

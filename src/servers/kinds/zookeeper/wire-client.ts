@@ -26,6 +26,8 @@ type Operation = keyof typeof OPERATION_CODES;
 const PING = -2;
 export const EVENT = -1;
 const PASSWORD_SIZE = 16;
+const PROTOCOL_VERSION = 0;
+/** The mode of a watch that covers a whole subtree, and stays after it has fired. */
 const PERSISTENT_RECURSIVE = 1;
 
 /** Error codes. */
@@ -88,6 +90,7 @@ export class ZookeeperMessage {
   text = (): string => this.buffer().toString();
 }
 
+/** Splits the bytes of a socket into messages, by the four bytes of length before each. */
 const frames = async function* (socket: Socket): AsyncGenerator<ZookeeperMessage, undefined> {
   let bytes = Buffer.alloc(0);
   for await (const chunk of socket) {
@@ -147,10 +150,19 @@ export class ZookeeperConnection {
     const stop = (): unknown => socket.destroy(new Error('no answer to the handshake'));
     signal.addEventListener('abort', stop, { once: true });
     try {
+      // The id 0 with a password of zeros asks for a new session.
       const { id = 0n, password = Buffer.alloc(PASSWORD_SIZE) } = session ?? {};
+      const acceptsReadOnlyServer = flag(false);
       socket.write(
         sized(
-          Buffer.concat([int(0), long(seen), int(timeout), long(id), sized(password), flag(false)]),
+          Buffer.concat([
+            int(PROTOCOL_VERSION),
+            long(seen),
+            int(timeout),
+            long(id),
+            sized(password),
+            acceptsReadOnlyServer,
+          ]),
         ),
       );
       const incoming = frames(socket);
@@ -162,6 +174,7 @@ export class ZookeeperConnection {
         id: answer.long(),
         password: Buffer.from(answer.buffer()),
       };
+      // The server grants no time to a session that has expired.
       if (granted.timeout <= 0) throw new SessionOverError('the session is over');
       const connection = new ZookeeperConnection(socket, granted, seen);
       void connection.#listen(incoming);
@@ -231,10 +244,11 @@ export class ZookeeperConnection {
 
   /** Resolves when the node is deleted, or the connection ends. */
   async waitUntilGone(path: string): Promise<void> {
-    const notify = new Promise<void>((resolve) => this.#watches.set(path, resolve));
-    await this.ask('exists', text(path), flag(true)).then(
-      () => notify,
-      () => {},
+    const notified = new Promise<void>((resolve) => this.#watches.set(path, resolve));
+    const withWatch = flag(true);
+    await this.ask('exists', text(path), withWatch).then(
+      () => notified,
+      () => {}, // the node is gone already, or the connection has ended
     );
     this.#watches.delete(path);
   }

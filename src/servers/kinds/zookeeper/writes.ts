@@ -2,9 +2,12 @@
  * Tracks the writes and sessions that clients have sent to ZooKeeper, so that each change of a
  * znode can be recorded with the request that caused it. A notification does not name that request.
  *
- * Each write becomes a suspect, which says whether it did, may have, or did not make a given
- * change, and `Attribution` decides among them. A suspect's `position` is the zxid (transaction id)
- * in its reply. The sessions tell whether a removal may have been an expiry instead.
+ * Each write request becomes a suspect, which can say whether it made a given change. `Attribution`
+ * collects these answers, and names the author. ZooKeeper numbers all writes in order with a zxid
+ * (transaction id). So if a znode was deleted between the zxids 40 and 42, a `delete` of it whose
+ * reply has the zxid 41 did that, and one with 43 did not.
+ *
+ * An ephemeral znode also disappears when its session expires, so the sessions are tracked too.
  */
 import type { Millis } from '../../../model/time.ts';
 import {
@@ -30,20 +33,25 @@ export interface ZnodeChange extends ReportedChange {
   /** The session that owns the znode, or 0 if it is not ephemeral. Undefined if that is unknown. */
   readonly owner: bigint | undefined;
   /**
-   * A zxid that is not below the change's. It is set only if no other change of this name and path
-   * lies between `after` and it.
+   * The change's zxid is above `after` (an inherited field), and at most this. Undefined until the
+   * server has told it, and if that range has several changes of the same name and path.
    */
   readonly upTo: bigint | undefined;
 }
 
 const WRITES = ['create', 'delete', 'setData', 'closeSession'];
 const MAX_SESSIONS = 10_000;
+/** The owner that ZooKeeper reports for a znode that is not ephemeral. */
+const NO_OWNER = 0n;
+const SUCCESS = 0;
 
 export class ZookeeperSuspect implements Suspect<ZnodeChange> {
   readonly request: SentRequest;
   readonly #operations: readonly Operation[];
   readonly #session: () => bigint | undefined;
+  /** The zxid in the reply. Undefined until a reply has reported success. */
   position: bigint | undefined;
+  /** For each operation, the path that the reply says it has created. */
   created: ZookeeperResult['created'] = [];
 
   constructor(
@@ -59,9 +67,11 @@ export class ZookeeperSuspect implements Suspect<ZnodeChange> {
   /** The operation of this request that fits the change, if any. */
   #operationFor({ name, path }: ZnodeChange): Operation | undefined {
     return this.#operations.find((operation, index) => {
-      const named = this.created[index];
+      const createdPath = this.created[index];
       if (operation.name !== name) return false;
-      if (named !== undefined) return named === path;
+      if (createdPath !== undefined) return createdPath === path;
+      // The server appends a number to a sequential path: a request for `/orders/lock-` creates
+      // `/orders/lock-0000000007`.
       return operation.isSequential
         ? isSequential(path) && withoutNumber(path) === operation.path
         : operation.path === path;
@@ -73,20 +83,25 @@ export class ZookeeperSuspect implements Suspect<ZnodeChange> {
    * ephemeral.
    */
   ownerOf(change: ZnodeChange): bigint | undefined {
-    return this.#operationFor(change)?.isEphemeral ? this.#session() : 0n;
+    return this.#operationFor(change)?.isEphemeral ? this.#session() : NO_OWNER;
   }
 
   involvement(change: ZnodeChange): Involvement {
     const { name, owner, upTo } = change;
-    const isOwner = (session: bigint | undefined): boolean =>
+    const mayBeOwner = (session: bigint | undefined): boolean =>
       owner === undefined || session === undefined || owner === session;
-    if (this.position !== undefined && upTo !== undefined && this.position > upTo) return 'did-not';
+    const cameAfterChange =
+      this.position !== undefined && upTo !== undefined && this.position > upTo;
+    if (cameAfterChange) return 'did-not';
+    // Closing a session names no path, but deletes all ephemeral znodes of that session.
     if (this.#operations[0]?.name === 'closeSession') {
-      return name === 'delete' && isOwner(this.#session()) ? 'may' : 'did-not';
+      return name === 'delete' && mayBeOwner(this.#session()) ? 'may' : 'did-not';
     }
-    if (!this.#operationFor(change) || (name === 'create' && !isOwner(this.ownerOf(change)))) {
-      return 'did-not';
-    }
+    if (!this.#operationFor(change)) return 'did-not';
+    // This request would have given the znode another owner.
+    if (name === 'create' && !mayBeOwner(this.ownerOf(change))) return 'did-not';
+    // `Attribution` has dropped the requests with a zxid up to `after`. So a known zxid lies in the
+    // change's range, which has only one such change.
     return this.position !== undefined && upTo !== undefined ? 'did' : 'may';
   }
 }
@@ -104,13 +119,14 @@ export class ZookeeperWrites {
   readonly #closedSessions = new Set<bigint>();
 
   /**
-   * Whether a znode's session may have expired by then. `lag` is how long a follower may answer a
-   * session without the leader hearing of it.
+   * Whether the session `owner` may have expired by the time `at`. Only the leader of the servers
+   * expires sessions. `lag` is how long another server may answer a client without the leader
+   * hearing of it, so the expiry may come that much earlier.
    */
   mayHaveExpired(owner: bigint | undefined, at: Millis, lag: Millis): boolean {
     if (owner === undefined) return true;
     return (
-      owner !== 0n &&
+      owner !== NO_OWNER &&
       !this.#closedSessions.has(owner) &&
       at + lag >= (this.#lastsUntil.get(owner) ?? at)
     );
@@ -129,17 +145,23 @@ export class ZookeeperWrites {
     const mayWrite = parsed.operations.some(({ name }) => WRITES.includes(name));
     if (mayWrite) this.attribution.add(suspect);
     return (zxid, { code, created }) => {
-      if (code === 0) this.#noteAnswer(session(), request, parsed.name === 'closeSession');
+      if (code === SUCCESS) this.#noteAnswer(session(), request, parsed.name === 'closeSession');
       if (!mayWrite) return;
-      if (code === 0) {
+      if (code === SUCCESS) {
         suspect.position = zxid;
         suspect.created = created;
       }
+      // A refused request has changed nothing, and is no suspect any more. Any other reply may
+      // settle a change that still waits for its author.
       if (isRefusalCode(code)) this.attribution.clear(suspect);
       else this.attribution.review();
     };
   }
 
+  /**
+   * A successful request renews its session. The timeout counts at the earliest from `passedAt`,
+   * when our proxy forwarded the request.
+   */
   #noteAnswer(
     session: ClientSession | undefined,
     { passedAt }: SentRequest,

@@ -4,7 +4,8 @@
  *
  * A notification has only a type and a path. So after each one, this class asks the server about
  * the znode (an inquiry). The reply has the owning session and a zxid (transaction id), with which
- * `ZookeeperWrites` can match the change to a client's request.
+ * `ZookeeperWrites` can match the change to one of the requests that our proxy has seen. An
+ * ephemeral znode has an owning session, and is removed when that session ends.
  */
 import type { ChangeKind } from '../../../model/conversation.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -30,6 +31,11 @@ const WRITES: Readonly<Record<number, WriteName>> = { 1: 'create', 2: 'delete', 
  */
 const FOLLOWER_LAG: Millis = 3_000;
 
+/** The owner that ZooKeeper reports for a znode that is not ephemeral. */
+const NO_OWNER = 0n;
+/** The argument of a read that sets no watch of its own. */
+const NO_WATCH = flag(false);
+
 /** One znode, from its creation to its removal. */
 interface Znode {
   /**
@@ -46,6 +52,7 @@ interface Znode {
  * `upTo`, which is undefined until the reply has come.
  */
 interface Inquiry {
+  /** What happened to which path, such as `delete /orders`. */
   readonly subject: string;
   readonly after: bigint;
   upTo?: bigint;
@@ -74,6 +81,7 @@ export class ZnodeChanges {
   readonly #writes: ZookeeperWrites;
   readonly #znodes = new Map<string, Znode>();
   #inquiries: Inquiry[] = [];
+  /** False until `begin` has listed the existing znodes. */
   #isOn = false;
   /** The paths that have changed while `begin` lists the znodes, and must be read again. */
   readonly #stale = new Set<string>();
@@ -91,9 +99,10 @@ export class ZnodeChanges {
   async begin(): Promise<void> {
     await this.#connection.watchAll((type, path) => this.#onEvent(WRITES[type], path));
     const { exact, patterns } = this.#context.keys;
-    await Promise.all(
-      (patterns.length > 0 ? ['/'] : exact.map(pathOfLock)).map((path) => this.#readTree(path)),
-    );
+    // The lock's keys are given exactly or by patterns, and a pattern may match anywhere in the
+    // tree.
+    const roots = patterns.length > 0 ? ['/'] : exact.map(pathOfLock);
+    await Promise.all(roots.map((path) => this.#readTree(path)));
     while (this.#stale.size > 0) {
       const paths = [...this.#stale];
       this.#stale.clear();
@@ -103,24 +112,26 @@ export class ZnodeChanges {
     this.#isOn = true;
     this.#context.write({ type: 'watch', state: 'on' });
     const oldestFirst = [...this.#znodes].sort(([left], [right]) => byNumber(left, right));
-    for (const [path, znode] of oldestFirst) this.#write(path, znode, 'created', {});
+    const unknownAuthor = {};
+    for (const [path, znode] of oldestFirst) this.#write(path, znode, 'created', unknownAuthor);
   }
 
+  /** Writes the changes that still wait for their author, and records the end of the watch. */
   end(): void {
     this.#writes.attribution.flush();
     if (this.#isOn) this.#context.write({ type: 'watch', state: 'off' });
   }
 
   async #readZnode(path: string): Promise<void> {
-    const stat = await this.#connection.ask('exists', text(path), flag(false)).catch(unlessGone);
+    const stat = await this.#connection.ask('exists', text(path), NO_WATCH).catch(unlessGone);
     if (stat) this.#znodes.set(path, { owner: ownerIn(stat) });
     else this.#znodes.delete(path);
   }
 
   async #readTree(path: string): Promise<void> {
-    if (path === '/zookeeper') return;
+    if (path === '/zookeeper') return; // the server's own data
     if (path !== '/') await this.#readZnode(path);
-    const reply = await this.#connection.ask('children', text(path), flag(false)).catch(unlessGone);
+    const reply = await this.#connection.ask('children', text(path), NO_WATCH).catch(unlessGone);
     const children = reply ? Array.from({ length: reply.int() }, reply.text) : [];
     await Promise.all(
       children.map((child) => this.#readTree(`${path === '/' ? '' : path}/${child}`)),
@@ -128,7 +139,9 @@ export class ZnodeChanges {
   }
 
   #onEvent(name: WriteName | undefined, path: string): void {
-    if (name === undefined || !placeOf(this.#context.keys, path)) return;
+    if (name === undefined) return;
+    const belongsToLock = placeOf(this.#context.keys, path) !== undefined;
+    if (!belongsToLock) return;
     if (!this.#isOn) {
       this.#stale.add(path);
       return;
@@ -138,6 +151,7 @@ export class ZnodeChanges {
     else this.#znodes.set(path, znode);
     const inquiry = this.#inquire(`${name} ${path}`, path, znode);
     const lag = this.#context.servers.length > 1 ? FOLLOWER_LAG : 0;
+    // Some fields are getters, because the reply to the inquiry fills them in later.
     const change: ZnodeChange = {
       name,
       path,
@@ -154,7 +168,11 @@ export class ZnodeChanges {
       },
       mayBeExpiry: (at) => name === 'delete' && this.#writes.mayHaveExpired(znode.owner, at, lag),
     };
-    this.#writes.attribution.report(change, (finding) => this.#onFinding(change, znode, finding));
+    // The callback runs when the author is known, or after a short wait for replies. Changes keep
+    // their order.
+    this.#writes.attribution.report(change, (finding) =>
+      this.#onAttributed(change, znode, finding),
+    );
   }
 
   /**
@@ -162,6 +180,7 @@ export class ZnodeChanges {
    * below the change's. Notifications of all changes up to that zxid precede the reply.
    */
   #inquire(subject: string, path: string, znode: Znode): Inquiry {
+    // `seen` is the highest zxid in the replies on this connection so far.
     const inquiry: Inquiry = { subject, after: this.#connection.seen };
     this.#inquiries = this.#inquiries.filter(({ upTo }) => upTo === undefined);
     for (const earlier of this.#inquiries.filter((candidate) => candidate.subject === subject)) {
@@ -171,45 +190,53 @@ export class ZnodeChanges {
     this.#inquiries.push(inquiry);
     const settle = (stat?: ZookeeperMessage): void => {
       if (this.#connection.ended.aborted) return;
+      // If the path was deleted or created again meanwhile, the reply is not about this znode.
       if (stat && this.#znodes.get(path) === znode) znode.owner = ownerIn(stat);
       inquiry.upTo = this.#connection.seen;
-      this.#writes.attribution.review();
+      this.#writes.attribution.review(); // the new facts may settle the author
     };
-    this.#connection.send('exists', [text(path), flag(false)], {
+    this.#connection.send('exists', [text(path), NO_WATCH], {
       resolve: settle,
       reject: () => settle(),
     });
     return inquiry;
   }
 
-  #onFinding(
+  /**
+   * Records a change. `suspects` are the requests that may have made it, and `isUnprompted` means
+   * that certainly no request did.
+   */
+  #onAttributed(
     change: ZnodeChange,
     znode: Znode,
     { author, suspects, isUnprompted }: Attributed<ZookeeperSuspect>,
   ): void {
     if (change.name === 'create') {
+      // The znode may have been gone before we could read its owner. The owner still follows if all
+      // possible creators agree on it, and the proxy has missed no request.
       const owners = new Set(suspects.map((suspect) => suspect.ownerOf(change)));
       if (owners.size === 1 && this.#writes.attribution.knowsAllRequests) {
         znode.owner ??= [...owners][0];
       }
       this.#write(change.path, znode, 'created', author);
     } else if (znode.isRecorded) {
-      const removal = isUnprompted && znode.owner !== 0n ? 'expired' : 'deleted';
+      const removal = isUnprompted && znode.owner !== NO_OWNER ? 'expired' : 'deleted';
       this.#write(change.path, znode, change.name === 'delete' ? removal : 'overwritten', author);
     }
   }
 
   #write(path: string, znode: Znode, what: ChangeKind, author: Attributed<never>['author']): void {
+    // The place is the lock's key, and says whether the znode is an entry in its queue of waiters.
     const place = placeOf(this.#context.keys, path);
     // A persistent znode outside a queue is a folder, such as the one that holds the queue.
-    if (!place || (znode.owner === 0n && !place.queued)) return;
+    if (!place || (znode.owner === NO_OWNER && !place.queued)) return;
     znode.isRecorded = true;
     this.#context.write({
       type: 'change',
       ...place,
       what,
       ...author,
-      ...(znode.owner !== 0n && { ephemeral: true }),
+      ...(znode.owner !== NO_OWNER && { ephemeral: true }),
     });
   }
 }

@@ -10,6 +10,7 @@
  */
 import { clockFrom, type Millis, millis } from '../../../model/time.ts';
 
+// Only differences between times matter here, so the clock's origin is arbitrary.
 const clock = clockFrom('0');
 /** The clock for all times in this file and its users. */
 export const now = (): Millis => millis(clock.now());
@@ -86,7 +87,7 @@ export class Attribution<
   Change extends ReportedChange,
   Found extends Suspect<Change> = Suspect<Change>,
 > {
-  /** For each suspect, the subjects that were attributed to it. */
+  /** For each suspect, the changes that it is known to have made, such as `delete /orders`. */
   readonly #suspects = new Map<Found, Set<string>>();
   readonly #waiting: WaitingChange<Change, Found>[] = [];
   #timer: NodeJS.Timeout | undefined;
@@ -107,6 +108,7 @@ export class Attribution<
     if (this.#suspects.size <= MAX_SUSPECTS) return;
     const all = [...this.#suspects.keys()];
     const answered = all.find(({ position }) => position !== undefined);
+    // An unanswered request may still change a key, and we would no longer know of it.
     if (!answered) this.noteUnknownRequests();
     this.#suspects.delete(answered ?? all[0] ?? suspect);
   }
@@ -133,15 +135,15 @@ export class Attribution<
 
   /** Writes the changes that are decided. Call it when a suspect or a change has new facts. */
   review(): void {
-    this.#writeDecided(true);
+    this.#writeDecided({ mayWait: true });
   }
 
   /** Writes all changes with what is known now. */
   flush(): void {
-    this.#writeDecided(false);
+    this.#writeDecided({ mayWait: false });
   }
 
-  #writeDecided(mayWait: boolean): void {
+  #writeDecided({ mayWait }: { readonly mayWait: boolean }): void {
     clearTimeout(this.#timer);
     for (let [next] = this.#waiting; next; [next] = this.#waiting) {
       const { finding, maxWait } = this.#examine(next);
@@ -152,6 +154,7 @@ export class Attribution<
         return;
       }
       this.#waiting.shift();
+      // A request that has made this change cannot also explain a later one of the same subject.
       if (finding.author.request !== undefined) {
         for (const suspect of finding.suspects) {
           this.#suspects.get(suspect)?.add(next.change.subject);
@@ -162,19 +165,19 @@ export class Attribution<
   }
 
   /**
-   * Sorts the suspects by their part in a change, and drops those that can explain no more changes.
+   * Sorts the suspects by their part in a change. It also drops those that can explain no more
+   * changes: lost requests, and those whose changes the watch has reported already.
    */
   #groupSuspects(change: Change, at: Millis): Record<Involvement, Found[]> {
     const involved: Record<Involvement, Found[]> = { did: [], may: [], 'did-not': [] };
     for (const [suspect, subjects] of this.#suspects) {
       const { passedAt = Number.POSITIVE_INFINITY } = suspect.request;
-      const isObsolete =
-        suspect.position === undefined
-          ? at - passedAt > LOST_AFTER
-          : suspect.position <= change.after;
-      if (isObsolete) {
+      const isLost = suspect.position === undefined && at - passedAt > LOST_AFTER;
+      const isFullyReported = suspect.position !== undefined && suspect.position <= change.after;
+      const wasSentBeforeChange = passedAt <= at;
+      if (isLost || isFullyReported) {
         this.#suspects.delete(suspect);
-      } else if (passedAt <= at && !subjects.has(change.subject)) {
+      } else if (wasSentBeforeChange && !subjects.has(change.subject)) {
         involved[suspect.involvement(change)].push(suspect);
       }
     }
@@ -191,6 +194,8 @@ export class Attribution<
     const involved = this.#groupSuspects(change, at);
     const isProved = involved.did.length > 0;
     const suspects = isProved ? involved.did : involved.may;
+    // Without a proof, the author follows by elimination, if no unseen request and no expiry can be
+    // the cause.
     const isCertain = isProved || (this.#knowsAllRequests && !change.mayBeExpiry(at));
     const author = isCertain ? authorAmong(suspects.map(({ request }) => request)) : {};
     const finding = {
@@ -202,12 +207,13 @@ export class Attribution<
       position === undefined ? [at - (request.passedAt ?? at)] : [],
     );
     if (author.request !== undefined) return { finding, maxWait: 0 };
+    // Details of the change, or the reply to a recent request, should arrive any moment.
     if (change.isIncomplete || unansweredAges.some((age) => age < OVERDUE_AFTER)) {
       return { finding, maxWait: MAX_WAIT };
     }
-    return {
-      finding,
-      maxWait: unansweredAges.length > 0 && author.by === undefined ? MAX_WAIT_IF_OVERDUE : 0,
-    };
+    // Any missing reply is overdue by now. It is worth a short wait only if not even the client is
+    // known.
+    const awaitsOverdueReply = unansweredAges.length > 0 && author.by === undefined;
+    return { finding, maxWait: awaitsOverdueReply ? MAX_WAIT_IF_OVERDUE : 0 };
   }
 }

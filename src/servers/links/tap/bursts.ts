@@ -12,8 +12,12 @@ import type { ConnectionContext, Protocol } from './protocol.ts';
  * Bytes that follow in the same direction within this time belong to the same burst. The recorded
  * size of a burst is that of its first chunk.
  */
-const BURST_GAP: Nanos = nanos(2);
+const BURST_GAP: Nanos = nanos(2); // 2 ms
 
+/**
+ * `toServer` and `toClient` forward a chunk. If they also get a description, they record it as a
+ * request or a reply.
+ */
 export const bursts = (
   { newId, toServer, toClient }: ConnectionContext,
   clock: Clock,
@@ -47,6 +51,7 @@ export const bursts = (
         text: plural(chunk.length, 'byte'),
       });
     },
+    // Every chunk is forwarded at once, so no bytes are ever left over.
     unread: () => Buffer.alloc(0),
   };
 };

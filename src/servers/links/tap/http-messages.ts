@@ -34,6 +34,11 @@ export const jsonIn = (text: string): unknown => {
   }
 };
 
+/**
+ * What the parser expects next. After the headers comes either a `body` of known length, or a
+ * series of `chunk-size`, `chunk` and `chunk-end` (a line break). A size of 0 ends that series, and
+ * is followed by `trailers`.
+ */
 type State = 'start' | 'headers' | 'body' | 'chunk-size' | 'chunk' | 'chunk-end' | 'trailers';
 
 export class HttpMessages {
@@ -44,7 +49,9 @@ export class HttpMessages {
   /** The bytes that are missing from the body or the chunk. */
   #missing = 0;
   #body: Buffer[] = [];
+  /** The size of the body so far, including bytes that were not kept. */
   #size = 0;
+  /** Whether a message has been reported since the last start line. */
   #continues = false;
 
   /** @throws if the bytes are not HTTP/1.1, or a response does not announce its end */
@@ -52,6 +59,7 @@ export class HttpMessages {
     const found: Ending<HttpMessage>[] = [];
     for (let at = 0; at < chunk.length; ) {
       const inBody = this.#state === 'body' || this.#state === 'chunk';
+      // Take the rest of the body or of the line, as far as these bytes have it.
       const end = inBody
         ? Math.min(chunk.length, at + this.#missing)
         : chunk.indexOf('\n', at) + 1 || chunk.length;
@@ -126,6 +134,7 @@ export class HttpMessages {
     const [first, second] = this.#start;
     const isResponse = first.startsWith('HTTP/');
     const length = this.#headers.get('content-length');
+    // The response to HEAD announces a body that it does not have, and an upgrade leaves HTTP.
     if (first === 'HEAD' || this.#headers.has('upgrade')) {
       throw new Error('what follows has no known length');
     }
@@ -143,6 +152,7 @@ export class HttpMessages {
     return undefined;
   }
 
+  /** Ends a chunked body. It is reported here only if none of it was reported as a JSON value. */
   #endChunks(): HttpMessage | undefined {
     const last = this.#continues ? undefined : this.#complete('start');
     this.#state = 'start';
@@ -151,6 +161,7 @@ export class HttpMessages {
     return last;
   }
 
+  /** Makes a message of the body so far, and goes to the state `next`. */
   #complete(next: State): HttpMessage {
     const bytes = Buffer.concat(this.#body);
     const isCompressed = bytes.length > 0 && this.#headers.get('content-encoding') === 'gzip';

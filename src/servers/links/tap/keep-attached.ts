@@ -20,7 +20,7 @@ export const keepAttached = (
   new Promise((resolve) => {
     const repeat = async (): Promise<void> => {
       while (!signal.aborted) {
-        await watch(resolve).catch(() => {}); // the history shows the gap
+        await watch(resolve).catch(() => {}); // the watch itself records when it is off
         resolve();
         await pause(RETRY_DELAY, signal).catch(() => {});
       }

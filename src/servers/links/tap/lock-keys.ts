@@ -3,10 +3,12 @@
  * requests) asks this, so that it records the lock's traffic in full and keeps the user's data out.
  *
  * Keys are given exactly, or by a pattern. A pattern may match the user's data too, as `order:*`
- * matches `order:7:customer`. So a matching key of a service is followed (its requests and changes
- * are recorded) only once a request may have locked it, and its values are recorded only once an
- * acquire has. Requests are told apart by their shape: the command without key and values, such as
- * `SET NX` or `script 3f2a1b`.
+ * matches `order:7:customer`. So a matching key can pass through three levels:
+ * 1. It only matches (`has`).
+ * 2. A request may have locked it, so its requests and changes are recorded (`follows`).
+ * 3. A request has acquired it, so its values are recorded too (`showsValueOf`).
+ *
+ * Requests are told apart by their shape: the command without key and values, such as `SET NX`.
  */
 import { RecentMap } from './recent-map.ts';
 
@@ -15,8 +17,9 @@ export interface LockKeySpec {
   /** `*` stands for any text: `order:*`, or `*` for every key. */
   readonly patterns?: readonly string[];
   /**
-   * The shapes of the requests that were seen to acquire a key of the patterns. Default: those that
-   * have a condition such as NX, or may have one, as scripts do.
+   * The shapes of the requests that an earlier run saw acquire the lock. If absent, a write with a
+   * condition (such as NX) or a script counts as an acquire when it creates a key that matches a
+   * pattern other than `*`.
    */
   readonly acquires?: readonly string[] | undefined;
   /** True in the preflight, the first run, which has yet to find the lock. No value is recorded. */
@@ -63,7 +66,9 @@ export class LockKeys {
   /** For each exact key, the text that another key or channel must contain to be named after it. */
   readonly #stems: readonly string[];
   readonly #acquires: readonly string[] | undefined;
-  /** For each key that only a pattern matches, whether an acquire has named it. */
+  /**
+   * The keys that a request may have locked (level 2), and whether one has acquired them (level 3).
+   */
   readonly #followed = new RecentMap<string, boolean>(KEYS_REMEMBERED);
   readonly #hidesValues: boolean;
   readonly #listeners: ((key: string) => void)[] = [];
@@ -102,7 +107,10 @@ export class LockKeys {
 
   /** Whether its requests and changes are recorded. */
   follows(key: string): boolean {
-    if (!this.isPreflight && !this.#acquires) return this.has(key);
+    // If the acquiring requests are neither known nor being looked for, a match is enough.
+    const followsEveryMatch = !this.isPreflight && !this.#acquires;
+    if (followsEveryMatch) return this.has(key);
+    // `patterns.includes` is for a request that names the pattern itself, such as `order:*`.
     return this.#followed.has(key) || this.exact.includes(key) || this.patterns.includes(key);
   }
 
@@ -118,12 +126,16 @@ export class LockKeys {
   isNamedAfterLock(name: string): boolean {
     return (
       this.#stems.some((stem) => name.includes(stem)) ||
+      // Values are shown only for keys that are known to be the lock's.
       this.showsValueOf(name) ||
       (this.follows(name) && this.#matchesNarrowly(name))
     );
   }
 
-  /** Whether a request that names this key or channel counts as a request of the lock. */
+  /**
+   * Whether a request that names this key or channel counts as a request of the lock. In the
+   * preflight all do, since the lock is not known yet.
+   */
   concerns(name: string): boolean {
     return this.isPreflight || this.follows(name) || this.isNamedAfterLock(name);
   }
@@ -146,8 +158,10 @@ export class LockKeys {
    */
   requested(shape: string, keys: readonly string[]): void {
     const matching = this.mayLock(shape) ? keys.filter((key) => this.has(key)) : [];
-    for (const key of matching) this.#follow(key, false);
-    if (matching.length === 1 && this.isAcquire(shape)) this.#follow(matching[0] as string, true);
+    for (const key of matching) this.#follow(key, { isAcquired: false });
+    if (matching.length === 1 && this.isAcquire(shape)) {
+      this.#follow(matching[0] as string, { isAcquired: true });
+    }
   }
 
   /** Notes that a request has created this key, which it may not have named. */
@@ -155,10 +169,10 @@ export class LockKeys {
     const isAcquire = this.#acquires
       ? this.isAcquire(shape)
       : CONDITIONAL.test(shape) && this.#matchesNarrowly(key);
-    if (this.mayLock(shape)) this.#follow(key, isAcquire);
+    if (this.mayLock(shape)) this.#follow(key, { isAcquired: isAcquire });
   }
 
-  #follow(key: string, isAcquired: boolean): void {
+  #follow(key: string, { isAcquired }: { readonly isAcquired: boolean }): void {
     const isNew = !this.follows(key);
     this.#followed.set(key, isAcquired || this.#followed.get(key) === true);
     if (isNew) {

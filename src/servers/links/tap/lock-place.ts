@@ -26,6 +26,8 @@ export const lockPlaceOf = (
       return { key, entry: path.slice(pathOf(key).length + 1), ...(isQueued && { queued: true }) };
     }
   }
+  // No exact key fits, so try the patterns, such as `/orders/*`. The lock of a queue entry is its
+  // parent, and any other path would be a lock itself.
   const slash = path.lastIndexOf('/');
   const place = isQueued
     ? ({ key: path.slice(0, slash), entry: path.slice(slash + 1), queued: true } as const)

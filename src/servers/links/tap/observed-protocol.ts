@@ -49,13 +49,19 @@ const emitAll = <Message>(
 ): void => {
   let at = 0;
   for (const [index, { end, message }] of endings.entries()) {
-    const upTo = endings[index + 1]?.end === end ? at : end;
+    const sharesFrameWithNext = endings[index + 1]?.end === end;
+    const upTo = sharesFrameWithNext ? at : end;
     emit(chunk.subarray(at, upTo), message);
     at = upTo;
   }
   if (at < chunk.length) emit(chunk.subarray(at));
 };
 
+/**
+ * `context.toServer` and `context.toClient` forward bytes, and record the message that these
+ * complete. If the reader throws, `onUnreadable` is called, and the tap stops parsing the
+ * connection.
+ */
 export const observedProtocol = (
   context: ConnectionContext,
   reader: MessageReader,
@@ -63,7 +69,8 @@ export const observedProtocol = (
 ): Protocol => {
   // The chunk at which the parser threw, which the tap must still forward.
   const unread = { client: NO_BYTES, server: NO_BYTES };
-  // The requests that have not left the tap yet, by id.
+  // The requests that have not left the tap yet, by id. The reader keeps the same objects, and so
+  // sees the time that `onPassed` writes into them when they are forwarded.
   const held = new Map<number, { passedAt: SentRequest['passedAt'] }>();
   const newRequest = (): SentRequest => {
     const request = { by: context.by, id: context.newId(), passedAt: undefined };

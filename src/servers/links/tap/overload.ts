@@ -12,7 +12,10 @@ import { millis, type Nanos, nanos } from '../../../model/time.ts';
 import { RecentMap } from './recent-map.ts';
 
 const WINDOW: Nanos = nanos(5_000);
-/** The tap is behind if its timer fires less often than this in one window. */
+/**
+ * The tap is behind if its timer fires less often than this in one window. On an idle thread it
+ * fires 250 times.
+ */
 const MIN_TICKS = 20;
 /** Reports of key changes are behind if one comes this long after the reply to its request. */
 const MAX_LAG: Nanos = nanos(1_000);
@@ -22,7 +25,8 @@ const REPLIES_REMEMBERED = 10_000;
 
 /**
  * The counters of a new window. `omitted` counts the unrelated requests that got no line in the
- * history. `lateSince` is the time of the earliest reply whose change came late.
+ * history. `lateSince` is the time of the earliest reply whose change came late, and infinite if
+ * none did.
  */
 const windowFrom = (from: Nanos) => ({
   from,
@@ -42,11 +46,13 @@ export class Overload {
 
   /** Must be called with each line that the tap writes. */
   see(line: ConversationLine, now: Nanos): void {
+    // Most unrelated requests get no line. The next request that does says how many were omitted.
     if (line.type === 'request') this.#window.omitted += line.omitted ?? 0;
     if (line.type === 'reply' && line.request !== undefined) this.#repliedAt.set(line.request, now);
-    const repliedAt =
-      line.type === 'change' ? (this.#repliedAt.get(line.request ?? -1) ?? now) : now;
-    if (now - repliedAt > MAX_LAG) {
+    if (line.type !== 'change' || line.request === undefined) return;
+    // `line.request` is the id of the request that has made this change of a key.
+    const repliedAt = this.#repliedAt.get(line.request);
+    if (repliedAt !== undefined && now - repliedAt > MAX_LAG) {
       this.#window.lateSince = Math.min(this.#window.lateSince, repliedAt);
     }
   }
@@ -62,7 +68,9 @@ export class Overload {
     this.#window = windowFrom(now);
     // Requests a second, rounded to hundreds.
     const rate = 100 * Math.round((10 * omitted) / millis(now - from));
-    this.#isReported = rate >= MIN_RATE && (ticks < MIN_TICKS || Number.isFinite(lateSince));
+    const isTimerStarved = ticks < MIN_TICKS;
+    const hasLateChange = Number.isFinite(lateSince);
+    this.#isReported = rate >= MIN_RATE && (isTimerStarved || hasLateChange);
     return this.#isReported
       ? { type: 'tap-overloaded', from: Math.min(from, lateSince), rate }
       : undefined;

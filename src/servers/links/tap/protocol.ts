@@ -16,7 +16,7 @@ import type { LockKeys } from './lock-keys.ts';
 /** The fields that the tap adds to each message of a connection. */
 type Envelope = 'type' | 'by' | 'node' | 'connection';
 
-/** A request as a protocol describes it. The tap shortens long `text`, `shape` and `keys`. */
+/** A request as a protocol describes it. The tap shortens its texts if they are long. */
 export type Request = Omit<RequestLine, Envelope>;
 
 /**
@@ -35,7 +35,9 @@ export type Emit<Message> = (bytes: Buffer, message?: Message) => void;
 export interface ConnectionContext {
   /** The contender's name. */
   readonly by: string;
+  /** The server's name. */
   readonly node: string;
+  /** The connection's number, which is unique in the run. */
   readonly connection: number;
   /** The id for the next request. */
   newId(): number;
@@ -69,10 +71,15 @@ export interface Protocol {
    */
   onPassed?(request: Request): void;
   onClosed?(): void;
-  /** Whether the server has yet to answer a request that the protocol has inserted. */
+  /**
+   * Whether the server has yet to answer a request that the protocol itself has inserted, such as
+   * an ECHO that identifies a Redis connection. The client must not get that reply.
+   */
   awaitsOwnReply?(): boolean;
   /**
-   * Whether further requests must wait, because the watch has yet to see what an earlier one did.
+   * Whether further requests must wait, because the `KeyWatch` has yet to see what an earlier one
+   * did. A watch that polls, as that of PostgreSQL does, would otherwise miss a lock that is held
+   * briefly.
    */
   awaitsWatch?(): boolean;
   /** The errors that the server could give to this request, which has not been passed on. */

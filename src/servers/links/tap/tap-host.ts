@@ -65,6 +65,8 @@ class TapHost implements TapCalls {
     this.#log = log;
     const protocols = this.#openKinds(plan, log, clock);
     for (const route of plan.routes) {
+      // A route leads from one contender (`by`) to one server (`node`). Without a protocol to parse
+      // it, only the times and sizes of its traffic are recorded.
       const protocol = route.isEncrypted ? undefined : protocols.get(route.node);
       const listener = await Listener.open(route.host, (client) =>
         this.#accept(client, route, { protocol, log, clock }),
@@ -89,7 +91,10 @@ class TapHost implements TapCalls {
     clock: Clock,
   ): ReadonlyMap<string, KindTap['protocol']> {
     const protocols = new Map<string, KindTap['protocol']>();
-    for (const open of new Set(all.flatMap(({ role }) => this.#kinds[role] ?? []))) {
+    // Several roles, such as a Redis primary and its replicas, may share one function to open their
+    // kind.
+    const openers = new Set(all.flatMap(({ role }) => this.#kinds[role] ?? []));
+    for (const open of openers) {
       const servers = all.filter(({ role }) => this.#kinds[role] === open);
       const kind = open({
         servers,
@@ -122,15 +127,17 @@ class TapHost implements TapCalls {
       },
     });
     this.#connections.add(connection);
-    const dialing = this.#dialing.get(route.link);
-    if (this.#traps.closes(route)) connection.close();
+    const dialing = this.#dialing.get(route.link); // defined only while the link is down
+    const isCutOffByFault = this.#traps.closes(route);
+    if (isCutOffByFault) connection.close();
     else if (dialing) dialing.push(connection);
     else connection.connect();
   }
 
   /**
    * Makes new connections behave as on a real network. TCP repeats its handshake, so a connection
-   * that begins while the link is down is established afterwards, if its client still waits.
+   * that begins while the link is down is established afterwards, if its client still waits. A link
+   * that is `closed`, unlike one that is `down`, refuses connections.
    */
   async switchLink(name: string, state: LinkState): Promise<void> {
     const dialing = this.#dialing.get(name) ?? [];
@@ -156,6 +163,10 @@ class TapHost implements TapCalls {
     ).catch(() => {});
   }
 
+  /**
+   * Waits briefly until the watches have reported all changes so far, and writes them to the
+   * history.
+   */
   async catchUp(): Promise<void> {
     await within(
       CATCH_UP_LIMIT,
@@ -176,6 +187,10 @@ class TapHost implements TapCalls {
     };
   }
 
+  /**
+   * When the chosen request comes, the main thread is told that the trap with this id has `sprung`.
+   * It then closes the connection, fails the request, or lifts the trap to let the traffic go on.
+   */
   setTrap(trap: number, spec: TrapSpec): void {
     this.#traps.set(trap, spec, (request) => {
       // The request must be in the history before anything that a fault does about it.

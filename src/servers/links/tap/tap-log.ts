@@ -17,7 +17,10 @@ import { Overload } from './overload.ts';
 
 const MAX_BYTES = MOST_TAP_MEGABYTES * 1_024 * 1_024;
 const LONGEST_TEXT = 160;
-/** Keys and entries are compared, so they get more room. */
+/**
+ * The names of keys, and of entries within them, get more room: cutting could make two of them
+ * equal.
+ */
 const LONGEST_NAME = 512;
 const TICK: Millis = 20;
 /** A longer time without activity means that the thread stood still, since the timer was due. */
@@ -68,7 +71,7 @@ export class TapLog {
   readonly #timer: Disposable;
   #waiting: string[] = [];
   #lineCount = 0;
-  /** The value of `#count` when `onWrite` was last considered. */
+  /** The value of `#lineCount` when `onWrite` was last considered. */
   #reported = 0;
   #bytes = 0;
   #state: 'recording' | 'full' | 'closed' = 'recording';
@@ -100,13 +103,14 @@ export class TapLog {
     this.#lineCount += 1;
     const text = JSON.stringify({
       writer: TAP,
-      incarnation: 1,
+      incarnation: 1, // counts the starts of a writer, and the tap is never restarted
       seq: this.#lineCount,
       at,
       ...withBoundedTexts(line),
     });
     this.#bytes += Buffer.byteLength(text) + 1;
-    if (this.#waiting.push(text) === 1) queueMicrotask(() => this.flush());
+    const isFirstWaiting = this.#waiting.push(text) === 1;
+    if (isFirstWaiting) queueMicrotask(() => this.flush());
   }
 
   /**
@@ -141,7 +145,7 @@ export class TapLog {
     try {
       writeLine(this.#fd, this.#options.file, lines.join('\n'));
     } catch (error) {
-      this.#state = 'full';
+      this.#state = 'full'; // record nothing more, as at the size limit
       this.#options.onFailure(error);
     }
   }

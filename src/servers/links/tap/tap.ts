@@ -38,6 +38,7 @@ const LOCALHOST = '127.0.0.1';
 /** One route for each contender and server. A contender without own links uses the shared ones. */
 const routesOf = ({ contenders, links, servers, onLocalhost }: TapOptions): Route[] =>
   contenders.flatMap((by) => {
+    // `contenders` is the source of the shared links.
     const from = links.some((link) => link.from === by) ? by : 'contenders';
     return links
       .filter((link) => link.from === from && servers.some(({ name }) => name === link.to))
@@ -64,7 +65,9 @@ export class Tap implements TapControl, AsyncDisposable {
   /** The tap's address for each of `#routes`. */
   #addresses: readonly Address[] = [];
   #lastId = 0;
+  /** Set once `close` has been called. */
   #closed: Promise<number> | undefined;
+  /** Whether the port to the thread has closed, on purpose or not. */
   #hasEnded = false;
 
   private constructor(port: MessagePort, options: TapOptions) {
@@ -74,7 +77,7 @@ export class Tap implements TapControl, AsyncDisposable {
       if (message.type === 'answer') this.#calls.get(message.id)?.(message);
       else if (message.type === 'sprung') this.#settleTrap(message.trap, message.request);
       else if (message.type === 'failed') options.onFailure(new InfrastructureError(message.error));
-      else if (!this.#closed) options.onWrite();
+      else if (!this.#closed) options.onWrite(); // the message is `wrote`
     });
     port.once('close', () => {
       this.#hasEnded = true;
@@ -106,6 +109,8 @@ export class Tap implements TapControl, AsyncDisposable {
       await tap[Symbol.asyncDispose]();
       throw error;
     }
+    // The tap must know when a fault takes a link down, to keep new connections waiting or refuse
+    // them.
     for (const link of options.links) {
       link.onSwitch((state) => tap.#callIfOpen('switchLink', link.name, state));
     }
@@ -138,6 +143,10 @@ export class Tap implements TapControl, AsyncDisposable {
     if (!this.#closed) await this.#call(method, ...parameters);
   }
 
+  /**
+   * Resolves a trap's `sprung` promise: with the request that it has caught, or with undefined if
+   * it has ended without one.
+   */
   #settleTrap(trap: number, request: TrappedRequest | undefined): void {
     this.#unsprung.get(trap)?.(request);
     this.#unsprung.delete(trap);
@@ -151,6 +160,7 @@ export class Tap implements TapControl, AsyncDisposable {
     const tapOf = (address: Endpoint): Endpoint => {
       const isItsRoute = ({ by, linkAddress: { host, port } }: Route) =>
         by === contender && host === address.host && port === address.port;
+      // An address without a route stays as it is.
       return { ...address, ...this.#addresses[this.#routes.findIndex(isItsRoute)] };
     };
     return {
@@ -161,6 +171,8 @@ export class Tap implements TapControl, AsyncDisposable {
         untapped: address,
       })),
       ...(servers.data && { data: tapOf(servers.data) }),
+      // Some servers announce addresses to their clients, as Sentinel does. These two fields say
+      // where the client must connect instead.
       natMap: Object.fromEntries(
         Object.entries(servers.natMap).map(([announced, address]) => [announced, tapOf(address)]),
       ),

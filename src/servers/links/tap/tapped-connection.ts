@@ -54,6 +54,7 @@ export class TappedConnection {
   /** The queues, by the side that sends. */
   readonly #lanes: { readonly client: Lane<Request>; readonly server: Lane<Reply> };
   readonly #protocol: Protocol;
+  /** The fallback, which parses nothing, and records only the times and sizes of the traffic. */
   readonly #bursts: Protocol;
   /** For each side, whether the protocol still parses its bytes. */
   readonly #isParsed = { client: true, server: true };
@@ -79,11 +80,14 @@ export class TappedConnection {
     this.#sockets = { client, server };
     const shared = {
       isHeld: (queued: Chunk<unknown>) => !this.#isConnected || traps.holds(this, queued),
+      // A message must be in the history before its receiver can react to it.
       beforeSend: () => log.flush(),
     };
     this.#lanes = {
       client: new Lane<Request>({
         ...shared,
+        // A request also waits while our watch on the server has yet to see what the previous one
+        // did to the lock.
         isHeld: (queued) => shared.isHeld(queued) || this.#protocol.awaitsWatch?.() === true,
         from: client,
         to: server,
@@ -97,6 +101,8 @@ export class TappedConnection {
         onPass: (queued) => this.#passReply(queued),
       }),
     };
+    // The protocol hands the parsed bytes back through these functions. A request is recorded as it
+    // arrives, but a reply only when it is passed on (`#passReply`).
     const context: ConnectionContext = {
       ...name,
       newId,
@@ -146,15 +152,22 @@ export class TappedConnection {
       if (side === 'client') reader.fromClient(chunk);
       else reader.fromServer(chunk);
     } catch {
+      // An error on either side ends the parsing of requests, so `#isParsed.client` is true only at
+      // the first error.
       if (this.#isParsed.client) this.#log.add({ type: 'unreadable', ...this.name });
       this.#stopParsing(side);
       this.#stopParsing('client');
     }
-    // Replies are parsed until the protocol has removed those to the requests that it inserted.
+    // The protocol may have inserted requests of its own, whose replies the client must not get. So
+    // it goes on parsing the server's side until it has removed those replies.
     if (!this.#isParsed.client && !this.#protocol.awaitsOwnReply?.()) this.#stopParsing('server');
     this.pass();
   }
 
+  /**
+   * Switches one side to the fallback, which also takes over the bytes that the protocol has not
+   * forwarded.
+   */
   #stopParsing(side: Side): void {
     if (!this.#isParsed[side]) return;
     this.#isParsed[side] = false;
@@ -179,6 +192,7 @@ export class TappedConnection {
   }
 
   #passRequest({ message }: Chunk<Request>): void {
+    // A burst comes from the fallback, so the protocol does not know it.
     if (message && message.topic !== 'burst') this.#protocol.onPassed?.(message);
   }
 

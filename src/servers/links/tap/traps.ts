@@ -6,7 +6,11 @@
  *
  * The trap then springs, which means that it notifies the fault. The fault ends it with `lift`
  * (forward everything) or `fail` (reply with an error), and may `close` its connections first.
- * `TrapSpec` explains the options.
+ *
+ * A trap's `scope` says what else waits once it has caught its request:
+ * - `connection`: only what follows on that connection, in the same direction.
+ * - `contender`: all traffic between the contender and the trap's servers (`nodes`).
+ * - `machine`: all traffic of the contender, to any server.
  */
 import type { Millis } from '../../../model/time.ts';
 import {
@@ -40,13 +44,17 @@ interface ActiveTrap {
   readonly onSprung: (request: TrappedRequest) => void;
   /** How many matching requests have come so far. */
   matchCount: number;
-  /** With `spec.followedBy`: the connection on which the trap waits for the following request. */
+  /**
+   * A trap with `spec.followedBy` lets its matching request pass, and catches the next request of
+   * that second shape on the same connection. This is that connection.
+   */
   followed?: TappedConnection;
   caught?: CaughtRequest;
   /** The reply that the trap holds back. */
   reply?: Chunk<Reply>;
   /** Runs while the trap waits for the reply. */
   timer?: NodeJS.Timeout | undefined;
+  /** The fault has closed the connections in the trap's scope. */
   isClosed?: true;
 }
 
@@ -60,16 +68,24 @@ const covers = (
  * Counts a request if it matches the trap's shape (the command without its key and values).
  * @returns whether it is the request that the trap waits for
  */
-const isAwaited = (trap: ActiveTrap, connection: TappedConnection, request: Request): boolean => {
+const countAndMatch = (
+  trap: ActiveTrap,
+  connection: TappedConnection,
+  request: Request,
+): boolean => {
   const { spec, followed } = trap;
+  // The spec has its shapes and keys from the history, where long texts are cut, so these are cut
+  // too.
   const shape = bounded(request.shape);
   if (followed) return followed === connection && shape === spec.followedBy;
+  // `notOn` excludes families of keys, in which `worker:*:alive` stands for `worker:17:alive`.
   if (spec.notOn?.includes(keyFamilyOf({ keys: boundedKeys(request.keys) }))) return false;
   if (spec.shape !== undefined && spec.shape !== shape) return false;
   trap.matchCount += 1;
   if (trap.matchCount < spec.count) return false;
-  if (spec.followedBy !== undefined) trap.followed = connection;
-  return !trap.followed;
+  if (spec.followedBy === undefined) return true;
+  trap.followed = connection;
+  return false;
 };
 
 export class Traps implements ConnectionTraps {
@@ -87,11 +103,14 @@ export class Traps implements ConnectionTraps {
   onRequest(connection: TappedConnection, chunk: Chunk<Request>, request: Request): void {
     for (const trap of this.#traps.values()) {
       const { spec } = trap;
+      // A trap catches only one request. The topic says what a request is about, such as `lock` or
+      // `heartbeat`.
       if (trap.caught || !covers(spec, connection.name) || !spec.topics.includes(request.topic)) {
         continue;
       }
-      if (!isAwaited(trap, connection, request)) continue;
+      if (!countAndMatch(trap, connection, request)) continue;
       const holdsReply = spec.holds === 'reply';
+      // An error can replace only a request that has not reached the server.
       const errors = holdsReply ? [] : connection.errorsFor(request);
       const trapped = {
         id: request.id,
@@ -114,6 +133,7 @@ export class Traps implements ConnectionTraps {
       const awaitsReply = trap.spec.holds === 'reply' && !trap.reply;
       if (!awaitsReply || !trap.caught || trap.caught.request.id !== reply.request) continue;
       trap.reply = chunk;
+      // Without a timer, the trap has sprung already, because the reply took too long.
       if (trap.timer) this.#spring(trap);
     }
   }
@@ -129,6 +149,8 @@ export class Traps implements ConnectionTraps {
     for (const { spec, caught, reply } of this.#traps.values()) {
       if (!caught || caught.passing.has(chunk)) continue;
       if (spec.scope === 'machine' && connection.name.by === spec.contender) return true;
+      // For a single connection it is enough to hold one chunk, since all later ones queue behind
+      // it.
       const isInScope =
         spec.scope === 'contender'
           ? covers(spec, connection.name)
@@ -145,7 +167,10 @@ export class Traps implements ConnectionTraps {
     );
   }
 
-  /** Closes the connections in the trap's scope. The trap stays until it is lifted. */
+  /**
+   * Closes the connections in the trap's scope, except that `machine` spares the one with the
+   * caught request. The trap stays until it is lifted.
+   */
   close(id: number): void {
     const trap = this.#traps.get(id);
     if (!trap) return;

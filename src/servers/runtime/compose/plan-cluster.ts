@@ -28,6 +28,7 @@ import type { ComposeFile, ComposeProxy, ComposeService } from './file.ts';
 
 /** What a run needs. */
 export interface ClusterRequirements {
+  /** The arrangements of servers, such as `single` for one Redis. */
   readonly topologies: readonly TopologyKind[];
   /** Nodes that need a network namespace of their own, and so links of their own. */
   readonly apart: readonly string[];
@@ -86,14 +87,17 @@ export const servicePlan = (
 const withoutConfig = (command: readonly string[]): string[] =>
   command.filter((word, index) => word !== '-config' && command[index - 1] !== '-config');
 
+/**
+ * A service joins the namespace of another by `network_mode: service:<name>`, or else has its own.
+ */
 const namespaceOf = (name: string, service: ComposeService): string =>
   service.network_mode?.slice('service:'.length) ?? name;
 const portOf = (address: string): number => Number(address.slice(address.lastIndexOf(':') + 1));
 
 /**
  * Merges the namespaces `names` into one, with their links to the run's `nodes`. Ports are unique
- * in the whole file, so only links to the same node coincide. `source` names the merged group in
- * its links, such as `replicas`.
+ * in the whole file, so two links with the same port lead to the same node, and only one is kept.
+ * `source` names the merged group in its links: `redis-7>redis-6` becomes `replicas>redis-6`.
  */
 const mergeNamespaces = (
   file: ComposeFile,
@@ -124,11 +128,13 @@ const mergeNamespaces = (
   );
   const links = new Map<number, LinkPlan>();
   for (const proxy of proxies) {
+    // A third part tells several links between two nodes apart: `zookeeper-1>zookeeper-2>election`.
     const [from = '', to = '', ...channel] = proxy.name.split('>');
     const port = portOf(proxy.listen);
     if (!nodes.includes(to) || links.has(port)) continue;
-    const group =
-      from === 'contenders' || from === 'sentinels' || names.length === 1 ? from : source;
+    const isFromGroupAlready = from === 'contenders' || from === 'sentinels';
+    const isMerged = names.length > 1;
+    const group = isMerged && !isFromGroupAlready ? source : from;
     links.set(port, {
       name: [group, to, ...channel].join('>'),
       from: group,
@@ -161,22 +167,22 @@ const withOwnLinks = (
   namespace: NamespacePlan,
   { apart, others }: NonNullable<ClusterRequirements['contenders']>,
 ): NamespacePlan => {
-  const group = namespace.links.filter(({ from }) => from === 'contenders');
+  const contenderLinks = namespace.links.filter(({ from }) => from === 'contenders');
   const own = apart.flatMap((contender, index) =>
-    group.map((link) => ({
+    contenderLinks.map((link) => ({
       ...link,
       name: `${contender}>${link.to}`,
       from: contender,
       port: link.port + PORTS_PER_CONTENDER * (index + 1),
     })),
   );
-  const sharedLinks = others
+  const remainingLinks = others
     ? namespace.links
-    : namespace.links.filter((link) => !group.includes(link));
-  const unused = new Set(others ? [] : group.map(({ port }) => port));
+    : namespace.links.filter((link) => !contenderLinks.includes(link));
+  const unused = new Set(others ? [] : contenderLinks.map(({ port }) => port));
   return {
     ...namespace,
-    links: [...sharedLinks, ...own],
+    links: [...remainingLinks, ...own],
     ports: [...namespace.ports.filter((port) => !unused.has(port)), ...own.map(({ port }) => port)],
   };
 };
@@ -216,6 +222,8 @@ export const servicesFor = (
   file: ComposeFile,
   requirements: Pick<ClusterRequirements, 'topologies' | 'servers'>,
 ): [string, ComposeService][] => {
+  // `ARRANGEMENTS` describes each topology. Its `roles` are the kinds of server that it consists
+  // of.
   const wanted = new Set<NodeRole>([
     'ledger',
     ...requirements.topologies.flatMap((kind) => ARRANGEMENTS[kind].roles),
@@ -244,6 +252,7 @@ const groupNamespaces = (
   const sentinelNamespaces = services
     .filter(([, service]) => service.labels['redlock-chaos.role'] === 'sentinel')
     .map(([name, service]) => namespaceOf(name, service));
+  // In some topologies, a fault must be able to cut any one server off from the others.
   const rolesWithOwnLinks = new Set(
     requirements.topologies.flatMap((kind) =>
       ARRANGEMENTS[kind].hasOwnLinks ? ARRANGEMENTS[kind].roles : [],
@@ -258,6 +267,7 @@ const groupNamespaces = (
     .map(([name, service]) => namespaceOf(name, service));
   const groupOf = (namespace: string): string => {
     if (separateNamespaces.includes(namespace)) return namespace;
+    // The shared group is called `replicas`, whatever the roles of its servers.
     return sentinelNamespaces.includes(namespace) ? 'sentinels' : 'replicas';
   };
   const groups = new Map<string, string[]>();
@@ -302,6 +312,8 @@ export const planCluster = (file: ComposeFile, requirements: ClusterRequirements
           content: file.config(source),
         })),
       },
+      // native/preload.c is also needed by servers that tell each other their real addresses
+      // (`isRedirected`), to redirect their connections through links.
       processControls:
         roleDefinition(role).isRedirected === true ||
         (requirements.processControls === true && KEY_STORING_ROLES.includes(role)),

@@ -85,7 +85,8 @@ const checkPlatform = async (docker: Docker): Promise<void> => {
   }
 };
 
-const programFor = (name: string): string => {
+/** @throws InfrastructureError if the program is not installed */
+const requireProgram = (name: string): string => {
   try {
     return findProgram(name);
   } catch (cause) {
@@ -119,12 +120,13 @@ const fillRoot = async (
   root: string,
   { program, paths, folders, loads }: ImageRecipe,
 ): Promise<void> => {
-  const main = realpathSync(programFor(program));
-  for (const [name, to] of Object.entries(paths)) copyInto(root, programFor(name), to);
-  for (const loading of [...Object.keys(paths).map(programFor), ...(loads?.(main) ?? [])]) {
-    for (const library of await librariesOf(loading)) copyInto(root, library, library);
+  const main = realpathSync(requireProgram(program));
+  for (const [name, to] of Object.entries(paths)) copyInto(root, requireProgram(name), to);
+  const binaries = [...Object.keys(paths).map(requireProgram), ...(loads?.(main) ?? [])];
+  for (const binary of binaries) {
+    for (const library of await librariesOf(binary)) copyInto(root, library, library);
   }
-  // A link may lead to what is not installed.
+  // The filter skips symbolic links whose target is not installed.
   const options = { recursive: true, dereference: true, filter: existsSync };
   for (const [from, to] of Object.entries(folders?.(main) ?? {})) {
     cpSync(from, join(root, to), options);
@@ -166,6 +168,7 @@ const importRoot = async (
       (abortSignal) => docker.importImage(tar.stdout, { ...options, abortSignal }),
       IMPORT_LIMIT,
     );
+    // The engine reports progress and failure in this stream, and is done when it ends.
     await followToEnd(what, stream as Readable, IMPORT_LIMIT);
   };
   const [code] = await Promise.all([packed, importArchive()]);
@@ -189,7 +192,7 @@ const removeReplaced = async (
 };
 
 const build = async (docker: Docker, recipe: ImageRecipe): Promise<string> => {
-  const version = await versionOf(programFor(recipe.program));
+  const version = await versionOf(requireProgram(recipe.program));
   const name = `${ownRepository(recipe.name)}:${tagOf(version)}`;
   const before = await imageId(docker, name);
   const root = makeTempFolder('redlock-chaos-images');
@@ -241,7 +244,7 @@ export const buildImages = async (
   const buildable: ImageRecipe[] = [];
   for (const recipe of wanted) {
     try {
-      for (const program of Object.keys(recipe.paths)) programFor(program);
+      for (const program of Object.keys(recipe.paths)) requireProgram(program);
       buildable.push(recipe);
     } catch (cause) {
       if (!recipe.optional) throw cause;

@@ -9,6 +9,7 @@ import { interpolate, userValue } from '../compose/interpolate.ts';
 import type { NamespacePlan, ServicePlan } from '../plan.ts';
 import { containerLabels, type LabelOptions } from './labels.ts';
 
+/** Fills in `${NAME:-default}` from the user's environment, as Docker Compose would. */
 const withVariables = (text: string): string => interpolate(text, userValue);
 
 /** Options of every container. `image` is the one chosen for the service. */
@@ -17,6 +18,7 @@ const commonOptions = (
   image: string,
   labels: LabelOptions,
 ): ContainerCreateOptions => ({
+  // `project` is the name of the run. Compose would name the container the same way.
   name: `${labels.project}-${service.name}-1`,
   Image: image,
   Cmd: service.command.map(withVariables),
@@ -51,7 +53,7 @@ export const namespaceOptions = (
     ExposedPorts: Object.fromEntries(ports.map((port) => [port, {}])),
     HostConfig: {
       ...limitOptions(namespace.owner),
-      NetworkMode: labels.project,
+      NetworkMode: labels.project, // the run's network has the name of the run
       ExtraHosts: Object.entries(namespace.hosts).map(
         ([name, to]) => `${name}:${withVariables(to)}`,
       ),

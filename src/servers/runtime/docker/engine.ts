@@ -29,6 +29,7 @@ const clientFor = async (endpoint: EngineEndpoint): Promise<Docker> => {
   const { default: Docker } = await import('dockerode');
   if (endpoint.kind === 'socket') return new Docker({ socketPath: endpoint.path });
   if (endpoint.kind === 'ssh') {
+    // The agent makes the connection, so the host is only a placeholder.
     return new Docker({
       protocol: 'http',
       host: 'docker',
@@ -122,7 +123,9 @@ export const despiteRestart = async (docker: Docker, work: () => Promise<void>):
         () => true,
         () => undefined,
       );
-    await until(RESTART_LIMIT, 'the engine', answers, undefined, POLL_INTERVAL).catch(() => {
+    // `until` polls while it gets undefined. If the engine stays away, the first error is reported.
+    const noAbortSignal = undefined;
+    await until(RESTART_LIMIT, 'the engine', answers, noAbortSignal, POLL_INTERVAL).catch(() => {
       throw cause;
     });
     await work();

@@ -21,6 +21,12 @@ export interface ContainerFile {
 }
 
 /**
+ * `call` adds a deadline to a request, and keeps the engine's HTTP error as the cause of its own.
+ */
+const isNotFound = (error: unknown): boolean =>
+  error instanceof Error && statusOf(error.cause ?? {}) === 404;
+
+/**
  * @returns undefined if there is no such file.
  * @throws InfrastructureError
  */
@@ -38,7 +44,7 @@ export const readContainerFile = async (
       return undefined;
     });
   } catch (error) {
-    if (error instanceof Error && statusOf(error.cause ?? {}) === 404) return undefined;
+    if (isNotFound(error)) return undefined;
     throw error;
   }
 };
@@ -56,7 +62,7 @@ export const containerHas = async (container: Container, path: string): Promise<
     (head as unknown as Readable).destroy();
     return true;
   } catch (error) {
-    if (error instanceof Error && statusOf(error.cause ?? {}) === 404) return false;
+    if (isNotFound(error)) return false;
     throw error;
   }
 };
@@ -95,6 +101,7 @@ export const copyServiceFiles = async (
     container,
     files.map(({ path, content }) => ({
       path,
+      // Variables such as `${NAME:-default}` are filled in from the user's environment.
       content: Buffer.from(interpolate(content, userValue)),
       ...readOnly,
     })),

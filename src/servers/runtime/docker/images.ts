@@ -116,6 +116,7 @@ const pull = async (
       abortSignal: AbortSignal.any([timeout, signal]),
     });
   const stream = await call(`pulling ${name}`, begin, PULL_SILENCE_LIMIT);
+  // The engine reports progress and failure in this stream, and is done when it ends.
   await followToEnd(`pulling ${name}`, stream as Readable, PULL_SILENCE_LIMIT, signal);
   const id = await imageId(docker, name);
   if (id === undefined) {

@@ -104,7 +104,7 @@ export const listRuns = async (docker: Docker): Promise<EngineRun[]> => {
       { project, owner: labels[OWNER_LABEL] ?? '', kept: labels[KEPT_LABEL] === 'true' },
     ];
   });
-  return [...new Map(runs).values()];
+  return [...new Map(runs).values()]; // one entry for each run
 };
 
 /** Removes everything that is listed now. One failure does not stop the others. */
@@ -145,6 +145,7 @@ const removeEverything = async (docker: Docker, project: string): Promise<void> 
         { cause },
       );
     }
+    // After a first round without failures, the second usually only confirms that nothing is left.
     if (round > 1 || cause !== undefined) await pause(BETWEEN_ROUNDS);
   }
 };

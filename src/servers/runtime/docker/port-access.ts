@@ -99,6 +99,7 @@ class TunnelAccess implements PortAccess {
     // `-S none` avoids the user's shared SSH connection, in which the forwards would outlive the
     // tunnel.
     const options = ['-S', 'none', '-o', 'ExitOnForwardFailure=yes', ...forwards];
+    // The remote command prints a line once the forwards are set up, for which we wait below.
     // `docker wait` returns when the container ends, and so closes the tunnel.
     const tunnel = new SshStream(
       this.#endpoint,
@@ -112,7 +113,7 @@ class TunnelAccess implements PortAccess {
       once(tunnel, 'data'),
     );
     tunnel.on('error', () => {}); // connections through it then fail
-    tunnel.hold(false);
+    tunnel.hold(false); // the tunnel must not keep this process alive
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

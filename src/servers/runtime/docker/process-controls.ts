@@ -90,11 +90,12 @@ export const setContainerControl = async (
       Cmd: ['sh', '-c', script],
       AttachStdout: true,
       AttachStderr: true,
-      Env: ['LD_PRELOAD='],
+      Env: ['LD_PRELOAD='], // this shell runs without the library
       abortSignal,
     }),
   );
   const output = await call(what, (abortSignal) => exec.start({ abortSignal }));
+  // The output ends when the command does.
   await call(what, () => output.resume().toArray());
   const { ExitCode } = await call(what, (abortSignal) => exec.inspect({ abortSignal }));
   if (ExitCode !== 0 && !NO_SHELL_EXIT_CODES.includes(ExitCode ?? 0)) {

@@ -25,8 +25,9 @@ const containerState = async (container: Container, name: string): Promise<Proce
 };
 
 /**
- * The state letters of all processes in the container. `inspect` does not show SIGSTOP, but `top`
- * does. It runs `ps` on the engine's machine, so it also works with a remote engine.
+ * The state letters of all processes in the container, where `T` means stopped. `inspect` does not
+ * show SIGSTOP, but `top` does. It runs `ps` on the engine's machine, so it also works with a
+ * remote engine.
  */
 const statesOf = async (container: Container, name: string, columns: string): Promise<string[]> => {
   const what = `looking at the processes of ${name}`;
@@ -40,7 +41,7 @@ const statesOf = async (container: Container, name: string, columns: string): Pr
 /**
  * Whether the container has more than one process. That matters because a signal from the engine
  * reaches only the first.
- * @param columns The result of `psColumns` for this engine.
+ * @param columns The `ps` arguments with which this engine lists each process's id and state.
  * @throws InfrastructureError
  */
 export const hasSeveralProcesses = async (
@@ -51,7 +52,7 @@ export const hasSeveralProcesses = async (
 
 /**
  * The server counts as stopped only if all its processes are.
- * @param columns The result of `psColumns` for this engine.
+ * @param columns The `ps` arguments with which this engine lists each process's id and state.
  * @throws InfrastructureError
  */
 export const processState = async (

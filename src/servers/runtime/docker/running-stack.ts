@@ -1,6 +1,6 @@
 /**
- * Runs one run's private copy of the user's stack, which is the part of their compose project that
- * `--stack` selects. A stack has servers, which faults hit; setups, which run to their end to
+ * Runs one run's private instance of the user's stack, which is the part of their compose project
+ * that `--stack` selects. A stack has servers, which faults hit; setups, which run to their end to
  * prepare the servers, such as a migration; and support services, which just run.
  *
  * Docker Compose creates and starts the containers, from a rewritten file that shares nothing with
@@ -50,6 +50,9 @@ interface NotReady {
 export class RunningStack implements AsyncDisposable {
   readonly #docker: Docker;
   readonly #stack: Stack;
+  /**
+   * The rewritten compose file. Its `name` is that of the run, and of the run's ordinary network.
+   */
   readonly #file: IsolatedFile;
   readonly #ended = new AbortController();
   /**
@@ -98,6 +101,8 @@ export class RunningStack implements AsyncDisposable {
    * reach.
    */
   async ipAddressOf(server: string): Promise<string | undefined> {
+    // An idle container owns the server's network namespace, and so has its addresses. The closed
+    // network, which has no way out, is the fallback.
     const { Networks } = (await this.#inspect(namespaceOwnerOf(server))).NetworkSettings;
     return (Networks[this.#file.name] ?? Networks[closedNetworkOf(this.#file.name)])?.IPAddress;
   }
@@ -105,6 +110,7 @@ export class RunningStack implements AsyncDisposable {
   /** Removes the container and the volumes of a dead server, which `start` creates anew. */
   emptyDisk(server: string): Promise<void> {
     return this.#enqueue(async () => {
+      // The volumes to which the server can write, and the setups that mount one of them too.
       const { volumes, setups } = diskOf(this.#stack, this.#file, server);
       await Promise.all(
         [server, ...setups].map((service) =>
@@ -120,6 +126,7 @@ export class RunningStack implements AsyncDisposable {
       }
       for (const service of [server, ...setups]) this.#filled.services.delete(service);
       for (const volume of volumes) this.#filled.volumes.delete(volume);
+      // Only the setups on which the server depends run before it. `setUpAgain` repeats the others.
       const preparing = dependenciesOf(this.#stack.project, server).filter((name) =>
         setups.includes(name),
       );
@@ -158,9 +165,9 @@ export class RunningStack implements AsyncDisposable {
   setUpAgain(): Promise<void> {
     const { project, setups } = this.#stack;
     const servers = this.#stack.servers.map(({ name }) => name);
-    const earlier = servers.flatMap((server) => dependenciesOf(project, server));
+    const serverDependencies = servers.flatMap((server) => dependenciesOf(project, server));
     return this.#enqueue(() =>
-      this.#bringUp([...servers, ...setups.filter((setup) => !earlier.includes(setup))]),
+      this.#bringUp([...servers, ...setups.filter((setup) => !serverDependencies.includes(setup))]),
     );
   }
 
@@ -194,7 +201,10 @@ export class RunningStack implements AsyncDisposable {
     await up('--detach');
   }
 
-  /** Folders are copied first, since the copy of a file may lie in the copy of a folder. */
+  /**
+   * A folder is copied into a `volume`, and a file to a `target` path in the container. Folders
+   * come first, since a file's target may lie in one of them.
+   */
   async #copyUserFiles(service: string, signal: AbortSignal): Promise<void> {
     const copies = this.#copies.get(service) ?? [];
     for (const copy of copies) {
@@ -230,17 +240,18 @@ export class RunningStack implements AsyncDisposable {
     } catch (cause) {
       stop.throwIfAborted();
       const notReady = await this.#firstNotReady(services).catch(() => undefined);
+      // A service explains the failure only if it has failed for good, or has used up the time.
       if (!notReady || !(notReady.isFinal || deadline.aborted)) throw cause;
       const { service, words, isFinal } = notReady;
       const log = lastLineOf(await readLog(this.container(service), service));
       const when = isFinal ? '' : ` after ${duration(READY_LIMIT)}`;
       const { file, services: userServices } = this.#stack.project;
-      const isClosed =
+      const hasNoInternet =
         userServices[service] !== undefined && !hasOpenNetwork(userServices[service]);
       throw new InfrastructureError(
         `${file}: ${service} ${words}${when}; the last line of its log: ${log}`,
         {
-          ...(isClosed && {
+          ...(hasNoInternet && {
             hint: `It can reach only the services of the run. If it must download, give it the label ${NETWORK_LABEL}: open.`,
           }),
           cause,
@@ -272,6 +283,7 @@ export class RunningStack implements AsyncDisposable {
     const isServer = this.#stack.servers.some(({ name }) => name === service);
     // A service that Compose has not started waits for another, which is the one to name.
     if (Status === 'created') return undefined;
+    // A setup or a support service may end with success, but a server must keep running.
     if (!Running) {
       return ExitCode === 0 && !isServer
         ? undefined

@@ -50,6 +50,7 @@ import { READY_LIMIT, RunningStack } from './running-stack.ts';
 
 /** The period of CPU throttling, in microseconds. */
 const CPU_PERIOD = 1_000 * THROTTLE_PERIOD;
+const NO_CPU_QUOTA = -1;
 
 /**
  * The time to create or start one container. With six runs on two busy cores, the engine has taken
@@ -122,6 +123,7 @@ export class DockerRuntime implements Runtime {
   readonly #namespaces = new Map<string, RunningNamespace>();
   /** The containers of servers, Toxiproxies and a stack's services, by service name. */
   readonly #members = new Map<string, Container>();
+  /** The plans of the servers that we started ourselves, by name. */
   readonly #services = new Map<string, ServicePlan>();
   /**
    * Servers that the engine had to pause, since SIGSTOP would have reached only one of their
@@ -153,6 +155,10 @@ export class DockerRuntime implements Runtime {
     this.#say = say;
   }
 
+  /**
+   * Reads the preload library for each server with `processControls`. Loaded into the server, that
+   * library lets a fault step its clock or slow its disk.
+   */
   async prepare(nodes: readonly NodePlan[], signal: AbortSignal): Promise<void> {
     for (const { service, processControls } of nodes) {
       if (!processControls || this.#preloads.has(service.image)) continue;
@@ -228,6 +234,7 @@ export class DockerRuntime implements Runtime {
 
   async startNodes(nodes: readonly NodePlan[], signal: AbortSignal): Promise<void> {
     const stackNode = nodes.find(({ stack }) => stack);
+    // One call starts the whole stack, with all its servers.
     if (stackNode?.stack) await this.#startStack(stackNode.stack, stackNode, signal);
     await Promise.all(
       nodes
@@ -256,6 +263,7 @@ export class DockerRuntime implements Runtime {
     { service, namespace }: NodePlan,
     signal: AbortSignal,
   ): Promise<void> {
+    // For a stack's node, `service` only provides the image for idle helper containers.
     const idleImage = await this.#image(service, signal);
     const settings = {
       ...CLOSED_NETWORK,
@@ -397,6 +405,7 @@ export class DockerRuntime implements Runtime {
   async kill(node: string, signal: 'SIGKILL' | 'SIGTERM' = 'SIGKILL'): Promise<void> {
     const container = this.#member(node);
     const { State, Config } = await this.#inspect(node);
+    // A clean shutdown uses the container's own stop signal, if it has one.
     const sent =
       signal === 'SIGTERM' ? (Config as { StopSignal?: string }).StopSignal || signal : signal;
     await callUnlessGone(`killing ${node}`, (abortSignal) =>
@@ -406,10 +415,16 @@ export class DockerRuntime implements Runtime {
     // again, the wait would not end.
     await until(KILL_LIMIT, `${node} ending after ${sent}`, async () => {
       const currentPid = await this.processId(node);
-      return currentPid === 0 || currentPid !== State.Pid || undefined;
+      // The engine reports the id 0 for a container that is not running.
+      const hasEnded = currentPid === 0 || currentPid !== State.Pid;
+      return hasEnded || undefined; // `until` polls while it gets undefined
     });
   }
 
+  /**
+   * `how` asks for SIGSTOP (`stop`), or for the engine's own pause, which uses the cgroup freezer
+   * (`freeze`).
+   */
   async pause(node: string, how: PauseKind): Promise<void> {
     const container = this.#member(node);
     if (this.#frozen.has(node)) return;
@@ -444,7 +459,7 @@ export class DockerRuntime implements Runtime {
   }
 
   async throttle(node: string, share: number): Promise<void> {
-    const CpuQuota = share < 1 ? Math.round(CPU_PERIOD * share) : -1;
+    const CpuQuota = share < 1 ? Math.round(CPU_PERIOD * share) : NO_CPU_QUOTA;
     await call(`throttling ${node}`, (abortSignal) =>
       this.#member(node).update({ CpuPeriod: CPU_PERIOD, CpuQuota, abortSignal }),
     );
@@ -462,12 +477,9 @@ export class DockerRuntime implements Runtime {
   async setProcessControl(node: string, control: ProcessControl, value: Millis): Promise<void> {
     const values = this.#processControls.get(node) ?? new Map<ProcessControl, Millis>();
     this.#processControls.set(node, values.set(control, value));
-    await setContainerControl(
-      this.#member(node),
-      node,
-      values,
-      (await this.state(node)) === 'exited',
-    );
+    const container = this.#member(node);
+    const isDead = (await this.state(node)) === 'exited';
+    await setContainerControl(container, node, values, isDead);
   }
 
   /** Resolves a path in the server's working folder. */
@@ -490,6 +502,10 @@ export class DockerRuntime implements Runtime {
     await writeContainerFiles(container, [{ ...existing, content }]);
   }
 
+  /**
+   * A stack's server loses its volumes. Our own servers delete their data at their next start if
+   * they find `KEPT_FILE` empty.
+   */
   emptyDisk(node: string): Promise<void> {
     return this.#stackOf(node)?.emptyDisk(node) ?? this.writeFile(node, KEPT_FILE, Buffer.alloc(0));
   }
@@ -507,6 +523,9 @@ export class DockerRuntime implements Runtime {
     return processState(container, node, await this.#psColumnsOfEngine());
   }
 
+  /**
+   * The arguments with which this engine lists a container's processes. Docker and Podman differ.
+   */
   #psColumnsOfEngine(): Promise<string> {
     this.#psColumns ??= psColumns(this.#docker);
     return this.#psColumns;

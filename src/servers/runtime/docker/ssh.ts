@@ -13,6 +13,7 @@ export type SshEndpoint = Extract<EngineEndpoint, { readonly kind: 'ssh' }>;
 /** Each connection is a login, and sshd refuses some if more than ten are pending (MaxStartups). */
 const MOST_CONNECTIONS = 4;
 
+/** No terminal, no prompts, and our connection never becomes the master that others share. */
 const SSH_OPTIONS = [
   '-T',
   '-o',

@@ -79,7 +79,7 @@ export class StackCopier {
     try {
       await call(`copying ${source}`, copy, COPY_LIMIT);
     } catch (error) {
-      stop.throwIfAborted();
+      stop.throwIfAborted(); // reports the size limit, not the broken request that it caused
       throw error;
     } finally {
       ended.abort();

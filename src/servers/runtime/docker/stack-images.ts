@@ -31,6 +31,7 @@ export const fetchStackImages = async (
         project.services[candidate]?.['build'] && imageOf(project, candidate) === image,
     );
     say(`${builder === undefined ? 'Pulling' : 'Building'} ${image} …`);
+    // A minimal compose file, with which Compose pulls only this image.
     const content = { name: project.name, services: { [name]: { image, platform } } };
     if (builder === undefined) {
       await runCompose({ content, folder: project.folder }, ['pull', name], signal);

@@ -13,6 +13,7 @@ import { everyPid } from '../group-members.ts';
 import { kill } from '../process-table.ts';
 
 const GONE_LIMIT: Millis = 5_000;
+const STDERR = 2;
 
 const procLink = (pid: string, name: string): string | undefined => {
   try {
@@ -39,10 +40,12 @@ export const serversIn = (folder: string): number[] => {
   const worksThere = (pid: string): boolean =>
     `${procLink(pid, 'cwd')}${sep}`.startsWith(folder + sep) &&
     procLink(pid, 'ns/mnt') !== ownMountNamespace;
+  // The server that works in `<run>/redis-1` logs to `<run>/redis-1.log`, and `folder` may be
+  // either level.
   const isLog = (file = ''): boolean =>
     file === `${folder}.log` || (dirname(file) === folder && file.endsWith('.log'));
   const logsThere = (pid: string): boolean =>
-    [2, LOG_DESCRIPTOR].some((descriptor) => isLog(procLink(pid, `fd/${descriptor}`)));
+    [STDERR, LOG_DESCRIPTOR].some((descriptor) => isLog(procLink(pid, `fd/${descriptor}`)));
   const others = everyPid().filter((pid) => pid !== process.pid);
   return others.filter((pid) => worksThere(String(pid)) || logsThere(String(pid)));
 };
@@ -55,7 +58,7 @@ export const endServersIn = (folder: string): Promise<true> =>
   until(GONE_LIMIT, `the servers in ${folder} ending`, async () => {
     const servers = serversIn(folder);
     for (const pid of servers) kill(pid);
-    return servers.length === 0 || undefined;
+    return servers.length === 0 || undefined; // `until` polls while it gets undefined
   });
 
 /**

@@ -29,8 +29,9 @@ export interface LocalProcessOptions {
   /** Files that are mounted over those of this machine, such as /etc/hosts. */
   readonly mounts: readonly FileMount[];
   /**
-   * Set for a command of the user. That gets no mounts and no user namespace, in which it could
-   * neither drop nor gain privileges.
+   * Set for a command of the user: a `server` may go on in the background, and a `task` ends with
+   * its shell. Such a command gets no mounts, because these need a user namespace, in which it
+   * could neither drop nor gain privileges.
    */
   readonly userCommand?: ServicePlan['userCommand'];
   readonly kept: boolean;
@@ -77,7 +78,8 @@ export class LocalProcess {
 
   /**
    * The first process that a user's server command has left in the background, once the command has
-   * exited with 0. Otherwise undefined.
+   * exited with 0. Otherwise undefined. `serversIn` finds processes by their working folder or
+   * their log file.
    */
   get #daemon(): number | undefined {
     return this.#options.userCommand === 'server' && this.#child?.exitCode === 0
@@ -124,6 +126,7 @@ export class LocalProcess {
       ...rest,
     ];
     const log = openSync(this.#logFile, 'a', 0o600);
+    // The extra descriptor lets `serversIn` recognise a process that has redirected its output.
     const isLog = (descriptor: number): boolean => [1, 2, LOG_DESCRIPTOR].includes(descriptor);
     try {
       // A process group of its own, so that Ctrl-C reaches only us.
@@ -150,9 +153,9 @@ export class LocalProcess {
     // Stop all before killing the first: a process that lives a moment longer could release the
     // locks of another.
     if (signal === 'SIGKILL') this.signal('SIGSTOP');
-    if (await this.end(signal === 'SIGTERM' ? this.#options.stopSignal : signal)) {
-      await endServersIn(this.#workingFolder);
-    }
+    const wasRunning = await this.end(signal === 'SIGTERM' ? this.#options.stopSignal : signal);
+    // Kill what is left of the server, such as children that have left its process group.
+    if (wasRunning) await endServersIn(this.#workingFolder);
   }
 
   /**
@@ -178,7 +181,7 @@ export class LocalProcess {
     const gone = new Promise<void>((resolve) => child.once('exit', () => resolve()));
     if (!child.kill(signal)) return false;
     await gone;
-    kill(-child.pid);
+    kill(-child.pid); // a negative id stands for the process group
     return true;
   }
 
@@ -189,10 +192,10 @@ export class LocalProcess {
   signal(signal: 'SIGSTOP' | 'SIGCONT'): void {
     if (this.state() === 'exited') return;
     this.#child?.kill(signal);
-    const first = this.#child?.pid;
-    if (first !== undefined) kill(-first, signal);
+    const groupLeader = this.#child?.pid;
+    if (groupLeader !== undefined) kill(-groupLeader, signal);
     for (const pid of serversIn(this.#workingFolder)) {
-      if (pid !== first) kill(pid, signal);
+      if (pid !== groupLeader) kill(pid, signal);
     }
   }
 
@@ -204,7 +207,8 @@ export class LocalProcess {
   state(): ProcessState {
     const child = this.#child;
     if (!child) return 'absent';
-    const pid = child.exitCode === null && child.signalCode === null ? child.pid : this.#daemon;
+    const isChildAlive = child.exitCode === null && child.signalCode === null;
+    const pid = isChildAlive ? child.pid : this.#daemon;
     // In /proc, `T` is a stopped process, and `Z` one that has ended.
     const state = (pid !== undefined && procStat(pid)?.state) || 'Z';
     if (state === 'T') return 'stopped';

@@ -36,6 +36,7 @@ import { Throttle } from './throttle.ts';
 
 /** On a very busy machine a process may stop late. */
 const STOP_LIMIT: Millis = 10_000;
+const STOP_POLL_INTERVAL: Millis = 1;
 
 interface LocalNamespace {
   readonly address: string;
@@ -108,10 +109,11 @@ export class LocalRuntime implements Runtime {
 
   async startNamespaces(namespaces: readonly NamespacePlan[]): Promise<void> {
     const addresses = namespaces.map((_, index) => this.#network.address(index + 1));
-    const names = namespaces.map(
+    const hostLines = namespaces.map(
       (namespace, index) => `${addresses[index]} ${namespace.aliases.join(' ')}`,
     );
-    const shared = makeNameMounts(this.#folder);
+    // These mounts keep the machine's resolver from answering in place of our hosts file.
+    const resolverMounts = makeNameMounts(this.#folder);
     for (const [index, plan] of namespaces.entries()) {
       const address = addresses[index] ?? '';
       const extraHosts = Object.entries(plan.hosts).map(
@@ -119,10 +121,10 @@ export class LocalRuntime implements Runtime {
       );
       const hosts = hostsMount(join(this.#folder, `${plan.name}.hosts`), [
         '127.0.0.1 localhost',
-        ...names,
+        ...hostLines,
         ...extraHosts,
       ]);
-      this.#namespaces.set(plan.name, { address, mounts: [hosts, ...shared] });
+      this.#namespaces.set(plan.name, { address, mounts: [hosts, ...resolverMounts] });
       this.#launch(plan.toxiproxy, plan.name);
     }
   }
@@ -130,7 +132,8 @@ export class LocalRuntime implements Runtime {
   async startNodes(nodes: readonly NodePlan[]): Promise<void> {
     for (const node of nodes) {
       this.#launch(node.service, node.namespace, node.processControls ? this.#preload : undefined);
-      // A launch blocks the event loop, on which other runs time their probes, so give them a turn.
+      // A launch blocks the event loop, on which other runs measure times, so let them go on in
+      // between.
       await setImmediate();
     }
   }
@@ -205,12 +208,13 @@ export class LocalRuntime implements Runtime {
     const process = this.#process(node);
     this.#paused.add(node);
     process.signal('SIGSTOP');
+    // `until` polls while it gets undefined.
     await until(
       STOP_LIMIT,
       `${node} stopping`,
       async () => (process.state() === 'running' ? undefined : true),
-      undefined,
-      1,
+      undefined, // no abort signal
+      STOP_POLL_INTERVAL,
     );
   }
 
@@ -257,6 +261,7 @@ export class LocalRuntime implements Runtime {
     writeFileSync(this.#process(node).path(path), content);
   }
 
+  /** A server's start command deletes its data if it finds `KEPT_FILE` empty. */
   emptyDisk(node: string): Promise<void> {
     return this.writeFile(node, KEPT_FILE, Buffer.alloc(0));
   }
@@ -272,7 +277,8 @@ export class LocalRuntime implements Runtime {
 
   async state(node: string): Promise<ProcessState> {
     const state = this.#process(node).state();
-    // A throttled process is stopped now and then, but it runs.
+    // Throttling stops the process for a part of each period. It still counts as running, unless a
+    // fault has paused it too.
     return state === 'stopped' && this.#throttles.has(node) && !this.#paused.has(node)
       ? 'running'
       : state;

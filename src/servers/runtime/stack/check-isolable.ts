@@ -26,6 +26,8 @@ const CANNOT_ISOLATE = 'which a run cannot keep apart from your own stack';
  */
 const networkObstacle = (service: Service, isServer: boolean): string | undefined => {
   const { network_mode: mode = 'bridge', networks, labels } = service;
+  // A server must be on the run's network. Any other service may also have no network, or share
+  // that of another service.
   const staysInStack = mode === 'none' || mode.startsWith('service:');
   if (mode !== 'bridge' && (isServer || !staysInStack)) {
     return `has network_mode ${mode}, and must be on the network of the run`;
@@ -45,6 +47,10 @@ const networkObstacle = (service: Service, isServer: boolean): string | undefine
     : `has the label ${NETWORK_LABEL}, but no network of its own (network_mode ${mode})`;
 };
 
+/**
+ * Volumes, files and folders are safe, because the run gets its own instead of the user's. A
+ * socket, a pipe, a device or a system path such as /proc cannot be replaced that way.
+ */
 const mountObstacle = ({ type, source = '', target }: Mount): string | undefined => {
   if (['volume', 'tmpfs', 'image'].includes(type)) return undefined;
   if (type !== 'bind') return `has a mount of type ${type} at ${target}, ${CANNOT_ISOLATE}`;
@@ -71,6 +77,7 @@ const fileObstacles = (project: Project, service: Service): string[] =>
 
 const obstacleIn = (project: Project, service: Service, isServer: boolean): string | undefined => {
   const { deploy, scale = deploy?.replicas ?? 1 } = service;
+  // The first setting that is not known to be harmless, such as `pid: host`.
   const setting = unsafeSettingOf(service);
   return [
     networkObstacle(service, isServer),
