@@ -54,7 +54,8 @@ export const contractIn = ({
     ...(leader && { leader }),
     ...(reentrant && { reentrant }),
   };
-  // A read-write lock may be reentrant too.
+  // A contract makes one promise at most. The exception is a read-write lock that is also
+  // reentrant.
   const [first, second] = Object.keys(contract).filter(
     (promise) => !(promise === 'reentrant' && readWrite),
   );

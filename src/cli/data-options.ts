@@ -63,13 +63,18 @@ export const addDataOptions = (command: Command): Command =>
       settleTime,
     );
 
-/** The options that choose servers. `servers` is `--stack`, and `nodes` is `--own-redis`. */
+/** The options that choose servers. */
 interface ServerChoice {
+  /** The built-in servers for the lock, such as `sentinel` or `postgresql-single`. */
   readonly on?: string;
   readonly data?: string;
+  /** Where the servers run: `docker`, `local`, `external` (already running) or `auto`. */
   readonly infra?: string;
+  /** `--server`: addresses or start commands, each with an optional `name=` in front. */
   readonly server?: readonly string[];
+  /** `--stack`: the user's compose files, whose services run in Docker. */
   readonly servers?: readonly string[];
+  /** `--own-redis`: the addresses of running Redis servers. */
   readonly nodes?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
 }
@@ -77,7 +82,10 @@ interface ServerChoice {
 const hasOwnServers = ({ server, servers, nodes }: ServerChoice): boolean =>
   Boolean(server ?? servers ?? nodes);
 
-/** MariaDB is not one of our built-in topologies, so `--on mysql` becomes a special `--server`. */
+/**
+ * MariaDB is not among the built-in servers, so `--on mysql` becomes the special `--server mysql`,
+ * with variables such as DATABASE_URL. `{host}` and `{port}` are filled in when the server starts.
+ */
 const withMysqlAsServer = <Flags extends ServerChoice>(flags: Flags): Flags => {
   const { on, data, ...rest } = flags;
   if (on !== MYSQL || hasOwnServers(flags)) return flags;
@@ -98,11 +106,12 @@ const withDataCommand = <Flags extends ServerChoice>(flags: Flags): Flags => {
       { hint: 'Leave out --infra, or make it a service of --stack.' },
     );
   }
+  // The lock has no server of its own, so the data's server becomes the only `--server`.
   if (on === undefined && !hasOwnServers(flags)) {
     return { ...rest, server: [`${DATA_NODE}=${data}`] } as unknown as Flags;
   }
-  const isInfraOpen = (flags.infra ?? 'auto') === 'auto';
-  return withMysqlAsServer(isInfraOpen ? { ...flags, infra: 'local' } : flags);
+  const isInfraUndecided = (flags.infra ?? 'auto') === 'auto';
+  return withMysqlAsServer(isInfraUndecided ? { ...flags, infra: 'local' } : flags);
 };
 
 /** Handles a `--data` that names a known database. */
@@ -114,8 +123,9 @@ const withDatabase = <Flags extends ServerChoice>(flags: Flags): Flags => {
       hint: 'Leave out one of them.',
     });
   }
-  const holdsLockToo = !hasOwnServers(flags) && (on === undefined || lockDatabase !== undefined);
-  if (!holdsLockToo) return flags;
+  const hasOtherLockServer = hasOwnServers(flags) || (on !== undefined && !lockDatabase);
+  if (hasOtherLockServer) return flags;
+  // One database serves both the lock and the data, so `--data` is dropped in favour of `--on`.
   const defaultServers = data === MYSQL ? MYSQL : 'postgresql-single';
   return withMysqlAsServer({ ...rest, on: on ?? defaultServers } as Flags);
 };

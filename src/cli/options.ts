@@ -212,5 +212,8 @@ export const repeated = (text: string, before: readonly string[] = []): string[]
 /** Takes any text. */
 export const anyText = (text: string): string => text;
 
-/** What `--expect` takes, without its details. */
+/**
+ * The outcomes that `--expect` can demand. `violated` also takes a suffix, as in
+ * `violated:mutual-exclusion`.
+ */
 export const EXPECTED = ['holds', 'violated', 'unavailable', 'any'] as const;

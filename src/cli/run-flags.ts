@@ -35,11 +35,14 @@ export interface RunFlags extends ServiceOptions, ContractFlags {
   readonly infra: Infra;
   /** `--own-redis`. */
   readonly nodes?: readonly string[];
+  /** `--server`: addresses of running servers, or commands that start servers. */
   readonly server?: readonly string[];
   /** `--stack`: the user's compose files. */
   readonly servers?: readonly string[];
   readonly yes?: true;
+  /** A shell command that prepares the servers, such as a migration. */
   readonly setup?: string;
+  /** A server for the application's data: `postgresql`, `mysql`, or a start command. */
   readonly data?: string;
   readonly seed?: string;
   readonly contenders?: number;
@@ -48,6 +51,7 @@ export interface RunFlags extends ServiceOptions, ContractFlags {
   readonly lockOption: Readonly<Record<string, string>>;
   readonly expect?: string;
   readonly threshold?: readonly string[];
+  /** When to leave the servers running. A bare `--keep` gives `true`, which means always. */
   readonly keep?: Keep | true;
   readonly publishAddress?: string;
   readonly report?: readonly string[];
@@ -99,7 +103,9 @@ const infraOfStack = ({ infra = DEFAULTS.infra }: Partial<RunFlags>): Infra => {
  * @throws UsageError if `--infra` contradicts that
  */
 const infraOfServers = ({ infra = DEFAULTS.infra, server = [] }: Partial<RunFlags>): Infra => {
+  // `--on mysql` is stored as `--server mysql`. We start that server, in Docker or locally.
   if (server.join() === MYSQL) return infra;
+  // A command cannot run in Docker. That contradiction is reported when the commands are read.
   if (server.some(isServerCommand)) return infra === 'docker' ? infra : 'local';
   if (infra === 'auto' || infra === 'external') return 'external';
   throw new UsageError(
@@ -108,6 +114,7 @@ const infraOfServers = ({ infra = DEFAULTS.infra, server = [] }: Partial<RunFlag
   );
 };
 
+/** Fills in the defaults, and derives `infra` from the option that names the user's servers. */
 const withInfra = (flags: Partial<RunFlags>): RunFlags => ({
   ...DEFAULTS,
   ...flags,
@@ -116,13 +123,14 @@ const withInfra = (flags: Partial<RunFlags>): RunFlags => ({
   ...(flags.servers && { infra: infraOfStack(flags) }),
 });
 
+/** Completes the options. `--on` and `--data` are first rewritten to name the servers to start. */
 export const withDefaults = (flags: Partial<RunFlags>): RunFlags =>
   withInfra(withImpliedServers(flags));
 
 /**
  * Whether `--setup` runs with the environment of the user's program. Otherwise it runs as part of
  * starting the servers of `--server`. It needs the program's variables whenever it must reach the
- * application's data.
+ * application's data: with `--data`, `--on mysql`, or an invariant (`--verify`, `--verify-sql`).
  */
 export const setsUpAsProgram = (flags: Partial<RunFlags>): boolean =>
   !anyServerOption(flags) ||
@@ -185,9 +193,7 @@ const MOST_WAITING_JOBS = 12;
 
 /**
  * Returns a function that computes the limits, because they depend on the mode (Docker or local),
- * which is chosen later. `waiting` is the number of runs that wait for a long lease: they wait side
- * by side, and one more job is left for the other runs. External servers are shared, so by default
- * their runs are made one by one.
+ * which is chosen later. Its `waiting` is the number of runs that will wait for a long lease.
  * @throws UsageError
  */
 export const concurrencyOf = ({
@@ -195,15 +201,14 @@ export const concurrencyOf = ({
   infra,
 }: RunFlags): ((mode: Deployment['mode'], waiting?: number) => Jobs) => {
   if (jobs !== undefined && jobs < 1) throw new UsageError(`--jobs ${jobs}: not a number of runs`);
+  // All runs share the same external servers, so by default they are made one by one.
   const fixed = jobs ?? (infra === 'external' ? 1 : undefined);
   return (mode, waiting = 0) => {
     const { least, usual, most, limit, whileIdle } = USUAL_JOBS[mode];
+    // The waiting runs wait side by side, and one more job is left for all other runs.
+    const jobsForWaiting = Math.min(waiting + 1, MOST_WAITING_JOBS);
     const total = (perProcessor: number): number =>
-      fixed ??
-      Math.max(
-        Math.min(perProcessor * availableParallelism(), limit),
-        Math.min(waiting + 1, MOST_WAITING_JOBS),
-      );
+      fixed ?? Math.max(Math.min(perProcessor * availableParallelism(), limit), jobsForWaiting);
     return {
       least: total(least),
       usual: total(usual),

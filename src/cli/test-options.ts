@@ -22,6 +22,9 @@ export interface TestFlags extends RunFlags {
   readonly for?: Millis;
 }
 
+/**
+ * What `--ignore` accepts: the names of the broken rules and of the violations that reports show.
+ */
 const BUG_NAMES: readonly string[] = [...BREACH_NAMES, ...Object.keys(VIOLATIONS)];
 
 /** @throws UsageError */
@@ -38,7 +41,8 @@ export const bugNamed = (typed: string): string => {
 };
 
 /**
- * Makes a parser for a comma-separated, repeatable option, which validates each name with `parse`.
+ * Makes a parser for a comma-separated, repeatable option. `parse` validates each name, and
+ * `choices` are only suggested by Tab completion.
  */
 const eachName = (choices: readonly string[], parse: (name: string) => string) =>
   offering(choices, (text: string, before: readonly string[] = []) =>

@@ -82,6 +82,7 @@ export const refusingExtraNames = <Methods extends Record<string, Method>>(
     const hint =
       method.length === 0 ? 'It takes none.' : 'It takes one. Pass several servers as a list.';
     const call: Method = async (...parameters) => {
+      // `method.length` is the number of parameters that the method declares.
       const firstExtraArgument = parameters[method.length];
       if (isNames([firstExtraArgument].flat())) {
         throw new UsageError(`${name}: too many arguments`, { hint });

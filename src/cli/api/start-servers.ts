@@ -151,6 +151,7 @@ export const startServers = async <On extends TopologyKind>(
   signal?.throwIfAborted();
   const { ChildProgram } = await import('../../servers/runtime/child-program.ts');
   const host = new ChildProgram('src/cli/server-host/main');
+  // `release` closes the channel to the child, which then removes its servers and exits.
   const release = (): void => host.release();
   signal?.addEventListener('abort', release, { once: true });
   const stop = async (): Promise<void> => {
@@ -181,8 +182,12 @@ export const startServers = async <On extends TopologyKind>(
   } satisfies Partial<StartedServers<'sentinel'>>;
   try {
     const { url, urls, env, options, nodes } = await call<ServersDescription>({
+      // With `stays: false`, the servers do not outlive this process.
       start: { on, infra, stays: false },
     });
+    // The object has all methods, and only its type hides those that these servers lack. The
+    // wrapper rejects calls such as `kill('redis-1', 'redis-2')`, whose second name would be
+    // ignored.
     return {
       url,
       urls,

@@ -28,7 +28,8 @@ import type { LockTestAnswer, LockTestRequest } from './lock-test.ts';
 import type { CatalogueName, ScenarioName } from './scenario-name.ts';
 
 /**
- * `load`, `key`, `enter`, `exit` and the options of `call` are for a `command` that is a service.
+ * The inherited options describe a service, which is an application that is tested as it is (such
+ * as `load`, `key` and `call`), and what the lock promises (such as `permits`).
  */
 interface LockOptions extends ServiceOptions, ContractFlags {
   /** The lease to ask for, in milliseconds. Default: the scenario's. */
@@ -123,6 +124,7 @@ export interface LockTest {
 
 const BOOLEAN = ['true or false', (value: unknown) => typeof value === 'boolean'] as const;
 
+/** For each option: what an error message says that it must be, and the check of its value. */
 const LOCK_OPTIONS: OptionRules<LockToTest> = {
   module: ['a path or a URL', (value) => typeof value === 'string' || value instanceof URL],
   command: ["a list of words, such as ['python', 'worker.py']", isNames],
@@ -206,6 +208,7 @@ export const testLock = (lockToTest: LockToTest, ...extra: readonly never[]): Lo
   if (module !== undefined && command !== undefined) {
     throw new UsageError('testLock: name a module or a command, not both');
   }
+  // `callerOf` gives the user's test file, from which a relative path is resolved first.
   const lock = module === undefined ? command : findModule(module, callerOf(testLock));
   if (!lock) {
     throw new UsageError(
@@ -246,6 +249,7 @@ const makeRuns = async (
   signal?.throwIfAborted();
   const { ChildProgram } = await import('../../servers/runtime/child-program.ts');
   await using program = new ChildProgram('bin/run-for-test');
+  // `release` closes the channel to the child, which then cleans up and exits.
   const stop = (): void => program.release();
   signal?.addEventListener('abort', stop, { once: true });
   try {

@@ -55,6 +55,7 @@ const parseEntry = (value: unknown, where: string): Accepted => {
     scenario,
     lock,
     ...(topology && { topology }),
+    // Each item names an outcome as `--expect` does, such as `unavailable` or `violated`.
     accepts: data.accepts.map((words) => checkAccepts(words, `${where}: accepts`)),
     reason,
     date: day,
@@ -64,21 +65,21 @@ const parseEntry = (value: unknown, where: string): Accepted => {
 export interface BaselineFile {
   readonly entries: readonly Accepted[];
   /**
-   * The built-in scenarios that existed when the file was last updated. Older files have no such
-   * record.
+   * The built-in scenarios that existed when the file was last updated. Older files do not list
+   * them.
    */
   readonly knownScenarios?: readonly string[];
 }
 
-/** The key of the one list item that is not an entry: the record of known scenarios. */
+/** The key of the one list item that is not an entry: it lists the known scenarios. */
 const SCENARIOS_KEY = 'knownScenarios';
-const recordSchema = z.strictObject({ [SCENARIOS_KEY]: z.array(z.string()) });
+const scenarioListSchema = z.strictObject({ [SCENARIOS_KEY]: z.array(z.string()) });
 
-const isScenarioRecord = (item: unknown): boolean =>
+const isScenarioList = (item: unknown): boolean =>
   typeof item === 'object' && item !== null && SCENARIOS_KEY in item;
 
-const scenariosIn = (record: unknown, file: string): string[] => {
-  const { data, error } = recordSchema.safeParse(record);
+const scenariosIn = (scenarioList: unknown, file: string): string[] => {
+  const { data, error } = scenarioListSchema.safeParse(scenarioList);
   if (error) {
     throw new UsageError(`${file}: ${firstIssue(error, SCENARIOS_KEY)}`, {
       hint: `Remove ${SCENARIOS_KEY}, and run --update-baseline.`,
@@ -98,13 +99,13 @@ export const readBaseline = (file: string): BaselineFile => {
   }
   const items = [content ?? []].flat();
   const entries = items.flatMap((item, index) =>
-    isScenarioRecord(item) ? [] : parseEntry(item, `${file}, entry ${index + 1}`),
+    isScenarioList(item) ? [] : parseEntry(item, `${file}, entry ${index + 1}`),
   );
-  const records = items.filter(isScenarioRecord);
+  const scenarioLists = items.filter(isScenarioList);
   return {
     entries,
-    ...(records.length > 0 && {
-      knownScenarios: records.flatMap((record) => scenariosIn(record, file)),
+    ...(scenarioLists.length > 0 && {
+      knownScenarios: scenarioLists.flatMap((scenarioList) => scenariosIn(scenarioList, file)),
     }),
   };
 };
@@ -116,8 +117,9 @@ const fieldOf = (entry: YAMLMap, name: string): { value: unknown } | undefined =
   entry.items.find(({ key }) => String(key).trim().toLowerCase() === name);
 
 /**
- * Applies the changes to the YAML nodes of the entries. It edits nodes in place, which keeps the
- * user's comments, and the order and form of the entries.
+ * Applies `changes[i]` to the YAML node `entries[i]`. A change without `before` adds an entry, and
+ * one without `after` removes it. Nodes are edited in place, which keeps the user's comments, and
+ * the order and form of the entries.
  */
 const changedEntries = (
   document: Document,
@@ -129,9 +131,10 @@ const changedEntries = (
     const item = before && entries[index];
     if (!isMap(item)) return [document.createNode(after)];
     if (after !== before) {
-      for (const name of (['accepts', 'reason', 'date'] as const).filter(
-        (fieldName) => after[fieldName] !== before?.[fieldName],
-      )) {
+      const changedFields = (['accepts', 'reason', 'date'] as const).filter(
+        (name) => after[name] !== before?.[name],
+      );
+      for (const name of changedFields) {
         const field = fieldOf(item, name);
         const value = document.createNode(after[name]);
         if (field) field.value = value;
@@ -141,13 +144,17 @@ const changedEntries = (
     return [item];
   });
 
-const isRecordNode = (item: unknown): item is YAMLMap => isMap(item) && item.has(SCENARIOS_KEY);
+const isScenarioListNode = (item: unknown): item is YAMLMap =>
+  isMap(item) && item.has(SCENARIOS_KEY);
 
-const RECORD_COMMENT =
+const SCENARIO_LIST_COMMENT =
   ' Scenarios that are missing here came with an upgrade. They fail nothing until the next --update-baseline.';
 
-const newRecord = (document: Document): YAMLMap =>
-  Object.assign(document.createNode({}), { spaceBefore: true, commentBefore: RECORD_COMMENT });
+const newScenarioList = (document: Document): YAMLMap =>
+  Object.assign(document.createNode({}), {
+    spaceBefore: true,
+    commentBefore: SCENARIO_LIST_COMMENT,
+  });
 
 /**
  * Writes the updated baseline. `changes` has one item for each entry of the file, in order,
@@ -162,10 +169,10 @@ export const writeBaseline = (
   if (document.contents === null) document.commentBefore ??= FILE_COMMENT;
   if (!isSeq(document.contents)) document.contents = document.createNode([]);
   const list = document.contents as YAMLSeq;
-  const entries = list.items.filter((item) => !isRecordNode(item));
-  const record = list.items.find(isRecordNode) ?? newRecord(document);
-  record.set(SCENARIOS_KEY, document.createNode(knownScenarios, { flow: true }));
-  list.items = [...changedEntries(document, entries, changes), record];
+  const entries = list.items.filter((item) => !isScenarioListNode(item));
+  const scenarioList = list.items.find(isScenarioListNode) ?? newScenarioList(document);
+  scenarioList.set(SCENARIOS_KEY, document.createNode(knownScenarios, { flow: true }));
+  list.items = [...changedEntries(document, entries, changes), scenarioList];
   const isJson = /\.json$/i.test(file);
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(

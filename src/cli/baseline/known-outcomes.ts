@@ -7,7 +7,8 @@
  * file:
  * - `covered`: the file knows the scenario, and its failures count.
  * - `newer`: it was added after the file was written, and its failures do not count yet.
- * - `undated`: the file may be older, so failures that any lock of this kind has do not count.
+ * - `undated`: the file may or may not be older. Failures that no lock of this kind can avoid do
+ *   not count, nor does an overrun (a holder that works past its lease).
  */
 
 import { existsSync } from 'node:fs';
@@ -82,8 +83,8 @@ const checkFlags = ({ baseline: file, updateBaseline, reason }: BaselineFlags): 
 };
 
 /**
- * An update accepts neither a run that could not be completed nor a lock that fails without any
- * fault.
+ * Whether `--update-baseline` accepts what went wrong in this run. It accepts neither a run that an
+ * error cut short (`failure`) nor a lock that fails without any fault.
  */
 const isAcceptedByUpdate = (run: RunResult): boolean =>
   run.failure === undefined && !failsWithoutFault(run) && acceptableFailuresOf(run).length > 0;
@@ -108,32 +109,36 @@ export const openBaseline = (
   const { baseline: file, updateBaseline, reason = '' } = flags;
   if (file === undefined) return NO_BASELINE;
   const builtIns = { scenarios: namesOf(scenarios), locks: namesOf(LOCKS) };
-  // Beside the scenarios, the file records each "widening": a change of redlock-chaos that made an
-  // existing scenario apply to more locks.
+  // Beside the scenarios, the file records the name of each "widening": a change of redlock-chaos
+  // that made an existing scenario apply to more locks.
   const currentNames = [...builtIns.scenarios, ...Object.keys(WIDENINGS)];
   const { entries, knownScenarios } = existsSync(file)
     ? readBaseline(file)
     : { entries: [], knownScenarios: currentNames };
-  // The runs that exist only because of a widening that the file does not know.
-  const newlyFit: RunIdentity[] = [];
+  // The runs that exist only because of a widening that the file does not know. `expectationOf`
+  // fills this list before the runs start.
+  const runsFromWidening: RunIdentity[] = [];
   const ageOf = (run: RunIdentity): ScenarioAge => {
     if (hasEntry(entries, run)) return 'covered';
     const age = scenarioAge(run, knownScenarios, builtIns);
-    const isFromWidening = ({ scenario, lock }: RunIdentity): boolean =>
+    const isSameRun = ({ scenario, lock }: RunIdentity): boolean =>
       scenario === run.scenario && lock === run.lock;
-    return age === 'covered' && newlyFit.some(isFromWidening) ? 'undated' : age;
+    // The file knows this scenario, but perhaps from a time when it skipped this lock.
+    return age === 'covered' && runsFromWidening.some(isSameRun) ? 'undated' : age;
   };
 
+  /** The outcomes with which the planned run passes. */
   const expectationOf = (plan: RunPlan): Expectation => {
     const run = { scenario: plan.scenario.name, lock: plan.workload.name, topology: plan.topology };
-    if (isNewlyFit(plan, knownScenarios)) newlyFit.push(run);
+    if (isNewlyFit(plan, knownScenarios)) runsFromWidening.push(run);
+    // An update excuses nothing for its age, so that it sees every failure and can record it.
     const age = updateBaseline ? 'covered' : ageOf(run);
     if (age === 'newer') return { kind: 'any', why: `it is newer than ${file}` };
-    return age === 'undated'
-      ? acceptingLimits(plan, `${file} may be older than this scenario`)
-      : withAccepted(plan, run, entries);
+    if (age === 'undated') return acceptingLimits(plan, `${file} may be older than this scenario`);
+    return withAccepted(plan, run, entries);
   };
 
+  /** Says where the file is out of date, and returns the exit code of each run. */
   const compare = (runs: readonly RunResult[], say: Say): number[] => {
     for (const entry of obsoleteEntries(entries, runs)) {
       say(
@@ -146,6 +151,7 @@ export const openBaseline = (
         `${scenariosOf(newer)}: newer than ${file}, so failures do not count until --update-baseline.`,
       );
     }
+    // `run.accepted` is set if the run failed in a way that its expectation excuses.
     const excused = runs.filter((run) => ageOf(run) === 'undated' && run.accepted !== undefined);
     if (excused.length > 0) {
       say(
@@ -155,6 +161,7 @@ export const openBaseline = (
     return runs.map((run) => (newer.includes(run) ? EXIT.asExpected : run.exitCode));
   };
 
+  /** Rewrites the file, and returns the exit code that each run has under the new file. */
   const update = (runs: readonly RunResult[], say: Say): number[] => {
     const date = clock.date().toISOString().slice(0, 10);
     const changes = baselineChanges(entries, runs, {
@@ -175,6 +182,7 @@ export const openBaseline = (
       );
     }
     return runs.map((run) => {
+      // A failure without a fault must fail the update, even if a newer scenario was excused.
       if (refused.includes(run)) return ageOf(run) === 'newer' ? EXIT.violated : run.exitCode;
       return isAcceptedByUpdate(run) ? EXIT.asExpected : run.exitCode;
     });
@@ -183,6 +191,7 @@ export const openBaseline = (
   return {
     applyTo: (cells) => cells.map((cell) => withExpectation(cell, expectationOf(cell.plan))),
     exitCodes({ runs, skipped, shard }, say) {
+      // With `--shard`, `shard.runs` also lists the runs that other machines make.
       const requestedScenarios = [...runs, ...skipped, ...(shard?.runs ?? [])].map(
         ({ scenario }) => scenario,
       );
@@ -217,6 +226,7 @@ export const openBaseline = (
 const scenariosOf = (runs: readonly RunResult[]): string =>
   list([...new Set(runs.map(({ scenario }) => scenario))]);
 
+/** A change without `before` is a new entry, and one without `after` is a removed entry. */
 const changesInWords = (file: string, changes: ReturnType<typeof baselineChanges>): string => {
   const added = changes.filter(({ before }) => !before).length;
   const removed = changes.filter(({ after }) => !after).length;

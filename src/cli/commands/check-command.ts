@@ -80,6 +80,9 @@ const LOG_OPTIONS = [
  */
 const HEAD_BYTES = 64 << 10;
 
+/**
+ * Each line of a history is a JSON event that begins with `writer` and has `incarnation` or `seq`.
+ */
 const isHistory = async (source: LogFile): Promise<boolean> => {
   let head = '';
   for await (const chunk of source.open()) {
@@ -104,6 +107,7 @@ const historyIn = (path: string): string => {
 };
 
 const TERMINAL = 'terminal';
+const STDIN_DESCRIPTOR = 0;
 
 /**
  * The reports to write. As with `run`, the terminal report is added unless another one goes to
@@ -114,6 +118,7 @@ const reportsFor = async ({
   report = [],
 }: CheckFlags): Promise<readonly RequestedReport[]> => {
   const requests = [...(json ? ['json'] : []), ...report];
+  // `name=file` goes to that file, and a bare name goes to standard output.
   const hasPrintedReport = requests.some((request) => !request.includes('='));
   const reports = await requestedReports(hasPrintedReport ? requests : [TERMINAL, ...requests]);
   clearReportFiles(reports);
@@ -139,34 +144,37 @@ const judgeAgain = async (path: string, source: LogFile, flags: CheckFlags): Pro
     const history = isStandardInput ? 'standard input' : path;
     return `${await reportOf(result, source.open(), { history, verbose: flags.verbose })}\n`;
   };
+  // The usual terminal report is replaced by one that names the history as the user gave it.
   const reports = requested.map((report) =>
     report.name === TERMINAL && report.file === undefined
       ? { ...report, render: renderForTerminal }
       : report,
   );
-  const codes = await writeReports(
+  const writeFailureCodes = await writeReports(
     reports,
     { runs: [result], skipped: [] },
     { ...flags, historyOf: source.open },
   );
-  return combineExitCodes([judged.exitCode, ...codes]);
+  return combineExitCodes([judged.exitCode, ...writeFailureCodes]);
 };
 
 /** Judges the files and writes the reports. Resolves to the exit code. */
 export const check = async (paths: readonly string[], flags: CheckFlags): Promise<number> => {
-  const sources = logFiles(paths.map(historyIn), process.stdin);
-  const [first] = sources;
+  const files = logFiles(paths.map(historyIn), process.stdin);
+  const [first] = files;
   if (first && (await isHistory(first))) {
-    if (sources.length > 1) {
+    if (files.length > 1) {
       throw new UsageError(`${first.name} is the history of a run`, { hint: 'Judge it alone.' });
     }
     return await judgeAgain(paths[0] ?? '', first, flags);
   }
+  // `--report` and `--json` are passed on as `reports`.
   const { expect, report: _report, json: _json, ttl, ...options } = flags;
-  return await checkLogs(sources, {
+  return await checkLogs(files, {
     ...options,
     ...(ttl !== undefined && { ttl: nanos(ttl) }),
     expectation: expect === undefined ? NOTHING_VIOLATED : parseExpect(expect),
+    // The lock messages of the user's own programs, from the configuration file.
     sources: readLogSources(),
     reports: await reportsFor(flags),
     words: process.argv.slice(2),
@@ -179,7 +187,7 @@ export const check = async (paths: readonly string[], flags: CheckFlags): Promis
  *   another history
  */
 const lastHistory = (): string => {
-  if (isPiped(0)) {
+  if (isPiped(STDIN_DESCRIPTOR)) {
     throw new UsageError('check: standard input is piped', {
       hint: 'To judge it: `redlock-chaos check -`. Else name the folder of a run.',
     });

@@ -39,12 +39,14 @@ export const addDiffCommand = (program: Command): void => {
       for (const line of [...changes.map(describeChange), ...noChangeLines]) {
         process.stdout.write(`${style.text(line)}\n`);
       }
+      // A report has a `failure` if its command could not make all runs.
       for (const [path, { failure }] of [
         [before, earlierRuns],
         [after, laterRuns],
       ] as const) {
         if (failure !== undefined) say(`${path} is incomplete: ${failure}`);
       }
+      // A change `counts` if a run got worse, or if a new run does not pass.
       const hasRegression = changes.some(({ counts }) => counts);
       const isIncomplete = laterRuns.failure !== undefined;
       if (hasRegression) process.exitCode = EXIT.violated;

@@ -21,11 +21,13 @@ import { listRemainingServers } from './what-stays.ts';
  */
 const isSelected =
   (name: string | undefined) =>
-  (leftover: Leftover): boolean =>
-    name === undefined
-      ? isLeftToUser(leftover)
-      : leftover.project === name &&
-        (isLeftToUser(leftover) || ownerState(leftover.owner) !== 'alive');
+  (leftover: Leftover): boolean => {
+    if (name !== undefined && leftover.project !== name) return false;
+    // It was kept by `up` or `--keep`, and no command is using it any more.
+    if (isLeftToUser(leftover)) return true;
+    // A name also selects what a killed run left, even if we cannot tell whether its owner is dead.
+    return name !== undefined && ownerState(leftover.owner) !== 'alive';
+  };
 
 const projectsOf = (leftovers: readonly Leftover[]): string[] => [
   ...new Set(leftovers.map(({ project }) => project)),

@@ -58,7 +58,7 @@ import { seedIn } from '../selection/cells.ts';
 import type { Cell, Selection } from '../selection/selection.ts';
 import { addServiceOptions, ON, onlyServers } from './run-options.ts';
 
-/** The parts of a hunt, in their order. */
+/** The parts of a hunt, in their order: the two stages of the sweep, and the random schedules. */
 const PARTS = ['single', 'further', 'drawn'] as const;
 
 interface HuntFlags extends TimedFlags {
@@ -68,14 +68,15 @@ interface HuntFlags extends TimedFlags {
   readonly only?: (typeof PARTS)[number];
 }
 
+/** The one lock to hunt: the user's own program or module, or else a built-in lock. */
 const lockFor = async (
   command: readonly string[],
   { flags, progress, say, signal }: CommandContext,
 ): Promise<LockDefinition> => {
-  const [source, ...otherSources] = sourcesOf(flags, command);
-  if (source && otherSources.length === 0) {
-    using line = progress.ofRun(sourceInWords(source));
-    return await loadCustomLock(source, flags, { say, signal, doing: line.doing });
+  const [customSource, ...otherSources] = sourcesOf(flags, command);
+  if (customSource && otherSources.length === 0) {
+    using statusLine = progress.ofRun(sourceInWords(customSource));
+    return await loadCustomLock(customSource, flags, { say, signal, doing: statusLine.doing });
   }
   const [name, ...others] = flags.lock ?? [];
   if (name === undefined || others.length > 0) {
@@ -84,8 +85,10 @@ const lockFor = async (
     });
   }
   const lock = findByName('lock', name, LOCKS);
-  const asked = contractIn(flags);
-  return lock.contract || asked ? { ...lock, contract: contractOf(lock, asked) } : lock;
+  // A contract is what a lock promises beyond a plain mutex, such as `--permits 3`.
+  const askedContract = contractIn(flags);
+  if (!lock.contract && !askedContract) return lock;
+  return { ...lock, contract: contractOf(lock, askedContract) };
 };
 
 /**
@@ -106,9 +109,11 @@ const selectSample = async (
   const seed = seedIn(flags);
   const lock = await lockFor(command, context);
   const workload = workloadOf(lock);
+  // The profile has the lock's servers and lease, which decide the faults that can be drawn.
   const profile = huntProfileOf(lock, ttl);
+  const firstSchedule = drawSchedule(profile, seed, 0);
   const { scenario } = planStory(
-    storyOf(drawSchedule(profile, seed, 0), profile),
+    storyOf(firstSchedule, profile),
     { workload, topology: profile.topology },
     seed,
   );
@@ -124,22 +129,28 @@ const selectSample = async (
   };
 };
 
-/** Runs the parts of the hunt, and prints its summary. Resolves to the exit code. */
+/**
+ * Runs the parts of the hunt, and prints its summary. Resolves to the exit code.
+ * @param bed makes runs on the prepared servers, and has the time limit and the progress display
+ * @param sample the planned run of `selectSample`, which supplies the lock, servers and seed
+ */
 const huntOn = async (bed: HuntBed, sample: Cell, flags: HuntFlags): Promise<number> => {
   const { workload, topology } = sample.plan;
   if (!workload.lock) throw new Error('a hunt needs a workload with a lock');
   const lock = lockOn(topology, workload.lock);
   const profile = huntProfileOf(lock, flags.ttl);
-  const known = combinationsOn(profile).size;
+  // How many combinations of a moment, a fault and a duration the random schedules can cover.
+  const combinationCount = combinationsOn(profile).size;
   const stored = flags.resume && readHunt(lock.name, topology, flags.seed);
   const seed = stored?.seed ?? sample.seed;
+  // The tally records what has been tried. It is saved after every change, for `--resume`.
   let tally = stored?.tally ?? NOTHING_TRIED;
   const finds: WrittenFind[] = [];
   // The progress display ends with this block, before the summary is printed.
   {
     let sweepProgress: SweepProgress | undefined;
     using _ = bed.progress.showOverall(() => overallInWords(bed.timeLeft(), finds, sweepProgress));
-    using line = bed.progress.ofRun(`hunt ${seed}`);
+    using statusLine = bed.progress.ofRun(`hunt ${seed}`);
     const options = {
       ...bed,
       profile,
@@ -147,38 +158,42 @@ const huntOn = async (bed: HuntBed, sample: Cell, flags: HuntFlags): Promise<num
       shard: flags.shard,
       lockOptions: flags.lockOption,
       ignored: flags.ignore ?? [],
+      // `own` counts only the failures that a correct lock of the same kind avoids.
       scope: flags.anyFailure ? 'any' : 'own',
-      doing: line.doing,
+      doing: statusLine.doing,
       onTally: (latest: HuntTally) => {
         tally = latest;
         writeHunt({ lock: lock.name, topology, seed, tally });
       },
     } as const;
     const onFind = async (find: Find): Promise<void> => {
+      // `handBack` writes the scenario file, and prints the proof.
       finds.push(await handBack(find, bed));
     };
     const parts: readonly string[] = flags.only ? [flags.only] : PARTS;
     const stages = (['single', 'further'] as const).filter((stage) => parts.includes(stage));
     const onProgress = (progress: SweepProgress): void => {
       sweepProgress = progress;
-      line.doing(STAGE_IN_WORDS[progress.stage]);
+      statusLine.doing(STAGE_IN_WORDS[progress.stage]);
     };
     if (stages.length > 0) await new Sweep({ ...options, tally, stages, onFind, onProgress }).run();
     sweepProgress = undefined;
-    // A violation ends the hunt. After a lock that only stands still, it goes on to look for one.
+    // A safety violation ends the hunt. If the sweep has only found that the lock keeps everybody
+    // waiting (a standstill), the random schedules still look for a violation.
     if (parts.includes('drawn') && finds.every(({ cause }) => cause.isStandstill)) {
       const onTally = (latest: HuntTally): void => {
         options.onTally(latest);
-        line.doing(progressInWords(latest, known));
+        statusLine.doing(progressInWords(latest, combinationCount));
       };
-      line.doing(progressInWords(tally, known));
+      statusLine.doing(progressInWords(tally, combinationCount));
       for await (const find of hunt({ ...options, tally, onTally })) await onFind(find);
     }
   }
-  const summary = { seed, tally, known, finds, failure: bed.record.runs.failure };
+  const summary = { seed, tally, known: combinationCount, finds, failure: bed.record.runs.failure };
   const exitCode = exitCodeOfHunt(summary, stored?.tally ?? NOTHING_TRIED);
   const data = {
     ...summaryAsData(summary),
+    // `merge` recognises the documents of a sharded hunt by this field.
     ...(flags.shard && { huntPart: { ...flags.shard, lock: lock.name, topology, exitCode } }),
   };
   process.stdout.write(
@@ -244,7 +259,9 @@ export const addHuntCommand = (
   addBedOptions(addContractOptions(addDataOption(addServiceOptions(huntCommand)))).action(
     (typed: Partial<HuntFlags>) => {
       for (const name of typed.ignore ?? []) {
-        if (!CAUSES.some(({ breach }) => breach === name)) oneOf('--ignore', causeNames)(name);
+        // A name is either one bug, such as `release:foreign-delete`, or a whole cause.
+        const isBugName = CAUSES.some(({ breach }) => breach === name);
+        if (!isBugName) oneOf('--ignore', causeNames)(name);
       }
       const configured = withConfiguration(
         { flags: typed, command },

@@ -14,19 +14,24 @@ import { chooseImage } from '../../servers/runtime/docker/images.ts';
 import { composePath } from '../../servers/runtime/package-root.ts';
 import { addTopologyFileOption } from '../renamed-options.ts';
 
+/** `sha256:` and 12 hex digits. */
+const SHORT_ID_LENGTH = 19;
+
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
 const pull = async (flags: { composeFile?: string }): Promise<void> => {
   const { services } = readComposeFile(flags.composeFile ?? composePath());
   const docker = await connectEngine();
+  // Few runs need the images of these servers, so failing to pull one is not an error.
   const optionalRoles = KINDS.flatMap((kind) => (kind.image.optional ? kind.roles : []));
   const roleByImage = new Map(
     Object.values(services).map(({ image, labels }) => [image, labels['redlock-chaos.role']]),
   );
   for (const [image, role] of roleByImage) {
     try {
+      // This pulls the image, unless it is here already or `images build` has made a substitute.
       const { name, id } = await chooseImage(docker, image, say);
-      say(`${name}  ${id.slice(0, 19)}`);
+      say(`${name}  ${id.slice(0, SHORT_ID_LENGTH)}`);
     } catch (error) {
       if (!optionalRoles.some((optionalRole) => optionalRole === role)) throw error;
       say(`Skipped: ${messageOf(error)}. Only locks on these servers need this image.`);

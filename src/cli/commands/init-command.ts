@@ -28,9 +28,9 @@ const init = (language: string): void => {
     folder = language,
     files = [],
     uses,
-    prepare,
-    servers,
-    run,
+    prepare: prepareCommand,
+    servers: serversNote,
+    run: runArguments,
     lesson,
   } = STARTERS[language] ?? {};
   const existingFiles = files.filter((file) => existsSync(file));
@@ -43,18 +43,20 @@ const init = (language: string): void => {
     );
   }
   for (const file of files) copyStarterFile(folder, file);
+  // A starter with a `lesson` is an application with a deliberate bug, which the lesson introduces.
+  // Its options are in its configuration file, so `test` needs no arguments.
   if (lesson) {
     process.stdout.write(
-      `${list(files)}: a service with ${uses}. Then:\n\n  ${prepare}\n  npx redlock-chaos test\n\n${lesson}\n`,
+      `${list(files)}: a service with ${uses}. Then:\n\n  ${prepareCommand}\n  npx redlock-chaos test\n\n${lesson}\n`,
     );
     return;
   }
   const text = `${list(files)}: a lock with ${uses}. Put yours in its place. Then:
 
-  ${prepare}
-  npx redlock-chaos test ${run}
+  ${prepareCommand}
+  npx redlock-chaos test ${runArguments}
 
-${servers ? `${servers}\n` : ''}${run?.includes('--on single') ? OTHER_REDIS_HINT : ''}It says whether there is something to fix. To run only one scenario: npx redlock-chaos run pause-holder ${run}
+${serversNote ? `${serversNote}\n` : ''}${runArguments?.includes('--on single') ? OTHER_REDIS_HINT : ''}It says whether there is something to fix. To run only one scenario: npx redlock-chaos run pause-holder ${runArguments}
 `;
   process.stdout.write(text);
 };

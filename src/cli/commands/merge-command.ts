@@ -68,6 +68,7 @@ export const merge = async (
 ): Promise<number> => {
   const reports = await requestedReports(flags.report ?? ['terminal']);
   const baseline = openBaseline(flags, scenarios, clockFrom(newOrigin()));
+  // `findParts` reads the parts of `run` and `test`. Those of a hunt have another format.
   const { parts, ...found } = await findParts(paths);
   const hunts = parts.length === 0 ? findDocuments(paths, isHuntPart) : undefined;
   if (hunts?.size) return mergeHuntParts(hunts, flags);
@@ -79,6 +80,7 @@ export const merge = async (
   checkBaselineApplies(flags, parts);
   clearReportFiles(reports);
   const { runs, skipped, test, ...merged } = mergeParts(parts);
+  // Sentences about files that could not be used, and about parts or runs that are missing.
   const troubles = [...found.troubles, ...merged.troubles];
   for (const trouble of troubles) say(trouble);
   const mergedRuns = {
@@ -89,17 +91,20 @@ export const merge = async (
   };
   const codes = [
     ...baseline.exitCodes(mergedRuns, say),
+    // A `--threshold` that no run of any part could measure makes the result inconclusive.
     ...unmeasuredLimits(limitsIn(merged.options), runs, say),
   ];
   await writeJobSummary(mergedRuns);
   const writeFailureCodes = await writeReports(reports, mergedRuns);
-  const verdict = scorecardOf(mergedRuns).test;
-  if (verdict) return writeFailureCodes[0] ?? verdict.exitCode;
-  // A part may have been left out of the merge. Its violations still count for the exit code.
+  // The parts of `test` get one overall verdict, which replaces the exit codes of the single runs.
+  const testVerdict = scorecardOf(mergedRuns).test;
+  if (testVerdict) return writeFailureCodes[0] ?? testVerdict.exitCode;
+  // The merge leaves out a duplicate part, or one of another command. Its violations still count.
   const leftOutCodes = parts.flatMap((part) =>
     part.runs.filter((run) => !runs.includes(run)).map(({ exitCode }) => exitCode),
   );
   if (troubles.length > 0) codes.push(EXIT.infrastructure);
+  // Without any code, the parts have not made a single run.
   const exitCode =
     codes.length === 0
       ? EXIT.usage

@@ -41,6 +41,7 @@ export const addReportCommand = (program: Command): void => {
     .option('--verbose', VERBOSE)
     .action(async (namedFolders: readonly string[], flags: ReportFlags) => {
       const { report = flags.open ? [] : ['terminal'], open } = flags;
+      // With `--open`, this adds an HTML report, unless one is already written to a file.
       const requests = withPage(report, open);
       const reports = await requestedReports(requests);
       const { folders, removed } =
@@ -54,6 +55,9 @@ export const addReportCommand = (program: Command): void => {
       for (const folder of new Set(folders.map((path) => resolve(path)))) {
         runs.push(await storedRun(folder));
       }
+      // Only the record of the last command has its skipped runs, whether it was `--last-failed`
+      // (`isRepeat`) or `test`, and why it ended early (`failure`). Named folders have none of
+      // this.
       const {
         skipped = [],
         isRepeat,

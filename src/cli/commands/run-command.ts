@@ -82,14 +82,16 @@ export const addRunCommand = (
     async (positionalScenarios: readonly string[], _: unknown, run: Command) => {
       const { lastFailed, watch, ...flags } = typedFlags(run, positionalScenarios);
       const isRepeat = lastFailed === true || flags.replay !== undefined;
-      const serverOption = () =>
+      // A repeat takes its options from the earlier run, but the addresses of the user's servers
+      // may not be stored. This tells which option of the configuration file must supply them.
+      const neededServerOption = () =>
         flags.replay === undefined
           ? serverOptionOfLast(flags.infra)
           : serverOptionOf(flags.replay, flags.infra);
       const configured = withConfiguration(
         { flags, command },
         readConfiguration(run.options, scenarios),
-        isRepeat ? serverOption : undefined,
+        isRepeat ? neededServerOption : undefined,
       );
       if (watch) {
         if (lastFailed) {
@@ -97,6 +99,9 @@ export const addRunCommand = (
             hint: 'Leave out --last-failed.',
           });
         }
+        // Each round of `--watch` is a child process. A full round gets the `typed` arguments, and
+        // one that repeats failures takes from `unstored` the options that are never saved, such as
+        // `--env`.
         process.exitCode = await watchRuns({
           ...configured,
           typed: wordsWithout('--watch'),

@@ -50,8 +50,8 @@ const REDIS_SERVERS: Readonly<Record<string, string>> = {
 const ON_CHOICES = [...CUSTOM_LOCK_SERVERS, MYSQL];
 
 /**
- * Parses `--on`. A second `--on` may replace the first if both mean the same kind of server, so
- * that a user can override the default of a script.
+ * Parses `--on`. A second `--on` may replace the first if both mean the same kind of server, as
+ * `postgresql` and `postgresql-single` do, so that a user can override the default of a script.
  * @throws UsageError
  */
 export const onlyServers = offering(ON_CHOICES, (text: string, earlier?: string): string => {
@@ -63,6 +63,7 @@ export const onlyServers = offering(ON_CHOICES, (text: string, earlier?: string)
   if (earlier === undefined || earlier === on || isSameServer) {
     return on;
   }
+  // Whoever names two kinds of server probably wants one for the lock and a database for the data.
   const database =
     DATABASES.find((name) => on.startsWith(name) || earlier.startsWith(name)) ?? 'postgresql';
   throw new UsageError(

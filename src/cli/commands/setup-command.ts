@@ -21,6 +21,8 @@ import { say } from '../output/output.ts';
 /** `ready`, or how to get what is missing. */
 const installationStateOf = async (kind: ServerKind): Promise<string> => {
   const missing = new Set<string>();
+  // A missing program is noted and replaced by a dummy, so that the check goes on to find the
+  // others.
   const findProgram = async (name: string): Promise<Program> => {
     if (lookForProgram(name) !== undefined) return ownProgram(name);
     missing.add(installHint(name));
@@ -28,6 +30,7 @@ const installationStateOf = async (kind: ServerKind): Promise<string> => {
   };
   try {
     await findProgram(kind.image.program);
+    // This calls `findProgram` for each further program, and throws if one is too old.
     await kind.check?.(kind.roles, findProgram);
   } catch (error) {
     if (error instanceof InfrastructureError) return error.sentence; // such as one that is too old
@@ -49,6 +52,7 @@ const setup = async (): Promise<void> => {
   process.stdout.write([...new Set(states)].join(''));
   const toxiproxy = lookForProgram('toxiproxy-server') ?? (await fetchToxiproxy(say));
   process.stdout.write(`toxiproxy-server  ${toxiproxy}\n\n`);
+  // `LOCAL_MODE` lists the programs that every run without Docker needs.
   for (const name of LOCAL_MODE) {
     if (lookForProgram(name) === undefined) {
       throw new InfrastructureError(`${name} is missing, and every run needs it`, {
@@ -56,6 +60,7 @@ const setup = async (): Promise<void> => {
       });
     }
   }
+  // This throws if the machine does not allow user namespaces.
   await checkLocalMode();
   process.stdout.write(
     'Ready. Try: npx redlock-chaos run failover --lock sentinel,redlock --infra local\n',

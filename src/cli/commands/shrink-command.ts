@@ -1,7 +1,7 @@
 /**
  * `redlock-chaos shrink` takes the folder of a failed run, and writes the smallest scenario in
- * which the lock still fails for the same cause. It removes steps from the run's story, the list of
- * its steps, for as long as the failure repeats.
+ * which the lock still fails for the same cause. The run's story is its list of steps with the
+ * expected outcome. Steps are removed from it for as long as the failure repeats.
  */
 
 import { resolve } from 'node:path';
@@ -30,28 +30,34 @@ import { selectReplay, serverOptionOf, storedRunFolder } from '../selection/repl
 import { storedRun } from '../stored-runs/stored-run.ts';
 
 /**
- * The story of a run, made fit for any lock. The violations that the built-in lock must show in the
- * whole story become optional, since a smaller story need not produce them.
+ * The story of a run, made fit for any lock: it drops `needs`, the features that a lock must have
+ * to run the story. The expected outcome is that of `reference`, the built-in lock of the same
+ * kind. Its required violations become optional, since fewer steps need not produce them.
  */
 const storyIn = ({ story: { needs: _, ...story }, reference, lockOptions }: RunPlan): Story => {
-  const usual = reference?.expectation ?? story.expect;
+  const original = reference?.expectation ?? story.expect;
   const expect =
-    usual.kind === 'violations'
-      ? { ...usual, required: [], allowed: [...usual.required, ...usual.allowed] }
-      : usual;
+    original.kind === 'violations'
+      ? { ...original, required: [], allowed: [...original.required, ...original.allowed] }
+      : original;
   return withLockOptions({ ...story, expect }, lockOptions);
 };
 
 /**
- * `scope` is `own` for a failure that the built-in lock of the same kind avoids, and else `any`.
- * Resolves to the exit code.
+ * Repeats the failure, reduces its steps, and writes the scenario file. Resolves to the exit code.
+ * @param bed makes runs on the prepared servers, and has the time limit and the progress display
+ * @param scope `own` counts only failures that the built-in lock of the same kind avoids, and `any`
+ *   counts all
  */
 const shrinkOn = async (bed: HuntBed, failure: Failure, scope: Scope): Promise<number> => {
   using line = bed.progress.ofRun(`shrink ${failure.result.scenario}`);
   const find = await investigate(failure, { ...bed, scope, doing: line.doing });
   line[Symbol.dispose]();
-  // The built-in lock fails in the same way, but the user has asked to shrink this failure.
+  // `shared`: the built-in lock fails in the same way. The user has asked to shrink this failure
+  // all the same, so start again and count every failure.
   if (find === 'shared') return shrinkOn(bed, failure, 'any');
+  // A failure is repeatable if it came back often enough to rule out chance. Only then does
+  // `handBack` write its scenario file and print its proof.
   const finds = find.isRepeatable ? [await handBack(find, bed)] : [];
   if (bed.flags.json) {
     process.stdout.write(`${JSON.stringify({ finds: finds.map(findAsData) }, null, 2)}\n`);
@@ -77,6 +83,7 @@ export const addShrinkCommand = (
     .action(async (named: string, typed: Partial<TimedFlags>) => {
       const folder = storedRunFolder(named);
       const result = await storedRun(resolve(folder));
+      // If the run shows several failures, prefer one that the built-in lock avoids.
       const scope = huntCauseOf(result, 'own') ? 'own' : 'any';
       const cause = huntCauseOf(result, scope);
       if (!cause) {
@@ -85,6 +92,8 @@ export const addShrinkCommand = (
         });
       }
       const configuration = readConfiguration(run.options, scenarios);
+      // The run's own options are reused. The configuration only supplies what a run does not
+      // store, such as the option that names the user's servers.
       const flags = withDefaults(
         withConfiguration({ flags: typed, command: [] }, configuration, () =>
           serverOptionOf(folder, typed.infra),

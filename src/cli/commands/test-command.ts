@@ -42,7 +42,7 @@ const HELP_FOOTER = `
 
 /**
  * Options that select or repeat single runs, or decide what passes. `test` does not have them, and
- * ignores them in the configuration file.
+ * ignores them in the configuration file, except for the scenario files in `scenario`.
  */
 const RUN_ONLY_OPTIONS = [
   'scenario',
@@ -102,6 +102,7 @@ export const addTestCommand = (
         hint: 'Put -- before your program. For one scenario, use `run`.',
       });
     }
+    // `flags` are the configured options of `run`, and `ofTest` those that only `test` has.
     const { flags, ofTest, ...configuration } = readConfiguration(run.options, scenarios);
     const usable = Object.fromEntries(
       Object.entries(flags).filter(([name]) => !RUN_ONLY_OPTIONS.includes(name)),
@@ -110,6 +111,8 @@ export const addTestCommand = (
       { flags: typed, command },
       { ...configuration, flags: { ...usable, ...ofTest } },
     );
+    // `test` always runs all built-in scenarios. Of the configured ones, it adds the user's own
+    // files.
     const scenario = [ALL, ...(flags.scenario ?? []).filter(isScenarioFile)];
     process.exitCode = await testAll(
       { ...withDefaults(configured.flags), scenario },

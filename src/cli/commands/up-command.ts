@@ -35,6 +35,10 @@ import type { ServersDescription, StartRequest } from '../server-host/protocol.t
 interface Connections {
   /** Redis servers that do not replicate to each other, as Redlock needs them. */
   readonly independent: readonly Address[];
+  /**
+   * `group` is the primary's name. `natMap` maps the addresses that sentinels report to
+   * Toxiproxy's.
+   */
   readonly sentinel: Pick<LockServers, 'sentinels' | 'group' | 'natMap'>;
   /** The control addresses of the Toxiproxies that clients connect through. */
   readonly toxiproxies: readonly Address[];
@@ -85,8 +89,10 @@ const nodeTable = (cluster: Cluster): string => {
 };
 
 const connectionsOf = (cluster: Cluster, plan: ClusterPlan): Connections => {
+  // The addresses as the lock's clients (`contenders`) see them, which is through Toxiproxy.
   const { nodes, natMap, ...servers } = cluster.serversFor('contenders');
   const independent = nodes.filter(({ name }) => cluster.node(name).role === 'independent');
+  // Each network namespace has its own Toxiproxy. Only those with routes for clients are listed.
   const clientNamespaces = plan.namespaces.filter(({ links }) =>
     links.some(({ from }) => from === 'contenders'),
   );
@@ -114,14 +120,15 @@ interface UpFlags {
 
 const upRedis = async (flags: UpFlags): Promise<void> => {
   const compose = readComposeFile(flags.composeFile ?? composePath());
+  // `apart` is empty, because no server needs a network namespace of its own.
   const plan = planCluster(compose, { topologies: ['independent', 'sentinel'], apart: [] });
   using progress = new Progress(clockFrom(newOrigin()));
   const say = (line: string): void => progress.say(line);
   using interrupt = listenForInterrupt(say);
   const mode = await chooseMode(flags.infra, { ...flags, say, signal: interrupt.signal });
   const project = newProject();
-  using run = progress.ofRun();
-  run.doing('servers starting');
+  using statusLine = progress.ofRun();
+  statusLine.doing('servers starting');
   const runtime = await openRuntime(mode, {
     project,
     outlivesUs: true,
@@ -130,13 +137,14 @@ const upRedis = async (flags: UpFlags): Promise<void> => {
     publishAddress: flags.publishAddress,
   });
   try {
+    // Disposing of the cluster leaves the servers running: they belong to `runtime`.
     await using cluster = await startCluster({
       runtime,
       plan,
       signal: interrupt.signal,
-      doing: run.doing,
+      doing: statusLine.doing,
     });
-    run[Symbol.dispose]();
+    statusLine[Symbol.dispose]();
     process.stdout.write(
       `${nodeTable(cluster)}\n\n${connectionsInWords(connectionsOf(cluster, plan))}\n\n${runtime.hint}\nRemove it with: redlock-chaos down ${project}\n`,
     );
@@ -167,14 +175,15 @@ const upOn = async (
   using interrupt = listenForInterrupt(say);
   const host = new ChildProgram('src/cli/server-host/main', { detached: true, say });
   interrupt.signal.addEventListener('abort', () => host.release(), { once: true });
-  using run = progress.ofRun();
-  run.doing('servers starting');
+  using statusLine = progress.ofRun();
+  statusLine.doing('servers starting');
   try {
     const servers = await host.call<ServersDescription>({
       start: { on, stays: true, ...flags },
     } satisfies StartRequest);
+    // This only closes the channel. Because of `stays`, the process and its servers go on running.
     host.release();
-    run[Symbol.dispose]();
+    statusLine[Symbol.dispose]();
     process.stdout.write(`${json ? JSON.stringify(servers, null, 2) : asVariables(servers)}\n`);
     say(`Remove them with: redlock-chaos down ${servers.name}`);
   } catch (error) {

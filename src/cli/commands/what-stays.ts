@@ -11,8 +11,10 @@ import type { Runtime } from '../../servers/runtime/runtime.ts';
 /** The rest of a sentence about the leftover, or undefined if a live run is using it. */
 const whyItRemains = (leftover: Leftover): string | undefined => {
   const { kept, owner } = leftover;
+  // It was kept by `up` or `--keep`, and no command is using it any more.
   if (isLeftToUser(leftover)) return 'was left running on purpose';
   if (ownerState(owner) === 'alive') return undefined;
+  // The owner's state is unknown, for example because it ran on another machine or before a reboot.
   if (kept) return `was left running on purpose by ${ownerInWords(owner)}`;
   return `is of ${ownerInWords(owner)}, and this machine cannot tell whether that has ended`;
 };

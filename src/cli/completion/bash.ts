@@ -23,8 +23,9 @@ const casesOf = ({ name, flags, values }: CompletedCommand): string[] => [
 ];
 
 /**
- * The whole script. bash splits `--on=etcd` into three words, so the script looks past an `=`. It
- * leaves COMPREPLY empty where bash should offer file names, such as after `--`.
+ * The whole script. bash splits `--on=etcd` into three words, so the script looks past an `=`. In a
+ * list such as `a,b` it completes the last item. It leaves COMPREPLY empty where bash should offer
+ * file names, such as after `--`.
  */
 export const bashCompletion = (commands: readonly CompletedCommand[]): string => `_redlock_chaos() {
   local word=$2 before=$3 offered= typed at

@@ -9,7 +9,10 @@ const quoted = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
 const offer = (values: readonly string[]): string =>
   `_redlock_chaos_offer ${inShell(values, FOLDERS)}`.trimEnd();
 
-/** Describes an option in the syntax of zsh's `_arguments`, once for each of its names. */
+/**
+ * Describes an option in the syntax of zsh's `_arguments`, once for each of its names. `*` lets it
+ * be repeated. `=` allows `--on=etcd` beside `--on etcd`, and `+` allows `-sall` beside `-s all`.
+ */
 const flagSpecs = ({ names, meaning, values }: CompletedFlag): string[] =>
   names.map((name) => {
     const explained = `[${meaning.replaceAll(/[\]\\[]/g, '\\$&')}]`;

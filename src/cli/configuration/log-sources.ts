@@ -28,6 +28,7 @@ const messagesOf = (place: string, value: unknown): string[] =>
         hint: 'Put a message with { or : in quotes.',
       });
     }
+    // A pattern of nothing but placeholders, such as `{key}`, cannot tell one message from another.
     if (!literalsOf(message).some((text) => text.trim() !== '')) {
       throw new UsageError(`${place}: "${message}" has no fixed text`, { hint: EXAMPLE });
     }
@@ -52,6 +53,7 @@ const sourceOf = (name: string, entry: unknown): LogSource => {
     }
     return [KEYS.get(key), messagesOf(`${place}.${key}`, value)];
   });
+  // Only these two show that a worker has the lock: it got it (`enter`), or still has it (`holds`).
   if (messages['enter'] === undefined && messages['holds'] === undefined) {
     throw new UsageError(`${place}: it needs enter or holds`, { hint: EXAMPLE });
   }

@@ -82,6 +82,7 @@ const entriesOfFile = (file: string): Entry[] => {
       hint: 'Write one on each line, such as `on: sentinel`.',
     });
   }
+  // YAML reads a value such as `{port}` as a map. This turns it back into text, in the document.
   restoreTexts(document, source);
   const values = document.toJS() as Readonly<Record<string, unknown>>;
   return contents.items.map(({ key }) => {
@@ -142,11 +143,13 @@ const withoutSelfReference = (text: string): string =>
  */
 const textsOf = (name: string, value: unknown): string[] => {
   if (Array.isArray(value)) return value.flatMap((item) => textsOf(name, item));
+  // `call-answer` is the body of an HTTP response, so it is never split into names and values.
   if (!isRecord(value) || name === 'call-answer') return [textOf(`--${name}`, value)];
+  // `--accept` is written `scenario: reason`. A key without a value stands alone, as in
+  // `--env NAME`.
+  const separator = name === 'accept' ? ': ' : '=';
   return Object.entries(value).map(([key, item]) =>
-    item === null
-      ? key
-      : `${key}${name === 'accept' ? ': ' : '='}${textOf(`--${name} ${key}`, item)}`,
+    item === null ? key : `${key}${separator}${textOf(`--${name} ${key}`, item)}`,
   );
 };
 
@@ -170,6 +173,8 @@ const parsedValue = (option: Option, { name, value }: Entry): unknown => {
   const parse = (item: string, before: unknown): unknown =>
     option.parseArg ? option.parseArg(item, before) : item;
   const parsed = texts.reduce<unknown>((before, item) => parse(item, before), undefined);
+  // The parser of a repeatable option collects a list or a map. Any other keeps only the last
+  // value.
   if (texts.length > 1 && typeof parsed !== 'object') {
     throw new UsageError(`--${name}: it takes one value, not ${texts.length}`);
   }
@@ -177,8 +182,8 @@ const parsedValue = (option: Option, { name, value }: Entry): unknown => {
 };
 
 /**
- * Checks names and expressions that are checked later when they are typed. Doing it here lets the
- * error name the place in the file.
+ * Checks the names of scenarios and locks, and the syntax of `expect` and `threshold`. They are
+ * checked again later, but only here can the error name the place in the file.
  */
 const checkNames = (
   { scenario = [], lock = [], expect, threshold = [] }: Partial<RunFlags>,

@@ -17,7 +17,10 @@ import type { Configuration } from './read-configuration.ts';
 type Flags = Partial<RunFlags>;
 type MutableFlags = { -readonly [Name in keyof RunFlags]?: RunFlags[Name] };
 
-/** Whether the user's own servers are named, with `--own-redis`, `--server` or `--stack`. */
+/**
+ * Whether the user's own servers are named. The keys are `nodes` for `--own-redis`, `server` for
+ * `--server`, and `servers` for `--stack` (a compose file). `on` names built-in servers instead.
+ */
 const namesServers = (flags: Flags): boolean => SERVER_OPTIONS.some((option) => flags[option]);
 
 /** The configured options that a repeated run needs, because they are not stored with it. */
@@ -26,10 +29,12 @@ const flagsForRepeat = (
   configured: Flags,
   neededServerOption: () => ServerOption | undefined,
 ): Flags => {
+  // `yes` is the user's consent to test on their own running servers.
   const { env, yes } = configured;
   const option =
     namesServers(configured) && !namesServers(typed) ? neededServerOption() : undefined;
   const servers = option && configured[option] && { [option]: configured[option] };
+  // The `setup` command prepares the configured `server`, so it comes along with it.
   const setup = option === 'server' &&
     configured.setup !== undefined && { setup: configured.setup };
   return { ...(env && { env }), ...servers, ...setup, ...(yes && { yes }) };
@@ -54,14 +59,17 @@ const dropReplacedLock = (remaining: MutableFlags, typed: Configuration): void =
 
 /** Drops the configured servers if the typed options imply other ones. */
 const dropReplacedServers = (remaining: MutableFlags, typed: Flags): void => {
+  // A typed `--server` or `--stack` replaces every configured choice of servers.
   if (anyServerOption(typed)) {
     for (const option of ['on', 'infra', ...SERVER_OPTIONS] as const) delete remaining[option];
   }
   const isBuiltInLock = typed.lock && !typed.lock.some(isModule);
+  // Built-in locks cannot use `--server` or `--stack`. `--on` and `--own-redis` name other servers.
   if (isBuiltInLock || typed.on !== undefined || typed.nodes) {
     delete remaining.server;
     delete remaining.servers;
   }
+  // Any `--infra` but `external` asks us to start the servers, instead of using running ones.
   if (typed.infra !== undefined && typed.infra !== 'external') {
     delete remaining.nodes;
     delete remaining.server;
@@ -79,9 +87,10 @@ const isSetupObsolete = (typed: Flags, configured: Flags, remaining: Flags): boo
 };
 
 /**
- * Pass `neededServerOption` when an earlier run is repeated (`--replay`, `--last-failed`). That run
- * has its own options, so only those that are never stored come from the configuration. The
- * callback returns the option that must name the run's servers again, if any.
+ * The second argument is the configuration file, and `command` is the user's program. Pass
+ * `neededServerOption` when an earlier run is repeated (`--replay`, `--last-failed`). That run has
+ * its own options, so only those that are never stored come from the configuration. The callback
+ * returns the option that must name the run's servers again, if any.
  */
 export const withConfiguration = (
   typed: Configuration,

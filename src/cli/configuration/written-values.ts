@@ -18,8 +18,12 @@ interface InlineValue {
 }
 
 const isMeantAsText = ({ option, isNested, isInlineMap, text }: InlineValue): boolean => {
+  // `env` itself is a real map, but the value of each variable is text.
   if (option === 'env') return isNested;
+  // This option is the body of an HTTP response, which is often JSON.
   if (option === 'call-answer') return true;
+  // Elsewhere a list is a real list. A map is text where no map is allowed (in `command`, or below
+  // a key), and if it looks like a placeholder.
   return isInlineMap && (option === 'command' || isNested || PLACEHOLDER.test(text));
 };
 
@@ -30,6 +34,7 @@ const isMeantAsText = ({ option, isNested, isInlineMap, text }: InlineValue): bo
 export const restoreTexts = (document: Document, source: string): void =>
   visit(document, (position, node, path) => {
     const [option, nestedKey] = path.filter(isPair).map(({ key }) => String(key));
+    // `sources` is no command-line option, and its inline maps are real ones.
     if (option === undefined || option === 'sources' || position === 'key') return;
     if (option === 'env' && isScalar(node) && node.type === Scalar.PLAIN && node.value === '') {
       return new Scalar(null);

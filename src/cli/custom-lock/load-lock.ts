@@ -45,7 +45,10 @@ import { flagOf } from '../renamed-options.ts';
 import { anyServerOption, type RunFlags, setsUpAsProgram } from '../run-flags.ts';
 import { serviceOptionsIn } from './service-options.ts';
 
-/** The values of `--on`. */
+/**
+ * The values of `--on`: the built-in kinds of server that a user's own client can connect to. The
+ * kind `other` stands for servers that the user supplies.
+ */
 export const CUSTOM_LOCK_SERVERS = TOPOLOGY_KINDS.filter(
   (kind) => kind !== 'other' && clientsOf(kind),
 );
@@ -59,6 +62,7 @@ export const sourcesOf = (flags: RunFlags, command: readonly string[]): Source[]
   const serverOption = anyServerOption(flags);
   const files = lock.filter(isModule);
   const isProgram = command.length > 0;
+  // Defined if the program is an application that is tested as it is, for example with `--load`.
   const service = serviceOptionsIn(flags, command);
   if (serverOption && on !== undefined) {
     throw new UsageError(`--on ${on} starts servers, and ${flagOf(serverOption)} names others`, {
@@ -85,6 +89,8 @@ export const sourcesOf = (flags: RunFlags, command: readonly string[]): Source[]
   }
   const missing = files.find((file) => !existsSync(file));
   if (missing !== undefined) throw new UsageError(`${missing}: there is no such file`);
+  // The lock carries `--setup` if that must run with the lock's variables. Otherwise it runs as
+  // part of starting the servers of `--server`.
   const setup = {
     ...(setsUpAsProgram(flags) && flags.setup !== undefined && { setup: flags.setup }),
     ...(flags.data !== undefined && { data: flags.data }),
@@ -100,6 +106,7 @@ export const sourcesOf = (flags: RunFlags, command: readonly string[]): Source[]
 /** @throws UsageError if a flag names servers, which only makes sense for a custom lock */
 const checkNeedsNoCustomLock = (flags: RunFlags): void => {
   const serverOption = anyServerOption(flags);
+  // With `--replay`, the lock comes from the stored run.
   if (serverOption && flags.replay === undefined) {
     throw new UsageError(`${flagOf(serverOption)}: which lock?`, {
       hint: 'Name a program behind --, or a module (--lock ./lock.mjs).',
@@ -136,6 +143,7 @@ export const checkProgram = (program: string): void => {
 interface LoadContext {
   /** The scenarios that will be run, if they fit. Absent: not known yet. */
   readonly scenarios?: readonly Scenario[];
+  /** Processes that were started in advance, for the preflight to use. */
   readonly pool?: TestbedPool | undefined;
   /**
    * Is called with the likely result before a long wait in the preflight, so that runs can start
@@ -164,12 +172,17 @@ export const observeCustomLock = async (
   const { infra, publishAddress, env: environment = {} } = flags;
   if (source.kind === 'program') checkProgram(source.command[0] ?? '');
   const usersServers = usersServersIn(flags, source);
+  // The watchdog removes the preflight's servers and processes if this process is killed.
   using _ = startWatchdog();
   if (anyServerOption(flags)) return await loadOnOpaqueServer(source, flags, usersServers, context);
-  const externalServers = externalServersOf(usersServers).length;
-  const possible = externalServers > 0 ? [externalTopology(externalServers)] : CUSTOM_LOCK_SERVERS;
+  // External servers are the running Redis servers of `--own-redis`. Their number fixes the kind: a
+  // single Redis, or several independent ones.
+  const externalCount = externalServersOf(usersServers).length;
+  const possible = externalCount > 0 ? [externalTopology(externalCount)] : CUSTOM_LOCK_SERVERS;
   const on = await serversFor(source, environment, possible, flags.on);
   const compose = readComposeFile(flags.composeFile ?? composePath());
+  // The servers are planned here only for their names, which are valid placeholders in `--env`.
+  // Text that merely looks like a placeholder gets a warning.
   const { nodes } = planCluster(compose, { topologies: [on], apart: [] });
   const serverNames = nodes.flatMap(({ name, role }) =>
     KEY_STORING_ROLES.includes(role) ? [name] : [],
@@ -185,20 +198,21 @@ export const observeCustomLock = async (
   });
   const deployment = { mode, publishAddress };
   return await preflightOnKnownServers(source, on, {
-    ...(externalServers === 0 && { onForecast }),
+    ...(externalCount === 0 && { onForecast }),
     compose,
     deployment,
     environment,
     contract: contractIn(flags),
     ttl: flags.ttl,
+    // A story is a scenario's steps for one kind of server.
     stories: context.scenarios?.flatMap(({ stories }) => Object.values(stories)),
     pool,
     say,
     doing,
     signal,
     // The run will use this many external servers. The preflight starts as many of its own, and
-    // allows the lock no key but LOCK_KEY.
-    ...(externalServers > 0 && { confinedOn: externalServers }),
+    // allows the lock no key but the one in the variable LOCK_KEY.
+    ...(externalCount > 0 && { confinedOn: externalCount }),
   });
 };
 
@@ -213,6 +227,7 @@ const loadOnOpaqueServer = async (
   { scenarios, pool, onForecast, say, doing, signal }: LoadContext,
 ): Promise<CustomLock> => {
   const { composeFile, env: environment = {}, publishAddress, ttl, infra } = flags;
+  // Warn about text that looks like a placeholder, but will not be filled in.
   const warnings = nearMisses({ source, on: 'other', environment }, serverNamesOf(usersServers));
   for (const warning of warnings) say(warning);
   await checkAnswers(externalServersOf(usersServers), signal);
@@ -258,6 +273,7 @@ export const serversFor = async (
   const named = asksModule
     ? await describeModule(source.file, environmentOfPrograms(environment))
     : wanted && [wanted];
+  // If nothing is named, every possible kind remains.
   const [kind, ...more] = possible.filter((candidate) => named?.includes(candidate) ?? true);
   if (kind !== undefined && more.length === 0) return kind;
   const mismatch = named && kind === undefined ? `it names ${named.join(', ')}; ` : '';

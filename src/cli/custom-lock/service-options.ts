@@ -24,7 +24,7 @@ import { routeOf } from '../../testbed/work-address/call-route.ts';
 import { flagOf } from '../renamed-options.ts';
 import { anyServerOption, type RunFlags } from '../run-flags.ts';
 
-/** Turns the options back into arguments of a command line. */
+/** Turns the options back into arguments of a command line. A number is a time in milliseconds. */
 export const wordsOfService = (options: ServiceOptions): string[] =>
   SERVICE_OPTIONS.flatMap((name) =>
     [options[name] ?? []]
@@ -68,6 +68,7 @@ const checkJobOptions = ({
   // These two calls only check that the times can be parsed.
   timeIn('--job-deadline', jobDeadline);
   timeIn('--grace', grace);
+  // `--delivery` treats each key as one job, and checks how often that job is done.
   if (delivery && (oncePer || leader)) {
     throw new UsageError(
       `--delivery takes each key for one job, and with ${oncePer ? '--once-per' : '--leader'} a key recurs`,
@@ -76,7 +77,9 @@ const checkJobOptions = ({
       },
     );
   }
-  if (load.includes(JOB) && /^\s*curl\s[^|]*$/.test(load) && !CURL_FAILS.test(load)) {
+  // A load with `{job}` submits a job, and its exit code must tell whether the job was accepted.
+  const isUnpipedCurl = /^\s*curl\s[^|]*$/.test(load);
+  if (load.includes(JOB) && isUnpipedCurl && !CURL_FAILS.test(load)) {
     throw new UsageError(
       `--load submits ${JOB}, and its curl ends with code 0 even if the job is rejected`,
       {
@@ -87,8 +90,8 @@ const checkJobOptions = ({
 };
 
 /**
- * @returns undefined if nothing says that the program is a service. The preflight may still find
- *   that out.
+ * @returns undefined if nothing says that the program is a service. Its first run, which has no
+ *   faults, may still show that it is one.
  * @throws UsageError
  */
 export const serviceOptionsIn = (
@@ -102,7 +105,11 @@ export const serviceOptionsIn = (
     command,
     service: Object.fromEntries(namedOptions.map((name) => [name, flags[name]])),
   } as const;
-  const templates = templatesOf(env, anyServerOption(flags) !== undefined);
+  const hasOwnServers = anyServerOption(flags) !== undefined;
+  // The values of `--env`, and the files that they name. Both may contain placeholders.
+  const templates = templatesOf(env, hasOwnServers);
+  // Only a service needs a port to listen on (`{listen}`), or the address of the test's HTTP
+  // endpoint that stands for its protected work (`{work}` or WORK_URL).
   const hasServicePlaceholder =
     placeholderNamesIn(templateTextsOf(source, templates)).some(
       (name) => name === 'listen' || name === 'work',
@@ -118,6 +125,7 @@ export const serviceOptionsIn = (
   }
   if (load?.trim() === '') throw new UsageError('--load: it names no command');
   checkInvariants(flags);
+  // This throws if `--load` uses a port, such as `{listen}`, that the program is never given.
   checkFreePorts(source, templates);
   if (key !== undefined && (key === '' || key.split('*').length > 2)) {
     throw new UsageError(`--key ${key}: not a key, or a pattern with one *`, {

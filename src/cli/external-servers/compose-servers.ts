@@ -57,7 +57,7 @@ export const withImages = async (
 
 /**
  * Prints which services were chosen. It warns if this machine cannot make their host names resolve
- * to our fault-injecting proxies (the links).
+ * to our fault-injecting proxies, which are called links.
  */
 export const describeStack = async (
   stack: Stack,
@@ -66,13 +66,14 @@ export const describeStack = async (
 ): Promise<void> => {
   say(stackInWords(stack));
   // No proxy exists yet. Dummy addresses are enough to find out whether the names can be set up.
-  const unlinked = stack.servers.map((server) => ({
+  const withDummyLinks = stack.servers.map((server) => ({
     ...server,
     port: portOf(stack, server),
     link: { host: '127.0.0.1', port: 0 },
   }));
+  // Set up the names, and undo that at once. `obstacle` says why it did not work.
   const { obstacle } = await openTogether((open, close) =>
-    openHostNames(unlinked, source, open).finally(close),
+    openHostNames(withDummyLinks, source, open).finally(close),
   );
   if (obstacle !== undefined) {
     say(

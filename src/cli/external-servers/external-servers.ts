@@ -49,13 +49,20 @@ import { stackFor } from './compose-servers.ts';
  */
 const NODES_VARIABLE = 'REDLOCK_CHAOS_NODES';
 
+/**
+ * `nodes` is `--own-redis`, and `servers` is `--stack`. `infra: 'external'` means running servers.
+ */
 type ServerFlags = Pick<RunFlags, 'infra' | ServerOption | 'yes' | 'env' | 'lock' | 'setup'>;
 
-/** Whether a run starts any server that `--setup` could prepare. */
+/**
+ * Whether a run starts any server that `--setup` could prepare. `source` is the user's own lock. It
+ * has a `setup` if that command must run with the lock's variables.
+ */
 const startsServersForSetup = (
   { infra, server, servers }: ServerFlags,
   source: Source | undefined,
 ): boolean => {
+  // Otherwise the setup runs as part of starting the servers of `--server 'COMMAND'`.
   if (source?.setup === undefined) return server?.some(isServerCommand) ?? false;
   if (infra === 'external') return false;
   // A compose file prepares its own services, unless the setup is for the application's data.
@@ -91,19 +98,24 @@ const checkServerFlags = (flags: ServerFlags, source: Source | undefined): void 
 export const usersServersIn = (flags: ServerFlags, source?: Source): UsersServers | undefined => {
   checkServerFlags(flags, source);
   const { infra, server, servers: composeFiles, yes, env = {}, lock = [], setup } = flags;
-  const placeholders = (): string[] =>
-    placeholderNamesIn(templateTextsOf(source, templatesOf(env, true)));
+  // The names in braces, such as `{server}`, in the program's arguments and in `--env`.
+  const placeholders = (): string[] => {
+    const hasOwnServers = true;
+    return placeholderNamesIn(templateTextsOf(source, templatesOf(env, hasOwnServers)));
+  };
   let usersServers: UsersServers;
   if (composeFiles) {
     usersServers = { kind: 'compose', ...stackFor(readProject(composeFiles), placeholders()) };
   } else if (server) {
+    // If the lock runs the setup itself, the servers must not run it again.
     const serverSetup = source?.setup === undefined ? setup : undefined;
     usersServers = readServerOption(server, infra, yes === true, serverSetup);
   } else {
     return ownRedisIn(flags);
   }
   // A program learns the addresses only from placeholders. A module gets them as arguments.
-  if (lock.length === 0) checkNamesServer(placeholders(), serverNamesOf(usersServers));
+  const isProgram = lock.length === 0;
+  if (isProgram) checkNamesServer(placeholders(), serverNamesOf(usersServers));
   return usersServers;
 };
 
@@ -133,6 +145,7 @@ const readServerOption = (
   yes: boolean,
   setup: string | undefined,
 ): UsersServers => {
+  // `--on mysql` is stored as `--server mysql`, a server that we start ourselves.
   if (server.join() === MYSQL) return { kind: MYSQL, servers: [{ name: MYSQL }] };
   if (!server.some(isServerCommand)) {
     return { kind: 'external', servers: readRunningServers(server, yes) };
@@ -161,7 +174,7 @@ export const checkAnswers = async (
 ): Promise<void> => {
   const check = ({ label, endpoint }: ExternalServer): Promise<void> =>
     untilAnswered(
-      { name: label, answers: (_, late) => acceptsConnections(endpoint, late) },
+      { name: label, answers: (_limit, deadline) => acceptsConnections(endpoint, deadline) },
       ANSWER_LIMIT,
       signal,
     );
@@ -210,6 +223,7 @@ export const agreeOnServers = async (
     agreement.say(`redis-${index + 1} is ${label}: Redis ${version}, ${plural(keys, 'key')}`);
   }
   await confirmIfServersHoldData(servers, agreement);
+  // Check, on a key of our own, that each server permits the commands that a run needs.
   await tryCommands(servers, `${newProject()}:trial`);
   agreement.signal.throwIfAborted();
   return servers;

@@ -22,12 +22,17 @@ import type { RunFlags } from '../run-flags.ts';
 import type { HuntBed } from './hunt-bed.ts';
 import { blanksInWords, findInWords, frequencyInWords, type WrittenFind } from './hunt-report.ts';
 
+/** The kind of server that stands for the user's own, from `--server` or `--stack`. */
+const USERS_SERVERS = 'other';
+
 export const handBack = async (
   find: Find,
   { runner, flags, progress, clock }: HuntBed,
 ): Promise<WrittenFind> => {
+  // `story` has the steps that cause the failure, and `result` is the latest run that showed it.
   const { name, cause, story, result } = find;
   const { topology } = result;
+  // The runner removes the folders of its runs, but the user needs this one.
   runner.keep(result);
   const file = unusedFile(name);
   const command = shellWords([
@@ -37,12 +42,14 @@ export const handBack = async (
     `./${file}`,
     ...optionsFor(runner.subject, flags),
   ]);
-  const blanks = Object.entries(flags.env ?? {}).flatMap((variable) =>
-    isBlank(variable, topology) ? [variable[0]] : [],
-  );
+  const blanks = Object.entries(flags.env ?? {})
+    .filter((variable) => needsBlank(variable, topology))
+    .map(([variableName]) => variableName);
   const scenario = {
     name,
     sentence: cause.sentence,
+    // In a scenario file, `story` is prose for the reader, and `stories` has the steps for each
+    // kind of server.
     story: result.outcome.join('\n'),
     stories: { [topology]: story },
   };
@@ -64,10 +71,12 @@ export const handBack = async (
   };
   progress.say(`${idOf(cause)}: wrote ${file}`);
   if (flags.json) return written;
-  // A breach is a broken rule with a proof of its own, which says more than the report of its run.
+  // A `breach` is a broken rule of locking, such as deleting another holder's key. The find is
+  // printed with the proof of that, which says more than the report of the run.
   const report = cause.breach
     ? ''
     : `${await reportOf(result, createReadStream(join(result.folder, 'history.jsonl')), {})}\n\n`;
+  // `aside` prints without garbling the progress display.
   progress.aside(() => process.stdout.write(`${report}${findInWords(written, terminalOptions())}`));
   return written;
 };
@@ -84,18 +93,21 @@ const unusedFile = (name: string): string => {
 export const isNoSecret = (value: string): boolean => /^(\{[\w.-]+\}[:,]?)+$/.test(value);
 
 /**
- * Whether the printed command must leave a blank for this variable's value. Values may be secret,
- * so a variable is normally passed by its name alone, from the user's environment. But placeholders
- * and `@file` are not filled in that way, so the user must type such a value again.
+ * Whether the printed command shows `NAME=…`, so that the user must type the value again. Values
+ * may be secret, so a variable is normally printed as `--env NAME`, which copies it from the user's
+ * environment. That does not work for a value with a placeholder or `@file`, because a copied value
+ * is passed on as it is.
  */
-const isBlank = ([name, value]: readonly [string, string], on: string): boolean =>
-  on === 'other' ||
-  (!isNoSecret(value) &&
-    process.env[name] !== value &&
-    (value.startsWith('@') || placeholderNamesIn([value]).length > 0));
+const needsBlank = ([name, value]: readonly [string, string], on: string): boolean => {
+  // On the user's own servers, every variable gets a blank.
+  if (on === USERS_SERVERS) return true;
+  const isFromEnvironment = process.env[name] === value;
+  if (isNoSecret(value) || isFromEnvironment) return false;
+  return value.startsWith('@') || placeholderNamesIn([value]).length > 0;
+};
 
 const envArgumentOf = (name: string, value: string, on: string): string => {
-  if (isBlank([name, value], on)) return `${name}=…`;
+  if (needsBlank([name, value], on)) return `${name}=…`;
   return isNoSecret(value) ? `${name}=${value}` : name;
 };
 
@@ -123,11 +135,12 @@ const optionsFor = (
   { env = {}, server = [], servers = [], setup = program?.source.setup, composeFile }: RunFlags,
 ): string[] => {
   const compose = composeFile === undefined ? [] : ['--topology-file', composeFile];
+  // A built-in lock needs only its name. `program` describes a user's own program or module.
   if (!program) return [...compose, '--lock', name];
   const { source } = program;
   return [
     ...compose,
-    ...(on === 'other' ? server.flatMap((address) => ['--server', address]) : ['--on', on]),
+    ...(on === USERS_SERVERS ? server.flatMap((address) => ['--server', address]) : ['--on', on]),
     ...(source.data === undefined ? [] : ['--data', source.data]),
     ...promiseOptions(lock?.contract),
     ...(setup === undefined ? [] : ['--setup', setup]),

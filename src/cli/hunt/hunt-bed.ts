@@ -72,12 +72,13 @@ export const timeLimitOf = ({ for: time = DEFAULT_TIME }: TimedFlags): Millis =>
 
 export interface HuntBed
   extends Pick<CommandContext, 'flags' | 'progress' | 'clock' | 'record' | 'onInternalError'> {
+  /** Runs a made-up list of steps against the lock, and resolves to the result. */
   readonly runner: StoryRunner;
   /** How many random schedules, or repeats of a failure, run at once. */
   readonly jobs: number;
   /**
-   * Waits for a place of the scheduler. The sweep uses it: its runs mostly wait, so more of them
-   * fit.
+   * Waits until the machine has room for another run. The sweep, which tries each fault at each
+   * request of the lock, uses this instead of `jobs`: its runs mostly wait, so more of them fit.
    */
   readonly admit: Admit;
   /** Aborts when time is over, or the user interrupts. */
@@ -101,6 +102,7 @@ export const onHuntBed = async (
   await using context = new CommandContext(flags);
   const { clock, progress, signal, pool, record, onInternalError } = context;
   const { cells, compose, deployment } = await prepareRuns(await select(context), context);
+  // `select` has planned exactly one run, and `prepareRuns` throws if that cannot be made here.
   const [cell] = cells as [Cell];
   using runner = new StoryRunner(cell.plan, {
     compose,
@@ -113,7 +115,8 @@ export const onHuntBed = async (
   using deadline = withDeadline(timeLeft(), signal);
   const jobs = jobsIn(deployment.mode);
   const { admit } = new Scheduler(jobs);
-  // Random schedules have short leases, so they keep to the lowest limit even on an idle machine.
+  // Random schedules have short leases, so they get `jobs.least`, the number of parallel runs that
+  // is allowed even on a busy machine.
   const exitCode = await work(
     {
       flags,
@@ -129,6 +132,7 @@ export const onHuntBed = async (
     },
     cell,
   );
+  // If the command was interrupted, the signal's reason is an error with its own exit code.
   const { reason } = signal;
   process.exitCode = reason instanceof RedlockChaosError ? reason.exitCode : exitCode;
 };

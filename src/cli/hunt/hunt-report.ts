@@ -2,9 +2,13 @@
  * Everything that `hunt` prints: its progress, each find, a summary, the same as JSON, and its exit
  * code.
  *
- * A hunt first makes a sweep, which tries each fault at each request of the lock, and then runs
- * random schedules. Each schedule covers some combinations of a moment, a fault and a duration. A
- * find is a confirmed failure of the lock, and the tally is the record of what has been tried.
+ * A hunt first tries each fault at each request of the lock. That part is the sweep, and each of
+ * its experiments is a trial. The hunt then runs random schedules, each of which covers some
+ * combinations of a moment, a fault and a duration. A find is a confirmed failure of the lock.
+ *
+ * The tally counts what has been tried. Its `runs` are the random runs, of which `judged` proved
+ * something. `undecided` lists those that failed, perhaps only because the machine was busy, and
+ * that there was no time to repeat. `doubt` says why the latest run without a verdict has none.
  */
 
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
@@ -22,6 +26,7 @@ import type { NearestCall } from '../../workloads/lock/hunt/nearest-call.ts';
 import type { HuntTally, SweepTally } from '../../workloads/lock/hunt/tally.ts';
 import type { SweepProgress, SweepStage } from '../../workloads/lock/sweep/sweep.ts';
 
+/** How close a safe run came to two holders at once. Empty if nothing was measured. */
 const nearestInWords = ({ apart, servers }: NearestCall): string =>
   [
     ...(apart === undefined ? [] : [`${duration(apart)} short of an overlap`]),
@@ -55,6 +60,9 @@ export const overallInWords = (
   return `${stage}at most ${roughly(timeLeft)} left, ${found}`;
 };
 
+/**
+ * `survivor` is the built-in lock, if it was run on the same steps and did not fail in this way.
+ */
 export const frequencyInWords = ({ count, runs, survivor }: Find): string =>
   `It happened in ${count} of ${plural(runs, 'run')}${survivor === undefined ? '' : `, and not with the built-in lock ${survivor}`}.`;
 
@@ -89,6 +97,8 @@ export const findInWords = (find: WrittenFind, options: TerminalOptions): string
   const whyNotShrunk = isCutShort
     ? 'The time ran out while reducing it to fewer steps.'
     : 'That is too rare to reduce it to fewer steps.';
+  // A breach is a broken rule of locking, such as deleting another holder's key. It comes with a
+  // proof and with advice. Other causes only name a symptom.
   const breach = cause.breach && firstFindingOf(cause, result)?.breach;
   return [
     ` ${style.red(style.fail)} ${idOf(cause)}: ${sentenceOf(find)}`,
@@ -96,6 +106,7 @@ export const findInWords = (find: WrittenFind, options: TerminalOptions): string
       ? [...drawProof(breach, style), ...wrap(style.text(breach.advice), style.width, '   ')]
       : []),
     `   ${frequencyInWords(find)}${isShrunk ? '' : ` ${whyNotShrunk}`}`,
+    // In a standstill the lock stays safe, but keeps everybody waiting.
     ...(idOf(cause) === 'standstill'
       ? [
           `   The lease was ${duration(story.workload.ttl)}. If the lock's timeouts are that long, hunt with a longer --ttl.`,
@@ -128,7 +139,10 @@ interface Share {
 const faultsLeftIn = ({ single, further }: Record<SweepStage, Share>): number =>
   single.trials - single.tried + further.trials - further.tried;
 
-/** `The hunt tried all 132 single faults at all 11 requests.` */
+/**
+ * For example: `The hunt tried all 132 single faults at all 11 requests.` `leftOut` counts the
+ * lock's further requests, which got no faults.
+ */
 export const sweepInWords = ({
   requests,
   leftOut = 0,
@@ -174,16 +188,15 @@ export const summaryInWords = (
   const style = styleOf(options);
   const outcome = outcomeInWords(finds, tally);
   const combinations = `tried ${tried.length} of ${known} combinations of moment, fault and duration`;
-  const isSweepOpen = sweep ? faultsLeftIn(sweep) > 0 : runs === 0;
+  const isSweepUnfinished = sweep ? faultsLeftIn(sweep) > 0 : runs === 0;
+  // If every random run proved something, the latest doubt can only come from the sweep.
+  const isDoubtFromSweep = isSweepUnfinished && judged === runs && doubt !== undefined;
   const sentences = [
     sweep
       ? `${outcome} with seed ${seed}. ${sweepInWords(sweep)}`
       : `${outcome} in ${plural(runs, 'run')} with seed ${seed}. They ${combinations}.`,
     sweep && runs > 0 && `${plural(runs, 'random run')} ${combinations}.`,
-    isSweepOpen &&
-      judged === runs &&
-      doubt !== undefined &&
-      `The last trial without an answer: ${doubt}`,
+    isDoubtFromSweep && `The last trial without an answer: ${doubt}`,
     finds.length === 0 &&
       nearestInWords(nearest) &&
       `Closest call in a safe run: ${nearestInWords(nearest)}.`,
@@ -203,6 +216,9 @@ export const summaryInWords = (
   return `${sentences.flatMap((sentence) => (sentence ? wrap(style.text(sentence), style.width, ' ') : [])).join('\n')}\n`;
 };
 
+/**
+ * A lock that only keeps everybody waiting is unavailable. Any other find is a safety violation.
+ */
 export const exitCodeOf = ({ cause }: Find): number =>
   cause.isStandstill ? EXIT.unavailable : EXIT.violated;
 

@@ -16,6 +16,7 @@ import { wrap } from '../../report/text/wrap.ts';
 import { noFindInWords, sweepInWords } from './hunt-report.ts';
 
 const count = z.number().int().nonnegative();
+// Of the planned `trials` (experiments with faults), `tried` have an answer.
 const stage = z.object({ trials: count, tried: count });
 const partSchema = z.object({
   huntPart: z.object({
@@ -25,8 +26,12 @@ const partSchema = z.object({
     topology: z.string(),
     exitCode: count,
   }),
+  // The number of runs with random faults.
   runs: count,
+  // The systematic search: one fault at each of the lock's `requests`, and then `further` faults,
+  // such as pairs. `leftOut` counts the requests that got no faults.
   sweep: stage.extend({ requests: count, leftOut: count.optional(), further: stage }).optional(),
+  // The confirmed failures. `breach` names the exact bug, if it is known, and `cause` is broader.
   finds: z.array(
     z.object({
       cause: z.string(),
@@ -81,8 +86,11 @@ export const mergeHunts = (
   const style = styleOf(options);
   const sum = (figure: (part: HuntPart) => number | undefined): number =>
     parts.reduce((all, part) => all + (figure(part) ?? 0), 0);
-  const numbers = Array.from({ length: parts[0]?.huntPart.total ?? 0 }, (_, index) => index + 1);
-  const missing = numbers.filter(
+  const partNumbers = Array.from(
+    { length: parts[0]?.huntPart.total ?? 0 },
+    (_, index) => index + 1,
+  );
+  const missing = partNumbers.filter(
     (number) => !parts.some(({ huntPart }) => huntPart.index === number),
   );
   const finds = grouped(
@@ -95,6 +103,7 @@ export const mergeHunts = (
     ...parts.map(({ huntPart }) => huntPart.exitCode),
     ...(missing.length > 0 ? [EXIT.infrastructure] : []),
   ]);
+  // All parts see the same requests, and share out the trials. So only the trials are added up.
   const sweep = {
     requests: Math.max(...parts.map(({ sweep }) => sweep?.requests ?? 0)),
     leftOut: Math.max(...parts.map(({ sweep }) => sweep?.leftOut ?? 0)),
@@ -110,10 +119,11 @@ export const mergeHunts = (
   const summary = [
     `${outcome} in ${plural(parts.length, 'part')}.`,
     missing.length > 0
-      ? `Missing: part ${list(missing.map(String))} of ${numbers.length}.`
+      ? `Missing: part ${list(missing.map(String))} of ${partNumbers.length}.`
       : sweepInWords(sweep),
     `The parts made ${plural(randomRuns, 'random run')}.`,
   ];
+  // Each bug is shown as the first part that found it describes it.
   const lines = [...finds].flatMap(([name, [{ sentence, file, command, part }]]) => [
     ` ${style.red(style.fail)} ${style.text(`${name}: ${sentence}`)}`,
     `   Scenario  ${style.text(file)}, written by part ${part}`,

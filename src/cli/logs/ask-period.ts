@@ -16,7 +16,8 @@ import type { Terminal } from './pick-messages.ts';
 const PROMPT = ` ${UNSTATED_PERIOD}, or Enter to skip: `;
 
 /**
- * `question` describes what the logs left unclear, and suggests options that would settle it.
+ * `question` describes what the logs left unclear. Each of its suggestions has the options that
+ * would settle it (`answer`), and the `conditions` under which they are right.
  * @returns the options to judge the logs with, or undefined if the period is not what is missing,
  *   or the user gives none
  */
@@ -24,11 +25,13 @@ export const askPeriod = async (
   { judged, result, question }: Examined,
   { input, output }: Terminal = { input: process.stdin, output: process.stderr },
 ): Promise<SuggestedOptions | undefined> => {
+  // In a suggestion, `UNSTATED_PERIOD` is the placeholder for a period that only the user knows.
   const suggestion = question.suggestions.find(({ answer }) => answer.oncePer === UNSTATED_PERIOD);
   const foundLockHolders = judged.finder.holds !== 0;
-  if (!suggestion || !foundLockHolders || result.verdict !== 'inconclusive' || question.proposed) {
-    return undefined;
-  }
+  if (!suggestion || !foundLockHolders || result.verdict !== 'inconclusive') return undefined;
+  // `proposed` is our guess at which messages are lock events. While that is open, more than the
+  // period is missing.
+  if (question.proposed) return undefined;
   output.write(
     `\n The logs can be judged if ${escapeText(list(suggestion.conditions))}.\n${PROMPT}`,
   );

@@ -48,7 +48,7 @@ const examine = async (files: readonly LogFile[], options: CheckLogsOptions): Pr
   );
 };
 
-/** If no hold of a lock was recognised, asks which messages begin and end one. */
+/** If the logs showed nobody holding a lock, asks which messages mean acquired and released. */
 const askMessages = async ({
   judged,
   question,
@@ -67,7 +67,10 @@ export const checkLogs = async (
   const printsOnlyTerminalReport = options.reports.every(
     ({ name, file }) => name === TERMINAL_REPORT || file !== undefined,
   );
-  for (const ask of printsOnlyTerminalReport && canAsk() ? [askMessages, askPeriod] : []) {
+  const isInteractive = printsOnlyTerminalReport && canAsk();
+  // `askPeriod` asks how often a scheduled job should run. Each step asks only if it needs to.
+  const dialogueSteps = isInteractive ? [askMessages, askPeriod] : [];
+  for (const ask of dialogueSteps) {
     const answer = await ask(examined);
     if (!answer) continue;
     picked = { ...picked, ...answer };
@@ -94,8 +97,9 @@ const writeLogReports = async (
   const commands = question.suggestions.map(
     ({ conditions, answer }) => `If ${conditions.join(', and ')}: ${commandOf(answer)}`,
   );
-  // A suggestion may refer to messages by number, but only the terminal report lists them. The
-  // other reports get the command without that condition.
+  // `doubts` are the reasons for an inconclusive verdict, and the suggested commands are added to
+  // them. A condition such as "If message 3 ..." is cut off, because only the terminal report has
+  // the numbered list of messages.
   const doubts =
     result.verdict === 'inconclusive'
       ? [
@@ -104,13 +108,14 @@ const writeLogReports = async (
         ]
       : [];
   const fullResult = doubts.length > 0 ? { ...result, doubts } : result;
-  const drawn = drawnLog(judged, fullResult);
+  // An excerpt of the logs as a history, with a copy of the result that refers to its lines.
+  const asHistory = drawnLog(judged, fullResult);
   async function* history(): AsyncGenerator<Uint8Array> {
-    yield Buffer.from(drawn.history);
+    yield Buffer.from(asHistory.history);
   }
   const codes: number[] = [];
   for (const requested of reports) {
-    const logReport: RequestedReport = {
+    const terminalReport: RequestedReport = {
       ...requested,
       render: ({ display }) =>
         renderLogReport(
@@ -124,9 +129,10 @@ const writeLogReports = async (
           { ...display, ...(verbose && { verbose }) },
         ),
     };
-    const runs = [requested.name === JSON_REPORT ? fullResult : drawn.result];
+    // JSON keeps the references to the lines of the user's own logs.
+    const runs = [requested.name === JSON_REPORT ? fullResult : asHistory.result];
     const failureCodes = await writeReports(
-      [requested.name === TERMINAL_REPORT ? logReport : requested],
+      [requested.name === TERMINAL_REPORT ? terminalReport : requested],
       { runs, skipped: [] },
       { ...(verbose && { verbose }), historyOf: history },
     );

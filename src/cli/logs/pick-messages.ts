@@ -59,6 +59,7 @@ export const pickMessages = async (
   question: Question,
   { input, output }: Terminal = { input: process.stdin, output: process.stderr },
 ): Promise<SuggestedOptions | undefined> => {
+  // `proposed` is our guess at the answers, and supplies the defaults.
   const { messages, proposed } = question;
   output.write(
     `\n No line says plainly that a lock was acquired.\n\n${messageLines(question, styleOf(terminalOptions())).join('\n')}\n\n`,
@@ -70,6 +71,7 @@ export const pickMessages = async (
   const lines = reader[Symbol.asyncIterator]();
   const picks: Partial<Record<AskedChange, MessageShape[]>> = {};
   const ask = async (change: AskedChange): Promise<MessageShape[] | undefined> => {
+    // A message that was picked for an earlier question cannot be picked again.
     const available = messages.filter((shape) => !Object.values(picks).flat().includes(shape));
     const defaults = (proposed?.[change] ?? []).filter((shape) => available.includes(shape));
     for (;;) {
@@ -92,6 +94,7 @@ export const pickMessages = async (
   } finally {
     reader.close();
   }
+  // There may be several ways to read the lock's name from these messages. Take the narrowest.
   const [answer] = optionsFor(picks);
   return answer.enter === undefined && answer.holds === undefined ? undefined : answer;
 };

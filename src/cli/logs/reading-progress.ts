@@ -14,7 +14,7 @@ const megabytes = (bytes: number): string => `${Math.round(bytes / 1e6)} MB`;
 
 export class ReadingProgress implements Disposable {
   readonly #clock = clockFrom(newOrigin());
-  #latest: Nanos = 0;
+  #lastShownAt: Nanos = 0;
   #isDrawn = false;
 
   /** Wraps the file, so that reading it updates the progress. */
@@ -38,10 +38,12 @@ export class ReadingProgress implements Disposable {
   }
 
   #show({ name, bytes: size }: LogFile, bytes: number): void {
-    if (millis(this.#clock.now() - this.#latest) < UPDATE_INTERVAL) return;
-    this.#latest = this.#clock.now();
+    if (millis(this.#clock.now() - this.#lastShownAt) < UPDATE_INTERVAL) return;
+    this.#lastShownAt = this.#clock.now();
+    // `size` is the size on disk: 0 for a pipe, and less than the text for a compressed file.
+    const isTotalKnown = bytes <= size && !name.endsWith('.gz');
     const text = escapeText(
-      `Reading ${name}: ${megabytes(bytes)}${bytes <= size && !name.endsWith('.gz') ? ` of ${megabytes(size)}` : ''}`,
+      `Reading ${name}: ${megabytes(bytes)}${isTotalKnown ? ` of ${megabytes(size)}` : ''}`,
     );
     this.#isDrawn = process.stderr.isTTY === true;
     process.stderr.write(this.#isDrawn ? `${CLEAR_LINE}${text}` : `${text}\n`);

@@ -30,8 +30,8 @@ export type CommandRuns = Omit<Runs, 'version'>;
 
 export interface RunOutput {
   /**
-   * Called after each run. `isOnlyCell` means that the command runs no other scenario or lock.
-   * `reference` says how a correct lock of the same kind is expected to do.
+   * Called after each run. `isOnlyCell` means that the command runs only this pair of a scenario
+   * and a lock. `reference` says how a correct lock of the same kind is expected to do.
    */
   ran(
     result: RunResult,
@@ -63,18 +63,22 @@ const liveReport = (
 ): Pick<RunOutput, 'ran'> & { finish(commandRuns: CommandRuns): Promise<void> } => {
   // The scenarios in which even a correct lock fails only now and then.
   const occasional = new Set<string>();
-  const printed = new Set<string>();
+  // The folders of the runs whose full report has been printed. A folder identifies its run.
+  const printedFolders = new Set<string>();
   const needsFullReport = (result: RunResult, isOnlyCell: boolean): boolean => {
     const isUnexpected = testStatusOf(result) !== 'passed';
+    // Repeated runs are summed up at the end, so only a surprise is shown in full.
     if (trials > 1) return isUnexpected;
-    // The scorecard explains the runs of a custom lock.
-    return isOnlyCell || (!isCustomLock && (isUnexpected || verbose === true));
+    if (isOnlyCell) return true;
+    // The scorecard at the end explains the runs of a custom lock.
+    if (isCustomLock) return false;
+    return isUnexpected || verbose === true;
   };
   const printReport = async (result: RunResult): Promise<void> => {
     const report = await reportOf(result, createReadStream(join(result.folder, 'history.jsonl')), {
       verbose,
     });
-    printed.add(result.folder);
+    printedFolders.add(result.folder);
     aside(() => print(`${report}\n`));
   };
   return {
@@ -83,10 +87,12 @@ const liveReport = (
       if (needsFullReport(result, isOnlyCell)) await printReport(result);
     },
     async finish(commandRuns) {
+      // The runs whose full report could still be shown. Scorecards and repeated runs need none.
       const unprinted = (runs: readonly RunResult[]) =>
-        isCustomLock || trials > 1 ? [] : runs.filter(({ folder }) => !printed.has(folder));
-      // Also show the runs that best illustrate the result, although they went as expected.
+        isCustomLock || trials > 1 ? [] : runs.filter(({ folder }) => !printedFolders.has(folder));
+      // For each scenario in which all runs passed, also show the one that illustrates it best.
       for (const result of unprinted(teachingRuns(commandRuns.runs))) await printReport(result);
+      // Only some scenarios ran here, because of `--shard` or because the user named them.
       const isPartial =
         commandRuns.shard !== undefined || (scenario.length > 0 && !scenario.includes(ALL));
       const options = {
@@ -128,10 +134,13 @@ export const outputOf = async (flags: RunFlags, options: OutputOptions): Promise
       await live?.finish(commandRuns);
       await writeJobSummary(commandRuns);
       const failures = await writeReports(deferredReports, commandRuns, flags);
+      // In a round of `--watch`, the parent process opens the page.
       if (flags.open && process.env[WATCHED_ROUND] === undefined) await openPage(requests, say);
       return failures;
     },
     async failed(commandRuns, error) {
+      // Reports are still written if the machine or a server failed, but not after a usage error,
+      // for example.
       if (!(error instanceof InfrastructureError)) return;
       await writeJobSummary({ ...commandRuns, failure: error.message });
       await writeReports(deferredReports, { ...commandRuns, failure: error.message });

@@ -42,9 +42,12 @@ export const preflightOf = async (
 ): Promise<CustomLock> => {
   using run = progress.ofRun(sourceInWords(source));
   const loading = { scenarios: chosen, say, signal, doing: run.doing };
-  // Contenders on external servers need another environment than spare ones have.
+  // On the user's running servers, the lock's processes need other environment variables than spare
+  // processes have, so none are started.
   if (flags.infra === 'external') return await observeCustomLock(source, flags, loading);
   const isProgram = source.kind === 'program';
+  // One supervisor process starts all instances of a program. A module runs in contender processes,
+  // one for each competitor for the lock.
   const processes = isProgram ? pool.supervisors : pool.contenders;
   const processesPerRun = isProgram ? 1 : 2;
   using _ = processes.startSpares(newProject(), processesPerRun * firstRunsOf(chosen, flags));
@@ -52,7 +55,7 @@ export const preflightOf = async (
 };
 
 /**
- * Notes the seed and the skipped runs.
+ * Notes the seed and the skipped runs in the command's record, from which reports are made.
  * @returns the runs to make here: with `--shard`, only a part
  */
 export const recordSelection = (
@@ -76,13 +79,17 @@ export const chooseRuns = async (
   context: CommandContext,
 ): Promise<Selection> => {
   const { flags, signal } = context;
+  // `sources` are the user's own locks. `cellsOf` calls these functions once it has chosen the
+  // scenarios.
   const preflights = sources.map((source) => async (chosen: readonly Scenario[]) => {
+    // With an invariant (`--verify`, `--verify-sql`), another run comes first, and learns which
+    // queries a request to the service sends. Only that knowledge is kept, and not the run's
+    // folder.
     const data = await preflightOfData(source, context, signal);
     if (data) rmSync(data.result.folder, { recursive: true, force: true });
-    return verifiedAfterRuns(
-      customLockDefinition(await preflightOf(source, chosen, context, signal)),
-      data?.calls,
-    );
+    const lock = customLockDefinition(await preflightOf(source, chosen, context, signal));
+    // With `calls`, each scenario ends by checking the invariants.
+    return verifiedAfterRuns(lock, data?.calls);
   });
   const requested =
     flags.replay === undefined

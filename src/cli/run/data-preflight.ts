@@ -1,8 +1,8 @@
 /**
  * The first run of a command with an invariant, a condition that the user's data must always meet.
  * It calls the user's service a few times, one call after the other and without faults. That shows
- * which requests a call sends to the servers, and that the invariant holds when nothing goes wrong.
- * Nothing needs to be known of the service's lock for this.
+ * which queries a call sends to the servers (the `CallProfile`), and that the invariant holds when
+ * nothing goes wrong. Nothing needs to be known of the service's lock for this.
  */
 
 import { join, relative } from 'node:path';
@@ -53,6 +53,7 @@ export const preflightOfData = async (
   const { infra, composeFile, ttl, env: environment = {} } = flags;
   checkProgram(source.command[0] ?? '');
   const usersServers = usersServersIn(flags, source);
+  // `other` is the kind of any server that the user supplies.
   const on = usersServers
     ? 'other'
     : await serversFor(source, environment, CUSTOM_LOCK_SERVERS, flags.on);
@@ -67,15 +68,13 @@ export const preflightOfData = async (
     onInternalError,
   };
   const service: DataService = { source, on, ttl: ttl ?? DEFAULT_TTL };
+  // The run has a single step, `LEARNING`, which makes the calls.
   const story = storyOfCases([LEARNING], service);
+  // Without faults to inject (the empty list), the smallest arrangement of these servers will do.
+  const topology = topologyOfCases([], service);
   const seed = seedIn(flags);
   const result = await execute(
-    planStory(
-      story,
-      { workload: dataWorkload(service), topology: topologyOfCases([], service) },
-      seed,
-      CALLS_IN_TURN,
-    ),
+    planStory(story, { workload: dataWorkload(service), topology }, seed, CALLS_IN_TURN),
     {
       ...execution,
       seed,
@@ -84,8 +83,11 @@ export const preflightOfData = async (
   );
   signal.throwIfAborted();
   const { profile: calls } = await outcomesIn(result);
+  // Tell the user what the test cannot do with this service, such as restore its data.
   for (const sentence of calls ? limitsInWords(calls) : []) context.say(sentence);
   if (calls) return { service: { ...service, calls }, calls, result, execution };
+  // The run gave no profile. If no error cut it short (`failure`), the service itself went wrong
+  // without any fault, and this error carries that result to the reports.
   if (result.failure === undefined) throw new StoppedWorkError(result);
   context.say(`Your program's output is in ${relative('.', join(result.folder, 'logs'))}.`);
   throw result.exitCode === EXIT.usage
@@ -94,8 +96,8 @@ export const preflightOfData = async (
 };
 
 /**
- * Adds the profile of a call to the lock's traits, which makes each scenario end by checking the
- * invariants.
+ * Adds the profile of a call to the traits of the user's lock, which are the facts known about it.
+ * A lock with such a profile has its invariants checked at the end of each scenario.
  */
 export const verifiedAfterRuns = (
   lock: LockDefinition,

@@ -46,22 +46,29 @@ export const makeRuns = async (
     : undefined;
   const cells = allCells.filter((cell) => affordable?.has(cell) ?? true);
   const scheduler = new Scheduler(jobs);
+  // The scheduler aborts this when a run throws, which stops the other runs.
   const failure = new AbortController();
   const signal = AbortSignal.any([context.signal, failure.signal]);
   const hasTime = (): boolean => !budget || millis(clock.now()) <= budget;
+  // A mutex, so that the reports of parallel runs do not interleave.
   const printing = new Slots(1);
   const cellsWithoutResult = new Set(allCells);
+  // The cells whose remaining runs may still start. `onResult` removes cells from it.
   const needed = new Set(cells);
   const unfit = new Map<Cell, UnfitPair>();
 
   const onResult: TrialOptions['onResult'] = async (cell, trial, result) => {
     cellsWithoutResult.delete(cell);
+    // The run found that its scenario does not fit the lock, for example because a fault had no
+    // target. It is reported as skipped, and not as a result.
     if (isUnfit(result)) {
       unfit.set(cell, unfitPairOf(cell, result));
       needed.delete(cell);
       return;
     }
-    record.add(result, cells.indexOf(cell) * trials + trial - 1);
+    // Runs finish in any order, but reports list them by cell, and then by trial (from 1).
+    const position = cells.indexOf(cell) * trials + trial - 1;
+    record.add(result, position);
     if (!hasTime()) needed.clear();
     if (untilViolation && result.verdict === 'violated') needed.delete(cell);
     using _ = await printing.take();
@@ -79,6 +86,7 @@ export const makeRuns = async (
     onInternalError,
   } as const;
   const isNeeded = (cell: Cell): boolean => !signal.aborted && needed.has(cell);
+  // With several locks, the progress display must say which one a run tests.
   const namesLock = new Set(cells.map(({ plan }) => plan.workload.name)).size > 1;
   const options = {
     execution,
@@ -94,6 +102,7 @@ export const makeRuns = async (
   const allTrials = Array.from({ length: trials }, (_, index) => index + 1);
   await scheduler.runAll(
     cells.flatMap((cell) =>
+      // With `--shard`, `cell.trials` has only the trials that this machine makes.
       (cell.trials ?? allTrials).map((trial) => trialTask(cell, trial, options)),
     ),
     failure,

@@ -12,25 +12,35 @@ import type { RunResult } from '../../model/verdict.ts';
 import { hasFault } from '../../run/planning/story-steps.ts';
 import type { Cell } from '../selection/selection.ts';
 
+/**
+ * The outage of a queue kills the server of a job queue, to see whether the workers connect again.
+ * It is recognised by two marks: the lock belongs to an application that is tested as it is, and
+ * the faults need not come while a lock is held.
+ */
 const isOutageOfQueue = ({ workload, story }: Cell['plan']): boolean =>
   applicationOf(workload.lock?.customLock?.traits) !== undefined &&
   story.coverage.faultsMeetLiveLock === false;
 
 /** Whether this pair of a scenario and a lock gets the lenient verdict. */
-export const failsOnlyForBugs = ({ plan, overrides }: Cell): boolean =>
-  overrides.chosen === 'with-all' && (hasFault(plan.story, 'sparesLock') || isOutageOfQueue(plan));
+export const failsOnlyForBugs = ({ plan, overrides }: Cell): boolean => {
+  const isOnlyPartOfAll = overrides.chosen === 'with-all';
+  // Faults that spare the lock hinder none of its requests: a deploy, failing work, a slow
+  // instance.
+  return isOnlyPartOfAll && (hasFault(plan.story, 'sparesLock') || isOutageOfQueue(plan));
+};
 
-/**
- * The lenient verdict. A missing precaution or a limit of the lock's kind is tolerated. A run
- * without an answer gets the exit code of a scenario that does not fit, and so is reported as
- * skipped.
- */
+/** The lenient verdict, under which only a proved bug fails. */
 export const unlessProvedBug = (result: RunResult): RunResult => {
   const failureClass = failureClassOf(result);
+  // A pass, an error that cut the run short (`failure`) and a proved bug all stay as they are.
   if (result.asExpected || result.failure !== undefined || failureClass === 'bug') return result;
+  // The lock only lacks an optional safeguard, such as renewing its lease (`precaution`), or every
+  // correct lock of its kind fails in the same way (`limit`). Both pass.
   if (failureClass === 'precaution' || failureClass === 'limit') {
     return { ...result, asExpected: true, exitCode: EXIT.asExpected };
   }
+  // Anything else is no clear answer. A run with the exit code `usage` is reported as skipped, like
+  // a scenario that does not fit the lock.
   const reason = result.doubts[0] ?? result.outcome[0];
   return {
     ...result,

@@ -44,6 +44,11 @@ export const prepareRuns = async (
   const compose = readComposeFile(selection.composeFile ?? composePath());
   const unfit = new Map<Cell, UnfitPair>();
   const remaining = (): Cell[] => selection.cells.filter((cell) => !unfit.has(cell));
+  /**
+   * Marks each cell as unfit for which `check` throws, and ends the command if that cell may not be
+   * skipped. `fileErrors` then supplies a fuller error, with all wrong names in the scenario's
+   * file.
+   */
   const checkEach = async (
     check: (plan: RunPlan) => Promise<void> | void,
     fileErrors?: Selection['wrongNames'],
@@ -62,12 +67,15 @@ export const prepareRuns = async (
     }
   };
 
-  // External servers are not in the compose file.
+  // Check that the compose file has the servers that each scenario needs. Servers that the user
+  // already runs (`external`) are in no file.
   if (selection.usersServers?.kind !== 'external') {
     await checkEach((plan) => checkNodes(plan, compose), selection.wrongNames);
   }
   const deployment = await deploymentOf(selection, context);
   void removeLeftovers(deployment.mode, say);
+  // Check that this machine has each run's server programs or images, and Docker's counters of CPU
+  // throttling if a fault needs them.
   await checkEach(({ topology, needs }) =>
     checkMode(deployment.mode, { topology, counters: needs.throttleCounts, compose, say, signal }),
   );

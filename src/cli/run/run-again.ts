@@ -26,8 +26,11 @@ export interface RepeatOptions {
 }
 
 /**
- * The run that counts: a violation, else an overlap that is in doubt, else a lost lock, else the
- * latest. So no later run that holds can hide a finding.
+ * The run that decides the result. The order ensures that a later pass cannot hide a finding:
+ * 1. A run with a violation.
+ * 2. An inconclusive run with an open overlap: one that has no excuse, such as a busy machine.
+ * 3. An inconclusive run in which a holder lost its lock, and only luck kept a second holder out.
+ * 4. The latest run.
  */
 const decisiveRun = (runs: Runs): RunResult =>
   runs.find(({ verdict }) => verdict === 'violated') ??
@@ -35,26 +38,27 @@ const decisiveRun = (runs: Runs): RunResult =>
   runs.find(isLostLock) ??
   (runs.at(-1) as RunResult);
 
-/**
- * `make` makes the run with this number, from 1. A run that failed, or whose history is damaged, is
- * not repeated.
- */
+/** `make` makes the run with this number, from 1. */
 export const repeatUntilAnswered = async (
   make: (number: number) => Promise<RunResult>,
   { retries, mayRepeat, onRepeat }: RepeatOptions,
 ): Promise<RunResult> => {
   let latest = await make(1);
   let runs: Runs = [latest];
-  const isAnswered = (): boolean =>
-    decisiveRun(runs).verdict !== 'inconclusive' ||
-    latest.failure !== undefined ||
-    stoodStill(latest);
-  while (!isAnswered() && runs.length <= retries && mayRepeat()) {
+  const needsAnotherRun = (): boolean => {
+    if (decisiveRun(runs).verdict !== 'inconclusive') return false;
+    // An error, such as a server that does not start, cut the run short.
+    if (latest.failure !== undefined) return false;
+    // If nobody could get the lock although its servers were usable, that is a finding too.
+    return !stoodStill(latest);
+  };
+  while (needsAnotherRun() && runs.length <= retries && mayRepeat()) {
     const { scenario, lock } = latest;
     const number = runs.length + 1;
     const reason = isLostLock(decisiveRun(runs))
       ? 'the lock was lost, but no second holder entered'
       : 'the run proved nothing';
+    // `doubts` are the reasons why a run proved nothing. Only the first, if any, is shown.
     const doubt = decisiveRun(runs)
       .doubts.slice(0, 1)
       .map((text) => ` Reason: ${text}`);
@@ -70,6 +74,7 @@ const openFindingInWords = (run: RunResult): string | undefined => {
   return isLostLock(run) ? 'two never met' : undefined;
 };
 
+/** The decisive run's result, with a list of all tries and a sentence about them. */
 const combineRuns = (runs: Runs): RunResult => {
   const decisive = decisiveRun(runs);
   const tries = runs.map((run) => ({
@@ -81,9 +86,9 @@ const combineRuns = (runs: Runs): RunResult => {
   if (decisive.verdict !== 'inconclusive') {
     return { ...decisive, tries, outcome: [...decisive.outcome, earlierRunsInWords(runs)] };
   }
-  const doubt = openFindingInWords(decisive);
-  const result = doubt
-    ? `${doubt}: ${list(runs.map(({ verdict }) => verdict))}`
+  const openFinding = openFindingInWords(decisive);
+  const summary = openFinding
+    ? `${openFinding}: ${list(runs.map(({ verdict }) => verdict))}`
     : 'no run proved anything';
   const failures = runs.flatMap(({ failure }, index) =>
     failure === undefined || runs[index] === decisive
@@ -93,7 +98,7 @@ const combineRuns = (runs: Runs): RunResult => {
   return {
     ...decisive,
     tries,
-    doubts: [...decisive.doubts, `It was run ${runs.length} times, and ${result}.`, ...failures],
+    doubts: [...decisive.doubts, `It was run ${runs.length} times, and ${summary}.`, ...failures],
   };
 };
 

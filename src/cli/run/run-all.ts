@@ -27,6 +27,7 @@ import { CommandContext } from './run-context.ts';
 import { unmeasuredLimits } from './unmeasured-limits.ts';
 
 export interface RunAllOptions {
+  /** Creates the object that prints the results and writes the reports. */
   readonly outputOf: typeof outputOf;
   /** Whether `--last-failed`, and `check` without a folder, mean these runs from now on. */
   readonly isRemembered: boolean;
@@ -42,6 +43,7 @@ export const runAll = async (
   const trials = trialsOf(flags);
   const retries = retriesOf(flags);
   const jobsIn = concurrencyOf(flags);
+  // The user's own locks: a program, or modules. Empty if built-in locks are tested.
   const sources = sourcesOf(flags, command);
   const earlier = await earlierRuns(flags);
   await using context = new CommandContext(flags);
@@ -59,16 +61,19 @@ export const runAll = async (
       { ...selection, cells: baseline.applyTo(selection.cells) },
       context,
     );
-    const jobs = jobsIn(
-      prepared.deployment.mode,
-      prepared.cells.filter(({ plan }) => waitsForLongLease(plan)).length,
-    );
+    // Runs that mostly wait for a lease to expire need no processor, so more may go on at once.
+    const waitingRuns = prepared.cells.filter(({ plan }) => waitsForLongLease(plan)).length;
+    const jobs = jobsIn(prepared.deployment.mode, waitingRuns);
     const unfit = await makeRuns(prepared, { trials, retries, jobs, earlier }, output, context);
+    // Some pairs prove unfit only while they run. That is an error if they may not be skipped, for
+    // example because the user asked for exactly that pair.
     unfitError = fatalError(selection.maySkip, prepared.cells.map(pairOf), unfit);
     // If other runs were made, their results are reported first.
     if (unfitError && record.runs.runs.length === 0 && !signal.aborted) throw unfitError;
   } catch (error) {
-    // That error carries a result: the application has failed in its preflight, without a fault.
+    // A StoppedWorkError means that the user's application failed in its first run, without any
+    // fault. It carries that run's result, which is reported as the command's only run, at position
+    // 0.
     if (!(error instanceof StoppedWorkError)) {
       await output.failed(record.runs, error);
       throw error;
@@ -121,16 +126,18 @@ const conclude = async (
   const codes = stopped
     ? runs.map(({ exitCode }) => exitCode)
     : exitCodesOfFinished(commandRuns, baseline, flags, say);
-  const failure = stopped ?? unfitError;
-  if (failure) codes.push(failure.exitCode);
+  const endingError = stopped ?? unfitError;
+  if (endingError) codes.push(endingError.exitCode);
+  // `commandRuns.failure` is an internal error of redlock-chaos, which has spoiled some run.
   if (commandRuns.failure !== undefined) codes.push(EXIT.infrastructure);
   const reportExitCodes = await output.finish({
     ...commandRuns,
-    ...(failure && { failure: failure.message }),
+    ...(endingError && { failure: endingError.message }),
   });
   if (unfitError) say(unfitError.sentence);
   if (commandRuns.failure !== undefined) say(`Failed: ${commandRuns.failure}`);
   if (flags.folders === 'failed') removeFolders(runs);
+  // Without any code, no run was made at all.
   const exitCode =
     codes.length === 0 ? EXIT.usage : combineExitCodes([...codes, ...reportExitCodes]);
   if (!stopped) {

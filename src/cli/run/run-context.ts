@@ -62,8 +62,9 @@ class RunRecord {
    * The messages of internal errors. Each has spoiled one run or more, and reports name the first.
    */
   readonly internalErrors = new Set<string>();
+  /** With `--shard`: this machine's part, and how all runs are divided. */
   shard: Shard | undefined;
-  /** The seed of the command, which each trial extends. */
+  /** The random seed of the command. With `--trials`, each repetition appends its number. */
   seed: string | undefined;
 
   constructor(isRepeat: boolean) {
@@ -75,13 +76,15 @@ class RunRecord {
     this.#results[index] = result;
   }
 
+  /** Notes pairs of a scenario and a lock that were not run, each with its reason. */
   skip(pairs: Iterable<UnfitPair>): void {
     this.#skipped.push(...[...pairs].map(skippedRunOf));
   }
 
   /**
-   * Call it before planning runs on a forecast that may turn out wrong.
-   * @returns a function that forgets what has been planned since
+   * Takes a snapshot. Call it before planning runs on an early guess about the user's lock, which
+   * may turn out wrong.
+   * @returns a function that restores the seed, the shard and the skipped runs
    */
   beforePlan(): () => void {
     const { seed, shard } = this;

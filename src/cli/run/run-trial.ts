@@ -43,8 +43,9 @@ export interface TrialOptions {
   /** Asked before a run is repeated. */
   readonly hasTime: () => boolean;
   /**
-   * For runs that begin before the preflight has ended (see head-start.ts). A result waits for
-   * this, and is dropped if it is false. Default: true.
+   * Runs may begin on a forecast of how the user's lock behaves, while its first run without faults
+   * is still finding that out. This resolves to whether the forecast was right. Each result waits
+   * for it, and is dropped if it is false. Default: true.
    */
   readonly forecastConfirmed?: Promise<boolean>;
   readonly onResult: (cell: Cell, trial: number, result: RunResult) => Promise<void>;
@@ -71,16 +72,22 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
   // Random faults are drawn from the seed, so each run has a plan of its own.
   const planOf = (seed: string) => planRun(scenario, workload, cell.overrides, seed);
   const firstPlan = trial === 1 ? cell.plan : planOf(trialSeed);
+  // For the scheduler: whether a busy machine would distort this run, and how long it usually
+  // takes. That includes any wait for a lease that the test cannot shorten.
   const load = {
     alone: runsAlone(firstPlan.story),
     usual: usualTimeOf(scenario.name) + fixedLeaseTime(firstPlan),
   };
   const taskProgress = batch.add(load);
 
+  // `goOnAlone` resolves once all other tasks have ended.
   const work: Task['work'] = async (goOnAlone) => {
-    // Starting servers needs the processors, so only a few runs may do that at once.
+    // Starting servers needs the processors, so only a few runs may do that at once. The first try
+    // gives this slot back once its servers are up, and a retry waits for a slot of its own.
     using slot = await execution.pool.testbedStarts.take();
-    if (!isNeeded(cell)) return taskProgress.finish(undefined);
+    const finishWithoutResult = (): void => taskProgress.finish(undefined);
+    if (!isNeeded(cell)) return finishWithoutResult();
+    // The servers that `--keep` has left running after the latest try.
     let keptServers: Runtime | undefined;
     const onKept = (servers: Runtime): void => {
       keptServers = servers;
@@ -104,11 +111,13 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
       // `--keep` keeps only the servers of the last run.
       await keptServers?.[Symbol.asyncDispose]().catch((error: unknown) => say(messageOf(error)));
       keptServers = undefined;
-      // The load of the other runs may have spoiled the earlier ones.
-      if (number > retries) await goOnAlone();
+      // The load of other runs may have spoiled the earlier tries, so the last one runs alone.
+      const isLastTry = number > retries;
+      if (isLastTry) await goOnAlone();
       const seed = `${trialSeed}-${number}`;
       return await run(planOf(seed), { seed });
     };
+    // Undefined after an internal error, which `reportingTo` prints instead of throwing it.
     const answered = await repeatUntilAnswered(
       (number) => (number === 1 ? run(firstPlan, { seed: trialSeed, slot }) : runAgain(number)),
       {
@@ -117,8 +126,10 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
         onRepeat: say,
       },
     ).catch(reportingTo(execution.onInternalError));
-    if (!answered || !(await forecastConfirmed)) return taskProgress.finish(undefined);
+    if (!answered || !(await forecastConfirmed)) return finishWithoutResult();
+    // After retries, the stored result is replaced by the one that combines all tries.
     if (answered.tries) writeResult(answered);
+    // Some scenarios fail only for a proved bug, if they run merely as a part of `run all`.
     const result = failsOnlyForBugs(cell) ? unlessProvedBug(answered) : answered;
     if (keptServers) say(keptInWords(keptServers));
     // The progress display shows no verdict for a run that the end of the command has cut short.

@@ -15,7 +15,7 @@ import { clockFrom, type Millis, millis } from '../../model/time.ts';
  */
 export type MachineLoad = 'busy' | 'responsive' | 'idle';
 
-/** Together, the timers last long enough to show the load of the latest run. */
+/** Together, the timers last long enough to show the load of the run that was started last. */
 const TIMERS = 10;
 const TIMER: Millis = 20;
 /** On an idle machine a timer is late by less than a millisecond. */
@@ -41,6 +41,7 @@ const availableMemory = (): number => process.availableMemory?.() ?? freemem();
 
 /** @throws the signal's reason */
 export const measureLoad = async (signal: AbortSignal): Promise<MachineLoad> => {
+  // Only differences of time are used, so the clock's origin does not matter.
   const { now } = clockFrom('0');
   const before = processorTimes();
   const began = now();

@@ -18,13 +18,20 @@ export interface Task {
   readonly isUrgent?: boolean;
   /** How long it usually takes. */
   readonly usual: Millis;
-  /** It may call `goOnAlone` between two runs, which resolves when all others have ended. */
+  /**
+   * Makes the run. Before a retry it may call `goOnAlone`, which gives up the task's place and
+   * resolves once the task has the machine to itself.
+   */
   readonly work: (goOnAlone: () => Promise<void>) => Promise<void>;
 }
 
+/**
+ * The number of places: `least` on a busy machine, `most` while this process's timers fire on time,
+ * and `whileIdle` if the machine also has processor time and memory to spare.
+ */
 type Limits = Pick<Jobs, 'least' | 'most' | 'whileIdle'>;
 
-/** What holds a place, or waits for first. */
+/** Holds a place, or waits for one. */
 interface Occupant {
   readonly alone: boolean;
   /** It has asked through `admit`, and is no `Task`. */
@@ -43,7 +50,7 @@ export class Scheduler {
   readonly #waiting: { readonly task: Occupant; readonly start: () => void }[] = [];
   readonly #running = new Set<Occupant>();
   /** Cancels the measurement of the load that is under way. */
-  #probe = new AbortController();
+  #measurement = new AbortController();
 
   constructor(jobs: Limits, measure = measureLoad) {
     this.#jobs = jobs;
@@ -76,9 +83,9 @@ export class Scheduler {
   }
 
   /**
-   * Waits for a place for a run that was not known beforehand, such as a batch of a sweep. Such
-   * runs are long, so they come first, and short tasks fill the end. Whoever holds a place must not
-   * wait for a second one, since there may be only one.
+   * Waits for a place for a run that was not known beforehand, such as one that a search for bugs
+   * has made up. Such runs are long, so they come first, and short tasks fill the end. Whoever
+   * holds a place must not wait for a second one, since there may be only one.
    */
   readonly admit = async (): Promise<Disposable> => {
     const task: Occupant = { alone: false, isUnplanned: true };
@@ -94,7 +101,11 @@ export class Scheduler {
     };
   };
 
-  /** Before the first waiting task, or right behind it if the tasks lack their reserved places. */
+  /**
+   * Where an unplanned run joins the queue. It overtakes all waiting tasks, unless the tasks hold
+   * fewer than their reserved places: then the first task stays ahead. A task that must run alone
+   * is always overtaken.
+   */
   #positionForUnplanned(): number {
     const firstTask = this.#waiting.findIndex(({ task }) => !task.isUnplanned);
     if (firstTask === -1) return this.#waiting.length;
@@ -107,10 +118,9 @@ export class Scheduler {
     const aloneTask = { ...task, alone: true };
     const goOnAlone = (): Promise<void> =>
       new Promise((start) => {
-        this.#waiting.splice(this.#jobs.most === 1 ? 0 : this.#waiting.length, 0, {
-          task: aloneTask,
-          start,
-        });
+        // With one job the task is alone already, and goes on at once. Otherwise it queues last.
+        const position = this.#jobs.most === 1 ? 0 : this.#waiting.length;
+        this.#waiting.splice(position, 0, { task: aloneTask, start });
         this.#running.delete(task);
         this.#startNext();
       });
@@ -123,24 +133,28 @@ export class Scheduler {
     this.#startNext();
   }
 
-  /** Starts what fits under this load. If a lighter load would allow more, it measures the load. */
+  /**
+   * Starts what fits under this load. Without a measurement it assumes a busy machine, and it
+   * measures the load only if a lighter one would allow another run.
+   */
   #startNext(load: MachineLoad = 'busy'): void {
-    this.#probe.abort();
+    this.#measurement.abort();
     const [next] = this.#waiting;
     if (!next || [...this.#running].some(({ alone }) => alone)) return;
     const { least, most, whileIdle } = next.task.alone
       ? { least: 1, most: 1, whileIdle: 1 }
       : this.#jobs;
-    if (this.#running.size < { busy: least, responsive: most, idle: whileIdle }[load]) {
+    const places = { busy: least, responsive: most, idle: whileIdle }[load];
+    if (this.#running.size < places) {
       this.#waiting.shift();
       this.#running.add(next.task);
       next.start();
       this.#startNext();
     } else if (this.#running.size < whileIdle) {
-      this.#probe = new AbortController();
-      this.#measure(this.#probe.signal).then(
+      this.#measurement = new AbortController();
+      this.#measure(this.#measurement.signal).then(
         (answer) => this.#startNext(answer),
-        () => {}, // A later call has replaced this probe.
+        () => {}, // A later call has replaced this measurement.
       );
     }
   }

@@ -7,18 +7,19 @@ import { effectsOf } from '../../model/fault-kinds.ts';
 import { faultsOf, type Story } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
 
-/** Beside other runs, replies take this long without any fault. */
+/** While other runs load the machine, replies take this long even without a fault. */
 const SHORT_DELAY: Millis = 10;
 
 /**
- * Whether the story has a threshold, such as a longest wait for the lock. That does not depend on
- * the seed, so all machines of `--shard` agree on it.
+ * Whether the story sets a limit on a measurement, such as the longest wait for the lock. The
+ * answer does not depend on the random seed, so all machines of `--shard` agree on it.
  */
 export const dependsOnTiming = (story: Story): boolean => (story.thresholds ?? []).length > 0;
 
 /**
- * A short delay, too, can be told from noise only on an idle machine.
- * @param story must come from a plan, in which the random faults have been drawn
+ * Whether the run needs the machine to itself: it has such a limit, or it injects a network delay
+ * so short that only an idle machine can tell it from noise.
+ * @param story must come from a planned run, whose random faults have already been chosen
  */
 export const runsAlone = (story: Story): boolean =>
   dependsOnTiming(story) ||

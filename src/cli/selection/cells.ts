@@ -45,6 +45,7 @@ export type Preflight = (scenarios: readonly Scenario[]) => Promise<LockDefiniti
 
 /** @throws UsageError if `--work` is given for an application that decides its own work */
 const checkWorkApplies = ({ work }: RunFlags, customLocks: readonly LockDefinition[]): void => {
+  // A lock that takes `orders` is told by the test when to acquire, and how long to work.
   const selfDriven = customLocks.find(
     ({ customLock }) => steeringOf(customLock?.traits) !== 'orders',
   );
@@ -78,20 +79,22 @@ const locksToPair = (
   scenario: Scenario,
   { named, namedLocks }: PlanningContext,
 ): LockDefinition[] =>
-  (namedLocks ?? locksOf(scenario).map(builtInLock)).filter(
-    (lock) =>
-      !lock.customLock ||
-      named.includes(scenario) ||
-      lock.topologies.some((kind) => scenario.stories[kind]) ||
-      asksApplication(scenario, lock),
-  );
+  (namedLocks ?? locksOf(scenario).map(builtInLock)).filter((lock) => {
+    if (!lock.customLock || named.includes(scenario)) return true;
+    // `stories` has the scenario's steps for each kind of server that it supports.
+    const hasStepsForServers = lock.topologies.some((kind) => scenario.stories[kind]);
+    // Some scenarios have separate steps for a whole application that is tested as it is.
+    return hasStepsForServers || asksApplication(scenario, lock);
+  });
 
 const overridesFor = (
   scenario: Scenario,
   { flags, catalogue, named, overrides }: PlanningContext,
 ): Cell['overrides'] => {
+  // `holdTime` is the value of `--work`.
   const { holdTime: _, ...withoutHoldTime } = overrides;
   const ignoresWork = (flags.scenario ?? [ALL]).includes(ALL) && scenario.name !== WORK_SCENARIO;
+  // Some built-in scenarios are planned or judged differently if the user has not named them.
   const chosen = named.includes(scenario) ? 'by-name' : 'with-all';
   return {
     ...(ignoresWork ? withoutHoldTime : overrides),
@@ -110,6 +113,7 @@ const planPair = (
     return cellOf(scenario, lock, { overrides: overridesFor(scenario, context), seed }, flags);
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
+    // If a fault does not fit the servers, a wrong name in the scenario's file may be the reason.
     const fileError = error instanceof UnsupportedFaultError ? wrongNames.get(scenario) : undefined;
     return { scenario, lock: lock.name, error, fileError };
   }
@@ -135,6 +139,7 @@ export const cellsOf = async (
     { ...flags, hasCustomLock },
     catalogue,
   );
+  // `findByName` throws if `--accept` names an unknown scenario.
   for (const name of Object.keys(flags.accept ?? {})) {
     findByName('scenario', name, [...catalogue, ...scenarios]);
   }
@@ -193,11 +198,14 @@ const cellOf = (
   { overrides, seed }: Omit<Cell, 'plan'>,
   flags: RunFlags,
 ): Cell => {
+  // With `--trials`, a cell is run several times. Its plan is that of the first time.
+  const firstSeed = seedOf(seed, 1, trialsOf(flags));
   const cell = {
-    plan: planRun(scenario, workloadOf(lock), overrides, seedOf(seed, 1, trialsOf(flags))),
+    plan: planRun(scenario, workloadOf(lock), overrides, firstSeed),
     overrides,
     seed,
   };
+  // `--accept` lets the run pass with the failures that faults cause in every lock of this kind.
   const reason = flags.accept?.[scenario.name];
   return reason === undefined ? cell : withExpectation(cell, acceptingLosses(cell.plan, reason));
 };

@@ -71,6 +71,7 @@ export const chooseScenarios = async (
   }
   const scenarios = requested.filter(({ name }) => !skip.includes(name));
   if (scenarios.length === 0) throw new UsageError('--skip leaves no scenario to run');
+  // A scenario that is not built in comes from a file that the user named.
   const named = scenarios.filter(
     (scenario) => requestedNames.includes(scenario.name) || !catalogue.includes(scenario),
   );
@@ -113,6 +114,7 @@ const findScenarios = async (
     ),
   );
   const files = results.filter((result): result is ScenarioFile => !(result instanceof UsageError));
+  // A name that could not be loaded ends the command. Wrong names inside a file do not, yet.
   if (files.length < results.length) throw mistakes;
   const found = files.flatMap(({ scenarios }) => scenarios);
   const withWrongNames = files.flatMap(({ scenarios, wrongNames }) =>

@@ -50,6 +50,7 @@ export const repeatFailed = (
         contradiction === '--' ? 'Leave out the program behind --.' : `Leave out ${contradiction}.`,
     });
   }
+  // `env` has only the names of the variables, and `test` is set if the command was `test`.
   const { command, options, env, runs, test } = readLastCommand();
   if (test) {
     throw new UsageError('--last-failed: the last command was `test`', {
@@ -75,14 +76,16 @@ export const repeatFailed = (
 };
 
 /**
- * The option that must name the servers of the last command again. `--server` and `--stack` are
- * stored, and `--own-redis` is not.
+ * The option that must name the servers of the last command again, if any. `--server` and `--stack`
+ * are stored with the command, so they need not be repeated. `--own-redis`, whose key is `nodes`,
+ * is not stored. `infra` is the typed `--infra`, where `external` means the user's running servers.
  */
 export const serverOptionOfLast = (
   infra: RunFlags['infra'] | undefined,
 ): ServerOption | undefined => {
   const { options } = readLastCommand();
   if (anyServerOption(options)) return undefined;
+  // The last command was itself a `--replay`, so the replayed run knows the servers.
   if (options.replay !== undefined) return serverOptionOf(options.replay, infra);
   return (infra ?? options.infra) === 'external' ? 'nodes' : undefined;
 };
@@ -96,6 +99,7 @@ export const onlyRuns = (selection: Selection, runs: readonly NamedRun[]): Selec
     scenario.name === run.scenario && lock === run.lock;
   const cells = selection.cells.filter((cell) => runs.some((run) => isRun(pairOf(cell), run)));
   const missing = runs.find((run) => !cells.some((cell) => isRun(pairOf(cell), run)));
+  // Each of these runs is wanted, so none may be skipped later either.
   if (!missing) return { ...selection, cells, skipped: [], maySkip: () => false };
   throw new UsageError(
     `--last-failed: ${missing.scenario} on ${missing.lock} cannot run any more`,

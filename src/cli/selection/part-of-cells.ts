@@ -89,10 +89,12 @@ export const partOf = (
       },
     );
   }
+  // The number of the part, from 1, for each item of `allTrials`.
   const shardOfTrial = shareOut(
     allTrials.map(({ cell }) => loadOf(cell)),
     total,
   );
+  // Each part records the runs of all parts, so that `merge` can tell which are missing.
   const runs = allTrials.map(
     ({ cell: { plan }, trial }, position): SharedRun => ({
       scenario: plan.scenario.name,

@@ -50,6 +50,7 @@ const checkServer = (
   // `other` stands for a server that the user supplied, rather than a built-in kind.
   const isNeeded = customLock?.on === 'other';
   if (isNeeded && !option) {
+    // A user's server that ran in Docker came from `--stack`, and any other from `--server`.
     if (infra === 'docker') {
       throw new UsageError(`${folder} is a run on a compose file of yours, which is not stored`, {
         hint: "Name it again, as for that run: --stack compose.yml --env 'URL={service}'.",
@@ -77,8 +78,9 @@ export const storedRunFolder = (run: string): string =>
   run === LAST && !existsSync(LAST) ? onlyLastRun() : run;
 
 /**
- * The option that must name the servers again when a run is repeated. `infra`: what the command
- * line says.
+ * The option that must name the user's servers again when a run is repeated: `servers` (`--stack`),
+ * `server` (`--server`) or `nodes` (`--own-redis`). Undefined for built-in servers. `infra` is the
+ * typed `--infra`, where `external` means servers that are already running.
  */
 export const serverOptionOf = (
   run: string,
@@ -98,9 +100,11 @@ export const selectReplay = (run: string, flags: RunFlags): Selection => {
   const recipe = readRecipe(folder);
   checkAgrees(folder, recipe, flags);
   checkServer(folder, recipe, flags);
+  // `reference` is what the run expected of the built-in lock of the same kind. Older recipes lack
+  // it, and get `null`, because the planner takes `undefined` to mean that the run is no replay.
   const { scenario, customLock, lockOptions, seed, reference = null, ...recorded } = recipe;
-  // A new `--setup` replaces the one that is stored with the lock, unless it belongs to the user's
-  // servers.
+  // A new `--setup` replaces the one that is stored with the lock. With `--server` or `--stack`,
+  // and no stored setup, it prepares those servers instead, and is not given to the lock.
   const setup = flags.setup !== undefined &&
     (!anyServerOption(flags) || customLock?.source.setup !== undefined) && { setup: flags.setup };
   const workload = workloadOfRecipe({
@@ -110,6 +114,7 @@ export const selectReplay = (run: string, flags: RunFlags): Selection => {
     }),
   });
   const infra = flags.infra === 'auto' ? recorded.infra : flags.infra;
+  // `usersServersIn` tells a module from a program by `--lock`, so that option is rebuilt.
   const modules = customLock?.source.kind === 'module' ? [customLock.source.file] : [];
   const usersServers = usersServersIn({ ...flags, infra, lock: modules }, customLock?.source);
   const requestedOverrides = overridesOf(flags, usersServers);

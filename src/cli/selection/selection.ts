@@ -22,13 +22,18 @@ import type { MaySkip, UnfitPair } from './unfit-pairs.ts';
 export interface Cell {
   /** The plan of the first trial. Each later trial gets its own, with its own seed. */
   readonly plan: RunPlan;
+  /** The settings of the command line that replace those of the scenario. */
   readonly overrides: Overrides;
+  /** The random seed of the command, from which `seedOf` derives that of each trial. */
   readonly seed: string;
   /** The trials to make here, if `--shard` leaves others to other machines. Default: all. */
   readonly trials?: readonly number[];
 }
 
-/** The same cell with another expectation. */
+/**
+ * The same cell with another expected outcome. It also goes into `overrides`, from which later
+ * trials are planned.
+ */
 export const withExpectation = (cell: Cell, expect: Expectation): Cell => ({
   ...cell,
   plan: { ...cell.plan, expectation: expect },
@@ -52,6 +57,7 @@ export interface Selection {
 /** The settings of the command line that replace those of a scenario, such as `--ttl`. */
 export const overridesOf = (flags: RunFlags, usersServers: UsersServers | undefined): Overrides => {
   const { contenders, ttl, work, expect, threshold, lockOption } = flags;
+  // What the lock promises beyond a plain mutex, such as `--permits 3`.
   const contract = contractIn(flags);
   return {
     ...(contract && { contract }),
@@ -60,6 +66,7 @@ export const overridesOf = (flags: RunFlags, usersServers: UsersServers | undefi
     ...(work !== undefined && { holdTime: work }),
     ...(expect !== undefined && { expect: parseExpect(expect) }),
     ...(threshold && { thresholds: threshold }),
+    // `external` servers are those that the user already runs.
     ...(usersServers?.kind === 'external' && { externalServers: usersServers.servers.length }),
     lockOptions: lockOption,
   };

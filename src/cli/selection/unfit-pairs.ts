@@ -32,7 +32,8 @@ export interface UnfitPair extends Pair {
    */
   readonly error: RedlockChaosError;
   /**
-   * Replaces `error` if the pair ends the command. It lists all wrong names in the scenario's file.
+   * Set if the user's scenario file names unknown locks or servers, and lists all those names. If
+   * this pair ends the command, it is shown instead of `error`.
    */
   readonly fileError?: RedlockChaosError | undefined;
 }
@@ -48,13 +49,16 @@ export const unfitPairOf = (
   error: new UsageError(failure),
 });
 
-/** The entry for the report. `asked` is the situation that the scenario would have tested. */
+/** The report's entry for a pair that was skipped. */
 export const skippedRunOf = ({
   scenario: { name, stories },
   lock,
   error,
 }: UnfitPair): SkippedRun => {
   const { message, hint } = error;
+  // The situation that the scenario would have tested, such as `holder-dies`, so that the report
+  // can list it as untested. `stories` has the scenario's steps for each kind of server, and the
+  // first that tests such a situation is taken.
   const [asked] = TOPOLOGY_KINDS.flatMap(
     (topology) => (stories[topology] && askedBy(stories[topology], topology)) ?? [],
   );
@@ -63,6 +67,7 @@ export const skippedRunOf = ({
     lock,
     reason: message,
     ...(hint !== undefined && { hint }),
+    // Such an error also has its reason in a few words.
     ...(error instanceof UnfitError && { inShort: error.inShort }),
     ...(asked && { asked }),
   };
@@ -85,36 +90,45 @@ export interface RequestedPairs {
    * fit".
    */
   readonly isList: boolean;
-  /** Without named locks, each scenario runs its own locks, and adds known-broken ones. */
+  /**
+   * Whether the user chose the locks. If not, each scenario runs on its default locks: the correct
+   * ones in `scenario.locks`, and some deliberately broken ones that it must catch.
+   */
   readonly namesLocks: boolean;
+  /** Whether the runs use servers that the user already runs. */
   readonly isOnExternalServers: boolean;
 }
 
-/**
- * The rule for pairs that cannot be planned. A scenario from the user's own file must run on at
- * least one lock.
- */
+/** The rule for pairs that cannot be planned. */
 export const maySkipInPlanning =
   ({ files, isList, namesLocks, isOnExternalServers }: RequestedPairs): MaySkip =>
   ({ scenario }, hasOtherLock) => {
-    // External servers fit only some of a scenario's own locks.
-    const needsAllOwnLocks = !isList && !namesLocks && !isOnExternalServers;
-    if (needsAllOwnLocks) return false;
+    // `run failover` asks for one scenario on all of its default locks, so none may be missing.
+    // External servers are excused, because they fit only some of those locks.
+    const needsAllDefaultLocks = !isList && !namesLocks && !isOnExternalServers;
+    if (needsAllDefaultLocks) return false;
+    // A scenario from the user's own file must run on at least one lock.
     return hasOtherLock || !files.includes(scenario);
   };
 
 /**
- * The rule for pairs that were planned, but then lack a program on this machine or are refused
- * while running.
+ * The rule for pairs that were planned, but then lack a program on this machine, or turn out not to
+ * fit while they run.
  */
 export const maySkipAfterPlanning =
   ({ named, files, isList, namesLocks }: RequestedPairs): MaySkip =>
   ({ scenario, lock, error }, hasOtherLock) => {
+    // The scenario only came with `all`, which means whatever can run here.
     if (!named.includes(scenario)) return true;
+    // We added this deliberately broken lock ourselves. The user did not ask for it.
     const isAddedBrokenLock = !namesLocks && !scenario.locks.includes(lock);
     const lacksProgram = !(error instanceof UsageError);
+    // The user can install a missing program, so that is an error even in a list. Only an added
+    // lock is skipped, and only if the scenario still runs on another lock.
     if (lacksProgram) return isAddedBrokenLock && hasOtherLock;
+    // A scenario from the user's own file must run on at least one lock.
     if (files.includes(scenario) && !hasOtherLock) return false;
+    // A list asks only for the pairs that fit. A single pair that the user asked for must run.
     return isList || isAddedBrokenLock;
   };
 

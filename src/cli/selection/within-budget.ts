@@ -58,6 +58,7 @@ const rankOf = ({ plan }: Cell, earlier: readonly (readonly RunResult[])[]): num
 
 interface Budget {
   readonly budget: Millis;
+  /** How often each cell is run. */
   readonly trials: number;
   /** How many run at once. */
   readonly jobs: number;
@@ -73,11 +74,14 @@ export const withinBudget = (
   cells: readonly Cell[],
   { budget, trials, jobs, earlier }: Budget,
 ): ReadonlySet<Cell> => {
-  // The estimated share of the budget. A run that depends on timing is made alone, and the others
-  // in parallel.
-  const timeOf = ({ plan: { scenario, story } }: Cell): Millis =>
-    (Math.max(usualTimeOf(scenario.name), longestHold(story)) * trials) /
-    (dependsOnTiming(story) ? 1 : Math.min(jobs, cells.length));
+  // How much of the budget a cell is expected to use.
+  const timeOf = ({ plan: { scenario, story } }: Cell): Millis => {
+    // A run lasts at least as long as one holder keeps the lock, which `--work` can extend.
+    const timeOfRun = Math.max(usualTimeOf(scenario.name), longestHold(story));
+    // A run with a limit on a measurement, such as the longest wait, has the machine to itself.
+    const parallelRuns = dependsOnTiming(story) ? 1 : Math.min(jobs, cells.length);
+    return (timeOfRun * trials) / parallelRuns;
+  };
   const chosen = new Set<Cell>();
   let timeLeft = budget;
   for (const cell of cells.toSorted(

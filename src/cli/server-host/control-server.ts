@@ -38,6 +38,7 @@ export const faultRequestIn = (path: string): FaultRequest => {
     name,
     /^-?\d+(\.\d+)?$/.test(value) ? Number(value) : value,
   ]);
+  // A fault that cuts the network needs a direction. Unless the path gives one, both are cut.
   const defaults = effectsOf(kind).cutsLinks ? { direction: 'both' } : {};
   return {
     inject: {
@@ -85,6 +86,7 @@ export const startControlServer = async (
       );
     }
   });
+  // 0 turns the timeout off.
   server.requestTimeout = 0;
   server.listen(0, LOOPBACK);
   await once(server, 'listening');

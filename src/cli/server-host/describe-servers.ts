@@ -13,7 +13,10 @@ import type { ServersDescription } from './protocol.ts';
 
 const hostAndPort = ({ host, port }: Address): string => `${host}:${port}`;
 
-/** The control addresses of the Toxiproxies that clients connect through. */
+/**
+ * The control addresses of the Toxiproxies that clients connect through. Each network namespace has
+ * one.
+ */
 export const toxiproxiesOf = (cluster: Cluster, { namespaces }: ClusterPlan): readonly string[] =>
   namespaces
     .filter(({ links }) => links.some(({ from }) => from === 'contenders'))
@@ -28,9 +31,11 @@ const optionsFor = (
   { sentinels, group, natMap }: LockServers,
   url: string,
 ): object | undefined => {
-  // Sentinels announce each other's direct addresses, which would bypass the links.
+  // Only Sentinel has a `group`, the name of its primary. Sentinels announce each other's direct
+  // addresses, which would bypass Toxiproxy, so the client must not update its list of them.
   if (group !== undefined) return { sentinels, name: group, natMap, updateSentinels: false };
   const isPostgres = on.startsWith('postgresql');
+  // `single` is one Redis.
   if (on !== 'single' && !isPostgres) return undefined;
   const { hostname: host, port, username: user } = new URL(url);
   return { host, port: Number(port), ...(isPostgres && { user, database: 'postgres' }) };

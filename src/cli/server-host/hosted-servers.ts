@@ -34,13 +34,17 @@ export interface HostContext {
   readonly signal: AbortSignal;
 }
 
-/** A temporary folder for files that clients need. It is removed on disposal. */
+/**
+ * A temporary folder for files that clients need. It is removed on disposal. `kept` marks it as
+ * left on purpose, so that the clean-up after killed runs spares it.
+ */
 const folderFor = (project: string, kept: boolean): AsyncDisposable & { readonly path: string } => {
   const path = makeTempFolder(project, { kept });
   return { path, [Symbol.asyncDispose]: () => rm(path, { recursive: true, force: true }) };
 };
 
 /**
+ * `on` is the kind of server, and with `stays` the servers remain until `redlock-chaos down`.
  * `open` registers each resource, and `close` disposes of them all.
  * @throws UsageError or InfrastructureError, after removing whatever was already started
  */
@@ -49,13 +53,17 @@ export const startHostedServers = (
   { say, signal }: HostContext,
 ): Promise<HostedServers> =>
   openTogether(async (open, close) => {
+    // Knows how a user's own clients connect to this kind of server.
     const clients = clientsOf(on);
     if (!clients) throw new UsageError(`there are no clients for ${ARRANGEMENTS[on]?.words ?? on}`);
     const compose = readComposeFile(composeFile ?? composePath());
     const mode = await chooseMode(infra, { say, signal, publishAddress, composeFile });
     // Remove the leftovers of killed tests in the background.
     void cleanUp(mode).catch(() => {});
+    // Check that the programs or images exist. Docker's counters of CPU throttling are not
+    // required.
     await checkMode(mode, { topology: on, counters: false, compose, say, signal });
+    // `apart` is empty, because no server needs a network namespace of its own.
     const plan = planCluster(compose, { topologies: [on], apart: [] });
     const runtime = open(
       await openRuntime(mode, {
@@ -67,18 +75,21 @@ export const startHostedServers = (
       }),
     );
     const cluster = open(await startCluster({ runtime, plan, signal }));
+    // The clients (`contenders`) get addresses that lead through the fault-injecting proxy.
     const addresses = await clients.addresses(cluster.serversFor('contenders'), open);
-    const paths =
+    // Some clients need a file, such as a kubeconfig, and find its path in a variable.
+    const fileVariables =
       addresses.files &&
       writeClientFiles(addresses, open(folderFor(runtime.project, stays)).path, 'client');
     const description = describeServers(on, cluster, plan, {
       ...addresses,
-      variables: { ...addresses.variables, ...paths },
+      variables: { ...addresses.variables, ...fileVariables },
     });
-    const faults = new RequestedFaults(
-      withoutContenders(cluster, newSeed(), signal),
-      await cluster.succession?.primary(),
-    );
+    // The clients are the user's own processes, so faults can only hit servers and the network.
+    const faultContext = withoutContenders(cluster, newSeed(), signal);
+    // Undefined for servers that have no failover.
+    const firstPrimary = await cluster.succession?.primary();
+    const faults = new RequestedFaults(faultContext, firstPrimary);
     return {
       description,
       async apply(request) {

@@ -24,6 +24,7 @@ const start = async (request: StartRequest['start']): Promise<ServersDescription
   const servers = await starting;
   if (!request.stays) return servers.description;
   const control = await startControlServer((fault) => servers.apply(fault));
+  // Set only now, so that the servers are removed if the parent goes away while they start.
   stays = true;
   const { name, env } = servers.description;
   return {
@@ -48,6 +49,7 @@ answerCalls(async (request: HostRequest) => {
   if (!starting) throw new UsageError('no servers were started');
   return (await starting).apply(request);
 });
+// The channel closes when the parent ends, or when it no longer needs this process.
 process.once('disconnect', () => {
   if (!stays) void shutDown();
 });
