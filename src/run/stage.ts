@@ -1,9 +1,13 @@
 /**
- * A stage is a workload's contenders and lock as the nemesis should see them. For example, the
- * stage of an application lets the nemesis keep a holder in its critical section, although an
- * application has no gate at which it would wait.
+ * The hooks through which the fault injector controls the code under test during one run.
  *
- * Every optional field replaces the run's own version, which suits contenders that take orders.
+ * A scenario has steps such as "when c1 gets the lock, keep it in its critical section and kill the
+ * primary". By default, the fault injector does that by sending orders to the contenders, the
+ * test's own processes that compete for the lock. A user's application takes no such orders, so it
+ * needs other means.
+ *
+ * Each kind of code under test therefore supplies a `Stage`. A field that it leaves out keeps the
+ * default.
  */
 
 import type { FailWork } from '../faults/fault.ts';
@@ -13,19 +17,29 @@ import type { Detainer } from './nemesis/detention.ts';
 import type { TrialRunner, TrialsOptions } from './nemesis/trial-runner.ts';
 
 export interface Stage {
-  /** The key that steps wait for, and aim at. */
+  /** The lock key that the scenario's steps watch and aim their faults at. */
   readonly key?: string;
+  /** Controls the processes that compete for the lock. */
   readonly contenders?: ContenderControl;
-  /** The events that trigger steps. */
+  /**
+   * The stream of the run's events, in which a step waits for its trigger, such as "c1 gets the
+   * lock".
+   */
   readonly watch?: Watch;
   /** Keeps a holder in its critical section. */
   readonly detainer?: Detainer;
   /** Makes a holder's work fail, for the fault `fail-work`. */
   readonly failWork?: FailWork;
-  /** Creates the player of the story's trials. It is called only if the story has any. */
+  /**
+   * Creates the object that runs trials. A trial is a step that injects one fault at one chosen
+   * request, such as delaying a release. This is called only if the scenario has such a step.
+   */
   readonly trialsOf: (options: TrialsOptions) => TrialRunner;
-  /** Is called when the contenders have been told to begin. */
+  /** Called when the contenders have been told to begin, before the first step. */
   go?(): Promise<void>;
-  /** Waits for work that the faults have delayed. It is called after the recovery. */
+  /**
+   * Waits for work that the faults have delayed. Called at the end, after the run has waited for
+   * the lock to be granted again.
+   */
   settle?(): Promise<void>;
 }

@@ -1,14 +1,14 @@
 /**
  * A workload is the thing that a run tests: a lock, an application, or the data behind a service.
- * This interface is all that the conductor and the search know of it. The implementations are in
+ * The code that conducts a run knows it only through this interface. The implementations are in
  * src/workloads.
  *
- * A run asks its workload four things, in this order:
+ * A run uses its workload in this order:
  *
- * 1. `plan`: which story does this scenario have for you?
- * 2. `keysIn` and `traitsIn`: what should the tap watch, and what must the judge know?
- * 3. `open`: get ready on this test bed. That returns a `WorkloadRun`.
- * 4. The `WorkloadRun` then supplies the stage for the story, and does what remains after it.
+ * 1. `plan` picks the scenario's story: its settings and steps for one arrangement of servers.
+ * 2. `keysIn` says which keys to record, and `traitsIn` what is needed to judge the recording.
+ * 3. `open` prepares the workload once the servers are up, and returns a `WorkloadRun`.
+ * 4. That `WorkloadRun` supplies the hooks for injecting faults, and finishes the work afterwards.
  */
 
 import type { CustomLockAssignment, LockTraits, Source } from '../model/custom-lock.ts';
@@ -28,11 +28,14 @@ import type { Stage } from './stage.ts';
 export interface Workload {
   /** What reports call it: the name of a built-in lock, or the user's command or module. */
   readonly name: string;
-  /** The user's code that contenders run. A built-in lock has none. */
+  /**
+   * The user's code, which the contenders (the processes that compete for the lock) run. A built-in
+   * lock has none.
+   */
   readonly program?: WorkloadProgram | undefined;
   /**
-   * The lock under test, for commands that hunt it or give advice on its lease. It is undefined if
-   * the workload tests no lock. A run never reads it.
+   * The lock under test, for commands that search it for bugs or give advice on its lease. It is
+   * undefined if the workload tests no lock. A run never reads it.
    */
   readonly lock?: LockDefinition;
 
@@ -43,7 +46,10 @@ export interface Workload {
   plan(scenario: Scenario, overrides: Overrides, seed: string): StoryPlan;
   /** The keys that the run watches on its servers. */
   keysIn(plan: ScenarioPlan, names: KeyNames): WorkloadKeys;
-  /** What the judge must know of the workload. It goes into the first line of the history. */
+  /**
+   * The facts needed to judge a run, such as the lock's lease. They go into the first line of the
+   * history, the run's event log.
+   */
   traitsIn(plan: ScenarioPlan): WorkloadTraits;
   /** Is called when the servers are up, and before the contenders get their assignment. */
   open(context: WorkloadContext): Promise<WorkloadRun>;
@@ -54,7 +60,7 @@ export interface WorkloadProgram {
   readonly source: Source;
   /** The servers that the user has named, as with `--on sentinel`. */
   readonly on: TopologyKind;
-  /** What the preflight has found out about it. */
+  /** What the test found out by trying the code once before the runs, such as its key and lease. */
   readonly traits: Partial<LockTraits>;
 }
 
@@ -86,13 +92,13 @@ export interface WorkloadKeys {
   readonly contended: readonly string[];
   /** Every key to delete from the user's own servers afterwards, including fencing counters. */
   readonly toRemove: readonly string[];
-  /** Tells the tap which requests to record. */
+  /** Tells the proxy in front of the servers which requests to record. */
   readonly tapped: LockKeySpec;
   /** Whether to record the entries that waiting contenders have in a queue on the servers. */
   readonly watchesQueue: boolean;
 }
 
-/** The fields of a history's first line that the conductor fills in for every workload. */
+/** The fields of a history's first line that the run itself fills in for every workload. */
 type RunFields =
   | 'type'
   | 'version'
@@ -119,6 +125,7 @@ export type WorkloadTraits = Omit<Begin, RunFields>;
 /** What a workload gets for one run. */
 export interface WorkloadContext extends ProgramContext {
   readonly plan: ScenarioPlan;
+  /** The running servers, contenders and proxy. */
   readonly bed: Testbed;
   readonly history: LiveHistory & { readonly begin: Begin };
   /** The folder that has the output of the user's programs. */
@@ -127,12 +134,13 @@ export interface WorkloadContext extends ProgramContext {
   readonly signal: AbortSignal;
 }
 
-/** The workload's part in one run. The conductor calls the methods in the order given here. */
+/** The workload's part in one run. The run calls the methods in the order given here. */
 export interface WorkloadRun extends AsyncDisposable {
   /** Tells the contenders how to run the user's code. A built-in lock needs no such thing. */
   readonly assignment?: Omit<CustomLockAssignment, 'copy'> | undefined;
   /**
-   * Waits until the story can begin.
+   * Waits until the story can begin, and returns the hooks through which its steps control the
+   * workload.
    * @param onStarted may be called early, when the rest of the wait needs no processor time. The
    *   next run can then start.
    * @returns undefined if the workload has failed before its story, and the history says how
@@ -140,6 +148,6 @@ export interface WorkloadRun extends AsyncDisposable {
   stage(onStarted: () => void): Promise<Stage | undefined>;
   /** Makes the last observations. Every fault is healed, and the contenders are still working. */
   afterStory?(): Promise<void>;
-  /** Lets work in progress end. The conductor then disposes of this, and stops the contenders. */
+  /** Lets work in progress end. The run then disposes of this, and stops the contenders. */
   finishWork?(): Promise<void>;
 }

@@ -46,14 +46,18 @@ const findingOf = (
   { text, from, to, lines, quotes, counts, why }: Finding,
   zero: number | undefined,
 ): string => {
+  // The history has nanoseconds, and the page's timeline counts in milliseconds.
   const [first, last] = [from, to ?? from].map((at) =>
     at === undefined || zero === undefined ? undefined : (at - zero) / 1e6,
   );
+  // The page's script reveals the button, so that it stays hidden without JavaScript.
   const timelineButton =
     first === undefined
       ? ''
       : ` <button hidden data-from="${first}" data-to="${last}">Show in timeline</button>`;
+  // A finding that does not count against the lock is still shown, with the reason.
   const excuse = counts ? '' : ` It does not count${why === undefined ? '' : `: ${html(why)}`}.`;
+  // `quotes` are lines of other programs' logs. They replace the history's line numbers.
   const historyLines =
     quotes || lines.length === 0
       ? ''
@@ -86,6 +90,7 @@ const section = (title: string, content: string): string =>
 const paragraphSection = (title: string, lines: readonly string[]): string =>
   lines.length === 0 ? '' : section(title, lines.map((line) => `<p>${html(line)}</p>`).join('\n'));
 
+/** The command that repeats the run, with any options that name the user's own servers. */
 const replayOf = (run: RunResult, cwd: string, test: TestFacts | undefined): string => {
   const folder = relative(cwd, run.folder) || '.';
   const command =
@@ -107,12 +112,15 @@ export const runDetails = async (
   hasAdvice: boolean,
 ): Promise<string> => {
   const timeline = await timelineOf(run, historyOf(run), MOST_LINES);
+  // A mistake is a bug or a missing safeguard. Only those with advice get a box of their own.
   const mistakes = hasAdvice ? [] : mistakesOf(run).filter(({ advice }) => advice !== undefined);
   const picture =
     timeline && timeline.keys.length > 0
       ? `<figure class="picture"><noscript>The timeline needs JavaScript.</noscript><script type="application/json">${dataIn(pictureOf(timeline))}</script></figure>`
       : '<p><small>There is no timeline: the history was removed, is too long, or has no contender.</small></p>';
   const checks = run.checks.map((check) => checkOf(check, timeline?.zero));
+  // A result without a scenario comes from other programs' logs, and cannot be replayed.
+  const isFromLogs = run.scenario === '';
   return [
     paragraphSection('What happened', [
       ...(run.failure === undefined ? [] : [`Failed: ${run.failure}`]),
@@ -125,6 +133,6 @@ export const runDetails = async (
     checks.length === 0
       ? ''
       : section('Checks', `<ul class="checks">\n${checks.join('\n')}\n</ul>`),
-    run.scenario === '' ? '' : replayOf(run, display.cwd, test),
+    isFromLogs ? '' : replayOf(run, display.cwd, test),
   ].join('');
 };

@@ -25,17 +25,22 @@ const labelWidth = (parties: number): number => (parties <= 3 ? 40 : 28);
 /**
  * Orders the lifelines: the first client, the servers, the other clients, and the test. In this
  * order, most arrows cross no lifeline.
+ *
+ * A line of the proof with a `node` is a request from its `actor` to that server. A line without
+ * one is an event of its `actor`.
  */
 const partiesOf = (proof: readonly ProofLine[]): string[] => {
   const all = [
     ...new Set(proof.flatMap(({ actor, node }) => (node === undefined ? [actor] : [actor, node]))),
   ];
+  // The clients are the competing processes (c1, c2, …), and whoever else sends a request.
   const senders = all.filter(
     (name) =>
       isContenderName(name) ||
       proof.some(({ actor, node }) => actor === name && node !== undefined),
   );
   const servers = all.filter((name) => !senders.includes(name) && name !== 'test');
+  // The set keeps each name at its first place, so `all` only adds the test at the end.
   return [...new Set([...senders.slice(0, 1), ...servers, ...senders.slice(1), ...all])];
 };
 

@@ -31,9 +31,9 @@ interface CombinedTrials {
   readonly lock: string;
   /** The index of the combined exit code in `CODES_BY_SEVERITY`. A higher rank is worse. */
   readonly rank: number;
-  /** Violations that were not expected. */
+  /** The names of the failures in trials that did not come out as expected. */
   readonly unexpected: readonly string[];
-  /** All violations, also the accepted ones. */
+  /** The names of the failures in all trials, including expected and accepted ones. */
   readonly violations: readonly string[];
   readonly words: string;
 }
@@ -58,6 +58,8 @@ const outcomeInWords = (runs: readonly RunResult[], unexpected: readonly string[
 const combinedTrials = ({ runs }: Pick<Runs, 'runs'>): Map<string, CombinedTrials> => {
   const combine = (trials: readonly [RunResult, ...RunResult[]]): CombinedTrials => {
     const [{ scenario, lock }] = trials;
+    // `acceptableFailuresOf` names a run's failures as `--expect` does, such as `unavailable`. It
+    // names them whether or not anybody has accepted them.
     const unexpected = [
       ...new Set(
         trials.filter(({ exitCode }) => exitCode !== EXIT.asExpected).flatMap(acceptableFailuresOf),
@@ -112,6 +114,7 @@ export const compareRuns = (before: Pick<Runs, 'runs'>, after: Pick<Runs, 'runs'
     const kind = changeKindOf(old, current);
     const { scenario = '', lock = '', rank = 0 } = current ?? old ?? {};
     if (!kind) return [];
+    // Rank 0 is a run that came out as expected.
     const counts = kind === 'worse' || (kind === 'new' && rank > 0);
     const change = {
       kind,
@@ -124,12 +127,11 @@ export const compareRuns = (before: Pick<Runs, 'runs'>, after: Pick<Runs, 'runs'
     return [{ change, rank }];
   });
   return changes
-    .toSorted(({ change: first, rank: firstRank }, { change: second, rank: secondRank }) => {
-      const byKind = KIND_ORDER.indexOf(first.kind) - KIND_ORDER.indexOf(second.kind);
-      return (
-        Number(second.counts) - Number(first.counts) ||
-        (first.counts ? secondRank - firstRank : byKind || secondRank - firstRank)
-      );
+    .toSorted((first, second) => {
+      const failingFirst = Number(second.change.counts) - Number(first.change.counts);
+      const worstFirst = second.rank - first.rank;
+      const byKind = KIND_ORDER.indexOf(first.change.kind) - KIND_ORDER.indexOf(second.change.kind);
+      return failingFirst || (first.change.counts ? worstFirst : byKind || worstFirst);
     })
     .map(({ change }) => change);
 };

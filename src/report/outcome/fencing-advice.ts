@@ -9,14 +9,15 @@ import { decisiveOverlap } from '../../judge/verdict/decisive-overlap.ts';
 import type { RunResult } from '../../model/verdict.ts';
 
 /**
- * Whether the lock already uses a consensus system. `etcd-single`, one server of such a system,
- * counts too.
+ * Whether the lock already uses a consensus system, such as etcd or ZooKeeper, whose servers
+ * replicate by majority. `etcd-single`, one server of such a system, counts too.
  */
 const isConsensus = ({ topology }: RunResult): boolean =>
   isReplicatedQuorum({ topology: topology.replace('-single', '') });
 
 /**
- * Whether a holder kept working after its lease had ended. No choice of server can prevent that.
+ * Whether the run's main overlap of two holders arose because one kept working after its lease had
+ * ended. No choice of server can prevent that.
  */
 const isOverrun = ({ checks }: RunResult): boolean => decisiveOverlap(checks)?.class === 'overrun';
 

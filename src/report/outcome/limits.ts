@@ -21,6 +21,7 @@ export const isCustomLock = ({ lock }: Pick<RunResult, 'lock'>): boolean =>
  */
 export const serversInWords = (runs: readonly OnServers[]): string => {
   const all = new Set(runs.flatMap(({ topology }) => topology || []));
+  // The built-in MariaDB (`--on mysql`) has the topology `other`, like an unknown server.
   const isMariaDb = runs.some(({ on }) => on === 'mysql');
   const inWords = (topology: string): string =>
     topology === 'other' && isMariaDb ? 'MariaDB' : topologyInWords(topology);

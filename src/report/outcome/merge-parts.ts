@@ -52,6 +52,7 @@ const firstDifference = (part: ShardReport, reference: ShardReport): string => {
   if (part.version !== reference.version) {
     return `it is of version ${part.version}, and the others are of ${reference.version}`;
   }
+  // Only a report of the command `test` has the field `test`.
   if (!part.test !== !reference.test) return 'parts of `run` and of `test` do not go together';
   const rulesOf = ({ test }: ShardReport): string =>
     JSON.stringify([test?.required, test?.ignored]);
@@ -129,6 +130,8 @@ const missingRunsInWords = (
 
 /**
  * Adds up two shares of the sweep, in which `test` tries each fault at each request of the lock.
+ * The planned `trials` and those `tried` are divided among the parts, so they add up. The lock's
+ * `requests`, and those `leftOut` of the sweep, describe the one lock, so they do not.
  */
 const joinSweeps = (first: TestFacts['sweep'], second: TestFacts['sweep']): TestFacts['sweep'] => {
   const leftOut = Math.max(first.leftOut ?? 0, second.leftOut ?? 0);
@@ -143,7 +146,11 @@ const joinSweeps = (first: TestFacts['sweep'], second: TestFacts['sweep']): Test
   };
 };
 
-/** Adds up two shares of the trials that check an application's data. */
+/**
+ * Adds up two shares of the trials that check an application's data. For each fault, `held` counts
+ * the trials after which the data was correct, and `left` those without an answer. `left` is
+ * optional: `trialsLeftIn` derives it from the other counts if it is absent.
+ */
 const joinData = (first: DataFacts, second: DataFacts): DataFacts => {
   const faults = Object.entries(first.faults).map(([fault, counts]) => {
     const otherCounts = second.faults[fault] ?? { trials: 0, held: 0 };
@@ -176,6 +183,7 @@ const joinTests = (first: TestFacts, second: TestFacts): TestFacts => ({
 /** The runs are in the order of the command, as if one machine had made them all. */
 export const mergeParts = (parts: readonly ShardReport[]): MergedRuns => {
   const { partsOfCommand, troubles } = partsOfOneCommand(parts);
+  // Every part lists the planned runs of the whole command, each with the number of its part.
   const wholeCommand = partsOfCommand[0]?.shard;
   if (!wholeCommand) return { runs: [], skipped: [], options: {}, troubles };
   const runKey = (shard: number, run: Pick<SharedRun, 'scenario' | 'lock' | 'trial'>): string =>
@@ -188,6 +196,7 @@ export const mergeParts = (parts: readonly ShardReport[]): MergedRuns => {
   );
   const absent: SharedRun[] = [];
   const runs = wholeCommand.runs.flatMap((run) => {
+    // `shift` removes the result, so that no result stands for two planned runs.
     const found = runsByKey.get(runKey(run.shard, run))?.shift();
     if (!found) absent.push(run);
     return found ? [found.run] : [];
@@ -217,8 +226,8 @@ export const mergeParts = (parts: readonly ShardReport[]): MergedRuns => {
     return missingRunsInWords(shard, wholeCommand, part, unexplained);
   });
   const [firstTest, ...otherTests] = partsOfCommand.flatMap(({ test }) => test ?? []);
-  // `test` also makes runs that no part could list in advance: those of the sweep and of the data's
-  // checks.
+  // `test` also makes runs that no part could list in advance: the findings of the sweep and of the
+  // data's trials, and the first check of the data, with one call at a time.
   const searchRuns = firstTest
     ? partsOfCommand.flatMap((part) =>
         part.runs.filter(

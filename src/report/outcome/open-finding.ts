@@ -9,14 +9,16 @@ import type { Finding, RunResult } from '../../model/verdict.ts';
 
 /**
  * Whether the holder lost its lock, and only luck kept a second holder out. That is a finding in
- * itself, and only a run with an overlap would say more.
+ * itself, and only a run with an overlap would say more. The check `coverage` counts such losses as
+ * `lostUnmet`.
  */
 export const isLostLock = ({ verdict, checks }: RunResult): boolean =>
   verdict === 'inconclusive' &&
   checks.some(({ name, values }) => name === 'coverage' && Number(values['lostUnmet'] ?? 0) > 0);
 
 /**
- * The first time that nobody could get the lock, unless the scenario expects it to be unavailable.
+ * The first time that nobody could get the lock, which the check `liveness` reports. Undefined if
+ * the scenario allows `unavailable` as an outcome. A finding `counts` unless something excuses it.
  */
 const stallOf = ({ expected, checks }: RunResult): Finding | undefined =>
   alternativesIn(expected).includes('unavailable')
@@ -53,18 +55,23 @@ const hadOverlongFault = ({ checks }: RunResult): boolean =>
  * Whether an inconclusive run has an overlap that counts against the lock, or that was only too
  * short to count. Other overlaps have an excuse, such as a busy machine.
  */
-export const hasOpenOverlap = (result: RunResult): boolean =>
-  result.verdict === 'inconclusive' &&
-  overlapsOf(result).some(
-    (overlap) => overlap.counts || (overlap.class === undefined && !hadOverlongFault(result)),
+export const hasOpenOverlap = (result: RunResult): boolean => {
+  // An overlap that was too short to count has no `class`, which is the kind of its violation.
+  const wasOnlyTooShort = (overlap: Finding): boolean =>
+    overlap.class === undefined && !hadOverlongFault(result);
+  return (
+    result.verdict === 'inconclusive' &&
+    overlapsOf(result).some((overlap) => overlap.counts || wasOnlyTooShort(overlap))
   );
+};
 
 /**
  * If a run passed only by luck, and so does not show that the lock survives, the reason as a
  * clause.
  */
 export const luckOf = (result: RunResult): string | undefined => {
-  if (result.verdict !== 'holds') return undefined;
+  const hasPassed = result.verdict === 'holds';
+  if (!hasPassed) return undefined;
   if (sawOverlap(result)) return 'holders overlapped in an earlier try';
   return result.checks.some(({ values }) => values['leftFirst'] === 1)
     ? 'the holder left before a rival asked'

@@ -50,7 +50,11 @@ const ONLY_WORK =
 
 /**
  * Warns where the test could not observe the work or the lock of an application, and is otherwise
- * empty. A `witness` is the evidence from which it learned who held the lock, such as a log.
+ * empty.
+ *
+ * A run's `witness` is the evidence from which the test learned when the application held its lock,
+ * such as its log. The witness `requests` means that there was only its traffic to Redis. A lock
+ * that reports its own holds has no witness.
  */
 export const witnessInWords = (runs: readonly RunResult[]): string[] => [
   ...(runs.some(({ witness }) => witness === 'requests') ? [ONLY_KEY] : []),
@@ -66,7 +70,11 @@ export const titlesOf = (runs: readonly Parameters<typeof titleOf>[0][]): string
   return `${runs.slice(0, TITLES_SHOWN).map(titleOf).join('; ')}${hiddenCount > 0 ? `; and ${hiddenCount} more` : ''}`;
 };
 
-/** Why the run came out as it did, in one sentence. */
+/**
+ * Why the run came out as it did, in one sentence. `failure` is an error of the test's own
+ * infrastructure, `doubts` say why a run proves nothing, and `outcome` has the judge's explanation,
+ * sentence by sentence.
+ */
 export const reasonOf = ({
   verdict,
   expected,
@@ -76,16 +84,18 @@ export const reasonOf = ({
   doubts,
   failure,
 }: RunResult): string => {
+  // A violation is real even if an error cut the run short.
   if (failure !== undefined && verdict !== 'violated') return failure;
   if (verdict === 'inconclusive' || verdict === 'unknown') return doubts[0] ?? outcome[0] ?? '';
   if (verdict === 'holds' && !asExpected) return `The expected failure did not occur: ${expected}.`;
+  // A breach is a bug that the recorded requests prove. It matters more than an overlap of holders.
   const hasBreach = checks.some(({ findings }) =>
     findings.some(({ counts, breach }) => counts && breach),
   );
   const overlap = verdict === 'violated' && !hasBreach ? decisiveOverlap(checks)?.text : undefined;
-  // Where something was worse than the overlap, the outcome begins with that, and the overlap comes
-  // later.
-  return overlap !== undefined && !outcome.includes(overlap) ? overlap : (outcome[0] ?? '');
+  // The explanation quotes the overlap's text only after something worse, which is then the reason.
+  const isOverlapTheReason = overlap !== undefined && !outcome.includes(overlap);
+  return isOverlapTheReason ? overlap : (outcome[0] ?? '');
 };
 
 const DOUBTS_SHOWN = 10;
@@ -101,6 +111,7 @@ export const addedToReplay = (
   const options = test?.data?.replayOptions ?? [];
   if (options.length > 0) return ` ${shellWords(options)}`;
   if (on) return ` --on ${on}`;
+  // `other` stands for the user's own servers, whose options the user has to fill in.
   return topology === 'other' ? ` ${infra === 'docker' ? '--stack' : '--server'} … --env …` : '';
 };
 

@@ -14,7 +14,8 @@ import { isBrokenOnPurpose } from './verdict-in-words.ts';
  */
 const rankOf = (run: RunResult): number => {
   if (isBrokenOnPurpose(run)) return 2;
-  return run.verdict === 'holds' ? 1 : 0;
+  const hasSurvived = run.verdict === 'holds';
+  return hasSurvived ? 1 : 0;
 };
 
 /**

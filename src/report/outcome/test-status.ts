@@ -9,6 +9,7 @@ import type { RunResult } from '../../model/verdict.ts';
 export type TestStatus = 'passed' | 'failed' | 'error';
 
 export const testStatusOf = ({ asExpected, exitCode }: RunResult): TestStatus => {
+  // A run that came out as expected still has an error's exit code if its clean-up failed.
   if (asExpected && exitCode === EXIT.asExpected) return 'passed';
   return exitCode === EXIT.violated || exitCode === EXIT.unavailable ? 'failed' : 'error';
 };

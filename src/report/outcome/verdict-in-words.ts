@@ -77,14 +77,21 @@ export const classOf = (run: RunResult): FailureClass | undefined =>
     : undefined;
 
 /**
- * Whether the run passed only because its scenario tolerates a failure that a correct lock may show
- * too, although here the cause was not such a limit, and nobody has accepted it.
+ * Whether the scenario expects the lock to pass (`holds`) in the first place. An expectation lists
+ * the outcomes that it allows, the preferred one first. Any others are merely tolerated.
  */
-export const isToleratedMistake = (run: RunResult): boolean =>
-  run.asExpected &&
-  run.accepted === undefined &&
-  alternativesIn(run.expected)[0] === 'holds' &&
-  (classOf(run) ?? 'limit') !== 'limit';
+const prefersPass = ({ expected }: RunResult): boolean => alternativesIn(expected)[0] === 'holds';
+
+/**
+ * Whether a custom lock made a mistake, and the run passed all the same. A scenario tolerates some
+ * failures because a correct lock may show them too. Here the failure had another cause than such a
+ * limit, and the user has not accepted it.
+ */
+export const isToleratedMistake = (run: RunResult): boolean => {
+  if (!run.asExpected || run.accepted !== undefined || !prefersPass(run)) return false;
+  const failureClass = classOf(run);
+  return failureClass !== undefined && failureClass !== 'limit';
+};
 
 /** Whether a custom lock failed unexpectedly, in a way that every lock of its kind does. */
 export const hitsLimit = (run: RunResult): boolean => !run.asExpected && classOf(run) === 'limit';
@@ -142,6 +149,7 @@ const expectedRemark = (
     return isFromLogs ? '' : `(as expected of a lock on ${serversInWords([run])})`;
   }
   if (isFromLogs) return '(violated, as expected)';
+  // `mistakes` is set only if the judge could compare the lock with a built-in one of its kind.
   const cause = isCustomLock(run) && run.mistakes && className ? className : whyExpected(run);
   return `${cause} (violated, as expected: exit ${exitCode})`;
 };
@@ -171,6 +179,7 @@ export const verdictInWords = (
 /** The colon between the word and its remark. Only a remark that begins with a clause needs one. */
 export const colonBefore = (remark: string): string => (/^[^(]/.test(remark) ? ':' : '');
 
+/** The times with two holders at once that count against the lock. */
 const overlapsOf = ({ checks }: RunResult): readonly Finding[] =>
   checks.flatMap(({ name, findings }) =>
     name === 'mutual-exclusion' ? findings.filter(({ counts }) => counts) : [],
@@ -184,18 +193,19 @@ const overlapsOf = ({ checks }: RunResult): readonly Finding[] =>
  */
 const isDataSafe = (result: RunResult): boolean => {
   if (result.verdict !== 'violated' || !result.asExpected) return false;
-  const valuesOf = (check: CheckName) =>
+  const valuesUnlessFailed = (check: CheckName) =>
     result.checks.find(({ name, verdict }) => name === check && verdict !== 'fail')?.values;
-  const ledger = valuesOf('ledger');
-  const fencing = valuesOf('fencing');
-  const lostSignal = valuesOf('lost-signal');
+  const ledger = valuesUnlessFailed('ledger');
+  const fencing = valuesUnlessFailed('fencing');
+  const lostSignal = valuesUnlessFailed('lost-signal');
   if (!ledger || result.checks.some(isTheft)) return false;
   const overlaps = overlapsOf(result);
-  const allNotified =
-    fencing?.['checked'] === 1 &&
-    Number(lostSignal?.['told'] ?? 0) > 0 &&
-    lostSignal?.['never'] === 0;
-  if (fencing && (allNotified || Number(ledger['fencedOff'] ?? 0) > 0)) {
+  const resourceChecksTokens = fencing?.['checked'] === 1;
+  // `told` and `never` count the holders that did, and did not, learn that they had lost the lock.
+  const allNotified = Number(lostSignal?.['told'] ?? 0) > 0 && lostSignal?.['never'] === 0;
+  const refusedOldToken = Number(ledger['fencedOff'] ?? 0) > 0;
+  if (fencing && (refusedOldToken || (resourceChecksTokens && allNotified))) {
+    // Tokens excuse only an overrun, in which a holder works on past the end of its lease.
     return overlaps.every((finding) => finding.class === 'overrun');
   }
   return overlaps.length > 0 && Number(ledger['rolledBack'] ?? 0) > 0;
@@ -219,7 +229,7 @@ export const ACCEPTING = '--expect violated';
 export const isKnownBroken = (result: RunResult): boolean =>
   result.verdict === 'violated' &&
   !result.asExpected &&
-  alternativesIn(result.expected)[0] === 'holds' &&
+  prefersPass(result) &&
   isBrokenOnPurpose(result);
 
 /** What happened in a run that came out as expected, as a clause. */

@@ -133,15 +133,17 @@ export interface DistinctStory {
 
 /** The different stories of a scenario. Topologies with the same story share an entry. */
 export const distinctStories = ({ stories }: Scenario): readonly DistinctStory[] => {
-  const storiesByWords = new Map<string, { topologies: TopologyKind[]; story: Story }>();
+  const storiesByActions = new Map<string, { topologies: TopologyKind[]; story: Story }>();
   for (const [topology, story] of Object.entries(stories) as [TopologyKind, Story][]) {
+    // Only the settings and steps are compared. What a story expects is listed elsewhere, and what
+    // a run must see in order to count (`coverage`) is not shown.
     const { expect: _, expectOf: __, coverage: ___, ...actions } = story;
-    const words = JSON.stringify(actions);
-    const existing = storiesByWords.get(words);
+    const fingerprint = JSON.stringify(actions);
+    const existing = storiesByActions.get(fingerprint);
     if (existing) existing.topologies.push(topology);
-    else storiesByWords.set(words, { topologies: [topology], story });
+    else storiesByActions.set(fingerprint, { topologies: [topology], story });
   }
-  return [...storiesByWords.values()].map(({ topologies, story }) => ({
+  return [...storiesByActions.values()].map(({ topologies, story }) => ({
     where: list(topologies.map(topologyInWords)),
     story,
     losesAll:
@@ -150,7 +152,10 @@ export const distinctStories = ({ stories }: Scenario): readonly DistinctStory[]
   }));
 };
 
-/** `violated:release`, and the violations that may come with it. */
+/**
+ * The violations that a run must show (`required`), and those that may come with them (`allowed`),
+ * as in `violated:release, perhaps with …`. Any other expectation keeps its usual words.
+ */
 export const fullExpectationInWords = (expectation: Expectation): string => {
   const words = expectationInWords(expectation);
   if (

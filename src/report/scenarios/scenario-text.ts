@@ -43,6 +43,7 @@ export const renderScenario = (scenario: Scenario): string =>
   [
     `${scenario.name}: ${scenario.sentence}`,
     '',
+    // A scenario's own `story` is its description in prose.
     ...(scenario.story === '' ? [] : [scenario.story, '']),
     `Locks: ${defaultLocksInWords(scenario)}`,
     '',

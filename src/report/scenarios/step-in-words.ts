@@ -78,6 +78,10 @@ const ordinal = (count: number): string => {
   return `${count}${suffix}`;
 };
 
+/**
+ * Such as `c1 is granted the lock`. `f` is the operation, and `by` the contender. With `held`, the
+ * trigger waits for another contender than the holder, on the holder's key.
+ */
 const eventInWords = ({
   type,
   f = 'acquire',
@@ -115,6 +119,7 @@ export const momentInWords = (when: Trigger): string => {
   }
 };
 
+/** What a step does, in a few words. A `trial` injects one fault at one request of the lock. */
 const activityOf = (step: Step): string => {
   if ('inject' in step) return 'injecting a fault';
   if ('heal' in step) return 'healing';
@@ -181,6 +186,10 @@ const detainEndInWords = (until: Detain['until']): string => {
 const detainInWords = ({ until, atMost }: Detain): string =>
   `; the holder is kept inside until ${detainEndInWords(until)}, at most ${timeInWords(atMost)}`;
 
+/**
+ * The whole step in one line. It begins after `atLatest` even without its trigger. `landsWithin`
+ * and `losesKey` are conditions on its effect, without which the run proves nothing.
+ */
 export const stepInWords = (step: Step): string => {
   const { name, when, atLatest, landsWithin, losesKey, detain } = step;
   const moment = `${momentInWords(when)}${atLatest === undefined ? '' : `, or after ${timeInWords(atLatest)}`}`;

@@ -14,6 +14,10 @@ const LENGTHS = {
   timeouts: 'until the call ends',
 } as const;
 
+/**
+ * A trial that checks an application's data. `at` is the request at which the fault strikes. Its
+ * `shape` is the command without values, such as `SET NX`.
+ */
 const dataTrialInWords = ({ fault, at }: NonNullable<Trial['data']>): string =>
   `a trial of the data: ${fault}${at ? ` at ${at.followedBy ?? at.shape}` : ''}`;
 
@@ -26,6 +30,8 @@ const targetInWords = ({ request, heartbeat, shape, nodes }: Trial): string => {
 
 export const trialInWords = (trial: Trial, faultInWords: (fault: FaultSpec) => string): string => {
   if (trial.data) return dataTrialInWords(trial.data);
+  // `phase` is what the victim is doing, such as `releasing`. `rival` is where the rival is when
+  // the fault ends: `inside` the critical section, or `gone`. `next` is a second fault.
   const { phase, fault, lasts = 'moment', rival = 'inside', sibling, next } = trial;
   const length = typeof lasts === 'number' ? `for ${timeInWords(lasts)}` : LENGTHS[lasts];
   if (fault === undefined) {
@@ -36,6 +42,7 @@ export const trialInWords = (trial: Trial, faultInWords: (fault: FaultSpec) => s
   return [
     `${targetInWords(trial)}while ${VICTIM} is ${phase}: `,
     `${typeof fault === 'string' ? fault : faultInWords(fault)} ${length}`,
+    // `working` is a program that locks on its own schedule, so the test cannot choose its phase.
     phase === 'working' ? '' : `, with ${rivalName} ${rival}`,
     next === undefined ? '' : `, then ${next}`,
   ].join('');

@@ -72,6 +72,7 @@ type Conclusion = Omit<Answer, keyof QuestionRuns | 'question'>;
 const isExcused = (result: RunResult): boolean =>
   testStatusOf(result) === 'passed' && !isToleratedMistake(result);
 
+/** `isIgnored` comes from `--ignore`, and `word` is the verdict as reports print it. */
 const labelOf = ({ result, word, isIgnored }: ScoredRun, failureClass: FailureClass): string => {
   const label = LABELS[failureClass];
   if (isIgnored) return `${label}, ignored`;
@@ -84,6 +85,7 @@ const labelOf = ({ result, word, isIgnored }: ScoredRun, failureClass: FailureCl
  * failed.
  */
 const failureIn = (runs: readonly ScoredRun[]): Conclusion | undefined => {
+  // The classes are listed worst first. Within a class, runs that fail the command come first.
   const failures = FAILURE_CLASSES.flatMap((outcome) =>
     runs
       .filter(({ failureClass }) => failureClass === outcome)
@@ -128,7 +130,7 @@ const failureIn = (runs: readonly ScoredRun[]): Conclusion | undefined => {
   };
 };
 
-/** Appends to the failures a list of the scenarios that did not fail. */
+/** Appends to the failures the scenarios that passed, proved nothing, or were skipped. */
 const withOtherScenarios = (
   failures: readonly AnswerPart[],
   evidence: QuestionRuns,
@@ -211,9 +213,12 @@ const answerTo = (
 ): Answer & { readonly id: QuestionId } => {
   const evidence = index.evidenceOf(id);
   const row = { id, question: QUESTIONS[id], ...evidence };
+  // A run that failed before its fault began says nothing about this question. Its failure is
+  // shown in the row "other scenarios".
   const earlyFailures = evidence.runs.filter(failedBeforeFault);
   const failure = failureIn(evidence.runs.filter((run) => !earlyFailures.includes(run)));
   const trials = dataTrialsOf(data, id);
+  // A broken invariant decides, unless the runs already show a bug.
   if (trials?.isBroken && failure?.outcome !== 'bug') return { ...row, ...dataBugIn(runs) };
   if (failure) return { ...row, ...failure, parts: withOtherScenarios(failure.parts, evidence) };
   if (earlyFailures.length > 0) {
@@ -226,6 +231,7 @@ const answerTo = (
   }
   const answerOfData = answerFromData(id, data, evidence, index);
   if (answerOfData) return { ...row, ...answerOfData };
+  // A pass is not always enough: its fault may have been too mild, or another scenario is needed.
   if (!survives(evidence, index)) {
     return {
       ...row,
@@ -254,11 +260,13 @@ const answerFromData = (
 ): Conclusion | undefined => {
   if (data === undefined) return undefined;
   const trials = dataTrialsOf(data, id);
+  // The verdict DATA SAFE means that two holders overlapped, and the data stayed correct.
   const overlapsHarmlessly = evidence.runs.some(({ word }) => word === 'DATA SAFE');
   if (dataSurvives(data, id) || (overlapsHarmlessly && survives(evidence, index))) {
     const effect = overlapsHarmlessly ? 'work overlaps, but does no harm' : checkedInWords(trials);
     return { ...DATA_SURVIVES, ...saying(effect) };
   }
+  // `withoutLock` says why the lock itself was not tested. No run can answer the question then.
   if (data.withoutLock === undefined) return undefined;
   return { ...NOT_TESTED, ...saying(trials ? whyDataIsOpen(trials) : data.withoutLock) };
 };
@@ -278,6 +286,8 @@ export const answersOf = (
   const index = indexEvidence(runs, skipped);
   const answers = QUESTION_IDS.map((id) => answerTo(id, results, index));
   const withoutQuestion = index.evidenceOf(undefined);
+  // Two calls at once were tried only if the test knows the `requests` of a call. Such a run asks
+  // no question, and has no other check than that of the data.
   const raceRuns = data?.requests
     ? withoutQuestion.runs.filter(({ result }) =>
         result.checks.every(({ name }) => name === 'data'),
@@ -301,6 +311,7 @@ export const answersOf = (
  */
 const raceAnswer = (runs: readonly ScoredRun[], data: DataFacts | undefined): Answer => {
   const row = { question: 'two calls run at once', runs, skipped: [], notRun: [] };
+  // The trials of two calls at once are those without a question, hence `undefined`.
   const trials = dataTrialsOf(data, undefined);
   if (trials?.isBroken) return { ...row, ...(failureIn(runs) ?? dataBugIn(runs)) };
   if (!dataSurvives(data, undefined)) {

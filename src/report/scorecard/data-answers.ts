@@ -1,12 +1,11 @@
 /**
- * What the trials of the data add to the report of `test`. Each such trial injects one fault into a
- * call to the user's service, and then checks the user's invariants, the conditions that the data
- * must always meet.
+ * Interprets the checks of the user's data for the report of `test`. The user states invariants:
+ * conditions that the data must always meet, such as "stock is never negative". A trial injects one
+ * fault at one database request of the user's service, and then checks the invariants.
  *
- * The report has a row for each question, such as "what if the holder is paused", and each question
- * has one fault that answers it. A race, which is two calls at once without any fault, has its own
- * row. If the data survives a fault, it does no harm that two holders of the lock overlapped under
- * it.
+ * Each row of the report asks a question, such as "what if the holder is paused?", and the trials
+ * of one fault answer it. The trials named `race` inject no fault, and only run two calls at once.
+ * They belong to no question, so an undefined `question` selects them.
  */
 
 import { DATA_FAULT_NAMES, DATA_FAULTS, type DataFault, RACE_FIRST } from '../../model/data.ts';
@@ -23,6 +22,7 @@ const faultOf = (question: QuestionId | undefined): DataFault | undefined =>
         DATA_FAULTS[fault].some((answered) => answered === question),
       );
 
+/** Whether the fault had trials, and the invariants held after every one of them. */
 const hasHeld = (facts: DataFaultFacts | undefined): boolean =>
   facts !== undefined && facts.trials > 0 && facts.held === facts.trials;
 
@@ -32,52 +32,64 @@ export const dataTrialsOf = (
   question: QuestionId | undefined,
 ): DataFaultFacts | undefined => data?.faults[faultOf(question) ?? ''];
 
-/**
- * The invariants have held in every trial of the question. That is not enough if a race breaks them
- * at some request, since other faults are not tried there. A kill is the exception: it is tried at
- * every request.
- */
+/** Whether the trials show that the data stays correct in the question's situation. */
 export const dataSurvives = (
   data: DataFacts | undefined,
   question: QuestionId | undefined,
-): boolean =>
-  hasHeld(dataTrialsOf(data, question)) &&
-  (question === 'holder-dies' || !data?.faults['race']?.isBroken);
-
-/**
- * The reason to give for a fault that has neither broken the data, nor shown that it survives. If
- * none of its trials is left, a race is to blame: it has kept them from some requests, or it is
- * ignored and has shown in some of them.
- */
-export const whyDataIsOpen = (trials: DataFaultFacts | undefined): string => {
-  if (trials?.skipped !== undefined) return trials.skipped;
-  return hasHeld(trials) || trials?.left === 0 ? RACE_FIRST : 'a check of the data gave no answer';
+): boolean => {
+  if (!hasHeld(dataTrialsOf(data, question))) return false;
+  // The fault of this question, a kill, is tried at every request.
+  if (question === 'holder-dies') return true;
+  // Other faults are not tried at a request where a race already breaks the data. Their trials are
+  // then incomplete, even if all of them passed.
+  return !data?.faults['race']?.isBroken;
 };
 
 /**
- * Two holders overlapped, but the lock broke none of its own rules, as when a lease simply ran out.
+ * Explains why a fault has no answer: its trials did not break the data, and yet `dataSurvives` is
+ * false. `RACE_FIRST` is the text "a race already breaks the data".
+ */
+export const whyDataIsOpen = (trials: DataFaultFacts | undefined): string => {
+  if (trials?.skipped !== undefined) return trials.skipped;
+  // Every trial passed, so only the requests that were left out because of a race are missing.
+  if (hasHeld(trials)) return RACE_FIRST;
+  // `left` counts the trials without a result. If there are none, then the trials that did not pass
+  // ran into a race that the user ignores with `--ignore`.
+  if (trials?.left === 0) return RACE_FIRST;
+  return 'a check of the data gave no answer';
+};
+
+/**
+ * Whether the run's only failure is that two holders overlapped, as when a lease simply ran out.
+ * There must be no error of the test itself (`failure`), and no proved bug of the lock (`breach`).
  */
 export const isOnlyOverlap = ({ verdict, checks, failure }: RunResult): boolean =>
   verdict === 'violated' &&
   failure === undefined &&
   checks.every(
-    ({ name, verdict: own, findings }) =>
-      own !== 'fail' || (name === 'mutual-exclusion' && !findings.some(({ breach }) => breach)),
+    ({ name, verdict: checkVerdict, findings }) =>
+      checkVerdict !== 'fail' ||
+      (name === 'mutual-exclusion' && !findings.some(({ breach }) => breach)),
   );
 
 /** The invariants were checked in this run, and held. */
 export const keptInvariants = ({ checks }: RunResult): boolean =>
   checks.some(({ name, verdict }) => name === 'data' && verdict === 'pass');
 
-/** The invariant holds under the fault that caused the overlap. */
+/**
+ * Whether two holders overlapped without harm to the data. Either the invariants held in this very
+ * run and no trial of the same fault broke them, or the trials of that fault all passed.
+ */
 export const isHarmless = (result: RunResult, data: DataFacts | undefined): boolean => {
   const question = result.asked?.question;
-  const isVerified = keptInvariants(result) && !dataTrialsOf(data, question)?.isBroken;
-  return isOnlyOverlap(result) && (isVerified || dataSurvives(data, question));
+  const heldInThisRun = keptInvariants(result) && !dataTrialsOf(data, question)?.isBroken;
+  return isOnlyOverlap(result) && (heldInThisRun || dataSurvives(data, question));
 };
 
+/** A bug's name begins with the check that found it, as in `data:race`. */
 export const isDataBug = ({ name }: { readonly name: string }): boolean => checkOf(name) === 'data';
 
+/** The check `delivery` finds jobs that were lost or repeated. */
 export const isJobBug = ({ name }: { readonly name: string }): boolean =>
   checkOf(name) === 'delivery';
 
@@ -90,19 +102,22 @@ export const dataTrialsLeft = (data: DataFacts | undefined): number =>
   Object.values(data?.faults ?? {}).reduce((sum, facts) => sum + trialsLeftIn(facts), 0);
 
 /**
- * The runs are of an application, and no invariant was checked. An application's run has a
- * `witness` of its holds, or else no count of its attempts to lock.
+ * Whether the run tested a whole application, and not a lock that the test drives. An application
+ * does not report its attempts to lock, so their count is null. Or the test had to infer its holds
+ * from other evidence, such as its log, which `witness` then names.
  */
+const isApplicationRun = ({ witness, checks }: RunResult): boolean =>
+  Boolean(witness) ||
+  checks.some(({ name, values }) => name === 'coverage' && values['attempts'] === null);
+
+/** Whether the runs tested an application, and none of them checked an invariant. */
 export const hasUncheckedData = (runs: readonly RunResult[]): boolean =>
   !runs.some(({ checks }) => checks.some(({ name }) => name === 'data')) &&
-  runs.some(
-    ({ witness, checks }) =>
-      witness ||
-      checks.some(({ name, values }) => name === 'coverage' && values['attempts'] === null),
-  );
+  runs.some(isApplicationRun);
 
 /** Sentences on how the data was checked. What was left out is in `untestedInWords`. */
 export const dataInWords = (data: DataFacts): string[] => {
+  // `requests` counts the requests of one call to the service. It is 0 if there were no trials.
   if (data.requests === 0) return ['The data was checked after each scenario.'];
   const faults = Object.values(data.faults);
   const held = faults.reduce((sum, facts) => sum + facts.held, 0);

@@ -44,7 +44,10 @@ const takeoverIn = (runs: readonly ScoredRun[]): string | undefined => {
   return times.length > 0 ? `another takes over after ${duration(Math.max(...times))}` : undefined;
 };
 
-/** `deploy-timeout` kills the holder, so only `deploy` shows what the holder does by itself. */
+/**
+ * What happens when the holder is asked to shut down. Only the scenario `deploy` shows what the
+ * holder does by itself, because `deploy-timeout` kills it.
+ */
 const effectOfDeploy = (runs: readonly ScoredRun[]): string | undefined => {
   const graceful = runs.filter(({ result }) => result.scenario === 'deploy');
   return valuesOf(graceful, 'coverage')[0]?.['end'] === 'finished'
@@ -63,6 +66,7 @@ const effectOfFailedWork = (runs: readonly ScoredRun[]): string => {
 export const effectOfPass = (runs: readonly ScoredRun[], question?: QuestionId): string => {
   // `absorbed` counts repeated or overlapping work that did no harm, for example because of an
   // idempotency key.
+  // The verdict DATA SAFE also means an overlap without harm.
   const overlapped =
     runs.some(({ word }) => word === 'DATA SAFE') ||
     valuesOf(runs, 'mutual-exclusion').some((values) => 'absorbed' in values);
@@ -71,7 +75,7 @@ export const effectOfPass = (runs: readonly ScoredRun[], question?: QuestionId):
   if (jobCountOf(runs, 'repeated') > 0) return 'a job reruns, as --delivery allows';
   if (question === 'holder-dies') return takeoverIn(runs) ?? 'the other workers go on';
   if (question === 'work-fails') return effectOfFailedWork(runs);
-  // result.witness => If only the application's requests were visible, we know who had the key, but
+  // If only the application's requests were visible, we know who had the key, but
   // not what work it did.
   if (runs.some(({ result }) => result.witness === 'requests')) {
     return 'the key has one holder at a time';

@@ -57,13 +57,17 @@ export interface GroupDefinition {
   readonly fits: (run: ScoredRun) => boolean;
 }
 
-/** Matches runs that failed for this cause, even if their scenario tolerates the failure. */
+/**
+ * Matches runs that failed for this cause. The failure may be unexpected, or a mistake of the lock
+ * that its scenario happens to tolerate, or one that only the rules of `test` fail (`status`).
+ */
 const failedAs =
   (failureClass: FailureClass) =>
   (run: ScoredRun): boolean =>
     (hasFailed(run.result) || isToleratedMistake(run.result) || run.status === 'failed') &&
     run.failureClass === failureClass;
 
+/** Matches runs that do not fail the command, and whose verdict is printed as `word`. */
 const passedAs =
   (word: VerdictWord) =>
   (run: ScoredRun): boolean =>
@@ -129,6 +133,7 @@ export const GROUPS: readonly GroupDefinition[] = [
     label: 'failed',
     colour: 'red',
     needsAction: true,
+    // Only failures of the user's own (custom) lock have a cause. This group is for the others.
     fits: (run) => hasFailed(run.result) && !isCustomLock(run.result) && run.word !== 'TOO SLOW',
   },
   {
@@ -163,6 +168,7 @@ export const GROUPS: readonly GroupDefinition[] = [
     label: 'answered by the data',
     colour: 'yellow',
     needsAction: false,
+    // A run that proved nothing passes in `test` if the user's data survived the same fault.
     fits: passedAs('INCONCLUSIVE'),
   },
   {

@@ -33,6 +33,11 @@ export const headlineInWords = (
 
 export interface HeadlineFacts {
   readonly runs: readonly ScoredRun[];
+  /**
+   * The runs in one group of the report. `unproved` runs proved nothing, and `known` runs were
+   * unsafe as their scenario expects. An accepted failure is not in the group of its cause, such as
+   * `bugs`.
+   */
   readonly inGroup: (name: GroupName) => readonly ScoredRun[];
   /** The command could not make all runs. */
   readonly isIncomplete: boolean;
@@ -90,12 +95,13 @@ const failureHeadline = (
     const harm = bugs.some(({ result }) => result.verdict === 'violated')
       ? 'is not safe'
       : 'can stop working';
-    const isOneBug =
-      new Set(
-        bugs.flatMap(({ mistakes, index }) =>
-          mistakes.length > 0 ? mistakes.map(({ title }) => title) : `${index}`,
-        ),
-      ).size === 1;
+    // Bugs are told apart by their titles. A run whose bug has no title counts as a bug of its own.
+    const distinctBugs = new Set(
+      bugs.flatMap(({ mistakes, index }) =>
+        mistakes.length > 0 ? mistakes.map(({ title }) => title) : `${index}`,
+      ),
+    );
+    const isOneBug = distinctBugs.size === 1;
     const others =
       unexplained.length > 0 ? [`${unexplained.length} more failed for an unknown cause`] : [];
     return withGaps(
@@ -139,6 +145,7 @@ const doubtfulHeadline = (
       ],
     };
   }
+  // These runs proved nothing, but saw a sign of failure, such as a lost lock.
   const suspects = runs.filter(isSuspect);
   if (suspects.length > 0) {
     return {
@@ -175,6 +182,7 @@ const noBugHeadline = (
   const reservations = [
     ...(precautions > 0 ? [`it lacks ${plural(precautions, 'precaution')}`] : []),
     ...(limits.length > 0 ? [`${share(limits)} hit a limit of this kind of lock`] : []),
+    // A caveat is a finding that fails no run, such as a job that ran twice.
     ...(caveatsOf(runs).length > 0 ? ['work may be lost or repeated'] : []),
     ...gapsIn(facts),
   ];
@@ -233,7 +241,9 @@ const singleRunHeadline = ({ result, word, colour, status }: ScoredRun): Headlin
     result.scenario === '' ? 'Your logs' : { name: shortTitleOf(result) },
     `: ${word}`,
   ];
-  if (colour !== 'green' || status === 'passed') {
+  // A good verdict needs an explanation if the run does not pass all the same.
+  const isSafeButNotPassed = colour === 'green' && status !== 'passed';
+  if (!isSafeButNotPassed) {
     return { colour: word === 'ACCEPTED' ? 'yellow' : colour, parts };
   }
   return {

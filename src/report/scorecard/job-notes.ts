@@ -32,11 +32,13 @@ export const caveatInWords = ({ text, why }: Finding): string =>
 export const jobNotesOf = (runs: readonly ScoredRun[]): string[] => {
   const checks = checksOf(runs);
   const sum = (figure: string): number => jobCountOf(runs, figure);
+  // The check of mutual exclusion passes despite overlaps if all were absorbed, and says why.
   const whyHarmless = checks.find(
     ({ name, verdict, values }) =>
       name === 'mutual-exclusion' && verdict === 'pass' && 'absorbed' in values,
   )?.findings[0]?.why;
   const caveats = caveatsOf(runs).map(caveatInWords);
+  // A lost or repeated job `counts` as a failure if the user's `--delivery` promise forbids it.
   const brokenPromise = checks
     .flatMap(({ findings }) => findings)
     .find(({ check, counts }) => check === 'delivery' && counts);

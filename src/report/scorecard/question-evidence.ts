@@ -34,8 +34,8 @@ export interface EvidenceIndex {
 }
 
 /**
- * The other scenarios of their questions have a milder fault, or servers that are configured to
- * bear it.
+ * The deciding scenarios. Any other built-in scenario for the same question has a milder fault, or
+ * servers that are configured to bear the fault.
  */
 const DECIDING_SCENARIOS: readonly string[] = [
   'kill-holder',
@@ -53,18 +53,26 @@ const askedIn = ({ result: { asked, scenario, topology } }: ScoredRun): Asked | 
   asked ?? builtInQuestionsOn([topology]).find((row) => row.scenario === scenario);
 
 /**
- * Whether two holders overlapped before the scenario's fault came. That can happen in an
- * application (a run with a `witness`), which starts to work by itself. It is a bug, but says
- * nothing about the fault. `long-work` is exempt, because it has no fault.
+ * Whether two holders overlapped before the scenario's fault came. That is a bug, but says nothing
+ * about the fault.
  */
-export const failedBeforeFault = (run: ScoredRun): boolean =>
-  run.failureClass === 'bug' &&
-  run.result.witness !== undefined &&
-  askedIn(run)?.question !== 'long-work' &&
-  run.mistakes.every(({ breach }) => !breach) &&
-  decisiveOverlap(run.result.checks)?.withoutFault === true;
+export const failedBeforeFault = (run: ScoredRun): boolean => {
+  if (run.failureClass !== 'bug') return false;
+  // It can happen only in an application, which starts to work by itself. Only an application's run
+  // has a `witness`: the evidence of its holds, such as its log.
+  if (run.result.witness === undefined) return false;
+  // This question is about work that outlasts the lease, and has no fault to wait for.
+  if (askedIn(run)?.question === 'long-work') return false;
+  // A breach is a bug that the recorded requests prove, so the overlap is not the only failure.
+  if (run.mistakes.some(({ breach }) => breach)) return false;
+  return decisiveOverlap(run.result.checks)?.withoutFault === true;
+};
 
-/** Whether the run passed with a real verdict, and not merely by luck. */
+/**
+ * Whether the run passed with a real verdict, and not merely by luck, as when the holder left
+ * before anybody else asked. A run that failed has a `failureClass`, even if the failure is
+ * accepted.
+ */
 export const hasPassed = ({ failureClass, status, result }: ScoredRun): boolean =>
   failureClass === undefined &&
   status === 'passed' &&
@@ -77,7 +85,8 @@ export const isUnproved = (run: ScoredRun): boolean =>
   run.failureClass === undefined && !hasPassed(run);
 
 /**
- * Whether the run proved nothing, but saw something that a pass of another scenario must not hide.
+ * Whether the run proved nothing, but saw something that a pass of another scenario must not hide:
+ * the lock was lost, or nobody could get it.
  */
 export const isSuspect = (run: ScoredRun): boolean =>
   isUnproved(run) &&
@@ -112,6 +121,7 @@ export const indexEvidence = (
     builtIn.find((row) => row.scenario === scenario) ??
     asked ??
     BUILT_IN_QUESTIONS.find((row) => row.scenario === scenario);
+  // A mild scenario that was not run is no gap, unless it is a deciding one.
   const missing = builtIn.filter(
     ({ scenario, mild }) =>
       (!mild || DECIDING_SCENARIOS.includes(scenario)) && !runOrSkipped.has(scenario),
@@ -142,9 +152,9 @@ export const survives = (
   const leavesDoubt = (run: ScoredRun): boolean => {
     if (isSuspect(run)) return true;
     if (!mustPass(run, index)) return false;
-    return (
-      !passedScenarios.includes(run.result.scenario) || (isUnproved(run) && sawOverlap(run.result))
-    );
+    if (!passedScenarios.includes(run.result.scenario)) return true;
+    // Another run of the scenario has passed. That does not outweigh two holders in this one.
+    return isUnproved(run) && sawOverlap(run.result);
   };
   const absentScenarios = [...skipped.map(({ scenario }) => scenario), ...notRun];
   // A scenario of the user's own may stand in for a deciding one.

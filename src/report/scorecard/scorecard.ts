@@ -59,10 +59,11 @@ export interface Scorecard {
   readonly test?: TestVerdict;
 }
 
-const WORST_FIRST: readonly VerdictWord[] = ['UNAVAILABLE', 'NOT SAFE'];
+/** From bad to worst. Any other verdict has the index -1, and so is the mildest. */
+const BAD_VERDICTS: readonly VerdictWord[] = ['UNAVAILABLE', 'NOT SAFE'];
 
 const worstFirst = (a: ScoredRun, b: ScoredRun): number =>
-  WORST_FIRST.indexOf(b.word) - WORST_FIRST.indexOf(a.word);
+  BAD_VERDICTS.indexOf(b.word) - BAD_VERDICTS.indexOf(a.word);
 
 const groupOf = (
   { name, label, colour, needsAction, meaning, ...definition }: GroupDefinition,
@@ -106,9 +107,10 @@ const askedInWords = (answers: readonly Answer[]): string => {
  * The sentences below the headline of `test`: what fails it, what it tried, and what it left out.
  */
 const notesOfTest = (test: TestVerdict, { data, endedBy }: TestFacts): string[] => {
-  // The sweep tries each fault at each request of the lock, so it needs a lock and a test that went
-  // on.
-  const mentionsSweep = data?.withoutLock === undefined && endedBy !== CALLS_IN_TURN;
+  // The sweep tries each fault at each request of the lock. It is not worth a sentence if only the
+  // data was tested, or if the test ended because the data broke even with one call at a time.
+  const wasLockTested = data?.withoutLock === undefined;
+  const mentionsSweep = wasLockTested && endedBy !== CALLS_IN_TURN;
   return [
     ...test.objections.map(({ text }) => text),
     ...(mentionsSweep ? [test.sweep] : []),
@@ -126,6 +128,10 @@ const onlyLockOf = (results: readonly RunResult[]): Scorecard['lock'] => {
   return { name: first.lock, shortName: shortLockName(first.lock), isCustom: isCustomLock(first) };
 };
 
+/**
+ * The rows in order: two calls at once without a fault (`race`), the questions, and the other
+ * scenarios.
+ */
 const tableOf = (
   { race, answers, others }: ReturnType<typeof answersOf>,
   isTest: boolean,
@@ -137,7 +143,9 @@ const tableOf = (
 };
 
 export const scorecardOf = (commandRuns: Omit<Runs, 'version'>): Scorecard => {
-  const { runs: results, skipped, failure, isRepeat = false, shard, test: facts } = commandRuns;
+  // `testFacts` is present only for the command `test`. `isRepeat` means that only earlier failures
+  // were run again, and `shard` that other machines make the rest of the runs.
+  const { runs: results, skipped, failure, isRepeat = false, shard, test: testFacts } = commandRuns;
   const runs = scoredRunsOf(commandRuns);
   const members = grouped(runs, (run) => GROUPS.find(({ fits }) => fits(run))?.name ?? 'safe');
   const inGroup = (name: GroupName): readonly ScoredRun[] => members.get(name) ?? [];
@@ -147,8 +155,8 @@ export const scorecardOf = (commandRuns: Omit<Runs, 'version'>): Scorecard => {
     ? answersOf({
         runs,
         skipped,
-        isIncomplete: isIncomplete || hasEndedEarly(facts),
-        data: facts?.data,
+        isIncomplete: isIncomplete || hasEndedEarly(testFacts),
+        data: testFacts?.data,
       })
     : { answers: [] };
   const { answers, race } = rows;
@@ -159,24 +167,32 @@ export const scorecardOf = (commandRuns: Omit<Runs, 'version'>): Scorecard => {
     answers.length > 0 && isAlone && !isRepeat && runs.every(({ status }) => status === 'passed');
   const notesOfRun = isLonePass ? [askedInWords(answers)] : [];
   const test =
-    facts &&
-    testVerdictOf({ facts, runs, answers, race, isIncomplete, isPart: shard !== undefined });
+    testFacts &&
+    testVerdictOf({
+      facts: testFacts,
+      runs,
+      answers,
+      race,
+      isIncomplete,
+      isPart: shard !== undefined,
+    });
   return {
     ...(test && { test }),
     headline:
       test?.headline ??
       headlineOf({ runs, inGroup, isIncomplete, isRepeat, openQuestions }, isAlone),
     scope: {
-      // `test` reports what it could not observe of an application in its own notes.
-      witness: witnessInWords(facts ? results.filter(({ witness }) => !witness) : results),
-      questions: test ? notesOfTest(test, facts) : notesOfRun,
+      // Only an application's run has a `witness` (the evidence of its holds, such as its log).
+      // Those runs are left out for `test`, whose own notes say what it could not observe.
+      witness: witnessInWords(testFacts ? results.filter(({ witness }) => !witness) : results),
+      questions: test ? notesOfTest(test, testFacts) : notesOfRun,
     },
     answers,
-    table: isOneScenario && !facts?.data ? [] : tableOf(rows, test !== undefined),
+    table: isOneScenario && !testFacts?.data ? [] : tableOf(rows, test !== undefined),
     ...(lock && { lock }),
     servers: serversInWords(results),
     groups: GROUPS.filter(({ name }) => members.has(name)).map((definition) =>
-      groupOf(definition, inGroup(definition.name), facts),
+      groupOf(definition, inGroup(definition.name), testFacts),
     ),
     skipped,
     ...(failure !== undefined && { failure }),

@@ -74,16 +74,22 @@ const coverageInWords = ({ checks, outcome }: RunResult): string => {
   return `${taken}, and requested ${plural(Number(contended), 'time')} while it was held.`;
 };
 
+/**
+ * The reason for the verdict, in one sentence. `failure` is an error of the test's own
+ * infrastructure. It is the reason unless the lock was unexpectedly violated, which matters more.
+ */
 const whyOf = (result: RunResult, word: VerdictWord): string => {
   const { verdict, asExpected, inShort, failure } = result;
   if (asExpected && failure !== undefined) return failure;
   if (word === 'DATA SAFE') return 'Two holders overlapped, and no update was lost.';
   if (verdict === 'violated') return inShort ?? reasonOf(result);
   if (failure !== undefined) return failure;
+  // A run that proved nothing may still have seen a sign of a bug, such as a lost lock.
   if (verdict === 'inconclusive') return openFindingOf(result) ?? reasonOf(result);
   if (verdict === 'unavailable' && result.expected === 'unavailable') {
     return 'The lock stopped granting, as expected, and stayed safe.';
   }
+  // A run that passed (`holds`) may have a caveat: a finding that fails no run, such as a late job.
   return verdict === 'holds' && asExpected
     ? (caveatsIn(result.checks)[0]?.text ?? coverageInWords(result))
     : reasonOf(result);
@@ -145,6 +151,7 @@ export const labelInTest = ({ failureClass, word }: ScoredRun): string => {
  */
 const rescoreForTest = (run: ScoredRun, test: TestFacts): ScoredRun => {
   const { result, index } = run;
+  // Two holders overlapped, but nothing else failed, and the user's data stayed correct.
   if (isHarmless(result, test.data)) {
     return {
       result,
@@ -159,11 +166,12 @@ const rescoreForTest = (run: ScoredRun, test: TestFacts): ScoredRun => {
   }
   // A run may be inconclusive because a steady load used up the data, and left the lock nothing to
   // do. It still passes if the invariants were checked under the same fault, and held.
-  const isAnswered =
+  const isAnsweredByData =
     result.verdict === 'inconclusive' &&
     result.failure === undefined &&
     dataSurvives(test.data, result.asked?.question);
-  const status = isAnswered ? 'passed' : statusInTest(run, test);
+  const status = isAnsweredByData ? 'passed' : statusInTest(run, test);
+  // A bug that the user has not accepted can have passed only through `--ignore`.
   const isIgnored =
     run.failureClass === 'bug' && status === 'passed' && result.accepted === undefined;
   return {

@@ -22,11 +22,7 @@ const IDEMPOTENCY_ADVICE =
 /** A job's UUID is shortened to its first part, which is enough to find it in the run's events. */
 const UUID = /\b([\da-f]{8})(?:-[\da-f]{4}){3}-[\da-f]{12}\b/g;
 
-/**
- * Picks one caveat to mention, with its situation. It prefers one that calls for action, then one
- * that labels its row, and then a limit. A job that was repeated during an overlap of holders is
- * not worth a note.
- */
+/** Picks one caveat to mention, with its situation. Empty if none is worth a note. */
 const jobNoteOf = (runs: readonly ScoredRun[], rows: readonly Answer[]): string => {
   const notes = runs.flatMap((run) =>
     caveatsOf([run]).map((finding) => ({
@@ -34,10 +30,17 @@ const jobNoteOf = (runs: readonly ScoredRun[], rows: readonly Answer[]): string 
       row: rows.find((row) => row.runs.includes(run)),
     })),
   );
-  const note =
-    notes.find(({ finding: { caveat } }) => caveat !== 'limit' && caveat !== 'job repeated') ??
-    notes.find(({ finding, row }) => row?.hasOnlyCaveats && row.label === finding.caveat) ??
-    notes.find(({ finding }) => finding.caveat === 'limit');
+  // Most caveats, such as `job overdue`, call for action. `limit` and `job repeated` do not.
+  const actionable = notes.find(
+    ({ finding: { caveat } }) => caveat !== 'limit' && caveat !== 'job repeated',
+  );
+  // The table shows this caveat in place of "survives", so it needs an explanation.
+  const shownInTable = notes.find(
+    ({ finding, row }) => row?.hasOnlyCaveats && row.label === finding.caveat,
+  );
+  const limit = notes.find(({ finding }) => finding.caveat === 'limit');
+  // Any other repeated job, such as one during an overlap of holders, is not worth a note.
+  const note = actionable ?? shownInTable ?? limit;
   if (!note) return '';
   return `${note.row ? `When ${note.row.question}: ` : ''}${caveatInWords(note.finding).replaceAll(UUID, '$1…')}.`;
 };
@@ -72,6 +75,7 @@ export const remediesOf = (
 
 /**
  * The situations that the lock survives, but in which the user's invariants were not shown to hold.
+ * A row `isOfData` if its pass rests on the invariants.
  */
 export const withoutInvariants = (rows: readonly Answer[]): Answer[] =>
   rows.filter(
@@ -104,6 +108,9 @@ export const untestedInWords = (
   rows: readonly Answer[],
   { data, sweep: { skipped, leftOut = 0 } }: TestFacts,
 ): string[] => {
+  // `data` is present if the user gave invariants. Its `requests` are those of one call to the
+  // service, and are 0 if the test had no call to make.
+  const sawOnlyLockTraffic = runs.some(({ witness }) => witness === 'requests');
   const unverified = data ? withoutInvariants(rows).map(({ question }) => question) : [];
   const gaps = [
     unverified.length > 0 &&
@@ -112,13 +119,13 @@ export const untestedInWords = (
     missesUnbegunJobs(runs) &&
       'jobs that are lost before they begin (submit them with {job} in --load)',
     data?.requests === 0 && 'two calls at once (add --load)',
+    // For this long, no other instance took over the work that a killed one had claimed.
     data?.claimKeptFor !== undefined &&
       `a retry of a dead worker's call after more than ${duration(data.claimKeptFor)} (state its timeout with --ttl)`,
-    !data?.requests &&
-      runs.some(({ witness }) => witness === 'requests') &&
-      'the work itself (let it call $WORK_URL/KEY)',
+    !data?.requests && sawOnlyLockTraffic && 'the work itself (let it call $WORK_URL/KEY)',
     runs.some(({ lockNotFound }) => lockNotFound) &&
       'releases and renewals (the lock was not found on the servers)',
+    // The sweep, which delays or fails each request of the lock in turn, did not apply.
     skipped !== undefined &&
       (data?.withoutLock === undefined
         ? "a delay or an error in each of the lock's requests"

@@ -83,6 +83,7 @@ const exitCodeOfFailures = (runs: readonly ScoredRun[]): number =>
 const unmetRequirements = ({ facts, answers, isPart }: TestResults): TestObjection[] =>
   answers.flatMap(({ id, outcome, label, effect, runs, hasOnlyCaveats }) => {
     const isOpen = outcome === 'not-tested';
+    // A caveat, such as a late job, changes a row's label but fails nothing.
     const isMet = outcome === 'survives' || hasOnlyCaveats;
     // Another part may have tested the question.
     const isLeftToOtherParts = isOpen && isPart;
@@ -98,6 +99,7 @@ const scenariosLeftInWords = (
   unfinished: readonly string[],
   endedBy: string | undefined,
 ): string[] => {
+  // This placeholder means that the test ended before it had chosen its scenarios.
   if (unfinished.includes(ALL_SCENARIOS)) return [ALL_SCENARIOS];
   const count = unfinished.filter((name) => name !== endedBy).length;
   return count > 0 ? [plural(count, 'scenario')] : [];
@@ -114,6 +116,7 @@ const workLeft = ({
   data,
   sweep: { requests, trials, tried, doubt, skipped },
 }: TestFacts): TestObjection[] => {
+  // A sweep that knows no requests has not begun, so all of it is left.
   const sweepLeft =
     requests === 0
       ? "delays and errors in the lock's requests"
@@ -156,7 +159,8 @@ const sweepInWords = ({ requests, trials, tried, skipped }: TestFacts['sweep']):
 
 /**
  * Suggests a `--require`. It leaves out questions that the lock may have survived by chance, which
- * would make the test flaky.
+ * would make the test flaky. `occasional` lists the scenarios that a correct lock fails only in
+ * some runs.
  */
 const pinOf = ({
   facts: { required, occasional },
@@ -177,6 +181,7 @@ const pinOf = ({
 };
 
 const replayOf = ({ runs, facts }: TestResults): Pick<TestVerdict, 'replay'> => {
+  // A trial that broke the data is stored as a run, under a name with this prefix.
   const dataRuns = runs.filter(({ result }) => result.scenario.startsWith(DATA_PREFIX));
   // An ignored bug may have been found before the one that the user has to fix.
   const failedDataRun = (dataRuns.find(({ isIgnored }) => !isIgnored) ?? dataRuns[0])?.result;
@@ -226,6 +231,7 @@ const bugsInWords = (bugs: readonly ScoredRun[], { ignored }: TestFacts): string
   const mistakes = bugs
     .flatMap((run) => run.mistakes)
     .filter(({ name }) => !ignored.includes(name));
+  // Runs with the same mistake count as one bug. A run whose mistake is unknown counts by itself.
   const unnamed = bugs.filter((run) => run.mistakes.length === 0);
   const count = plural(new Set(mistakes.map(({ title }) => title)).size + unnamed.length, 'bug');
   if (mistakes.some(isDataBug)) return `Your data can go wrong: the application has ${count}`;
@@ -238,6 +244,7 @@ const bugsInWords = (bugs: readonly ScoredRun[], { ignored }: TestFacts): string
 
 const headlineOf = (results: TestResults, exitCode: number): Headline => {
   const { runs, answers, facts, isIncomplete, isPart } = results;
+  // Runs that do not pass, by the class of their failure. A run without a class proved nothing.
   const failing = (wanted: FailureClass | undefined): ScoredRun[] =>
     runs.filter(({ status, failureClass }) => status !== 'passed' && failureClass === wanted);
   const bugs = failing('bug');

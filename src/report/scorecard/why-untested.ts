@@ -42,13 +42,14 @@ export const gapsIn = ({ runs, skipped, notRun }: QuestionRuns): AnswerPart[][] 
  */
 const otherServersFor = (id: QuestionId, runs: readonly ScoredRun[]): Explanation => {
   const used = TOPOLOGY_KINDS.filter((kind) => runs.some(({ result }) => result.topology === kind));
+  // A mild scenario has too weak a form of the fault to answer the question.
   const askedOn = (kind: string) =>
     builtInQuestionsOn([kind]).find(({ question, mild }) => question === id && !mild);
   const suitable = TOPOLOGY_KINDS.find(
     (kind) => askedOn(kind) && used.some((usedKind) => isSameKindOfServer(kind, usedKind)),
   );
-  // With `--on etcd` the selected scenarios may all have run on one etcd, so the option alone may
-  // not be what is missing.
+  // Even with `--on etcd`, some scenarios run on a single server (`etcd-single`). The user may thus
+  // have given the option already, so the missing scenario is named too.
   if (suitable && used.some((usedKind) => usedKind === `${suitable}-single`)) {
     return {
       effect: `needs --on ${suitable}`,
@@ -99,11 +100,13 @@ export const whyUntested = (
   evidence: QuestionRuns,
   { index, allRuns, isIncomplete }: UntestedContext,
 ): Explanation => {
+  // Runs that proved nothing matter if the question needs their pass, or if they saw a sign of a
+  // bug.
   const unproved = evidence.runs.filter(
     (run) => isUnproved(run) && (mustPass(run, index) || isSuspect(run)),
   );
-  // Prefer to name the scenario that would decide the question, and else one whose fault is not
-  // mild.
+  // Prefer to name a scenario that `decides` the question, which means that no other can stand in
+  // for it. Otherwise name one whose fault is strong enough to count (not `mild`).
   const notRun = evidence.notRun.find(index.decides) ?? evidence.notRun[0];
   const mainSkip =
     evidence.skipped.find(({ scenario }) => index.decides(scenario)) ??

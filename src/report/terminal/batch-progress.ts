@@ -35,6 +35,7 @@ const verdictOf = (result: RunResult): RunOutcome => ({
   words: verdictWord(result),
 });
 
+/** A run's `usual` duration, whether it must run `alone`, and when it began and ended. */
 type Entry = { -readonly [Key in keyof RunTimes]: RunTimes[Key] };
 
 const NAMES_SHOWN = 3;
@@ -45,6 +46,7 @@ export class BatchProgress implements Disposable {
   readonly #outcomeOf: typeof verdictOf;
   readonly #knowsTimeLeft: boolean;
   readonly #entries = new Set<Entry>();
+  /** The line for the whole command. It is undefined until one of several runs has started. */
   #overall: Disposable | undefined;
   #finished = 0;
   /** The scenario of each run that failed. */
@@ -63,6 +65,7 @@ export class BatchProgress implements Disposable {
     this.#progress = progress;
   }
 
+  /** Plans one run. */
   add(times: Pick<RunTimes, 'usual' | 'alone'>): CountedRun {
     const entry: Entry = { ...times };
     this.#entries.add(entry);

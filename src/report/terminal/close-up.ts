@@ -21,7 +21,10 @@ const READABLE_SHARE = 0.02;
 /** The whole is drawn unless the close-up is at least this many times as detailed. */
 const MIN_ZOOM = 2;
 
-/** Returns the same timeline if a close-up would show little more. */
+/**
+ * Crops the timeline around the overlap that the finding describes. Returns the same timeline if a
+ * close-up would show little more.
+ */
 export const closeUp = (timeline: Timeline, { key, contenders, from, to }: Finding): Timeline => {
   const lanes = timeline.keys.find((keyTimeline) => keyTimeline.key === key)?.lanes;
   const fullLength = timeline.to - timeline.from;
@@ -81,6 +84,7 @@ const cropTo = (timeline: Timeline, shown: DrawnSpan): Timeline => {
       overlaps: within(key.overlaps),
       nodes: within(key.nodes),
     })),
+    // The marks of the faults.
     nemesis: within(timeline.nemesis),
   };
 };

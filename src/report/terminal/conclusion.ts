@@ -50,7 +50,12 @@ export const renderConclusion = (
   }
   const headline = paragraph(headlineLines(card, style));
   const scope = paragraph(card.scope.questions.flatMap((text) => wrap(text, style.width, ' ')));
-  if (runs.length + skipped.length <= 1) return isRepeat && runs.length > 0 ? headline : scope;
+  if (runs.length + skipped.length <= 1) {
+    // `isRepeat` means that only an earlier failure was run again. The headline then warns that
+    // this is not the full answer. Otherwise `scope` says which situations remain untested.
+    return isRepeat && runs.length > 0 ? headline : scope;
+  }
+  // With `--trials`, several runs share a scenario and a lock.
   const hasTrials = byScenarioAndLock(runs).size < runs.length;
   // A scorecard cannot show how often a repeated run failed.
   if (card.lock?.isCustom && !hasTrials) {

@@ -19,6 +19,8 @@ type Value = number | string | null | undefined;
 export const drawFigures = (checks: readonly CheckResult[], style: Style): string[] => {
   const checkNamed = (name: CheckName): Partial<CheckResult> =>
     checks.find((check) => check.name === name) ?? {};
+  // `values` has a check's totals. `by` splits its figures by contender (for the waits), or by the
+  // step of the scenario that injected a fault (for the healings).
   const { by: waits = {}, values: attempts = {} } = checkNamed('thresholds');
   const { by: healings = {}, values: grants = {} } = checkNamed('liveness');
   const waited = Object.entries(waits).toSorted(([first], [second]) =>

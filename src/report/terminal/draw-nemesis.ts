@@ -23,6 +23,7 @@ export const drawNemesis = (
     placeMark(mark, cutTo(escapeLabel(mark.label), scale.room - 2), scale),
   )) {
     const end = start + widthOf(text) - 1;
+    // Marks on one row keep a blank column between them.
     let row = rows.find((candidate) => candidate.free(start - 1, end + 1));
     if (!row) {
       row = new TerminalRow(scale.room);
@@ -33,12 +34,14 @@ export const drawNemesis = (
   return rows.map((row) => row.toString());
 };
 
+/** The signs of moments: a kill, a restart (`back`), and a replica that became the primary. */
 const SIGNS = { kill: 'x', back: '^', promoted: '^' } as const;
 
 const placeMark = ({ kind, from, to }: NemesisMark, label: string, scale: Scale): PlacedText[] => {
   const at = scale.at(from);
   if (kind !== 'span') return placeLabelBeside(at, SIGNS[kind], label, scale);
   const length = scale.at(to) - at + 1;
+  // The two arrowheads and the two spaces around the label take four columns.
   const dashes = length - widthOf(label) - 4;
   if (dashes < 0) return placeLabelBeside(at, arrow(length), label, scale);
   const left = Math.floor(dashes / 2);

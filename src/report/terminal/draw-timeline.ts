@@ -54,7 +54,7 @@ interface Canvas {
 
 const drawKey = (
   { key, lanes, overlaps }: KeyTimeline,
-  { nemesis }: Timeline,
+  { nemesis: faults }: Timeline,
   { scale, margin, style }: Canvas,
 ): string[] => {
   const rows = (name: string, cells: readonly string[], paint = (text: string) => text): string[] =>
@@ -68,13 +68,14 @@ const drawKey = (
         rows(nameOf(lane.contender, style), drawLane(lane, scale), (row) => paintLane(row, style)),
       ),
     ...wrap(hiddenLanes(lanes, overlaps), style.width, ' '.repeat(margin + 1)),
-    ...rows('faults', drawNemesis(nemesis, scale, style.text)),
+    ...rows('faults', drawNemesis(faults, scale, style.text)),
     ...(overlaps.length > 0
       ? rows('overlap', [drawOverlaps(overlaps, scale)], (row) => row.replace(/!+/g, style.red))
       : []),
   ];
 };
 
+/** The heading with the key's name, and a note on the scale above the end of the axis. */
 const title = (key: string, { scale, margin, style }: Canvas): string => {
   const note = `one column = ${duration(scale.column)}`;
   const name = cutTo(style.text(keyInProse(key)), style.width - note.length - 14);
@@ -88,6 +89,10 @@ const nameOf = (contender: string, style: Style): string =>
 const labelledRow = (name: string, row: string, margin: number): string =>
   ` ${padTo(name, margin)}${row}`.trimEnd();
 
+/**
+ * Dims the marks for waiting and pauses, and highlights those for an expired lease (`~`) or a doubt
+ * (`?`).
+ */
 const paintLane = (row: string, style: Style): string =>
   row.replace(/[.:z#]+/g, style.dim).replace(/[~?]+/g, style.yellow);
 

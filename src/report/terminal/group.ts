@@ -66,11 +66,13 @@ export const drawGroup = (
   };
   const entryLines = ({ mistake, runs: members }: ScorecardEntry): string[] => {
     if (!mistake) {
+      // Each run's sign shows its status, in the colour of its verdict.
       return members.flatMap((run) => row(run, style[run.colour](style[SIGNS[run.status]])));
     }
     // A proof (`breach`) or a named precaution already says what happened. Otherwise each run's own
     // explanation is shown.
     const explainsItself = mistake.breach !== undefined || mistake.kind === 'precaution';
+    // `seen` are the lines on what was observed, which go between the title and the advice.
     if (!namesScenarios) {
       return drawMistake(
         {

@@ -38,6 +38,7 @@ export const renderLogReport = (
   const { parts, readings } = report.overview;
   const style = styleOf(options);
   const findings = result.checks.flatMap((check) => check.findings);
+  // A finding `counts` as a violation unless something excuses it.
   const violations = findings.filter(({ counts }) => counts);
   const excused = findings.filter(({ counts }) => !counts);
   const sections = [
@@ -79,6 +80,10 @@ export const renderLogReport = (
 const HOW_TO_PICK =
   'Give a message, in quotes, to --enter (got the lock), --exit (gave it back) or --holds (still has it). Write {key} for the name of the lock, and {who} for the worker.';
 
+/**
+ * The words for the lock event (`change`) that a message is already read as. Any other event means
+ * that the worker does not have the lock.
+ */
 const READ_AS: Readonly<Record<string, string>> = {
   enter: 'enters',
   exit: 'leaves',
@@ -92,6 +97,7 @@ const READ_AS: Readonly<Record<string, string>> = {
  */
 export const messageLines = ({ messages, moreMessages }: Question, style: Style): string[] => {
   const width = Math.max(...messages.map(({ count }) => plural(count, 'line').length));
+  // The count is infinite if the logs were too long to list all their messages.
   const more = Number.isFinite(moreMessages)
     ? plural(moreMessages, 'other message')
     : `others: only the first ${SURVEYED_LINES} lines were listed`;
@@ -121,7 +127,8 @@ const suggestionLines = ({ question, commandOf, isPiped }: LogReport, style: Sty
 
 /**
  * The total number of violations. It comes from the checks' counters, because only the first ones
- * are kept as findings. Findings that do not count are subtracted.
+ * are kept as findings. The counters are two kinds of overlap, and jobs that ran twice. They
+ * include excused findings, which are therefore subtracted.
  */
 const violationCount = ({ checks }: RunResult): number =>
   checks
@@ -139,7 +146,10 @@ const linesWithSign = (text: string, sign: string, style: Style): string[] => {
   return [` ${sign} ${first.trimStart()}`, ...rest];
 };
 
-/** A section for each finding, with the log lines that it quotes. */
+/**
+ * A section for each finding, with the log lines that it quotes. `total` may exceed the number of
+ * findings, because a check keeps only its first ones.
+ */
 const findingLines = (
   findings: readonly Finding[],
   sign: string,
@@ -178,6 +188,7 @@ const passLines = ({ outcome, checks }: RunResult, style: Style): string[] => {
   return [
     ...linesWithSign(first, style.green(style.pass), style),
     ...rest.flatMap((sentence) => wrap(style.text(sentence), style.width, INDENT)),
+    // Without `--once-per`, mutual exclusion is the only check.
     ...(checks.length === 1
       ? [`${INDENT}To find a job that ran twice without an overlap: --once-per 1d`]
       : []),

@@ -73,6 +73,7 @@ export class Progress implements Disposable {
   #spinner: Ora | undefined;
   #timer: NodeJS.Timeout | undefined;
   readonly #activities = new Set<Activity>();
+  /** Returns the line for the whole command, if one is shown. */
   #overall: (() => string) | undefined;
   #lastOutput: Nanos;
   readonly #printed = new Set<string>();
@@ -105,9 +106,12 @@ export class Progress implements Disposable {
     };
     let isOver = false;
     return {
+      // A fault has happened.
       happened: (words) => {
         activity.lastFault = { words, at: this.clock.now() };
       },
+      // `step` says in words what the run does now, and `name` is the scenario's name for that
+      // step.
       doing: (step, name) => {
         if (isOver || (step === activity.step && name === undefined)) return;
         Object.assign(activity, { step, since: this.clock.now(), isLogged: false });

@@ -31,9 +31,12 @@ export interface Scale {
  * the moment that the axis labels as 0 s.
  */
 export const scaleOf = (from: Nanos, to: Nanos, room: number, zero: Nanos = from): Scale => {
+  // The axis starts at the last tick before `from`, so that its labels are round. With 100 ms per
+  // column, a tick comes every second, and a `from` of 3.4 s gives an offset of 3 s.
   const offsetWith = (column: Millis): Millis =>
     Math.floor(millis(from - zero) / (TICK_COLUMNS * column)) * TICK_COLUMNS * column;
   const lengthWith = (column: Millis): Millis => millis(to - zero) - offsetWith(column);
+  // If no round duration is long enough, use one that fits, with a tick's width to spare.
   const column =
     COLUMN_WIDTHS.find((width) => lengthWith(width) / width < room) ??
     Math.ceil((millis(to - zero) + 1) / (room - TICK_COLUMNS));

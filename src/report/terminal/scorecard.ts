@@ -42,12 +42,15 @@ export const renderScorecard = (
   }: ScorecardOptions,
   options: TerminalOptions,
 ): string => {
+  // `test` is the verdict of the command `test`, and is undefined for `run`.
   const { groups, skipped, test } = card;
   const style = styleOf(options);
   const isExplained = ({ needsAction }: Group): boolean => verbose || needsAction;
+  // The hint at the end names this run's folder, so it must be a folder that is kept.
   const exampleRun = groups
     .flatMap(({ runs }) => runs)
     .find(({ status }) => !keepsOnlyFailed || status !== 'passed');
+  const offersBaseline = !hasAccepted && !isPartial && !test;
   const sections = [
     card.lock ? subjectLines(card, style) : [],
     test ? [] : headlineLines(card, style),
@@ -63,9 +66,7 @@ export const renderScorecard = (
     verbose ? skipped.flatMap((run) => skippedInWords(run, style).map(style.dim)) : [],
     hasAccepted || test ? [] : nextStep(groups, isPartial, style),
     [
-      ...helpFor(groups, !hasAccepted && !isPartial && !test, style).flatMap((text) =>
-        wrap(text, style.width, ' '),
-      ),
+      ...helpFor(groups, offersBaseline, style).flatMap((text) => wrap(text, style.width, ' ')),
       ...(exampleRun
         ? [
             ` ${style.dim(style.text(`The full report of ${exampleRun.result.scenario}:`))}`,
@@ -82,6 +83,7 @@ export const renderScorecard = (
 /** The verdict of `test`. It is printed last, so that it is still on the screen. */
 const answerOfTest = (card: Scorecard, test: TestVerdict, style: Style): string[][] => [
   [
+    // `pin` is a `--require` option for every situation that the lock has survived.
     ...(test.pin === undefined ? [] : offerLines(PIN_IN_WORDS, test.pin, style)),
     ...offersOnBugs(card, test, style),
   ],
@@ -100,6 +102,7 @@ const subjectLines = ({ lock, servers }: Scorecard, style: Style): string[] => {
     : [` ${style.bold(name)}`, ` ${style.dim(where)}`];
 };
 
+/** The headline, and any warnings on what the test could not observe of an application. */
 export const headlineLines = ({ headline, scope }: Scorecard, style: Style): string[] => [
   ...wrap(style.text(headlineInWords(headline)), style.width - 1, '').map(
     (line) => ` ${style.bold(style[headline.colour](line))}`,
@@ -146,6 +149,7 @@ const nextStep = (groups: readonly Group[], isPartial: boolean, style: Style): s
   ];
 };
 
+/** Advice on the groups, and pointers for failures that the user cannot fix in the lock. */
 const helpFor = (groups: readonly Group[], offersBaseline: boolean, style: Style): string[] => {
   const has = (name: Group['name']): boolean => groups.some((group) => group.name === name);
   const hasUnexplainedBug = groups.some(

@@ -61,9 +61,14 @@ export const trialsRow = (
   };
 };
 
+/** An expected violation gets a tick too, but not a green one. */
 const tickColour = (runs: readonly RunResult[]): 'green' | 'yellow' =>
   runs.every((run) => VERDICT_COLOURS[verdictWord(run)] === 'green') ? 'green' : 'yellow';
 
+/**
+ * What happened, if every trial came out as expected. Otherwise what was expected. `accepted` is
+ * the user's reason for accepting a failure.
+ */
 const expectedInWords = (
   { expected, asExpected, count }: TrialSummary,
   runs: readonly RunResult[],

@@ -45,12 +45,13 @@ export const renderSummary = (
   const widths = columns.map((column) => widthIn(column, lines));
   const margin = SIGN_WIDTH + widths.reduce((sum, width) => sum + width + GAP, 0);
   // If long names leave no room for the last column, its text stands below each row.
-  const words = lines.flatMap(({ remark }) => remark.split(' ')).map(widthOf);
-  const isRemarkBelow =
-    margin + Math.min(LONGEST_WORD, Math.max(MIN_REMARK_WIDTH, ...words)) > style.width;
+  const wordWidths = lines.flatMap(({ remark }) => remark.split(' ')).map(widthOf);
+  const neededForRemark = Math.min(LONGEST_WORD, Math.max(MIN_REMARK_WIDTH, ...wordWidths));
+  const isRemarkBelow = margin + neededForRemark > style.width;
   const joinCells = (cells: readonly string[]): string => cells.join(' '.repeat(GAP));
   // One row of the table may take several lines of text, if its verdicts or its remark wrap.
   const table = lines.flatMap((line) => {
+    // For each column, a function that returns its padded text on the given line.
     const cells = columns.map(({ cell, pad }, index) => {
       const { lines: texts, paint = (text) => text } = cell(line);
       return (lineIndex: number): string => paint(pad(texts[lineIndex] ?? '', widths[index] ?? 0));

@@ -143,18 +143,22 @@ const classLines = (result: RunResult): string[] => {
  */
 const lockAdvice = (result: RunResult, style: Style): readonly string[] => {
   const isUnsafe = ['NOT SAFE', 'KNOWN UNSAFE'].includes(verdictWord(result));
-  if (!isUnsafe || result.lock === '' || isKnownBroken(result) || result.causeUnknown) return [];
+  if (!isUnsafe) return [];
+  const isFromOtherTool = result.lock === '';
+  // Another lock is no remedy for one that is broken on purpose, or if the cause is unknown.
+  if (isFromOtherTool || isKnownBroken(result) || result.causeUnknown) return [];
   const hasAdvice =
     isCustomLock(result) && mistakesOf(result).some(({ advice }) => advice !== undefined);
   if (hasAdvice) return [];
+  // If every lock of this kind lets two holders overlap here, the remedy is a fencing token.
   const isLimit = hitsLimit(result) || verdictWord(result) === 'KNOWN UNSAFE';
   const remedy = isLimit && decisiveOverlap(result.checks) ? fencingAdvice([result]) : undefined;
   return [...(remedy ? [remedy] : []), `Which lock to use instead: ${style.page('which-lock.md')}`];
 };
 
 /**
- * WHY already says what was seen, so only a mistake with a known cause is added. The mistakes of
- * built-in locks need no advice.
+ * The bugs or missing safeguards. WHY already says what was seen, so a mistake is added only if it
+ * says more: advice for the user's own (custom) lock, or the proof (`breach`) for a built-in lock.
  */
 const mistakeLines = (result: RunResult, style: Style): readonly string[] => {
   const isCustom = isCustomLock(result);
@@ -209,6 +213,7 @@ const phaseLines = ({ name, ok, summary, took }: Phase, style: Style): string[] 
 /** The report of each run, and the conclusion if there are several. */
 export async function* renderTerminalReports(reported: Reported): AsyncGenerator<string> {
   const { runs, failure, historyOf, display } = reported;
+  // The command `test` prints its single runs only with `--verbose`.
   for (const run of reported.test && !display.verbose ? [] : runs) {
     yield `${renderTerminal(run, await timelineOf(run, historyOf(run)), display)}\n`;
   }

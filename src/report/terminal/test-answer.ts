@@ -53,8 +53,11 @@ export const offersOnBugs = (
  * untested for the same reason share a row.
  */
 const rowsOf = ({ table, headline }: Scorecard): AnswerRow[] => {
+  const hasTestFailed = headline.colour === 'red';
+  // For an untested situation, `effect` is the reason. Every `question` is unique, so it merges
+  // nothing.
   const rowGroups = grouped(table, ({ outcome, effect, question }) =>
-    headline.colour === 'red' && outcome === 'not-tested' ? effect : question,
+    hasTestFailed && outcome === 'not-tested' ? effect : question,
   );
   return [...rowGroups.values()]
     .toSorted((first, second) => first.length - second.length)
@@ -65,6 +68,7 @@ const rowsOf = ({ table, headline }: Scorecard): AnswerRow[] => {
     }));
 };
 
+/** One group of failures, without the bugs that `--ignore` names. */
 const failureLines = (group: Group, ignored: readonly string[], style: Style): string[] => {
   const entries = group.entries.filter(
     ({ mistake }) => mistake?.kind !== 'bug' || !ignored.includes(mistake.name),

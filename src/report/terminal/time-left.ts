@@ -44,6 +44,8 @@ export const timeLeft = (runs: readonly RunTimes[], now: Millis): Millis | undef
     parallelRuns.filter(({ began }) => began !== undefined).length,
     averageConcurrency(runs, now, spent),
   );
+  // Parallel runs share the time, but cannot end before the longest of them. The runs that need the
+  // machine to themselves come on top, one after another.
   const longest = parallelRuns.reduce((most, run) => Math.max(most, timeLeftOf(run)), 0);
   return (
     Math.max(longest, sum(parallelRuns.map(timeLeftOf)) / concurrency) +
@@ -51,6 +53,7 @@ export const timeLeft = (runs: readonly RunTimes[], now: Millis): Millis | undef
   );
 };
 
+/** How many runs have been under way at once, on average since the first began. */
 const averageConcurrency = (
   runs: readonly RunTimes[],
   now: Millis,

@@ -50,15 +50,18 @@ export const timelineOf = async (
   bytes: Bytes,
   maxLines = MAX_LINES,
 ): Promise<Timeline | undefined> => {
+  // The numbers of the lines that show the run's main overlap.
   const overlap = decisiveOverlap(checks)?.lines;
   const [first, last] = overlap ? [Math.min(...overlap), Math.max(...overlap)] : [0, 0];
-  // The file is read once, so lines are collected for both cases: drawing it whole, or an excerpt.
+  // The file is read once, so lines are collected for both cases. To draw the whole history:
   const whole = new KeptLines(maxLines);
-  const before = new KeptLines(maxLines);
-  const excerpt = new KeptLines(maxLines);
-  // Only the tap's lines show renewals that change the key's value.
+  // The same with the tap's lines. They are needed if the key's value was `overwritten`, because
+  // only the tap shows a renewal of that kind.
   const withTap = new KeptLines(maxLines);
   let needsTap = false;
+  // To draw an excerpt: its own lines, and the earlier lines that still matter.
+  const excerpt = new KeptLines(maxLines);
+  const before = new KeptLines(maxLines);
   // The most recent lines before the overlap, which will open the excerpt.
   const leadIn: Buffer[] = [];
   let line = 0;
@@ -67,6 +70,8 @@ export const timelineOf = async (
   // Before the excerpt, only the beginning and the faults matter: a fault may still last.
   const keepIfStillRelevant = (text: Buffer): void => {
     if (!hasWorkloadBegun || text.includes('"type":"fault"')) before.add(text);
+    // The workload begins with its first operation (`invoke`). A history that does not open with a
+    // `begin` line has no beginning to keep.
     hasWorkloadBegun ||=
       before.lines?.length === 1
         ? !text.includes('"type":"begin"')
@@ -77,15 +82,17 @@ export const timelineOf = async (
     const text = data.subarray(from, to);
     withTap.add(text);
     needsTap ||= withTap.lines !== undefined && text.includes('"what":"overwritten"');
+    // The first bytes of a line name its writer.
     if (isTapLine(text.toString('latin1', 0, 20))) return;
     whole.add(text);
     if (line > last) linesAfter += 1;
     if (!overlap || linesAfter > CONTEXT_LINES) return;
     if (line >= first) {
       for (const drawn of [...leadIn.splice(0), text]) excerpt.add(drawn);
-    } else if (leadIn.push(Buffer.from(text)) > CONTEXT_LINES) {
-      keepIfStillRelevant(leadIn.shift() as Buffer);
+      return;
     }
+    leadIn.push(Buffer.from(text));
+    if (leadIn.length > CONTEXT_LINES) keepIfStillRelevant(leadIn.shift() as Buffer);
   });
   if (whole.lines) return buildTimeline(await eventsIn((needsTap && withTap.lines) || whole.lines));
   if (!overlap || !excerpt.lines || !before.lines) return undefined;

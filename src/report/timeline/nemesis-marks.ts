@@ -31,7 +31,8 @@ export class NemesisMarks {
 
   observe(event: HistoryEvent, line: number): void {
     if (event.type === 'fault') this.#fault(event, line);
-    if (event.type === 'ok' && event.f === 'acquire') this.#noteGrants(event);
+    const isSuccessfulAcquire = event.type === 'ok' && event.f === 'acquire';
+    if (isSuccessfulAcquire) this.#noteGrants(event);
     if (event.type === 'milestone' && event.what === 'promoted') this.#promoted(event);
     // A kill that belongs to an active fault is drawn by that fault.
     if (
@@ -45,7 +46,7 @@ export class NemesisMarks {
   /** All marks in order of time. Faults without healing last until `end`. */
   conclude(end: Nanos): readonly NemesisMark[] {
     for (const fault of this.#faults.lasting) this.#addMark(fault, end);
-    return this.#marks.toSorted((one, primary) => one.from - primary.from);
+    return this.#marks.toSorted((first, second) => first.from - second.from);
   }
 
   #noteGrants({ at, answers = [] }: EventOf<'ok'>): void {
@@ -67,6 +68,7 @@ export class NemesisMarks {
   }
 
   #fault(event: EventOf<'fault'>, line: number): void {
+    // `see` records this phase of the fault, and returns the fault. It is drawn once it is healed.
     const fault = this.#faults.see(event, line);
     if (!fault || event.phase !== 'healed') return;
     this.#addMark(fault, event.at);
@@ -75,7 +77,9 @@ export class NemesisMarks {
 
   #addMark(fault: FaultSpan, at: Nanos): void {
     const { words, judged, provedAt, injectAt: from } = fault;
-    const label = judged && !Number.isFinite(provedAt) ? `${words} (not proved)` : words;
+    // The test checks that each fault took effect. If that check failed, `provedAt` stays infinite.
+    const isUnproved = judged && !Number.isFinite(provedAt);
+    const label = isUnproved ? `${words} (not proved)` : words;
     if (isKill(fault)) this.#addMoment('kill', label, from);
     else this.#marks.push({ kind: 'span', label, from, to: Math.max(from, at) });
   }
@@ -85,7 +89,10 @@ export class NemesisMarks {
   }
 }
 
-/** A kill is drawn as a moment, any other fault as a span. */
+/**
+ * Whether the fault kills a server, which then loses its keys, or a process that competes for the
+ * lock.
+ */
 const isKill = ({ kind }: FaultSpan): boolean => {
   const { losesKeys, killsContender } = effectsOf(kind);
   return losesKeys === true || killsContender === true;

@@ -21,6 +21,7 @@ export const nodeKeysIn = (
   events: readonly HistoryEvent[],
   grants: readonly Grant[],
 ): NodeKey[] => {
+  // A grant is a successful acquire, and its token is the value that it wrote into the key.
   const owners = new Map(grants.map(({ token, contender }) => [token, contender]));
   const sightings: {
     readonly node: string;
@@ -31,11 +32,13 @@ export const nodeKeysIn = (
   }[] = [];
   /** The current sighting for each server and key. */
   const latest = new Map<string, (typeof sightings)[number]>();
+  // Each sample was taken between `from` and `at`.
   for (const { key, from, at, nodes } of events.filter((event) => event.type === 'observed')) {
     for (const [node, stored] of Object.entries(nodes)) {
       const id = `${node} ${key}`;
       const last = latest.get(id);
       if (!isStored(stored)) {
+        // The server had no such key, or did not answer.
         latest.delete(id);
       } else if (last?.value === stored.value) {
         last.to = at;

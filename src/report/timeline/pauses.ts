@@ -47,6 +47,8 @@ export const pausesIn = (events: readonly HistoryEvent[], end: Nanos): Pause[] =
         to: event.to,
       });
     }
+    // A wait at a gate ends with the contender's next gate event, its regular shutdown (the event
+    // `stopped`), or its death. An event's `writer` is the contender that logged it.
     if (event.type === 'gate' || event.type === 'stopped') leaveGate(event.writer, event.at);
     if (event.type === 'gate' && event.state === 'waiting') atGate.set(event.writer, event);
     if (event.type === 'death') leaveGate(event.contender, event.at);

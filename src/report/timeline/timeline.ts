@@ -84,6 +84,7 @@ export const buildTimeline = (
 ): Timeline => {
   const lines = [...events];
   const all = [...before, ...lines];
+  // The history's first event, which describes the run.
   const begin = all.find((event): event is EventOf<'begin'> => event.type === 'begin');
   const start = workloadStart(all);
   const from = Math.max(start, lines.find(isDrawn)?.at ?? start);
@@ -91,6 +92,8 @@ export const buildTimeline = (
     (latest, event) => (isDrawn(event) ? Math.max(latest, event.at) : latest),
     from,
   );
+  // `run` follows who holds the lock. For each event it returns the acquire that has succeeded
+  // (`granted`) and the hold that has begun (`opened`), if any.
   const run = new RunState(begin);
   const waiting = new WaitSpans();
   const nemesis = new NemesisMarks();
@@ -99,6 +102,7 @@ export const buildTimeline = (
   lines.forEach((event, index) => {
     const { granted, opened } = run.observe(event, index + 1) ?? {};
     if (opened) {
+      // Its rivals are the open holds that the lock should have kept apart from it.
       for (const rival of run.holds.rivalsOf(opened).slice(-MAX_COMPARED_HOLDS)) {
         overlapping.push([rival, opened]);
       }
@@ -125,13 +129,14 @@ export const buildTimeline = (
   const nodes = grouped(nodeKeysIn(lines, run.holds.grants), ({ key }) => key);
   // A program that does its own work gets a new contender name for each job, so its names are not
   // known in advance.
-  const expectedNames = begin?.work ? [] : (begin?.contenders ?? []);
+  const doesOwnWork = begin?.work;
+  const expectedNames = doesOwnWork ? [] : (begin?.contenders ?? []);
   const contenders = [
     ...new Set([...expectedNames, ...activities.map(({ contender }) => contender)]),
   ];
   const positions = new Map(contenders.map((contender, position) => [contender, position]));
-  const lanesOf = (all: typeof activities): TimelineLane[] => {
-    const byContender = grouped(all, ({ contender }) => contender);
+  const lanesOf = (activitiesOfKey: typeof activities): TimelineLane[] => {
+    const byContender = grouped(activitiesOfKey, ({ contender }) => contender);
     // If there is only one key, every contender should want it: an empty lane is worth showing.
     const names =
       byKey.size === 1
@@ -144,19 +149,21 @@ export const buildTimeline = (
       segments: (byContender.get(contender) ?? []).flatMap(
         ({ segments }): readonly Segment[] => segments,
       ),
-      pauses: paused.get(begin?.work ? processOf(contender) : contender) ?? [],
+      // A job such as `c1/job-7` shares the pauses of its process, `c1`.
+      pauses: paused.get(doesOwnWork ? processOf(contender) : contender) ?? [],
     }));
   };
   return {
     zero: start,
     from,
     to,
-    keys: [...byKey].map(([key, all]) => ({
+    keys: [...byKey].map(([key, activitiesOfKey]) => ({
       key,
-      lanes: lanesOf([...all]),
+      lanes: lanesOf([...activitiesOfKey]),
       overlaps: overlaps.get(key) ?? [],
       nodes: nodes.get(key) ?? [],
     })),
+    // An excerpt leaves out the faults that had ended before it.
     nemesis: nemesis.conclude(to).filter((mark) => before.length === 0 || mark.to >= from),
   };
 };

@@ -23,6 +23,7 @@ export class WaitSpans {
 
   /** `granted` is the successful acquire that this event completes, if any. */
   observe(event: HistoryEvent, granted: Grant | undefined): void {
+    // An attempt to acquire begins. `writer` is the contender, and a retry continues its wait.
     if (event.type === 'invoke' && event.f === 'acquire') {
       const keys = this.#since.get(event.writer) ?? new Map<string, Nanos>();
       if (!keys.has(event.key)) keys.set(event.key, event.at);

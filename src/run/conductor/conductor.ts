@@ -3,9 +3,9 @@
  *
  * The conductor opens a test bed: the servers, the contenders that compete for the lock, and the
  * tap, a proxy that records their requests. It lets the workload (the lock, application or data
- * under test) get ready, plays the scenario's story, stops the contenders, and ends the history.
- * Meanwhile it watches the test's own infrastructure, and aborts the run if that fails. Judging the
- * history is left to execute.ts.
+ * under test) get ready, plays the scenario's story (its steps and faults), stops the contenders,
+ * and ends the history. Meanwhile it watches the test's own infrastructure, and aborts the run if
+ * that fails. Judging the history is left to execute.ts.
  */
 
 import { setMaxListeners } from 'node:events';
@@ -82,7 +82,9 @@ export class Conductor implements Disposable {
   readonly #history: RunHistory;
   readonly #phases: Phase[] = [];
   /**
-   * Aborts when Toxiproxy, the tap or the ledger has failed, or a program has bypassed its link.
+   * Aborts when a part of the test itself has failed: Toxiproxy, the tap, or the ledger (the store
+   * of the test data that holders update). It also aborts when a program connects to a server
+   * directly, where no network fault can reach it.
    */
   readonly #failure = new AbortController();
   #versions: RunDetails['versions'] = {};
@@ -118,7 +120,10 @@ export class Conductor implements Disposable {
    */
   async run(runtime: Runtime): Promise<void> {
     this.#history.watch.onEvent((event) => {
-      if (isBlindness(event) && hidesHolds(event, this.#history.begin.witness)) {
+      // The tap reports when it is full, is overloaded or cannot parse the traffic. That ends the
+      // run if the test relies on those requests to tell when the application held its lock.
+      const hasLostHolds = isBlindness(event) && hidesHolds(event, this.#history.begin.witness);
+      if (hasLostHolds) {
         this.#failure.abort(
           new BlindTapError(
             'the run was ended early, because the tap could not follow its requests',
@@ -129,7 +134,8 @@ export class Conductor implements Disposable {
     await this.#conduct(runtime).catch((error: unknown) => {
       const { reason } = this.#failure.signal;
       if (!(reason instanceof BlindTapError)) throw error;
-      // The history itself says why the run has ended.
+      // The history itself says why the run has ended, so it gets its `end` line. The empty map and
+      // the 0 mean that neither the contenders nor the tap have reported how many lines they wrote.
       this.#history.end(new Map(), 0);
       throw reason;
     });
@@ -179,7 +185,8 @@ export class Conductor implements Disposable {
   }
 
   /**
-   * Plays the story on the workload's stage.
+   * Plays the story. The `stage` has the hooks through which its steps control the workload. There
+   * is none if the workload has already failed.
    * @returns the time at which the contenders began
    */
   async #play(workload: WorkloadRun, bed: Testbed, observer: Observer): Promise<Nanos> {
@@ -240,10 +247,12 @@ export class Conductor implements Disposable {
     const { begin, writer, watch } = this.#history;
     const observer = new Observer({
       cluster,
+      // An `unseen` lock does not show on the servers, so there is nothing to read.
       keys: begin.unseen ? [] : this.#keys.contended,
       watchesQueue: this.#keys.watchesQueue && deployment.usersServers?.kind !== 'external',
       writer,
       clock,
+      // Makes the history's listeners read the new line.
       wrote: () => watch.look(),
     });
     watch.onEvent((event) => observer.onEvent(event));
@@ -282,9 +291,10 @@ export class Conductor implements Disposable {
     const { plan, folder, deployment, environment, origin, signal, progress, pool } = this.#options;
     const { story, topology, workload } = plan;
     const contenders = contenderNames(story.workload.contenders);
-    // A program that ends is started again, as a supervisor would do, if it has a reason to end.
-    // It has one while it waits for the lock, and once a fault has begun. In long work and in
-    // trials its lease may be over at the release, and redis-py raises an exception then.
+    // A user's program that exits is restarted, as a supervisor would do, if it had a reason to
+    // exit. It has one while it waits for the lock, and once a fault has begun. It also has one if
+    // the story makes its work outlast the lease, or injects faults at single requests (trials):
+    // the lease may then be over at the release, and redis-py raises an exception.
     const mayEnd = (wasAcquiring: boolean): boolean =>
       wasAcquiring || this.#history.tally.faulted || isLongWork(story) || hasTrials(story);
     return Testbed.open({

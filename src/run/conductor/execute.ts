@@ -1,10 +1,10 @@
 /**
  * Makes one run from start to end. Every command gets its runs through here.
  *
- * It creates the run's folder, lets the conductor play the story on real servers, and judges the
- * history from its file alone. Then it removes the servers and writes `result.json`. An error on
- * the way does not lose the run: the history so far is still judged, and the error becomes part of
- * the result.
+ * It creates the run's folder, lets the `Conductor` play the scenario's steps (its story) on real
+ * servers, and judges the history (the run's event log) from its file alone. Then it removes the
+ * servers and writes `result.json`. An error on the way does not lose the run: the history so far
+ * is still judged, and the error becomes part of the result.
  */
 
 import { checkHistory } from '../../judge/check-history.ts';
@@ -90,9 +90,11 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
     deployment = { mode: await chooseMode('auto', { say: progress.say, signal: options.signal }) },
   } = options;
   using slot = options.slot ?? (await pool?.testbedStarts.take());
+  // A second process, which removes the servers if this one is killed.
   using _watchdog = startWatchdog();
   using deadline = withDeadline(deadlineOf(plan.story), options.signal);
   const { signal } = deadline;
+  // The moment from which all times of this run count.
   const origin = newOrigin();
   const clock = clockFrom(origin);
   const folder = createRunFolder(base, clock, [
@@ -101,9 +103,11 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
     seed,
   ]);
   const infra = infraOf(deployment);
+  // The recipe is the file `run.json`, from which `--replay` repeats the run.
   const recipe = { seed, infra, version: packageVersion(), compose };
   writeRecipe(folder, plan, recipe);
   const wantedSteps = new Set<string>();
+  // The name under which this run's servers are started and removed.
   const project = newProject();
   const keyPrefix = keyPrefixOf(deployment, project);
   using conductor = new Conductor({
@@ -149,6 +153,7 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
     await runtime?.[Symbol.asyncDispose]();
     throw error;
   });
+  // A check that threw an exception is a bug of ours.
   runErrors.push(...crashesIn(judged.checks).map((crash) => new InternalError(crash)));
   const checks = phase('checks', true, `${judged.events} lines`, judging, clock);
 
@@ -188,7 +193,10 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
   return result;
 };
 
-/** @throws BypassError, because no later run of a client that bypasses its links could count */
+/**
+ * @throws BypassError, if the user's client went around the test's proxies. No network fault can
+ *   reach it then, so no later run could count either.
+ */
 const reportErrors = (errors: readonly unknown[], onInternalError?: OnInternalError): void => {
   for (const error of errors) {
     if (error instanceof InternalError) onInternalError?.(error);

@@ -1,8 +1,8 @@
 /**
  * Checks that a semaphore has lost no permit during a run. After the faults, each holder is kept in
- * its critical section for a while, by closing its exit gate. All permits should then be taken at
- * once, and a further contender should be kept out. The outcome goes into the history as a
- * milestone, which the judge reads.
+ * its critical section for a while, by closing its exit gate, a checkpoint at which it waits for
+ * the test. All permits should then be taken at once, and a further contender should be kept out.
+ * The outcome goes into the history as a milestone, which the judge reads.
  */
 
 import { ALL_PERMITS } from '../../history/recovery.ts';
@@ -27,8 +27,8 @@ const PATIENCE: Millis = 10_000;
 interface FillOptions {
   readonly story: Story;
   /**
-   * Undefined for self-driven programs. Their holders cannot be kept inside, so their own work must
-   * fill it.
+   * The processes that compete for the semaphore. Undefined for programs that lock on their own
+   * schedule. Their holders cannot be kept inside, so their own work must fill the semaphore.
    */
   readonly contenders: Contenders | undefined;
   readonly watch: Watch;
@@ -44,15 +44,25 @@ export const fillPermits = async ({
   signal,
 }: FillOptions): Promise<void> => {
   const { ttl } = story.workload;
+  // `turns` knows who is in the critical section right now, and `contract` has the number of
+  // permits.
   const { turns, contract } = watch.run;
-  const setGates = (state: 'open' | 'closed'): Promise<unknown> =>
+  // The askers are all threads that ask for a permit.
+  const setExitGates = (state: 'open' | 'closed'): Promise<unknown> =>
     Promise.all(
       contenders?.askers.map((name) =>
         contenders.gate(name, 'exit', state, Math.min(LONGEST_STAY, STAY_SHARE * ttl)),
       ) ?? [],
     );
-  const next = (wanted: (event: HistoryEvent) => boolean, limit: Millis) =>
+  // Resolves to the first wanted event since `watch.mark()`, or to undefined after `limit`.
+  const waitFor = (wanted: (event: HistoryEvent) => boolean, limit: Millis) =>
     unlessLate(watch.next(wanted, limit, signal), undefined, signal);
+  // An acquire has ended while enough others were inside to keep its caller (`writer`) out.
+  const isAnswerWhileFull = (event: HistoryEvent): boolean =>
+    'f' in event &&
+    event.f === 'acquire' &&
+    event.type !== 'invoke' &&
+    turns.blockersOf(event.writer, contract).length > 0;
   const limit = 2 * ttl + PATIENCE;
   watch.mark();
   log.milestone(
@@ -60,20 +70,13 @@ export const fillPermits = async ({
     'triggered',
     `${contenders ? 'holders stay' : 'the work goes on'} until ${contract.permits} are inside`,
   );
-  await setGates('closed');
-  if (await next(() => turns.isFull(contract), limit)) {
+  await setExitGates('closed');
+  if (await waitFor(() => turns.isFull(contract), limit)) {
     log.milestone(ALL_PERMITS, 'recovered', `${contract.permits} holders were inside at once`);
     watch.mark();
     if (contenders && contenders.askers.length > (contract.permits ?? 1)) {
       // A contender that is left over shows that the full semaphore refuses it.
-      await next(
-        (event) =>
-          'f' in event &&
-          event.f === 'acquire' &&
-          event.type !== 'invoke' &&
-          turns.blockersOf(event.writer, contract).length > 0,
-        PATIENCE,
-      );
+      await waitFor(isAnswerWhileFull, PATIENCE);
     }
   } else {
     log.milestone(
@@ -82,5 +85,5 @@ export const fillPermits = async ({
       `the semaphore did not fill within ${duration(limit)}. A self-driven program needs enough work to use all permits`,
     );
   }
-  await setGates('open');
+  await setExitGates('open');
 };

@@ -1,7 +1,8 @@
 /**
- * Tells, while a run is still going, whether its contenders have really competed for the lock. If
- * nobody has asked while another was inside, the run proves nothing. So the run waits a little
- * longer at its end while contention is missing. The judge makes its own, final decision later.
+ * Tells, while a run is still going, whether its processes (contenders) have really competed for
+ * the lock. If nobody has asked while another was inside, the run proves nothing. So the run waits
+ * a little longer at its end while contention is missing. The final decision is made later, from
+ * the recorded events.
  */
 
 import { RunPeriods } from '../../history/run-periods.ts';
@@ -15,8 +16,8 @@ export class LiveContention {
   #hasEntered = false;
   #hasSeenWaiter = false;
   /**
-   * Counts the times that a key passed between contenders. It is set only for programs that choose
-   * their own keys.
+   * Counts the times that a key passed to another contender so promptly that it must have been
+   * waiting. It is set only for programs that choose their own keys, and report no attempts.
    */
   readonly #handovers: Handovers | undefined;
 
@@ -26,6 +27,10 @@ export class LiveContention {
   /** The modes of a read-write lock that have not been granted yet. */
   readonly #unusedModes: Set<'shared' | 'exclusive'>;
 
+  /**
+   * Takes the first line of the run's event log. `contract` is what the lock promises, such as one
+   * job per period (`oncePer`). `work` is set for programs that lock on their own schedule.
+   */
   constructor({ lockPer, contract, work, startedAt = '' }: Partial<Begin> = {}) {
     this.#lateCopies =
       contract?.oncePer &&
@@ -34,7 +39,10 @@ export class LiveContention {
     this.#handovers = lockPer === 'key' ? new Handovers() : undefined;
   }
 
-  /** @param turns the run's attempts and holds, which must already include this event */
+  /**
+   * @param turns the run's attempts to get the lock, which must already include this event. `open`
+   *   has those that have not ended, and `inside` those now in the critical section.
+   */
   observe(event: HistoryEvent, turns: Turns): void {
     this.#lateCopies?.see(event);
     if (event.type === 'exit') this.#handovers?.exited(event);
@@ -47,6 +55,7 @@ export class LiveContention {
     } else {
       return;
     }
+    // Somebody is inside, and another attempt on the same key has not got in yet.
     this.#hasSeenWaiter ||= turns.inside.some(({ key }) =>
       turns.open.some((turn) => turn.key === key && !turn.entered),
     );

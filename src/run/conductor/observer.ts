@@ -1,8 +1,9 @@
 /**
- * Reads the lock's keys directly from every server, and writes what it finds into the history as
- * `observed` lines. It does so when a contender enters, when a fault begins or ends, shortly after
- * a release, and at the end of the run. With these lines the judge can say where a key was, even
- * for a lock that reports nothing about itself.
+ * Reads the lock's keys directly from every server, and writes what it finds into the history (the
+ * run's event log) as `observed` lines. It does so when a contender (a process that competes for
+ * the lock) enters its critical section, when a fault begins or ends, shortly after a release, and
+ * at the end of the run. With these lines the checks can say where a key was, even for a lock that
+ * reports nothing about itself.
  */
 
 import type { HistoryWriter } from '../../history/writer.ts';
@@ -20,10 +21,14 @@ const RESIDUE_GRACE: Millis = millis(CLEANUP_TIME + CLOCK_ERROR);
 interface ObserverOptions {
   readonly cluster: Cluster;
   readonly keys: readonly string[];
-  /** The story kills contenders that wait in the lock's queue. */
+  /**
+   * Whether to also look for entries that killed contenders have left in the lock's queue of
+   * waiters.
+   */
   readonly watchesQueue: boolean;
   readonly writer: HistoryWriter;
   readonly clock: Clock;
+  /** Called after each line that was written. */
   readonly wrote: () => void;
 }
 
@@ -34,10 +39,13 @@ export class Observer implements Disposable {
   readonly #writer: HistoryWriter;
   readonly #clock: Clock;
   readonly #wrote: () => void;
-  /** One observation at a time, so that the history has them in order. */
-  #last: Promise<void> = Promise.resolve();
+  /**
+   * The end of the chain of observations. They run one at a time, so that the history has them in
+   * order.
+   */
+  #pending: Promise<void> = Promise.resolve();
   #failure: unknown;
-  /** The last observation found a key. */
+  /** Whether the latest observation found a key, or could not rule one out. */
   #foundKey = false;
   #residueTimer: NodeJS.Timeout | undefined;
 
@@ -62,10 +70,12 @@ export class Observer implements Disposable {
       this.#residueTimer = setTimeout(() => this.look('release'), RESIDUE_GRACE);
     }
     if (event.type === 'enter') this.look(`enter ${event.writer} ${event.op}`);
+    // A fault is `proved` once the test has seen it take effect.
     if (event.type === 'fault' && (event.phase === 'proved' || event.phase === 'healed')) {
       this.look(`${event.step} ${event.phase}`);
     }
-    // A key that blocks everybody can be seen only while contenders run.
+    // A replica became the primary, an awaited event did not come (`missed`), or the lock is
+    // `stuck`. Look now, because a key that blocks everybody can be seen only while contenders run.
     if (event.type === 'milestone' && ['promoted', 'missed', 'stuck'].includes(event.what)) {
       this.look(event.what);
     }
@@ -73,12 +83,12 @@ export class Observer implements Disposable {
 
   /** Resolves when every pending observation stands in the history. */
   observationsWritten(): Promise<void> {
-    return this.#last;
+    return this.#pending;
   }
 
   /** Queues an observation. `on` names its occasion in the history, such as `release`. */
   look(on: string): void {
-    this.#last = this.#last
+    this.#pending = this.#pending
       .then(() => this.#observe(on))
       .catch((error: unknown) => {
         this.#failure ??= error;
@@ -92,7 +102,8 @@ export class Observer implements Disposable {
       const nodes = await this.#cluster.observe(key);
       const at = this.#clock.now();
       const deadInQueue = (await this.#queue?.entriesLeftBehind()) ?? [];
-      if (Object.values(nodes).some((look) => look !== null)) this.#foundKey = true;
+      // A server's answer is null if it has no such key. An error counts as a possible key.
+      if (Object.values(nodes).some((answer) => answer !== null)) this.#foundKey = true;
       this.#writer.append(
         { type: 'observed', on, key, from, nodes, ...(deadInQueue.length > 0 && { deadInQueue }) },
         at,
@@ -121,7 +132,7 @@ export class Observer implements Disposable {
   }
 
   async #finished(): Promise<void> {
-    await this.#last;
+    await this.#pending;
     if (this.#failure !== undefined) throw this.#failure;
   }
 }

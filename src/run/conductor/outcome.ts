@@ -1,7 +1,7 @@
 /**
- * Builds the verdict and the exit code of a run's result. The judge has looked only at the history.
- * This adds the errors that the run met, such as a server that did not start, and makes sure that a
- * run which was cut short never counts as a pass.
+ * Builds the verdict and the exit code of a run's result. The checks (`Judged`) have looked only at
+ * the history, the run's event log. This adds the errors that the run met, such as a server that
+ * did not start, and makes sure that a run which was cut short never counts as a pass.
  */
 
 import type { Judged } from '../../judge/check-history.ts';
@@ -23,7 +23,10 @@ export const outcomeOf = (
   const outcome = runErrors.length > 0 ? cutShort(judgedOutcome(judged)) : judgedOutcome(judged);
   const errors = [...runErrors, ...removalErrors];
   if (errors.length === 0) return outcome;
+  // Only a violation keeps its exit code beside an error. Any other verdict may be that error's
+  // doing.
   const codeOfViolation = judged.verdict === 'violated' ? judged.exitCode : EXIT.asExpected;
+  // A CrashError carries the last output of the crashed program in `choices`.
   const lastLines = errors.find((error) => error instanceof CrashError)?.choices ?? [];
   return {
     ...outcome,
@@ -36,8 +39,11 @@ export const outcomeOf = (
 /** The fields of a result that the history alone decides. */
 export const judgedOutcome = (judged: Judged) =>
   ({
+    // `begin` is the history's first line, and `asked` the situation that the run tests.
     ...(judged.begin?.asked && { asked: judged.begin.asked }),
-    // The witness tells a report what was judged in place of the lock.
+    // `witness` tells a report what showed when an application held its lock. If the lock was not
+    // found on the servers, and the program does its own `work`, that was the program's file of
+    // events. A witness that the history names takes precedence.
     ...(judged.begin?.notFound && judged.begin.work && { witness: 'events' as const }),
     ...(judged.begin?.witness && { witness: judged.begin.witness }),
     ...(judged.begin?.notFound && { lockNotFound: true as const }),
@@ -60,7 +66,7 @@ type Outcome = ReturnType<typeof judgedOutcome>;
 
 /**
  * Violations in a partial history are real, but it cannot show that the lock holds, or fails only
- * as expected.
+ * as expected. So a pass becomes inconclusive, and the user's acceptance of a failure is dropped.
  */
 const cutShort = ({ accepted: _, ...outcome }: Outcome): Outcome => ({
   ...outcome,

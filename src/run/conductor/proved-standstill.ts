@@ -1,7 +1,8 @@
 /**
  * Saves a pointless wait at the end of a run. Normally a run waits for the lock to work again. But
- * a trial that got stuck has already waited for it. If the history so far proves a bug that blocks
- * the lock, such as a key that never expires, more waiting would show nothing new.
+ * a trial (one fault at one request) after which the lock was stuck has already waited for that. If
+ * the events so far (the history) prove a bug that blocks the lock, such as a key that never
+ * expires, more waiting would show nothing new.
  */
 
 import type { HistorySource } from '../../history/read-history.ts';
@@ -18,8 +19,11 @@ export const hasProvedStandstill = async (
   since: Nanos,
 ): Promise<boolean> => {
   const { checks } = await checkHistory(history);
-  const findings = checks.flatMap(({ findings }) =>
+  // A finding `counts` unless something excuses it. Safety checks are about harm such as two
+  // holders at once, and not about a blocked lock.
+  const blockages = checks.flatMap(({ findings }) =>
     findings.filter(({ check, counts }) => counts && !isSafetyCheck(check)),
   );
-  return findings.some(({ breach }) => breach?.proof.some(({ at }) => at >= since));
+  // A `breach` is a proved bug, and its `proof` lists the events that show it.
+  return blockages.some(({ breach }) => breach?.proof.some(({ at }) => at >= since));
 };

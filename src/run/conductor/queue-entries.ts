@@ -24,11 +24,14 @@ interface Waiter {
 
 export class QueueEntries {
   readonly #cluster: Cluster;
-  /** The lock's own key belongs to the holder. */
+  /** The lock's own key. It belongs to the holder, so it is not an entry of the queue. */
   readonly #key: string;
   /** All entries seen so far, by server and name. */
   readonly #known = new Set<string>();
-  /** By process: contenders that want the lock and do not hold it. */
+  /**
+   * The contenders that want the lock and do not hold it. The key is the incarnation, which tells a
+   * restarted process from its predecessor of the same name.
+   */
   readonly #waiters = new Map<string, Waiter>();
   readonly #deadEntries: QueueEntry[] = [];
   #search: Promise<void> | undefined;
@@ -81,14 +84,19 @@ export class QueueEntries {
     const arriving = (): Waiter[] =>
       [...this.#waiters.values()].filter(({ looksLeft }) => looksLeft > 0);
     while (arriving().length > 0) {
-      const before = arriving();
+      const arrivingBeforeRead = arriving();
       const found = (await this.#read()).filter((entry) => !this.#known.has(idOf(entry)));
       for (const entry of found) this.#known.add(idOf(entry));
-      const [waiter] = before;
-      if (waiter && before.length === 1 && arriving().length <= 1) {
+      const [waiter] = arrivingBeforeRead;
+      // Another contender may have arrived during the read.
+      const isOnlyArrival = arrivingBeforeRead.length === 1 && arriving().length <= 1;
+      if (waiter && isOnlyArrival) {
         waiter.entries = found.map((entry) => ({ ...entry, contender: waiter.contender }));
       }
-      for (const one of before) one.looksLeft = found.length > 0 ? 0 : one.looksLeft - 1;
+      // A new entry ends the search for all of them, even if its owner is unknown.
+      for (const arrival of arrivingBeforeRead) {
+        arrival.looksLeft = found.length > 0 ? 0 : arrival.looksLeft - 1;
+      }
       await pause(INTERVAL);
     }
   }

@@ -1,7 +1,7 @@
 /**
  * Writes and reads the recipe of a run, the file `run.json` in its folder. It has everything that
- * `--replay` needs: the story as it was played, the seed, the lock with its options, and what the
- * preflight found out about the user's code.
+ * `--replay` needs: the scenario's steps as they were played, the seed, the lock with its options,
+ * and the traits of the user's code, which the test found by trying it once before the runs.
  *
  * Folders of every released version must stay readable. So the stored names differ from today's in
  * places: `brought` is the user's own lock or service, and `manners` are its traits.
@@ -34,6 +34,8 @@ const VERSION = 1;
 const COMPOSE_FILE = 'docker-compose.yml';
 
 const texts = z.array(z.string());
+// The schemas below only validate what is stored. model/service.ts and model/custom-lock.ts explain
+// the fields.
 const serviceOptions = z
   .object({
     load: z.string(),
@@ -180,7 +182,10 @@ export interface Recipe {
 /** The format requires these traits. A workload that tests no lock has none of them. */
 const NO_LOCK_TRAITS = { word: '', key: '', extends: false, sameValue: false, fenced: false };
 
-/** The lock delay of a session is left out, because the stored story already includes it. */
+/**
+ * Leaves out `delay`, the time for which a lock stays blocked after its session has ended, because
+ * the stored scenario already includes it.
+ */
 const toStored = (
   { source, traits: { delay: _, jobDuration, ...traits } }: WorkloadProgram,
   on: TopologyKind,
@@ -200,7 +205,11 @@ const fromStored = ({
     traits: { ...traits, ...(work !== undefined && { jobDuration: work }) },
   }) as CustomLock;
 
-/** A scenario with the one story that was run, and its expectation. */
+/**
+ * The scenario, reduced to what was run. A scenario has a story (settings and steps) for each
+ * arrangement of servers, and only one is kept. The expectations by kind of lock (`expectOf`) give
+ * way to the one that applied.
+ */
 const asRun = ({ scenario, workload, topology, story, expectation }: RunPlan): Scenario => {
   const { name, sentence, story: description, sources } = scenario;
   const { expectOf: _, ...rest } = story;

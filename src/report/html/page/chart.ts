@@ -58,6 +58,7 @@ export const axis = (overrides: uPlot.Axis): uPlot.Axis => ({
 
 type ChartOptions = Pick<uPlot.Options, 'height' | 'series' | 'axes' | 'scales' | 'hooks'>;
 
+/** Appends a chart to `place`. Dragging zooms in on the time axis, and a double click zooms out. */
 export const makeChart = (
   { place, all, moved }: ChartContext,
   options: ChartOptions,

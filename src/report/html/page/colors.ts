@@ -8,8 +8,9 @@ export const colorOf = (name: string): string =>
   getComputedStyle(document.documentElement).getPropertyValue(`--${name}`).trim();
 
 /**
- * The CSS variable for each mark on the row of faults. Other bars use the variable of their own
- * name.
+ * The CSS variable for each mark on the row of faults: a fault that lasts (`span`), or a moment at
+ * which something was killed, came `back`, or was promoted to primary. Other bars use the variable
+ * of their own name.
  */
 const FAULT_MARK_COLORS: Readonly<Record<string, string>> = {
   span: 'fault',

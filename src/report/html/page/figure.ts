@@ -14,7 +14,7 @@ import { grantsChart, waitsChart } from './rates.ts';
 
 const USAGE_HINT =
   'Point at a bar for details. Drag to zoom in, double-click to zoom out. Keys: ← → + − 0.';
-/** A key scrolls or zooms by this part of the visible time. */
+/** A key press scrolls or zooms by this share of the visible time. */
 const STEP = 0.2;
 
 const toolLine = (...content: readonly (Node | string)[]): HTMLElement => {
@@ -33,6 +33,7 @@ const legendOf = ({ lanes, overlaps }: Picture): HTMLElement => {
   const entries = MEANING.filter(([kind]) => drawn.has(kind)).map(([kind, meaning]) => {
     const entry = document.createElement('span');
     const color = document.createElement('i');
+    // A `span` is a lasting fault. Every other kind has a CSS variable of its own name.
     color.style.background = `var(--${kind === 'span' ? 'fault' : kind})`;
     entry.append(color, meaning);
     return entry;
@@ -64,6 +65,7 @@ export class RunFigure {
       this.#caption.textContent = words;
     });
     container.append(this.#caption, this.#tools());
+    // `waits` has an entry for each successful acquire. Without any, both charts would be empty.
     this.#charts = [
       this.#lanes.chart,
       ...(picture.waits.length > 0
@@ -80,7 +82,7 @@ export class RunFigure {
     matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => this.#redraw());
   }
 
-  /** Zooms in on a time span, with a margin on both sides. */
+  /** Zooms in on a time span, in milliseconds, with a margin on both sides. */
   show(from: number, to: number): void {
     const padding = Math.max(20, (to - from) / 2);
     this.#setRange(from - padding, to + padding);
@@ -118,8 +120,9 @@ export class RunFigure {
     if (left === undefined || right === undefined) return;
     event.preventDefault();
     const [first, last] = this.#fullRange;
-    // Scrolling stops at an end, and keeps the zoom.
-    const scroll = left === right ? Math.min(Math.max(left, first - min), last - max) : undefined;
+    // A scroll moves both edges alike. It is shortened at an end of the run, to keep the zoom.
+    const isScroll = left === right;
+    const scroll = isScroll ? Math.min(Math.max(left, first - min), last - max) : undefined;
     this.#setRange(min + (scroll ?? left), max + (scroll ?? right));
   }
 

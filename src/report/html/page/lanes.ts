@@ -14,7 +14,10 @@ const LANE_HEIGHT = 24;
 const AXIS_HEIGHT = 38;
 /** Bars are at least one pixel wide. Of several bars of a kind within one pixel, one is drawn. */
 const MIN_BAR_WIDTH = 1;
-/** These kinds are drawn first, below the others. */
+/**
+ * These kinds of bar are drawn first, below the others: the test holds a process back (`gate`), it
+ * waits for the lock, a server stores the `key`, or a fault lasts (`span`).
+ */
 const BACKGROUND_KINDS = ['gate', 'waiting', 'key', 'span'];
 
 /** A label that would be cut to fewer characters is left out. */
@@ -44,6 +47,7 @@ const barInWords = (lane: PictureLane, [kind, from, to, label]: Bar): string => 
     return `${lane.name} has the key of ${label || 'an unknown holder'} from ${span(from, to)}${keySuffix}`;
   }
   if (label !== undefined) return `${label}, from ${span(from, to)}`;
+  // The legend has no entry for the kinds `gate` and `blocked`.
   const meaning =
     MEANINGS.get(kind) ??
     (kind === 'gate' ? 'is held back by the test' : 'is busy, and its event loop blocked');
@@ -81,6 +85,7 @@ export class Lanes {
           setCursor: [(chart) => showCaption(this.#describePointed(chart))],
         },
       },
+      // Placeholder data, which is never drawn. It only makes the time axis cover the whole run.
       [[...context.all], [0, 1]],
     );
   }
@@ -88,6 +93,7 @@ export class Lanes {
   /** Shows only the lanes whose name or key contains this text, and the faults. */
   filter(wanted: string): void {
     const { lanes } = this.#picture;
+    // A lane without a key is a lane of faults.
     const shown = lanes.filter(
       ({ name, key }) => key === undefined || `${name} ${key}`.includes(wanted),
     );
@@ -165,16 +171,18 @@ export class Lanes {
   ): void {
     const isMoment = right - left <= 2;
     const room = isMoment ? Number.POSITIVE_INFINITY : right - left - 6;
-    const fitting = Math.floor((fullLabel.length * room) / ctx.measureText(fullLabel).width);
-    const isCut = fitting < fullLabel.length;
-    if (isMoment ? kind === 'key' : isCut && fitting < SHORTEST_LABEL) return;
-    const label = isCut ? `${fullLabel.slice(0, fitting - 2)}…` : fullLabel;
+    const fittingLength = Math.floor((fullLabel.length * room) / ctx.measureText(fullLabel).width);
+    const isCut = fittingLength < fullLabel.length;
+    // The owner of a server's key is named only inside its bar, never beside it.
+    if (isMoment && kind === 'key') return;
+    if (!isMoment && isCut && fittingLength < SHORTEST_LABEL) return;
+    const label = isCut ? `${fullLabel.slice(0, fittingLength - 2)}…` : fullLabel;
     const { width } = ctx.measureText(label);
-    const fits = left + 4 + width < bbox.left + bbox.width;
+    const hasRoomOnRight = left + 4 + width < bbox.left + bbox.width;
     ctx.fillStyle = colorOf('text');
     ctx.textBaseline = 'middle';
-    ctx.textAlign = fits ? 'left' : 'right';
-    ctx.fillText(label, fits ? left + 4 : left - 4, middle);
+    ctx.textAlign = hasRoomOnRight ? 'left' : 'right';
+    ctx.fillText(label, hasRoomOnRight ? left + 4 : left - 4, middle);
   }
 
   /** Shades each time in which two processes held the lock, across all lanes of that lock's key. */
@@ -191,6 +199,7 @@ export class Lanes {
       const right = chart.valToPos(to, 'x', true);
       const top = chart.valToPos(first, 'lane', true);
       const bottom = chart.valToPos(last + 1, 'lane', true);
+      // An overlap is uncertain, and drawn faintly, if one holder may already have been dead.
       ctx.globalAlpha = certain ? 0.22 : 0.08;
       ctx.fillRect(left, top, Math.max(MIN_BAR_WIDTH, right - left), bottom - top);
       ctx.globalAlpha = 1;

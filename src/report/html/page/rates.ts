@@ -23,6 +23,7 @@ const drawFaults =
     for (const [kind, from, to] of lanes.flatMap(({ key, bars }) =>
       key === undefined ? bars : [],
     )) {
+      // Only a `span` lasts. The other marks, such as a kill, are moments.
       if (kind !== 'span') continue;
       const left = Math.max(bbox.left, chart.valToPos(from, 'x', true));
       const right = Math.min(bbox.left + bbox.width, chart.valToPos(to, 'x', true));
@@ -60,6 +61,7 @@ export const waitsChart = (context: ChartContext, picture: Picture): uPlot => {
     fill: () => colorOf('holding'),
     stroke: () => colorOf('holding'),
   };
+  // The empty points at both ends make the time axis cover the whole run.
   return makeChart(context, rateOptions(context, picture, { paths: () => null, points }), [
     [from, ...picture.waits.map(([at]) => at), to],
     [null, ...picture.waits.map(([, waited]) => waited), null],
@@ -81,7 +83,8 @@ export const grantsChart = (context: ChartContext, picture: Picture): uPlot => {
     fill: () => `color-mix(in srgb, ${colorOf('holding')} 30%, transparent)`,
     width: 1,
   };
-  // A step chart: each bucket keeps its height up to the next one.
+  // A step chart: each bucket gets two points of the same height, one at its start and one just
+  // before the next bucket.
   const data: uPlot.AlignedData = [
     [
       ...counts.flatMap((_, index) => [
