@@ -10,13 +10,15 @@ import { etcd } from '../etcd/kind.ts';
 import { kubernetesClients } from './clients.ts';
 import { ApiServer, KUBERNETES_API } from './server.ts';
 
-const STORE_LIMIT: Millis = 30_000;
+const ETCD_READY_LIMIT: Millis = 30_000;
 /** The API server needs 3 s of CPU time to start, and a busy machine may start several at once. */
-const READY_LIMIT: Millis = 90_000;
+const API_READY_LIMIT: Millis = 90_000;
 
-const store: ServerKind = {
+/** The etcd behind the API server. It is an ordinary etcd with a role of its own. */
+const backingEtcd: ServerKind = {
   ...etcd,
   roles: ['api-store'],
+  // Checks that etcd is installed. `program` finds a program for a role, or throws.
   check: async (_, program) => etcd.check?.(etcd.roles, (name) => program(name, 'api-store')),
   async start({ plan, start }) {
     await start(plan.nodes.filter(({ role }) => role === 'api-store'));
@@ -35,9 +37,10 @@ const apiServer: ServerKind = {
     // dynamic loader but no library, so `ldd` calls them static. The shell's libraries include the
     // loader.
     loads: () => ['/bin/sh'],
-    optional: true,
+    optional: true, // images can be built on a machine without this program
   },
   connect: (name, endpoint) => new ApiServer(name, endpoint),
+  // A probe is a connection through the clients' proxy, which shows whether a network fault works.
   probe: (name, endpoint, server) =>
     new MetricsProbe(name, endpoint, KUBERNETES_API, server as ApiServer),
   clients: kubernetesClients,
@@ -47,15 +50,15 @@ const apiServer: ServerKind = {
   async start({ plan, start, withRole, signal }) {
     // An API server that does not reach its etcd at once waits a second before it tries again.
     await Promise.all(
-      withRole('api-store').map(({ server }) => server.answered(STORE_LIMIT, signal)),
+      withRole('api-store').map(({ server }) => server.answered(ETCD_READY_LIMIT, signal)),
     );
     await start(
       plan.nodes.filter(({ role }) => role === 'api-server'),
-      READY_LIMIT,
+      API_READY_LIMIT,
     );
     const [node] = withRole('api-server');
     return node ? { version: await (node.server as ApiServer).version() } : {};
   },
 };
 
-export const kubernetes: readonly ServerKind[] = [store, apiServer];
+export const kubernetes: readonly ServerKind[] = [backingEtcd, apiServer];

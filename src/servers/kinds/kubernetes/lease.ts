@@ -42,11 +42,11 @@ interface Clocks {
 }
 
 /**
- * The time since the last renewal.
+ * The time since the last renewal. There are two estimates, and the smaller one counts.
  *
- * The holder's `renewTime` is too old if its request was held up: waiters count from the write. It
- * is also wrong if the holder has confused time zones. So the server's own record of the write
- * limits the age.
+ * The holder writes `renewTime` before it sends its request. That time is too old if the request
+ * was delayed, since waiting clients count from the write. It is also wrong if the holder has
+ * confused time zones. So the server's own record of the write gives an upper limit.
  */
 const ageOf = (
   { metadata: { managedFields = [] }, spec: { renewTime = '' } }: Lease,
@@ -55,8 +55,10 @@ const ageOf = (
   const writtenAt = Math.max(
     ...managedFields.flatMap(({ time }) => (time === undefined ? [] : Date.parse(time))),
   );
+  // The server's clock was rounded down, so its true time may be up to a second later.
   const byServer = Math.max(0, server + SECOND - writtenAt);
   const byHolder = here - Date.parse(renewTime);
+  // A `renewTime` in the future is useless, and so is a missing one, which gives NaN.
   return byHolder >= 0 ? Math.min(byHolder, byServer) : byServer;
 };
 

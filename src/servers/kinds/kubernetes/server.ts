@@ -20,6 +20,8 @@ export const KUBERNETES_API: MetricsApi = {
   headers: { authorization: `Bearer ${TOKEN}` },
   healthRequest: { method: 'GET', path: '/readyz' },
   metrics: '/metrics',
+  // The test sends this request through a network fault. If the server's counter for it grows, the
+  // request has arrived.
   probeRequest: { method: 'GET', path: '/livez' },
   probeCounters: [
     'apiserver_request_total{code="200",component="",dry_run="",group="",resource="",scope="",subresource="/livez",verb="GET",version=""}',
@@ -37,6 +39,7 @@ export class ApiServer extends MetricsServer implements Server {
     super(name, address, KUBERNETES_API);
   }
 
+  /** Reads an object. `found` is null for status 404, and `date` is the reply's Date header. */
   async #get<T>(path: string): Promise<{ readonly found: T | null; readonly date: string }> {
     const { body, date } = await this.ask({ method: 'GET', path, notFoundBody: 'null' });
     return { found: JSON.parse(body) as T | null, date };
@@ -47,10 +50,12 @@ export class ApiServer extends MetricsServer implements Server {
     return found?.gitVersion.replace(/^v/, '') ?? 'unknown';
   }
 
+  /** Identifies the server's process by its start time, so that a restart can be detected. */
   async process(): Promise<ServerProcess> {
     return { id: await this.startTime() };
   }
 
+  /** Reads who holds a Lease, and for how much longer. Null if it is missing or has no holder. */
   async observe(key: string): Promise<ObservedKey> {
     const { found, date } = await this.#get<Lease>(leasePathOf(key));
     return (
@@ -58,15 +63,19 @@ export class ApiServer extends MetricsServer implements Server {
     );
   }
 
+  /** The names of the Leases that have a holder. */
   async keys(): Promise<readonly string[]> {
     const { found } = await this.#get<{ readonly items: readonly Lease[] }>(ALL_LEASES);
     return (found?.items ?? []).filter(({ spec }) => spec.holderIdentity).map(leaseKeyOf);
   }
 
   /**
-   * Describes a Lease as a session. Each renewal raises the resource version, which thus counts
-   * them. A waiter counts the duration from when it first sees the last renewal, and may look
-   * seldom, so the lock may stay unavailable for one more duration (`delay`).
+   * Describes how a Lease ends if its holder dies, in the form that the test uses for sessions on
+   * other servers. Undefined if it has no holder.
+   * - `ttl`: the Lease's duration.
+   * - `delay`: how much longer the lock may stay unavailable. That is one more duration, because a
+   *   waiting client counts from when it first sees the last renewal, and it may poll seldom.
+   * - `renewals`: a number that grows with each renewal, as the resource version does.
    */
   async session(key: string): Promise<LockSession | undefined> {
     const { found } = await this.#get<Lease>(leasePathOf(key));

@@ -8,6 +8,7 @@ import { existsSync } from 'node:fs';
 import type { ServerKind } from '../../kind.ts';
 import { other } from '../other/kind.ts';
 
+/** The server, and the programs that its start script uses. */
 const TOOLS = ['mariadbd', 'id', 'cp', 'mv', 'rm', 'mkdir', 'cat', 'tr'];
 
 export const mysql: ServerKind = {
@@ -26,7 +27,7 @@ export const mysql: ServerKind = {
           .filter(existsSync)
           .map((share) => [share, share]),
       ),
-    optional: true,
+    optional: true, // images can be built on a machine without MariaDB
   },
   connect: other.connect,
   probe: other.probe,

@@ -20,6 +20,10 @@ const BEYOND_A_DUMP = `${TRIGGERS}
   union select 1 from information_schema.events where event_schema = database()
   union select 1 from information_schema.tables where table_schema not in ('information_schema', 'performance_schema', 'mysql', 'sys')
     and (table_schema <> database() or table_type <> 'BASE TABLE')`;
+/**
+ * Settings under which rows can be written back exactly: in any order of tables, and with an id of
+ * 0 left as it is.
+ */
 const WITHOUT_CHECKS =
   "set foreign_key_checks = 0, lock_wait_timeout = 1, sql_mode = 'NO_AUTO_VALUE_ON_ZERO'";
 const INSERT = 'insert into ?? (??) values ?';
@@ -36,7 +40,7 @@ interface SavedTable {
   readonly columns: unknown[];
   readonly rows: unknown[][];
   /** The table's next AUTO_INCREMENT value, or null if it has none. */
-  readonly next: unknown;
+  readonly nextId: unknown;
 }
 
 /** Rewrites a table. One that was not saved is only emptied. */
@@ -45,17 +49,21 @@ const restoreTable = async (
   name: string,
   saved: SavedTable | undefined,
 ): Promise<void> => {
-  const { columns, rows = [], next } = saved ?? {};
+  const { columns, rows = [], nextId } = saved ?? {};
   await ask('delete from ??', name);
   if (rows.length > 0) await ask(INSERT, name, columns, rows);
-  if (next) await ask('alter table ?? auto_increment = ?', name, Number(next));
+  if (nextId) await ask('alter table ?? auto_increment = ?', name, Number(nextId));
 };
 
+/**
+ * The statements that recreate the database. Undefined if it is too large, or they would miss a
+ * part.
+ */
 const dump = async (ask: Ask, connection: Connection): Promise<string[] | undefined> => {
   if ((await ask(BEYOND_A_DUMP)).length > 0) return undefined;
   const statements: string[] = [];
-  for (const [name, , size] of await ask(TABLES)) {
-    if (Number(size) > MOST_SAVED_ROWS) return undefined;
+  for (const [name, , rowCount] of await ask(TABLES)) {
+    if (Number(rowCount) > MOST_SAVED_ROWS) return undefined;
     const { columns, rows } = await readTable(ask, name);
     statements.push(String((await ask('show create table ??', name))[0]?.[1]));
     if (rows.length > 0) statements.push(connection.format(INSERT, [name, columns, rows]));
@@ -105,6 +113,10 @@ export const mysqlStore = (
     }
   };
   return {
+    /**
+     * A checksum of each table, by its name. Undefined if the data cannot be saved and restored
+     * here: saved rows are kept in memory, and restoring them must have no side effects.
+     */
     fingerprints: () =>
       withConnection(async (ask) => {
         const tables = await ask(TABLES);
@@ -119,14 +131,15 @@ export const mysqlStore = (
           tables.map(([name]) => name),
         );
         return new Map(
-          tables.map(([name, next], index) => [String(name), `${sums[index]?.[1]} ${next}`]),
+          tables.map(([name, nextId], index) => [String(name), `${sums[index]?.[1]} ${nextId}`]),
         );
       }),
+    /** Saves all tables, and returns a function that restores those that are named in `changed`. */
     save: () =>
       withConnection(async (askNow) => {
         const saved = new Map<unknown, SavedTable>();
-        for (const [name, next] of await askNow(TABLES)) {
-          saved.set(name, { ...(await readTable(askNow, name)), next });
+        for (const [name, nextId] of await askNow(TABLES)) {
+          saved.set(name, { ...(await readTable(askNow, name)), nextId });
         }
         return (changed) =>
           withConnection(async (ask) => {
@@ -137,6 +150,7 @@ export const mysqlStore = (
     isEmpty: () => withConnection(async (ask) => (await ask(TABLES)).length === 0),
     dump: () => withConnection(dump),
     load: (statements) => withConnection((ask) => load(ask, statements)),
+    /** Runs a query of the user, such as an invariant. Each row is a list of [column, value]. */
     read: (sql) =>
       withConnection(async (ask, connection) => {
         await ask('start transaction read only');

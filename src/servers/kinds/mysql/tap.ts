@@ -32,6 +32,8 @@ const ERROR = 0xff;
 // Capability flags in the client's first packet.
 const COMPRESS = 0x20;
 const SSL = 0x800;
+/** The bytes of a reply that we read: enough for an OK packet up to its status flags. */
+const REPLY_START = HEADER + 21;
 const STATEMENTS_REMEMBERED = 5_000;
 /**
  * Matches a name in backticks, a comment, or a string. Unlike in PostgreSQL, double quotes make a
@@ -45,6 +47,8 @@ export const describeMysql = (sql: string): SqlStatement =>
   describeStatement(
     sql.replace(QUOTED, (_, name?: string, comment?: string) => name ?? (comment ? ' ' : '?')),
   );
+
+const isCommand = (packet: Buffer): boolean => packet[3] === 0;
 
 const sizeOf = (packet: Buffer): number => HEADER + packet.readUIntLE(0, 3);
 
@@ -63,6 +67,7 @@ const isInTransaction = (packet: Buffer): boolean => {
 export const isMysqlGreeting = (chunk: Buffer): boolean =>
   chunk.length > HEADER && sizeOf(chunk) === chunk.length && chunk.readUInt16BE(3) === 10;
 
+/** Classifies a statement for the history. Any real work may be a part of the lock. */
 const topicOf = (kind: SqlStatement['kind']): Request['topic'] => {
   if (kind === 'ping') return 'heartbeat';
   return kind === 'setup' ? 'other' : 'lock';
@@ -70,14 +75,20 @@ const topicOf = (kind: SqlStatement['kind']): Request['topic'] => {
 
 export const mysqlProtocol = (context: ConnectionContext, clock: Clock): Protocol => {
   const prepared = new RecentMap<number, SqlStatement>(STATEMENTS_REMEMBERED);
-  // The statement that awaits its reply, and the one whose PREPARE awaits its id.
+  /** The statement that awaits its reply. */
   let running: SqlStatement | undefined;
+  /** The statement whose PREPARE awaits the id that the server gives it. */
   let preparing: SqlStatement | undefined;
+  /** False on a compressed or encrypted connection. Undefined until the client's first packet. */
   let isReadable: boolean | undefined;
 
+  /**
+   * Describes a client's packet. One that runs no SQL becomes a `protocolStep`, which has only a
+   * name.
+   */
   const statementIn = (packet: Buffer): SqlStatement => {
     // A packet that is not a command is taken as part of the login.
-    if (packet[3] !== 0) return protocolStep('connect');
+    if (!isCommand(packet)) return protocolStep('connect');
     // MySQL 8 puts the number of query attributes before the text.
     const text = (): string =>
       packet.toString('utf8', HEADER + (packet[HEADER + 1] === 0 ? 3 : 1), sizeOf(packet));
@@ -87,11 +98,13 @@ export const mysqlProtocol = (context: ConnectionContext, clock: Clock): Protoco
       return prepared.get(packet.readUInt32LE(HEADER + 1)) ?? describeMysql('execute');
     }
     if (command === PREPARE) preparing = describeMysql(text());
+    // The empty statement counts as a ping.
     return command === PING
       ? describeMysql('')
       : protocolStep(command === PREPARE ? 'prepare' : 'connect');
   };
 
+  /** The request's line in the history. `shape` is what all repetitions of a statement share. */
   const requestOf = ({ sql, shape, kind, commits }: SqlStatement): Omit<Request, 'id'> => ({
     topic: topicOf(kind),
     text: shortenedSql(sql) || shape,
@@ -100,31 +113,31 @@ export const mysqlProtocol = (context: ConnectionContext, clock: Clock): Protoco
   });
 
   const replyIn = (packet: Buffer): Reply => {
-    const [status, rows] = packet.subarray(HEADER);
+    const [status, affectedRows] = packet.subarray(HEADER);
     if (status === OK && preparing) prepared.set(packet.readUInt32LE(HEADER + 1), preparing);
     preparing = undefined;
     if (status === ERROR) return { text: `error ${packet.readUInt16LE(HEADER + 1)}`, error: true };
-    if (status === OK && rows === 0 && running?.writes) {
+    if (status === OK && affectedRows === 0 && running?.writes) {
       return { text: 'no row changed', refused: true };
     }
-    return {
-      text: 'OK',
-      ...(status === OK && running?.writes && isInTransaction(packet) && { deferred: true }),
-    };
+    const awaitsCommit = status === OK && running?.writes && isInTransaction(packet);
+    return { text: 'OK', ...(awaitsCommit && { deferred: true }) };
   };
 
   const fallback = bursts(context, clock);
-  let awaited: number | undefined;
+  /** The id of the request that the server's next chunk answers. */
+  let awaitedId: number | undefined;
+  /** The client's bytes that do not make up a whole packet yet. */
   let partial: Buffer = Buffer.alloc(0);
   const send = (packet: Buffer): void => {
     // These two commands get no reply, so they are not recorded as requests.
-    if (packet[3] === 0 && (packet[HEADER] === CLOSE || packet[HEADER] === SEND_DATA)) {
+    if (isCommand(packet) && (packet[HEADER] === CLOSE || packet[HEADER] === SEND_DATA)) {
       context.toServer(packet);
       return;
     }
     running = statementIn(packet);
-    awaited = context.newId();
-    context.toServer(packet, { id: awaited, ...requestOf(running) });
+    awaitedId = context.newId();
+    context.toServer(packet, { id: awaitedId, ...requestOf(running) });
   };
   return {
     fromClient(chunk) {
@@ -140,16 +153,17 @@ export const mysqlProtocol = (context: ConnectionContext, clock: Clock): Protoco
     },
     fromServer(chunk) {
       if (isReadable === false) return fallback.fromServer(chunk);
-      const request = awaited;
-      awaited = undefined;
+      const request = awaitedId;
+      awaitedId = undefined;
       // The chunk is cut or padded to a fixed size, so that an incomplete packet can be read too.
       context.toClient(
         chunk,
         request === undefined
           ? undefined
-          : { request, ...replyIn(Buffer.concat([chunk], HEADER + 21)) },
+          : { request, ...replyIn(Buffer.concat([chunk], REPLY_START)) },
       );
     },
+    /** Hands over the bytes that were not forwarded yet. The server's bytes are never kept. */
     unread(side) {
       const bytes = side === 'client' ? partial : Buffer.alloc(0);
       partial = partial.subarray(bytes.length);

@@ -14,8 +14,8 @@ import { runSetup, SETUP_LIMIT } from './setup.ts';
 const otherClients: ClientSupport = {
   defaultAddress: 'the address in its own settings',
   variable: '--env',
-  leaseStep: 1,
-  answerLimit: 500,
+  leaseStep: 1, // leases are multiples of 1 ms
+  answerLimit: 500, // after this many ms, a client considers the server silent
   async addresses({ nodes: servers }) {
     const nodes = servers.map(({ address: { host, port } }) => `${host}:${port}`);
     const [url] = nodes;
@@ -28,12 +28,16 @@ export const other: StartedKind = {
   name: 'other',
   roles: ['other'],
   connect: (name, endpoint) => new OtherServer(name, endpoint),
+  // A probe is a connection through the clients' proxy, which shows whether a network fault works.
   probe: (name, endpoint, server) => new OtherProbe(name, endpoint, server as OtherServer),
   clients: otherClients,
   async start({ runtime, plan, signal, withRole, start }) {
+    // The runtime manages the run's processes. A server object asks it whether its process runs.
     for (const { server } of withRole('other')) (server as OtherServer).startedBy(runtime);
     await start(plan.nodes.filter(({ role }) => role === 'other'));
     const { setupCommand } = plan;
+    // The returned `setup` is run again if a fault erases the servers' data. For servers from a
+    // compose file, the runtime supplies it.
     if (!setupCommand) return { setup: runtime.stackSetup };
     const setup = { run: () => runSetup(runtime, setupCommand, signal), limit: SETUP_LIMIT };
     await setup.run();

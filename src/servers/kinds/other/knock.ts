@@ -143,8 +143,9 @@ export const answeredStyle = async (
 };
 
 /**
- * Whether the server speaks first, as MariaDB and NATS do. A busy server greets late, so the time
- * counts from its answer on a later connection.
+ * Whether the server sends a greeting first, as MariaDB and NATS do. One connection waits for a
+ * greeting. A busy server greets late, so the deadline starts only after a knock on a second
+ * connection, which shows that the server has got round to new connections.
  */
 export const speaksFirst = async (address: Address): Promise<boolean> => {
   const deadline = new AbortController();

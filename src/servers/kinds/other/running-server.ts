@@ -30,6 +30,7 @@ const readAddress = ({
   return {
     label: `${host}:${port}`,
     endpoint: { host: host === 'localhost' ? '127.0.0.1' : host, port: Number(port) },
+    // `other` marks a server whose protocol is unknown, as opposed to a Redis.
     other: { name },
   };
 };
@@ -42,6 +43,7 @@ export const readRunningServers = (
   texts: readonly string[],
   elsewhere: boolean,
 ): readonly ExternalServer[] => {
+  // `namedServers` splits `name=value`, and gives a default name to a bare address.
   const servers = namedServers(texts).map(readAddress);
   const remote = servers
     .filter(({ endpoint }) => !isOnThisMachine(endpoint.host))

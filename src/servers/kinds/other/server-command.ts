@@ -75,8 +75,9 @@ const changeToCurrentFolder = (): string =>
 const FOLDER_MODE = process.getuid?.() === 0 ? '1777' : '700';
 
 /**
- * Recreates the data folder unless the file `kept` has content. A fault that simulates the loss of
- * a disk empties that file: see `delete-data.ts`.
+ * Shell code that keeps the data folder across restarts, as long as the marker file `kept` has
+ * content. To simulate the loss of a disk, a fault empties that file, and the next start then
+ * begins with an empty folder.
  */
 const PREPARE_DATA_FOLDER = `[ -s kept ] || { rm -rf data; mkdir -m ${FOLDER_MODE} data; }; echo kept >kept; `;
 
@@ -128,7 +129,11 @@ const shell = (): string =>
     (name) => ['bash', 'zsh'].includes(name) && lookForProgram(name),
   ) ?? 'sh';
 
-/** Runs a shell script in the place of one of our servers, with the user's environment. */
+/**
+ * Plans a process that runs a shell script with the user's environment. `place` is the Redis that
+ * it replaces, whose port and network namespace it takes over. A `server` may go on in the
+ * background, while a `task` ends with its shell.
+ */
 const nodeOf = (
   name: string,
   script: string,
@@ -148,6 +153,7 @@ const nodeOf = (
     environment,
     userCommand,
   };
+  // `processControls` would preload our library for clock and disk faults into the user's program.
   return { ...place, name, role: 'other', processControls: false, service };
 };
 
@@ -159,18 +165,20 @@ export const commandNode = (command: string, place: NodePlan): NodePlan =>
   nodeOf(place.name, serverScript(command, { ...place, linkPort: undefined }, []), place, 'server');
 
 /**
- * Puts the servers into the plan, which must have at least as many independent nodes as there are
- * commands. `setup` is the command of `--setup`.
+ * Puts the servers into the plan, which must have at least as many standalone Redis servers as
+ * there are commands. `setup` is the command of `--setup`.
  */
 export const useServerCommands = (
   plan: ClusterPlan,
   commands: readonly ServerCommand[],
   setup?: string,
 ): ClusterPlan => {
+  // `places` are the Redis servers that were taken out of the plan, and `nodes` those that stay.
   const { places, nodes, namespaces } = replaceServers(
     plan,
     commands.map(({ name }) => name),
   );
+  // The links that all client processes (the contenders) use together.
   const sharedLinks = namespaces
     .flatMap(({ links }) => links)
     .filter(({ from }) => from === 'contenders');
@@ -189,6 +197,7 @@ export const useServerCommands = (
   const started = servers.map((server) =>
     nodeOf(server.name, serverScript(server.command, server, servers), server.place, 'server'),
   );
+  // The script writes the exit code of the user's command to the file SETUP_STATUS.
   const setupScript =
     setup &&
     `mkdir -p data; (${changeToCurrentFolder()}${fillPlaceholders(setup, first, servers)}\n); echo $$? >${SETUP_STATUS}`;

@@ -102,6 +102,7 @@ export class OtherServer extends KnockedServer implements Server {
   #acceptsSince: Nanos | undefined;
   #responder: KnockResponder | undefined;
 
+  /** Notes that the test runs this server. The runtime manages the processes of a run. */
   startedBy(runtime: Runtime): void {
     this.#runtime = runtime;
   }
@@ -110,6 +111,11 @@ export class OtherServer extends KnockedServer implements Server {
     return this.#kind === 'silent';
   }
 
+  /**
+   * Whether the server is up. Until it has answered a knock, this also watches whether it accepts
+   * connections. If it does so for SILENT_AFTER without any answer, it is classed as silent, and
+   * accepting a connection is enough from then on.
+   */
   override async answers(limit: Millis = PROBE_TIMEOUT, signal?: AbortSignal): Promise<boolean> {
     if (this.#kind === 'answering') return super.answers(limit, signal);
     if (this.#kind === undefined && (await super.answers(Math.min(limit, PROBE_TIMEOUT), signal))) {
@@ -124,11 +130,15 @@ export class OtherServer extends KnockedServer implements Server {
     return accepts && this.isSilent;
   }
 
+  /** Whether its process is running. That is assumed for a server that the user runs. */
   async #runs(): Promise<boolean> {
     return !this.#runtime || (await this.#runtime.state(this.name)) === 'running';
   }
 
-  /** Puts a responder behind the links of a silent server, which answers knocks in its place. */
+  /**
+   * For a silent server, points the links to a responder: a small proxy in front of the server,
+   * which answers knocks in its place. That is possible only without Docker.
+   */
   async prepareLinks(
     links: readonly Link[],
     { mode }: Runtime,
@@ -213,20 +223,28 @@ export class OtherProbe extends KnockedServer implements Probe {
     return this.#server.speaksFirst();
   }
 
+  /**
+   * Numbers the open connection, so that a caller can see if a fault closes it. There is only one.
+   */
   get connection(): number | undefined {
     return this.#preparedKnock?.isOpen ? 1 : undefined;
   }
 
-  /** Opens a connection and sends something on it, so that it survives when the link goes down. */
+  /**
+   * Prepares a knock before a fault, and returns the function that completes it during the fault.
+   * It opens a connection and sends something on it, because only such connections survive when the
+   * link goes down.
+   */
   async prepareArrival(): Promise<ArrivalTest> {
     const [style] = await this.styles();
     const knock = await Knock.open(this.address, style as KnockStyle, abortedAfter(CONNECT_LIMIT));
     this.#preparedKnock = knock;
-    // A responder knows only whole knocks, and keeps the connection open after them.
+    // A silent server's responder recognises only whole knocks, and keeps the connection open after
+    // them. Any other server gets just the first byte now.
     if (this.#server.isSilent) await knock.isAnswered(abortedAfter(CONNECT_LIMIT));
     else knock.begin();
-    // Nothing acknowledges the first byte, and Docker's port proxy may still have it. It has passed
-    // when a later connection is answered.
+    // Nothing acknowledges the first byte, and Docker's port proxy may still have it. Once a knock
+    // on a later connection is answered, that byte has passed too.
     await this.answers();
     return async (limit) => ({ answered: await knock.isAnswered(abortedAfter(limit)) });
   }

@@ -63,7 +63,9 @@ export const runSetup = async (
   setup: NodePlan,
   signal: AbortSignal,
 ): Promise<void> => {
+  // READINESS_LIMIT is how long servers may need after their start until they serve clients.
   const retryDeadline = abortedAfter(READINESS_LIMIT);
+  // `until` polls this for as long as it returns undefined.
   const hasEnded = async (): Promise<true | undefined> =>
     (await runtime.state(setup.name)) === 'exited' || undefined;
   for (;;) {
@@ -74,7 +76,8 @@ export const runSetup = async (
     // A syntax error ends the shell before it writes the file.
     const code = (await runtime.readFile(setup.name, SETUP_STATUS))?.toString().trim();
     if (code === '0') return;
-    if (code === undefined || NOT_RUNNABLE.includes(code) || retryDeadline.aborted) {
+    const isBrokenCommand = code === undefined || NOT_RUNNABLE.includes(code);
+    if (isBrokenCommand || retryDeadline.aborted) {
       throw setupFailure(code, (await runtime.logs()).get(setup.name) ?? '');
     }
     await pause(RETRY_DELAY, signal);

@@ -15,9 +15,13 @@ import { portOf, type Stack } from '../../runtime/stack/stack.ts';
  */
 export const useStack = (plan: ClusterPlan, stack: Stack): ClusterPlan => {
   const names = stack.servers.map(({ name }) => name);
+  // The `host:port` of each server within Docker. The host is the container that owns the server's
+  // network namespace.
   const upstreams = stack.servers.map(
     (server) => `${namespaceOwnerOf(server.name)}:${portOf(stack, server)}`,
   );
+  // `places` are the Redis servers that were taken out of the plan, and `nodes` those that stay.
+  // The callback redirects each link that led to the Redis with the index `place`.
   const { places, nodes, namespaces } = replaceServers(plan, names, (link, place) => ({
     ...link,
     upstream: upstreams[place] as string,
@@ -26,8 +30,8 @@ export const useStack = (plan: ClusterPlan, stack: Stack): ClusterPlan => {
     (name, place): NodePlan => ({
       ...(places[place] as NodePlan),
       name,
-      role: 'other',
-      processControls: false,
+      role: 'other', // its protocol is unknown
+      processControls: false, // our library for clock and disk faults is not loaded into it
       stack,
     }),
   );

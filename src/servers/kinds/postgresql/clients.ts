@@ -36,8 +36,10 @@ export const postgresVariables = (host: string, port: string): Record<string, st
 export const postgresClients: ClientSupport = {
   defaultAddress: 'localhost:5432',
   variable: 'DATABASE_URL',
-  leaseStep: 1,
+  leaseStep: 1, // leases are multiples of 1 ms
+  // After this time, a client considers the server silent.
   answerLimit: ANSWER_LIMIT,
+  /** `open` registers a resource, so that it is closed when the user's program ends. */
   async addresses({ nodes }, open) {
     const [first, ...standbys] = nodes.map(({ address }) => address);
     if (!first) throw new UsageError('there is no PostgreSQL for this lock');
@@ -47,8 +49,8 @@ export const postgresClients: ClientSupport = {
       address,
       server: open(new PostgresConnection(name, address)),
     }));
-    // The standby comes last. Once promoted it is the primary, even if the old primary still
-    // accepts writes.
+    // Finds the last server that is not in recovery. The standby is last in the list, so after its
+    // promotion it wins, even if the old primary still accepts writes.
     const primary = async (): Promise<Address | undefined> => {
       const answers = candidates.map(({ name, server }) =>
         within(ANSWER_LIMIT, name, server.value('select pg_is_in_recovery()')),
@@ -56,6 +58,7 @@ export const postgresClients: ClientSupport = {
       const isStandby = await Promise.all(answers.map((answer) => answer.catch(() => undefined)));
       return candidates[isStandby.lastIndexOf(false)]?.address;
     };
+    // `until` polls `primary` until it returns an address.
     const toPrimary = async () => {
       const { host, port } = await until(
         PRIMARY_LIMIT,

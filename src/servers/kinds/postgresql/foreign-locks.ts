@@ -8,7 +8,8 @@
  * - `record`: any other row, whose mere presence or content may be the lock.
  *
  * Each form has a SELECT with the columns (name, id, session, fields, pttl), and they run as one
- * UNION. `pttl` is the remaining time in milliseconds.
+ * UNION. `id` is the lock's number or the row's unique key, and `pttl` is the remaining time in
+ * milliseconds, or FOR_EVER.
  */
 
 import type { StoredFields } from '../../../history/stored-lock.ts';
@@ -55,7 +56,10 @@ const lockedRows = (table: Table): string =>
 join (select transactionid as its_number, ${SESSION} as its_session from pg_locks join pg_stat_activity using (pid) where ${IS_TRANSACTION})
 as its_transaction on ${ROW}.xmax = its_number`;
 
-/** The SELECT for rows whose time in this column lies ahead. Empty if it holds no times. */
+/**
+ * The SELECT for rows whose time in this column lies ahead, or none if the column holds no times. A
+ * time more than `time.furthest` ms ahead is not taken for the end of a lease.
+ */
 const leaseRows = (table: Table, column: string): string[] => {
   const time = timeColumnOf(table, column, ROW);
   if (!time) return [];
@@ -102,7 +106,9 @@ const readAll = async (ask: Query, selects: readonly string[]): Promise<readonly
       `set local ${LOCK_TIMEOUT}; select * from (${selects.join('\nunion all ')}) as its_lock (name, id, session, fields, pttl)`,
     );
   } catch (error) {
-    if (!isRefusal(error) || (selects.length === 1 && selects[0] === ADVISORY_LOCKS)) throw error;
+    // The SELECT for advisory locks reads no table of the user, so its failure is a real error.
+    const isAdvisoryAlone = selects.length === 1 && selects[0] === ADVISORY_LOCKS;
+    if (!isRefusal(error) || isAdvisoryAlone) throw error;
     if (selects.length === 1) return [];
     const half = Math.ceil(selects.length / 2);
     return [
@@ -112,6 +118,10 @@ const readAll = async (ask: Query, selects: readonly string[]): Promise<readonly
   }
 };
 
+/**
+ * Runs the SELECTs, and returns the locks that are held. The `value` of each identifies its holder:
+ * the session for an advisory lock or a locked row, and otherwise the row's content.
+ */
 const readLocks = async (
   ask: Query,
   tables: readonly Table[],
@@ -122,6 +132,7 @@ const readLocks = async (
   for (const { name, id, session, fields, pttl } of rows) {
     const lock = { ...(name as LockName), id: String(id) };
     const table = tables.find((candidate) => 'table' in lock && candidate.name === lock.table);
+    // Only the forms `lease-row` and `record` have fields, which may say that the lock is free.
     const row =
       table && fields
         ? readLockRow(fields as StoredFields, table, lock.form === 'lease-row')
@@ -148,6 +159,7 @@ export const findForeignLocks = async (ask: Query): Promise<ForeignLocks> => {
 
 /** Finds recently written rows, which may be locks although they have no expiry time. */
 export const findRecords = async (ask: Query): Promise<ForeignLocks> => {
+  // `known_by` lists the columns of a unique index. Without one, a row cannot be found again.
   const tables = (await readTables(ask)).filter((table) => table.known_by.length > 0);
   return readLocks(
     ask,

@@ -29,15 +29,18 @@ const startPostgresql = async ({
     ]),
   );
   const [primary, standby] = servers.values();
+  // Create the tables of the built-in locks.
   await primary?.call(SCHEMA);
   // The standby starts with a copy of the primary.
   await start(plan.nodes.filter(({ role }) => role === 'standby'));
   const version = String(await primary?.value('show server_version')).replace(/ .*/, '');
   if (!primary || !standby) return { version };
+  // Wait until the standby has replayed the primary's log up to its present end.
   const written = await primary.replication.position();
   const hasCaughtUp = async (): Promise<true | undefined> =>
     (await standby.replication.hasReached(written)) || undefined;
   await until(CATCH_UP_LIMIT, 'the standby catching up', hasCaughtUp, signal);
+  // `succession` lets faults find the current primary and promote the standby.
   return { version, succession: promotionOf(servers) };
 };
 
@@ -62,18 +65,20 @@ export const postgresql: ServerKind = {
       const share = program.replace(/lib\/(.*)\/bin\/postgres$/, 'share/$1');
       return { [share]: share, [program.replace(/bin\/postgres$/, 'lib')]: '/usr/lib' };
     },
-    optional: true,
+    optional: true, // images can be built on a machine without PostgreSQL
   },
   connect: (name, endpoint) => new PostgresServer(name, endpoint),
+  // A probe is a connection through the clients' proxy, which shows whether a network fault works.
   probe: (name, endpoint, server) => new PostgresProbe(name, endpoint, server as PostgresServer),
   clients: postgresClients,
+  /** Checks that the programs are installed and new enough, if the run has a PostgreSQL. */
   async check(roles, program) {
-    const [database] = roles.filter((role) => postgresql.roles.includes(role));
-    if (!database) return;
+    const [ownRole] = roles.filter((role) => postgresql.roles.includes(role));
+    if (!ownRole) return;
     const [postgres] = await Promise.all([
-      program('postgres', database),
-      program('initdb', database),
-      program('pg_basebackup', database),
+      program('postgres', ownRole),
+      program('initdb', ownRole),
+      program('pg_basebackup', ownRole),
     ]);
     // PostgreSQL 14 is the first version with `initdb --no-instructions`.
     checkVersion(postgres, { server: 'PostgreSQL', least: '14' });

@@ -17,8 +17,8 @@ import type { Table } from './tables.ts';
 
 export interface LockRow {
   /**
-   * What the history records: the row's name and owner as JSON, with a hash of the other fields.
-   * The times and counters that a renewal changes are left out.
+   * What the run's event log (the history) records: the row's key and owner as JSON, with a hash of
+   * the other fields. The times and counters that a renewal changes are left out.
    */
   readonly value: string;
   /** The fields that name its holder, as JSON. It equals `value` if no column is known to do so. */
@@ -38,6 +38,7 @@ const FLAG_COLUMN = /^(?:is_?)?(?:locked|held|taken|acquired|busy|in_?use)$/i;
 const STATE_COLUMN = /^(?:lock_?)?(?:state|status)$/i;
 const FREE_STATE = /^(?:free|unlocked|released|available)$/i;
 const TIME = /^\d{4}-\d\d-\d\d[T ][\d:.]+(?:Z|[+-][\d:]+)?$/;
+const TIME_OR_NUMBER_TYPE = /^(?:timestamp|interval|smallint|integer|bigint|numeric|real|double)/;
 
 type Field = readonly [name: string, value: unknown];
 
@@ -46,7 +47,8 @@ const digestOf = (value: unknown): string =>
 
 /**
  * Replaces values by hashes, since a lease may share its row with business data. A hash still shows
- * each rewrite. A time within a value stays readable, since it may be the end of the lease.
+ * each rewrite. A time within a value, as in a JSON column, stays readable beside the hash, since
+ * it may be the end of the lease. `timeTextsIn` finds such times if they are close to the present.
  */
 const concealed = (fields: readonly Field[]): Field[] => {
   const now = clockFrom('0').wall();
@@ -61,50 +63,80 @@ const concealed = (fields: readonly Field[]): Field[] => {
 };
 
 /**
- * `hasEnd` says that a column has the end of a lease. Without one, a held row must have some text
- * and some time, if it has columns for them. `knownBy` lists the columns of the row's unique key.
+ * The fields that name the holder. Columns such as `owner`, `holder_id` or `locked_by`, which
+ * `namesOwner` recognises, come first. Only without those do columns such as `worker_id` count.
  */
-export const readLockRow = (
-  fields: StoredFields,
-  { types, known_by: knownBy }: Table,
-  hasEnd: boolean,
-): LockRow => {
-  const all = Object.entries(fields);
-  // The columns that may tell the holder or state. A numeric token only counts the grants.
-  const candidates = all.filter(
-    ([name, field]) =>
-      !knownBy.includes(name) && !(typeof field === 'number' && /token/i.test(name)),
+const ownerFieldsAmong = (fields: readonly Field[]): Field[] => {
+  const namedLikeOwner = fields.filter(([name]) => namesOwner(name));
+  return namedLikeOwner.length > 0
+    ? namedLikeOwner
+    : fields.filter(([name]) => PROCESS_COLUMN.test(name));
+};
+
+/** The row as the history records it: see `LockRow.value`. */
+const recordedValueOf = (
+  fields: readonly Field[],
+  ownerFields: readonly Field[],
+  { types, known_by: keyColumns }: Table,
+): string => {
+  // Times and numbers may change with each renewal, so they do not identify a holder.
+  const mayChangeOnRenewal = ([name, value]: Field): boolean =>
+    TIME_OR_NUMBER_TYPE.test(types[name] ?? '') || TIME.test(String(value));
+  const isOwnerOrKey = (field: Field): boolean =>
+    ownerFields.includes(field) || keyColumns.includes(field[0]);
+  const recorded = fields.filter(
+    (field) => ownerFields.includes(field) || !mayChangeOnRenewal(field),
   );
-  const named = candidates.filter(([name]) => namesOwner(name));
-  const owners =
-    named.length > 0 ? named : candidates.filter(([name]) => PROCESS_COLUMN.test(name));
-  /** Times and numbers may change with each renewal, so they do not identify a holder. */
-  const isChanging = ([name, field]: (typeof all)[number]): boolean =>
-    /^(?:timestamp|interval|smallint|integer|bigint|numeric|real|double)/.test(types[name] ?? '') ||
-    TIME.test(String(field));
-  const stable = all.filter((field) => owners.includes(field) || !isChanging(field));
-  const shown = stable.filter((field) => owners.includes(field) || knownBy.includes(field[0]));
-  const value = JSON.stringify(
-    Object.fromEntries([...shown, ...concealed(stable.filter((field) => !shown.includes(field)))]),
+  return JSON.stringify(
+    Object.fromEntries([
+      ...recorded.filter(isOwnerOrKey),
+      ...concealed(recorded.filter((field) => !isOwnerOrKey(field))),
+    ]),
   );
-  const isMarkedFree = candidates.some(
-    ([name, field]) =>
-      (FLAG_COLUMN.test(name) && (field === false || field === 0)) ||
-      (STATE_COLUMN.test(name) && FREE_STATE.test(String(field))),
+};
+
+/** Whether the field says that the lock is free, as `locked = false` or `state = 'released'` do. */
+const saysFree = ([name, value]: Field): boolean =>
+  (FLAG_COLUMN.test(name) && (value === false || value === 0)) ||
+  (STATE_COLUMN.test(name) && FREE_STATE.test(String(value)));
+
+/** Whether there are fields, and each is null or the empty string. */
+const areCleared = (fields: readonly Field[]): boolean =>
+  fields.length > 0 && fields.every(([, value]) => (value ?? '') === '');
+
+/**
+ * Reads a row as a lock. `hasEnd` is true if one of its columns is known to hold the end of a
+ * lease. The table gives the SQL type of each column, and the columns of its unique key.
+ */
+export const readLockRow = (fields: StoredFields, table: Table, hasEnd: boolean): LockRow => {
+  const { types, known_by: keyColumns } = table;
+  const allFields = Object.entries(fields);
+  // The fields that may tell the holder or the state. The unique key only names the lock, and a
+  // numeric token only counts the grants.
+  const stateFields = allFields.filter(
+    ([name, value]) =>
+      !keyColumns.includes(name) && !(typeof value === 'number' && /token/i.test(name)),
   );
-  const areEmpty = (group: typeof all): boolean =>
-    group.length > 0 && group.every(([, field]) => (field ?? '') === '');
-  /** Whether all columns of such a type are empty, in a row without the end of a lease. */
-  const lacks = (type: RegExp): boolean =>
-    !hasEnd && areEmpty(candidates.filter(([name]) => type.test(types[name] ?? '')));
-  const hasNoOwner = (): boolean => {
-    if (owners.length > 0) return areEmpty(owners);
-    return lacks(/^(?:text|character|uuid)/) || decodeLock(fields, 0).isFree;
+  const ownerFields = ownerFieldsAmong(stateFields);
+  const fieldsOfType = (type: RegExp): Field[] =>
+    stateFields.filter(([name]) => type.test(types[name] ?? ''));
+
+  const isFree = (): boolean => {
+    if (stateFields.some(saysFree)) return true;
+    // Without the end of a lease, a held row is expected to have some time, such as `locked_at`.
+    if (!hasEnd && areCleared(fieldsOfType(/^timestamp/))) return true;
+    if (ownerFields.length > 0) return areCleared(ownerFields);
+    // No column is named like an owner, so any text column may be the one that names the holder.
+    if (!hasEnd && areCleared(fieldsOfType(/^(?:text|character|uuid)/))) return true;
+    // The rule for locks on any server: a field such as `expires_at` is empty or 0. That does not
+    // depend on the present time, so we pass 0 for it.
+    return decodeLock(fields, 0).isFree;
   };
-  const isCleared = lacks(/^timestamp/) || hasNoOwner();
+
+  const value = recordedValueOf(allFields, ownerFields, table);
   return {
     value,
-    holder: owners.length > 0 ? JSON.stringify(owners) : value,
-    isFree: isMarkedFree || isCleared,
+    holder: ownerFields.length > 0 ? JSON.stringify(ownerFields) : value,
+    isFree: isFree(),
   };
 };

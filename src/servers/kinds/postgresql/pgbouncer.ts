@@ -13,8 +13,9 @@ export const pgbouncer: ServerKind = {
     name: 'pgbouncer',
     program: 'pgbouncer',
     paths: { pgbouncer: '/usr/bin/pgbouncer', id: '/usr/bin/id', sh: '/bin/sh' },
-    optional: true,
+    optional: true, // images can be built on a machine without PgBouncer
   },
+  // PgBouncer speaks PostgreSQL's protocol, so the test inspects it with the same classes.
   connect: (name, endpoint) => new PostgresServer(name, endpoint),
   probe: (name, endpoint, server) => new PostgresProbe(name, endpoint, server as PostgresServer),
   async check(_, program) {

@@ -27,11 +27,13 @@ export const promotionOf = (servers: ReadonlyMap<string, PostgresServer>): Succe
   };
   return {
     async primary() {
-      const leading = (await timelines()).filter(([, timeline]) => timeline !== null);
-      return leading.sort(([, left], [, right]) =>
+      const primaries = (await timelines()).filter(([, timeline]) => timeline !== null);
+      const [newest] = primaries.sort(([, left], [, right]) =>
         String(right).localeCompare(String(left)),
-      )[0]?.[0];
+      );
+      return newest?.[0];
     },
+    // `proof` and `followsProof` say in a report how we know that a server is primary or standby.
     proof: (name) => `${name} copies nobody, and was the last to be promoted`,
     follows: async (name) => (await servers.get(name)?.follows()) === true,
     title: 'primary',
@@ -42,7 +44,8 @@ export const promotionOf = (servers: ReadonlyMap<string, PostgresServer>): Succe
       if (standby === undefined) throw new InfrastructureError('there is no standby to promote');
       await servers.get(standby)?.call('select pg_promote(false)');
     },
-    // No other server monitors the primary, so there is nothing to wait for.
+    // A fault calls this to wait until the other servers have noticed that the primary is cut off.
+    // Here no server monitors the primary, so there is nothing to wait for.
     isIsolated: async () => true,
   };
 };

@@ -52,6 +52,7 @@ export class PostgresServer extends PostgresConnection implements Server {
   readonly #ask: Query = (text) => this.call(text);
   #statQuery: string | undefined;
 
+  /** Identifies the server's process by its start time, and counts its locks (`keys`). */
   async process(): Promise<ServerProcess> {
     const [id, keys] = await Promise.all([
       this.value('select pg_postmaster_start_time()::text'),
@@ -66,8 +67,10 @@ export class PostgresServer extends PostgresConnection implements Server {
     );
   }
 
+  /** Reads who holds a lock (`value`), and for how many more ms (`pttl`). Null if it is free. */
   async observe(key: string): Promise<ObservedKey> {
-    // The key of a user's lock says where it is stored. Any other key is that of a built-in lock.
+    // The key of a user's lock says where it is stored, as `advisory lock 42` does, and
+    // `lockNameOf` parses that. Any other key belongs to a lock that ships with this tool.
     const lock = lockNameOf(key);
     if (lock) return (await readForeignLock(this.#ask, lock)) ?? null;
     const [found] = await this.call(READ_BUILT_IN_LOCK, key);
@@ -79,6 +82,7 @@ export class PostgresServer extends PostgresConnection implements Server {
     return [...(await findForeignLocks(this.#ask)).keys()];
   }
 
+  /** The keys of recently written rows, which may be locks although they have no expiry. */
   async records(): Promise<readonly string[]> {
     return [...(await findRecords(this.#ask)).keys()];
   }
@@ -91,10 +95,15 @@ export class PostgresServer extends PostgresConnection implements Server {
     await this.call(BUSY_QUERY);
   }
 
+  /** Whether it is a standby. */
   async follows(): Promise<boolean> {
     return (await this.value('select pg_is_in_recovery()')) === true;
   }
 
+  /**
+   * To see whether replication works, the test writes a marker on the primary, reads the primary's
+   * log position, and asks the standby whether it has reached that position.
+   */
   readonly replication: Replication = {
     writeMarker: async () => {
       await this.call("select pg_logical_emit_message(true, 'redlock-chaos', 'marker')");
@@ -123,7 +132,10 @@ export class PostgresProbe extends PostgresConnection implements Probe {
     return String(await this.value('select pg_backend_pid()'));
   }
 
-  /** The test sets the connection's name, and then looks for it in `pg_stat_activity`. */
+  /**
+   * Returns a function that tests whether a query reaches the server, even if its reply is lost.
+   * The query sets the connection's name, for which we then look over the direct connection.
+   */
   async prepareArrival(): Promise<ArrivalTest> {
     return (limit) => this.#arrival(limit);
   }

@@ -80,6 +80,10 @@ export const postgresStore = (endpoint: Endpoint, database: string): SqlStore =>
   const tablesOf = async (client: Client): Promise<Table[]> =>
     (await client.query<Table>(TABLES)).rows;
   return {
+    /**
+     * A checksum of each table and sequence, by its name. Undefined if the data cannot be saved:
+     * some of it is in other databases, or it has too many rows to keep in memory.
+     */
     fingerprints: () =>
       withClient(async (client) => {
         if ((await client.query(OTHER_DATABASES)).rows.length > 0) return undefined;
@@ -89,6 +93,7 @@ export const postgresStore = (endpoint: Endpoint, database: string): SqlStore =>
         const isSmall = rows.reduce((sum, { size }) => sum + Number(size), 0) <= MOST_SAVED_ROWS;
         return isSmall ? new Map(rows.map(({ name, print }) => [name, print])) : undefined;
       }),
+    /** Saves all data, and returns a function that restores the tables that `changed` names. */
     save: () =>
       withClient(async (saving) => {
         const saved = new Map<string, string[]>();
@@ -108,6 +113,7 @@ export const postgresStore = (endpoint: Endpoint, database: string): SqlStore =>
           });
       }),
     isEmpty: () => withClient(async (client) => (await tablesOf(client)).length === 0),
+    /** The SQL that recreates the database. Undefined if it would miss a part of the data. */
     dump: () =>
       withClient(async (client) =>
         (await client.query(BEYOND_A_DUMP)).rows.length > 0
@@ -118,6 +124,7 @@ export const postgresStore = (endpoint: Endpoint, database: string): SqlStore =>
       withClient(async (client) => {
         await client.query([...statements, 'commit'].join(';\n'));
       }),
+    /** Runs a query of the user, such as an invariant. Each row is a list of [column, value]. */
     read: (text) =>
       withClient(async (client) => {
         await client.query('set transaction read only');

@@ -19,8 +19,9 @@ export interface Table {
  * Lists the tables as `Table` rows. Among several unique indexes it prefers one without generated
  * ids: those change with each INSERT, so another index identifies a lock better.
  *
- * Tables that cannot be read are left out. A standby has no unlogged rows, and readers wait for a
- * lock on a whole table, even for one that is not granted yet.
+ * It leaves out the tables that we cannot read: those without the privilege, unlogged tables on a
+ * standby, and tables with an exclusive lock. A reader waits for such a lock even if it is only
+ * requested.
  */
 const TABLES = `select c.oid::regclass::text as name,
   array(select attname::text from pg_attribute where attrelid = c.oid and attnum = any (
@@ -65,10 +66,7 @@ export interface TimeColumn {
   readonly furthest?: number;
 }
 
-/**
- * Says how to read a column as a time. Undefined if it holds no times. Whole seconds do not count:
- * they leave open in which second the lock regards its lease as over.
- */
+/** Says how to read a column as a time. Undefined if it holds no times. */
 export const timeColumnOf = (
   { types }: Table,
   name: string,
@@ -83,8 +81,10 @@ export const timeColumnOf = (
   }
   if (['bigint', 'numeric', 'double precision'].includes(type)) {
     // The magnitude tells the unit: nanoseconds, microseconds, milliseconds or seconds.
-    const unit = `case when ${column} > 1e17 then 1e-6 when ${column} > 1e14 then 1e-3 when ${column} > 1e11 then 1 else ${type === 'bigint' ? 0 : 1_000} end`;
-    return { sql: `(${column} * ${unit})::float8`, furthest: DAY };
+    // Whole seconds in a bigint get the factor 0, and so never count as the end of a lease: they
+    // leave open when within that second the lock regards its lease as over.
+    const toMillis = `case when ${column} > 1e17 then 1e-6 when ${column} > 1e14 then 1e-3 when ${column} > 1e11 then 1 else ${type === 'bigint' ? 0 : 1_000} end`;
+    return { sql: `(${column} * ${toMillis})::float8`, furthest: DAY };
   }
   const mayBeTime =
     ['text', 'character varying'].includes(type) && /until|expir|deadline|end/i.test(name);

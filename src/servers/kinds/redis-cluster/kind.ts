@@ -21,18 +21,23 @@ import { startRedisCluster } from './start.ts';
 const clusterClients: ClientSupport = {
   defaultAddress: 'localhost:6379',
   variable: 'REDIS_URLS',
-  leaseStep: 1,
-  answerLimit: 300,
+  leaseStep: 1, // leases are multiples of 1 ms
+  answerLimit: 300, // after this many ms, a client considers the server silent
+  // Added to the error message if the test cannot find the user's lock.
   unseenHint: 'Or does it use another key than LOCK_KEY? The key determines the server.',
   // The hash tag in braces determines the server, on which the faults act.
   keyName: (key) => `{lock}:${key}`,
+  /**
+   * `natMap` has the address of each node's link, by the address that the node announces. `open`
+   * registers a relay, so that it is closed with the client.
+   */
   async addresses({ natMap }, open) {
     // The address of each node's relay, by the `host:port` that the node announces.
     const relays = new Map<string, Address>();
-    const answers = addressTranslator((host, port) => relays.get(`${host}:${port}`));
+    const rewriteReplies = addressTranslator((host, port) => relays.get(`${host}:${port}`));
     for (const [announced, address] of Object.entries(natMap)) {
       const relay = open(
-        new Relay({ connect: async () => connectAuthenticated(address), answers }),
+        new Relay({ connect: async () => connectAuthenticated(address), answers: rewriteReplies }),
       );
       relays.set(announced, await relay.listening());
     }

@@ -17,33 +17,35 @@ export const clusterFailover = (
 ): Succession => {
   const shard = [...members].filter(([name]) => shardNodes.has(name));
   /** Whether the node is a replica. Undefined if it does not answer. */
-  const follows = async (name: string): Promise<boolean | undefined> =>
+  const isReplica = async (name: string): Promise<boolean | undefined> =>
     members
       .get(name)
       ?.server.follows()
       .catch(() => undefined);
   return {
+    /** The node that most of the cluster sees as the shard's master, if that node agrees. */
     async primary() {
       const answers = [...members.values()].map(async ({ server }) => {
         const masters = await server.masters().catch((): readonly string[] => []);
         return shard.find(([, { id }]) => masters.includes(id))?.[0];
       });
       const name = majorityOf(await Promise.all(answers));
-      return name !== undefined && (await follows(name)) === false ? name : undefined;
+      return name !== undefined && (await isReplica(name)) === false ? name : undefined;
     },
+    // `proof` and `followsProof` say in a report how we know that a node is master or replica.
     proof: (primary) => `most servers of the cluster say ${primary}, and its ROLE is master`,
-    follows: async (name) => (await follows(name)) === true,
+    follows: async (name) => (await isReplica(name)) === true,
     title: 'primary',
     followsProof: 'its ROLE is slave',
     whyNoPromotion: async () => '',
     async handOver() {
       const roles = await Promise.all(
-        shard.map(async ([name, { server }]) => ({ server, follows: await follows(name) })),
+        shard.map(async ([name, { server }]) => ({ server, isReplica: await isReplica(name) })),
       );
-      const replica = roles.find((node) => node.follows);
+      const replica = roles.find((node) => node.isReplica);
       if (!replica) throw new InfrastructureError('there is no replica to promote');
-      // Without FORCE the replica would ask its master to coordinate, and no master answers here.
-      const hasNoMaster = roles.every((node) => node.follows !== false);
+      // Without FORCE the replica would ask its master to coordinate, which fails if none answers.
+      const hasNoMaster = roles.every((node) => node.isReplica !== false);
       await replica.server.call('CLUSTER', 'FAILOVER', ...(hasNoMaster ? ['FORCE'] : []));
     },
     // Cluster nodes are connected directly, not through our proxies, so no fault can isolate one.

@@ -20,20 +20,22 @@ export const startRedisCluster = async ({
   signal,
 }: StartContext): Promise<ReadyServers> => {
   const shardNodes = withRole('shard', 'shard-replica');
-  const all = [...shardNodes, ...withRole('other-shard')].map(
+  const servers = [...shardNodes, ...withRole('other-shard')].map(
     ({ name, server }) => [name, server as ClusterServer] as const,
   );
-  const names = new Set(all.map(([name]) => name));
+  const names = new Set(servers.map(([name]) => name));
   await start(plan.nodes.filter(({ name }) => names.has(name)));
+  // `until` polls for as long as the result is undefined.
   const ready = (server: ClusterServer) => async () => (await server.isReady()) || undefined;
   await Promise.all(
-    all.map(([name, server]) =>
+    servers.map(([name, server]) =>
       until(READY_LIMIT, `${name} being ready in its cluster`, ready(server), signal),
     ),
   );
+  // Each node's id in the cluster, and the `host:port` that it announces to clients.
   const members = new Map(
     await Promise.all(
-      all.map(
+      servers.map(
         async ([name, server]) => [name, { server, ...(await server.membership()) }] as const,
       ),
     ),
@@ -41,6 +43,7 @@ export const startRedisCluster = async ({
   const [first] = members.values();
   return {
     version: first ? versionIn(await first.server.info('server')) : 'unknown',
+    // `succession` lets faults find the current master of the lock's key, and request a failover.
     succession: clusterFailover(members, new Set(shardNodes.map(({ name }) => name))),
     /**
      * Clients find the master of a key themselves. `natMap` translates each address that a node

@@ -59,9 +59,11 @@ const incrementalFile = (manifest: string): string => {
   return `${FOLDER}/${name}`;
 };
 
+/** How many bytes of the file survive. */
 const whereToCut = (file: Buffer, loss: DiskLoss): number => {
   if (loss === 'everything') return 0;
   if (loss === 'last byte') return file.length - 1;
+  // The remaining kind of loss, `last set`, removes the last SET and everything after it.
   const lastSet = commandsIn(file).findLast(({ name }) => name === 'SET');
   if (!lastSet) throw new InfrastructureError('the append-only file holds no SET');
   return lastSet.offset;

@@ -92,6 +92,7 @@ export class RedisConnection implements Connection {
       {
         name: this.#name,
         answers: (attemptLimit, stop) => this.answers(attemptLimit, stop),
+        // `rest` is the pause between two attempts.
         rest: (stop) => this.#connected(stop),
       },
       limit,

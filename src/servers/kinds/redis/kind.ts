@@ -25,8 +25,10 @@ export const redis: ServerKind = {
     versionVariable: 'REDIS_VERSION',
   },
   connect: (name, endpoint, isExternal) => new RedisServer(name, endpoint, isExternal),
+  // A probe is a connection through the clients' proxy, which shows whether a network fault works.
   probe: (name, endpoint, server) => new RedisProbe(name, endpoint, server as RedisServer),
   clients: redisClients,
+  /** Checks that Redis is installed and new enough for the roles that the run needs. */
   async check(roles, program) {
     const [role] = roles.filter((candidate) => redis.roles.includes(candidate));
     if (role === undefined) return;

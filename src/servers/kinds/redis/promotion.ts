@@ -47,10 +47,12 @@ export const promotionBy = ({ sentinels, servers }: PromotionOptions): Successio
       );
       return (await roleOf(name)) === 'master' ? name : undefined;
     },
+    // `proof` and `followsProof` say in a report how we know that a server is primary or replica.
     proof: (primary) => `a majority of sentinels say ${primary}, and its ROLE is master`,
     follows: async (name) => (await roleOf(name)) === 'slave',
     title: 'primary',
     followsProof: 'its ROLE is slave',
+    /** The end of a sentence that explains a missing failover. Empty if we know no reason. */
     async whyNoPromotion() {
       // A sentinel whose timer was late enters TILT mode, in which it starts no failover.
       const tilted = await Promise.all(
@@ -69,10 +71,13 @@ export const promotionBy = ({ sentinels, servers }: PromotionOptions): Successio
       }
       throw new InfrastructureError('no sentinel is running');
     },
+    /** Waits until every sentinel has lost contact with the node. False if one has not in time. */
     async isIsolated(node, signal) {
+      // `silenceOf` is the time since the node's last answer, or undefined if the sentinel does not
+      // know the node. `until` polls for as long as the result is undefined.
       const hasLostContact = async (sentinel: Sentinel): Promise<true | undefined> =>
         ((await sentinel.silenceOf(node)) ?? Number.POSITIVE_INFINITY) > SILENCE || undefined;
-      const all = sentinels.map(({ sentinel }) =>
+      const waits = sentinels.map(({ sentinel }) =>
         until(
           SILENCE_LIMIT,
           `${sentinel.name} hearing nothing of ${node}`,
@@ -80,7 +85,7 @@ export const promotionBy = ({ sentinels, servers }: PromotionOptions): Successio
           signal,
         ),
       );
-      return Promise.all(all).then(
+      return Promise.all(waits).then(
         () => true,
         () => false,
       );

@@ -140,6 +140,7 @@ export class Sentinel {
    * @throws if no replica can be promoted
    */
   async failOver(): Promise<void> {
+    // `until` tries again after undefined, which here means that no replica can be promoted yet.
     await until(INFO_REFRESH, 'a replica that Sentinel can promote', () =>
       this.#ask('FAILOVER', this.#group).catch((error: unknown) => {
         if (messageOf(error).includes('INPROG')) return 'begun';

@@ -48,10 +48,8 @@ const MAX_FIELDS = 1_000;
 const MORE_REPLICAS = 1_000;
 const MARKER = 'redlock-chaos:marker';
 /**
- * One script, since a separate deletion would be a second write. If the disk is busy, Redis
- * postpones writes for two seconds from the first one. Causes a write to disk, and leaves no key.
- * It is one script, since a separate deletion would be a second write. If the disk is busy, Redis
- * postpones writes for two seconds from the first one.
+ * Causes a write to disk, and leaves no key. It is one script, since a separate deletion would be a
+ * second write. If the disk is busy, Redis postpones writes for two seconds from the first one.
  */
 const WRITE_SCRIPT = "redis.call('SET', KEYS[1], '1') redis.call('DEL', KEYS[1])";
 
@@ -78,13 +76,14 @@ export class RedisServer extends RedisConnection implements Server {
   }
 
   /**
-   * Sentinel closes all connections to a server whose role it changes, so a request that was lost
-   * with its connection is sent once more.
+   * Reads a section of INFO. Sentinel closes all connections to a server whose role it changes, so
+   * a request that was lost with its connection is sent once more.
    */
   async info(section: string): Promise<string> {
     const { connection } = this;
     const reply = await this.call('INFO', section).catch((error: unknown) => {
-      if (connection === undefined || connection === this.connection) throw error;
+      const wasConnectionLost = connection !== undefined && connection !== this.connection;
+      if (!wasConnectionLost) throw error;
       return this.call('INFO', section);
     });
     return String(reply);
@@ -119,7 +118,11 @@ export class RedisServer extends RedisConnection implements Server {
     return exactReading(Number(seconds) * 1_000 + Number(micros) / 1_000);
   }
 
-  /** Reads a key in the first database that has it, beginning with the connection's own. */
+  /**
+   * Reads a lock in the first database that has its key, beginning with the connection's own. In
+   * the result, `value` identifies the holder, and `pttl` is the remaining time in milliseconds, or
+   * FOR_EVER. The result is null if the lock is free.
+   */
   async observe(key: string): Promise<ObservedKey> {
     const own = this.#endpoint.db ?? 0;
     const [inOwn, databases] = await Promise.all([
@@ -144,6 +147,7 @@ export class RedisServer extends RedisConnection implements Server {
     // The key may have expired between the two commands.
     if (string === null || pttl === GONE) return null;
     if (string !== undefined) {
+      // Some locks keep their key while they are free, with a value such as `{"owner":""}`.
       return decodeLock(fieldsOf(String(string)), this.#clock.wall()).isFree
         ? null
         : { value: String(string), pttl: Number(pttl) };
@@ -151,7 +155,10 @@ export class RedisServer extends RedisConnection implements Server {
     return this.#observeCollection(db, key, pttl);
   }
 
-  /** Reads a key that is not a string. `pttl` is the reply to PTTL. */
+  /**
+   * Reads a key that is not a string. `pttl` is the reply to PTTL. Scores, times and counters may
+   * change with each renewal, so they are left out of `value`. `content` then has everything.
+   */
   async #observeCollection(db: number, key: string, pttl: unknown): Promise<ObservedKey> {
     const type = String(await this.#read(db, 'TYPE', key));
     const words = await this.#elementsOf(db, key, type);
@@ -172,6 +179,7 @@ export class RedisServer extends RedisConnection implements Server {
     const fields = Object.fromEntries(
       words.flatMap((field, index) => (index % 2 === 0 ? [[field, words[index + 1]]] : [])),
     );
+    // `owner` is the text of the fields without their times and counters.
     const { owner, isFree } = decodeLock(fields, this.#clock.wall());
     return isFree
       ? null
@@ -221,6 +229,7 @@ export class RedisServer extends RedisConnection implements Server {
     return (await Promise.all(databases.map(keysIn))).flat();
   }
 
+  /** Everything that is stored, with one entry for each string, field or member. */
   async lockEntries(): Promise<ReadonlyMap<string, string>> {
     const entries = await Promise.all(
       (await this.#keysWithDatabase()).map(({ db, key }) => this.#entriesIn(db, key)),
@@ -244,6 +253,7 @@ export class RedisServer extends RedisConnection implements Server {
     );
   }
 
+  /** How often clients have called WAITAOF (for `disk`), or else WAIT. */
   async waits(until: WaitTarget): Promise<number> {
     const calls = until === 'disk' ? /^cmdstat_waitaof:calls=(\d+)/m : /^cmdstat_wait:calls=(\d+)/m;
     return Number(calls.exec(await this.info('commandstats'))?.[1] ?? 0);
@@ -253,6 +263,9 @@ export class RedisServer extends RedisConnection implements Server {
     return RedisKeyEvents.open(this, this.#endpoint);
   }
 
+  /**
+   * The ids of the clients' connections, without this one and those that watch keys for the test.
+   */
   async connections(): Promise<readonly string[]> {
     const [lines, own] = await Promise.all([
       this.call('CLIENT', 'LIST'),
@@ -343,7 +356,10 @@ export class RedisProbe extends RedisConnection implements Probe {
     return String(await this.call('CLIENT', 'ID'));
   }
 
-  /** The test sets the connection's name, and then looks for it in the server's list of clients. */
+  /**
+   * Returns a function that tests whether a command reaches the server, even if its reply is lost.
+   * The command sets the connection's name, for which we then look over the direct connection.
+   */
   async prepareArrival(): Promise<ArrivalTest> {
     return (limit) => this.#arrival(limit);
   }

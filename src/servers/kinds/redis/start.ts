@@ -36,6 +36,7 @@ export const startRedis = async (context: StartContext): Promise<ReadyServers> =
   await context.start(planned('ledger', 'independent', 'primary'));
   const [first] = [...context.withRole('independent', 'primary'), ...context.withRole('ledger')];
   const version = first ? versionIn(await redisOf(first).info('server')) : 'unknown';
+  // There are no settings if the run has no sentinels, and then it has no replicas either.
   const settings = sentinelSettings(plan.nodes);
   if (!settings) return { version };
   await context.start(planned('replica'));
@@ -56,8 +57,9 @@ export const startRedis = async (context: StartContext): Promise<ReadyServers> =
   );
   return {
     version,
+    // `succession` lets faults find the current primary and request a failover.
     succession: promotionBy({ sentinels, servers }),
-    lockServers: (own) => lockServers(own, settings.group, context),
+    lockServers: (clientLinks) => lockServers(clientLinks, settings.group, context),
   };
 };
 
@@ -104,15 +106,16 @@ const waitForSentinels = async (
 
 /**
  * What a client needs for Sentinel: the sentinels' addresses, and for each server address that they
- * announce, the client's link (the proxy where network faults act). `own` are the client's links.
+ * announce, the client's link (the proxy where network faults act).
  */
 const lockServers = (
-  own: readonly Link[],
+  clientLinks: readonly Link[],
   group: string,
   { plan, links, withRole }: StartContext,
 ): Partial<LockServers> => {
   const sentinels = new Set(withRole('sentinel').map(({ name }) => name));
-  // Sentinels know a server by the port of the link through which the other servers reach it.
+  // Sentinels know a server by the port of the link through which the other servers reach it. The
+  // links `ofContenders` are those of the clients instead.
   const announced = (name: string): string => {
     const serverLink = links.find((link) => link.to === name && !link.ofContenders);
     const port = plan.namespaces
@@ -120,8 +123,8 @@ const lockServers = (
       .find((link) => link.name === serverLink?.name)?.port;
     return `${name}:${port ?? 0}`;
   };
-  const toSentinels = own.filter(({ to }) => sentinels.has(to));
-  const toServers = own.filter(({ to }) => !sentinels.has(to));
+  const toSentinels = clientLinks.filter(({ to }) => sentinels.has(to));
+  const toServers = clientLinks.filter(({ to }) => !sentinels.has(to));
   return {
     sentinels: toSentinels.map(({ address }) => address),
     sentinelPorts: toSentinels.map(

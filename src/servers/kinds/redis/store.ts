@@ -34,6 +34,7 @@ const dumpAll = async (client: Redis): Promise<Map<string, Dump> | undefined> =>
     const dump = async (key: Buffer): Promise<void> => {
       const [ttl, value] = await Promise.all([client.pttl(key), client.dumpBuffer(key)]);
       if (value) {
+        // RESTORE takes 0 for "no expiry", so a key in its last millisecond must get at least 1.
         dumps.set(`${db}:${key.toString(KEY_ENCODING)}`, { value, ttl: ttl < 0 ? 0 : ttl + 1 });
       }
     };
@@ -46,7 +47,7 @@ export const redisStore = (endpoint: Endpoint): Store => {
   const withClient = async <T>(work: (client: Redis) => Promise<T>): Promise<T> => {
     const client = new Redis({
       ...endpoint,
-      connectionName: WATCH_CLIENT,
+      connectionName: WATCH_CLIENT, // so that it is not mistaken for a client under test
       commandTimeout: STATEMENT_LIMIT,
       retryStrategy: () => null,
     });
@@ -54,6 +55,7 @@ export const redisStore = (endpoint: Endpoint): Store => {
     return work(client).finally(() => client.disconnect());
   };
   return {
+    /** A checksum of each part. Undefined if there are too many keys to keep in memory. */
     async fingerprints() {
       const dumps = await withClient(dumpAll);
       return (
@@ -66,6 +68,7 @@ export const redisStore = (endpoint: Endpoint): Store => {
         )
       );
     },
+    /** Saves all keys, and returns a function that restores or deletes the parts in `changed`. */
     async save() {
       const saved = await withClient(dumpAll);
       const restore = (client: Redis, part: string): Promise<unknown>[] => {

@@ -130,6 +130,7 @@ export class SessionConnection implements Connection {
     if (this.#current?.ended.aborted === false) return this.#current;
     this.#opening ??= ZookeeperConnection.open(
       this.#address,
+      // `seen` is the last transaction that this client has seen. With 0, any server accepts it.
       { timeout: SESSION_TIMEOUT, seen: 0n },
       AbortSignal.timeout(CALL_LIMIT),
     );

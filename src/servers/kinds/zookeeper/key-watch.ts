@@ -3,8 +3,8 @@
  * change of the lock's znodes. This file finds the leader, pings it, and reconnects when it is
  * lost. `ZnodeChanges` interprets the notifications.
  *
- * A follower would not do, since it may fall behind without notice. Without the leader nothing
- * changes until another is elected, and that takes longer than it takes us to miss a ping.
+ * A follower would not do, since it may fall behind without notice. If the leader fails, no znode
+ * can change until another is elected. A missed ping reveals the failure sooner than that.
  */
 import { abortedAfter, pause, within } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -31,6 +31,7 @@ const SESSION_TIMEOUT: Millis = 3_600_000;
 export class ZookeeperWatch implements KeyWatch {
   readonly attached: Promise<void>;
   readonly #context: KindContext;
+  /** The clients' recent requests, among which the author of each change is found. */
   readonly #writes: ZookeeperWrites;
   readonly #closed = new AbortController();
   #connection: ZookeeperConnection | undefined;
@@ -38,12 +39,15 @@ export class ZookeeperWatch implements KeyWatch {
   constructor(context: KindContext, writes: ZookeeperWrites) {
     this.#context = context;
     this.#writes = writes;
+    // `keepAttached` calls `#watch` again whenever it ends. `attached` resolves when the first
+    // attempt has succeeded or failed.
     this.attached = keepAttached(this.#closed.signal, (onAttached) => this.#watch(onAttached));
   }
 
   /** The direct address of the leader, or of the only server. Rejects if there is none. */
   #leader(): Promise<Address> {
     const leading = this.#context.servers.map(async ({ name, admin }) => {
+      // A server without a direct address (`admin`), or that serves no clients, is skipped.
       const { mode = 'follower' } =
         (admin && (await new ZookeeperServer(name, admin).mode())) ?? {};
       if (!admin || mode === 'follower') throw new Error(`${name} does not lead`);
@@ -59,6 +63,7 @@ export class ZookeeperWatch implements KeyWatch {
     signal.throwIfAborted();
     const connection = await ZookeeperConnection.open(
       leader,
+      // `seen` is the last transaction that this client has seen. With 0, any server accepts it.
       { timeout: SESSION_TIMEOUT, seen: 0n },
       abortedAfter(ATTACH_LIMIT, signal),
     );
@@ -70,6 +75,7 @@ export class ZookeeperWatch implements KeyWatch {
       for (;;) {
         await pause(PING_INTERVAL, connection.ended);
         const pong = connection.ask('ping');
+        // A single server cannot be replaced by another, so we wait for it without a deadline.
         await (this.#context.servers.length > 1 ? within(PING_LIMIT, 'the leader', pong) : pong);
       }
     } finally {
@@ -81,6 +87,7 @@ export class ZookeeperWatch implements KeyWatch {
   /** Writes all changes so far. Their notifications arrive before the reply to a `sync`. */
   async caughtUp(): Promise<void> {
     await this.#connection?.ask('sync', text('/')).catch(() => {});
+    // A change may still be waiting for a reply that would show its author. Write it now.
     this.#writes.attribution.flush();
   }
 

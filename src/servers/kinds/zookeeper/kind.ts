@@ -22,11 +22,12 @@ import { ZookeeperProbe, ZookeeperServer } from './server.ts';
 const zookeeperClients: ClientSupport = {
   defaultAddress: 'localhost:2181',
   variable: 'ZOOKEEPER_CONNECT',
+  // Added to the error message if the test cannot find the user's lock.
   unseenHint:
     'Or is its node not ephemeral? Then it stays when its owner dies, and nobody gets the lock.',
-  leaseStep: 1,
-  sessions: true,
-  answerLimit: 500,
+  leaseStep: 1, // leases are multiples of 1 ms
+  sessions: true, // a lock lasts as long as its owner's session
+  answerLimit: 500, // after this many ms, a client considers the server silent
   async addresses({ nodes: servers }) {
     const nodes = servers.map(({ address: { host, port } }) => `${host}:${port}`);
     if (nodes.length === 0) throw new UsageError('there is no ZooKeeper for this lock');
@@ -47,7 +48,8 @@ const startZookeeper = async ({
   const servers = new Map(
     withRole('voter', 'lone-voter').map(({ name, server }) => [name, server as ZookeeperServer]),
   );
-  // On a busy machine the first answer may take seconds.
+  // A server reports a mode (leader, follower or standalone) only once it serves clients, and
+  // `until` polls for that. On a busy machine the first answer may take seconds.
   const serves = (server: ZookeeperServer) => () => server.mode().catch(() => undefined);
   await Promise.all(
     [...servers].map(([name, server]) =>
@@ -57,6 +59,7 @@ const startZookeeper = async ({
   const [first] = servers.values();
   return {
     version: (await first?.version()) ?? 'unknown',
+    // `succession` lets faults find the current leader, and wait for a new one.
     ...(servers.size > 1 && { succession: leaderOf(servers) }),
   };
 };
@@ -92,7 +95,7 @@ export const zookeeper: ServerKind = {
       [join(javaHome(), 'conf')]: '/usr/conf',
     }),
     loads: () => [join(javaHome(), 'lib/server/libjvm.so')],
-    optional: true,
+    optional: true, // images can be built on a machine without ZooKeeper
   },
   connect: (name, endpoint) => new ZookeeperServer(name, endpoint),
   probe: (name, endpoint, server) => new ZookeeperProbe(name, endpoint, server as ZookeeperServer),

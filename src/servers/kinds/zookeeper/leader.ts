@@ -32,11 +32,16 @@ export const leaderOf = (servers: ReadonlyMap<string, ZookeeperServer>): Success
   };
   return {
     primary,
+    // `proof` and `followsProof` say in a report how we know that a server leads or follows.
     proof: (name) => `${name} says that it leads, and nobody leads in a newer epoch`,
     follows: async (name) => (await servers.get(name)?.mode())?.mode === 'follower',
     title: 'leader',
     followsProof: 'it follows another',
     whyNoPromotion: async () => '',
+    /**
+     * Waits until another server leads, which shows that `name` is cut off. False if none does in
+     * time.
+     */
     async isIsolated(name, signal) {
       const isReplaced = async (): Promise<true | undefined> =>
         (await modes()).some(([server, { mode }]) => server !== name && mode === 'leader') ||

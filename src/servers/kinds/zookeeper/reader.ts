@@ -31,6 +31,9 @@ const LONGEST_FRAME = 16 << 20;
 class Frames {
   #rest: Buffer = Buffer.alloc(0);
 
+  /**
+   * Returns the frames that this chunk completes, each with the offset of its `end` in the chunk.
+   */
   read(chunk: Buffer): Ending<ZookeeperMessage>[] {
     const bytes = this.#rest.length > 0 ? Buffer.concat([this.#rest, chunk]) : chunk;
     const found: Ending<ZookeeperMessage>[] = [];
@@ -52,8 +55,8 @@ class Frames {
 }
 
 interface Pending {
-  /** The request's xid, which its reply repeats. */
-  readonly number: number;
+  /** The request's number, which its reply repeats. */
+  readonly xid: number;
   readonly parsed: ZookeeperRequest;
   readonly request: Request;
   readonly onReply: (zxid: bigint, result: ZookeeperResult) => void;
@@ -78,7 +81,7 @@ export class ZookeeperReader implements MessageReader {
   /**
    * True if the connection carries a four-letter admin command, such as `isro`, and has no session.
    */
-  #isWord = false;
+  #isAdminCommand = false;
 
   constructor(keys: LockKeys, writes: ZookeeperWrites) {
     this.#keys = keys;
@@ -86,22 +89,26 @@ export class ZookeeperReader implements MessageReader {
   }
 
   requestsIn(chunk: Buffer, newRequest: () => SentRequest): Ending<Request>[] {
-    this.#isWord ||=
+    this.#isAdminCommand ||=
       this.#handshake === undefined && /^[a-z]{4}\s*$/.test(chunk.toString('latin1'));
-    if (this.#isWord) return [];
+    if (this.#isAdminCommand) return [];
     return this.#frames.client
       .read(chunk)
       .map(({ end, message }) => ({ end, message: this.#request(message, newRequest()) }));
   }
 
   repliesIn(chunk: Buffer): Ending<Reply>[] {
-    return this.#isWord
+    return this.#isAdminCommand
       ? []
       : this.#frames.server
           .read(chunk)
           .map(({ end, message }) => ({ end, message: this.#reply(message) }));
   }
 
+  /**
+   * Whether the path is that of a lock, is named after one, or lies below one as a place in its
+   * queue.
+   */
   #concerns(path: string | undefined): path is string {
     return (
       path !== undefined && (this.#keys.concerns(path) || placeOf(this.#keys, path) !== undefined)
@@ -121,7 +128,7 @@ export class ZookeeperReader implements MessageReader {
       this.#handshake = sent.id;
       return { id: sent.id, topic: 'other', text: 'connect', shape: 'connect' };
     }
-    const number = fields.int();
+    const xid = fields.int();
     const parsed = requestIn(fields);
     const { name } = parsed;
     const lockOperations = parsed.operations.filter(({ path }) => this.#concerns(path));
@@ -133,20 +140,25 @@ export class ZookeeperReader implements MessageReader {
             name === 'multi' ? `${operation.name} ${operation.path}` : operation.path,
           )
         : [];
+    // A read that also sets a watch is shown as `exists /orders watch`. Names such as `addWatch`
+    // say so already.
     const watch = listens && !name.includes('Watch') ? ' watch' : '';
     const text = `${name} ${parts.join(', ')}`.trim() + watch;
     const request: Request = {
       id: sent.id,
       topic,
       text,
+      // The shape is what all repetitions of a request have in common.
       shape: name + watch,
       keys: lockOperations.flatMap(({ path }) => path ?? []),
       ...(listens && { listens }),
     };
     this.#pending.push({
-      number,
+      xid,
       parsed,
       request,
+      // `follow` registers the request as a possible cause of changes, and returns the callback for
+      // its result.
       onReply: this.#writes.follow(parsed, sent, () => this.#session),
     });
     return request;
@@ -154,9 +166,10 @@ export class ZookeeperReader implements MessageReader {
 
   #reply(fields: ZookeeperMessage): Reply {
     if (!this.#session) return this.#handshakeReply(fields);
-    const number = fields.int();
+    const xid = fields.int();
     const zxid = fields.long();
-    if (number === EVENT) {
+    // This special xid marks a notification of a watch, which answers no request.
+    if (xid === EVENT) {
       fields.int(); // the error code
       const type = fields.int();
       fields.int(); // the state of the connection
@@ -165,7 +178,7 @@ export class ZookeeperReader implements MessageReader {
         text: [EVENTS[type] ?? 'notification', ...(this.#concerns(path) ? [path] : [])].join(' '),
       };
     }
-    const index = this.#pending.findIndex((pending) => pending.number === number);
+    const index = this.#pending.findIndex((pending) => pending.xid === xid);
     const [pending] = index < 0 ? [] : this.#pending.splice(index, 1);
     if (!pending) throw new Error('a reply has no request');
     const { id, topic } = pending.request;

@@ -112,7 +112,7 @@ const operationIn = (type: number, fields: ZookeeperMessage): Operation => {
     fields.buffer(); // the data
     listOf(fields, () => [fields.int(), fields.buffer(), fields.buffer()]); // the ACL
     const mode = fields.int();
-    if (type === CREATE_WITH_TTL) fields.long();
+    if (type === CREATE_WITH_TTL) fields.long(); // the time to live
     return {
       name,
       path,
@@ -156,6 +156,8 @@ export const requestIn = (fields: ZookeeperMessage): ZookeeperRequest => {
   }
   if (name === 'setWatches') {
     fields.long(); // the last zxid that the client has seen
+    // The paths of data, existence and child watches. The newer variant adds two lists of
+    // persistent watches.
     const lists = Array.from({ length: type === SET_WATCHES ? 3 : 5 }, () =>
       listOf(fields, fields.text),
     );
@@ -189,9 +191,9 @@ export const resultIn = ({ name }: ZookeeperRequest, fields: ZookeeperMessage): 
     // Keep the first error. Parts before the one that failed have the code 0.
     if (type === FAILURE) code = [code, fields.int()].find(Boolean) ?? 0;
     const path = NAMES[type] === 'create' ? fields.text() : undefined;
-    if (NAMES[type] === 'setData' || (path !== undefined && type !== CREATE)) {
-      Array.from({ length: STAT_NUMBERS }, fields.int);
-    }
+    // Skip the Stat, which follows the result of `setData` and of the newer variants of `create`.
+    const hasStat = NAMES[type] === 'setData' || (path !== undefined && type !== CREATE);
+    if (hasStat) Array.from({ length: STAT_NUMBERS }, fields.int);
     return path;
   });
   return { code, created };

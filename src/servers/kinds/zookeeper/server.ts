@@ -76,24 +76,24 @@ export class ZookeeperServer extends FourLetterConnection implements Server {
 
   /** Reads `mntr`, and returns a function that looks up one of its values. */
   async #readMetrics(): Promise<(name: string) => number> {
-    // Of the two values that we read, this one comes later, so it shows that the answer is
-    // complete.
+    // `wordWhileServing` throws unless the answer contains its second argument. We read `zk_uptime`
+    // and `zk_ephemerals_count`, and the latter comes later, so it shows that both have arrived.
     const answer = await this.wordWhileServing('mntr', 'zk_ephemerals_count');
     return (name) => Number(new RegExp(`^${name}\\t([\\d.]+)$`, 'm').exec(answer)?.[1] ?? 0);
   }
 
   /** Identifies the process by its start time, which we derive from its uptime. */
   async process(): Promise<ServerProcess> {
-    // On a busy machine the first answer to a word may take seconds.
-    const value = await until(SERVING_LIMIT, `${this.name} serving`, () =>
+    // On a busy machine the first answer to a command may take seconds.
+    const metric = await until(SERVING_LIMIT, `${this.name} serving`, () =>
       this.#readMetrics().catch(() => undefined),
     );
-    const start = millis(now()) - value('zk_uptime');
+    const start = millis(now()) - metric('zk_uptime');
     const known = this.#starts.findIndex((knownStart) => Math.abs(knownStart - start) < SAME_START);
     if (known < 0) this.#starts.push(start);
     return {
       id: String(known < 0 ? this.#starts.length - 1 : known),
-      keys: value('zk_ephemerals_count'),
+      keys: metric('zk_ephemerals_count'),
     };
   }
 
@@ -109,6 +109,7 @@ export class ZookeeperServer extends FourLetterConnection implements Server {
 
   /** All ephemeral znodes with their sessions. */
   async #ephemeralZnodes(): Promise<readonly LockNode[]> {
+    // `dump` has a line such as `0x1a2b:` for each session, followed by its indented paths.
     let session = '';
     return (await this.wordWhileServing('dump', 'Connections dump:'))
       .split('\n')
@@ -140,7 +141,9 @@ export class ZookeeperServer extends FourLetterConnection implements Server {
   }
 
   /**
-   * The timeout of the holder's session. Only the server to which the holder is connected knows it.
+   * The timeout of the holder's session. Only the server to which the holder is connected knows it,
+   * so the result is undefined on the others. The lock is free as soon as the session ends
+   * (`delay`).
    */
   async session(key: string): Promise<LockSession | undefined> {
     const [first, connections] = await Promise.all([this.#holderOf(key), this.word('cons')]);
@@ -169,6 +172,10 @@ export class ZookeeperProbe extends SessionConnection implements Probe {
     this.#server = server;
   }
 
+  /**
+   * Returns a function that tests whether a ping reaches the server, even if its reply is lost. It
+   * has arrived if the server's count of this session's packets has grown.
+   */
   async prepareArrival(): Promise<ArrivalTest> {
     const connection = await this.open();
     const { id } = connection.session;

@@ -38,13 +38,17 @@ const CONDITIONS: Readonly<Record<string, string>> = {
 export const errorReply = (code: string): Reply => ({
   text: `${code} ${CONDITIONS[code] ?? 'error'}`,
   error: true,
+  // The server is starting or stopping, so it can grant a lock to nobody.
   ...(code === '57P03' && { errorKind: 'unready' }),
   // With these errors, an INSERT or a NOWAIT learns that the lock is taken.
   ...((code === '23505' || code === '55P03') && { refused: true }),
 });
 
 interface ProvokedError {
-  /** Whether a real server could give this error to the statement. */
+  /**
+   * Whether a real server could give this error to the statement. Among the statement's traits,
+   * `mayWait` means that it may wait for a lock, and `unlocks` that it releases an advisory lock.
+   */
   readonly fits: (statement: SqlStatement, hasUsedTable: boolean) => boolean;
   /** What the client is told. Undefined if the server's own error is the right one. */
   readonly report?: readonly [code: string, message: string];
@@ -129,18 +133,23 @@ export const substituteFor = (
     report && code === NO_SUCH_PORTAL
       ? encode('E', `SERROR\0VERROR\0C${report[0]}\0M${report[1]}\0\0`)
       : undefined;
+  /** Builds a simple Query. The `close` in those below fails, as its cursor does not exist. */
   const query = (text: string, hidden = ''): Substitute => ({
     bytes: encode('Q', `${text}\0`),
     hidden,
     errorFor,
   });
+  // Only `terminated-backend` has no report. The backend really ends, and sends its own error.
   if (!report) {
     return query(
       'do $$ begin perform pg_terminate_backend(pg_backend_pid()); perform pg_sleep(1); end $$',
     );
   }
-  // A COMMIT that fails ends its transaction, so its substitute rolls back first.
-  if (commits && kind === 'control') {
+  // A COMMIT that fails ends its transaction, so its substitute rolls back first. The replies to
+  // the rollback are hidden: 1 ParseComplete, 2 BindComplete, C CommandComplete and 3
+  // CloseComplete.
+  const isBareCommit = commits && kind === 'control';
+  if (isBareCommit) {
     return isSimple
       ? query(`rollback; close ${NAME}`, 'C')
       : { bytes: Buffer.concat([...ROLLBACK, EXECUTE]), hidden: '12C3', errorFor };

@@ -34,7 +34,8 @@ export interface ProtocolOptions {
   /** Classifies a statement: does it concern the lock, is it a heartbeat, or something else? */
   readonly topicOf: (statement: SqlStatement) => Topic;
   /**
-   * The shapes (statements without their values) whose possible errors the history lists already.
+   * The shapes (statements without their values) that have been recorded. Only the first request of
+   * each shape lists the errors that a fault could inject into it.
    */
   readonly listed: Set<string>;
 }
@@ -47,12 +48,17 @@ interface Pending extends SentStatement {
   readonly offset: number;
   /** True if ReadyForQuery completes its reply. Otherwise its first tag does. */
   readonly endsWhenReady: boolean;
+  /** The tags of its CommandComplete messages so far, such as `UPDATE 1`. */
   readonly tags: string[];
   /** The result of an advisory lock function. */
   answer?: boolean | undefined;
   /** Set if a fault has replaced the statement by one that fails. */
   substitute?: Substitute;
 }
+
+// The values of `endsWhenReady`, which say where the reply to a request ends.
+const AT_READY = true;
+const AT_FIRST_TAG = false;
 
 /** Stands in the queue for each ReadyForQuery that is due. */
 const READY = 'ready';
@@ -62,6 +68,8 @@ const CANCEL_CODE = 80_877_102;
 const SSL_CODE = 80_877_103;
 const GSS_CODE = 80_877_104;
 const PREPARE = 'prepare';
+// Stand-ins for the statement of a request that has no SQL. `mayRelease` means that it may end a
+// lock, and the kind `work` that it may read or write anything.
 const CONNECT = protocolStep('connect');
 const CANCEL = protocolStep('cancel', 'cancel the running statement');
 const DISCONNECT: SqlStatement = { ...protocolStep('disconnect'), mayRelease: true };
@@ -91,9 +99,11 @@ export class PostgresProtocol implements Protocol {
   #request: Request | undefined;
   /** A statement among those messages that is parsed, but not executed yet. */
   #parsed: SqlStatement | undefined;
+  /** True once the client has sent its startup message. Only later messages have a type. */
   #hasStarted = false;
   #asksForEncryption = false;
   #state: TransactionState = 'idle';
+  /** Whether the open transaction has touched a table, and so could conflict with another one. */
   #hasUsedTable = false;
 
   constructor(context: ConnectionContext, options: ProtocolOptions) {
@@ -116,25 +126,26 @@ export class PostgresProtocol implements Protocol {
       message;
       message = input.peekMessage(this.#hasStarted)
     ) {
-      const isLast = this.#hasStarted ? this.#readRequest(message) : this.#readStartup(message);
+      const mustSend = this.#hasStarted ? this.#readRequest(message) : this.#readStartup(message);
       input.skip(message);
       this.#output.client.push(message);
-      if (isLast) this.#emitRequest();
+      if (mustSend) this.#emitRequest();
     }
     if (this.#request) this.#emitRequest();
   }
 
+  /** Reads a message before the startup is over. The client waits for an answer to each. */
   #readStartup(message: Buffer): true {
     const code = message.readInt32BE(4);
     if (code === SSL_CODE || code === GSS_CODE) {
       this.#asksForEncryption = true;
     } else if (code === CANCEL_CODE) {
-      this.#begin(CANCEL, true);
+      this.#begin(CANCEL, AT_READY);
     } else if (code >> 16 !== 3) {
       throw new Error('an unknown version of the protocol');
     } else {
       this.#hasStarted = true;
-      this.#begin(CONNECT, true);
+      this.#begin(CONNECT, AT_READY);
     }
     return true;
   }
@@ -147,6 +158,8 @@ export class PostgresProtocol implements Protocol {
     const type = typeOf(message);
     // A Sync or Flush travels with its statement, which has no reply without it.
     if (this.#request && !'SHC'.includes(type)) this.#emitRequest();
+    // Parse has a statement's name and its SQL, and Bind a portal's name and a statement's name.
+    // Execute has a portal's name, and Query has SQL.
     const [first = '', second = ''] = 'PBEQ'.includes(type) ? stringsOf(message, 2) : [];
     switch (type) {
       case 'P':
@@ -157,10 +170,11 @@ export class PostgresProtocol implements Protocol {
         this.#portals.set(first, this.#prepared.get(second) ?? UNKNOWN);
         break;
       case 'E':
-        this.#begin(this.#portals.get(first) ?? UNKNOWN, false, message);
+        this.#begin(this.#portals.get(first) ?? UNKNOWN, AT_FIRST_TAG, message);
         break;
       case 'S':
       case 'H':
+        // A statement that is only prepared, and not executed, becomes a request of its own.
         if (this.#parsed) {
           this.#begin(protocolStep(PREPARE, `${PREPARE} ${this.#parsed.sql}`), type === 'S');
         } else if (type === 'S') {
@@ -168,13 +182,13 @@ export class PostgresProtocol implements Protocol {
         }
         break;
       case 'Q':
-        this.#begin(this.#options.describe(first), true, message);
+        this.#begin(this.#options.describe(first), AT_READY, message);
         break;
       case 'F':
-        this.#begin(UNKNOWN, true);
+        this.#begin(UNKNOWN, AT_READY);
         break;
       case 'X':
-        this.#begin(DISCONNECT, true);
+        this.#begin(DISCONNECT, AT_READY);
     }
     return !'PBDEC'.includes(type);
   }
@@ -196,18 +210,18 @@ export class PostgresProtocol implements Protocol {
     this.#queue.push(pending);
     if (endsWhenReady) this.#queue.push(READY);
     this.#parsed = undefined;
-    const topic =
-      statement === CANCEL || (mayRelease && this.#session.isHolder)
-        ? 'lock'
-        : this.#options.topicOf(statement);
-    const isNew = message !== undefined && !this.#options.listed.has(shape);
+    // A cancellation, or a COMMIT or disconnect of the holder, may affect the lock without naming
+    // it.
+    const mayAffectLock = statement === CANCEL || (mayRelease && this.#session.isHolder);
+    const topic = mayAffectLock ? 'lock' : this.#options.topicOf(statement);
+    const isFirstOfShape = message !== undefined && !this.#options.listed.has(shape);
     this.#options.listed.add(shape);
     this.#request = {
       id,
       topic,
       text: shortenedSql(sql) || shape,
       shape,
-      ...(isNew && { errors: errorsFor(statement, 'open') }),
+      ...(isFirstOfShape && { errors: errorsFor(statement, 'open') }),
       ...(commits && { commits }),
       ...(unlocks && { unlocks }),
       ...(shape.startsWith('LISTEN') && { listens: true }),
@@ -239,7 +253,9 @@ export class PostgresProtocol implements Protocol {
       this.#output.server.push(message);
       this.#readReply(message);
     }
-    if (this.#output.server.length > 0 && !this.#current?.substitute?.hidden) this.#emitReply();
+    // Replies to a substitute statement wait for its error, where `#readError` removes them.
+    const mayHaveHiddenReplies = this.#current?.substitute?.hidden;
+    if (this.#output.server.length > 0 && !mayHaveHiddenReplies) this.#emitReply();
   }
 
   /** The request that the server is answering. */
@@ -289,6 +305,7 @@ export class PostgresProtocol implements Protocol {
     if (!pending.endsWhenReady) this.#answer(pending, this.#resultOf(pending));
   }
 
+  /** Reads ReadyForQuery, which ends all requests before it that have no reply yet. */
   #readReady(message: Buffer): void {
     this.#state = STATES[String.fromCharCode(message[HEADER] ?? 0)] ?? 'idle';
     this.#hasUsedTable &&= this.#state === 'open';
@@ -303,6 +320,10 @@ export class PostgresProtocol implements Protocol {
     this.#queue.shift();
   }
 
+  /**
+   * Reads an error. If a fault has replaced the statement by a substitute that fails, the client
+   * gets the error that the fault has chosen, and none of the substitute's other replies.
+   */
   #readError(message: Buffer, pending: Pending | undefined): void {
     const substitute = pending?.substitute;
     const replaced = substitute?.errorFor(reportIn(message).code);
@@ -318,12 +339,16 @@ export class PostgresProtocol implements Protocol {
       ...errorReply(reportIn(replaced ?? message).code),
       ...(substitute && { injected: true }),
     };
-    // An error is not the reply to a request that a fault still holds back in the tap.
+    // `unsettled` has a request only once it has left the tap. If a fault still holds it back, the
+    // error cannot be its reply.
     if (pending && this.#session.unsettled.includes(pending)) this.#answer(pending, reply);
     else this.#emitReply(reply);
   }
 
-  /** Removes a notice of our own trigger, which marks the statement that changed the lock's row. */
+  /**
+   * The test puts a trigger on the lock's table, which sends a notice with the code MARK when a
+   * statement changes the lock's row. This notes that statement, and hides the notice.
+   */
   #readNotice(message: Buffer, pending: Pending | undefined): void {
     const { code, text } = reportIn(message);
     if (code !== MARK) return;
@@ -359,10 +384,12 @@ export class PostgresProtocol implements Protocol {
     this.#context.toClient(Buffer.concat(this.#output.server.splice(0)), reply);
   }
 
+  /** Hands over the bytes that were not forwarded yet, for when parsing has failed. */
   unread(side: 'client' | 'server'): Buffer {
     return Buffer.concat([...this.#output[side].splice(0), ...this.#input[side].takeAll()]);
   }
 
+  /** Called when the request leaves the tap for the server. */
   onPassed(request: Request): void {
     const pending = this.#pendingOf.get(request);
     if (pending) this.#options.sessions.sent(this.#session, pending);
@@ -372,6 +399,10 @@ export class PostgresProtocol implements Protocol {
     this.#options.sessions.closed(this.#session);
   }
 
+  /**
+   * Whether the next request must wait until the test has polled the server for changes of the
+   * lock.
+   */
   awaitsWatch(): boolean {
     return this.#options.sessions.mustWait(this.#session);
   }
@@ -381,6 +412,7 @@ export class PostgresProtocol implements Protocol {
     return pending?.message ? errorsFor(pending.statement, this.#state, this.#hasUsedTable) : [];
   }
 
+  /** Returns the request's bytes with its statement replaced by one that ends in `error`. */
   fail(request: Request, bytes: Buffer, error: PostgresError): Buffer {
     const pending = this.#pendingOf.get(request);
     if (!pending?.message) return bytes;

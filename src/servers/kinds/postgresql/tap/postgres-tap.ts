@@ -21,7 +21,9 @@ const STATEMENTS_REMEMBERED = 500;
  * unless it names only tables other than those of these locks.
  */
 const topicClassifier = (locks: readonly LockName[]): ((statement: SqlStatement) => Topic) => {
-  const words = locks.flatMap((lock) =>
+  // The words by which SQL refers to these locks: a table's name without schema and quotes, or the
+  // usual words for advisory locks.
+  const lockWords = locks.flatMap((lock) =>
     'table' in lock
       ? lock.table.replaceAll(/^.*\.|"/g, '').toLowerCase()
       : ['advisory', 'pg_locks'],
@@ -29,25 +31,34 @@ const topicClassifier = (locks: readonly LockName[]): ((statement: SqlStatement)
   return ({ kind, namesTable, sql }) => {
     if (kind === 'ping') return 'heartbeat';
     const isElsewhere =
-      namesTable && words.length > 0 && !words.some((word) => sql.toLowerCase().includes(word));
+      namesTable &&
+      lockWords.length > 0 &&
+      !lockWords.some((word) => sql.toLowerCase().includes(word));
     return kind === 'setup' || isElsewhere ? 'other' : 'lock';
   };
 };
 
 /**
- * Whether a lock can be watched on this server. A row without a unique index cannot be identified.
- * Behind PgBouncer, a session does not belong to any one client.
+ * Whether a lock can be watched on this server. A row without a unique index has an empty id, and
+ * cannot be identified. A `pooled` server is behind PgBouncer, where a session does not belong to
+ * any one client. So advisory locks and locked rows, which belong to a session, cannot be traced.
  */
 const canWatch = (lock: LockName, { role }: TappedServer): boolean =>
   lock.id !== '' && !(role === 'pooled' && belongsToSession(lock));
 
 export const openPostgresTap: OpenKindTap = ({ servers, keys, clock, write }) => {
+  // `lockNameOf` parses a key such as `advisory lock 42`, and skips those of built-in locks.
   const locks = keys.exact.flatMap((key) => lockNameOf(key) ?? []);
+  // For each server, the clients' recent statements. The parsers add them, and the watch looks
+  // among them for the cause of each change.
   const sessionsOn = new Map(servers.map(({ name }) => [name, new Sessions()]));
   const openWatches = (): ServerWatch[] =>
     servers.flatMap((server) => {
       const { name: node, admin } = server;
       const watchable = locks.filter((lock) => canWatch(lock, server));
+      // `admin` is the direct address, which a server of the user lacks. The history takes a watch
+      // as complete, so it must cover all locks. Only the preflight, which is still searching, may
+      // watch just some.
       const isWatched =
         admin && watchable.length > 0 && (keys.isPreflight || watchable.length === locks.length);
       if (!isWatched) return [];
@@ -77,7 +88,9 @@ export const openPostgresTap: OpenKindTap = ({ servers, keys, clock, write }) =>
         ...shared,
       }),
     watch: {
+      /** Resolves when each watch has made its first attempt to connect. */
       attached: Promise.all(watches.map(({ attached }) => attached)).then(() => {}),
+      /** Resolves when all changes so far are recorded. */
       async caughtUp() {
         await Promise.all(watches.map((watch) => watch.caughtUp()));
       },

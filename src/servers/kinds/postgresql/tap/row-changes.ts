@@ -11,6 +11,10 @@ import type { Millis } from '../../../../model/time.ts';
 import type { LockRow } from '../lock-row.ts';
 import type { LockChange } from './follower.ts';
 
+/**
+ * One committed state of the row. From `LockRow` it has `holder` (the fields that name the holder),
+ * `isFree` (the owner or a flag was cleared), and `value` (the text for the history).
+ */
 export interface RowVersion extends LockRow {
   /** All of its fields, as JSON. */
   readonly content: string;
@@ -36,13 +40,17 @@ const LONG_AGO: Millis = 365 * 86_400_000;
 
 export class RowChanges {
   readonly #write: (change: LockChange) => void;
-  /** The shapes of the statements that were seen to take a free row, and to renew their own. */
+  /** The shapes of the statements that were seen to take a free row. */
   readonly #acquireShapes = new Set<string | undefined>();
+  /** The shapes of the statements with which an owner was seen to renew its lease. */
   readonly #renewalShapes = new Set<string | undefined>();
   /** For each client, the holder's name that it wrote when it last took the row. */
   readonly #holderNames = new Map<string | undefined, string>();
   #row: RowVersion | undefined;
-  /** The client that took the row last, if that is known. */
+  /**
+   * The client process that took the row last, if that is known. It is told by its connection,
+   * whereas a row's `holder` is whatever name the client wrote.
+   */
   #owner: string | undefined;
   #isHeld = false;
 
@@ -72,16 +80,17 @@ export class RowChanges {
       this.#isHeld &&
       row.end <= writtenAt + ROUNDING &&
       !(shape && this.#renewalShapes.has(shape));
-    if (!row || row.isFree || endsNow || row.end < now - LONG_AGO) {
+    const isReleased = !row || row.isFree || endsNow || row.end < now - LONG_AGO;
+    if (isReleased) {
       if (this.#isHeld) this.#write({ what: 'deleted', ...origin });
       this.#row = undefined;
       this.#isHeld = false;
       return;
     }
     this.#row = row;
-    // A refused upsert may write the row back as it was.
     const hasEnd = Number.isFinite(row.end);
     const hasSameHolder = before?.holder === row.holder;
+    // A refused upsert may write the row back as it was.
     const isUnchanged =
       hasSameHolder && (hasEnd ? before.end === row.end : before.content === row.content);
     if (isUnchanged) return;
@@ -121,16 +130,19 @@ export class RowChanges {
    * when a waiter raises a counter.
    */
   #changeOf(row: RowVersion, hasSameHolder: boolean, author: Author): LockChange | undefined {
+    // The history names the client and its request, but not the shape.
     const { shape: _, ...origin } = author;
     const hasEnd = Number.isFinite(row.end);
     const mayBeOwner =
       this.#owner === undefined || origin.by === undefined || origin.by === this.#owner;
     const isOwner = origin.by !== undefined && origin.by === this.#owner;
     if (!this.#isHeld) {
+      // `resumes` says that the last owner has extended its expired lease, and nobody came between.
       const resumes = hasSameHolder && mayBeOwner;
       return { what: 'created', ...origin, ...(resumes && { resumes }) };
     }
     if (!hasSameHolder) return { what: 'overwritten', ...origin };
+    // If the author or the owner is unknown, a lease with a new end still counts as renewed.
     if (isOwner || (mayBeOwner && hasEnd)) return { what: 'renewed', ...origin };
     return this.#changeByNonOwner(row, author);
   }
@@ -142,11 +154,16 @@ export class RowChanges {
   ): LockChange | undefined {
     const hasEnd = Number.isFinite(end);
     const isHeartbeat = this.#renewalShapes.has(shape) && !this.#acquireShapes.has(shape);
+    // The author took the row under another name before, so this write does not make it the holder.
+    // For example, c2 once wrote `owner = 'b'`, and now updates a row that still says
+    // `owner = 'a'`.
     const hasOtherName = (this.#holderNames.get(origin.by) ?? holder) !== holder;
     if (hasOtherName) return hasEnd || isHeartbeat ? { what: 'renewed', ...origin } : undefined;
-    // Clients may share a holder's name, or write none. If the lease has no end, even the statement
-    // of a heartbeat may then be a rightful takeover.
+    // From here on, the author may share the holder's name, or no client writes one. A statement
+    // that was only ever seen to renew has then extended another client's lease.
     if (hasEnd && isHeartbeat) return { what: 'renewed', ...origin };
+    // Anything else is a takeover. If the lease has no end, we cannot tell whether the takeover is
+    // rightful, so no author is named.
     return { what: 'overwritten', ...(hasEnd && origin) };
   }
 }

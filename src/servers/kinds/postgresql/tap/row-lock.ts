@@ -72,7 +72,8 @@ create or replace trigger ${name} after insert or update or delete on ${row.tabl
 
 /**
  * Finds the statement behind a commit: by its mark, or else as the only one that is running.
- * Undefined means "ask again": the author is unclear, and its notice may still come.
+ * `mayWait` is true while the notice with the mark may still come.
+ * @returns undefined to be asked again later, or an empty object if the author stays unknown
  */
 const authorOf = (
   { mark, pid }: Commit,
@@ -80,20 +81,25 @@ const authorOf = (
   mayWait: boolean,
 ): Author | undefined => {
   const marked = sessions.byMark.get(mark);
+  // Behind PgBouncer the backend's pid matches no client connection, so all of them are searched.
   const session = sessions.byBackend.get(pid);
-  const running = (session ? [session] : [...sessions.active]).flatMap(
-    ({ unsettled }) => unsettled,
-  );
+  const recent = (session ? [session] : [...sessions.active]).flatMap(({ unsettled }) => unsettled);
+  // A statement of the kind `work` may touch data, and one without a reply is still running.
   const [sent, ...otherCandidates] = marked
     ? [marked]
-    : running.filter(({ statement, reply }) => statement.kind === 'work' && !reply);
-  if (sent && otherCandidates.length === 0 && (marked || session || !mayWait)) {
+    : recent.filter(({ statement, reply }) => statement.kind === 'work' && !reply);
+  // A search among all connections is only a last resort, for when the notice has not come.
+  const isConclusive = marked || session || !mayWait;
+  if (sent && otherCandidates.length === 0 && isConclusive) {
     return { by: sent.by, request: sent.request, shape: sent.statement.shape };
   }
   return mayWait ? undefined : { ...(session && { by: session.by }) };
 };
 
-/** Installs the trigger, reads the row, and returns the function that reports its changes. */
+/**
+ * Installs the trigger, reads the row, and returns a function for the caller to poll. Each call
+ * records the changes since the last one, and throws if a change may have been missed.
+ */
 export const followRow = async (
   watched: WatchedRow,
   { client, name, sessions, clock, write }: FollowerContext,
@@ -103,6 +109,7 @@ export const followRow = async (
   // `file` is null if the trigger is missing or disabled.
   const status = `select ${NOW_SQL} as now, (select pg_relation_filenode(tgrelid) from pg_trigger
 where tgrelid = to_regclass(${quoted(table.name)}) and tgname = '${name}' and tgenabled = 'O') as file`;
+  /** `now` is the server's clock in Unix milliseconds, and `at` is our own when the reply came. */
   const readStatus = async (): Promise<{ now: number; file: number | null; at: Nanos }> => ({
     ...(await client.query({ name, text: status })).rows[0],
     at: clock.now(),
@@ -111,7 +118,7 @@ where tgrelid = to_regclass(${quoted(table.name)}) and tgname = '${name}' and tg
   client.on('notification', ({ channel, payload = '' }) => {
     if (channel !== name) return;
     notifications.push({ payload, at: clock.now() });
-    sessions.onNews();
+    sessions.onNews(); // makes the caller poll at once
   });
   if ((await readStatus()).file === null) await client.query(triggerSql(watched, name));
   await client.query(`listen ${name}`);
@@ -135,6 +142,7 @@ where tgrelid = to_regclass(${quoted(table.name)}) and tgname = '${name}' and tg
   } while (notifications.length > 0);
 
   const { file } = lastStatus;
+  // `RowChanges` turns versions of the row into events such as `created`, `renewed` or `expired`.
   const changes = new RowChanges(write);
   /** Reports the commits that were notified. Returns false if one still waits for its author. */
   const writeCommits = (): boolean => {
@@ -144,21 +152,20 @@ where tgrelid = to_regclass(${quoted(table.name)}) and tgname = '${name}' and tg
       const author = authorOf(commit, sessions, clock.now() - next.at < MARK_LIMIT);
       if (!author) return false;
       notifications.shift();
-      changes.committed(
-        versionOf(commit.row),
-        author,
-        commit.at,
-        Math.max(commit.at, lastStatus.now + millis(clock.now() - lastStatus.at)),
-      );
+      const version = versionOf(commit.row);
+      const estimatedServerTime = lastStatus.now + millis(clock.now() - lastStatus.at);
+      changes.committed(version, author, commit.at, Math.max(commit.at, estimatedServerTime));
     }
     return true;
   };
   return async () => {
+    // The first call reports the row that was there from the start, without an author.
     if (initialRow) changes.committed(initialRow, {}, lastStatus.now, lastStatus.now);
     initialRow = undefined;
     if (!writeCommits() || millis(clock.now() - lastStatus.at) < CLOCK_INTERVAL) return;
     lastStatus = await readStatus();
     if (lastStatus.file !== file) throw new Error('the table was emptied or replaced');
+    // Report an expiry only if no commit is waiting, since that could be a renewal.
     if (writeCommits()) changes.passTo(lastStatus.now);
   };
 };

@@ -45,6 +45,9 @@ export class ServerWatch implements KeyWatch {
 
   constructor(options: WatchOptions) {
     this.#options = options;
+    // `keepAttached` calls `#watch` again whenever it ends. `attached` resolves at the first call
+    // of `onAttached`, or when the first attempt fails. The run waits for that before clients
+    // connect.
     this.attached = keepAttached(this.#closed.signal, (onAttached) => {
       this.#watching = this.#watch(onAttached);
       return this.#watching;
@@ -60,12 +63,12 @@ export class ServerWatch implements KeyWatch {
     try {
       await client.connect();
       await client.query(`set ${LOCK_TIMEOUT}; set synchronous_commit = local`);
-      const tables = locks.flatMap((lock) =>
+      const tableConditions = locks.flatMap((lock) =>
         'table' in lock ? ` and to_regclass(${quoted(lock.table)}) is not null` : [],
       );
       const readyQuery = {
         name: 'ready',
-        text: `select where not pg_is_in_recovery()${tables.join('')}`,
+        text: `select where not pg_is_in_recovery()${tableConditions.join('')}`,
       };
       while ((await client.query(readyQuery)).rowCount === 0) {
         // Let the run begin, since the clients under test may be the ones that create the table.
@@ -91,12 +94,14 @@ export class ServerWatch implements KeyWatch {
       clock,
       write: (change) => write({ type: 'change', node, key, ...change }),
     };
+    // An advisory lock has no table.
     if (lock.form === 'advisory') return followSessionLock(lock.id, undefined, context);
     const table = (await readTables(async (text) => (await client.query(text)).rows)).find(
       (candidate) => candidate.name === lock.table,
     );
     if (!table) throw new Error(`${lock.table} cannot be read now`);
     if (lock.form === 'locked-row') return followSessionLock(lock.id, table, context);
+    // The row's content is the lock. Only a `lease-row` has a column with the end of a lease.
     return followRow(
       { table, id: lock.id, column: lock.form === 'lease-row' ? lock.column : undefined },
       context,
@@ -105,8 +110,12 @@ export class ServerWatch implements KeyWatch {
 
   async #keepLooking(looks: readonly Look[], onAttached: () => void): Promise<void> {
     const { node, locks, sessions, write } = this.#options;
+    // `sessions.onNews` wakes the loop below. It is also called when a client's statement is
+    // answered.
     const timer = setInterval(() => sessions.onNews(), LOOK_INTERVAL);
     this.#onLooked = [onAttached];
+    // Advisory locks and locked rows are found only by polling. So that no short hold is missed,
+    // each client's next statement then waits for a look.
     sessions.awaitLooks(locks.some(belongsToSession));
     write({ type: 'watch', node, state: 'on' });
     try {
@@ -114,6 +123,8 @@ export class ServerWatch implements KeyWatch {
         const news = new Promise<void>((resolve) => {
           sessions.onNews = resolve;
         });
+        // This look sees the effects of the statements that are answered by now. Afterwards they
+        // are settled: they can explain no later change, and their clients may go on.
         const answered = sessions.answered();
         const waiting = this.#onLooked.splice(0);
         for (const look of looks) await look();
@@ -129,6 +140,7 @@ export class ServerWatch implements KeyWatch {
     }
   }
 
+  /** Resolves after the next look, when all changes so far are recorded, or at once while off. */
   caughtUp(): Promise<void> {
     return new Promise((resolve) => {
       if (this.#onLooked) this.#onLooked.push(resolve);

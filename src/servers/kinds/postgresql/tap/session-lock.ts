@@ -30,10 +30,17 @@ const rowHolder = (
 and (transactionid::text = $2 or transactionid in (select xmax from ${table.name} as its_row where ${idSql(table, 'its_row')} = $1))
 order by transactionid::text = $2 desc limit 1`;
 
+/**
+ * Whether a statement can have taken the lock. It must do real `work`, unlike BEGIN or SET. It must
+ * not be an unlock, and its reply must not be false or "no rows" (`refused`).
+ */
 const mayHaveLocked = ({ statement, reply }: SentStatement): boolean =>
   statement.kind === 'work' && !statement.unlocks && !reply?.refused;
 
-/** The change for a session that has got the lock. It is undefined if the tap does not know it. */
+/**
+ * The change for a session that has got the lock. `session` is undefined if the connection did not
+ * pass through our proxy. `ephemeral` says that the lock ends with its session.
+ */
 const grantTo = (session: TappedSession | undefined): LockChange => {
   const sent = session?.unsettled.findLast(mayHaveLocked);
   return {
@@ -49,13 +56,15 @@ const grantTo = (session: TappedSession | undefined): LockChange => {
  * has ended the session or aborted the transaction, which is recorded as `expired`.
  */
 const releaseBy = (session: TappedSession | undefined): LockChange => {
+  // After an error, the abort of the transaction may have ended the lock, so no statement is named.
   const statements = session?.unsettled.some(({ reply }) => reply?.error)
     ? []
     : (session?.unsettled ?? []);
+  // `mayRelease` is true for an unlock, a COMMIT, a ROLLBACK or a disconnect.
   const sent = statements.find(({ statement }) => statement.mayRelease);
   if (sent) return { what: 'deleted', by: sent.by, request: sent.request };
-  // A function of the user may release it, and so does the end of a statement outside a
-  // transaction.
+  // Other statements can release the lock too: one may call a function of the user that unlocks,
+  // and outside a transaction a row is unlocked when its statement ends.
   return {
     what: statements.some(({ statement }) => statement.kind === 'work') ? 'deleted' : 'expired',
   };
@@ -69,7 +78,8 @@ export const followSessionLock = (
 ): Look => {
   const text = table ? rowHolder(table) : ADVISORY_HOLDER;
   let holder: Holder | undefined;
-  const report = ({ pid }: Holder, isHolder: boolean): void => {
+  const report = ({ pid }: Holder, event: 'took' | 'lost'): void => {
+    const isHolder = event === 'took';
     const session = sessions.byBackend.get(pid);
     if (session) session.isHolder = isHolder;
     write(isHolder ? grantTo(session) : releaseBy(session));
@@ -81,8 +91,8 @@ export const followSessionLock = (
     if (current && current.pid === holder?.pid && current.transaction === holder.transaction) {
       return;
     }
-    if (holder) report(holder, false);
-    if (current) report(current, true);
+    if (holder) report(holder, 'lost');
+    if (current) report(current, 'took');
     holder = current;
   };
 };

@@ -1,7 +1,7 @@
 /**
- * The state that the two halves of the PostgreSQL tap share for one server. The protocol parser
- * sees the clients' statements and replies. The watch polls the server and sees the lock change.
- * Through this class, the watch traces a change to its statement.
+ * The state that two parts of the tap (the proxy that records clients' statements) share for one
+ * PostgreSQL server. The protocol parser sees the clients' statements and replies. The watch polls
+ * the server and sees the lock change. Through this class, it traces a change to its statement.
  *
  * A statement is unsettled from when it is sent until a poll of the watch (a look) has seen its
  * effects. Only unsettled statements can be the cause of a change that a look finds.
@@ -68,12 +68,17 @@ export class Sessions {
     this.active.add(session);
   }
 
+  /** Notes a reply. The statement stays unsettled only if the watch must look at its effects. */
   replied(session: TappedSession, sent: SentStatement, reply: Reply): void {
     sent.reply = reply;
-    if (this.#awaitsLooks && (session.isHolder || sent.statement.kind === 'work')) this.onNews();
+    // Any statement of the holder may release the lock, if only by a COMMIT. Another session can
+    // take it only with `work`, which excludes transaction control, settings and pings.
+    const mayChangeLock = session.isHolder || sent.statement.kind === 'work';
+    if (this.#awaitsLooks && mayChangeLock) this.onNews();
     else this.#forget(session, (candidate) => candidate === sent);
   }
 
+  /** Notes that the trigger on the lock's table has sent this random mark during this statement. */
   marked(mark: string, sent: SentStatement): void {
     this.byMark.set(mark, sent);
     this.onNews();

@@ -123,11 +123,14 @@ export const describeStatement = (source: string): SqlStatement => {
   const parts = (sql.endsWith('…') ? withoutValues(source, false) : sql)
     .toLowerCase()
     .split(/ ?; ?/);
-  const working = parts.filter((part) => kindOf(part) === 'work');
-  const work = working.join('; ');
-  const main = working[0] ?? parts.find((part) => CONTROL.test(part)) ?? parts[0] ?? '';
+  // `parts` are the single statements of the query. The traits come from those that do work, so
+  // `begin; update jobs …; commit` is described as an UPDATE of `jobs`.
+  const workParts = parts.filter((part) => kindOf(part) === 'work');
+  const work = workParts.join('; ');
+  const main = workParts[0] ?? parts.find((part) => CONTROL.test(part)) ?? parts[0] ?? '';
   const verb = /\w+/.exec(main)?.[0].toUpperCase() ?? 'empty query';
   const table = TABLE.exec(work)?.[1];
+  // What the statement is about: an advisory lock function, or else a table, or else any function.
   const subject = /pg_\w*advisory\w+/.exec(work)?.[0] ?? table ?? /(\w+) ?\(/.exec(work)?.[1];
   const writes = WRITE.test(work);
   const unlocks = work.includes('pg_advisory_unlock');

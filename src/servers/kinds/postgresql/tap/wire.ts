@@ -7,6 +7,7 @@
 
 /** The server's own limit for the size of a message. */
 const LONGEST_MESSAGE = 2 ** 30;
+const LONGEST_STARTUP_MESSAGE = 10_000;
 const LENGTH_SIZE = 4;
 export const HEADER = 1 + LENGTH_SIZE;
 
@@ -35,7 +36,7 @@ export class MessageBuffer {
     const offset = Number(hasType);
     const length = this.peek(offset + LENGTH_SIZE)?.readInt32BE(offset);
     if (length === undefined) return undefined;
-    if (length < LENGTH_SIZE || length > (hasType ? LONGEST_MESSAGE : 10_000)) {
+    if (length < LENGTH_SIZE || length > (hasType ? LONGEST_MESSAGE : LONGEST_STARTUP_MESSAGE)) {
       throw new Error('not a message of PostgreSQL');
     }
     return this.peek(offset + length);

@@ -34,6 +34,11 @@ const withoutCredentials = async (address: Endpoint, open: Open): Promise<Addres
     ? open(new Relay({ connect: async () => connectAuthenticated(address) })).listening()
     : address;
 
+/**
+ * The addresses for one process of the user's program. `open` registers a relay or connection, so
+ * that it is closed with that process. `onDiscovery` is called when the program first connects to a
+ * sentinel itself.
+ */
 const addresses = async (
   servers: LockServers,
   open: Open,
@@ -49,12 +54,13 @@ const addresses = async (
   if (group === undefined || sentinels.length === 0) {
     return { nodes, url: first, sentinels: [], variables: nodeVariables };
   }
-  // The addresses of the sentinels' relays. Sentinels name each other by IP address and port.
   const sentinelRelays: Address[] = [];
+  // Sentinels name a Redis by its host name, and `natMap` has the link for each of those. They name
+  // each other by IP address and port, and such an address becomes that of the sentinel's relay.
   const mapAddress = (host: string, port: string): Address | undefined =>
     servers.natMap[`${host}:${port}`] ??
     (isIP(host) === 0 ? undefined : sentinelRelays[sentinelPorts.indexOf(Number(port))]);
-  const answers = addressTranslator(mapAddress);
+  const rewriteReplies = addressTranslator(mapAddress);
   let hasAskedSentinel = false;
   const connectTo = async (sentinel: Address): Promise<ServerConnection> => {
     if (!hasAskedSentinel) onDiscovery?.();
@@ -63,19 +69,21 @@ const addresses = async (
   };
   for (const sentinel of sentinels) {
     sentinelRelays.push(
-      await open(new Relay({ connect: () => connectTo(sentinel), answers })).listening(),
+      await open(
+        new Relay({ connect: () => connectTo(sentinel), answers: rewriteReplies }),
+      ).listening(),
     );
   }
   const connections = sentinels.map((address, index) =>
     open(new RedisConnection(`sentinel ${index + 1}`, address)),
   );
-  const balancer = open(
+  const primaryRelay = open(
     new Relay({
       connect: async () =>
         connectAuthenticated(await primaryOf(connections, group, servers.natMap)),
     }),
   );
-  const url = urlOf(await balancer.listening());
+  const url = urlOf(await primaryRelay.listening());
   const sentinelVariables = {
     REDIS_SENTINELS: sentinelRelays.map(({ host, port }) => `${host}:${port}`).join(),
     REDIS_SENTINEL_NAME: group,
@@ -92,8 +100,8 @@ const addresses = async (
 export const redisClients: ClientSupport = {
   defaultAddress: 'localhost:6379',
   variable: 'REDIS_URL',
-  leaseStep: 1,
-  answerLimit: 500,
+  leaseStep: 1, // leases are multiples of 1 ms
+  answerLimit: 500, // after this many ms, a client considers the server silent
   addresses,
 };
 
@@ -117,6 +125,6 @@ const primaryOf = (
       );
       return primary === undefined ? undefined : natMap[primary];
     },
-    undefined,
+    undefined, // no abort signal
     POLL_INTERVAL,
   );

@@ -55,6 +55,7 @@ const translate = (texts: readonly string[], mapAddress: AddressMapper): readonl
       changed[at] = address.host;
       changed[port] = String(address.port);
     } else if (changed[at] === host) {
+      // The string is neither a host nor a port that was rewritten. It may contain addresses.
       changed[at] = host.replace(
         HOST_AND_PORT,
         (all, name: string, separator: string, number: string) => {
@@ -88,6 +89,8 @@ const translateReply = ({ value, bytes }: RespPiece, mapAddress: AddressMapper):
  * server's data chunk by chunk. Data that is not in Redis's protocol (RESP) passes unchanged.
  */
 export const addressTranslator = (mapAddress: AddressMapper) => (): ((chunk: Buffer) => Buffer) => {
+  // `lossless` keeps every byte, so that a reply can be encoded again. The reader is dropped for
+  // good after data that it cannot parse.
   let reader: RespReader | undefined = new RespReader('server', { lossless: true });
   return (chunk) => {
     try {

@@ -31,11 +31,15 @@ export const useExternalServers = (
   mode: Runtime['mode'],
 ): ClusterPlan => {
   if (servers.length === 0) return plan;
-  const ownServers = plan.nodes.filter(({ role }) => role === 'independent');
+  const plannedServers = plan.nodes.filter(({ role }) => role === 'independent');
+  // `other` is set for a server of unknown protocol, which has its own name. A Redis gets the name
+  // of the planned server in its place.
   const externalNodes = servers.map(({ endpoint, other }, place): ExternalNode => {
-    const name = other?.name ?? ownServers[place]?.name ?? '';
+    const name = other?.name ?? plannedServers[place]?.name ?? '';
     return { name, role: other ? 'other' : 'independent', endpoint };
   });
+  // This takes the planned servers out. The callback redirects each link that led to the one with
+  // the index `place`, and `access` has the login and TLS settings for the new target.
   const replaced = replaceServers(
     plan,
     externalNodes.map(({ name }) => name),
@@ -45,10 +49,12 @@ export const useExternalServers = (
     },
   );
   const links = plan.namespaces.flatMap((namespace) => namespace.links);
-  const surplus = ownServers.slice(servers.length).map(({ name }) => name);
+  const unusedServers = plannedServers.slice(servers.length).map(({ name }) => name);
   // The ports of the replaced servers and of the removed links need not be published.
   const unusedPorts = new Set(
-    [...ownServers, ...links.filter(({ to }) => surplus.includes(to))].map(({ port }) => port),
+    [...plannedServers, ...links.filter(({ to }) => unusedServers.includes(to))].map(
+      ({ port }) => port,
+    ),
   );
   const namespaces = replaced.namespaces.map(
     (namespace): NamespacePlan => ({

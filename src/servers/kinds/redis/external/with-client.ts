@@ -52,10 +52,11 @@ export const withClient = async <T>(
   { label, endpoint }: ExternalServer,
   use: (redis: Redis) => Promise<T>,
 ): Promise<T> => {
+  // ioredis does not get the login, since `authenticate` sends it.
   const { username: _, password: __, db: ___, ...withoutLogin } = endpoint;
   const redis = new Redis({
     ...withoutLogin,
-    family: 0,
+    family: 0, // IPv4 or IPv6
     connectTimeout: LIMIT,
     retryStrategy: () => null,
     enableOfflineQueue: false,

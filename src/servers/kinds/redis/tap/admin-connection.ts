@@ -27,6 +27,7 @@ export class AdminConnection {
   #isClosed = false;
 
   constructor({ host, port }: Address, { takes, onEnd }: AdminConnectionOptions) {
+    // MONITOR sends its lines as status replies, which `MonitorReader` splits into words.
     const reader = new RespReader('server', { status: new MonitorReader() });
     const read = (chunk: Buffer): RespValue[] => {
       try {
@@ -46,6 +47,7 @@ export class AdminConnection {
       .on('close', () => {
         if (!this.#isClosed) onEnd();
       });
+    // The name tells this connection from those of the clients under test.
     this.send([encodeCommand('CLIENT', 'SETNAME', WATCH_CLIENT)], () => {});
   }
 

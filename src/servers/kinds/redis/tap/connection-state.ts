@@ -8,12 +8,16 @@
 import type { Command, Disclosure } from './describe-command.ts';
 
 /** These commands have no key, and belong to the commands before them. */
-const FOLLOWERS = ['WAIT', 'WAITAOF', 'UNWATCH'];
+const BELONG_TO_PREVIOUS = ['WAIT', 'WAITAOF', 'UNWATCH'];
 const TRANSACTION_ENDS = ['EXEC', 'DISCARD', 'RESET'];
 /** These commands apply to the next command only, so nothing may be inserted after them. */
 const PREFIXES = ['ASKING', 'CLIENT CACHING'];
 
-/** What a command means at its place in the connection. */
+/**
+ * What a command means at its place in the connection. From `Command` it has a `topic`, which is
+ * `lock` if it concerns the lock, and a `disclosure`, which says how much of its reply may be
+ * recorded: all `values`, only `numbers`, or `nothing`.
+ */
 export interface PlacedCommand extends Command {
   readonly getsReply: boolean;
   readonly isInTransaction: boolean;
@@ -28,6 +32,7 @@ const replyModeSetBy = (name: string, words: readonly string[]): string | undefi
 };
 
 export class ConnectionState {
+  /** The commands that are queued since MULTI. Undefined outside a transaction. */
   #transaction: Command[] | undefined;
   #replies: 'ON' | 'OFF' | 'SKIP' = 'ON';
   /** Whether the latest command with keys concerned the lock. */
@@ -56,7 +61,8 @@ export class ConnectionState {
     if (TRANSACTION_ENDS.includes(name)) this.#transaction = undefined;
     else if (name === 'MULTI') this.#transaction ??= [];
     else queued?.push(command);
-    const joinsLock = isAboutLock && command.topic !== 'lock';
+    // True for a MULTI, EXEC or WAIT that concerns the lock only through the commands around it.
+    const isLockByContext = isAboutLock && command.topic !== 'lock';
     // The fields are listed one by one, because this runs for every request and a spread is slow.
     return {
       name,
@@ -64,8 +70,9 @@ export class ConnectionState {
       hasKeys: command.hasKeys,
       keys: command.keys,
       listens: command.listens,
-      topic: joinsLock ? 'lock' : command.topic,
-      disclosure: joinsLock ? 'numbers' : command.disclosure,
+      topic: isLockByContext ? 'lock' : command.topic,
+      disclosure: isLockByContext ? 'numbers' : command.disclosure,
+      // The arguments of WAIT are only numbers, so they reveal no data of the user.
       text:
         isAboutLock && name.startsWith('WAIT')
           ? [name, ...words.slice(1).map(Number)].join(' ')
@@ -79,8 +86,9 @@ export class ConnectionState {
   #concernsLock({ name, topic }: Command, following: () => readonly Command[]): boolean {
     if (name === 'EXEC' || name === 'DISCARD') return this.#anyLock(this.#transaction ?? []);
     if (name !== 'MULTI') {
-      return topic === 'lock' || (FOLLOWERS.includes(name) && this.#isAboutLock);
+      return topic === 'lock' || (BELONG_TO_PREVIOUS.includes(name) && this.#isAboutLock);
     }
+    // A MULTI concerns the lock if a command of its transaction does, so we look ahead.
     const next = following();
     const end = next.findIndex((command) => TRANSACTION_ENDS.includes(command.name));
     return this.#anyLock(end < 0 ? next : next.slice(0, end));
@@ -97,6 +105,7 @@ export class ConnectionState {
   #getsReply(name: string, words: readonly string[]): boolean {
     const mode = replyModeSetBy(name, words);
     if (mode === 'ON' || mode === 'OFF' || mode === 'SKIP') {
+      // Redis ignores SKIP while replies are off.
       if (mode !== 'SKIP' || this.#replies !== 'OFF') this.#replies = mode;
       return mode === 'ON';
     }

@@ -184,6 +184,7 @@ const commandText = (head: string, words: readonly string[]): string =>
   ].join(' ');
 
 export interface ParsedCommand extends Pick<Command, 'name' | 'shape'> {
+  /** All keys and channels that it names. Undefined if we do not know where they stand. */
   readonly keys: readonly string[] | undefined;
 }
 
@@ -193,14 +194,16 @@ export const parseCommand = (words: readonly string[]): ParsedCommand => {
 };
 
 /**
- * What may be recorded of the reply if values may not. `named` has the keys that concern the lock.
+ * What may be recorded of the reply if its values may not. Numbers are allowed if one of the keys
+ * is the lock's own or is named after it, as `orders:queue` is after `orders`.
  */
-const limitedDisclosure = (named: readonly string[], lockKeys: LockKeys): Disclosure =>
-  named.some((key) => lockKeys.isNamedAfterLock(key)) ? 'numbers' : 'nothing';
+const limitedDisclosure = (relevantKeys: readonly string[], lockKeys: LockKeys): Disclosure =>
+  relevantKeys.some((key) => lockKeys.isNamedAfterLock(key)) ? 'numbers' : 'nothing';
 
 /**
- * Describes a command. Without `lockKeys`, it is described as a command that does not concern the
- * lock.
+ * Describes a command. `lockKeys` knows which keys concern the lock, and which of those certainly
+ * hold no data of the user, so that their values may be shown. Without it, the command is described
+ * as one that does not concern the lock.
  */
 export const describeCommand = (
   words: readonly string[],
@@ -208,36 +211,37 @@ export const describeCommand = (
   { name, keys, shape } = parseCommand(words),
 ): Command => {
   const isScript = SCRIPTS.has(name);
-  const named = keys?.filter((key) => lockKeys?.concerns(key)) ?? [];
+  const relevantKeys = keys?.filter((key) => lockKeys?.concerns(key)) ?? [];
   // A script may get its key as an argument, and so may a command that is not listed here.
-  if (lockKeys && named.length === 0 && (isScript || !keys)) {
-    named.push(...lockKeys.exact.filter((key) => words.includes(key, 1)));
+  if (lockKeys && relevantKeys.length === 0 && (isScript || !keys)) {
+    relevantKeys.push(...lockKeys.exact.filter((key) => words.includes(key, 1)));
   }
-  const hasKeys = isScript || (keys ?? named).length > 0;
+  const hasKeys = isScript || (keys ?? relevantKeys).length > 0;
   const listens = isListening(name, words);
   const head = isScript ? shape : name;
-  if (!lockKeys || named.length === 0) {
+  if (!lockKeys || relevantKeys.length === 0) {
     return {
       name,
       shape,
       hasKeys,
-      keys: named,
+      keys: relevantKeys,
       listens,
       topic: name === 'PING' ? 'heartbeat' : 'other',
       text: head,
       disclosure: 'nothing',
     };
   }
+  // The arguments of a script, or of a command that we do not know, could be any data.
   const showsValues = keys && !isScript && keys.every((key) => lockKeys.showsValueOf(key));
-  const disclosure = showsValues ? 'values' : limitedDisclosure(named, lockKeys);
+  const disclosure = showsValues ? 'values' : limitedDisclosure(relevantKeys, lockKeys);
   return {
     name,
     shape,
     hasKeys,
-    keys: named,
+    keys: relevantKeys,
     listens,
     topic: 'lock',
-    text: commandText(head, showsValues ? words.slice(1) : named),
+    text: commandText(head, showsValues ? words.slice(1) : relevantKeys),
     disclosure,
   };
 };

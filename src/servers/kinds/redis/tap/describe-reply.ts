@@ -13,6 +13,8 @@ import { isError, type RespValue, textsOf } from './resp-reader.ts';
 const USUAL_STATUS = ['OK', 'QUEUED', 'PONG', 'RESET'];
 /** The type characters of integers, doubles, big numbers and booleans in Redis's protocol. */
 const NUMBER_KINDS = ':,(#';
+const INTEGER_KIND = ':';
+const STATUS_KIND = '+';
 const MAX_ITEMS = 8;
 
 /**
@@ -45,8 +47,12 @@ export const errorFacts = (code: string): Pick<Reply, 'error' | 'errorKind'> => 
 };
 
 /**
- * The fields of a reply that the judge of the history reads. `refused` means nil or 0, which is how
- * a conditional command says that it did nothing. A number counts only if it may be disclosed.
+ * The fields of a reply that the checks of the history read.
+ * - `deferred`: the command is queued in a transaction.
+ * - `replicas`: how many replicas have confirmed a WAIT.
+ * - `refused`: the reply is nil or 0, which is how a conditional command says that it did nothing.
+ *
+ * A number counts only if it may be disclosed.
  */
 export const replyFacts = (
   value: RespValue,
@@ -54,10 +60,11 @@ export const replyFacts = (
 ): Omit<Reply, 'text'> => {
   const { kind, text, items } = value;
   if (isError(value)) return errorFacts(errorCodeOf(value));
-  if (kind === '+' && text === 'QUEUED') return { deferred: true };
-  const number = kind === ':' && disclosure !== 'nothing' ? Number(text) : undefined;
+  if (kind === STATUS_KIND && text === 'QUEUED') return { deferred: true };
+  const number = kind === INTEGER_KIND && disclosure !== 'nothing' ? Number(text) : undefined;
   if (name === 'WAIT' && number !== undefined) return { replicas: number };
-  return number === 0 || (text === undefined && !items) ? { refused: true } : {};
+  const isNil = text === undefined && !items;
+  return number === 0 || isNil ? { refused: true } : {};
 };
 
 const listOf = (
@@ -76,7 +83,7 @@ export const describeReply = (value: RespValue, disclosure: Disclosure): string 
   if (text === undefined) return 'nil';
   if (isError(value)) return disclosure === 'values' ? text : errorCodeOf(value);
   if (NUMBER_KINDS.includes(kind)) return disclosure === 'nothing' ? 'a number' : text;
-  if (kind === '+' && (disclosure === 'values' || USUAL_STATUS.includes(text))) return text;
+  if (kind === STATUS_KIND && (disclosure === 'values' || USUAL_STATUS.includes(text))) return text;
   return disclosure === 'values' ? JSON.stringify(shortened(text)) : 'a string';
 };
 
@@ -95,6 +102,7 @@ export const describePush = (value: RespValue, keys: LockKeys): string => {
   if (!/^[a-z-]{1,24}$/.test(type)) return describeReply(value, 'nothing');
   // With RESP2, an invalidation is a message whose content is a list of keys.
   const invalidated = textsOf(value.items?.at(-1));
+  // A `pmessage` has the pattern first and the channel second. Other pushes begin with the channel.
   const names = [type === 'pmessage' ? second : first, ...invalidated].filter(
     (name) => name !== '' && keys.concerns(name),
   );

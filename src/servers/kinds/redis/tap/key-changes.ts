@@ -30,6 +30,11 @@ interface Cause {
 }
 
 export interface KeyChangesOptions {
+  /**
+   * Knows which keys may belong to the lock (`has`), which of those are recorded by now
+   * (`follows`), and whose values may be recorded too (`showsValueOf`). The rest may be the user's
+   * data.
+   */
   readonly keys: LockKeys;
   /**
    * Since Redis 6.2, MONITOR shows a command after its events. A script always precedes its
@@ -53,6 +58,10 @@ const WRITE_WITHOUT_MEMORY =
   /^(?:[HX]?DEL|UNLINK|H?GETDEL|H?P?EXPIRE(?:AT)?$|H?PERSIST|[LSZ]REM|[LX]TRIM|[LRSZ]POP(?!LPUSH)|RENAME)/i;
 const WRITE_WITH_MEMORY = /SET|ADD|PUSH|INCR|DECR|APPEND|INSERT|STORE/i;
 
+/**
+ * Whether a full Redis would refuse this write. A fault injects an out-of-memory error into a
+ * script only if its first write is of that kind. Undefined for a command that does not write.
+ */
 const memoryNeedOf = (name = ''): SentCommand['firstWrite'] => {
   if (WRITE_WITHOUT_MEMORY.test(name)) return 'needs none';
   return WRITE_WITH_MEMORY.test(name) ? 'needs memory' : undefined;
@@ -115,6 +124,7 @@ export class KeyChanges {
     return stored;
   }
 
+  /** Handles a line of MONITOR. A command that a script runs has the client `lua`. */
   onCommand(line: MonitorLine): void {
     const cause = {
       line,
@@ -125,6 +135,7 @@ export class KeyChanges {
     if (cause.sent && line.client === 'lua') cause.sent.firstWrite ??= memoryNeedOf(line.words[0]);
     for (const event of this.#waitingEvents.splice(0)) this.#apply(event, cause);
     const name = line.words[0]?.toUpperCase();
+    // SWAPDB, FLUSHALL and FLUSHDB change keys without any keyspace event.
     if (name === 'SWAPDB') this.#options.onLost();
     if (name !== 'FLUSHALL' && name !== 'FLUSHDB') return;
     for (const [db, keys] of this.#stored) {
@@ -136,6 +147,7 @@ export class KeyChanges {
 
   onEvent(event: KeyspaceEvent): void {
     if (!this.#options.keys.has(event.key)) return;
+    // An event waits for its command. An expiry has none, but must not overtake events that wait.
     const waits =
       this.#options.eventsComeFirst &&
       (this.#waitingEvents.length > 0 || !BY_SERVER.includes(event.event));
@@ -147,8 +159,10 @@ export class KeyChanges {
     const { db, key } = event;
     const cause = candidate && explains(candidate.line, event) ? candidate : undefined;
     const { keys, onLost } = this.#options;
+    // A request that creates a key may have locked it, so `keys` may begin to follow that key.
     if (cause?.sent && !this.#stored.get(db)?.has(key)) keys.created(cause.sent.request.shape, key);
     const changes = this.#storedKey(db, key).apply(key, event.event, cause?.line);
+    // Without `changes`, our copy is out of date. That matters only for a key that is recorded.
     if (changes) this.#report(db, key, changes, cause);
     else if (keys.follows(key)) onLost();
     else this.#stored.get(db)?.delete(key);
@@ -156,7 +170,7 @@ export class KeyChanges {
 
   /**
    * The fields that describe a changed entry. Unless `isShown`, its name is hashed and its value
-   * omitted.
+   * omitted. `adds` marks a write that builds on the old value, as INCR does.
    */
   #contentOf(
     { entry, value, score, adds }: EntryChange,
@@ -177,6 +191,10 @@ export class KeyChanges {
     };
   }
 
+  /**
+   * Passes the changes of a key to `onChange`, if the history should have them. `cause` is
+   * undefined for an expiry, and for entries that are reported as they were found.
+   */
   #report(
     db: string,
     key: string,
@@ -187,7 +205,8 @@ export class KeyChanges {
     const stored = this.#storedKey(db, key);
     const { entries } = stored;
     if (entries.size === 0) this.#stored.get(db)?.delete(key);
-    // The preflight does not know the lock yet, so it reports the effects of all sampled requests.
+    // The preflight is a first run that looks for the lock. It records a sample of all requests
+    // under the topic `lock`, and needs their effects on any key.
     const isSampled = keys.isPreflight && cause?.sent?.request.topic === 'lock';
     const endsReportedKey = entries.size === 0 && this.#reported.has(stored);
     if (!keys.follows(key) && !isSampled && !endsReportedKey) return;

@@ -35,13 +35,13 @@ const digitOf = (byte: number): number => (byte & 15) + (byte > 64 ? 9 : 0);
 
 /**
  * Reads a line byte by byte, since it may be very long, and undoes its quoting. The result has the
- * line's head as `text`, and its words as `items`. It cuts a long word where `RespReader` does, so
- * that the line equals its request.
+ * line's head as `text`, and its words as `items`. It cuts a long word at the same length as the
+ * parser of requests does, so that the line can be compared with its request.
  */
 export class MonitorReader implements StatusReader {
   readonly #word = Buffer.allocUnsafe(LONGEST_SCRIPT);
   #length = 0;
-  /** How many bytes of the current word are kept. */
+  /** How many bytes of the current word may be kept. `roomAfter` allows more for a script. */
   #room = LONGEST_SCRIPT;
   #state: 'head' | 'word' | 'escape' | 'first digit' | 'second digit' | 'between words' = 'head';
   #firstDigit = 0;
@@ -81,6 +81,7 @@ export class MonitorReader implements StatusReader {
     return undefined;
   }
 
+  /** Handles an unescaped quote, which ends a word or begins the next one. */
   #quote(): void {
     if (this.#state === 'head') this.#head = this.#takeText();
     if (this.#state === 'word') this.#words.push({ kind: '$', text: this.#takeText() });

@@ -48,6 +48,7 @@ const streamIn = (replication: string): string | undefined =>
 export class NodeWatch implements KeyWatch {
   /** Matches MONITOR's lines to the clients' requests. */
   readonly senders = new Senders();
+  /** Resolves when the first attempt to attach has ended, with or without success. */
   readonly attached: Promise<void>;
   readonly #options: NodeWatchOptions;
   #onAttempt = (): void => {};
@@ -67,6 +68,8 @@ export class NodeWatch implements KeyWatch {
     this.attached = new Promise((resolve) => {
       this.#onAttempt = resolve;
     });
+    // A key that only matches a pattern is recorded from when a request may have locked it.
+    // `reveal` then reports what the key contains at that moment.
     options.keys.onFollow((key) => this.#changes?.reveal(key));
     this.#attach();
   }
@@ -79,12 +82,14 @@ export class NodeWatch implements KeyWatch {
     });
     this.#connection = connection;
     connection.send([encodeCommand('CONFIG', 'GET', NOTIFICATIONS)], ([setting]) => {
+      // MONITOR will not show the requests that have run by now.
       this.senders.forgetAnswered();
       const commands = [
         // A replica in a cluster lets the script read only after this. Other servers answer with an
         // error.
         encodeCommand('READONLY'),
         snapshotCommand(keys),
+        // Add key events (E) of all classes (A) to the notifications that are on already.
         encodeCommand('CONFIG', 'SET', NOTIFICATIONS, `${textsOf(setting)[1] ?? ''}EA`),
         encodeCommand('CONFIG', 'SET', 'client-output-buffer-limit', OUTPUT_LIMIT),
         encodeCommand('MONITOR'),
@@ -101,15 +106,18 @@ export class NodeWatch implements KeyWatch {
     const { node, keys, write, mayReplicate, onEffect } = this.#options;
     const snapshot = parseSnapshot(reply);
     this.#isReplica = snapshot.replication.includes('role:slave');
+    // This makes the clients' connections identify themselves to the new MONITOR, if need be.
     this.senders.attachments += 1;
     write({ type: 'watch', node, state: 'on' });
     const connection = this.#connection;
     this.#changes = new KeyChanges(snapshot, {
       keys,
-      // A command's reply stands where its events would. So if MONITOR showed our PSUBSCRIBE before
-      // its reply, this version of Redis shows commands before their events.
+      // Versions of Redis differ in whether MONITOR shows a command before or after its output,
+      // which is its reply and its events. Our own PSUBSCRIBE tells which: if its line came before
+      // its reply, then commands come first.
       eventsComeFirst: !this.#earlyLines.some(({ words }) => words[0] === 'PSUBSCRIBE'),
       identify: ({ client, words }) => this.senders.identify(client, words),
+      // `sent` is the client's request that made the change, if there is one.
       onChange: ({ type, ...change }, sent) => {
         if (connection !== this.#connection) return;
         if (sent) onEffect(sent, change);
@@ -117,6 +125,7 @@ export class NodeWatch implements KeyWatch {
         this.#isReplica &&= !sent;
         write({ type, node, ...change, ...(this.#isReplica && { replicated: true }) });
       },
+      // `KeyChanges` has lost track of a key, and needs a new snapshot.
       onLost: () => this.attachAgain(),
     });
     if (mayReplicate) this.#followRole(streamIn(snapshot.replication));
@@ -125,7 +134,8 @@ export class NodeWatch implements KeyWatch {
 
   /** Handles a line of MONITOR or a keyspace event. Returns false for an ordinary reply. */
   #take(value: RespValue): boolean {
-    if (value.kind === '+') {
+    const isStatusLine = value.kind === '+';
+    if (isStatusLine) {
       const line = monitorLineOf(value);
       if (line && this.#changes) this.#changes.onCommand(line);
       else if (line) this.#earlyLines.push(line);

@@ -60,12 +60,21 @@ const MAX_ITEMS = 1_000;
 export type ShapeEffect = 'writes' | 'creates';
 
 export interface RedisProtocolOptions {
+  /**
+   * Knows which keys belong to the lock. They are given exactly, or by `patterns`. A key that only
+   * matches a pattern is recorded (`follows`) from when a request may have locked it.
+   */
   readonly keys: LockKeys;
+  /**
+   * A rate limiter for recording. `admit` returns undefined for a message that is left out, and
+   * otherwise the number of such messages that were left out before this one.
+   */
   readonly sampler: Pick<Sampler, 'admit'>;
   /** What each shape was seen to do to the lock's keys. */
   readonly effects: ReadonlyMap<string, ShapeEffect>;
   /**
-   * What each shape is for. All connections share this, as a script's source may pass only once.
+   * What each shape is for: setting an expiry, or unlocking. All connections share this, as a
+   * script's source may pass only once.
    */
   readonly purposes: Map<string, Purpose>;
   /** A node of a cluster redirects a write, and never says READONLY. */
@@ -110,6 +119,10 @@ export class RedisProtocol implements Protocol {
   readonly #subscriptions = new Subscriptions();
   /** The replies that are due, in the order in which Redis sends them. */
   readonly #awaited: (AwaitedReply | OwnReply)[] = [];
+  /**
+   * This connection's requests, which the watch matches with MONITOR's lines. Undefined without a
+   * watch.
+   */
   readonly #sender: Sender | undefined;
   /** How often the watch had attached when the last marker was sent. */
   #markedAt: number | undefined;
@@ -122,6 +135,7 @@ export class RedisProtocol implements Protocol {
   }
 
   fromClient(chunk: Buffer): void {
+    // A long command comes in several pieces, and only the last one has its `words`.
     const pieces = this.#readers.client
       .push(chunk)
       .map(({ value, bytes }) => ({ words: value && textsOf(value), bytes }));
@@ -132,6 +146,7 @@ export class RedisProtocol implements Protocol {
       if (!words?.length) {
         this.#connection.toServer(bytes);
       } else {
+        // `place` adds what the context says about a command, such as that it is in a transaction.
         this.#request(
           this.#state.place(commands[index] as Command, words, () => commands.slice(index + 1)),
           words,
@@ -140,6 +155,7 @@ export class RedisProtocol implements Protocol {
       }
       this.#isMidway.client = !words;
     }
+    // When this throws, the tap stops parsing the connection and only forwards its bytes.
     if (this.#isStream) throw new Error('the connection has become a stream');
   }
 
@@ -147,12 +163,9 @@ export class RedisProtocol implements Protocol {
     const { keys, effects } = this.#options;
     const parsed = parseCommand(words);
     const { name, shape, keys: named = [] } = parsed;
-    keys.requested(shape, named);
-    const command = describeCommand(
-      words,
-      keys.isPreflight && this.#isSurplus(parsed) ? undefined : keys,
-      parsed,
-    );
+    keys.requested(shape, named); // begins to follow the keys that this request may lock
+    const isTreatedAsUnrelated = keys.isPreflight && this.#isSurplus(parsed);
+    const command = describeCommand(words, isTreatedAsUnrelated ? undefined : keys, parsed);
     // A job queue's script may make up the keys of its locks itself. Then only its effects show
     // that it concerns them.
     const computesLockKeys =
@@ -210,6 +223,7 @@ export class RedisProtocol implements Protocol {
       ...(omitted && { omitted }),
     };
     const sent = { by, request, words, isRecorded: omitted !== undefined, isAnswered: false };
+    // Even a script that is not recorded may change the lock's keys, so the watch must know it.
     if (sent.isRecorded || SCRIPTS.has(name)) this.#sender?.add(sent);
     if (command.getsReply) {
       this.#awaited.push({
@@ -237,6 +251,7 @@ export class RedisProtocol implements Protocol {
     const { keys, sampler } = this.#options;
     const [next] = this.#awaited;
     const awaited = typeof next === 'object' ? next : undefined;
+    // A push is a pub/sub message or the confirmation of a subscription.
     if (this.#subscriptions.isPush(value, awaited?.command.name)) {
       const request = this.#confirm(value, awaited);
       const text = describePush(value, keys);
@@ -265,8 +280,10 @@ export class RedisProtocol implements Protocol {
           : undefined,
       );
     } else if (next === undefined) {
+      // The server has sent this without a request.
       toClient(bytes, { text: describeReply(value, 'nothing'), ...error });
     } else if (next === 'marker' && error) {
+      // The marker was refused, for example before AUTH, so it must be sent again.
       this.#markedAt = undefined;
     }
   }
@@ -310,6 +327,7 @@ export class RedisProtocol implements Protocol {
    */
   errorsFor(request: Request): readonly RedisError[] {
     const { command, isUnderWay } = this.#awaitedOf(request) ?? {};
+    // The server has the beginning of the request, and would wait for the rest.
     if (isUnderWay) return [];
     if (
       !command?.hasKeys ||
@@ -322,6 +340,7 @@ export class RedisProtocol implements Protocol {
     const { effects, isInCluster, watched } = this.#options;
     const effect = effects.get(request.shape);
     const errors: RedisError[] = [];
+    // NOSCRIPT is caused by flushing the scripts, which we do only on a server of our own.
     if (watched && command.name.startsWith('EVALSHA')) errors.push('NOSCRIPT');
     if (effect && !isInCluster) errors.push('READONLY');
     if (command.name !== 'WATCH') errors.push('LOADING');
@@ -329,6 +348,9 @@ export class RedisProtocol implements Protocol {
     return errors;
   }
 
+  /**
+   * Makes a held request fail with `error`. Returns the bytes that the server gets in its place.
+   */
   fail(request: Request, bytes: Buffer, error: RedisError): Buffer {
     const awaited = this.#awaitedOf(request);
     if (!awaited) return bytes;
@@ -369,6 +391,7 @@ export class RedisProtocol implements Protocol {
     }
   }
 
+  /** Whether the server has yet to answer a command that the tap has inserted. */
   awaitsOwnReply(): boolean {
     return this.#awaited.some((entry) => typeof entry === 'string');
   }

@@ -13,28 +13,36 @@ import { Sampler } from './sampler.ts';
 
 export const openRedisTap: OpenKindTap = ({ servers, keys, clock, write }) => {
   // A test of the application's data records every request. Others sample the unrelated ones.
+  // `admit` returns how many requests were left out before this one, so 0 leaves none out.
   const sampler = keys.recordsAll ? { admit: () => 0 } : new Sampler(clock);
   const effects = new Map<string, ShapeEffect>();
+  // For each shape, whether it sets an expiry or unlocks. The parsers fill this in.
   const purposes = new Map<string, Purpose>();
-  // The effects decide which errors can be injected: READONLY if a shape writes, OOM if it creates.
+  // Called when a request is seen to change a key. The effects decide which errors a fault may
+  // inject: READONLY if a shape writes, and OOM (out of memory) if it creates.
   const onEffect: NodeWatchOptions['onEffect'] = ({ request: { shape }, firstWrite }, { what }) => {
-    if (effects.get(shape) !== 'creates') {
-      effects.set(shape, what === 'created' && firstWrite !== 'needs none' ? 'creates' : 'writes');
-    }
+    if (effects.get(shape) === 'creates') return;
+    // A full Redis still runs a script whose first write needs no memory, such as a deletion.
+    const needsMemory = what === 'created' && firstWrite !== 'needs none';
+    effects.set(shape, needsMemory ? 'creates' : 'writes');
   };
   const watches = new Map<string, NodeWatch>();
   for (const { name: node, role, admin: address } of servers) {
+    // We have no direct address for a server of the user, and must not watch it.
     if (!address) continue;
+    // An `independent` server is a standalone Redis. Any other may become a replica.
     const mayReplicate = role !== 'independent';
     watches.set(node, new NodeWatch({ node, address, mayReplicate, keys, write, onEffect }));
   }
-  const all = [...watches.values()];
+  const allWatches = [...watches.values()];
   const isInCluster = servers.some(({ role }) => role === 'shard');
   return {
     protocol(connection) {
       const watch = watches.get(connection.node);
       const watched = watch && {
+        // The parser adds each request here, so that the watch can find the author of a change.
         senders: watch.senders,
+        // A client may have turned off the keyspace notifications that the watch needs.
         onNotificationsSet: () => watch.attachAgain(),
       };
       return new RedisProtocol(connection, {
@@ -47,12 +55,14 @@ export const openRedisTap: OpenKindTap = ({ servers, keys, clock, write }) => {
       });
     },
     watch: {
-      attached: Promise.all(all.map(({ attached }) => attached)).then(() => {}),
+      /** Resolves when each watch has made its first attempt to connect. */
+      attached: Promise.all(allWatches.map(({ attached }) => attached)).then(() => {}),
+      /** Resolves when all changes so far are recorded. */
       async caughtUp() {
-        await Promise.all(all.map((watch) => watch.caughtUp()));
+        await Promise.all(allWatches.map((watch) => watch.caughtUp()));
       },
       close() {
-        for (const watch of all) watch.close();
+        for (const watch of allWatches) watch.close();
       },
     },
   };

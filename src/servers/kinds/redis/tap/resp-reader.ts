@@ -106,6 +106,8 @@ const joined = (parts: readonly Buffer[]): Buffer =>
 /** Decodes a range of bytes. It avoids `subarray`, which costs more than decoding a short text. */
 export const textBetween = (bytes: Buffer, from: number, to: number): string => {
   const text = bytes.toString('utf8', from, to);
+  // For invalid UTF-8, `textOf` gives one character for each byte, so different keys stay
+  // different.
   return text.includes('\ufffd') ? textOf(bytes.subarray(from, to)) : text;
 };
 
@@ -147,8 +149,9 @@ export class RespReader {
    */
   push(chunk: Buffer): RespPiece[] {
     const pieces: RespPiece[] = [];
-    const earlier = this.#held.length;
+    const earlierChunks = this.#held.length;
     this.#held.push(chunk);
+    // Where the current message begins in this chunk. The first may have begun in earlier chunks.
     let from = 0;
     for (this.#at = 0; this.#at < chunk.length; ) {
       const item =
@@ -160,7 +163,7 @@ export class RespReader {
       const bytes = chunk.subarray(from, this.#at);
       pieces.push({
         value,
-        bytes: from === 0 ? joined([...this.#held.slice(0, earlier), bytes]) : bytes,
+        bytes: from === 0 ? joined([...this.#held.slice(0, earlierChunks), bytes]) : bytes,
       });
       from = this.#at;
     }
@@ -238,9 +241,9 @@ export class RespReader {
     }
     const isKnown =
       LINES.includes(kind) || BULKS.includes(kind) || LISTS.includes(kind) || MAPS.includes(kind);
-    if (this.#side === 'client' ? kind !== (isInList ? '$' : '*') : !isKnown) {
-      throw new Error('this is no RESP');
-    }
+    // A client sends only lists of strings.
+    const isAllowed = this.#side === 'client' ? kind === (isInList ? '$' : '*') : isKnown;
+    if (!isAllowed) throw new Error('this is no RESP');
     this.#at += 1;
     return kind;
   }
@@ -270,6 +273,7 @@ export class RespReader {
 
   /** Returns the value if this line is all of it. Otherwise it begins a string or a list. */
   #valueOf(kind: string, line: string): RespValue | undefined {
+    // A null is `_` in RESP3, and a length of -1 in RESP2.
     if (LINES.includes(kind)) return kind === '_' ? { kind } : { kind, text: line };
     if (line === '-1' && (this.#side === 'server' || kind === '*')) return { kind };
     if (!/^\d+$/.test(line)) throw new Error('a length must be a number');
@@ -303,7 +307,8 @@ export class RespReader {
   }
 
   /**
-   * Adds a value to its list.
+   * Adds a value to the innermost open list. If that completes the list, the list is in turn added
+   * to the one around it.
    * @returns the message that is now complete, if any
    */
   #addToList(item: RespValue): RespValue | undefined {

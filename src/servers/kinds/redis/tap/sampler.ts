@@ -15,8 +15,9 @@ const KINDS_REMEMBERED = 1_000;
 export class Sampler {
   readonly #clock: Pick<Clock, 'now'>;
   /**
-   * For each kind: when its recorded messages would have been through at the steady rate
-   * (`paidUntil`), and how many were left out since the last one.
+   * The state of each kind. Each recorded message moves `paidUntil` ahead by one INTERVAL, and
+   * messages are left out while it is BURST intervals ahead of the clock. So of 60 messages at
+   * once, 50 are recorded. `omitted` counts those that were left out since the last recorded one.
    */
   readonly #kinds = new RecentMap<string, { paidUntil: Nanos; omitted: number }>(KINDS_REMEMBERED);
 

@@ -61,7 +61,11 @@ for db in string.gmatch(redis.call('INFO', 'keyspace'), 'db(%d+):') do
 end
 return {redis.call('TIME'), redis.call('INFO', 'replication'), found}`;
 
-/** Escapes the special characters of KEYS in the names. Only a pattern keeps its `*`. */
+/**
+ * The command that takes the snapshot. The lock's keys are given by exact names, and by patterns
+ * such as `order:*`. The script passes both to KEYS, so their special characters are escaped,
+ * except for the `*` of a pattern.
+ */
 export const snapshotCommand = ({ exact, patterns }: LockKeys): Buffer =>
   encodeCommand(
     ...['EVAL', SCRIPT, '0'],

@@ -16,6 +16,10 @@ export type EntryName = string | undefined;
 
 export interface EntryChange {
   readonly entry: EntryName;
+  /**
+   * `created`, `overwritten` (a new value), `renewed` (the same value, with a new expiry or score),
+   * `deleted`, `expired`, or `dropped` (evicted or flushed).
+   */
   readonly what: ChangeKind;
   readonly value?: string | undefined;
   readonly score?: number | undefined;
@@ -69,6 +73,7 @@ const fieldsOf = (words: readonly string[]): readonly string[] =>
 /** The expiry that a command sets, by the server's wall clock. Undefined if it sets none. */
 const deadlineIn = ({ words, at }: MonitorLine): Millis | undefined => {
   const name = upper(words[0]);
+  // HEXPIRE and its variants for hash fields take their time as EXPIRE does.
   const implied = TIME_OPTIONS[name.replace(/^H(?=P?EXPIRE)/, '')];
   const options = implied ? [implied, words[2]] : optionsOf(name, words);
   const index = options.findIndex((option = '') => Object.hasOwn(TIME_UNITS, option));
@@ -148,10 +153,12 @@ export class TrackedKey {
     const { words } = command;
     const name = upper(words[0]);
     const pairs = name === 'MSETEX' ? words.slice(2, 2 + 2 * Number(words[1])) : words.slice(1);
+    // SETEX and PSETEX have a time before the value.
     const value = name.startsWith('MSET')
       ? new Map(pairsOf(pairs)).get(key)
       : words[name.endsWith('SETEX') ? 3 : 2];
     if (!optionsOf(name, words).includes('KEEPTTL')) this.deadline = deadlineIn(command);
+    // SET replaces a key of any type, so the fields or members that it had are gone.
     const parts = [...this.entries.keys()].filter((entry) => entry !== undefined);
     return [...this.remove('deleted', parts), this.#put(undefined, { value })];
   }
@@ -253,9 +260,10 @@ export class TrackedKey {
         members.map(({ member }) => member),
       );
     const count = /^ZPOP/.test(upper(name)) ? Number(first || 1) : 1;
-    const isAbove = (score: number): boolean =>
+    // For ZREMRANGEBYSCORE, the arguments are the bounds, and `(` makes a bound exclusive.
+    const isAboveMin = (score: number): boolean =>
       first.startsWith('(') ? score > scoreOf(first) : score >= scoreOf(first);
-    const isBelow = (score: number): boolean =>
+    const isBelowMax = (score: number): boolean =>
       second.startsWith('(') ? score < scoreOf(second) : score <= scoreOf(second);
     switch (event) {
       case 'zremrangebyscore':
@@ -263,10 +271,11 @@ export class TrackedKey {
         // Locks use times as scores, so a removal by score counts as an expiry.
         return remove(
           'expired',
-          ranked.filter(({ score }) => isAbove(score) && isBelow(score)),
+          ranked.filter(({ score }) => isAboveMin(score) && isBelowMax(score)),
         );
       case 'zremrangebyrank':
       case 'zrembyrank':
+        // The last rank is inclusive, and -1 means the end of the set.
         return remove('deleted', ranked.slice(Number(first), Number(second) + 1 || undefined));
       case 'zpopmin':
       case 'zpopmax':
