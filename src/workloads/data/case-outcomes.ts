@@ -20,7 +20,7 @@ export interface CaseOutcome {
    * - `open`: there is no answer, for example because an invariant could not be checked.
    */
   readonly result: 'holds' | 'broken' | 'absent' | 'open';
-  /** What the two calls did. Undefined if they did not both end. */
+  /** What the two calls did. Undefined if the trial ended before the held request was let go. */
   readonly race?: RaceLine | undefined;
   /**
    * The bug, with its proof. Undefined if no invariant failed, or if the trial was not the cause.

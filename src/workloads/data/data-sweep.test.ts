@@ -1,10 +1,11 @@
 /** What the sweep of the data makes of handmade results, and what `test` then answers. */
 
 import { describe, expect, it } from 'vitest';
-import type { CallProfile, DataTrial, RaceLine } from '../../model/data.ts';
+import type { DataTrial, RaceLine } from '../../model/data.ts';
 import type { DataFacts } from '../../model/test-facts.ts';
 import { mergeParts } from '../../report/outcome/merge-parts.ts';
 import { scorecardOf } from '../../report/scorecard/scorecard.ts';
+import { isInShard, type ShardPart } from '../../search/planned-trial.ts';
 import type { StoryRun } from '../../search/story-runner.ts';
 import { Slots } from '../../testbed/slots.ts';
 import {
@@ -21,7 +22,7 @@ import { DataSweep } from './data-sweep.ts';
 
 useHandmadeRuns();
 
-const sweepWith = async (play: Play, ignored: string[] = [], calls: CallProfile = CALLS) => {
+const sweepWith = async (play: Play, ignored: string[] = [], shard?: ShardPart) => {
   const finds: string[] = [];
   const played: DataTrial[] = [];
   const places = new Slots(1);
@@ -33,7 +34,8 @@ const sweepWith = async (play: Play, ignored: string[] = [], calls: CallProfile 
   const sweep = new DataSweep({
     service: SERVICE,
     runner: { run, keep() {}, discard() {} },
-    calls,
+    calls: CALLS,
+    shard,
     ignored,
     preflight: PREFLIGHT,
     seed: 'a',
@@ -145,6 +147,30 @@ describe('a bug', () => {
     expect(verdictOf(open, complete).objection).toContain('No answer for 1 check of the data');
   });
 
+  it('is accepted in a trial where it did not repeat, once it is confirmed and ignored', async () => {
+    const atFirst = [breaking('data:half-done'), HOLDS, HOLDS];
+    const { facts, finds } = await sweepWith(
+      ({ fault, at }) => {
+        if (fault !== 'pause') return HOLDS;
+        return at?.shape === 'first' ? atFirst.shift() : breaking('data:half-done');
+      },
+      ['data:half-done'],
+    );
+    expect(finds).toEqual(['pause-at-2-second']);
+    expect(verdictOf(facts).exitCode).toBe(0);
+  });
+
+  it('is named as seen if its control gives no answer', async () => {
+    const { facts } = await sweepWith(({ fault, at }) => {
+      if (fault !== 'restart') return HOLDS;
+      return at && breaking('data:stale-holder');
+    });
+    expect(verdictOf(facts)).toMatchObject({
+      exitCode: 3,
+      objection: expect.stringContaining('The invariant failed once in restart-at-'),
+    });
+  });
+
   it('does not end the trials of another fault if it is an ignored race', async () => {
     const { facts, finds } = await sweepWith(
       ({ fault, at }) =>
@@ -166,4 +192,16 @@ describe('a bug', () => {
     expect(finds).toEqual([]);
     expect(facts.faults['restart']?.skipped).toContain('destroys data on its server');
   });
+});
+
+it('does not pass a shard that could not plan its faults for a race of another shard', async () => {
+  const parts = [1, 2].map((index) => ({ index, total: 2 }));
+  const facts: DataFacts[] = [];
+  for (const shard of parts) {
+    const isForeign = !isInShard('race-at-3-third', shard);
+    const play: Play = ({ fault, at }) =>
+      isForeign && fault === 'race' && at?.shape === 'third' ? undefined : HOLDS;
+    facts.push((await sweepWith(play, [], shard)).facts);
+  }
+  expect(verdictOf(...facts).exitCode).toBe(3);
 });

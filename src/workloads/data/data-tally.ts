@@ -28,8 +28,10 @@ export class DataTally {
   /** The faults that break the data with a bug that is not ignored. They need no more trials. */
   readonly #faultsWithBug = new Set<DataFault>();
   readonly #faultsWithIgnoredBug = new Set<DataFault>();
-  /** The names of the trials that showed an ignored bug. They have their answer. */
-  readonly #ignoredTrials = new Set<string>();
+  /** The bugs that are both confirmed and ignored. */
+  readonly #ignoredBugs = new Set<string>();
+  /** The bug that each trial has shown, by the name of the trial, whether or not it repeated. */
+  readonly #bugsOfTrials = new Map<string, string>();
   #hasRace = false;
 
   /** `outcomes` has the latest outcome of each trial by its name, and grows during the search. */
@@ -65,6 +67,7 @@ export class DataTally {
     const fault = blamed.trial.data.fault as DataFault;
     // A race may show in any trial, and says nothing about that trial's fault.
     const culprit = bug === RACE ? 'race' : fault;
+    this.#bugsOfTrials.set(blamed.name, bug);
     if (decision === 'bug') {
       this.#faultsWithBug.add(culprit);
       this.#hasRace ||= bug === RACE;
@@ -72,13 +75,15 @@ export class DataTally {
       if (culprit !== fault) this.setPlan(fault, { cases: [], skipped: RACE_FIRST });
     } else if (decision === 'ignored-bug') {
       this.#faultsWithIgnoredBug.add(culprit);
-      this.#ignoredTrials.add(blamed.name);
+      this.#ignoredBugs.add(bug);
     } else if (decision === 'control-failed') {
       // The control injects the same fault between two calls, and the data broke even then.
       const skipped = 'this fault destroys data on its server, whatever the lock does';
       this.setPlan(fault, { cases: [], skipped });
     } else if (decision === 'not-repeated') {
       this.doubt = `The invariant failed once in ${blamed.name}, and not again on fresh servers.`;
+    } else if (decision === 'undecided') {
+      this.doubt = `The invariant failed once in ${blamed.name}, and the test could not confirm why.`;
     }
   }
 
@@ -92,16 +97,39 @@ export class DataTally {
     // The test has ended before this fault was planned. We report one trial without an answer, so
     // that the fault does not count as passed.
     if (!plan) return { trials: 1, held: 0 };
-    const names = this.#ownCasesOf(plan).map(({ name }) => name);
+    const names = this.#countedCasesOf(fault, plan).map(({ name }) => name);
     const trials = names.length;
     if (plan.skipped !== undefined) return { trials, held: 0, skipped: plan.skipped };
 
-    const held = names.filter((name) => this.#outcomes.get(name)?.result === 'holds').length;
+    const held = names.filter((name) => this.#hasHeld(name)).length;
     if (this.#faultsWithBug.has(fault)) return { trials, held, isBroken: true };
-    const ignored = names.filter((name) => this.#ignoredTrials.has(name)).length;
+    const ignored = names.filter((name) => this.#showedIgnoredBug(name)).length;
     const left = trials - held - ignored;
     if (this.#faultsWithIgnoredBug.has(fault)) return { trials, held, isBroken: true, left };
     return ignored > 0 ? { trials, held, left } : { trials, held };
+  }
+
+  #hasHeld(trial: string): boolean {
+    return this.#outcomes.get(trial)?.result === 'holds';
+  }
+
+  /** Such a trial has its answer, even if it was another trial that confirmed the bug. */
+  #showedIgnoredBug(trial: string): boolean {
+    const bug = this.#bugsOfTrials.get(trial);
+    return bug !== undefined && this.#ignoredBugs.has(bug);
+  }
+
+  /**
+   * Each machine of `--shard` runs every race, and plans faults only at requests whose race has
+   * passed. So a race without an answer counts here even if it belongs to another machine: this one
+   * has left out its faults at that request.
+   */
+  #countedCasesOf(fault: DataFault, plan: FaultPlan): DataCase[] {
+    const own = this.#ownCasesOf(plan);
+    if (fault !== 'race') return own;
+    const isOpen = ({ name }: DataCase): boolean =>
+      !this.#hasHeld(name) && !this.#showedIgnoredBug(name);
+    return plan.cases.filter((race) => own.includes(race) || isOpen(race));
   }
 
   /** With `--shard`, several machines share the trials. These are the ones of this machine. */

@@ -269,21 +269,27 @@ export class DataTrials implements TrialRunner {
     // A paused victim must run again to finish its call. Other faults last until the calls are
     // over.
     if (fault === 'pause') await endFault();
-    await calls.finish(call, ...rival.calls);
+    const recordRace = (isComplete: boolean): void =>
+      bed.write({
+        type: 'race',
+        step,
+        fault,
+        request: request.id,
+        rival: rivalName,
+        from: call.from,
+        releasedAt,
+        ...rival.facts,
+        isComplete,
+      });
+    await calls.finish(call, ...rival.calls).catch((error: unknown) => {
+      // A rival may wait for ever behind the lock of a dead victim. The data cannot be checked
+      // then, but the trial has still seen that the rival was kept out.
+      if (error instanceof TooLateError) recordRace(false);
+      throw error;
+    });
     await endFault();
     await Promise.all(COPIES.map((copy) => calls.caller.ready(copy)));
-    const isComplete = fault !== 'kill' && this.#hasMadeUsualWrites(call);
-    bed.write({
-      type: 'race',
-      step,
-      fault,
-      request: request.id,
-      rival: rivalName,
-      from: call.from,
-      releasedAt,
-      ...rival.facts,
-      isComplete,
-    });
+    recordRace(fault !== 'kill' && this.#hasMadeUsualWrites(call));
     await this.#verify(step, fault, 1 + rival.calls.length);
     return true;
   }
