@@ -15,7 +15,7 @@ import { json } from 'node:stream/consumers';
 import { BIN } from '../src/cli/command.fixture.ts';
 import { isModule } from '../src/cli/options.ts';
 import { BROKEN_REDLOCKS } from '../src/locks/built-in/redis/broken-redlocks.ts';
-import { clockFrom, millis, newOrigin } from '../src/model/time.ts';
+import { clockFrom, nanosToMillis, newOrigin } from '../src/model/time.ts';
 
 interface Hunted {
   readonly runs: number;
@@ -54,7 +54,7 @@ const hunt = async (lock: string, options: readonly string[], until?: RegExp): P
     );
     return {
       ...((await json(child.stdout)) as Hunted),
-      seconds: Math.round(millis(clock.now()) / 1_000),
+      seconds: Math.round(nanosToMillis(clock.now()) / 1_000),
     };
   } finally {
     rmSync(cwd, { recursive: true, force: true });

@@ -8,7 +8,7 @@ import { isIP } from 'node:net';
 import { extname } from 'node:path';
 import { LONGEST_SETTLE } from '../model/data.ts';
 import { UsageError } from '../model/errors.ts';
-import { type Millis, type Nanos, nanos } from '../model/time.ts';
+import { type Millis, millisToNanos, type Nanos } from '../model/time.ts';
 
 /** @throws UsageError unless it is a whole number. */
 export const wholeNumber =
@@ -172,7 +172,7 @@ export const clockError = (text: string): Nanos => {
       hint: 'Such as 10ms or 2s; 0ms where all times come from one machine.',
     });
   }
-  return nanos(time);
+  return millisToNanos(time);
 };
 
 /**

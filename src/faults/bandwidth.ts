@@ -7,7 +7,7 @@
 
 import { z } from 'zod';
 import { UsageError } from '../model/errors.ts';
-import { type Millis, millis } from '../model/time.ts';
+import { type Millis, nanosToMillis } from '../model/time.ts';
 import { defineFault } from './fault.ts';
 import { aimAtLinks, direction, linkNeeds, linkParameters } from './link-fault.ts';
 import { proveSlower, usualTimes } from './slower.ts';
@@ -53,7 +53,7 @@ export const bandwidth = defineFault({
       const send = async (): Promise<Millis> => {
         const sent = clock.now();
         await echo(bytes);
-        return millis(clock.now() - sent);
+        return nanosToMillis(clock.now() - sent);
       };
       const usual = await usualTimes(clock, send);
       const toxics = eachWay(spec.direction, (stream) => ({

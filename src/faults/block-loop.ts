@@ -6,7 +6,7 @@
  */
 
 import { z } from 'zod';
-import { type Millis, millis, nanos } from '../model/time.ts';
+import { type Millis, millisToNanos, nanosToMillis } from '../model/time.ts';
 import { aimAtContenders, mustRun } from './contender-fault.ts';
 import { defineFault, type Proof } from './fault.ts';
 import { contenderSelector } from './target.ts';
@@ -54,16 +54,16 @@ export const blockLoop = defineFault({
                 (event) =>
                   event.type === 'gap' &&
                   event.writer === name &&
-                  millis(event.to - event.from) >= duration &&
-                  event.to >= requestedAt + nanos(duration),
+                  nanosToMillis(event.to - event.from) >= duration &&
+                  event.to >= requestedAt + millisToNanos(duration),
                 duration + EXTRA_WAIT,
               )
               .catch(() => undefined);
             if (gap?.type !== 'gap') {
               return { proved: false, detail: `${name} reported no gap of ${duration} ms` };
             }
-            const length = millis(gap.to - gap.from);
-            const busy = millis(gap.cpu);
+            const length = nanosToMillis(gap.to - gap.from);
+            const busy = nanosToMillis(gap.cpu);
             const endedInTime = length <= 1.5 * duration + MAX_LATE_END;
             // The CPU time tells a blocked process from a stopped one, which uses none. On a loaded
             // machine a blocked one gets only a small share, so 5 % is enough.

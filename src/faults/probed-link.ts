@@ -7,7 +7,7 @@
 
 import { until } from '../model/deadline.ts';
 import { InfrastructureError } from '../model/errors.ts';
-import { type Clock, type Millis, millis } from '../model/time.ts';
+import { type Clock, type Millis, nanosToMillis } from '../model/time.ts';
 import type { Node } from '../servers/cluster.ts';
 import type { Link } from '../servers/links/links.ts';
 import type { Arrival, Probe } from '../servers/server.ts';
@@ -66,7 +66,7 @@ export const timeAnswer = async (
   if (!(await probe.answers(limit))) {
     throw new InfrastructureError(`a probe over ${link.name} was not answered`);
   }
-  return millis(clock.now() - sent);
+  return nanosToMillis(clock.now() - sent);
 };
 
 /** Whether an answer comes within `limit`, a late one included: another fault may delay it. */

@@ -8,7 +8,7 @@
 import { pause, until } from '../model/deadline.ts';
 import { UsageError } from '../model/errors.ts';
 import { list } from '../model/phrases.ts';
-import { type Millis, millis } from '../model/time.ts';
+import { type Millis, nanosToMillis } from '../model/time.ts';
 import type { Node } from '../servers/cluster.ts';
 import type { Replication } from '../servers/server.ts';
 import type { FaultContext, Proof } from './fault.ts';
@@ -79,7 +79,7 @@ export const awaitReplicas = async (
   const allInSync = async (): Promise<true | undefined> =>
     (await replicasThatReached(replicas, position, signal)).length === replicas.length || undefined;
   await until(IN_SYNC_LIMIT, 'replicas in sync before the cut', allInSync, signal);
-  return millis(clock.now() - began);
+  return nanosToMillis(clock.now() - began);
 };
 
 /**

@@ -9,7 +9,7 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { z } from 'zod';
 import { namedWithin } from '../model/deadline.ts';
-import { type Clock, type Millis, millis } from '../model/time.ts';
+import { type Clock, type Millis, nanosToMillis } from '../model/time.ts';
 import type { Address } from '../model/topology.ts';
 import type { Toxic } from '../servers/links/links.ts';
 import { defineFault } from './fault.ts';
@@ -34,7 +34,7 @@ const timeClose = async (address: Address, clock: Clock, limit: Millis): Promise
     await namedWithin(limit, 'QUIT', once(socket, 'data'));
     const repliedAt = clock.now();
     await namedWithin(limit, 'the end of the connection', once(socket, 'end'));
-    return millis(clock.now() - repliedAt);
+    return nanosToMillis(clock.now() - repliedAt);
   } finally {
     socket.destroy();
   }

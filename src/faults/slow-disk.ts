@@ -8,7 +8,7 @@
 import { z } from 'zod';
 import { pause, until } from '../model/deadline.ts';
 import { UsageError } from '../model/errors.ts';
-import { type Millis, millis } from '../model/time.ts';
+import { type Millis, nanosToMillis } from '../model/time.ts';
 import type { Node } from '../servers/cluster.ts';
 import type { Persistence } from '../servers/server.ts';
 import { sum } from './active-effects.ts';
@@ -57,12 +57,14 @@ const slowDiskOf = async (
     // An fdatasync in progress is followed even beyond `limit`.
     while (
       longest < enough &&
-      (syncingSince !== undefined || millis(clock.now() - began) < limit)
+      (syncingSince !== undefined || nanosToMillis(clock.now() - began) < limit)
     ) {
       if (syncingSince === undefined) await primaryPersistence.write();
       const now = clock.now();
       syncingSince = (await persistence.isSyncing()) ? (syncingSince ?? now) : undefined;
-      if (syncingSince !== undefined) longest = Math.max(longest, millis(now - syncingSince));
+      if (syncingSince !== undefined) {
+        longest = Math.max(longest, nanosToMillis(now - syncingSince));
+      }
       await pause(POLL_INTERVAL);
     }
     return longest;

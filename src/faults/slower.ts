@@ -5,7 +5,7 @@
  * ratio test.
  */
 
-import { type Clock, type Millis, millis } from '../model/time.ts';
+import { type Clock, type Millis, nanosToMillis } from '../model/time.ts';
 import type { Proof } from './fault.ts';
 
 /**
@@ -37,7 +37,7 @@ export const usualTimes = async (clock: Clock, measure: Measure): Promise<readon
   const times: Millis[] = [];
   while (
     times.length < MIN_BASELINE_SAMPLES ||
-    (times.length < MAX_BASELINE_SAMPLES && millis(clock.now() - began) < BASELINE_LIMIT)
+    (times.length < MAX_BASELINE_SAMPLES && nanosToMillis(clock.now() - began) < BASELINE_LIMIT)
   ) {
     times.push(await measure());
   }
@@ -100,7 +100,7 @@ export const proveSlower = async (
   let slower: boolean | undefined;
   while (
     slower === undefined &&
-    (times.length === 0 || millis(clock.now() - began) < PROOF_LIMIT)
+    (times.length === 0 || nanosToMillis(clock.now() - began) < PROOF_LIMIT)
   ) {
     times.push(await measure());
     slower = isSlower(times, slowing);

@@ -9,7 +9,7 @@ import { constants } from 'node:os';
 import { z } from 'zod';
 import { pause, until } from '../model/deadline.ts';
 import { InfrastructureError, UsageError } from '../model/errors.ts';
-import { type Millis, millis } from '../model/time.ts';
+import { type Millis, nanosToMillis } from '../model/time.ts';
 import { RECORDING_LAG } from '../model/tolerances.ts';
 import { kill, processTable } from '../servers/runtime/process-table.ts';
 import { aimAtContenders } from './contender-fault.ts';
@@ -93,7 +93,7 @@ export const terminateContender = defineFault({
         healLimit: exitWithin + RESTART_LIMIT,
         async proveHealed(): Promise<Proof> {
           // Its death is recorded a moment after its exit, and belongs to this fault.
-          await pause(millis(RECORDING_LAG));
+          await pause(nanosToMillis(RECORDING_LAG));
           return { proved: true, detail: `${name} ${isKilled ? 'got SIGKILL' : 'has exited'}` };
         },
       };

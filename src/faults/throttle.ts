@@ -7,7 +7,7 @@
 import { z } from 'zod';
 import { until } from '../model/deadline.ts';
 import { UsageError } from '../model/errors.ts';
-import { type Millis, millis } from '../model/time.ts';
+import { type Millis, nanosToMillis } from '../model/time.ts';
 import type { Node } from '../servers/cluster.ts';
 import { THROTTLE_PERIOD } from '../servers/runtime/runtime.ts';
 import { defineFault, type FaultActions, type FaultContext, type Proof } from './fault.ts';
@@ -54,7 +54,7 @@ const throttleNode = (
       await doWork();
       used = (await cpuTime()) - before;
     }
-    return { took: millis(clock.now() - began), used };
+    return { took: nanosToMillis(clock.now() - began), used };
   };
   /**
    * Repeats `attempt` until it gives a proof, or the time is up. Throttling shows only while the

@@ -13,7 +13,7 @@
 
 import { TAP } from '../model/conversation.ts';
 import type { Begin, EventOf, HistoryEvent } from '../model/event.ts';
-import { millis, type Nanos, nanos } from '../model/time.ts';
+import { millisToNanos, type Nanos, nanosToMillis } from '../model/time.ts';
 import { CLOCK_ERROR, RECORDING_LAG } from '../model/tolerances.ts';
 import type { Pauses } from './pauses.ts';
 import { SpanIndex } from './span-index.ts';
@@ -98,7 +98,7 @@ export const storesOf = (entries: readonly Entry[]): Set<string> =>
  */
 export const expiryOf = (entry: Entry): Nanos => {
   const { at, ttl } = latestChangeOf(entry);
-  return ttl === undefined || entry.created.ephemeral ? NEVER : at + nanos(ttl);
+  return ttl === undefined || entry.created.ephemeral ? NEVER : at + millisToNanos(ttl);
 };
 
 /**
@@ -119,7 +119,7 @@ export const storedEndOf = (entry: Entry): Nanos | undefined => {
   // `ahead` is how far the stored end lay in the future when it was written. It is a lease of its
   // own only if the key lives clearly longer. Otherwise it just repeats the time to live.
   return stored?.end && isLease(stored.end, latestChangeOf(entry).ttl)
-    ? stored.at + nanos(stored.end.ahead)
+    ? stored.at + millisToNanos(stored.end.ahead)
     : undefined;
 };
 
@@ -132,7 +132,7 @@ const isListedAgain = (listed: Change, entry: Entry): boolean => {
   const { at, ttl, value } = latestChangeOf(entry);
   if (listed.queued) return true;
   if (ttl === undefined || listed.ttl === undefined || listed.value !== value) return false;
-  return Math.abs(listed.at + nanos(listed.ttl) - at - nanos(ttl)) < CLOCK_ERROR;
+  return Math.abs(listed.at + millisToNanos(listed.ttl) - at - millisToNanos(ttl)) < CLOCK_ERROR;
 };
 
 /**
@@ -370,7 +370,7 @@ export class Entries {
       {},
       ...record.map((entry) => fieldsIn(latestChangeOf(entry))),
     );
-    const stored = { ...decodeLock(fields, this.#wallAtOrigin + millis(at)), at };
+    const stored = { ...decodeLock(fields, this.#wallAtOrigin + nanosToMillis(at)), at };
     for (const entry of record) entry.stored = stored;
   }
 }

@@ -8,7 +8,7 @@
  */
 
 import type { Begin } from '../model/event.ts';
-import { type Nanos, nanos } from '../model/time.ts';
+import { millisToNanos, type Nanos } from '../model/time.ts';
 import { CLOCK_ERROR } from '../model/tolerances.ts';
 import { type Entries, type Entry, earliestExpiryOf, expiryOf, renewalsOf } from './entries.ts';
 import type { Hold } from './grant.ts';
@@ -145,5 +145,5 @@ export const lastSightingOf = (hold: Hold): KeySighting | undefined => {
   const pttl = keysWith(snapshot, token).findLast((key) => key.pttl !== undefined)?.pttl;
   if (pttl === undefined) return { at: snapshot.from, expiry: undefined };
   // A negative PTTL means that the key never expires.
-  return { at: snapshot.from, expiry: pttl < 0 ? NEVER : snapshot.from + nanos(pttl) };
+  return { at: snapshot.from, expiry: pttl < 0 ? NEVER : snapshot.from + millisToNanos(pttl) };
 };

@@ -6,7 +6,7 @@
 
 import type { Begin, Body, HistoryEvent, NodeAnswer, OperationKind } from '../model/event.ts';
 import type { Expectation } from '../model/expectation.ts';
-import { type Millis, type Nanos, nanos } from '../model/time.ts';
+import { type Millis, millisToNanos, type Nanos } from '../model/time.ts';
 
 export const KEY = 'lock:orders';
 /** The expectation that nothing is violated. */
@@ -93,7 +93,7 @@ export class HistoryBuilder {
 
   /** Advances the clock. Each line advances it by 1 ms more. */
   wait(duration: Millis): this {
-    this.#now += nanos(duration);
+    this.#now += millisToNanos(duration);
     return this;
   }
 
@@ -107,7 +107,7 @@ export class HistoryBuilder {
     const name = `${writer}#${incarnation}`;
     const seq = (this.#seqs.get(name) ?? 0) + 1;
     this.#seqs.set(name, seq);
-    this.#now += nanos(1);
+    this.#now += millisToNanos(1);
     this.events.push({ writer, incarnation, seq, at: at ?? this.#now, ...body });
     return this;
   }
@@ -230,7 +230,7 @@ export class HistoryBuilder {
     const keys = Object.entries(nodes).map(
       ([node, key]) => [node, typeof key === 'string' ? { value: key, pttl } : key] as const,
     );
-    const from = this.#now + nanos(1);
+    const from = this.#now + millisToNanos(1);
     return this.line('conductor', {
       type: 'observed',
       on: 'test',

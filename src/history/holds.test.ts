@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Begin, NodeAnswer } from '../model/event.ts';
-import { nanos } from '../model/time.ts';
+import { millisToNanos } from '../model/time.ts';
 import { HistoryBuilder, KEY } from './history-builder.fixture.ts';
 import type { HoldChange } from './holds.ts';
 import { RunState } from './run-state.ts';
@@ -102,7 +102,7 @@ describe('a lease', () => {
     const { now } = story;
     story.wait(500).line('c1', { type: 'info', op, f: 'acquire', key: KEY, reason: 'timeout' });
     story.wait(2_000).line('c1', { type: 'ok', op, f: 'acquire', key: KEY, token: 'c1' });
-    expect(granted(story)).toMatchObject([{ start: now, leaseEnd: now + nanos(1_000) }]);
+    expect(granted(story)).toMatchObject([{ start: now, leaseEnd: now + millisToNanos(1_000) }]);
   });
 
   it('runs from the extension that was sent last, in whatever order the answers arrive', () => {
@@ -111,7 +111,7 @@ describe('a lease', () => {
     const last = story.wait(300).invoke('c1', 'extend');
     const { now } = story;
     for (const op of [last, first]) story.line('c1', { type: 'ok', op, f: 'extend', key: KEY });
-    expect(granted(story)).toMatchObject([{ leaseEnd: now + nanos(1_000) }]);
+    expect(granted(story)).toMatchObject([{ leaseEnd: now + millisToNanos(1_000) }]);
   });
 });
 

@@ -18,7 +18,7 @@ import { blockersOf, type Claim, type Contract, hasOneHolder, MUTEX } from '../m
 import type { Begin, EventOf, HistoryEvent, Outcome } from '../model/event.ts';
 import { effectsOf } from '../model/fault-kinds.ts';
 import { endedIncarnation, incarnationName } from '../model/life.ts';
-import { type Millis, type Nanos, nanos } from '../model/time.ts';
+import { type Millis, millisToNanos, type Nanos } from '../model/time.ts';
 import { CLOCK_ERROR } from '../model/tolerances.ts';
 import type { FaultSpans } from './fault-spans.ts';
 import {
@@ -416,7 +416,7 @@ export class Holds {
 
   /** The end of a lease that was requested at `start`. */
   #leaseEndFrom(start: Nanos): Nanos {
-    return this.#ttl === undefined ? NEVER : start + nanos(this.#ttl);
+    return this.#ttl === undefined ? NEVER : start + millisToNanos(this.#ttl);
   }
 
   #extended(state: ContenderState, event: Outcome): void {
@@ -599,7 +599,7 @@ export class Holds {
       if (own.length > 0) this.storesTokensSince = Math.min(this.storesTokensSince, snapshot.line);
       // Infinite if no server showed the key with a time to live (`pttl`).
       const shortestTtl = Math.min(...own.flatMap(({ pttl }) => pttl ?? []));
-      this.#dateByExpiry(grant, snapshot.from + nanos(shortestTtl));
+      this.#dateByExpiry(grant, snapshot.from + millisToNanos(shortestTtl));
     }
     // A self-driven program has no grants. The key is that of its latest hold, if any.
     const latest = open.at(-1);
@@ -624,7 +624,7 @@ export class Holds {
     }
     grant.start = Math.max(
       grant.start,
-      Math.min(expiry - nanos(this.#ttl), replyTimesOf(grant).first),
+      Math.min(expiry - millisToNanos(this.#ttl), replyTimesOf(grant).first),
     );
     grant.firstLeaseEnd = Math.min(this.#leaseEndFrom(grant.start), grant.until ?? NEVER);
     grant.leaseEnd = Math.min(grant.firstLeaseEnd, grant.releaseConfirmedAt);

@@ -8,7 +8,7 @@
 
 import { certainLeaseOf } from '../model/application.ts';
 import type { Begin } from '../model/event.ts';
-import { type Millis, type Nanos, nanos } from '../model/time.ts';
+import { type Millis, millisToNanos, type Nanos } from '../model/time.ts';
 import { BACKOFF, leastRemaining, nearlyAll } from '../model/tolerances.ts';
 import { arrangementOf, isRedis } from './quorum.ts';
 
@@ -80,15 +80,15 @@ const outlivesOwner = (begin: Begin): Millis => {
 };
 
 const inNanos = (length: Millis | undefined): Nanos | undefined =>
-  length === undefined ? undefined : nanos(length);
+  length === undefined ? undefined : millisToNanos(length);
 
 const earliestExpiryOf = (begin: Begin): Nanos => {
   // The lease of an application (a whole service) was measured, and includes a rival's wait for its
   // next attempt. `certainLeaseOf` takes that off.
   if (begin.application) {
-    return nanos(certainLeaseOf({ ...begin.application, lease: begin.session }));
+    return millisToNanos(certainLeaseOf({ ...begin.application, lease: begin.session }));
   }
-  const timeout = nanos(begin.ttl ?? begin.session ?? Number.POSITIVE_INFINITY);
+  const timeout = millisToNanos(begin.ttl ?? begin.session ?? Number.POSITIVE_INFINITY);
   // Half of an estimate, or 90 % of a known timeout, which allows for clock drift.
   return mayBeEstimate(begin) ? leastRemaining(timeout) : nearlyAll(timeout);
 };
@@ -107,9 +107,9 @@ export const lockModelOf = (begin: Begin): LockModel => ({
   session: inNanos(begin.session),
   earliestExpiry: earliestExpiryOf(begin),
   timeout: begin.ttl ?? begin.session,
-  outlivesOwner: nanos(outlivesOwner(begin)),
+  outlivesOwner: millisToNanos(outlivesOwner(begin)),
   hiddenLease: inNanos(hiddenLeaseOf(begin)),
   mayEndWithConnection: (begin.ttl ?? begin.session) === undefined && !isRedis(begin),
-  longestWait: nanos(outlivesOwner(begin) || (hiddenLeaseOf(begin) ?? 0)) + BACKOFF,
+  longestWait: millisToNanos(outlivesOwner(begin) || (hiddenLeaseOf(begin) ?? 0)) + BACKOFF,
   renews: begin.renewed === true,
 });

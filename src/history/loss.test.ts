@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { ChangeLine } from '../model/conversation.ts';
 import { TAP } from '../model/conversation.ts';
 import type { Begin } from '../model/event.ts';
-import { millis } from '../model/time.ts';
+import { nanosToMillis } from '../model/time.ts';
 import { HistoryBuilder, KEY } from './history-builder.fixture.ts';
 import { earlyLossOf, lossOf } from './loss.ts';
 import { RunState } from './run-state.ts';
@@ -208,7 +208,9 @@ describe('a lock on a watched server', () => {
 
     /** The Unix time that many milliseconds from now. */
     in(delay: number): number {
-      return Math.round(Date.parse((this.events[0] as Begin).startedAt) + millis(this.now) + delay);
+      return Math.round(
+        Date.parse((this.events[0] as Begin).startedAt) + nanosToMillis(this.now) + delay,
+      );
     }
 
     writes(by: string, ...writes: Write[]): this {
@@ -239,7 +241,7 @@ describe('a lock on a watched server', () => {
       const run = recordOf(this.exit('c1'));
       const hold = run.holds.all.at(-1);
       const loss = hold && lossOf(hold, run);
-      return loss && `${loss.how} ${Math.round(millis(loss.at - hold.enterAt) / 100)}`;
+      return loss && `${loss.how} ${Math.round(nanosToMillis(loss.at - hold.enterAt) / 100)}`;
     }
   }
 

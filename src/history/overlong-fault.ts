@@ -5,7 +5,7 @@
  */
 
 import { duration } from '../model/phrases.ts';
-import { type Millis, millis, type Nanos } from '../model/time.ts';
+import { type Millis, type Nanos, nanosToMillis } from '../model/time.ts';
 import { leastRemaining } from '../model/tolerances.ts';
 import type { FaultSpan } from './fault-spans.ts';
 
@@ -21,7 +21,7 @@ export const overlongInWords = (
   until: Nanos,
 ): string | undefined => {
   const survivable = leastRemaining(timeout);
-  const lasted = millis(Math.min(healedAt, until) - injectAt);
+  const lasted = nanosToMillis(Math.min(healedAt, until) - injectAt);
   return meantFor !== undefined && meantFor < survivable && lasted > survivable
     ? `"${words}" was to last ${duration(meantFor)} and lasted ${duration(lasted)} on this machine, too long for a lock that ends after ${duration(timeout)} of silence. Run it again with --jobs 1`
     : undefined;

@@ -49,7 +49,7 @@ export class Pauses {
    * For how long the machine, or a fault, kept the process, its program or the tap from running.
    * Pauses that overlap count twice.
    */
-  withTap(process: string, from: Nanos, to: Nanos): Nanos {
+  timePausedWithProxy(process: string, from: Nanos, to: Nanos): Nanos {
     return [...this.of(process), ...this.of(TAP)].reduce(
       (sum, gap) => sum + lengthWithin(gap, from, to),
       0,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { EventOf, HistoryEvent } from '../model/event.ts';
-import { nanos } from '../model/time.ts';
+import { millisToNanos } from '../model/time.ts';
 import { HistoryBuilder, KEY } from './history-builder.fixture.ts';
 import { PendingAcquires } from './pending-acquires.ts';
 
@@ -49,8 +49,13 @@ describe('a pending acquire', () => {
     const from = history.events[1]?.at ?? 0;
     const since = (): number => pendingAfter(history.events).all[0]?.since ?? 0;
     expect(since()).toBe(from);
-    history.line('c1', { type: 'gap', from: history.now, to: history.now + nanos(700), cpu: 0 });
-    expect(since()).toBe(from + nanos(700));
+    history.line('c1', {
+      type: 'gap',
+      from: history.now,
+      to: history.now + millisToNanos(700),
+      cpu: 0,
+    });
+    expect(since()).toBe(from + millisToNanos(700));
     history.wait(3_100).refused('c1');
     expect(since()).toBe(history.events.at(-2)?.at);
     expect(pendingAfter(history.events).all[0]?.from).toBe(from);
@@ -58,8 +63,8 @@ describe('a pending acquire', () => {
 
   it('is broken off by the end of the history', () => {
     const history = new HistoryBuilder().refused('c1').turn('c2');
-    expect(pendingAfter(history.events).remaining(nanos(9_000))).toEqual([
-      expect.objectContaining({ contender: 'c1', to: nanos(9_000), granted: false }),
+    expect(pendingAfter(history.events).remaining(millisToNanos(9_000))).toEqual([
+      expect.objectContaining({ contender: 'c1', to: millisToNanos(9_000), granted: false }),
     ]);
   });
 });

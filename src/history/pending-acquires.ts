@@ -9,7 +9,7 @@
 
 import type { EventOf, HistoryEvent } from '../model/event.ts';
 import { endedIncarnation, incarnationOf } from '../model/life.ts';
-import { type Millis, type Nanos, nanos } from '../model/time.ts';
+import { type Millis, millisToNanos, type Nanos } from '../model/time.ts';
 import { BUSY_DELAY } from '../model/tolerances.ts';
 
 /**
@@ -17,7 +17,9 @@ import { BUSY_DELAY } from '../model/tolerances.ts';
  * sleep for one lease (`ttl`), and `BUSY_DELAY` allows for a slow machine.
  */
 const longestPause = (ttl: Millis | undefined): Nanos =>
-  ttl === undefined ? Number.POSITIVE_INFINITY : Math.max(nanos(ttl), BUSY_DELAY) + BUSY_DELAY;
+  ttl === undefined
+    ? Number.POSITIVE_INFINITY
+    : Math.max(millisToNanos(ttl), BUSY_DELAY) + BUSY_DELAY;
 
 /**
  * A contender wants one lock at a time. If it tries several keys in turn, it has waited since the

@@ -7,7 +7,7 @@
 
 import type { HistoryEvent, NodeAnswer } from '../model/event.ts';
 import { drawOne, randomFrom } from '../model/random.ts';
-import { type Nanos, nanos } from '../model/time.ts';
+import { millisToNanos, type Nanos } from '../model/time.ts';
 import { HistoryBuilder, KEY } from './history-builder.fixture.ts';
 
 export interface RandomHistory {
@@ -64,7 +64,7 @@ export const randomHistory = (
     }));
   /** The lease end that some locks report. */
   const claim = (): { readonly until?: Nanos } =>
-    chance(0.2) ? { until: builder.now + nanos(100 * random()) } : {};
+    chance(0.2) ? { until: builder.now + millisToNanos(100 * random()) } : {};
   const addPause = (name: string): void => {
     const from = builder.now;
     builder.wait(60 + 60 * random()).line(name, { type: 'gap', from, to: builder.now, cpu: 0 });

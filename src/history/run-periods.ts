@@ -7,7 +7,7 @@
 
 import type { Begin, EventOf } from '../model/event.ts';
 import { type Period, periodOf, startOfPeriod } from '../model/period.ts';
-import { type Millis, millis, type Nanos, nanos } from '../model/time.ts';
+import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../model/time.ts';
 import { TIMER_ERROR } from '../model/tolerances.ts';
 
 export class RunPeriods {
@@ -21,7 +21,7 @@ export class RunPeriods {
   }
 
   numberAt(at: Nanos): number {
-    return periodOf(this.#wallAtOrigin + millis(at + TIMER_ERROR), this.period);
+    return periodOf(this.#wallAtOrigin + nanosToMillis(at + TIMER_ERROR), this.period);
   }
 
   /**
@@ -34,6 +34,6 @@ export class RunPeriods {
   }
 
   startOf(number: number): Nanos {
-    return nanos(startOfPeriod(number, this.period) - this.#wallAtOrigin) - TIMER_ERROR;
+    return millisToNanos(startOfPeriod(number, this.period) - this.#wallAtOrigin) - TIMER_ERROR;
   }
 }

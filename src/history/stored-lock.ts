@@ -8,7 +8,7 @@
  * names, and times by their form.
  */
 
-import { type Millis, millis } from '../model/time.ts';
+import { type Millis, nanosToMillis } from '../model/time.ts';
 import { RECORDING_LAG } from '../model/tolerances.ts';
 import { parseObject } from './parse-object.ts';
 
@@ -133,7 +133,7 @@ export const decodeLock = (fields: StoredFields, now: number): StoredLock => {
     // (`RECORDING_LAG`).
     end:
       statedEnds.find(({ ahead }) => ahead > 0) ??
-      times.find((time) => certainlyAhead(time) > millis(RECORDING_LAG)),
+      times.find((time) => certainlyAhead(time) > nanosToMillis(RECORDING_LAG)),
     isDated: times.length > 0,
   };
 };

@@ -17,14 +17,14 @@ import { InfrastructureError } from '../model/errors.ts';
 import type { Body, EventOf, Exit, HistoryEvent } from '../model/event.ts';
 import { incarnationName, processOf } from '../model/life.ts';
 import { every } from '../model/ticks.ts';
-import { type Clock, type Millis, millis, type Nanos } from '../model/time.ts';
+import { type Clock, type Millis, type Nanos, nanosToMillis } from '../model/time.ts';
 import { OUTPUT_DELAY } from '../model/tolerances.ts';
 import { type ProgramLine, readProgramLine } from './program-line.ts';
 import { Tail } from './tail.ts';
 import { writeLine } from './writer.ts';
 
 /** Polling works on every machine. File watchers may run out where editors watch many files. */
-const POLL_INTERVAL: Millis = millis(OUTPUT_DELAY) / 5;
+const POLL_INTERVAL: Millis = nanosToMillis(OUTPUT_DELAY) / 5;
 
 interface ProgramHold {
   /** The fields that all history lines of this hold share. `op` is the number of the hold. */

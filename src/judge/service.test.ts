@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { bytesOf, HistoryBuilder } from '../history/history-builder.fixture.ts';
 import { holds } from '../model/expectation.ts';
 import type { Witness } from '../model/service.ts';
-import { type Nanos, nanos } from '../model/time.ts';
+import { millisToNanos, type Nanos } from '../model/time.ts';
 import { checkHistory } from './check-history.ts';
 
 const KEY = 'order:7';
@@ -103,7 +103,7 @@ describe('a service', () => {
     const history = new ServiceHistory('log').changes('created', 'c1').asks('c2');
     const enteredAt = history.now;
     history.wait(200).changes('deleted', 'c1').takes('c2').asks('c1').wait(200);
-    history.logs('enter', 'c1', enteredAt).logs('exit', 'c1', enteredAt + nanos(199));
+    history.logs('enter', 'c1', enteredAt).logs('exit', 'c1', enteredAt + millisToNanos(199));
     expect(await history.wait(100).releases('c2').judged()).toMatchObject({ verdict: 'holds' });
   });
 
@@ -113,7 +113,7 @@ describe('a service', () => {
     history.wait(1_000).changes('expired').takes('c2').wait(300).logs('exit', 'c1').releases('c2');
     return pause === undefined
       ? history
-      : history.line('c1', { type: 'gap', from, to: from + nanos(pause), cpu: 0 });
+      : history.line('c1', { type: 'gap', from, to: from + millisToNanos(pause), cpu: 0 });
   };
 
   it('fails if a rival enters after its lease, and the outcome says what each witness proves', async () => {

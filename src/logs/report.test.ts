@@ -1,6 +1,6 @@
 /** What the report on logs says beside its verdict. */
 import { expect, it } from 'vitest';
-import { nanos } from '../model/time.ts';
+import { millisToNanos } from '../model/time.ts';
 import { answerOn, NOON, verdictOnLines, WRITERS } from './logs.fixture.ts';
 
 const hold = (who: string, from: number, to: number): string[] => [
@@ -15,9 +15,9 @@ it('says on what a pass rests', async () => {
 });
 
 it('says that a lease had not run out', async () => {
-  expect(await answerOn([hold('w1', 0, 5), hold('w2', 2, 3)], { ttl: nanos(30_000) })).toMatch(
-    /lease of w1 ran until 10:15:30\.000/,
-  );
+  expect(
+    await answerOn([hold('w1', 0, 5), hold('w2', 2, 3)], { ttl: millisToNanos(30_000) }),
+  ).toMatch(/lease of w1 ran until 10:15:30\.000/);
 });
 
 it('classifies all overlaps, also beyond the quoted ones', async () => {
@@ -25,6 +25,6 @@ it('classifies all overlaps, also beyond the quoted ones', async () => {
     ...hold('w1', 9 * turn, 9 * turn + 5),
     ...hold('w2', 9 * turn + 2, 9 * turn + 3),
   ]);
-  const { checks } = await verdictOnLines(lines.flat(), { ttl: nanos(1_000) });
+  const { checks } = await verdictOnLines(lines.flat(), { ttl: millisToNanos(1_000) });
   expect(checks[0]?.values).toMatchObject({ overrun: 150, 'split-brain': 0 });
 });

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { parsePeriod } from '../model/period.ts';
 import { randomFrom } from '../model/random.ts';
 import { itForSeeds } from '../model/seeds.fixture.ts';
-import { isoDate, nanos } from '../model/time.ts';
+import { isoDate, millisToNanos } from '../model/time.ts';
 import { answerOn, logFile, NOON, verdictOn, verdictOnLines } from './logs.fixture.ts';
 
 type Time = string | number | undefined;
@@ -210,14 +210,14 @@ describe('a right lock, with machines whose clocks differ by less than the limit
       async (seeds) => {
         for (const seed of seeds) {
           expect(
-            (await judged(inFiles(logsOf(seed))[how], nanos(CLOCK_ERROR * 1_000))).exitCode,
+            (await judged(inFiles(logsOf(seed))[how], millisToNanos(CLOCK_ERROR * 1_000))).exitCode,
             `seed ${seed}`,
           ).not.toBe(1);
           expect(
             (
               await judged(
                 inFiles(logsOf(seed, 2.1 * CLOCK_ERROR))[how],
-                nanos(CLOCK_ERROR * 1_000),
+                millisToNanos(CLOCK_ERROR * 1_000),
               )
             ).exitCode,
             `planted, seed ${seed}`,

@@ -17,7 +17,7 @@ import type { JobLock } from './job-lock.ts';
 import { lockNameOf } from './postgres-lock.ts';
 import type { ServiceOptions, ServiceTraits } from './service.ts';
 import type { Millis } from './time.ts';
-import { can, type Endpoint, type NodeRole, type TopologyKind } from './topology.ts';
+import { type Endpoint, hasAbility, type NodeRole, type TopologyKind } from './topology.ts';
 
 /**
  * A program in any language, or a module that a contender loads. `service`: the program is tested
@@ -170,7 +170,7 @@ export interface LockTraits extends Omit<ReportedTraits, 'asks' | 'entersUnasked
  * failed to find the lock there. `traits` is undefined during the preflight.
  */
 export const isOnRecord = (on: TopologyKind, traits: LockTraits | undefined): boolean =>
-  can(on, 'protocol') && !traits?.unseen;
+  hasAbility(on, 'protocol') && !traits?.unseen;
 
 /** Whether its lock ends by itself after some time. */
 export const hasLease = ({ ownTtl }: LockTraits): boolean => ownTtl !== null;
@@ -193,7 +193,7 @@ export const leaseToRequest = (traits: LockTraits, ofStory: Millis): Millis =>
 export const hasHiddenLease = ({ on, traits }: CustomLock): boolean => {
   if (traits.leaseInValue === true) return true;
   // On PostgreSQL, a `record` is a row that has no column for the end of a lease.
-  const isPlainValue = can(on, 'redis') || lockNameOf(traits.key)?.form === 'record';
+  const isPlainValue = hasAbility(on, 'redis') || lockNameOf(traits.key)?.form === 'record';
   return isPlainValue && !hasLease(traits) && !traits.renews;
 };
 

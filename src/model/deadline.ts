@@ -4,7 +4,7 @@
  */
 
 import { InfrastructureError, messageOf, TooLateError } from './errors.ts';
-import { clockFrom, type Millis, millis } from './time.ts';
+import { clockFrom, type Millis, nanosToMillis } from './time.ts';
 
 /** Resolves after the duration, or rejects as soon as `signal` aborts. */
 export const pause = (duration: Millis, signal?: AbortSignal): Promise<void> =>
@@ -109,7 +109,10 @@ export const until = async <T>(
       const answer = await ask();
       if (answer !== undefined) return answer;
       if (isLate) throw new TooLateError(`${what}: not within ${limit} ms`);
-      await pause(Math.max(every, Math.min(MAX_POLL_PAUSE, millis(now() - askedAt))), signal);
+      await pause(
+        Math.max(every, Math.min(MAX_POLL_PAUSE, nanosToMillis(now() - askedAt))),
+        signal,
+      );
     }
   } finally {
     clearTimeout(timer);

@@ -18,7 +18,7 @@ import {
 import { hasPhases } from './found-lock.ts';
 import { type Witness, witnessOf } from './service.ts';
 import type { Millis } from './time.ts';
-import { ARRANGEMENTS, can } from './topology.ts';
+import { ARRANGEMENTS, hasAbility } from './topology.ts';
 
 /**
  * How the test controls who asks for the lock, and how long a holder stays.
@@ -132,7 +132,8 @@ export const profileOf = (customLock: CustomLock): LockProfile => {
     waitsForReplicas: traits.waitsForReplicas === true,
     // Waiting for replicas (Redis's WAIT) protects nothing if the servers have none.
     waitsUntilDurable:
-      traits.waitsForDisk === true || (traits.waitsForReplicas === true && can(on, 'replication')),
+      traits.waitsForDisk === true ||
+      (traits.waitsForReplicas === true && hasAbility(on, 'replication')),
     staysWhenFree: traits.staysWhenFree === true,
     isObserved: isOnRecord(on, traits),
     // `unseen`: the preflight did not find the lock on the servers. `locks`: a service's keys on
@@ -141,7 +142,7 @@ export const profileOf = (customLock: CustomLock): LockProfile => {
       (steering === 'orders' && !traits.unseen) ||
       (steering === 'gates' && service?.locks !== undefined),
     isGrantedByLeader: grants === 'one' && needs === 'majority',
-    failsFast: can(on, 'redis'),
-    canHandOver: can(on, 'handover'),
+    failsFast: hasAbility(on, 'redis'),
+    canHandOver: hasAbility(on, 'handover'),
   };
 };

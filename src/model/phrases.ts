@@ -1,6 +1,6 @@
 /** Formats durations, counts and lists for messages and reports. */
 
-import { type Millis, millis, type Nanos } from './time.ts';
+import { type Millis, type Nanos, nanosToMillis } from './time.ts';
 
 /** `340 ms`, `1.6 s`, `12 s`. */
 export const duration = (length: Millis): string => {
@@ -10,7 +10,8 @@ export const duration = (length: Millis): string => {
 };
 
 /** The time from `from` to `to`, as `duration` formats it. */
-export const span = (from: Nanos, to: Nanos): string => duration(millis(Math.max(0, to - from)));
+export const span = (from: Nanos, to: Nanos): string =>
+  duration(nanosToMillis(Math.max(0, to - from)));
 
 /** `1 grant`, `2 grants`. */
 export const plural = (count: number, singular: string, pluralForm = `${singular}s`): string =>

@@ -15,7 +15,7 @@ import type { CoverageDemand, GateName, OperationKind } from './event.ts';
 import type { Expectation } from './expectation.ts';
 import { effectsOf, type FaultSpec } from './fault-kinds.ts';
 import type { Millis } from './time.ts';
-import { type Ability, can, TOPOLOGY_KINDS, type TopologyKind } from './topology.ts';
+import { type Ability, hasAbility, TOPOLOGY_KINDS, type TopologyKind } from './topology.ts';
 import type { Trial } from './trial.ts';
 
 /**
@@ -386,7 +386,7 @@ export const wherever = (
 ): Scenario['stories'] => {
   const able = TOPOLOGY_KINDS.filter(
     (topology) =>
-      abilities.every((ability) => can(topology, ability)) && !except.includes(topology),
+      abilities.every((ability) => hasAbility(topology, ability)) && !except.includes(topology),
   );
   return Object.fromEntries(able.map((topology) => [topology, story]));
 };

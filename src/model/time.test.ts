@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { clockFrom, millis, nanos, newOrigin } from './time.ts';
+import { clockFrom, millisToNanos, nanosToMillis, newOrigin } from './time.ts';
 
 it('counts from the origin, in nanoseconds that a double holds exactly', () => {
   const clock = clockFrom(newOrigin());
@@ -9,7 +9,7 @@ it('counts from the origin, in nanoseconds that a double holds exactly', () => {
   const two = clock.now();
   expect(two).toBeGreaterThanOrEqual(one);
   expect(Number.isSafeInteger(one)).toBe(true);
-  expect(millis(nanos(3))).toBe(3);
+  expect(nanosToMillis(millisToNanos(3))).toBe(3);
 });
 
 it('is the only place that reads a clock, but for the one that steps it', () => {

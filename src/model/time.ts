@@ -12,8 +12,8 @@ export type Nanos = number & { readonly unit?: 'ns' };
 
 const NANOS_PER_MILLI = 1_000_000;
 
-export const nanos = (duration: Millis): Nanos => duration * NANOS_PER_MILLI;
-export const millis = (duration: Nanos): Millis => duration / NANOS_PER_MILLI;
+export const millisToNanos = (duration: Millis): Nanos => duration * NANOS_PER_MILLI;
+export const nanosToMillis = (duration: Nanos): Millis => duration / NANOS_PER_MILLI;
 
 /** The clocks of one process. Passed as an argument, so that nothing else reads the time. */
 export interface Clock {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 
 const SOURCE = join(import.meta.dirname, '..');
-const LITERAL_DURATION = /\bnanos\([1-9]|const [A-Z_]+: (Millis|Nanos) = [1-9][\d_]*;/;
+const LITERAL_DURATION = /\bmillisToNanos\([1-9]|const [A-Z_]+: (Millis|Nanos) = [1-9][\d_]*;/;
 /** Logs have their own clocks. The range of plausible Unix times is no tolerance. */
 const EXEMPT = /\.(test|fixture)\.ts$|^judge\/logs\/|^history\/stored-lock\.ts$/;
 

@@ -6,7 +6,7 @@
  * runs.
  */
 
-import { type Nanos, nanos } from './time.ts';
+import { millisToNanos, type Nanos } from './time.ts';
 
 // How exact the history is.
 
@@ -14,23 +14,23 @@ import { type Nanos, nanos } from './time.ts';
  * The timer of a periodic job may fire this much before its period begins. If this were larger, a
  * late job of one period would count for the next.
  */
-export const TIMER_ERROR: Nanos = nanos(20);
+export const TIMER_ERROR: Nanos = millisToNanos(20);
 /** Two readings of a key's expiry agree to this much, since servers count by their wall clocks. */
-export const CLOCK_ERROR: Nanos = nanos(50);
+export const CLOCK_ERROR: Nanos = millisToNanos(50);
 /** The history records no shorter pause of a process. */
-export const SHORTEST_GAP: Nanos = nanos(50);
+export const SHORTEST_GAP: Nanos = millisToNanos(50);
 /** A line of a program's output or log is read up to this long after the event that it reports. */
-export const OUTPUT_DELAY: Nanos = nanos(50);
+export const OUTPUT_DELAY: Nanos = millisToNanos(50);
 /**
  * A change on a server, a closed connection or a line in a program's events file is recorded up to
  * this late.
  */
-export const RECORDING_LAG: Nanos = nanos(250);
+export const RECORDING_LAG: Nanos = millisToNanos(250);
 /**
  * An event that is found by polling may be noticed this late: a step of the wall clock, or the
  * pause of a program in a history that does not record every pause.
  */
-export const SAMPLING_DELAY: Nanos = nanos(1_000);
+export const SAMPLING_DELAY: Nanos = millisToNanos(1_000);
 
 // How long a correct lock and its servers may take.
 
@@ -38,44 +38,44 @@ export const SAMPLING_DELAY: Nanos = nanos(1_000);
  * A request without a fault is answered within this time. So two requests that are closer than this
  * were under way together, and a lease is seen up to this long after it began.
  */
-export const ROUND_TRIP: Nanos = nanos(100);
+export const ROUND_TRIP: Nanos = millisToNanos(100);
 /**
  * A running lock acts on an event within this time: it reports a loss, sends a release, or makes up
  * for a renewal.
  */
-export const REACTION_TIME: Nanos = nanos(400);
+export const REACTION_TIME: Nanos = millisToNanos(400);
 /**
  * A paused holder that wakes this shortly before its lease ends cannot leave in time. If this were
  * larger, a pause would excuse a lock that never tells its holder to stop.
  */
-export const WAKING_TIME: Nanos = nanos(200);
+export const WAKING_TIME: Nanos = millisToNanos(200);
 /**
  * A holder that reports its loss must have left this soon after it. If this were larger, a holder
  * that works on would pass whenever nobody else happened to ask for the lock.
  */
-export const TIME_TO_LEAVE: Nanos = nanos(500);
+export const TIME_TO_LEAVE: Nanos = millisToNanos(500);
 /** A key may stay this long after its owner released it or was refused. */
-export const CLEANUP_TIME: Nanos = nanos(500);
+export const CLEANUP_TIME: Nanos = millisToNanos(500);
 /**
  * A step that is due at once may take this long on a busy machine: a notified waiter's grant, a
  * retry, a timer, an expiry.
  */
-export const BUSY_DELAY: Nanos = nanos(1_500);
+export const BUSY_DELAY: Nanos = millisToNanos(1_500);
 /**
  * Servers may show or end a lease this late, since they elect leaders and count in whole seconds.
  */
-export const SERVER_DELAY: Nanos = nanos(2_000);
+export const SERVER_DELAY: Nanos = millisToNanos(2_000);
 /** A waiter may sleep this long between two attempts. */
-export const BACKOFF: Nanos = nanos(5_000);
+export const BACKOFF: Nanos = millisToNanos(5_000);
 /**
  * Clients may notice a promotion late, and then back off before they connect to the new primary.
  */
-export const TIME_TO_FOLLOW: Nanos = nanos(20_000);
+export const TIME_TO_FOLLOW: Nanos = millisToNanos(20_000);
 /**
  * The lease that is assumed if a lease or session has an unknown length. A longer time to live may
  * only be there to clean up behind such a lease.
  */
-export const ASSUMED_LEASE: Nanos = nanos(3_000);
+export const ASSUMED_LEASE: Nanos = millisToNanos(3_000);
 
 // Shares of a lease or session, in the unit of the argument.
 

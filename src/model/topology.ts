@@ -42,12 +42,12 @@ export const ARRANGEMENTS: Readonly<Record<TopologyKind, Arrangement<NodeRole>>>
 export const TOPOLOGY_KINDS = Object.keys(ARRANGEMENTS) as readonly TopologyKind[];
 
 /** Whether the servers of this topology have the ability. */
-export const can = (topology: TopologyKind, ability: Ability): boolean =>
+export const hasAbility = (topology: TopologyKind, ability: Ability): boolean =>
   ARRANGEMENTS[topology].abilities.includes(ability);
 
 /** Whether a lock for one arrangement can usually be tried on the other. */
 export const isSameKindOfServer = (a: TopologyKind, b: TopologyKind): boolean =>
-  (can(a, 'redis') && can(b, 'redis')) ||
+  (hasAbility(a, 'redis') && hasAbility(b, 'redis')) ||
   LAYOUTS.some(({ arrangements }) => a in arrangements && b in arrangements);
 
 /** A place to connect to. */

@@ -5,7 +5,7 @@
  */
 
 import { checkHistory } from '../judge/check-history.ts';
-import { clockFrom, type Nanos, nanos, newOrigin } from '../model/time.ts';
+import { clockFrom, millisToNanos, type Nanos, newOrigin } from '../model/time.ts';
 import type { RunResult } from '../model/verdict.ts';
 import { judgedOutcome } from '../run/conductor/outcome.ts';
 import type { Batch } from './batch.ts';
@@ -15,7 +15,7 @@ import type { StoryRun } from './story-runner.ts';
 /** The fields of a result that are known before its run ends. */
 export type RunFindings = Pick<RunResult, 'verdict' | 'mistakes' | 'checks' | 'failure'>;
 
-const SHORTEST_INTERVAL: Nanos = nanos(4_000);
+const SHORTEST_INTERVAL: Nanos = millisToNanos(4_000);
 
 /** A breach is a broken rule that the history proves, such as deleting another holder's key. */
 const hasBreach = ({ checks }: RunFindings): boolean =>

@@ -20,7 +20,13 @@ import type { Cancellable, GateName } from '../model/event.ts';
 import { incarnationName, processOf } from '../model/life.ts';
 import { askersOf } from '../model/scenario.ts';
 import { SERVICE_START_LIMIT } from '../model/service.ts';
-import { type Clock, type Millis, millis, type Nanos, nanos } from '../model/time.ts';
+import {
+  type Clock,
+  type Millis,
+  millisToNanos,
+  type Nanos,
+  nanosToMillis,
+} from '../model/time.ts';
 import { connectionsOfGroups } from '../servers/runtime/connections.ts';
 import { processTable } from '../servers/runtime/process-table.ts';
 import type { Assignment } from './contender/protocol.ts';
@@ -255,7 +261,7 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     if (member.host.isStopped) return;
     const blockedFor = Math.max(
       0,
-      millis((this.#blockedUntil.get(member.name) ?? 0) - this.#options.clock.now()),
+      nanosToMillis((this.#blockedUntil.get(member.name) ?? 0) - this.#options.clock.now()),
     );
     await within(
       blockedFor + REPLY_LIMIT,
@@ -393,7 +399,7 @@ export class Contenders implements ContenderControl, AsyncDisposable {
   }
 
   block(name: string, duration: Millis): void {
-    this.#blockedUntil.set(name, this.#options.clock.now() + nanos(duration));
+    this.#blockedUntil.set(name, this.#options.clock.now() + millisToNanos(duration));
     this.#living(name)?.tell({ type: 'block', for: duration });
   }
 

@@ -4,7 +4,7 @@
  * slow setup runs only once, and later runs load a dump of the database that it has made.
  */
 
-import { type Clock, clockFrom, type Millis, millis } from '../model/time.ts';
+import { type Clock, clockFrom, type Millis, nanosToMillis } from '../model/time.ts';
 import { asStoreError, StoreError, type Stores } from './stores.ts';
 
 /** Below this, loading a dump saves little. */
@@ -48,7 +48,7 @@ export class SetupDump {
     const otherStoresBefore = await stores.fingerprint(sql).catch(asStoreError);
     const began = this.#clock.now();
     await setup();
-    if (millis(this.#clock.now() - began) < SLOW_SETUP) return;
+    if (nanosToMillis(this.#clock.now() - began) < SLOW_SETUP) return;
     // The dump is loaded into an empty database, so it must hold nothing but the setup's work.
     if (!wasEmpty) return;
     // The dump would miss what the setup has written to another server, such as a Redis. So the

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { openTogether } from '../model/open-together.ts';
-import { clockFrom, nanos } from '../model/time.ts';
+import { clockFrom, millisToNanos } from '../model/time.ts';
 import type { Address } from '../model/topology.ts';
 import { databaseVariables, withDataServer } from '../servers/data-server.ts';
 import { newClient, PostgresClient } from '../servers/kinds/postgresql/client.ts';
@@ -54,7 +54,7 @@ it.for([
   'runs a slow setup that $setup for $runs of two test beds',
   async ({ sql, key, runs }, { signal }) => {
     let made = 0;
-    const dump = new SetupDump({ ...clockFrom('0'), now: () => nanos(made * 60_000) });
+    const dump = new SetupDump({ ...clockFrom('0'), now: () => millisToNanos(made * 60_000) });
     for (const _ of [1, 2]) {
       await using bed = await startStores(signal);
       await dump.fill(bed.stores, async () => {

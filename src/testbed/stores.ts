@@ -10,7 +10,7 @@
 import { unescape as unescapeText } from 'node:querystring';
 import { DATA_NODE } from '../model/data.ts';
 import { firstLineOf, InfrastructureError } from '../model/errors.ts';
-import { type Address, can, type Endpoint, type TopologyKind } from '../model/topology.ts';
+import { type Address, type Endpoint, hasAbility, type TopologyKind } from '../model/topology.ts';
 import { mysqlStore } from '../servers/kinds/mysql/store.ts';
 import { postgresStore } from '../servers/kinds/postgresql/store.ts';
 import { redisStore } from '../servers/kinds/redis/store.ts';
@@ -76,7 +76,7 @@ const dataServersOf = (
   }
   // With `--data`, a server such as our etcd is taken to hold only locks. Redis and the user's own
   // servers may still have data.
-  const isRedis = can(on, 'redis');
+  const isRedis = hasAbility(on, 'redis');
   if (data && on !== 'other' && !isRedis) return ofDataOption;
   const lockServers = nodes.map(({ name, address }) => ({
     name,

@@ -1,10 +1,10 @@
 /** What the check prints, and the clock for its durations. */
-import { clockFrom, type Millis, millis, newOrigin } from '../../src/model/time.ts';
+import { clockFrom, type Millis, nanosToMillis, newOrigin } from '../../src/model/time.ts';
 
 const clock = clockFrom(newOrigin());
 
 /** Since the check started. */
-export const elapsed = (): Millis => millis(clock.now());
+export const elapsed = (): Millis => nanosToMillis(clock.now());
 
 /** `12:05`: minutes and seconds. */
 export const minutes = (length: Millis): string => {

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { RunningCommand, redlockChaos } from '../../src/cli/command.fixture.ts';
 import { expectRuns } from '../../src/cli/expect-run.fixture.ts';
 import { ownLock, type StarterLock } from '../../src/cli/own-locks.fixture.ts';
-import { millis } from '../../src/model/time.ts';
+import { nanosToMillis } from '../../src/model/time.ts';
 import type { RunResult } from '../../src/model/verdict.ts';
 import { MODES } from '../../src/servers/cluster.fixture.ts';
 import { starterFile } from '../../src/servers/runtime/package-root.ts';
@@ -49,7 +49,7 @@ it.runIf(hasServer && go.there).concurrent(
     const [overlap] = checkOf(runs[1], 'mutual-exclusion')?.findings ?? [];
     expect(overlap).toMatchObject({ class: 'overrun', contenders: ['c1', 'c2'] });
     // The renew deadline is 10 s, and a busy machine only makes it longer.
-    expect(millis((overlap?.to ?? 0) - (overlap?.from ?? 0))).toBeGreaterThan(8_000);
+    expect(nanosToMillis((overlap?.to ?? 0) - (overlap?.from ?? 0))).toBeGreaterThan(8_000);
   },
 );
 

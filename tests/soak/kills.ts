@@ -4,7 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { leftBehind, RunningCommand } from '../../src/cli/command.fixture.ts';
 import { until } from '../../src/model/deadline.ts';
 import { duration } from '../../src/model/phrases.ts';
-import { clockFrom, type Millis, millis, newOrigin } from '../../src/model/time.ts';
+import { clockFrom, type Millis, nanosToMillis, newOrigin } from '../../src/model/time.ts';
 import { MODES } from '../../src/servers/cluster.fixture.ts';
 import { oneOf, type Part, rounds, type Soak } from './soak.ts';
 
@@ -65,7 +65,7 @@ const goneAfter = async (): Promise<Millis> => {
   let gone: Millis | undefined;
   const look = async (): Promise<true | undefined> => {
     left = await leftBehind();
-    if (left.every((line) => WATCHDOG.test(line))) gone ??= millis(now());
+    if (left.every((line) => WATCHDOG.test(line))) gone ??= nanosToMillis(now());
     return left.length === 0 || undefined;
   };
   await until(GONE_LIMIT, 'left behind', look, undefined, 100).catch((error: Error) => {

@@ -6,7 +6,7 @@
 import { parseArgs } from 'node:util';
 import { duration } from '../../src/model/phrases.ts';
 import { newSeed, randomFrom } from '../../src/model/random.ts';
-import { clockFrom, millis, newOrigin } from '../../src/model/time.ts';
+import { clockFrom, nanosToMillis, newOrigin } from '../../src/model/time.ts';
 import { badFiles } from './bad-files.ts';
 import { drawnFaults } from './drawn-faults.ts';
 import { kills } from './kills.ts';
@@ -33,7 +33,7 @@ const { values } = parseArgs({
 
 const clock = clockFrom(newOrigin());
 const say = (line: string): void =>
-  void process.stdout.write(`${duration(millis(clock.now())).padStart(7)}  ${line}\n`);
+  void process.stdout.write(`${duration(nanosToMillis(clock.now())).padStart(7)}  ${line}\n`);
 
 say(`seed ${values.seed}`);
 for (const [name, part] of Object.entries(PARTS)) {
@@ -42,7 +42,7 @@ for (const [name, part] of Object.entries(PARTS)) {
   const soak: Soak = {
     random: randomFrom(values.seed, name),
     short: values.short,
-    isOver: () => millis(clock.now()) > Number(values.minutes) * 60_000,
+    isOver: () => nanosToMillis(clock.now()) > Number(values.minutes) * 60_000,
     doing: (what) => {
       doing = what;
     },

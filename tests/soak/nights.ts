@@ -10,7 +10,7 @@ import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ownLocks } from '../../src/cli/own-locks.fixture.ts';
 import { EXIT } from '../../src/model/errors.ts';
-import { clockFrom, millis, newOrigin } from '../../src/model/time.ts';
+import { clockFrom, nanosToMillis, newOrigin } from '../../src/model/time.ts';
 import type { RunResult } from '../../src/model/verdict.ts';
 
 const [nights = '20', only, servers = 'sentinel'] = process.argv.slice(2);
@@ -47,7 +47,7 @@ const repeatJob = async (colour: string, wanted: number): Promise<boolean> => {
     const { runs } = JSON.parse(readFileSync(join(reports, 'runs.json'), 'utf8')) as {
       readonly runs: readonly RunResult[];
     };
-    const seconds = Math.round(millis(clock.now()) / 1_000);
+    const seconds = Math.round(nanosToMillis(clock.now()) / 1_000);
     const repeated = runs.filter(({ tries }) => tries).length;
     process.stdout.write(
       `night ${night}: exit code ${code} after ${seconds} s, ${runs.length} runs, ${repeated} repeated\n`,

@@ -17,7 +17,7 @@ import { UsageError } from '../../model/errors.ts';
 import { NOTHING_VIOLATED } from '../../model/expectation.ts';
 import { parseExpect } from '../../model/parse-expect.ts';
 import { parsePeriod } from '../../model/period.ts';
-import { type Millis, type Nanos, nanos } from '../../model/time.ts';
+import { type Millis, millisToNanos, type Nanos } from '../../model/time.ts';
 import { readLogSources } from '../configuration/read-configuration.ts';
 import { checkLogs } from '../logs/check-logs.ts';
 import { logFlagOf } from '../logs/command-with.ts';
@@ -172,7 +172,7 @@ export const check = async (paths: readonly string[], flags: CheckFlags): Promis
   const { expect, report: _report, json: _json, ttl, ...options } = flags;
   return await checkLogs(files, {
     ...options,
-    ...(ttl !== undefined && { ttl: nanos(ttl) }),
+    ...(ttl !== undefined && { ttl: millisToNanos(ttl) }),
     expectation: expect === undefined ? NOTHING_VIOLATED : parseExpect(expect),
     // The lock messages of the user's own programs, from the configuration file.
     sources: readLogSources(),

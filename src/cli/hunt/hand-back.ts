@@ -8,7 +8,7 @@ import { createReadStream, existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { type Contract, MUTEX } from '../../model/contract.ts';
 import { shellWords } from '../../model/shell-words.ts';
-import { millis } from '../../model/time.ts';
+import { nanosToMillis } from '../../model/time.ts';
 import { escapeText } from '../../report/text/escape.ts';
 import { writeIn } from '../../run/conductor/folder.ts';
 import type { Subject } from '../../search/story-runner.ts';
@@ -67,7 +67,7 @@ export const handBack = async (
     command,
     blanks,
     folder: relative('.', result.folder),
-    after: Math.round(millis(clock.now())),
+    after: Math.round(nanosToMillis(clock.now())),
   };
   progress.say(`${idOf(cause)}: wrote ${file}`);
   if (flags.json) return written;

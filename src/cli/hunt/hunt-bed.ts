@@ -6,7 +6,7 @@
 
 import type { Command } from 'commander';
 import { RedlockChaosError, UsageError } from '../../model/errors.ts';
-import { type Millis, millis } from '../../model/time.ts';
+import { type Millis, nanosToMillis } from '../../model/time.ts';
 import { withDeadline } from '../../run/conductor/run-deadline.ts';
 import type { Admit } from '../../search/run-batches.ts';
 import { StoryRunner } from '../../search/story-runner.ts';
@@ -111,7 +111,7 @@ export const onHuntBed = async (
     pool,
     onInternalError,
   });
-  const timeLeft = (): Millis => Math.max(0, time - millis(clock.now()));
+  const timeLeft = (): Millis => Math.max(0, time - nanosToMillis(clock.now()));
   using deadline = withDeadline(timeLeft(), signal);
   const jobs = jobsIn(deployment.mode);
   const { admit } = new Scheduler(jobs);

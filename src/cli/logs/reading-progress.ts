@@ -3,7 +3,7 @@
  * `Reading app.log: 120 MB of 900 MB`. Nothing is shown if the reading is quick.
  */
 import type { LogFile } from '../../logs/files/log-files.ts';
-import { clockFrom, type Millis, millis, type Nanos, newOrigin } from '../../model/time.ts';
+import { clockFrom, type Millis, type Nanos, nanosToMillis, newOrigin } from '../../model/time.ts';
 import { escapeText } from '../../report/text/escape.ts';
 
 /** A terminal redraws one line, so it can be updated often. Elsewhere each update adds a line. */
@@ -38,7 +38,7 @@ export class ReadingProgress implements Disposable {
   }
 
   #show({ name, bytes: size }: LogFile, bytes: number): void {
-    if (millis(this.#clock.now() - this.#lastShownAt) < UPDATE_INTERVAL) return;
+    if (nanosToMillis(this.#clock.now() - this.#lastShownAt) < UPDATE_INTERVAL) return;
     this.#lastShownAt = this.#clock.now();
     // `size` is the size on disk: 0 for a pipe, and less than the text for a compressed file.
     const isTotalKnown = bytes <= size && !name.endsWith('.gz');

@@ -6,7 +6,7 @@
 
 import { isUnfit } from '../../judge/verdict/exit-code.ts';
 import { UsageError } from '../../model/errors.ts';
-import { millis } from '../../model/time.ts';
+import { nanosToMillis } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { BatchProgress } from '../../report/terminal/batch-progress.ts';
 import { Slots } from '../../testbed/slots.ts';
@@ -49,7 +49,7 @@ export const makeRuns = async (
   // The scheduler aborts this when a run throws, which stops the other runs.
   const failure = new AbortController();
   const signal = AbortSignal.any([context.signal, failure.signal]);
-  const hasTime = (): boolean => !budget || millis(clock.now()) <= budget;
+  const hasTime = (): boolean => !budget || nanosToMillis(clock.now()) <= budget;
   // A mutex, so that the reports of parallel runs do not interleave.
   const printing = new Slots(1);
   const cellsWithoutResult = new Set(allCells);

@@ -6,7 +6,7 @@
 
 import { cpus, freemem } from 'node:os';
 import { pause } from '../../model/deadline.ts';
-import { clockFrom, type Millis, millis } from '../../model/time.ts';
+import { clockFrom, type Millis, nanosToMillis } from '../../model/time.ts';
 
 /**
  * - `busy`: this process has to wait for a processor.
@@ -46,7 +46,7 @@ export const measureLoad = async (signal: AbortSignal): Promise<MachineLoad> => 
   const before = processorTimes();
   const began = now();
   for (let timer = 0; timer < TIMERS; timer += 1) await pause(TIMER, signal);
-  if (millis(now() - began) >= TIMERS * (TIMER + TOLERATED_DELAY)) return 'busy';
+  if (nanosToMillis(now() - began) >= TIMERS * (TIMER + TOLERATED_DELAY)) return 'busy';
   const { idle, all } = processorTimes();
   const hasIdleTime = idle - before.idle > MIN_IDLE_SHARE * (all - before.all);
   return hasIdleTime && availableMemory() > SPARE_MEMORY ? 'idle' : 'responsive';

@@ -14,7 +14,7 @@ import type { LockDefinition } from '../../model/lock.ts';
 import type { QuestionId } from '../../model/question.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
-import { can } from '../../model/topology.ts';
+import { hasAbility } from '../../model/topology.ts';
 import { figureIn } from '../../model/verdict.ts';
 import { withDeadline } from '../../run/conductor/run-deadline.ts';
 import { findByName } from '../../run/planning/find-by-name.ts';
@@ -56,7 +56,7 @@ const withOneRedis = async (
   // `on` is the form of the servers that the user chose. `other` stands for any unknown kind.
   const { on = 'other', traits } = lock.customLock ?? {};
   const faultlessStory = findByName('scenario', 'baseline', catalogue).stories.single;
-  const isOnRedisWithFailover = can(on, 'redis') && can(on, 'succession');
+  const isOnRedisWithFailover = hasAbility(on, 'redis') && hasAbility(on, 'succession');
   if (!faultlessStory || !isOnRedisWithFailover) return lock;
   // One Redis has no replicas to wait for.
   if (traits?.waitsForReplicas) return lock;

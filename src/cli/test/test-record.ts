@@ -22,7 +22,7 @@ import {
   SWEEP_PREFIX,
   type TestFacts,
 } from '../../model/test-facts.ts';
-import { millis } from '../../model/time.ts';
+import { nanosToMillis } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { isOnlyOverlap } from '../../report/scorecard/data-answers.ts';
 import { labelInTest, scoredRun, statusInTest } from '../../report/scorecard/scored-run.ts';
@@ -228,7 +228,7 @@ export class TestRecord {
       if (this.#endingRun && !breach) continue;
       this.bugs.add(name);
       if (this.rules.ignored.includes(name)) continue;
-      say(`Bug after ${duration(millis(clock.now()))}: ${title} (${name}).`);
+      say(`Bug after ${duration(nanosToMillis(clock.now()))}: ${title} (${name}).`);
       say(`  Its proof: npx redlock-chaos report ${relative('.', result.folder)}`);
     }
   }

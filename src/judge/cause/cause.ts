@@ -16,7 +16,7 @@ import type { RunState } from '../../history/run-state.ts';
 import { hasOneHolder } from '../../model/contract.ts';
 import type { EventOf } from '../../model/event.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
-import { type Nanos, nanos } from '../../model/time.ts';
+import { millisToNanos, type Nanos } from '../../model/time.ts';
 import {
   ASSUMED_LEASE,
   RECORDING_LAG,
@@ -274,9 +274,9 @@ const freezeBefore = (lostAt: Nanos, grantedAt: Nanos, run: RunState): FaultSpan
   // alive by heartbeats. Any other lock must have been seen to renew.
   const isVisibleSession = lease === undefined && evidence !== 'unseen';
   if (timeout === undefined || !(renews || isVisibleSession)) return undefined;
-  const since = Math.max(grantedAt, lostAt - 2 * nanos(timeout));
+  const since = Math.max(grantedAt, lostAt - 2 * millisToNanos(timeout));
   return serverFreezes(run).findLast(
-    (freeze) => longestOf([freeze], since, lostAt) > renewalInterval(nanos(timeout)),
+    (freeze) => longestOf([freeze], since, lostAt) > renewalInterval(millisToNanos(timeout)),
   );
 };
 

@@ -7,7 +7,7 @@
 
 import type { Hold } from '../../history/holds.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
-import { nanos } from '../../model/time.ts';
+import { millisToNanos } from '../../model/time.ts';
 import { leastRemaining } from '../../model/tolerances.ts';
 import { faultsHoldingUp } from '../checkers/hold-ups.ts';
 import type { DiagnosedOverlap } from './cause.ts';
@@ -24,7 +24,7 @@ const followsFreeze = (
   // The server enforces a `timeout`. A `hiddenLease` is stored in the key's value, and only the
   // clients enforce it.
   const { timeout, hiddenLease } = run.lock;
-  const lease = timeout === undefined ? hiddenLease : nanos(timeout);
+  const lease = timeout === undefined ? hiddenLease : millisToNanos(timeout);
   // The faults that stopped or blocked the holder's own process between the two entries.
   const freezes = faultsHoldingUp(earlier.contender, run).filter(({ kind, injectAt }) => {
     const { hitsContender, stallsHolder } = effectsOf(kind);

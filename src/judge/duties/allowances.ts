@@ -96,7 +96,7 @@ export const workedOnAfter = (
   const earliestExit = leftAtUnknownTime ? confirmedAt : (exited?.since ?? exited?.at ?? NEVER);
   const end = Math.min(earliestExit, entries.end);
   // While the process or the test's proxy was paused, the holder could not react.
-  const pausedFor = pauses.withTap(process, moment, end);
+  const pausedFor = pauses.timePausedWithProxy(process, moment, end);
   return end - moment - pausedFor;
 };
 

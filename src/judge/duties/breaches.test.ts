@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { KEY } from '../../history/history-builder.fixture.ts';
 import type { Begin } from '../../model/event.ts';
-import { nanos } from '../../model/time.ts';
+import { millisToNanos } from '../../model/time.ts';
 import { breachesIn } from './breaches.ts';
 import { CREATED, DELETED, RENEWED, Talk } from './talk.fixture.ts';
 
@@ -472,7 +472,7 @@ describe('keep it', () => {
         secondHold()
           .wait(1_000)
           .change(EXPIRED)
-          .line('c1', { type: 'gap', from: nanos(500), to: nanos(1_200), cpu: 0 }),
+          .line('c1', { type: 'gap', from: millisToNanos(500), to: millisToNanos(1_200), cpu: 0 }),
     ],
     [
       'it has not renewed since a renewal came too late',

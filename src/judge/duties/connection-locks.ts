@@ -72,7 +72,7 @@ const keptAfterRelease = (turn: Turn, entry: Entry, run: RunState): Accusation |
       .disturbing(process, 'servers', exited.at, cleanupDeadline + BUSY_DELAY)
       .map(({ healedAt }) => healedAt),
   );
-  const pausedFor = run.pauses.withTap(process, turn.to, keptUntil);
+  const pausedFor = run.pauses.timePausedWithProxy(process, turn.to, keptUntil);
   const keptFor = keptUntil - undisturbedSince - pausedFor;
   const releaseOnOtherConnection = sent.find(
     ({ at, unlocks, connection, reply }) =>

@@ -37,7 +37,7 @@ export const deadlockIn = (
 ): Accusation | undefined => {
   // A correct waiter may leave a free lock alone for `longestWait`, and for as long as its process
   // or the test's proxy is paused. A deadlock must fill a window of that length at the stall's end.
-  const pausedFor = run.pauses.withTap(process, from, to);
+  const pausedFor = run.pauses.timePausedWithProxy(process, from, to);
   const since = to - run.lock.longestWait - pausedFor;
   // The changes of the last moment may not be recorded yet.
   const until = to - RECORDING_LAG;

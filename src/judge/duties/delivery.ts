@@ -17,7 +17,7 @@ import type { ProofLine } from '../../model/duty.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { grouped } from '../../model/grouped.ts';
 import { duration, plural, span } from '../../model/phrases.ts';
-import { nanos } from '../../model/time.ts';
+import { millisToNanos } from '../../model/time.ts';
 import { BACKOFF } from '../../model/tolerances.ts';
 import type { Finding } from '../../model/verdict.ts';
 import type { Checker, Handlers } from '../checkers/checker.ts';
@@ -67,7 +67,7 @@ const overdueViolations = (job: QueuedJob, run: RunState): DeliveryViolation[] =
   // run at the end, although a worker had had time to retry (`BACKOFF`).
   const isLostWithServer =
     dataLoss !== undefined && wait.to === work.drained.at && wait.to - wait.from >= BACKOFF;
-  const isWithinDeadline = wait.to - wait.from < nanos(begin.jobs.deadline);
+  const isWithinDeadline = wait.to - wait.from < millisToNanos(begin.jobs.deadline);
   if (isWithinDeadline && !isLostWithServer) return [];
   const lastTry = tries.findLast(({ began }) => began.at < wait.to);
   const fault = faults.all.findLast(
@@ -198,7 +198,7 @@ const undrainedQueueFindings = (jobs: readonly QueuedJob[], run: RunState): Find
   const job = jobs.find(
     ({ tries, known: { at } }) =>
       tries.length === 0 &&
-      drained.at - at >= 2 * nanos(deadline) &&
+      drained.at - at >= 2 * millisToNanos(deadline) &&
       !dataLossIn(at, drained.at, run),
   );
   if (!job) return [];

@@ -102,7 +102,7 @@ const twoIgnoredRenewals = (
   const second = exchanges.find(
     ({ at }) =>
       at > repliedAt &&
-      at - repliedAt - run.pauses.withTap(turn.process, repliedAt, at) > ROUND_TRIP,
+      at - repliedAt - run.pauses.timePausedWithProxy(turn.process, repliedAt, at) > ROUND_TRIP,
   );
   return first && second?.reply && workedOnAfter(turn, second.reply.at, run) > REACTION_TIME
     ? [first, second]

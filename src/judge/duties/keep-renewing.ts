@@ -15,7 +15,7 @@ import type { Exchange } from '../../history/traffic.ts';
 import type { HeldTurn } from '../../history/turns.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { span } from '../../model/phrases.ts';
-import { nanos } from '../../model/time.ts';
+import { millisToNanos } from '../../model/time.ts';
 import { BACKOFF, BUSY_DELAY, nearlyAll, REACTION_TIME } from '../../model/tolerances.ts';
 import { workedOnAfter } from './allowances.ts';
 import type { WatchedLoss } from './losses.ts';
@@ -117,7 +117,7 @@ export const stoppedRenewing = (loss: WatchedLoss, run: RunState): Accusation | 
   // No fault hit the holder or the servers, its pauses were negligible, and it stayed connected.
   const isUndisturbed =
     run.faults.disturbing(process, 'servers', from, change.at).length === 0 &&
-    run.pauses.withTap(process, from, change.at) < unrenewedFor / 10 &&
+    run.pauses.timePausedWithProxy(process, from, change.at) < unrenewedFor / 10 &&
     run.traffic.disconnectsOf(process, entered.at, change.at).length === 0;
   // A key that expired well within one lease of its last renewal did not lack a renewal.
   const expiredEarly = unrenewedFor < nearlyAll(run.lock.lease ?? run.lock.session ?? 0);
@@ -241,7 +241,7 @@ export const shrinkingLease = (
 ): Accusation | undefined => {
   const { asker, process, key, entered } = turn;
   const writes = [entry.created, ...renewalsOf(entry)].flatMap((write) =>
-    write.ttl ? [{ write, timeLeft: nanos(write.ttl) }] : [],
+    write.ttl ? [{ write, timeLeft: millisToNanos(write.ttl) }] : [],
   );
   const first = writes[0];
   const last = writes.at(-1);
@@ -271,7 +271,8 @@ export const shrinkingLease = (
     run.faults
       .disturbing(process, 'servers', entered.at, change.at)
       .every(({ kind }) => effectsOf(kind).delaysLinks) &&
-    run.pauses.withTap(process, entered.at, change.at) < (first.timeLeft - last.timeLeft) / 2;
+    run.pauses.timePausedWithProxy(process, entered.at, change.at) <
+      (first.timeLeft - last.timeLeft) / 2;
   if (!fallsBehind || !wasDueLater || !isUndisturbed) return undefined;
   return {
     name: 'continuity:shrinking-lease',

@@ -53,8 +53,8 @@ const metMinorityFault = ({ turn, entry, change }: WatchedLoss, run: RunState): 
   const lastRenewedAt = Math.max(turn.from, lastWrite(entry, change.at).earliestAt - RECORDING_LAG);
   const wasHeldUp =
     faults.some(({ targets }) => targets.some(isContenderName)) ||
-    run.pauses.withTap(turn.process, lastRenewedAt, change.at) > 0 ||
-    run.pauses.withTap(turn.process, turn.from, change.at) > (run.lock.lease ?? 0) / 10;
+    run.pauses.timePausedWithProxy(turn.process, lastRenewedAt, change.at) > 0 ||
+    run.pauses.timePausedWithProxy(turn.process, turn.from, change.at) > (run.lock.lease ?? 0) / 10;
   return (
     run.servers.grantsNeeded > 1 &&
     hitServers.size > 0 &&

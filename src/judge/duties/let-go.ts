@@ -27,7 +27,7 @@ import { hasOneHolder } from '../../model/contract.ts';
 import type { ProofLine } from '../../model/duty.ts';
 import { effectsOf, type FaultEffects } from '../../model/fault-kinds.ts';
 import { span } from '../../model/phrases.ts';
-import { type Nanos, nanos } from '../../model/time.ts';
+import { millisToNanos, type Nanos } from '../../model/time.ts';
 import {
   BACKOFF,
   BUSY_DELAY,
@@ -78,7 +78,7 @@ const stillRenewed = (entry: Entry, run: RunState): Accusation | undefined => {
     !turn.isInferred || wasHeld(turn) || turn.from <= entry.from;
   const renewal = renewalsOf(entry).find(({ exchange, ttl }) => {
     // The owner must have been idle for the length of the lease (`ttl`) before this renewal.
-    const idleSince = (exchange?.at ?? 0) - nanos(ttl ?? Number.POSITIVE_INFINITY);
+    const idleSince = (exchange?.at ?? 0) - millisToNanos(ttl ?? Number.POSITIVE_INFINITY);
     return (
       exchange &&
       idleSince > entry.from &&
@@ -157,7 +157,7 @@ const blockingEntryOf = (stall: Stall, run: RunState): Entry | undefined => {
   const { from, to, turns } = stall;
   const [waiter] = turns;
   // The time in which the waiter's process, or the test's proxy, did not run.
-  const pausedFor = run.pauses.withTap(waiter.process, from, to);
+  const pausedFor = run.pauses.timePausedWithProxy(waiter.process, from, to);
   if (to - from - pausedFor < orphanLifetimeOf(run) + BUSY_DELAY) return undefined;
   const lasting = run.entries
     .ofKey(waiter.key, from + RECORDING_LAG)
@@ -259,7 +259,9 @@ const neverReleased = (
   const timeLeft = entry.to - exited.at;
   // A lock may skip its release when its lease is nearly over by its own clock.
   const minTimeLeft = Math.max(REACTION_TIME, (entry.to - write.earliestAt) / 3);
-  if (timeLeft - run.pauses.withTap(process, exited.at, entry.to) < minTimeLeft) return undefined;
+  if (timeLeft - run.pauses.timePausedWithProxy(process, exited.at, entry.to) < minTimeLeft) {
+    return undefined;
+  }
   const sent = run.traffic.lockRequestsOf(
     process,
     turn.asked ? exited.at : Math.max(entry.from, exited.at - RECORDING_LAG),

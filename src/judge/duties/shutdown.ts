@@ -50,7 +50,7 @@ const wasLeaseSecure = (
   if (lease === undefined) return false;
   const isYoung = at - from < leastRemaining(lock.earliestExpiry);
   // The time in which the holder's process or the test's proxy did not run, during the last lease.
-  const pausedFor = pauses.withTap(process, at - lease, at);
+  const pausedFor = pauses.timePausedWithProxy(process, at - lease, at);
   return isYoung || (lock.renews && pausedFor < renewalInterval(lease));
 };
 

@@ -22,7 +22,7 @@ import { namesKey } from '../../model/conversation.ts';
 import type { ProofLine } from '../../model/duty.ts';
 import type { BreachName } from '../../model/failures.ts';
 import { keyInWords, lockNameOf } from '../../model/postgres-lock.ts';
-import { type Nanos, nanos } from '../../model/time.ts';
+import { millisToNanos, type Nanos } from '../../model/time.ts';
 import { CLOCK_ERROR, leastRemaining, RECORDING_LAG } from '../../model/tolerances.ts';
 import {
   type Accusation,
@@ -73,12 +73,15 @@ const earliestEndOf = ({ stored }: Entry, { ttl }: Change, { lock }: RunState): 
   if (!stored || !hasTimeInValue) {
     // `hiddenLease`: the lock keeps a lease of its own, which the server does not enforce.
     const isTtlTheLease = ttl !== undefined && lock.hiddenLease === undefined;
-    return isTtlTheLease ? leastRemaining(nanos(ttl)) : RECORDING_LAG;
+    return isTtlTheLease ? leastRemaining(millisToNanos(ttl)) : RECORDING_LAG;
   }
   // The time in the value may be the real end of the lease, and the time to live only a clean-up.
   // The shorter of the two counts.
   const storedLease = stored.end ? certainlyAhead(stored.end) : 0;
-  return Math.max(RECORDING_LAG, leastRemaining(nanos(Math.min(storedLease, ttl ?? storedLease))));
+  return Math.max(
+    RECORDING_LAG,
+    leastRemaining(millisToNanos(Math.min(storedLease, ttl ?? storedLease))),
+  );
 };
 
 /**
@@ -127,7 +130,9 @@ const prolongs = (change: Change, entry: Entry, run: RunState): boolean => {
   // did not clearly move back. For any other key, it must clearly have moved on.
   const isPostgresLock = lockNameOf(entry.key) !== undefined;
   const margin = isPostgresLock ? -CLOCK_ERROR : CLOCK_ERROR;
-  if (!restartsLease && change.at + nanos(newTtl) < at + nanos(ttl) + margin) return false;
+  if (!restartsLease && change.at + millisToNanos(newTtl) < at + millisToNanos(ttl) + margin) {
+    return false;
+  }
   // A key with entries of several contenders has one time to live. A contender that has its own
   // entry in the key may renew that, although this prolongs the others too.
   return !run.entries
@@ -167,7 +172,7 @@ const storesResult = (
 ): boolean => {
   const { what, by, at, earliestAt, ttl = Number.POSITIVE_INFINITY } = change;
   const leavesLockTakenAfterWork = begin.foundLock?.tenure === 'period';
-  const shortensLife = at + nanos(ttl) < expiryOf(entry);
+  const shortensLife = at + millisToNanos(ttl) < expiryOf(entry);
   if (what !== 'overwritten' || !leavesLockTakenAfterWork || shortensLife) return false;
   // The end of the writer's last hold.
   const exited = turns

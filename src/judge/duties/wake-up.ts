@@ -179,7 +179,9 @@ const neverGranted = (
   if (!first || !last || last.at - first.at < (to - from) / 2) return undefined;
   const error = errorInWords(last);
   const lacksScript = last.reply?.errorKind === 'unknown-script';
-  const limit = lacksScript ? 2 * BUSY_DELAY + run.pauses.withTap(process, from, to) : allowedWait;
+  const limit = lacksScript
+    ? 2 * BUSY_DELAY + run.pauses.timePausedWithProxy(process, from, to)
+    : allowedWait;
   if (to - from < limit) return undefined;
   return {
     name: 'liveness:never-granted',
@@ -358,7 +360,7 @@ export function* wakeUp(
     // A starting ZooKeeper may accept a connection and never answer it. The lock is not to blame.
     if (awaitsHandshake(process, opening.from, stall.to, run)) continue;
     // The time in which the waiter's process, or the test's proxy, did not run.
-    const pausedFor = run.pauses.withTap(process, opening.from, stall.to);
+    const pausedFor = run.pauses.timePausedWithProxy(process, opening.from, stall.to);
     const allowedWait = allowedWaitOf(stall, opening, handovers, run) + pausedFor;
     yield neverGranted(stall, opening, allowedWait, run) ??
       lostWakeUp(stall, opening, allowedWait, run);

@@ -9,7 +9,7 @@
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { processOf } from '../../model/life.ts';
 import { duration, keyInProse, list, plural, span } from '../../model/phrases.ts';
-import { millis } from '../../model/time.ts';
+import { nanosToMillis } from '../../model/time.ts';
 import type { CheckResult } from '../../model/verdict.ts';
 import type { Overlap } from '../checkers/hold-findings.ts';
 import { absorptionOf } from '../checkers/safety/safeguards.ts';
@@ -38,7 +38,7 @@ export const describeApplicationOverlap = (
     // `session` is the lease that a first, exploring run (the preflight) has measured.
     ...(lock.session === undefined
       ? []
-      : [`In the preflight, its lock ended after about ${duration(millis(lock.session))}.`]),
+      : [`In the preflight, its lock ended after about ${duration(nanosToMillis(lock.session))}.`]),
   ];
 };
 

@@ -9,7 +9,7 @@
  */
 
 import { duration, list } from '../../model/phrases.ts';
-import { millis, type Nanos } from '../../model/time.ts';
+import { type Nanos, nanosToMillis } from '../../model/time.ts';
 import type { Holder } from '../cause/holder.ts';
 import type { Narrator } from './narrator.ts';
 
@@ -67,7 +67,7 @@ export const describeMinority = (
 ): string[] => {
   if (votes === 'enough') return [];
   const tooFew = `${grant.contender} had only ${nodes.size} of ${facts.run.servers.nodes.length} nodes, and that is no majority.`;
-  const waited = `It had waited ${duration(millis(grant.okAt - grant.askedAt))} for ${list([...nodes.keys()])}, longer than a lease`;
+  const waited = `It had waited ${duration(nanosToMillis(grant.okAt - grant.askedAt))} for ${list([...nodes.keys()])}, longer than a lease`;
   return votes === 'expired'
     ? [tooFew, `${waited}: votes that came at once had expired by then.`]
     : [tooFew];

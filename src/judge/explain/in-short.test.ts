@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { bytesOf, HistoryBuilder, KEY } from '../../history/history-builder.fixture.ts';
 import type { Expectation } from '../../model/expectation.ts';
 import { parseExpect } from '../../model/parse-expect.ts';
-import { nanos } from '../../model/time.ts';
+import { millisToNanos } from '../../model/time.ts';
 import { acceptingLosses } from '../baseline/baseline.ts';
 import { checkHistory } from '../check-history.ts';
 
@@ -25,7 +25,12 @@ const overrun = (): HistoryBuilder =>
 
 it('says where no lock with a lease would have helped', async () => {
   const late = ' So c2 rightly got the lock at 1.51 s.';
-  const stood = overrun().line('c1', { type: 'gap', from: nanos(100), to: nanos(1_200), cpu: 0 });
+  const stood = overrun().line('c1', {
+    type: 'gap',
+    from: millisToNanos(100),
+    to: millisToNanos(1_200),
+    cpu: 0,
+  });
   expect(await short(both(stood))).toBe(
     `c1 was paused from 0.10 s to 1.20 s, and its lease ended meanwhile.${late} No lock with a lease survives this by itself.`,
   );

@@ -17,7 +17,7 @@ import type { RunState } from '../../history/run-state.ts';
 import type { EventOf } from '../../model/event.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { duration, list, span } from '../../model/phrases.ts';
-import { millis } from '../../model/time.ts';
+import { nanosToMillis } from '../../model/time.ts';
 import { nearlyAll } from '../../model/tolerances.ts';
 import type { Finding } from '../../model/verdict.ts';
 import { isUngranted } from '../cause/breach.ts';
@@ -234,7 +234,7 @@ const describeCause = (
       return [
         ...detention,
         gotItToo,
-        `The two grants came within ${duration(millis(cause.apart))} of each other.`,
+        `The two grants came within ${duration(nanosToMillis(cause.apart))} of each other.`,
       ];
     case 'key-removed':
       return [
@@ -334,13 +334,13 @@ const describeLongHold = (
   ) {
     return `${contender} stayed inside after its lease had ended.`;
   }
-  const work = duration(millis(Math.max(hold.endAt, hold.certainAt) - hold.enterAt));
+  const work = duration(nanosToMillis(Math.max(hold.endAt, hold.certainAt) - hold.enterAt));
   if (renewedAt !== undefined) {
     return `Its work took ${work}, and nothing renewed the lease after ${time(renewedAt)}.`;
   }
   const leaseInWords =
     hiddenLease === undefined ? 'Its lease is' : `${contender} had asked for a lease of`;
-  return `${leaseInWords} ${duration(millis(lease))}, the work took ${work}, and nothing renewed it.`;
+  return `${leaseInWords} ${duration(nanosToMillis(lease))}, the work took ${work}, and nothing renewed it.`;
 };
 
 const describeKeyTheft = (

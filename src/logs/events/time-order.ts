@@ -7,7 +7,7 @@
  * order except for nearby lines, so that memory does not grow with its length.
  */
 import { UsageError } from '../../model/errors.ts';
-import { type Nanos, nanos } from '../../model/time.ts';
+import { millisToNanos, type Nanos } from '../../model/time.ts';
 import { EVENT_TYPES, EventColumns, type NamedEvent } from './event-columns.ts';
 import { Names } from './names.ts';
 
@@ -21,7 +21,7 @@ const NAMES_KEPT = 1 << 18;
  * A line that is older than an earlier one of the same worker by this much was written late or
  * twice, or the clock was set back.
  */
-export const LATE: Nanos = nanos(1_000);
+export const LATE: Nanos = millisToNanos(1_000);
 
 const NEVER = Number.POSITIVE_INFINITY;
 const INTERRUPT = EVENT_TYPES.indexOf('interrupt');

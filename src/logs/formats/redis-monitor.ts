@@ -10,7 +10,7 @@
  * `#report`. `output.unknown` marks a line whose effect on a lock cannot be simulated.
  */
 
-import { type Nanos, nanos } from '../../model/time.ts';
+import { millisToNanos, type Nanos } from '../../model/time.ts';
 import type { LogMoment } from '../events/event-columns.ts';
 import { wordSet } from '../wording/tokens.ts';
 import { type LineReader, lineIn, type ReaderOutput } from './line-reader.ts';
@@ -361,19 +361,20 @@ const leaseEnd = (options: readonly string[], at: Nanos): Nanos => {
   const place = options.findIndex((option) => /^(?:PX|EX)$/i.test(option));
   if (place === -1) return NEVER;
   return (
-    at + nanos(Number(options[place + 1]) * (options[place]?.toUpperCase() === 'EX' ? 1_000 : 1))
+    at +
+    millisToNanos(Number(options[place + 1]) * (options[place]?.toUpperCase() === 'EX' ? 1_000 : 1))
   );
 };
 
 /** When the key expires after this PEXPIRE at the time `at`. Without the command, it never does. */
 const leaseEndByPexpire = (pexpire: readonly string[] | undefined, at: Nanos): Nanos => {
   const [, , lease] = pexpire ?? [];
-  return lease === undefined ? NEVER : at + nanos(Number(lease));
+  return lease === undefined ? NEVER : at + millisToNanos(Number(lease));
 };
 
 /** The lease that an EXPIRE, in seconds, or a PEXPIRE, in milliseconds, sets. */
 const leaseOfExpire = (name: string | undefined, amount: string | undefined): Nanos =>
-  nanos(Number(amount) * (name === 'EXPIRE' ? 1_000 : 1));
+  millisToNanos(Number(amount) * (name === 'EXPIRE' ? 1_000 : 1));
 
 const tokenAfterIfEq = (options: readonly string[]): string | undefined => {
   const place = options.findIndex((word) => word.toUpperCase() === 'IFEQ');

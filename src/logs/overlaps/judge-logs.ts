@@ -10,7 +10,7 @@
 
 import { UsageError } from '../../model/errors.ts';
 import { EVER, type Period } from '../../model/period.ts';
-import { type Nanos, nanos } from '../../model/time.ts';
+import { millisToNanos, type Nanos } from '../../model/time.ts';
 import { mergeEvents, type SeeEvent } from '../events/merge.ts';
 import { LATE } from '../events/time-order.ts';
 import type { LogFile } from '../files/log-files.ts';
@@ -33,7 +33,7 @@ import { OverlapFinder } from './overlap-finder.ts';
 import { RepeatFinder } from './repeat-finder.ts';
 
 /** Clocks synchronized by NTP differ by less than this. */
-export const NTP_ERROR: Nanos = nanos(50);
+export const NTP_ERROR: Nanos = millisToNanos(50);
 
 export interface JudgeLogsOptions extends ReadingOptions {
   /**

@@ -7,7 +7,7 @@
  */
 
 import { type Period, periodOf } from '../../model/period.ts';
-import { type Nanos, nanos } from '../../model/time.ts';
+import { millisToNanos, type Nanos } from '../../model/time.ts';
 import type { LogEventType } from '../events/event-columns.ts';
 import type { Calendar } from '../time/calendar.ts';
 import type { LogLine } from '../time/chronology.ts';
@@ -88,7 +88,7 @@ export class RepeatFinder {
   constructor(period: Period, calendar: Calendar, clockError: Nanos) {
     this.period = period;
     this.#calendar = calendar;
-    this.#nearGap = Math.max(clockError, NEAR_SHARE_OF_PERIOD * nanos(period.length));
+    this.#nearGap = Math.max(clockError, NEAR_SHARE_OF_PERIOD * millisToNanos(period.length));
   }
 
   /**

@@ -6,7 +6,7 @@
 
 import { parsePeriod } from '../../model/period.ts';
 import { duration, list } from '../../model/phrases.ts';
-import { millis, type Nanos, nanos } from '../../model/time.ts';
+import { millisToNanos, type Nanos, nanosToMillis } from '../../model/time.ts';
 import type { RepeatFinder } from '../overlaps/repeat-finder.ts';
 
 /** Stands in a printed command for the period that only the user knows. */
@@ -16,7 +16,7 @@ const PERIODS = ['1d', '1h', '15m', '5m', '1m', '30s', '10s', '5s', '1s'];
 
 /** The longest usual period that fits into this gap, with 5% of tolerance. */
 const periodWithin = (gap: Nanos): string =>
-  PERIODS.find((candidate) => parsePeriod(candidate).length <= 1.05 * millis(gap)) ?? '1s';
+  PERIODS.find((candidate) => parsePeriod(candidate).length <= 1.05 * nanosToMillis(gap)) ?? '1s';
 
 /**
  * The longest period that the starts of every job allow. If a job has only three starts, the longer
@@ -33,8 +33,8 @@ export const likelyPeriod = (byMinute: RepeatFinder): string => {
 };
 
 const gapInWords = (gap: Nanos): string => {
-  const minutes = millis(gap) / 60_000;
-  if (minutes < 2) return gap === 0 ? '0 s' : duration(millis(gap));
+  const minutes = nanosToMillis(gap) / 60_000;
+  if (minutes < 2) return gap === 0 ? '0 s' : duration(nanosToMillis(gap));
   return minutes < 120 ? `${Math.round(minutes)} min` : `${Math.round(minutes / 60)} h`;
 };
 
@@ -54,8 +54,8 @@ export const periodCondition = ({ tightest }: RepeatFinder): string => {
  * gap.
  */
 const PAUSE_FACTOR = 4;
-const SECOND = nanos(1_000);
-const MINUTE = nanos(60_000);
+const SECOND = millisToNanos(1_000);
+const MINUTE = millisToNanos(60_000);
 
 export interface Doubling {
   /** The periods to try, the likeliest first. */

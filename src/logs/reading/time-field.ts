@@ -4,7 +4,7 @@
  * mention an expiry. The shipper's time can put lines in the wrong order, so the program's own is
  * preferred.
  */
-import { type Millis, millis } from '../../model/time.ts';
+import { type Millis, nanosToMillis } from '../../model/time.ts';
 import { ADDED } from '../formats/log-record.ts';
 import { type LogTime, LogTimes } from '../time/log-times.ts';
 import { fieldsNamed, type Sample, USUAL_SHARE } from './roles.ts';
@@ -66,7 +66,10 @@ const isTimeOfWriting = (samples: readonly Sample[], field: string, received: st
   });
   if (pairs.length < USUAL_SHARE * samples.length) return false;
   // The resolution of `field` in milliseconds, such as 1000 for whole seconds.
-  const step = Math.max(1, millis(Math.min(...pairs.map(({ written }) => written.precision))));
+  const step = Math.max(
+    1,
+    nanosToMillis(Math.min(...pairs.map(({ written }) => written.precision))),
+  );
   const distinctTicks = (side: 'written' | 'arrived'): number =>
     new Set(pairs.map((pair) => Math.floor(pair[side].millis / step))).size;
   const lags = pairs

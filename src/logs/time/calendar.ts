@@ -2,7 +2,7 @@
  * Converts the time of a log line back into the day and the time of day that a wall clock showed.
  * Reports print these, and `--once-per` uses them to tell which calendar period a line falls in.
  */
-import { isoDate, type Millis, millis, type Nanos } from '../../model/time.ts';
+import { isoDate, type Millis, type Nanos, nanosToMillis } from '../../model/time.ts';
 import type { LogLine } from './chronology.ts';
 import { wallClockIn } from './time-zone.ts';
 
@@ -43,7 +43,7 @@ export class Calendar {
   /** What a clock on the wall showed, in milliseconds since 1970 as if it were UTC. */
   wallClock({ log, at }: LogLine): Millis {
     const { zero, zone, offsetsOf } = this.#options;
-    const moment = zero + Math.floor(millis(at));
+    const moment = zero + Math.floor(nanosToMillis(at));
     if (zone !== undefined) return wallClockIn(zone, moment);
     const offsets = offsetsOf(log);
     // The offset in force at that time. A log whose times name no zone has the offset 0, and so is

@@ -3,7 +3,7 @@
  * that, since clocks of different machines differ and some logs have only whole seconds. An overlap
  * of two lock holders is reported only if the order of their lines is certain.
  */
-import { type Millis, millis, type Nanos } from '../../model/time.ts';
+import { type Millis, type Nanos, nanosToMillis } from '../../model/time.ts';
 
 /** A line of a log. */
 export interface LogLine {
@@ -85,7 +85,7 @@ export class Chronology {
     if (!timed) return 1;
     const { precision, finestPrecision } = timed;
     if (finestPrecision >= precision) return precision;
-    const hasFraction = Math.round(this.#zero + millis(at)) % 1_000 !== 0;
+    const hasFraction = Math.round(this.#zero + nanosToMillis(at)) % 1_000 !== 0;
     return hasFraction ? finestPrecision : precision;
   }
 }

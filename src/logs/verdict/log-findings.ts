@@ -13,7 +13,7 @@
 
 import { EVER } from '../../model/period.ts';
 import { duration, list, plural } from '../../model/phrases.ts';
-import { millis, type Nanos } from '../../model/time.ts';
+import { type Nanos, nanosToMillis } from '../../model/time.ts';
 import type { Disorder, JudgedLogs } from '../overlaps/judge-logs.ts';
 import type { Doubt, LoggedHold, LoggedOverlap } from '../overlaps/overlap-finder.ts';
 import type { Repeat } from '../overlaps/repeat-finder.ts';
@@ -74,7 +74,7 @@ export class LogWords {
 
   /** For two starts just before and after the boundary of a period, such as midnight. */
   closeRepeat({ key, turns: [first, second] }: Repeat): string {
-    return `${keyInWords(key)} began twice within ${duration(millis(second.enter.at - first.enter.at))}, at ${this.#time(first.enter)} and ${this.#time(second.enter)}. A new ${this.#judged.repeats?.period.words} begins between them, but they are too close to call: unless the first run was late, the job ran twice.`;
+    return `${keyInWords(key)} began twice within ${duration(nanosToMillis(second.enter.at - first.enter.at))}, at ${this.#time(first.enter)} and ${this.#time(second.enter)}. A new ${this.#judged.repeats?.period.words} begins between them, but they are too close to call: unless the first run was late, the job ran twice.`;
   }
 
   zoneDependentRepeat({ key, turns: [first, second] }: Repeat): string {
@@ -119,7 +119,7 @@ export class LogWords {
     const gap =
       closest.gap < chronology.precisionOf(later.enter as LogLine)
         ? 'at the same time as'
-        : `${duration(millis(closest.gap))} after`;
+        : `${duration(nanosToMillis(closest.gap))} after`;
     return `The closest call: ${later.who} entered${ofKey(later.key, '')} ${gap} ${earlier.who} had left, at ${this.at(later.enter as LogLine)}.`;
   }
 
@@ -134,7 +134,7 @@ export class LogWords {
     }
     if (disorder.why === 'backwards') {
       const [older, newer] = disorder.lines;
-      return `${this.where(older)} is ${duration(millis(disorder.by))} older than ${this.where(newer)}, so this is not one log, and its times do not say what they count from. Write dates.`;
+      return `${this.where(older)} is ${duration(nanosToMillis(disorder.by))} older than ${this.where(newer)}, so this is not one log, and its times do not say what they count from. Write dates.`;
     }
     if (disorder.why === 'untimed-logs') {
       return `${list(disorder.logs)} cannot be put in order: at least one of them has no times. Judge them one by one, or have the workers write to one file.`;
@@ -191,8 +191,8 @@ export class LogWords {
     if (length <= 0) return 'at once';
     const precision = line ? this.#judged.chronology.precisionOf(line) : 1;
     return precision < COARSE
-      ? `for ${duration(millis(length))}`
-      : `for ${duration(millis(Math.max(MILLISECOND, length - precision)))} to ${duration(millis(length + precision))}`;
+      ? `for ${duration(nanosToMillis(length))}`
+      : `for ${duration(nanosToMillis(Math.max(MILLISECOND, length - precision)))} to ${duration(nanosToMillis(length + precision))}`;
   }
 
   /** Describes the first case of a kind of doubt, given the one or two holds that it is about. */
@@ -211,7 +211,7 @@ export class LogWords {
         // The overlap is too short to be certain. Name the larger cause: clock error or coarse
         // times.
         return clockError > (second?.enter ? this.#judged.chronology.precisionOf(second.enter) : 0)
-          ? `${both}, but for less than clocks may differ (${duration(millis(clockError))}): too close to call. If yours differ by less, say so: --clock-error 10ms. A line that is written only after the release looks the same.`
+          ? `${both}, but for less than clocks may differ (${duration(nanosToMillis(clockError))}): too close to call. If yours differ by less, say so: --clock-error 10ms. A line that is written only after the release looks the same.`
           : `${both}, but their times are too coarse to tell. Log more precise times, or none if all workers append to one file.`;
       case 'coarse':
         return `${who} left${key} (${exit}) and ${second?.who} entered it (${next}) at the same time, and their times are too coarse to tell which came first.`;

@@ -16,7 +16,7 @@ import type { Expectation } from '../../model/expectation.ts';
 import { OVERLAP_CLASSES } from '../../model/failures.ts';
 import { EVER } from '../../model/period.ts';
 import { duration, list, plural } from '../../model/phrases.ts';
-import { millis, nanos } from '../../model/time.ts';
+import { millisToNanos, nanosToMillis } from '../../model/time.ts';
 import type { CheckResult, Finding, Quote, RunResult } from '../../model/verdict.ts';
 import { writerOf } from '../files/log-files.ts';
 import type { JudgedLogs } from '../overlaps/judge-logs.ts';
@@ -201,7 +201,9 @@ const exclusionCheck = (
     'split-brain': finder.overlapCount - finder.overrunCount,
     overrun: finder.overrunCount,
     indeterminate: finder.doubts.length,
-    longestMillis: finder.longest ? Math.round(millis(finder.longest.to - finder.longest.from)) : 0,
+    longestMillis: finder.longest
+      ? Math.round(nanosToMillis(finder.longest.to - finder.longest.from))
+      : 0,
   };
   const hasCertainOverlap = overlaps.some(({ counts }) => counts);
   if (hasCertainOverlap) {
@@ -253,7 +255,7 @@ const unnamedLockDoubt = (judged: JudgedLogs): string | undefined => {
 const hasUnknownCommand = ({ logs }: JudgedLogs, { holds }: LoggedOverlap): boolean =>
   logs.some((log) => log.unknownCommands.has(holds[0]?.key ?? ''));
 
-const HOUR = nanos(3_600_000);
+const HOUR = millisToNanos(3_600_000);
 const DAY = 24 * HOUR;
 /** Swapping day and month moves a date by at least this much. */
 const DAY_MONTH_SWAP = 26 * DAY;
@@ -318,7 +320,7 @@ const doubtsOf = (
     const [line, before] = [late.line, late.predecessor].map((number) =>
       words.where({ log, line: number, at: 0 }),
     );
-    const text = `${line?.replace(/^line/, 'Line')} is ${duration(millis(late.by))} older than ${before}${late.who === '' ? '' : `, and both come from ${late.who}`}: a line came late, or a clock was set back. If these are several logs in one file, put a line such as "==> node-1 <==" above each.`;
+    const text = `${line?.replace(/^line/, 'Line')} is ${duration(nanosToMillis(late.by))} older than ${before}${late.who === '' ? '' : `, and both come from ${late.who}`}: a line came late, or a clock was set back. If these are several logs in one file, put a line such as "==> node-1 <==" above each.`;
     return makeFinding(text, [lateLine(log, late)]);
   });
   if (lateLines.length > 0) return lateLines;
@@ -445,7 +447,7 @@ const oncePerCheck = (
 
 const lengthOf = (longest: LoggedOverlap | undefined): string =>
   longest && longest.to > longest.from
-    ? `the longest for ${duration(millis(longest.to - longest.from))}`
+    ? `the longest for ${duration(nanosToMillis(longest.to - longest.from))}`
     : 'two holders at once';
 
 /** Why an overlap may not be real. Undefined if it is certain. */
@@ -492,7 +494,7 @@ const assumptionsOf = ({ chronology: { by, clockError }, logs }: JudgedLogs): st
   }
   return clockError > 0
     ? [
-        `This assumes that clocks differ by at most ${duration(millis(clockError))} (--clock-error).`,
+        `This assumes that clocks differ by at most ${duration(nanosToMillis(clockError))} (--clock-error).`,
       ]
     : [];
 };

@@ -6,7 +6,7 @@
 import { isUnfit } from '../../judge/verdict/exit-code.ts';
 import { duration, plural } from '../../model/phrases.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
-import { type Millis, millis } from '../../model/time.ts';
+import { type Millis, nanosToMillis } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { shortTitleOf } from '../outcome/run-in-words.ts';
 import { type TestStatus, testStatusOf } from '../outcome/test-status.ts';
@@ -90,7 +90,7 @@ export class BatchProgress implements Disposable {
   }
 
   #now(): Millis {
-    return millis(this.#progress.clock.now());
+    return nanosToMillis(this.#progress.clock.now());
   }
 
   /**

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { HistoryBuilder } from '../../history/history-builder.fixture.ts';
-import { nanos } from '../../model/time.ts';
+import { millisToNanos } from '../../model/time.ts';
 import { styleOf } from '../text/style.ts';
 import { buildTimeline } from '../timeline/timeline.ts';
 import { closeUp } from './close-up.ts';
@@ -32,9 +32,9 @@ const minute = () => {
 it('begins before the first of the two went in, and ends after the overlap', () => {
   const { timeline, overlap } = minute();
   const shown = closeUp(timeline, overlap);
-  expect(overlap.from - shown.from).toBeGreaterThan(nanos(600));
+  expect(overlap.from - shown.from).toBeGreaterThan(millisToNanos(600));
   expect(shown.to).toBeGreaterThan(overlap.to);
-  expect(shown.to - shown.from).toBeLessThan(nanos(2_000));
+  expect(shown.to - shown.from).toBeLessThan(millisToNanos(2_000));
 });
 
 it('draws the overlap wide enough to be read, on the axis of the whole run', () => {
@@ -55,6 +55,6 @@ it('leaves a timeline as it is where the overlap can be read in it, and one that
     story.acquireAndEnter('c2').wait(100).exitAndRelease('c1').exitAndRelease('c2').finish(),
   );
   const { overlap } = minute();
-  expect(closeUp(timeline, { ...overlap, from, to: from + nanos(100) })).toBe(timeline);
+  expect(closeUp(timeline, { ...overlap, from, to: from + millisToNanos(100) })).toBe(timeline);
   expect(closeUp(timeline, { ...overlap, key: 'other' })).toBe(timeline);
 });

@@ -4,7 +4,7 @@
  * close-up runs from the first holder's entry until shortly after the overlap.
  */
 
-import { nanos } from '../../model/time.ts';
+import { millisToNanos } from '../../model/time.ts';
 import type { Finding } from '../../model/verdict.ts';
 import type { Timeline, TimelineLane } from '../timeline/timeline.ts';
 
@@ -15,7 +15,7 @@ interface DrawnSpan {
 
 /** The margin on each side: a part of the span, and at least half a second. */
 const MARGIN_SHARE = 0.15;
-const MIN_MARGIN = nanos(500);
+const MIN_MARGIN = millisToNanos(500);
 /** An overlap that covers this part of the timeline is readable without a close-up. */
 const READABLE_SHARE = 0.02;
 /** The whole is drawn unless the close-up is at least this many times as detailed. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { HistoryBuilder } from '../../history/history-builder.fixture.ts';
 import type { HistoryEvent } from '../../model/event.ts';
-import { nanos } from '../../model/time.ts';
+import { millisToNanos } from '../../model/time.ts';
 import { widthOf } from '../text/columns.ts';
 import { styleOf } from '../text/style.ts';
 import { buildTimeline } from '../timeline/timeline.ts';
@@ -118,7 +118,7 @@ describe('a lane', () => {
     const from = story.now;
     story
       .wait(1_000)
-      .line('c1', { type: 'gap', from, to: story.now, cpu: nanos(3) })
+      .line('c1', { type: 'gap', from, to: story.now, cpu: millisToNanos(3) })
       .exitAndRelease('c1');
     story.line('c2', { type: 'gate', gate: 'acquire', state: 'passed' }).turn('c2');
     const lines = draw(story.finish());
@@ -237,7 +237,8 @@ it.each([60, 80, 110])('stays within %i columns, also with long and wide names',
 });
 
 it('chooses the narrowest column with which all of it fits', () => {
-  const column = (length: number, room: number): number => scaleOf(0, nanos(length), room).column;
+  const column = (length: number, room: number): number =>
+    scaleOf(0, millisToNanos(length), room).column;
   expect([
     column(0, 80),
     column(799, 80),
@@ -245,7 +246,7 @@ it('chooses the narrowest column with which all of it fits', () => {
     column(6_000, 80),
     column(60_000, 80),
   ]).toEqual([10, 10, 20, 100, 1_000]);
-  expect(scaleOf(0, nanos(1e9), 80).columns).toBeLessThanOrEqual(80);
+  expect(scaleOf(0, millisToNanos(1e9), 80).columns).toBeLessThanOrEqual(80);
 });
 
 it('counts its axis in seconds and never cuts a number', () => {

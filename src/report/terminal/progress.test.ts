@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { stripVTControlCharacters } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { type Clock, type Millis, nanos } from '../../model/time.ts';
+import { type Clock, type Millis, millisToNanos } from '../../model/time.ts';
 import { result } from '../result.fixture.ts';
 import { BatchProgress } from './batch-progress.ts';
 import { Progress } from './progress.ts';
@@ -30,7 +30,7 @@ const stage = ({
     clearLine: () => true,
     moveCursor: () => true,
   } as unknown as NodeJS.WriteStream;
-  const clock: Clock = { now: () => nanos(now), wall: () => now, date: () => new Date(0) };
+  const clock: Clock = { now: () => millisToNanos(now), wall: () => now, date: () => new Date(0) };
   return {
     progress: new Progress(clock, { stream, logsSteps: false, ...options }),
     written,

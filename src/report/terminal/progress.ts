@@ -9,7 +9,7 @@
 import ora, { type Ora } from 'ora';
 import { duration, plural, span } from '../../model/phrases.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
-import { type Clock, type Millis, millis, type Nanos } from '../../model/time.ts';
+import { type Clock, type Millis, type Nanos, nanosToMillis } from '../../model/time.ts';
 import { cutTo } from '../text/columns.ts';
 import { escapeText } from '../text/escape.ts';
 
@@ -185,7 +185,7 @@ export class Progress implements Disposable {
   }
 
   #elapsedSince(moment: Nanos): Millis {
-    return millis(this.clock.now() - moment);
+    return nanosToMillis(this.clock.now() - moment);
   }
 
   /** The step comes first, because a narrow terminal cuts off the end. */

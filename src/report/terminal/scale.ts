@@ -2,7 +2,7 @@
  * The time scale of the terminal's timeline. It chooses how much time one column stands for, maps
  * moments to columns, and draws the axis.
  */
-import { type Millis, millis, type Nanos, nanos } from '../../model/time.ts';
+import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../model/time.ts';
 import { TerminalRow } from './row.ts';
 
 /** The round durations that one column may stand for. */
@@ -34,22 +34,22 @@ export const scaleOf = (from: Nanos, to: Nanos, room: number, zero: Nanos = from
   // The axis starts at the last tick before `from`, so that its labels are round. With 100 ms per
   // column, a tick comes every second, and a `from` of 3.4 s gives an offset of 3 s.
   const offsetWith = (column: Millis): Millis =>
-    Math.floor(millis(from - zero) / (TICK_COLUMNS * column)) * TICK_COLUMNS * column;
-  const lengthWith = (column: Millis): Millis => millis(to - zero) - offsetWith(column);
+    Math.floor(nanosToMillis(from - zero) / (TICK_COLUMNS * column)) * TICK_COLUMNS * column;
+  const lengthWith = (column: Millis): Millis => nanosToMillis(to - zero) - offsetWith(column);
   // If no round duration is long enough, use one that fits, with a tick's width to spare.
   const column =
     COLUMN_WIDTHS.find((width) => lengthWith(width) / width < room) ??
-    Math.ceil((millis(to - zero) + 1) / (room - TICK_COLUMNS));
+    Math.ceil((nanosToMillis(to - zero) + 1) / (room - TICK_COLUMNS));
   const columns = Math.min(room, Math.floor(lengthWith(column) / column) + 1);
   const since = offsetWith(column);
-  const start = zero + nanos(since);
+  const start = zero + millisToNanos(since);
   return {
     column,
     columns,
     room,
     since,
     at: (moment) =>
-      Math.min(columns - 1, Math.max(0, Math.floor((moment - start) / nanos(column)))),
+      Math.min(columns - 1, Math.max(0, Math.floor((moment - start) / millisToNanos(column)))),
   };
 };
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { bytesOf, HistoryBuilder, KEY } from '../../history/history-builder.fixture.ts';
 import { checkHistory } from '../../judge/check-history.ts';
 import { CREATED, Talk } from '../../judge/duties/talk.fixture.ts';
-import { millis } from '../../model/time.ts';
+import { nanosToMillis } from '../../model/time.ts';
 import { result } from '../result.fixture.ts';
 import { timelineOf } from './excerpt.ts';
 
@@ -59,7 +59,7 @@ describe('of a long history', () => {
     expect(lanes.flatMap(({ segments }) => segments).length).toBeLessThan(1_000);
     const invoked = events.find(({ type }) => type === 'invoke')?.at ?? 0;
     expect(timeline?.zero).toBe(invoked);
-    expect(millis((timeline?.from ?? 0) - invoked)).toBeGreaterThan(2_000);
+    expect(nanosToMillis((timeline?.from ?? 0) - invoked)).toBeGreaterThan(2_000);
     // What was healed long before is not there, and what still lasts is.
     expect(timeline?.nemesis.map(({ label }) => label)).toEqual(['cut it']);
   });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { HistoryBuilder, KEY } from '../../history/history-builder.fixture.ts';
 import type { HistoryEvent } from '../../model/event.ts';
-import { millis, nanos } from '../../model/time.ts';
+import { millisToNanos, nanosToMillis } from '../../model/time.ts';
 import { buildTimeline, type Timeline, type TimelineLane, workloadStart } from './timeline.ts';
 
 const lane = (timeline: Timeline, contender: string): TimelineLane => {
@@ -16,7 +16,8 @@ const inWords = (
   parts: readonly { kind: string; from: number; to: number }[],
 ): string[] =>
   parts.map(
-    ({ kind, from, to }) => `${kind} ${millis(from - timeline.from)}-${millis(to - timeline.from)}`,
+    ({ kind, from, to }) =>
+      `${kind} ${nanosToMillis(from - timeline.from)}-${nanosToMillis(to - timeline.from)}`,
   );
 
 const overlapsOf = (events: Iterable<HistoryEvent>) =>
@@ -27,7 +28,9 @@ const stampedLater = (
   writer: string,
   by: number,
 ): HistoryEvent[] =>
-  events.map((event) => (event.writer === writer ? { ...event, at: event.at + nanos(by) } : event));
+  events.map((event) =>
+    event.writer === writer ? { ...event, at: event.at + millisToNanos(by) } : event,
+  );
 
 describe('overlaps', () => {
   it('exist where one enters between the enter and the exit of another, in file order', () => {
@@ -162,7 +165,7 @@ describe('a lane', () => {
     ]);
     const claimed = new HistoryBuilder({ ttl: 100 });
     claimed
-      .acquire('c1', { until: nanos(62) })
+      .acquire('c1', { until: millisToNanos(62) })
       .enter('c1')
       .wait(200)
       .exitAndRelease('c1');
@@ -236,11 +239,11 @@ describe('a lane', () => {
       .wait(10);
     story.line('c1', { type: 'gate', gate: 'acquire', state: 'passed' }).acquireAndEnter('c1');
     story.line('c1', { type: 'gate', gate: 'exit', state: 'waiting' }).wait(60);
-    const from = story.now - nanos(60);
+    const from = story.now - millisToNanos(60);
     const to = story.now;
     story
-      .line('c1', { type: 'gap', from, to, cpu: nanos(1) })
-      .line('c1', { type: 'gap', from, to, cpu: nanos(59) });
+      .line('c1', { type: 'gap', from, to, cpu: millisToNanos(1) })
+      .line('c1', { type: 'gap', from, to, cpu: millisToNanos(59) });
     story.line('c1', { type: 'gate', gate: 'exit', state: 'passed' }).exitAndRelease('c1');
     const timeline = buildTimeline(story.finish());
     expect(inWords(timeline, lane(timeline, 'c1').pauses)).toEqual([
@@ -287,7 +290,7 @@ describe('the nemesis lane', () => {
       'promoted: promoted redis-7',
       'back: redis-6 back',
     ]);
-    expect(millis((nemesis[0]?.to ?? 0) - (nemesis[0]?.from ?? 0))).toBe(36);
+    expect(nanosToMillis((nemesis[0]?.to ?? 0) - (nemesis[0]?.from ?? 0))).toBe(36);
   });
 
   it('shows a promotion by the time the new primary granted, however late it was seen', () => {
@@ -306,7 +309,9 @@ describe('the nemesis lane', () => {
     const { nemesis, from } = buildTimeline(
       promoted(turn(story, 'redis-6').wait(1_000), 'redis-6').finish(),
     );
-    expect(nemesis.map((mark) => [mark.label, Math.round(millis(mark.from - from))])).toEqual([
+    expect(
+      nemesis.map((mark) => [mark.label, Math.round(nanosToMillis(mark.from - from))]),
+    ).toEqual([
       ['promoted redis-7', 507],
       ['promoted redis-6', 5_019],
     ]);

@@ -16,7 +16,13 @@ import { BlindTapError, BypassError, CrashError } from '../../model/errors.ts';
 import { plural } from '../../model/phrases.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
 import { contenderNames, hasTrials, isLongWork, longestHold } from '../../model/scenario.ts';
-import { type Clock, type Millis, millis, type Nanos, type Origin } from '../../model/time.ts';
+import {
+  type Clock,
+  type Millis,
+  type Nanos,
+  nanosToMillis,
+  type Origin,
+} from '../../model/time.ts';
 import { KEY_STORING_ROLES } from '../../model/topology.ts';
 import type { Phase } from '../../model/verdict.ts';
 import type { Cluster } from '../../servers/cluster.ts';
@@ -340,7 +346,12 @@ export class Conductor implements Disposable {
   }
 
   #phase(name: Phase['name'], ok: boolean, summary: string, since: Nanos): void {
-    this.#phases.push({ name, ok, summary, took: millis(this.#options.clock.now() - since) });
+    this.#phases.push({
+      name,
+      ok,
+      summary,
+      took: nanosToMillis(this.#options.clock.now() - since),
+    });
   }
 
   [Symbol.dispose](): void {

@@ -12,7 +12,7 @@ import { crashesIn } from '../../judge/checkers/guarded-checker.ts';
 import { BypassError, InternalError, type OnInternalError } from '../../model/errors.ts';
 import { newSeed } from '../../model/random.ts';
 import { type RunProgress, SILENT } from '../../model/run-progress.ts';
-import { type Clock, clockFrom, millis, type Nanos, newOrigin } from '../../model/time.ts';
+import { type Clock, clockFrom, type Nanos, nanosToMillis, newOrigin } from '../../model/time.ts';
 import type { Phase, RunResult } from '../../model/verdict.ts';
 import { removeKeys } from '../../servers/kinds/redis/external/run-keys.ts';
 import { type ComposeFile, readComposeFile } from '../../servers/runtime/compose/file.ts';
@@ -249,7 +249,7 @@ const phase = (
   name,
   ok,
   summary,
-  took: millis(clock.now() - since),
+  took: nanosToMillis(clock.now() - since),
 });
 
 /** @throws InfrastructureError */

@@ -9,7 +9,7 @@ import { toBase64 } from '../../model/base64.ts';
 import { until } from '../../model/deadline.ts';
 import { FOR_EVER } from '../../model/event.ts';
 import type { Lock, LockDefinition } from '../../model/lock.ts';
-import { type Clock, clockFrom, millis, newOrigin } from '../../model/time.ts';
+import { type Clock, clockFrom, nanosToMillis, newOrigin } from '../../model/time.ts';
 import { withCluster } from '../../servers/cluster.fixture.ts';
 import type { Cluster } from '../../servers/cluster.ts';
 import type { ConsulServer } from '../../servers/kinds/consul/server.ts';
@@ -113,7 +113,7 @@ it.for(EXCLUDING.map(({ name }) => name))(
         const left = Math.min(...(await ttls(cluster)));
         return (
           (named(name).lease
-            ? left + millis(clock.now()) > TTL - 10 - rounded
+            ? left + nanosToMillis(clock.now()) > TTL - 10 - rounded
             : left === FOR_EVER) || undefined
         );
       });

@@ -10,13 +10,13 @@ import type { HistoryWriter } from '../../history/writer.ts';
 import { pause } from '../../model/deadline.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import type { Clock, Millis } from '../../model/time.ts';
-import { millis } from '../../model/time.ts';
+import { nanosToMillis } from '../../model/time.ts';
 import { CLEANUP_TIME, CLOCK_ERROR } from '../../model/tolerances.ts';
 import type { Cluster } from '../../servers/cluster.ts';
 import { QueueEntries } from './queue-entries.ts';
 
 /** How long a key may remain after its release. It is a little more than the judge allows. */
-const RESIDUE_GRACE: Millis = millis(CLEANUP_TIME + CLOCK_ERROR);
+const RESIDUE_GRACE: Millis = nanosToMillis(CLEANUP_TIME + CLOCK_ERROR);
 
 interface ObserverOptions {
   readonly cluster: Cluster;

@@ -10,7 +10,7 @@ import { lockModelOf } from '../../history/lock-model.ts';
 import { missedInWords, RECOVERY } from '../../history/recovery.ts';
 import type { Begin, HistoryEvent } from '../../model/event.ts';
 import type { Story } from '../../model/scenario.ts';
-import { type Millis, millis } from '../../model/time.ts';
+import { type Millis, nanosToMillis } from '../../model/time.ts';
 import type { ContenderControl } from '../../testbed/contender-control.ts';
 import { unlessLate } from '../../testbed/unless-late.ts';
 import type { Watch } from '../../testbed/watch.ts';
@@ -32,7 +32,7 @@ const orphanedSessionLimit = (begin: Begin): Millis => {
   const { session, evidence, outlivesOwner } = lockModelOf(begin);
   // With any other evidence, the servers do not show the lock, or the attempts are not recorded.
   const isVisibleSessionLock = session !== undefined && evidence === 'grants';
-  return isVisibleSessionLock ? millis(outlivesOwner) + HANDOVER_LIMIT : 0;
+  return isVisibleSessionLock ? nanosToMillis(outlivesOwner) + HANDOVER_LIMIT : 0;
 };
 
 export interface RecoveryOptions {

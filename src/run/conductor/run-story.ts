@@ -11,7 +11,7 @@ import { plural } from '../../model/phrases.ts';
 import { randomFrom } from '../../model/random.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
 import type { Step, Story } from '../../model/scenario.ts';
-import { type Clock, type Millis, type Nanos, nanos } from '../../model/time.ts';
+import { type Clock, type Millis, millisToNanos, type Nanos } from '../../model/time.ts';
 import type { TapControl } from '../../model/trap.ts';
 import { progressOfStep } from '../../report/scenarios/step-in-words.ts';
 import type { Cluster } from '../../servers/cluster.ts';
@@ -96,7 +96,7 @@ export const runStory = async ({
     const since = stuckStep?.at['triggered'];
     if (since === undefined) return false;
     await context.observationsWritten();
-    return hasProvedStandstill(history.file, nanos(since));
+    return hasProvedStandstill(history.file, millisToNanos(since));
   };
   const recover = async (): Promise<void> => {
     progress(`waiting for ${plural(story.recovery.grants, 'more grant')}`);

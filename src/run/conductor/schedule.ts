@@ -5,7 +5,7 @@
  */
 
 import type { HistoryEvent } from '../../model/event.ts';
-import { type Millis, millis } from '../../model/time.ts';
+import { type Millis, nanosToMillis } from '../../model/time.ts';
 
 interface ScheduleEntry {
   readonly step: string;
@@ -25,7 +25,9 @@ export class Schedule {
     if (event.type !== 'fault' && event.type !== 'milestone') return;
     const entry = this.#entries.get(event.step) ?? { step: event.step, at: {} };
     this.#entries.set(event.step, entry);
-    entry.at[event.type === 'fault' ? event.phase : event.what] = Math.round(millis(event.at));
+    entry.at[event.type === 'fault' ? event.phase : event.what] = Math.round(
+      nanosToMillis(event.at),
+    );
     if (event.type !== 'fault' || event.phase !== 'inject') return;
     entry.what = event.detail;
     entry.targets = event.targets;

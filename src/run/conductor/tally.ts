@@ -7,7 +7,7 @@ import { isGrant } from '../../history/is-grant.ts';
 import type { Begin, EventOf, HistoryEvent } from '../../model/event.ts';
 import { incarnationOf } from '../../model/life.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
-import { millis } from '../../model/time.ts';
+import { nanosToMillis } from '../../model/time.ts';
 import type { Phase } from '../../model/verdict.ts';
 
 export class Tally {
@@ -69,7 +69,7 @@ export class Tally {
       name: 'faults',
       ok: proved === injected && healed === injected,
       summary: `${injected} injected, ${proved} proved, ${healed} healed`,
-      took: millis(nanos),
+      took: nanosToMillis(nanos),
     };
   }
 }

@@ -5,7 +5,13 @@
  */
 
 import { every } from '../../model/ticks.ts';
-import { type Clock, type Millis, millis, type Nanos, nanos } from '../../model/time.ts';
+import {
+  type Clock,
+  type Millis,
+  millisToNanos,
+  type Nanos,
+  nanosToMillis,
+} from '../../model/time.ts';
 
 const LOOK_EVERY: Millis = 200;
 const TOLERANCE: Millis = 50;
@@ -13,7 +19,7 @@ const TOLERANCE: Millis = 50;
  * The two clocks are read one after the other. If more time than this lies between, the process was
  * paused there.
  */
-const LONGEST_READING: Nanos = nanos(5);
+const LONGEST_READING: Nanos = millisToNanos(5);
 
 /** Calls `moved` with the difference whenever it is more than 50 ms. Ends when disposed of. */
 export const watchWallClock = (clock: Clock, moved: (by: Millis) => void): Disposable => {
@@ -21,7 +27,7 @@ export const watchWallClock = (clock: Clock, moved: (by: Millis) => void): Dispo
     const before = clock.now();
     const wall = clock.wall();
     const after = clock.now();
-    return after - before > LONGEST_READING ? difference() : wall - millis(after);
+    return after - before > LONGEST_READING ? difference() : wall - nanosToMillis(after);
   };
   let last = difference();
   return every(LOOK_EVERY, () => {

@@ -2,12 +2,12 @@ import { expect, it } from 'vitest';
 import { Turns } from '../../history/turns.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import type { Step } from '../../model/scenario.ts';
-import { nanos } from '../../model/time.ts';
+import { millisToNanos } from '../../model/time.ts';
 import { whyLate } from './late-faults.ts';
 
 const STEP = { landsWithin: 1_000 } as Step;
 const line = (at: number, type: string, more = {}) =>
-  ({ writer: 'c1', at: nanos(at), type, f: 'acquire', ...more }) as HistoryEvent;
+  ({ writer: 'c1', at: millisToNanos(at), type, f: 'acquire', ...more }) as HistoryEvent;
 
 /** c1 asks at 0 s and at 2 s, and enters at once. The fault lands 100 ms later. */
 const latenessAfter = (firstAnswer: object): string | undefined => {
@@ -21,7 +21,7 @@ const latenessAfter = (firstAnswer: object): string | undefined => {
   ]) {
     turns.see(event, 0);
   }
-  return whyLate(STEP, enter, nanos(2_100), turns);
+  return whyLate(STEP, enter, millisToNanos(2_100), turns);
 };
 
 it('counts from the request of a program that reports its grant late', () => {
@@ -35,7 +35,7 @@ it('does not count an attempt that was refused', () => {
 });
 
 it('counts from any other event itself', () => {
-  expect(whyLate(STEP, line(500, 'exit'), nanos(2_000), new Turns())).toMatch(
+  expect(whyLate(STEP, line(500, 'exit'), millisToNanos(2_000), new Turns())).toMatch(
     /landed 1.5 s after its event/,
   );
 });

@@ -8,7 +8,7 @@ import type { Turns } from '../../history/turns.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import { duration } from '../../model/phrases.ts';
 import type { Step } from '../../model/scenario.ts';
-import { millis, type Nanos } from '../../model/time.ts';
+import { type Nanos, nanosToMillis } from '../../model/time.ts';
 
 /**
  * The delay counts from the event that triggered the step. If that is an `enter` into the critical
@@ -29,7 +29,7 @@ export const whyLate = (
     type === 'enter'
       ? turns.held.findLast(({ asker, entered }) => asker === writer && entered.at === at)?.asked
       : undefined;
-  const delay = millis(landedAt - (request?.at ?? at));
+  const delay = nanosToMillis(landedAt - (request?.at ?? at));
   const moment = request ? `${writer} had asked for the lock` : 'its event';
   return delay > landsWithin
     ? `its fault landed ${duration(delay)} after ${moment}, and had to land within ${duration(landsWithin)}. Run it again with --jobs 1, and let a program print \`enter\` right after its grant`

@@ -37,7 +37,7 @@ import {
   type Step,
   type Story,
 } from '../../model/scenario.ts';
-import { type Clock, type Millis, millis, type Nanos } from '../../model/time.ts';
+import { type Clock, type Millis, type Nanos, nanosToMillis } from '../../model/time.ts';
 import type { TapControl } from '../../model/trap.ts';
 import type { Cluster } from '../../servers/cluster.ts';
 import type { ContenderControl } from '../../testbed/contender-control.ts';
@@ -504,7 +504,7 @@ export class Nemesis {
    */
   #healLater(step: string, after: Millis | 'ttl', injectedAt: Nanos): Promise<boolean> {
     const { injectedFaults, signal, story, clock } = this.#options;
-    const left = inMillis(after, story.workload.ttl) - millis(clock.now() - injectedAt);
+    const left = inMillis(after, story.workload.ttl) - nanosToMillis(clock.now() - injectedAt);
     return pause(Math.max(0, left), signal).then(
       () => injectedFaults.heal([step]),
       () => true,

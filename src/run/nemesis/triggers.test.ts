@@ -1,7 +1,7 @@
 import { afterEach, expect, it } from 'vitest';
 import { TooLateError } from '../../model/errors.ts';
 import type { Trigger } from '../../model/scenario.ts';
-import { nanos } from '../../model/time.ts';
+import { millisToNanos } from '../../model/time.ts';
 import { Play } from './play.fixture.ts';
 import { type TriggerContext, waitFor } from './triggers.ts';
 
@@ -31,14 +31,12 @@ it('waits for times of the clock, and for the length of a lease', async () => {
   expect(await moment({ on: 'previous' })).toEqual([0, undefined]);
   expect(await moment({ on: 'previous', plus: 30 })).toEqual([30, undefined]);
   expect(await moment({ on: 'previous', plus: 'ttl' })).toEqual([1_000, undefined]);
-  expect(await moment({ on: 'time', at: 2_000 }, { start: nanos(Date.now() - 500) })).toEqual([
-    1_500,
-    undefined,
-  ]);
-  expect(await moment({ on: 'time', at: 400 }, { start: nanos(Date.now() - 500) })).toEqual([
-    0,
-    undefined,
-  ]); // long ago
+  expect(
+    await moment({ on: 'time', at: 2_000 }, { start: millisToNanos(Date.now() - 500) }),
+  ).toEqual([1_500, undefined]);
+  expect(await moment({ on: 'time', at: 400 }, { start: millisToNanos(Date.now() - 500) })).toEqual(
+    [0, undefined],
+  ); // long ago
   expect(await moment({ on: 'chance', between: [100, 200] }, { random: () => 0.25 })).toEqual([
     125,
     undefined,

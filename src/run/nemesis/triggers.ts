@@ -13,7 +13,7 @@ import type { HistoryEvent } from '../../model/event.ts';
 import { processOf } from '../../model/life.ts';
 import { draw } from '../../model/random.ts';
 import { inMillis, type Trigger } from '../../model/scenario.ts';
-import { type Millis, millis, type Nanos, nanos } from '../../model/time.ts';
+import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../model/time.ts';
 import type { Watch } from '../../testbed/watch.ts';
 
 export interface TriggerContext extends FaultContext {
@@ -39,7 +39,7 @@ export interface TriggerContext extends FaultContext {
 }
 
 const pauseUntil = (moment: Nanos, { clock, signal }: TriggerContext): Promise<void> =>
-  pause(Math.max(0, millis(moment - clock.now())), signal);
+  pause(Math.max(0, nanosToMillis(moment - clock.now())), signal);
 
 /** A predicate that is true for the `count`-th matching event only. */
 const nth = (
@@ -143,7 +143,7 @@ const waitForPeriod = async (
   context: TriggerContext,
 ): Promise<void> => {
   const { periods, clock } = context;
-  const lead = nanos(trigger.before);
+  const lead = millisToNanos(trigger.before);
   if (periods) {
     // The first period that begins more than `lead` from now.
     const nextPeriod = periods.numberAt(clock.now() + lead) + 1;
@@ -176,17 +176,17 @@ export const waitFor = async (
   switch (trigger.on) {
     case 'previous':
       if (trigger.plus !== undefined) {
-        await pauseUntil(clock.now() + nanos(inMillis(trigger.plus, ttl)), context);
+        await pauseUntil(clock.now() + millisToNanos(inMillis(trigger.plus, ttl)), context);
       }
       return undefined;
     case 'time':
-      await pauseUntil(context.start + nanos(trigger.at), context);
+      await pauseUntil(context.start + millisToNanos(trigger.at), context);
       return undefined;
     case 'period':
       await waitForPeriod(trigger, context);
       return undefined;
     case 'chance':
-      await pauseUntil(clock.now() + nanos(draw(random, trigger.between)), context);
+      await pauseUntil(clock.now() + millisToNanos(draw(random, trigger.between)), context);
       return undefined;
     case 'event':
       return waitForEvent(trigger, limit, context);

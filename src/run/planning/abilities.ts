@@ -8,7 +8,12 @@
 import { checkFault } from '../../faults/catalogue.ts';
 import type { Objection } from '../../model/objection.ts';
 import { faultsOf, type Story } from '../../model/scenario.ts';
-import { type Ability, can, type TopologyKind, topologyInWords } from '../../model/topology.ts';
+import {
+  type Ability,
+  hasAbility,
+  type TopologyKind,
+  topologyInWords,
+} from '../../model/topology.ts';
 
 interface MissingAbility {
   /** Follows the scenario's name. `servers`: the arrangement in words. */
@@ -67,7 +72,7 @@ export const missingAmong = (
   topology: TopologyKind,
 ): Objection | undefined => {
   const missing = (Object.keys(MISSING) as Ability[]).find(
-    (ability) => needed.includes(ability) && !can(topology, ability),
+    (ability) => needed.includes(ability) && !hasAbility(topology, ability),
   );
   if (missing === undefined) return undefined;
   const { objection, hint } = MISSING[missing];

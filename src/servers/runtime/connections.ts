@@ -13,7 +13,7 @@
 import { execFile } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
-import { clockFrom, type Millis, nanos } from '../../model/time.ts';
+import { clockFrom, type Millis, millisToNanos } from '../../model/time.ts';
 import { membersOf } from './group-members.ts';
 
 const LISTENING_STATE = '0A';
@@ -94,7 +94,7 @@ const findPeers = (sockets: readonly string[]): void => {
   }
   peerless = {
     sockets: new Set(sockets.filter((socket) => !peerOf(socket))),
-    until: now() + nanos(PEERLESS_CACHE_TIME),
+    until: now() + millisToNanos(PEERLESS_CACHE_TIME),
   };
 };
 

@@ -4,11 +4,11 @@
  * to skip processes that belong to other groups.
  */
 import { readdirSync } from 'node:fs';
-import { clockFrom, type Nanos, nanos } from '../../model/time.ts';
+import { clockFrom, millisToNanos, type Nanos } from '../../model/time.ts';
 import { type ProcStat, procStat } from './proc-stat.ts';
 
 /** An older scan is not trusted, since a process id may have been reused by then. */
-const SCAN_VALID_FOR: Nanos = nanos(1_000);
+const SCAN_VALID_FOR: Nanos = millisToNanos(1_000);
 
 const { now } = clockFrom('0');
 let lastScan = { at: 0, groupOf: new Map<number, number>() };

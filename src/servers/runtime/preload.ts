@@ -8,7 +8,7 @@
  */
 import { closeSync, existsSync, openSync, writeFileSync, writeSync } from 'node:fs';
 import { UsageError } from '../../model/errors.ts';
-import { type Millis, nanos } from '../../model/time.ts';
+import { type Millis, millisToNanos } from '../../model/time.ts';
 import { preloadPath } from './package-root.ts';
 
 /**
@@ -40,7 +40,7 @@ export const controlsEnvironment = (
 
 export const controlBytes = (value: Millis): Buffer => {
   const bytes = Buffer.alloc(BYTES_PER_CONTROL);
-  bytes.writeBigInt64LE(BigInt(Math.round(nanos(value))));
+  bytes.writeBigInt64LE(BigInt(Math.round(millisToNanos(value))));
   return bytes;
 };
 

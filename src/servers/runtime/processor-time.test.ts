@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { readdirSync, readlinkSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { until } from '../../model/deadline.ts';
-import { nanos } from '../../model/time.ts';
+import { millisToNanos } from '../../model/time.ts';
 import { descendantsOf, hasProcessorTime, ProgramMeter } from './processor-time.ts';
 
 it.runIf(hasProcessorTime())(
@@ -25,7 +25,7 @@ it.runIf(hasProcessorTime())(
       await until(
         20_000,
         'its loop running',
-        async () => ran() > nanos(20) || undefined,
+        async () => ran() > millisToNanos(20) || undefined,
         new AbortController().signal,
         5,
       );

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { HistoryEvent } from '../../model/event.ts';
 import type { LeaseBounds, Lock, ReleaseOrExtension } from '../../model/lock.ts';
-import { type Nanos, nanos } from '../../model/time.ts';
+import { millisToNanos, type Nanos } from '../../model/time.ts';
 import { Stage, WORKLOAD } from './stage.fixture.ts';
 
 let stage: Stage;
@@ -143,8 +143,8 @@ it('a program that says that its lock is lost is still inside then', async () =>
     'exit',
   ]);
   expect(stage.history.slice(5, 7)).toMatchObject([
-    { at: nanos(12) },
-    { at: nanos(12), lost: true },
+    { at: millisToNanos(12) },
+    { at: millisToNanos(12), lost: true },
   ]);
 });
 
@@ -269,17 +269,18 @@ it('a lock that throws has given no answer: nobody knows what became of the atte
 
 it('a lease that its lock renews by itself is told when the servers surely show it, however they round', async () => {
   const { lock } = stage;
-  const seconds = (at: number): number => Math.floor(at / nanos(1_000)) * nanos(1_000);
+  const seconds = (at: number): number =>
+    Math.floor(at / millisToNanos(1_000)) * millisToNanos(1_000);
   let end = 0;
   const look = (): { until: number; latestEnd: number } => {
     const until = stage.clock.now() + seconds(end - stage.clock.now());
-    return { until, latestEnd: until + nanos(1_000) };
+    return { until, latestEnd: until + millisToNanos(1_000) };
   };
   const renewing: Lock = {
     ...lock,
     async acquire(...given) {
       const granted = await lock.acquire(...given);
-      end = stage.clock.now() + nanos(6_000);
+      end = stage.clock.now() + millisToNanos(6_000);
       return granted.outcome === 'granted' ? { ...granted, ...look() } : granted;
     },
     currentLease: async () => look(),
@@ -294,7 +295,7 @@ it('a lease that its lock renews by itself is told when the servers surely show 
   await stage.wait(5_000);
   expect(renewals()).toEqual([]);
   for (let time = 0; time < 5; time += 1) {
-    end += nanos(1_200);
+    end += millisToNanos(1_200);
     await stage.wait(1_500);
   }
   expect(renewals().length).toBeGreaterThan(0);
@@ -313,7 +314,7 @@ describe('the end of a lease that its lock may renew by itself', () => {
         outcome: 'granted',
         token: '1',
         answers: [],
-        latestEnd: nanos(1_000),
+        latestEnd: millisToNanos(1_000),
       }),
       currentLease: async () => lease(stage.clock.now()),
       [Symbol.asyncDispose]: async () => {},
@@ -328,24 +329,30 @@ describe('the end of a lease that its lock may renew by itself', () => {
 
   it('is recorded at the exit if the work took longer', async () => {
     expect(
-      await endAtExit((now) => ({ until: nanos(1_000), latestEnd: Math.max(now, nanos(1_000)) })),
-    ).toBe(nanos(1_000));
+      await endAtExit((now) => ({
+        until: millisToNanos(1_000),
+        latestEnd: Math.max(now, millisToNanos(1_000)),
+      })),
+    ).toBe(millisToNanos(1_000));
   });
 
   it('does not move while etcd still has the key of a lease that is over', async () => {
     expect(
       await endAtExit((now) => ({
-        until: Math.max(now, nanos(1_000)),
-        latestEnd: now + nanos(1_000),
+        until: Math.max(now, millisToNanos(1_000)),
+        latestEnd: now + millisToNanos(1_000),
       })),
-    ).toBe(nanos(1_000));
+    ).toBe(millisToNanos(1_000));
     expect(stage.history.filter((event) => 'f' in event && event.f === 'extend')).toEqual([]);
   });
 
   it('moves with each renewal', async () => {
     expect(
-      await endAtExit((now) => ({ until: now + nanos(900), latestEnd: now + nanos(900) })),
-    ).toBe(nanos(HOLD + 900));
+      await endAtExit((now) => ({
+        until: now + millisToNanos(900),
+        latestEnd: now + millisToNanos(900),
+      })),
+    ).toBe(millisToNanos(HOLD + 900));
   });
 
   it('is not recorded if no server answers, or the work was short', async () => {

@@ -22,7 +22,7 @@ import type {
   Unanswered,
 } from '../../model/lock.ts';
 import { draw } from '../../model/random.ts';
-import { type Clock, type Millis, millis, type Nanos } from '../../model/time.ts';
+import { type Clock, type Millis, type Nanos, nanosToMillis } from '../../model/time.ts';
 import type { Ledger, LedgerAnswer } from '../../servers/ledger.ts';
 import type { Behaviour } from './behaviour.ts';
 import type { Gates } from './gates.ts';
@@ -251,13 +251,13 @@ export class Loop {
       lease?.follow(ttl, stay.signal),
     ]);
     // The hold includes the time for the read, and as much for the write.
-    const writeTime = Math.min(millis(readEnded - readStarted), LONGEST_WRITE);
-    await this.#stay(grant, millis(readEnded - grant.since) + writeTime, stay);
+    const writeTime = Math.min(nanosToMillis(readEnded - readStarted), LONGEST_WRITE);
+    await this.#stay(grant, nanosToMillis(readEnded - grant.since) + writeTime, stay);
     earlyEnd[Symbol.dispose]();
 
     const mayWrite = await hold.mayWrite().finally(running);
     // After a hold longer than the ttl, the judge needs to know when the lease really ended.
-    const needsLeaseEnd = mayWrite && millis(clock.now() - grant.since) > ttl;
+    const needsLeaseEnd = mayWrite && nanosToMillis(clock.now() - grant.since) > ttl;
     const [leaseEnd] = await Promise.all([
       needsLeaseEnd ? lease?.latestEnd() : undefined,
       mayWrite && read.outcome === 'done' && this.#finishWork(read.value, grant),

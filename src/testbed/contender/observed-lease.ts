@@ -6,10 +6,10 @@
 
 import { pause } from '../../model/deadline.ts';
 import type { LeaseBounds } from '../../model/lock.ts';
-import { type Clock, type Millis, type Nanos, nanos } from '../../model/time.ts';
+import { type Clock, type Millis, millisToNanos, type Nanos } from '../../model/time.ts';
 
 /** Servers report whole milliseconds, so a smaller change is no renewal. */
-const ROUNDING: Nanos = nanos(5);
+const ROUNDING: Nanos = millisToNanos(5);
 /** How often the lease is checked, within one ttl. */
 const CHECKS_PER_LEASE = 4;
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { every } from '../../model/ticks.ts';
-import { clockFrom, nanos } from '../../model/time.ts';
+import { clockFrom, millisToNanos } from '../../model/time.ts';
 import { ProgramStops } from './program-stops.ts';
 
 /**
@@ -13,10 +13,10 @@ const stopsOf = (
   let now = 0;
   const stops: number[][] = [];
   const times = [[0, 0] as const, ...looks].map(([ran, waited, stopped = false]) => ({
-    threads: new Map([[7, { ran: nanos(ran), waited: nanos(waited) }]]),
+    threads: new Map([[7, { ran: millisToNanos(ran), waited: millisToNanos(waited) }]]),
     stopped,
   }));
-  const clock = { ...clockFrom('0'), now: () => nanos(now) };
+  const clock = { ...clockFrom('0'), now: () => millisToNanos(now) };
   using program = new ProgramStops({
     clock,
     every,

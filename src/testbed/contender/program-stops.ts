@@ -8,7 +8,7 @@
 
 import type { Gap } from '../../model/event.ts';
 import type { every } from '../../model/ticks.ts';
-import { type Clock, type Millis, type Nanos, nanos } from '../../model/time.ts';
+import { type Clock, type Millis, millisToNanos, type Nanos } from '../../model/time.ts';
 import {
   descendantsOf,
   ProgramMeter,
@@ -19,7 +19,7 @@ import {
 /** The time between two measurements. */
 export const LOOK_EVERY: Millis = 100;
 /** Shorter stops are not recorded. */
-const SHORTEST_STOP: Nanos = nanos(50);
+const SHORTEST_STOP: Nanos = millisToNanos(50);
 /** The list of its processes is updated once in so many measurements. */
 const SEARCH_EVERY = 10;
 /**

@@ -1,5 +1,5 @@
 import { afterEach, expect, it } from 'vitest';
-import { nanos } from '../../model/time.ts';
+import { millisToNanos } from '../../model/time.ts';
 import { Recorder } from './recorder.ts';
 import { Stage } from './stage.fixture.ts';
 
@@ -9,7 +9,7 @@ afterEach(() => stage[Symbol.asyncDispose]());
 it('says when its event loop did not run, before the line that comes after it', async () => {
   stage = new Stage();
   let now = 0;
-  const clock = { ...stage.clock, now: () => nanos(now) };
+  const clock = { ...stage.clock, now: () => millisToNanos(now) };
   let wrote = 0;
   using recorder = new Recorder(stage.writer('c1'), clock, () => {
     wrote += 1;
@@ -22,9 +22,9 @@ it('says when its event loop did not run, before the line that comes after it', 
   recorder.record({ type: 'exit', op: 1, key: 'k' });
   expect(stage.history).toMatchObject([
     { type: 'started', seq: 1, at: 0 },
-    { type: 'enter', seq: 2, at: nanos(50) },
-    { type: 'gap', seq: 3, from: nanos(50), to: nanos(101) },
-    { type: 'exit', seq: 4, at: nanos(101) },
+    { type: 'enter', seq: 2, at: millisToNanos(50) },
+    { type: 'gap', seq: 3, from: millisToNanos(50), to: millisToNanos(101) },
+    { type: 'exit', seq: 4, at: millisToNanos(101) },
   ]);
   expect(wrote).toBe(4);
 });
@@ -32,14 +32,16 @@ it('says when its event loop did not run, before the line that comes after it', 
 it('says so too where nothing else is to be said', async () => {
   stage = new Stage();
   let late = 0;
-  const clock = { ...stage.clock, now: () => stage.clock.now() + nanos(late) };
+  const clock = { ...stage.clock, now: () => stage.clock.now() + millisToNanos(late) };
   using recorder = new Recorder(stage.writer('c1'), clock, () => {});
   recorder.watchGaps();
   await stage.wait(500);
   expect(stage.history).toEqual([]);
   late = 200;
   await stage.wait(20);
-  expect(stage.history).toMatchObject([{ type: 'gap', from: nanos(500), to: nanos(720) }]);
+  expect(stage.history).toMatchObject([
+    { type: 'gap', from: millisToNanos(500), to: millisToNanos(720) },
+  ]);
 });
 
 it('takes no time before the workload for a gap', async () => {
@@ -57,14 +59,14 @@ it('does not take its sleep between rare ticks for a gap, but its wait for a CPU
   let now = 0;
   using recorder = new Recorder(
     stage.writer('c1'),
-    { ...stage.clock, now: () => nanos(now) },
+    { ...stage.clock, now: () => millisToNanos(now) },
     () => {},
   );
-  recorder.watchGaps({ interval: 100, waited: () => nanos(now > 1_000 ? 60 : 0) });
+  recorder.watchGaps({ interval: 100, waited: () => millisToNanos(now > 1_000 ? 60 : 0) });
   for (now of [110, 250, 1_000, 1_090]) recorder.record({ type: 'started', pid: 1 });
   expect(stage.history.filter(({ type }) => type === 'gap')).toMatchObject([
-    { from: nanos(170), to: nanos(250) },
-    { from: nanos(250), to: nanos(1_000) },
-    { from: nanos(1_000), to: nanos(1_090) },
+    { from: millisToNanos(170), to: millisToNanos(250) },
+    { from: millisToNanos(250), to: millisToNanos(1_000) },
+    { from: millisToNanos(1_000), to: millisToNanos(1_090) },
   ]);
 });

@@ -9,7 +9,13 @@
 import type { HistoryWriter } from '../../history/writer.ts';
 import type { Body } from '../../model/event.ts';
 import { every } from '../../model/ticks.ts';
-import { type Clock, type Millis, millis, type Nanos, nanos } from '../../model/time.ts';
+import {
+  type Clock,
+  type Millis,
+  millisToNanos,
+  type Nanos,
+  nanosToMillis,
+} from '../../model/time.ts';
 import { SHORTEST_GAP } from '../../model/tolerances.ts';
 import { ownCpuTime } from '../../servers/runtime/processor-time.ts';
 
@@ -18,7 +24,7 @@ import { ownCpuTime } from '../../servers/runtime/processor-time.ts';
  * may begin one tick before the real pause, and the judge tolerates up to 25 ms of that. More ticks
  * would cost CPU time.
  */
-const TICK = 0.4 * millis(SHORTEST_GAP);
+const TICK = 0.4 * nanosToMillis(SHORTEST_GAP);
 
 /** How gaps are measured. */
 export interface Ticks {
@@ -94,9 +100,9 @@ export class Recorder implements Disposable {
   /** How late the next tick is, or how long the thread has waited for a CPU since the last one. */
   #delayAt(now: Nanos, waited: Nanos): Nanos {
     const elapsed = now - this.#lastTick;
-    const lateness = elapsed - nanos(this.#ticks.interval);
+    const lateness = elapsed - millisToNanos(this.#ticks.interval);
     // `isGap` adds one usual tick. The cap keeps that sum within the time that has really passed.
-    const waitForCpu = Math.min(waited - this.#lastWaited, elapsed - nanos(TICK));
+    const waitForCpu = Math.min(waited - this.#lastWaited, elapsed - millisToNanos(TICK));
     return Math.max(lateness, waitForCpu);
   }
 
@@ -126,4 +132,4 @@ export class Recorder implements Disposable {
 }
 
 /** The pause may have begun up to one tick before the delay did. */
-const isGap = (delay: Nanos): boolean => delay + nanos(TICK) > SHORTEST_GAP;
+const isGap = (delay: Nanos): boolean => delay + millisToNanos(TICK) > SHORTEST_GAP;

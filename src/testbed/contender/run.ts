@@ -9,7 +9,7 @@
 
 import type { Body } from '../../model/event.ts';
 import type { Lock } from '../../model/lock.ts';
-import { clockFrom, type Millis, nanos } from '../../model/time.ts';
+import { clockFrom, type Millis, millisToNanos } from '../../model/time.ts';
 import type { ProgramHost } from '../drivers/connect.ts';
 import type { Asker } from './asker.ts';
 import type { FromContender, RunMessage } from './protocol.ts';
@@ -29,7 +29,7 @@ export interface RunOptions {
 /** Blocks the event loop, as a garbage collection or a large JSON document would. */
 const keepBusy = (duration: Millis): void => {
   const { now } = clockFrom('0');
-  for (const end = now() + nanos(duration); now() < end; );
+  for (const end = now() + millisToNanos(duration); now() < end; );
 };
 
 export class Run {

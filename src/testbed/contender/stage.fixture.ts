@@ -11,7 +11,7 @@ import type { HistoryEvent } from '../../model/event.ts';
 import type { Lock } from '../../model/lock.ts';
 import { randomFrom } from '../../model/random.ts';
 import type { ContenderSettings } from '../../model/scenario.ts';
-import { type Clock, clockFrom, type Millis, nanos } from '../../model/time.ts';
+import { type Clock, clockFrom, type Millis, millisToNanos } from '../../model/time.ts';
 import type { Ledger } from '../../servers/ledger.ts';
 import { behaviourOf } from './behaviour.ts';
 import { Gates } from './gates.ts';
@@ -84,7 +84,7 @@ export class Stage implements AsyncDisposable {
   readonly #folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
   readonly file = join(this.#folder, 'history.jsonl');
   /** The fake clock. Wall clock and monotonic clock agree. */
-  readonly clock: Clock = { ...fakeClock, now: () => nanos(fakeClock.wall()) };
+  readonly clock: Clock = { ...fakeClock, now: () => millisToNanos(fakeClock.wall()) };
   readonly lock = lockInMemory();
   readonly #ledger = ledgerInMemory() as Ledger;
   readonly #open: Disposable[] = [];

@@ -1,5 +1,5 @@
 import { afterEach, expect, it } from 'vitest';
-import { millis } from '../../model/time.ts';
+import { nanosToMillis } from '../../model/time.ts';
 import { Stage } from './stage.fixture.ts';
 import { Suspension } from './suspension.ts';
 
@@ -31,7 +31,7 @@ it.each([0, 10, 39, 40, 41, 59, 60, 75])(
     suspension.end();
     await stage.wait(100);
     const [gap, ...later] = stage.history.slice(before);
-    expect(gap?.type === 'gap' && millis(gap.to - gap.from)).toBeGreaterThanOrEqual(1_000);
+    expect(gap?.type === 'gap' && nanosToMillis(gap.to - gap.from)).toBeGreaterThanOrEqual(1_000);
     expect(later.map(({ type }) => type)).toContain('enter');
     expect(later.map(({ type }) => type)).not.toContain('gap');
   },

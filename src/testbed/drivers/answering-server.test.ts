@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { expect, it } from 'vitest';
-import { nanos } from '../../model/time.ts';
+import { millisToNanos } from '../../model/time.ts';
 import { AnsweringServer } from './answering-server.ts';
 
 it('asks the server at most twice a second', async () => {
@@ -13,9 +13,9 @@ it('asks the server at most twice a second', async () => {
   const clock = { now: () => now, wall: () => 0, date: () => new Date(0) };
   const answering = new AnsweringServer('server', { host: '127.0.0.1', port }, clock);
   const first = await answering.refusal();
-  now = nanos(499);
+  now = millisToNanos(499);
   expect(await answering.refusal()).toBe(first);
-  now = nanos(500);
+  now = millisToNanos(500);
   expect(await answering.refusal()).toMatchObject([{ node: 'server', at: now }]);
   server.close();
 });

@@ -6,7 +6,7 @@
  */
 
 import type { NodeAnswer } from '../../model/event.ts';
-import { type Clock, type Millis, type Nanos, nanos } from '../../model/time.ts';
+import { type Clock, type Millis, millisToNanos, type Nanos } from '../../model/time.ts';
 import type { Address } from '../../model/topology.ts';
 import { KnockedServer } from '../../servers/kinds/other/server.ts';
 
@@ -40,7 +40,7 @@ export class AnsweringServer {
    */
   refusal(): Promise<readonly NodeAnswer[]> {
     const now = this.#clock.now();
-    if (now - this.#askedAt >= nanos(INTERVAL)) {
+    if (now - this.#askedAt >= millisToNanos(INTERVAL)) {
       this.#askedAt = now;
       this.#latest = this.#ask();
     }

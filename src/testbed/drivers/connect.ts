@@ -27,7 +27,7 @@ import { type Open, openTogether } from '../../model/open-together.ts';
 import { askersOf, type ContenderSettings } from '../../model/scenario.ts';
 import { serviceOutputOf } from '../../model/service.ts';
 import type { Clock, Millis } from '../../model/time.ts';
-import { nanos } from '../../model/time.ts';
+import { millisToNanos } from '../../model/time.ts';
 import {
   type Address,
   ARRANGEMENTS,
@@ -211,7 +211,7 @@ const openDriver = async (
     startDriver(lock, contender, { hosts, addresses, word: traits?.word, ttl });
   if (!traits || incarnation !== 1) return open(await start());
   // Only a grant shows that unknown servers are ready.
-  const readyBy = clock.now() + nanos(READINESS_LIMIT);
+  const readyBy = clock.now() + millisToNanos(READINESS_LIMIT);
   const mayBeStarting = (): boolean => !isVisibleOnServers(lock) && clock.now() < readyBy;
   const warmUp: typeof acquireOnce = async (asker, askerName) => {
     await asker.wantsLock(AbortSignal.timeout(WARM_UP_LIMIT));
@@ -373,7 +373,7 @@ const awaitFreedKey = async (lookup: KeyLookup, key: string, clock: Clock): Prom
     (await lookup.find(key)).held.map(({ token }) => token);
   let remainingTokens = await heldTokens();
   for (
-    const end = clock.now() + nanos(COOLDOWN_LIMIT);
+    const end = clock.now() + millisToNanos(COOLDOWN_LIMIT);
     remainingTokens.length > 0 && clock.now() < end;
   ) {
     await pause(COOLDOWN_INTERVAL);

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { clockFrom, nanos, newOrigin } from '../../model/time.ts';
+import { clockFrom, millisToNanos, newOrigin } from '../../model/time.ts';
 import { ObservedCustomLock } from './custom-lock.ts';
 import type { DriverGrant } from './driver.ts';
 import { KeyLookup } from './key-lookup.ts';
@@ -44,7 +44,7 @@ it.each([
   const clock = clockFrom(newOrigin());
   let nodes = ['redis-1', 'redis-2', 'redis-3'];
   const find = async () => {
-    const until = clock.now() + nanos(60_000);
+    const until = clock.now() + millisToNanos(60_000);
     const inferredAnswers = nodes.map((node) => ({ node, said: 'granted', at: 0 }));
     return {
       held: [
@@ -78,7 +78,7 @@ it.each([
     vi.useFakeTimers({ now: 0 });
     onTestFinished(() => void vi.useRealTimers());
     const refusals = vi.fn(async () => []);
-    const clock = { now: () => nanos(Date.now()) };
+    const clock = { now: () => millisToNanos(Date.now()) };
     const driver = { acquire: () => new Promise(() => {}) };
     const lock = new ObservedCustomLock({
       driver,

@@ -20,7 +20,13 @@ import type {
   ReleaseOrExtension,
   Unanswered,
 } from '../../model/lock.ts';
-import { type Clock, type Millis, millis, type Nanos, nanos } from '../../model/time.ts';
+import {
+  type Clock,
+  type Millis,
+  millisToNanos,
+  type Nanos,
+  nanosToMillis,
+} from '../../model/time.ts';
 import { Cancellation } from './cancellation.ts';
 import {
   type AskerDriver,
@@ -36,7 +42,7 @@ import type { OtherHolders } from './other-holders.ts';
 const RELEASE_LIMIT: Millis = 10_000;
 const LOOKUP_INTERVAL: Millis = 50;
 /** Longer than a released key may stay on a server. */
-const REMOVAL_LIMIT: Nanos = nanos(800);
+const REMOVAL_LIMIT: Nanos = millisToNanos(800);
 /**
  * If a holder's key was gone before its release, the missing key does not show that the release is
  * over. That release may still delete the next holder's key, so the driver gets this long to report
@@ -176,7 +182,7 @@ export class ObservedCustomLock implements Lock {
     // An attempt lasts twice as long as the wait so far, within these two limits.
     const attemptLength = Math.max(
       this.#options.attemptLength,
-      Math.min(longestAttempt, 2 * millis(clock.now() - this.#acquireStarted)),
+      Math.min(longestAttempt, 2 * nanosToMillis(clock.now() - this.#acquireStarted)),
     );
     // Most attempts are over at once, and need no lookup, so the servers are asked only halfway
     // through. Servers that do not show the key are asked at the very end, since they may block a
@@ -218,7 +224,7 @@ export class ObservedCustomLock implements Lock {
     const enteredAt = clock.now();
     this.#isHolding = true;
     const reportedEnd =
-      validity === undefined ? Number.POSITIVE_INFINITY : enteredAt + nanos(validity);
+      validity === undefined ? Number.POSITIVE_INFINITY : enteredAt + millisToNanos(validity);
     const grant = {
       outcome: 'granted',
       token: token ?? '',
@@ -293,8 +299,8 @@ export class ObservedCustomLock implements Lock {
     const { ttl } = this.#options;
     // The key never expires.
     if (!Number.isFinite(until)) return { start: from, latestEnd };
-    const start = Math.min(from, until - nanos(ttl));
-    return { start, until: Math.min(until, reportedEnd, start + nanos(ttl)), latestEnd };
+    const start = Math.min(from, until - millisToNanos(ttl));
+    return { start, until: Math.min(until, reportedEnd, start + millisToNanos(ttl)), latestEnd };
   }
 
   /** The lease of this grant as the servers show it now. Undefined if they do not tell. */

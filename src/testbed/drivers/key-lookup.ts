@@ -8,7 +8,7 @@
 import type { OpenServer } from '../../model/custom-lock.ts';
 import { within } from '../../model/deadline.ts';
 import { FOR_EVER, type NodeAnswer, type ObservedKey } from '../../model/event.ts';
-import { type Clock, type Millis, type Nanos, nanos } from '../../model/time.ts';
+import { type Clock, type Millis, millisToNanos, type Nanos } from '../../model/time.ts';
 import { roleDefinition } from '../../model/topology.ts';
 import { kindOf } from '../../servers/kinds.ts';
 import type { Server } from '../../servers/server.ts';
@@ -107,14 +107,16 @@ export class KeyLookup implements AsyncDisposable {
       });
       // The lock is held for as long as a quorum of servers has the key: with a quorum of 3, for
       // the third longest time. If fewer servers tell a time, the shortest counts.
-      const leaseLeft = nanos(
+      const leaseLeft = millisToNanos(
         leases.toSorted((one, other) => other - one)[Math.min(quorum, leases.length) - 1] ?? 0,
       );
       const inferredAnswers = nodes.map(({ name, state, at }) => answerOf(name, state, token, at));
       // The servers were read between `from` and now, and have rounded down. That gives the two
       // bounds.
       const atMost =
-        leases.length === 0 ? Number.POSITIVE_INFINITY : clock.now() + leaseLeft + nanos(leaseStep);
+        leases.length === 0
+          ? Number.POSITIVE_INFINITY
+          : clock.now() + leaseLeft + millisToNanos(leaseStep);
       return {
         token,
         inferredAnswers,

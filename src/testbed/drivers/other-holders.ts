@@ -8,11 +8,11 @@
 import { Tail } from '../../history/tail.ts';
 import type { EventOf } from '../../model/event.ts';
 import { processOf } from '../../model/life.ts';
-import { type Nanos, nanos } from '../../model/time.ts';
+import { millisToNanos, type Nanos } from '../../model/time.ts';
 
 const REMEMBERED_GRANTS = 1_000;
 /** Two lookups of the same lease find ends that differ by the time of the lookups. */
-const SAME_END: Nanos = nanos(50);
+const SAME_END: Nanos = millisToNanos(50);
 
 interface OtherGrant {
   readonly key: string;

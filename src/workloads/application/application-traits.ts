@@ -14,7 +14,7 @@ import { applicationOf, isOnRecord, type LockTraits } from '../../model/custom-l
 import type { LockDefinition } from '../../model/lock.ts';
 import { hasTrials, type Story } from '../../model/scenario.ts';
 import { type ServiceTraits, witnessOf } from '../../model/service.ts';
-import { can } from '../../model/topology.ts';
+import { hasAbility } from '../../model/topology.ts';
 import { hasFault } from '../../run/planning/story-steps.ts';
 import type { ScenarioPlan, WorkloadTraits } from '../../run/workload.ts';
 import { leaseOf, promisesOf, questionOf } from '../lock/lock-traits.ts';
@@ -110,7 +110,8 @@ const ofObservedProgram = (
   const isUnseen = !isOnRecord(plan.topology, traits); // the servers do not show who has the lock
   // A program that reports its jobs, and whose locks on Redis expire. `ownTtl: null` means that
   // they do not.
-  const hasLeasedJobs = !traits.service && can(plan.topology, 'redis') && traits.ownTtl !== null;
+  const hasLeasedJobs =
+    !traits.service && hasAbility(plan.topology, 'redis') && traits.ownTtl !== null;
   return {
     // The situation that the run tests, such as a paused holder, and how the lease ends.
     ...questionOf(lock, plan),

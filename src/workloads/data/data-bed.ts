@@ -20,7 +20,7 @@ import { pause } from '../../model/deadline.ts';
 import { CrashError } from '../../model/errors.ts';
 import { openTogether } from '../../model/open-together.ts';
 import { type ServiceOptions, serviceOutputOf } from '../../model/service.ts';
-import { type Millis, millis, type Nanos } from '../../model/time.ts';
+import { type Millis, type Nanos, nanosToMillis } from '../../model/time.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 import type { Trap, TrapSpec } from '../../model/trap.ts';
 import { RIVAL, VICTIM } from '../../model/trial.ts';
@@ -116,7 +116,7 @@ export class DataBed implements AsyncDisposable {
   }
 
   since(at: Nanos): Millis {
-    return millis(this.now - at);
+    return nanosToMillis(this.now - at);
   }
 
   /** Appends a line to the history. `look` reads new lines back, which brings `run` up to date. */

@@ -18,7 +18,7 @@ import type { CallProfile, CallRequest, DataFault, DataTrial } from '../../model
 import { abortedAfter } from '../../model/deadline.ts';
 import { InfrastructureError, TooLateError } from '../../model/errors.ts';
 import type { FaultSpec } from '../../model/fault-kinds.ts';
-import { can, type TopologyKind } from '../../model/topology.ts';
+import { hasAbility, type TopologyKind } from '../../model/topology.ts';
 import type { TrapSpec } from '../../model/trap.ts';
 import { RIVAL, type Trial, VICTIM } from '../../model/trial.ts';
 import type { TrialRunner, TrialsOptions } from '../../run/nemesis/trial-runner.ts';
@@ -126,7 +126,10 @@ export class DataTrials implements TrialRunner {
 
   /** A failover loses the lock only if the replicas have not received it. */
   async #cutReplicationForFailover(step: string, { fault }: Planned): Promise<void> {
-    if (fault === 'failover' && can(this.#nemesis.begin.topology as TopologyKind, 'replication')) {
+    if (
+      fault === 'failover' &&
+      hasAbility(this.#nemesis.begin.topology as TopologyKind, 'replication')
+    ) {
       await this.#inject(`${step}-cut`, { kind: 'cut-replication' });
     }
   }

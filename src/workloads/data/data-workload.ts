@@ -11,7 +11,7 @@ import { askedBy } from '../../model/asked-by.ts';
 import { sourceInWords } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { Scenario } from '../../model/scenario.ts';
-import { can, topologiesLike } from '../../model/topology.ts';
+import { hasAbility, topologiesLike } from '../../model/topology.ts';
 import type { Stage } from '../../run/stage.ts';
 import type {
   StoryPlan,
@@ -48,7 +48,7 @@ export const dataWorkload = (service: DataService): Workload => {
     traitsIn({ topology, story }) {
       // The question of the report that this run answers, such as what happens if a holder dies.
       const asked = askedBy(story, topology);
-      const hasKnownProtocol = can(topology, 'protocol');
+      const hasKnownProtocol = hasAbility(topology, 'protocol');
       // On servers such as ZooKeeper, a lock ends with a session and has no time to live of its
       // own.
       const showsTtl = hasKnownProtocol && !clientsOf(topology)?.sessions;

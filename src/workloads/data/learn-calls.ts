@@ -17,7 +17,7 @@ import type { Exchange } from '../../history/traffic.ts';
 import type { CallProfile, CallRequest } from '../../model/data.ts';
 import { pause } from '../../model/deadline.ts';
 import { UsageError } from '../../model/errors.ts';
-import { type Millis, millis, type Nanos } from '../../model/time.ts';
+import { type Millis, type Nanos, nanosToMillis } from '../../model/time.ts';
 import { keyFamilyOf } from '../../model/trap.ts';
 import { RIVAL, VICTIM } from '../../model/trial.ts';
 import { asStoreError, type SavedData, StoreError } from '../../testbed/stores.ts';
@@ -84,7 +84,9 @@ const callRequestsOf = (
 /** The longest time without a request, from `from` until the last of `requests`. */
 const longestGap = (from: Nanos, requests: readonly Exchange[]): Millis =>
   Math.ceil(
-    millis(Math.max(0, ...requests.map(({ at }, index) => at - (requests[index - 1]?.at ?? from)))),
+    nanosToMillis(
+      Math.max(0, ...requests.map(({ at }, index) => at - (requests[index - 1]?.at ?? from))),
+    ),
   );
 
 /**
@@ -93,7 +95,9 @@ const longestGap = (from: Nanos, requests: readonly Exchange[]): Millis =>
  */
 const longestSleep = (polls: readonly Exchange[]): Millis =>
   Math.ceil(
-    millis(Math.max(0, ...polls.map(({ at }, index) => at - (polls[index - 1]?.reply?.at ?? at)))),
+    nanosToMillis(
+      Math.max(0, ...polls.map(({ at }, index) => at - (polls[index - 1]?.reply?.at ?? at))),
+    ),
   );
 
 /** The part of a profile that the requests of one call on the data of `--setup` show. */

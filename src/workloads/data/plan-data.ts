@@ -17,7 +17,7 @@ import { holds } from '../../model/expectation.ts';
 import type { FaultSpec } from '../../model/fault-kinds.ts';
 import type { Story } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
-import { can, type TopologyKind, topologiesLike } from '../../model/topology.ts';
+import { hasAbility, type TopologyKind, topologiesLike } from '../../model/topology.ts';
 import { type Trial, VICTIM } from '../../model/trial.ts';
 import type { PlannedTrial } from '../../search/planned-trial.ts';
 import { COPIES } from './data-bed.ts';
@@ -134,12 +134,12 @@ const hasDataElsewhere = (lockServer: string, { service, calls }: RaceResults): 
  * server.
  */
 const clockJumpFor = ({ service: { on }, calls }: RaceResults): FaultSpec | string =>
-  can(on, 'protocol') && on !== 'kubernetes'
+  hasAbility(on, 'protocol') && on !== 'kubernetes'
     ? { kind: 'step-clock', nodes: 'all', by: Math.max(CLOCK_JUMP, 2 * (calls.lease ?? 0)) }
     : 'the test cannot move the clock of these servers';
 
 const failoverFor = (lockServer: string, races: RaceResults): FaultSpec | string => {
-  const hasStandby = can(races.service.on, 'succession');
+  const hasStandby = hasAbility(races.service.on, 'succession');
   if (!hasStandby) return 'no server can take over';
   return hasDataElsewhere(lockServer, races) ? { kind: 'kill', nodes: 'primary' } : WOULD_LOSE_DATA;
 };
@@ -148,7 +148,8 @@ const restartFor = (lockServer: string, races: RaceResults): FaultSpec | string 
   const { service, fewestServers } = races;
   const isDurable = service.on.startsWith('postgresql') || lockServer === 'mysql';
   if (!isDurable && !hasDataElsewhere(lockServer, races)) return WOULD_LOSE_DATA;
-  const isRedisWithFailover = can(fewestServers, 'redis') && can(fewestServers, 'succession');
+  const isRedisWithFailover =
+    hasAbility(fewestServers, 'redis') && hasAbility(fewestServers, 'succession');
   if (isRedisWithFailover) {
     return 'a restart of the primary is a failover';
   }

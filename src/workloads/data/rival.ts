@@ -14,7 +14,7 @@ import type { Exchange } from '../../history/traffic.ts';
 import type { CallProfile, RaceLine } from '../../model/data.ts';
 import { pause } from '../../model/deadline.ts';
 import { TooLateError } from '../../model/errors.ts';
-import { type Millis, millis, type Nanos, nanos } from '../../model/time.ts';
+import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../model/time.ts';
 import { type AppCall, CALL_LIMIT } from './calls.ts';
 import type { DataBed } from './data-bed.ts';
 
@@ -172,7 +172,9 @@ export class Rival {
     ) {
       await bed.until(call.isOver, left());
       await bed.until(
-        () => call.isOver() || this.#hasHadItsChance(call, began + nanos(patience - LAST_CHANCE)),
+        () =>
+          call.isOver() ||
+          this.#hasHadItsChance(call, began + millisToNanos(patience - LAST_CHANCE)),
         BACK_OFF_LIMIT,
       );
       // The first usual request beyond those of the first try shows that the rival has got in.
@@ -181,7 +183,7 @@ export class Rival {
       if (enteredAt !== undefined) {
         // The spread comes last, so that the time of an earlier entry stays.
         this.facts = {
-          enteredAfter: Math.ceil(millis(Math.max(0, enteredAt - began))),
+          enteredAfter: Math.ceil(nanosToMillis(Math.max(0, enteredAt - began))),
           ...this.facts,
         };
       }

@@ -14,7 +14,7 @@ import { exactKeysOf } from '../../model/found-lock.ts';
 import { patternOf } from '../../model/job-lock.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import type { Story } from '../../model/scenario.ts';
-import { can } from '../../model/topology.ts';
+import { hasAbility } from '../../model/topology.ts';
 import type { KeyNames, ScenarioPlan, WorkloadKeys } from '../../run/workload.ts';
 import type { LockKeySpec } from '../../servers/links/tap/lock-keys.ts';
 import { lockOn } from './planning/plan-lock-run.ts';
@@ -73,6 +73,6 @@ const tappedKeysOf = (
     hidesValues: foundLock?.isField,
     patterns,
     // The Redis commands with which the lock was seen to acquire a key, such as `SET NX`.
-    acquires: customLock && can(customLock.on, 'redis') ? description?.acquires : undefined,
+    acquires: customLock && hasAbility(customLock.on, 'redis') ? description?.acquires : undefined,
   };
 };

@@ -9,7 +9,7 @@
 import type { RunState } from '../../../history/run-state.ts';
 import { type EventOf, FOR_EVER } from '../../../model/event.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
-import { type Nanos, nanos } from '../../../model/time.ts';
+import { millisToNanos, type Nanos } from '../../../model/time.ts';
 import { SERVER_DELAY } from '../../../model/tolerances.ts';
 import type { Handlers } from '../checker.ts';
 
@@ -98,7 +98,7 @@ export class BlockingKeys {
     // Only a reading of all servers after the last fault shows how long the keys now last.
     const isComplete = from >= this.faultAt && !keys.some((key) => key !== null && 'error' in key);
     if (this.#prolongedUntil === Number.POSITIVE_INFINITY && isComplete) {
-      this.#prolongedUntil = at + nanos(Math.max(0, ...timesLeft.map((left) => left ?? 0)));
+      this.#prolongedUntil = at + millisToNanos(Math.max(0, ...timesLeft.map((left) => left ?? 0)));
     }
   }
 

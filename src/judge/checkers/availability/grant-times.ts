@@ -7,7 +7,7 @@ import type { Grant } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { EventOf, Outcome } from '../../../model/event.ts';
 import { duration } from '../../../model/phrases.ts';
-import { millis, type Nanos } from '../../../model/time.ts';
+import { type Nanos, nanosToMillis } from '../../../model/time.ts';
 import type { CheckResult } from '../../../model/verdict.ts';
 import type { Handlers } from '../checker.ts';
 
@@ -162,15 +162,21 @@ export class GrantTimes {
     if (afterPromotion !== undefined) {
       return {
         what: `from promotion to ${nextGrant} grant`,
-        value: duration(millis(afterPromotion)),
+        value: duration(nanosToMillis(afterPromotion)),
       };
     }
     if (afterHealing !== undefined) {
-      return { what: 'first grant after the last fault', value: duration(millis(afterHealing)) };
+      return {
+        what: 'first grant after the last fault',
+        value: duration(nanosToMillis(afterHealing)),
+      };
     }
-    return { what: 'longest stretch without a grant', value: duration(millis(this.#longestWait)) };
+    return {
+      what: 'longest stretch without a grant',
+      value: duration(nanosToMillis(this.#longestWait)),
+    };
   }
 }
 
 const inMillis = (length: Nanos | undefined): number | null =>
-  length === undefined ? null : Math.round(millis(length));
+  length === undefined ? null : Math.round(nanosToMillis(length));

@@ -18,7 +18,7 @@ import type { WorkFailure } from '../../../history/work-record.ts';
 import { WORK_LIMIT } from '../../../model/application.ts';
 import { hasPhases } from '../../../model/found-lock.ts';
 import { span } from '../../../model/phrases.ts';
-import { type Nanos, nanos } from '../../../model/time.ts';
+import { millisToNanos, type Nanos } from '../../../model/time.ts';
 import { BACKOFF, CLEANUP_TIME, CLOCK_ERROR, nearlyAll } from '../../../model/tolerances.ts';
 import type { Finding } from '../../../model/verdict.ts';
 
@@ -26,7 +26,7 @@ import type { Finding } from '../../../model/verdict.ts';
  * A copy may keep its lock for this long before it tries the work again. It is a little less than
  * the test's longest wait for work (`WORK_LIMIT`).
  */
-export const LONGEST_RETRY_WAIT = nearlyAll(nanos(WORK_LIMIT));
+export const LONGEST_RETRY_WAIT = nearlyAll(millisToNanos(WORK_LIMIT));
 
 /**
  * The entry (the lock's key or row on the server) that the copy had when its work failed. It must
@@ -82,7 +82,7 @@ const leaseLeftBy = (failure: WorkFailure, run: RunState): Nanos | undefined => 
   // job queue (`begin.jobs`), a break is not taken as evidence.
   const { interval = 0, backOff = interval } = begin.application ?? {};
   const isLeaseLong =
-    lock.session !== undefined && lock.earliestExpiry > 2 * nanos(backOff) + CLEANUP_TIME;
+    lock.session !== undefined && lock.earliestExpiry > 2 * millisToNanos(backOff) + CLEANUP_TIME;
   const waitedForLease = nextWorkAt < NEVER && nextWorkAt - failure.at > lock.earliestExpiry;
   return isLeaseLong && !begin.jobs && waitedForLease ? nextWorkAt : undefined;
 };

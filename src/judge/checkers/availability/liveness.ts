@@ -15,7 +15,7 @@ import type { EventOf } from '../../../model/event.ts';
 import { hasPhases } from '../../../model/found-lock.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { duration, plural } from '../../../model/phrases.ts';
-import { millis, type Nanos, nanos } from '../../../model/time.ts';
+import { millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { BACKOFF, BUSY_DELAY, ROUND_TRIP } from '../../../model/tolerances.ts';
 import type { CheckResult, CheckVerdict } from '../../../model/verdict.ts';
 import { type Checker, type Handlers, inOrder } from '../checker.ts';
@@ -55,7 +55,7 @@ const mayHaveDrained = ({
   if (!application) return false;
   // A lock that is taken and released around each piece of work is not a job queue.
   if (hasPhases(foundLock)) return false;
-  const pausesBetweenJobs = nanos(application.interval) > ROUND_TRIP;
+  const pausesBetweenJobs = millisToNanos(application.interval) > ROUND_TRIP;
   if (faults.all.length > 0 && pausesBetweenJobs) return false;
   const jobs = [...grouped(holds.all, ({ key }) => key).values()];
   return (
@@ -145,15 +145,15 @@ export class Liveness implements Checker {
     line: number,
   ): void {
     if (this.#missedRecovery) return;
-    const from = at - nanos(within);
-    const wasMostlyHeld = 2 * leasedTime(this.#run.holds.all, from, at) > nanos(within);
+    const from = at - millisToNanos(within);
+    const wasMostlyHeld = 2 * leasedTime(this.#run.holds.all, from, at) > millisToNanos(within);
     if (wasMostlyHeld && this.#workedAt > this.#blockingKeys.faultAt) return;
     const { why, isTemporary = false } = this.#excuse(wasMostlyHeld, from, at);
     this.#mayRecoverYet = isTemporary;
     // The stall is taken as permanent if the test waited for at least a waiter's longest sleep
     // (`BACKOFF`), and nobody has entered for longer than this lock may stay unused.
     const sinceLastEntry = at - (this.#run.holds.all.at(-1)?.enterAt ?? 0);
-    const lasts = nanos(within) >= BACKOFF && sinceLastEntry > this.#run.lock.longestWait;
+    const lasts = millisToNanos(within) >= BACKOFF && sinceLastEntry > this.#run.lock.longestWait;
     this.#missedRecovery = {
       check: this.name,
       text: this.#missedRecoveryText({ seen, wanted, within }, detail, why !== undefined),
@@ -261,7 +261,7 @@ export class Liveness implements Checker {
     if (standstillLengths.length > 0) {
       return {
         what: plural(standstillLengths.length, 'standstill'),
-        value: `${duration(millis(Math.max(...standstillLengths)))} at most`,
+        value: `${duration(nanosToMillis(Math.max(...standstillLengths)))} at most`,
       };
     }
     return hangingCount > 0

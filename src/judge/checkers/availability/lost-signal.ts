@@ -10,7 +10,7 @@ import type { RunState } from '../../../history/run-state.ts';
 import { NEVER } from '../../../history/time-span.ts';
 import { hasOneHolder } from '../../../model/contract.ts';
 import { duration, plural } from '../../../model/phrases.ts';
-import { type Millis, millis, type Nanos } from '../../../model/time.ts';
+import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import type { Checker, Handlers } from '../checker.ts';
 import { FirstFindings } from '../first-findings.ts';
 
@@ -88,14 +88,17 @@ export class LostSignal implements Checker {
       this.#addNeverTold(hold, lostAt);
     } else {
       this.#toldCount += 1;
-      this.#longestDelay = Math.max(this.#longestDelay ?? 0, millis(Math.max(0, toldAt - lostAt)));
+      this.#longestDelay = Math.max(
+        this.#longestDelay ?? 0,
+        nanosToMillis(Math.max(0, toldAt - lostAt)),
+      );
     }
   }
 
   #addFalseAlarm({ contender, key, enterLine, endLine, endAt }: Hold, leaseEnd: Nanos): void {
     this.#falseAlarmCount += 1;
     const left = Number.isFinite(leaseEnd)
-      ? `${duration(millis(leaseEnd - endAt))} before its lease ended`
+      ? `${duration(nanosToMillis(leaseEnd - endAt))} before its lease ended`
       : 'though nobody else had it';
     this.#findings.add({
       check: this.name,
@@ -113,7 +116,7 @@ export class LostSignal implements Checker {
     this.#neverToldCount += 1;
     this.#findings.add({
       check: this.name,
-      text: `${contender} had lost ${key} and was inside for another ${duration(millis(certainAt - lostAt))} without being told.`,
+      text: `${contender} had lost ${key} and was inside for another ${duration(nanosToMillis(certainAt - lostAt))} without being told.`,
       key,
       contenders: [contender],
       from: lostAt,

@@ -15,7 +15,7 @@ import type { Grant } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { type EventOf, FOR_EVER } from '../../../model/event.ts';
 import { duration, list, plural, span } from '../../../model/phrases.ts';
-import { type Millis, millis, type Nanos, nanos } from '../../../model/time.ts';
+import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { CLEANUP_TIME } from '../../../model/tolerances.ts';
 import type { CheckVerdict, Finding } from '../../../model/verdict.ts';
 import type { Checker, Handlers } from '../checker.ts';
@@ -173,7 +173,8 @@ export class Residue implements Checker {
     const unconfirmed = this.#keyOwners.unconfirmedReleaseOf(key, value);
     if (unconfirmed) {
       const isRenewed =
-        this.#ttl !== undefined && from - unconfirmed.since > nanos(this.#ttl) + CLEANUP_TIME;
+        this.#ttl !== undefined &&
+        from - unconfirmed.since > millisToNanos(this.#ttl) + CLEANUP_TIME;
       const renewed = isRenewed ? ', and something renews it' : '';
       return `${unconfirmed.contender} was to release ${key} ${span(unconfirmed.since, from)} ago, and has not: its key is still on ${node}${renewed}.`;
     }
@@ -243,7 +244,7 @@ export class Residue implements Checker {
       const copies = copiesLeft.filter((copy) => copy.value === value);
       const longestRemaining = Math.max(...copies.map(({ pttl = FOR_EVER }) => pttl));
       // With a lease of 3 s and 1 s remaining, the key was set 2 s ago.
-      const age = nanos((this.#ttl ?? 0) - longestRemaining);
+      const age = millisToNanos((this.#ttl ?? 0) - longestRemaining);
       const id = idOf(key, value);
       const hasEndlessCopy = copies.some(({ pttl = FOR_EVER }) => pttl === FOR_EVER);
       if (this.#ttl === undefined || hasEndlessCopy || age <= CLEANUP_TIME) continue;
@@ -251,7 +252,7 @@ export class Residue implements Checker {
       const cause = this.#keyOwners.wasUnanswered(key, from - age)
         ? ': a request that had timed out arrived late'
         : '';
-      const text = `${list(copies.map(({ node }) => node))} had a key ${key} for ${duration(millis(age))} that nobody was granted${cause}.`;
+      const text = `${list(copies.map(({ node }) => node))} had a key ${key} for ${duration(nanosToMillis(age))} that nobody was granted${cause}.`;
       this.#strays.set(id, {
         ...this.#finding(key, line, text),
         counts: false,

@@ -9,7 +9,7 @@ import type { AcquireWait } from '../../../history/pending-acquires.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { duration, plural } from '../../../model/phrases.ts';
 import { METRICS, type Metric, parseThreshold, type Threshold } from '../../../model/threshold.ts';
-import { millis, type Nanos } from '../../../model/time.ts';
+import { type Nanos, nanosToMillis } from '../../../model/time.ts';
 import {
   type CheckResult,
   type CheckVerdict,
@@ -75,7 +75,7 @@ export class ThresholdsCheck implements Checker {
     const ownWaits = this.#waitsByContender.get(contender) ?? new Distribution();
     this.#waitsByContender.set(contender, ownWaits);
     // A wait that was not `granted` was broken off, and would have lasted longer.
-    for (const waits of [ownWaits, this.#waits]) waits.add(millis(to - from), granted);
+    for (const waits of [ownWaits, this.#waits]) waits.add(nanosToMillis(to - from), granted);
   }
 
   /**

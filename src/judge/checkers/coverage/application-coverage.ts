@@ -21,7 +21,7 @@ import { effectsOf } from '../../../model/fault-kinds.ts';
 import { processOf } from '../../../model/life.ts';
 import { keyInProse, span } from '../../../model/phrases.ts';
 import { isContenderName } from '../../../model/scenario.ts';
-import { millis, type Nanos, nanos } from '../../../model/time.ts';
+import { millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { BUSY_DELAY, renewalInterval } from '../../../model/tolerances.ts';
 import type { CheckResult } from '../../../model/verdict.ts';
 import type { Handlers } from '../checker.ts';
@@ -111,7 +111,7 @@ export class ApplicationCoverage implements CoverageRule {
 
   constructor(run: RunState) {
     this.#run = run;
-    this.#takeoverInterval = nanos(run.begin.application?.interval ?? 0);
+    this.#takeoverInterval = millisToNanos(run.begin.application?.interval ?? 0);
   }
 
   readonly on: Handlers = {
@@ -411,7 +411,7 @@ export class ApplicationCoverage implements CoverageRule {
         grants: all.length,
         attempts: null,
         contended: Number(gaps.length === 0),
-        stayMillis: Math.round(millis(length)),
+        stayMillis: Math.round(nanosToMillis(length)),
         ...(testedHold && {
           holder: copyOf(testedHold),
           line: testedHold.enterLine,
@@ -421,7 +421,7 @@ export class ApplicationCoverage implements CoverageRule {
         ...(testedHold && this.#hasLeftFirst(testedHold) && { leftFirst: 1 }),
         ...(testedHold &&
           successor && {
-            takeoverMillis: Math.round(millis(successor.enterAt - testedHold.endAt)),
+            takeoverMillis: Math.round(nanosToMillis(successor.enterAt - testedHold.endAt)),
           }),
       },
       gaps,

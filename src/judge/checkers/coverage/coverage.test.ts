@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { HistoryBuilder, HOLDS, KEY } from '../../../history/history-builder.fixture.ts';
 import { type Expectation, mayViolate, violates } from '../../../model/expectation.ts';
-import { nanos } from '../../../model/time.ts';
+import { millisToNanos } from '../../../model/time.ts';
 import type { CheckResult, Finding } from '../../../model/verdict.ts';
 import { MutualExclusion } from '../overlap/mutual-exclusion.ts';
 import { runChecker } from '../run-checker.fixture.ts';
@@ -290,7 +290,7 @@ describe('coverage', () => {
           .refused('c2')
           .wait(3_300);
         return story
-          .line('c1', { type: 'exit', op: 1, key: KEY, leaseEnd: story.now - nanos(late) })
+          .line('c1', { type: 'exit', op: 1, key: KEY, leaseEnd: story.now - millisToNanos(late) })
           .turn('c2');
       };
       expect(working(true)(attemptBegunLate(200)).findings.map(({ text }) => text)).toEqual([

@@ -10,7 +10,7 @@ import type { RunState } from '../../../history/run-state.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { processOf } from '../../../model/life.ts';
 import { lateTimerOf } from '../../../model/period.ts';
-import { type Nanos, nanos } from '../../../model/time.ts';
+import { millisToNanos, type Nanos } from '../../../model/time.ts';
 import { BUSY_DELAY } from '../../../model/tolerances.ts';
 import type { Handlers } from '../checker.ts';
 import { mustMeet } from './coverage-rule.ts';
@@ -62,7 +62,7 @@ export class LostPeriod {
     request: ({ at, shape }) => {
       if (!this.#run.begin.work || this.#period === undefined) return;
       const sinceTimer =
-        at - this.#periods.startOf(this.#period) - nanos(lateTimerOf(this.#periods.period));
+        at - this.#periods.startOf(this.#period) - millisToNanos(lateTimerOf(this.#periods.period));
       const isTimerDue = sinceTimer >= 0 && sinceTimer < BUSY_DELAY;
       const mayBeAcquire = this.#acquireShapes.length === 0 || this.#acquireShapes.includes(shape);
       if (isTimerDue && mayBeAcquire) this.#noteAttempt(at);

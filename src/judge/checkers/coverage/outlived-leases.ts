@@ -12,7 +12,7 @@ import type { RunState } from '../../../history/run-state.ts';
 import type { TimeSpan } from '../../../history/time-span.ts';
 import type { Expectation } from '../../../model/expectation.ts';
 import { span } from '../../../model/phrases.ts';
-import { type Nanos, nanos } from '../../../model/time.ts';
+import { millisToNanos, type Nanos } from '../../../model/time.ts';
 import { SERVER_DELAY } from '../../../model/tolerances.ts';
 import type { CheckResult, Finding } from '../../../model/verdict.ts';
 import { FirstFindings } from '../first-findings.ts';
@@ -40,7 +40,7 @@ export class OutlivedLeases {
     this.#isLongWork = longWork === true;
     this.#appliesToRun = (this.#isLongWork || mustLeaveInTime) && !allowsOverrun(expectation);
     this.#tolerance = Math.max(
-      nanos(ttl) * OBSERVATION_INTERVAL,
+      millisToNanos(ttl) * OBSERVATION_INTERVAL,
       this.#isLongWork ? 0 : SERVER_DELAY,
     );
   }

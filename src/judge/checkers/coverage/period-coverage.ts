@@ -11,7 +11,7 @@ import type { RunState } from '../../../history/run-state.ts';
 import { NEVER } from '../../../history/time-span.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { plural } from '../../../model/phrases.ts';
-import { type Nanos, nanos } from '../../../model/time.ts';
+import { millisToNanos, type Nanos } from '../../../model/time.ts';
 import type { CheckResult } from '../../../model/verdict.ts';
 import { type Handlers, inOrder } from '../checker.ts';
 import {
@@ -77,7 +77,7 @@ export class PeriodCoverage implements CoverageRule {
     const holdUp = faults.all.find(
       ({ kind, injectAt, healAt }) => effectsOf(kind).stallsHolder && injectAt <= at && at < healAt,
     );
-    return (holdUp?.injectAt ?? at) - nanos(this.#periods.period.length);
+    return (holdUp?.injectAt ?? at) - millisToNanos(this.#periods.period.length);
   }
 
   outcomeOf(fault: FaultSpan): FaultOutcome {

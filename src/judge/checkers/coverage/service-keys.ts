@@ -12,7 +12,7 @@ import type { Hold } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
-import { millis, type Nanos } from '../../../model/time.ts';
+import { type Nanos, nanosToMillis } from '../../../model/time.ts';
 
 /** A request of another copy for the key of an open hold. */
 export interface RivalRequest {
@@ -100,7 +100,7 @@ export class ServiceKeys {
       keys: countKeys(holds.all),
       contendedKeys: countKeys([...this.#contendedHolds]),
       ...(ttl !== undefined &&
-        longest > 0 && { longestHoldMillis: Math.round(millis(longest)), leaseMillis: ttl }),
+        longest > 0 && { longestHoldMillis: Math.round(nanosToMillis(longest)), leaseMillis: ttl }),
     };
   }
 }

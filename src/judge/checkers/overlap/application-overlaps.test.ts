@@ -3,7 +3,7 @@ import { HistoryBuilder } from '../../../history/history-builder.fixture.ts';
 import type { Hold } from '../../../history/holds.ts';
 import { RunState } from '../../../history/run-state.ts';
 import type { Begin } from '../../../model/event.ts';
-import { nanos } from '../../../model/time.ts';
+import { millisToNanos } from '../../../model/time.ts';
 import { classOfApplication } from './application-overlaps.ts';
 
 const application = (): HistoryBuilder =>
@@ -34,7 +34,7 @@ it.each([
 ])('classifies two calls that are read together if %s', (_, paused, from, to, expected) => {
   const story = application()
     .wait(10_000)
-    .line(paused, { type: 'gap', from: nanos(from), to: nanos(to), cpu: 0 });
+    .line(paused, { type: 'gap', from: millisToNanos(from), to: millisToNanos(to), cpu: 0 });
   expect(classOfEntries(story, ['c1', 'c2'])).toBe(expected);
 });
 

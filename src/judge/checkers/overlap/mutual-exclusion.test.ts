@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { HistoryBuilder, KEY } from '../../../history/history-builder.fixture.ts';
 import type { HistoryEvent, NodeAnswer } from '../../../model/event.ts';
-import { type Nanos, nanos } from '../../../model/time.ts';
+import { millisToNanos, type Nanos } from '../../../model/time.ts';
 import { runChecker } from '../run-checker.fixture.ts';
 import { MutualExclusion } from './mutual-exclusion.ts';
 
@@ -36,15 +36,15 @@ describe('mutual-exclusion', () => {
     const [finding] = result.findings;
     expect(finding).toMatchObject({ class: 'split-brain', contenders: ['c1', 'c2'], counts: true });
     // enter c2 to exit c1: 200 ms and the line of the exit itself
-    expect((finding?.to ?? 0) - (finding?.from ?? 0)).toBe(nanos(201));
+    expect((finding?.to ?? 0) - (finding?.from ?? 0)).toBe(millisToNanos(201));
   });
 
   it('calls one key for two holders a split brain, unless one of them may have had an earlier lease', () => {
     const sameKey = (story: HistoryBuilder, waited: number) => {
       const seen = {
         token: 'one',
-        start: story.now + nanos(waited),
-        until: story.now + nanos(waited + 1_000),
+        start: story.now + millisToNanos(waited),
+        until: story.now + millisToNanos(waited + 1_000),
         nodes: ['redis-1'],
       };
       story.acquireAndEnter('c1', { ...seen, took: waited }).acquireAndEnter('c2', seen);
@@ -257,7 +257,12 @@ describe('mutual-exclusion', () => {
       story
         .wait(1_500)
         .acquireAndEnter('c2')
-        .line('c1', { type: 'gap', from, to: from + nanos(millis), cpu: nanos(cpu) });
+        .line('c1', {
+          type: 'gap',
+          from,
+          to: from + millisToNanos(millis),
+          cpu: millisToNanos(cpu),
+        });
       return check(story.exitAndRelease('c1').exitAndRelease('c2').finish()).verdict;
     };
     expect(overrun(1_500, 0)).toBe('inconclusive');
@@ -375,7 +380,7 @@ describe('mutual-exclusion', () => {
         type: 'gap',
         from,
         to: story.now,
-        cpu: nanos(cpu),
+        cpu: millisToNanos(cpu),
         ...(program && { program }),
       });
     };
@@ -734,14 +739,19 @@ describe('mutual-exclusion', () => {
       const op = story.invoke('c1', 'acquire');
       const seen = story.now;
       story.wait(2_000);
-      story.line('c1', { type: 'gap', from: seen + nanos(from), to: seen + nanos(to), cpu: 0 });
+      story.line('c1', {
+        type: 'gap',
+        from: seen + millisToNanos(from),
+        to: seen + millisToNanos(to),
+        cpu: 0,
+      });
       story.line('c1', {
         type: 'ok',
         op,
         f: 'acquire',
         key: KEY,
         token: 'c1',
-        answers: [{ node: 'redis-1', said: 'granted', at: seen + nanos(10) }],
+        answers: [{ node: 'redis-1', said: 'granted', at: seen + millisToNanos(10) }],
       });
       return story.enter('c1').acquireAndEnter('c2').exitAndRelease('c1').exitAndRelease('c2');
     };
@@ -776,10 +786,13 @@ describe('mutual-exclusion', () => {
       const slow = story.invoke('c1', 'acquire');
       const quick = story.wait(1_100).invoke('c2', 'acquire');
       const seen = story.now;
-      story
-        .wait(60)
-        .line('c2', { type: 'gap', from: seen + nanos(2), to: seen + nanos(58), cpu: 0 });
-      granted('c2', quick, seen + nanos(1));
+      story.wait(60).line('c2', {
+        type: 'gap',
+        from: seen + millisToNanos(2),
+        to: seen + millisToNanos(58),
+        cpu: 0,
+      });
+      granted('c2', quick, seen + millisToNanos(1));
       granted('c1', slow, story.now).exitAndRelease('c2').exitAndRelease('c1');
       expect(check(story.finish())).toMatchObject({
         verdict: 'fail',

@@ -9,7 +9,7 @@
  */
 import type { EventOf, HistoryEvent, Outcome } from '../../../model/event.ts';
 import type { OverlapClass } from '../../../model/failures.ts';
-import { type Millis, type Nanos, nanos } from '../../../model/time.ts';
+import { type Millis, millisToNanos, type Nanos } from '../../../model/time.ts';
 
 export interface NaiveOverlap {
   readonly kind: OverlapClass | 'indeterminate';
@@ -29,7 +29,7 @@ interface NaiveHold {
 }
 
 /** A shorter pause may be an artefact of the ticks of the monitor that records pauses. */
-const SHORTEST_REAL_PAUSE: Nanos = nanos(25);
+const SHORTEST_REAL_PAUSE: Nanos = millisToNanos(25);
 
 export const naiveOverlaps = (events: readonly HistoryEvent[]): NaiveOverlap[] => {
   const [begin] = events;
@@ -74,7 +74,7 @@ export const naiveOverlaps = (events: readonly HistoryEvent[]): NaiveOverlap[] =
     all('invoke', (event) => hasWriterOf(outcome)(event) && event.op === outcome.op)[0];
   const startOf = (ok: EventOf<'ok'>): Nanos => ok.start ?? invoked(ok)?.at ?? ok.at;
   const leaseEnd = (ok: EventOf<'ok'>): Nanos =>
-    Math.min(startOf(ok) + nanos(ttl ?? Infinity), ok.until ?? Infinity);
+    Math.min(startOf(ok) + millisToNanos(ttl ?? Infinity), ok.until ?? Infinity);
 
   const outcome = (sent: Numbered<'invoke'>): Numbered<'ok' | 'fail' | 'info'> | undefined =>
     (['ok', 'fail', 'info'] as const).flatMap((type) =>
@@ -101,7 +101,7 @@ export const naiveOverlaps = (events: readonly HistoryEvent[]): NaiveOverlap[] =
           sent,
           answer,
           end: Math.min(
-            sent.at + nanos(ttl ?? Infinity),
+            sent.at + millisToNanos(ttl ?? Infinity),
             (answer?.type === 'ok' && answer.until) || Infinity,
           ),
         };
@@ -212,7 +212,10 @@ export const naiveOverlaps = (events: readonly HistoryEvent[]): NaiveOverlap[] =
       stoodStill(last, ok.at) || (ok.start === undefined && stoodStill(invokedAt, first));
     if (!early || !stopped) return { at: ok.at, end: leaseEnd(ok) };
     const began = ok.start ?? first;
-    return { at: last, end: Math.min(began + nanos(ttl ?? Infinity), ok.until ?? Infinity) };
+    return {
+      at: last,
+      end: Math.min(began + millisToNanos(ttl ?? Infinity), ok.until ?? Infinity),
+    };
   };
 
   /**

@@ -15,7 +15,7 @@ import { overlongInWords } from '../../../history/overlong-fault.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { lengthWithin, NEVER } from '../../../history/time-span.ts';
 import { duration } from '../../../model/phrases.ts';
-import { millis, type Nanos } from '../../../model/time.ts';
+import { type Nanos, nanosToMillis } from '../../../model/time.ts';
 import {
   ASSUMED_LEASE,
   leastRemaining,
@@ -139,7 +139,7 @@ const slowMachineExcuse = (
     lease !== undefined &&
     run.pauses.longestIdle(contender, leaseStart, leaseEnd) > renewalInterval(lease);
   return pausedFor > 0 && (pausedFor + SHORTEST_GAP >= enough || missedRenewal)
-    ? `the machine was too slow: ${contender} did not run for ${duration(millis(pausedFor))}. Run it again with --jobs 1`
+    ? `the machine was too slow: ${contender} did not run for ${duration(nanosToMillis(pausedFor))}. Run it again with --jobs 1`
     : undefined;
 };
 

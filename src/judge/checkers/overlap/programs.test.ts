@@ -4,7 +4,7 @@
 import { describe, expect, it } from 'vitest';
 import { HistoryBuilder, KEY } from '../../../history/history-builder.fixture.ts';
 import type { HistoryEvent } from '../../../model/event.ts';
-import { nanos } from '../../../model/time.ts';
+import { millisToNanos } from '../../../model/time.ts';
 import { runChecker } from '../run-checker.fixture.ts';
 import { MutualExclusion } from './mutual-exclusion.ts';
 
@@ -146,7 +146,13 @@ describe('whose lease was over when it entered', () => {
   it('proves nothing where its program did not run meanwhile', () => {
     const history = new HistoryBuilder({ allGaps: true });
     const from = history.now;
-    const gap = { type: 'gap', from, to: from + nanos(1_900), cpu: 0, program: true } as const;
+    const gap = {
+      type: 'gap',
+      from,
+      to: from + millisToNanos(1_900),
+      cpu: 0,
+      program: true,
+    } as const;
     expect(check(late(history).line('c1', gap).finish()).verdict).toBe('inconclusive');
   });
 

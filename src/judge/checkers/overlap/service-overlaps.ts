@@ -18,7 +18,7 @@ import { effectsOf } from '../../../model/fault-kinds.ts';
 import { processOf } from '../../../model/life.ts';
 import { duration } from '../../../model/phrases.ts';
 import type { Witness } from '../../../model/service.ts';
-import { millis, type Nanos } from '../../../model/time.ts';
+import { type Nanos, nanosToMillis } from '../../../model/time.ts';
 import {
   OUTPUT_DELAY,
   ROUND_TRIP,
@@ -115,7 +115,7 @@ export const pauseBehindOverrun = (hold: Hold, run: RunState): string | undefine
   // Pauses below `SHORTEST_GAP` are not recorded, so that much is added.
   const isEnough = pausedFor > 0 && (pausedFor + SHORTEST_GAP >= lateBy || hasMissedRenewal);
   return isEnough
-    ? `${copy} did not run for ${duration(millis(pausedFor))}: the test kept it inside, or the machine was too slow. Run it again with --jobs 1`
+    ? `${copy} did not run for ${duration(nanosToMillis(pausedFor))}: the test kept it inside, or the machine was too slow. Run it again with --jobs 1`
     : undefined;
 };
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { HistoryBuilder, KEY } from '../../../history/history-builder.fixture.ts';
-import { nanos } from '../../../model/time.ts';
+import { millisToNanos } from '../../../model/time.ts';
 import { runChecker } from '../run-checker.fixture.ts';
 import { GrantCheck } from './grant.ts';
 
@@ -9,7 +9,7 @@ const check = (story: HistoryBuilder) => runChecker(GrantCheck, story.finish(), 
 describe('grant', () => {
   it('passes with the least time left, the lock’s own claim included', () => {
     const story = new HistoryBuilder()
-      .acquire('c1', { took: 100, until: nanos(502) })
+      .acquire('c1', { took: 100, until: millisToNanos(502) })
       .acquire('c2', { took: 300 });
     // c1: invoke at 2 ms, ok at 103 ms, claims until 502 ms
     expect(check(story)).toMatchObject({ verdict: 'pass', measured: { value: '399 ms' } });
@@ -48,7 +48,8 @@ describe('grant', () => {
 
   it('counts from the winning attempt where the lock says when it began', () => {
     expect(
-      check(new HistoryBuilder().acquire('c1', { took: 1_200, start: nanos(1_100) })).verdict,
+      check(new HistoryBuilder().acquire('c1', { took: 1_200, start: millisToNanos(1_100) }))
+        .verdict,
     ).toBe('pass');
   });
 
@@ -60,11 +61,13 @@ describe('grant', () => {
           .observed({ 'redis-1': 'c1' }, pttl),
       ).verdict;
     expect(retried(995)).toBe('pass');
-    expect(retried(995, nanos(3))).toBe('fail');
+    expect(retried(995, millisToNanos(3))).toBe('fail');
   });
 
   it('fails where the lock claims more than the ttl', () => {
-    expect(check(new HistoryBuilder().acquire('c1', { until: nanos(5_002) }))).toMatchObject({
+    expect(
+      check(new HistoryBuilder().acquire('c1', { until: millisToNanos(5_002) })),
+    ).toMatchObject({
       verdict: 'fail',
       measured: { what: '1 of 1 claimed for too long', value: 'by up to 4.0 s' },
     });
@@ -74,16 +77,19 @@ describe('grant', () => {
     const story = new HistoryBuilder();
     const op = story.invoke('c1', 'acquire');
     const seen = story.now;
-    story
-      .wait(3_000)
-      .line('c1', { type: 'gap', from: seen + nanos(5), to: seen + nanos(2_990), cpu: 0 });
+    story.wait(3_000).line('c1', {
+      type: 'gap',
+      from: seen + millisToNanos(5),
+      to: seen + millisToNanos(2_990),
+      cpu: 0,
+    });
     story.line('c1', {
       type: 'ok',
       op,
       f: 'acquire',
       key: KEY,
       token: 't',
-      answers: [{ node: 'redis-1', said: 'granted', at: seen + nanos(4) }],
+      answers: [{ node: 'redis-1', said: 'granted', at: seen + millisToNanos(4) }],
     });
     expect(check(story)).toMatchObject({ verdict: 'info', values: { undetermined: 1 } });
   });
@@ -95,7 +101,7 @@ describe('grant', () => {
       const op = story.invoke('c1', 'acquire');
       const invoked = story.now;
       story.wait(1_500).line('c1', { type: 'gap', from: invoked, to: story.now, cpu: 0 });
-      const until = story.now + nanos(900);
+      const until = story.now + millisToNanos(900);
       const answers = [{ node: 'redis-1', said: 'granted', at: story.now }] as const;
       return story.line('c1', {
         type: 'ok',
@@ -104,7 +110,7 @@ describe('grant', () => {
         key: KEY,
         token: 't',
         until,
-        ...(start !== undefined && { start: invoked + nanos(start) }),
+        ...(start !== undefined && { start: invoked + millisToNanos(start) }),
         answers,
       });
     };
@@ -128,8 +134,8 @@ describe('grant', () => {
   it('allows for a stop too short to be seen, and for nothing where the lock tells its start', () => {
     const claimed = (over: number, start?: number) =>
       new HistoryBuilder().acquire('c1', {
-        until: nanos(1_002 + over),
-        ...(start !== undefined && { start: nanos(start) }),
+        until: millisToNanos(1_002 + over),
+        ...(start !== undefined && { start: millisToNanos(start) }),
       });
     expect(check(claimed(40)).verdict).toBe('pass');
     expect(check(claimed(70)).verdict).toBe('fail');

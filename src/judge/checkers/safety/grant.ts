@@ -8,13 +8,13 @@
 import { decisionOf, type Grant, type GrantDecision } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { duration } from '../../../model/phrases.ts';
-import { type Millis, millis, nanos } from '../../../model/time.ts';
+import { type Millis, millisToNanos, nanosToMillis } from '../../../model/time.ts';
 import { SHORTEST_GAP } from '../../../model/tolerances.ts';
 import type { CheckVerdict } from '../../../model/verdict.ts';
 import type { Checker, Handlers } from '../checker.ts';
 import { FirstFindings } from '../first-findings.ts';
 
-const timeLeft = ({ at, leaseEnd }: GrantDecision): Millis => millis(leaseEnd - at);
+const timeLeft = ({ at, leaseEnd }: GrantDecision): Millis => nanosToMillis(leaseEnd - at);
 
 export class GrantCheck implements Checker {
   readonly name = 'grant';
@@ -38,7 +38,10 @@ export class GrantCheck implements Checker {
   readonly on: Handlers = {
     closed: ({ end, endAt, grant }) => {
       if (end === 'exit' && grant) {
-        this.#minTimeLeftAtExit = Math.min(this.#minTimeLeftAtExit, millis(grant.leaseEnd - endAt));
+        this.#minTimeLeftAtExit = Math.min(
+          this.#minTimeLeftAtExit,
+          nanosToMillis(grant.leaseEnd - endAt),
+        );
       }
     },
   };
@@ -63,11 +66,15 @@ export class GrantCheck implements Checker {
     }
     // `until` is the end of the lease as the lock claims it, and `start` is when its attempt began.
     const excess =
-      grant.until === undefined ? 0 : millis(grant.until - (grant.start + nanos(this.#ttl)));
+      grant.until === undefined
+        ? 0
+        : nanosToMillis(grant.until - (grant.start + millisToNanos(this.#ttl)));
     // If the lock does not report its `start`, that is the time at which the test called it. The
     // attempt may have begun later, after a recorded pause or one too short to be recorded
     // (`SHORTEST_GAP`).
-    const tolerance = grant.pausedInAcquire ? Number.POSITIVE_INFINITY : millis(SHORTEST_GAP);
+    const tolerance = grant.pausedInAcquire
+      ? Number.POSITIVE_INFINITY
+      : nanosToMillis(SHORTEST_GAP);
     if (excess <= (grant.startReported ? 0 : tolerance)) return;
     this.#overstatedCount += 1;
     this.#longestOverstatement = Math.max(this.#longestOverstatement, excess);

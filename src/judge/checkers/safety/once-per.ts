@@ -19,7 +19,7 @@ import { TAP } from '../../../model/conversation.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { processOf } from '../../../model/life.ts';
 import { list, plural, span } from '../../../model/phrases.ts';
-import { type Nanos, nanos } from '../../../model/time.ts';
+import { millisToNanos, type Nanos } from '../../../model/time.ts';
 import { BUSY_DELAY, ROUND_TRIP, SHORTEST_GAP } from '../../../model/tolerances.ts';
 import type { Finding } from '../../../model/verdict.ts';
 import type { Checker, Handlers } from '../checker.ts';
@@ -75,7 +75,7 @@ export class OncePer implements Checker {
    */
   #firstPeriodOf(holdsOfKey: readonly Hold[]): number {
     const [first = 0, second = first] = holdsOfKey.map(({ enterAt }) => enterAt);
-    const half = nanos(this.#periods.period.length) / 2;
+    const half = millisToNanos(this.#periods.period.length) / 2;
     const firesLate = this.#holds.some(
       ({ enterAt }) => enterAt - this.#periods.startOf(this.#periods.numberAt(enterAt)) > half,
     );
@@ -106,7 +106,7 @@ export class OncePer implements Checker {
     const isCold =
       this.#run.begin.work === true &&
       hold === this.#holds[0] &&
-      since - start < Math.min(BUSY_DELAY, nanos(this.#periods.period.length) / 2) &&
+      since - start < Math.min(BUSY_DELAY, millisToNanos(this.#periods.period.length) / 2) &&
       this.#run.traffic.sentBy(copy, start - BUSY_DELAY, start).length > 0;
     const beganAtOnce =
       since - start - this.#run.pauses.total(copy, start, since) < ROUND_TRIP + SHORTEST_GAP;

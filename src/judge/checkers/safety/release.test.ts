@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { HistoryBuilder, KEY } from '../../../history/history-builder.fixture.ts';
-import { nanos } from '../../../model/time.ts';
+import { millisToNanos } from '../../../model/time.ts';
 import { runChecker } from '../run-checker.fixture.ts';
 import { ReleaseCheck } from './release.ts';
 
@@ -25,7 +25,7 @@ const releaseAround = (invokedBefore: boolean): HistoryBuilder => {
     op,
     f: 'release',
     key: KEY,
-    answers: [{ node: 'redis-1', said: '1', at: story.now + nanos(1) }],
+    answers: [{ node: 'redis-1', said: '1', at: story.now + millisToNanos(1) }],
   });
 };
 

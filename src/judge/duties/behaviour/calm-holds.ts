@@ -47,7 +47,7 @@ const isCalm = ({ process, entered, exited }: HeldTurn, run: RunState): boolean 
   };
   const endedBeforeAnyFault = run.faults.all.every(({ injectAt }) => injectAt > to);
   // The time in which the holder's process, or the proxy, did not run.
-  const pausedFor = run.pauses.withTap(process, from, to);
+  const pausedFor = run.pauses.timePausedWithProxy(process, from, to);
   return (
     endedBeforeAnyFault &&
     pausedFor < harmlessDelay &&

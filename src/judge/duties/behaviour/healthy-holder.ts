@@ -12,7 +12,7 @@ import type { Round } from '../../../history/rounds.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { HeldTurn } from '../../../history/turns.ts';
 import { span } from '../../../model/phrases.ts';
-import { nanos } from '../../../model/time.ts';
+import { millisToNanos } from '../../../model/time.ts';
 import { BACKOFF, BUSY_DELAY, REACTION_TIME } from '../../../model/tolerances.ts';
 import { lossesIn } from '../losses.ts';
 import {
@@ -59,7 +59,7 @@ const lateReport = (holds: readonly HeldTurn[], { pauses }: RunState): Accusatio
     const { lateReport: report, process, exited, to } = turn;
     if (!report || exited?.how !== 'done') return [];
     // A pause of the process, or of the test's proxy, delays a report through no fault of the lock.
-    const pausedFor = pauses.withTap(process, to, report.at);
+    const pausedFor = pauses.timePausedWithProxy(process, to, report.at);
     return report.at - to - pausedFor > REACTION_TIME ? [{ turn, report }] : [];
   });
   if (!first || !second) return undefined;
@@ -99,7 +99,7 @@ const stillHeld = (round: Round, run: RunState): Accusation | undefined => {
   const keptOutFor = end - holder.to - run.pauses.longest(rival.process, holder.to, end);
   // The rival may sleep between two attempts (`BACKOFF`), and some servers keep a lock closed for a
   // while after its session has ended (`lockDelay`).
-  if (keptOutFor < BACKOFF + nanos(run.begin.lockDelay ?? 0)) return undefined;
+  if (keptOutFor < BACKOFF + millisToNanos(run.begin.lockDelay ?? 0)) return undefined;
   // `isAttempt` matches any request about the lock. After the holder has left, that is its release.
   const release = run.traffic.sentBy(holder.process, holder.exited.at, end).findLast(isAttempt);
   return {

@@ -67,8 +67,12 @@ const takeoverIn = ({ from, to }: Round, run: RunState): Takeover[] => {
   const end = Math.min(lastAttempt.entered?.at ?? NEVER, to);
   // The lock became free at some unknown time before `end`. Two facts show until when it was still
   // taken. Both allow for the time in which the rival's process, or the test's proxy, was paused.
-  const pausedAtEnd = run.pauses.withTap(firstAttempt.process, end - BUSY_DELAY, end);
-  const pausedInTotal = run.pauses.withTap(firstAttempt.process, firstAttempt.from, end);
+  const pausedAtEnd = run.pauses.timePausedWithProxy(firstAttempt.process, end - BUSY_DELAY, end);
+  const pausedInTotal = run.pauses.timePausedWithProxy(
+    firstAttempt.process,
+    firstAttempt.from,
+    end,
+  );
   // First, a request that was sent well before the rival entered must have been refused.
   const lastRefusedRequest = run.traffic
     .sentBy(firstAttempt.process, firstAttempt.from, end - REACTION_TIME - pausedAtEnd)

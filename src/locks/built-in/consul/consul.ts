@@ -20,7 +20,7 @@ import type {
   ReleaseOrExtension,
   Unanswered,
 } from '../../../model/lock.ts';
-import { type Millis, type Nanos, nanos } from '../../../model/time.ts';
+import { type Millis, millisToNanos, type Nanos } from '../../../model/time.ts';
 import { answerOf, type HttpReply } from '../http-client.ts';
 import { numberOption } from '../options.ts';
 import { withMistake } from '../with-mistake.ts';
@@ -74,7 +74,7 @@ class ConsulLock {
 
   /** Until when the session is certainly valid after this request. */
   #until({ sentAt }: { readonly sentAt: Nanos }): Nanos {
-    return sentAt + nanos(this.#ttl);
+    return sentAt + millisToNanos(this.#ttl);
   }
 
   async acquire(key: string): Promise<Granted | Refused | Unanswered> {

@@ -9,7 +9,7 @@
  */
 
 import type { ReleaseOrExtension } from '../../../model/lock.ts';
-import { type Millis, nanos } from '../../../model/time.ts';
+import { type Millis, millisToNanos } from '../../../model/time.ts';
 import { answerOf, type HttpReply } from '../http-client.ts';
 import type { EtcdClient } from './etcd-client.ts';
 
@@ -51,7 +51,7 @@ export class EtcdLeases {
     }
     return {
       outcome: 'done',
-      until: reply.sentAt + nanos(this.#ttl),
+      until: reply.sentAt + millisToNanos(this.#ttl),
       answers: [answerOf(reply, '1')],
     };
   }

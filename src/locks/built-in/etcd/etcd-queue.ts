@@ -16,7 +16,7 @@ import type {
   Refused,
   Unanswered,
 } from '../../../model/lock.ts';
-import { type Millis, millis, type Nanos, nanos } from '../../../model/time.ts';
+import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { answerOf, type HttpReply } from '../http-client.ts';
 import { numberOption } from '../options.ts';
 import { withMistake } from '../with-mistake.ts';
@@ -143,7 +143,7 @@ class Queue {
       }
       const [ahead] = predecessor.value.kvs ?? [];
       if (!ahead) return this.#takeTurn(entry, predecessor);
-      const waited = millis(clock.now() - began);
+      const waited = nanosToMillis(clock.now() - began);
       if (waited >= maxWait || signal.aborted) {
         return this.#abandon(entry.token, predecessor, 'others are before it');
       }
@@ -164,7 +164,9 @@ class Queue {
 
   #isRenewalDue(renewedAt: Nanos): boolean {
     const { clock, ttl } = this.#context;
-    return !this.#mistakes.skipsRenewal && millis(clock.now() - renewedAt) >= renewEvery(ttl);
+    return (
+      !this.#mistakes.skipsRenewal && nanosToMillis(clock.now() - renewedAt) >= renewEvery(ttl)
+    );
   }
 
   /**
@@ -211,7 +213,7 @@ class Queue {
       ownEntry?.create_revision === revision
     ) {
       // The lease now counts from the renewal.
-      return { ...granted, start: renewed.until - nanos(this.#context.ttl) };
+      return { ...granted, start: renewed.until - millisToNanos(this.#context.ttl) };
     }
     return this.#abandon(token, found, 'it had lost its place');
   }

@@ -21,7 +21,7 @@ import type {
   Refused,
   ReleaseOrExtension,
 } from '../../../model/lock.ts';
-import { type Millis, millis, type Nanos, nanos } from '../../../model/time.ts';
+import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { choiceOption, numberOption } from '../options.ts';
 import { connectCluster } from './cluster.ts';
 import { LOCK_CONNECTION, RedisNode } from './redis-node.ts';
@@ -132,7 +132,7 @@ class Redlock implements Lock {
     this.#nodes = nodes;
     this.#context = context;
     this.#sequential = OPTIONS.order.read(context.options) === 'sequential';
-    this.#usableTtl = nanos(context.ttl - driftOf(context.ttl, context.options));
+    this.#usableTtl = millisToNanos(context.ttl - driftOf(context.ttl, context.options));
   }
 
   async acquire(key: string): Promise<Granted | Refused> {
@@ -194,7 +194,7 @@ class Redlock implements Lock {
     const start = clock.now();
     if (validity === 'unchecked') return { start, left: () => Number.POSITIVE_INFINITY, claim: {} };
     if (validity === 'wall') {
-      const end = clock.wall() + millis(this.#usableTtl);
+      const end = clock.wall() + nanosToMillis(this.#usableTtl);
       return { start, left: () => end - clock.wall(), claim: {} };
     }
     const until = start + this.#usableTtl;

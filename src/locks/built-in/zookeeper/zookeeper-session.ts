@@ -9,7 +9,7 @@ import { abortedAfter, pause, until as pollUntil, within } from '../../../model/
 import { UsageError } from '../../../model/errors.ts';
 import type { NodeAnswer } from '../../../model/event.ts';
 import type { LockContext } from '../../../model/lock.ts';
-import { type Millis, millis, type Nanos, nanos } from '../../../model/time.ts';
+import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import {
   type Session,
   SessionOverError,
@@ -86,7 +86,7 @@ export class ZookeeperSession implements AsyncDisposable {
    */
   get until(): Nanos {
     const { timeout = 0 } = this.#session ?? {};
-    return this.confirmedAt + nanos(timeout - timeout / PINGS_PER_TIMEOUT);
+    return this.confirmedAt + millisToNanos(timeout - timeout / PINGS_PER_TIMEOUT);
   }
 
   /** The session's id, in the form that ZooKeeper prints. */
@@ -183,7 +183,7 @@ export class ZookeeperSession implements AsyncDisposable {
     clearTimeout(this.#expiryTimer);
     this.#expiryTimer = setTimeout(
       () => this.#alive.abort(),
-      millis(this.until - this.#context.clock.now()),
+      nanosToMillis(this.until - this.#context.clock.now()),
     );
   }
 

@@ -20,7 +20,7 @@ import type {
   ReleaseOrExtension,
   Unanswered,
 } from '../../../model/lock.ts';
-import { type Millis, millis } from '../../../model/time.ts';
+import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import { byNumber, queuePathOf } from '../../../servers/kinds/zookeeper/queue-order.ts';
 import {
   flag,
@@ -193,7 +193,7 @@ class WaitQueue {
       const place = nodes.indexOf(own);
       if (place === 0) return undefined;
       if (place < 0) return 'its session has ended meanwhile';
-      const left = maxWait - millis(clock.now() - began);
+      const left = maxWait - nanosToMillis(clock.now() - began);
       if (left <= 0 || signal.aborted) return 'others are before it';
       await this.#session.waitUntilGone(`${folder}/${nodes[place - 1]}`, left);
     }

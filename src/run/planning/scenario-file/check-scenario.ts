@@ -13,7 +13,7 @@ import { isRecord } from '../../../model/is-record.ts';
 import type { Scenario, Trigger } from '../../../model/scenario.ts';
 import { parseThreshold } from '../../../model/threshold.ts';
 import type { Millis } from '../../../model/time.ts';
-import { can, TOPOLOGY_KINDS, type TopologyKind } from '../../../model/topology.ts';
+import { hasAbility, TOPOLOGY_KINDS, type TopologyKind } from '../../../model/topology.ts';
 import { type FileMistake, findMistakes } from './mistakes.ts';
 import { at, below, entriesOf, storiesIn } from './raw-scenario.ts';
 import { defaultStepName, impossiblePromotions, unknownReferences } from './references.ts';
@@ -79,7 +79,7 @@ export const mistakesIn = (value: unknown): FileMistake[] => [
 
 /** The default lease. A failover takes seconds, and a lease that ends sooner would show nothing. */
 const ttlFor = (topology: TopologyKind): Millis => {
-  const hasFailover = can(topology, 'succession');
+  const hasFailover = hasAbility(topology, 'succession');
   return hasFailover ? 10_000 : 2_000;
 };
 

@@ -6,7 +6,7 @@
 
 import { isRecord } from '../../../model/is-record.ts';
 import { ASKER_NAME } from '../../../model/scenario.ts';
-import { can, type TopologyKind } from '../../../model/topology.ts';
+import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
 import { similarName } from '../find-by-name.ts';
 import type { FileMistake } from './mistakes.ts';
 import { below, entriesOf, textsIn } from './raw-scenario.ts';
@@ -139,7 +139,7 @@ export const unknownReferences = (story: unknown): FileMistake[] =>
 
 /** Steps that wait for another primary where no server can become one. */
 export const impossiblePromotions = (topology: TopologyKind, story: unknown): FileMistake[] => {
-  const hasFailover = can(topology, 'succession');
+  const hasFailover = hasAbility(topology, 'succession');
   if (hasFailover || !isRecord(story)) return [];
   const waiting = entriesOf(story.steps).filter(
     ([, step]) => isRecord(step) && step.await !== undefined,

@@ -10,7 +10,7 @@
 import { abortedAfter } from '../../../model/deadline.ts';
 import { InfrastructureError, UsageError } from '../../../model/errors.ts';
 import type { ObservedKey } from '../../../model/event.ts';
-import { clockFrom, type Millis, millis, type Nanos } from '../../../model/time.ts';
+import { clockFrom, type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
 import { deleteData } from '../../delete-data.ts';
 import type { Link } from '../../links/links.ts';
@@ -125,7 +125,7 @@ export class OtherServer extends KnockedServer implements Server {
     const accepts =
       (await this.#runs()) && (await acceptsConnections(this.address, abortedAfter(CONNECT_LIMIT)));
     this.#acceptsSince = accepts ? (this.#acceptsSince ?? now()) : undefined;
-    const acceptsFor = millis(now() - (this.#acceptsSince ?? now()));
+    const acceptsFor = nanosToMillis(now() - (this.#acceptsSince ?? now()));
     if (acceptsFor >= SILENT_AFTER[this.#runtime?.mode ?? 'local']) this.#kind = 'silent';
     return accepts && this.isSilent;
   }

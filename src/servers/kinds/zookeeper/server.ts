@@ -7,7 +7,7 @@
 
 import { until } from '../../../model/deadline.ts';
 import type { ObservedKey } from '../../../model/event.ts';
-import { clockFrom, type Millis, millis } from '../../../model/time.ts';
+import { clockFrom, type Millis, nanosToMillis } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
 import { answeredWithin } from '../../answered-within.ts';
 import { deleteData } from '../../delete-data.ts';
@@ -88,7 +88,7 @@ export class ZookeeperServer extends FourLetterConnection implements Server {
     const metric = await until(SERVING_LIMIT, `${this.name} serving`, () =>
       this.#readMetrics().catch(() => undefined),
     );
-    const start = millis(now()) - metric('zk_uptime');
+    const start = nanosToMillis(now()) - metric('zk_uptime');
     const known = this.#starts.findIndex((knownStart) => Math.abs(knownStart - start) < SAME_START);
     if (known < 0) this.#starts.push(start);
     return {

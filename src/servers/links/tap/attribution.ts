@@ -8,12 +8,12 @@
  * run out, then c1 is the author. An author is named only if nothing else is possible. A change
  * waits briefly for replies that may settle the question.
  */
-import { clockFrom, type Millis, millis } from '../../../model/time.ts';
+import { clockFrom, type Millis, nanosToMillis } from '../../../model/time.ts';
 
 // Only differences between times matter here, so the clock's origin is arbitrary.
 const clock = clockFrom('0');
 /** The clock for all times in this file and its users. */
-export const now = (): Millis => millis(clock.now());
+export const now = (): Millis => nanosToMillis(clock.now());
 
 /**
  * How long a change waits for replies that may decide its author. The judge, which reads the

@@ -5,14 +5,14 @@
  * burst from the server as its reply.
  */
 import { plural } from '../../../model/phrases.ts';
-import { type Clock, type Nanos, nanos } from '../../../model/time.ts';
+import { type Clock, millisToNanos, type Nanos } from '../../../model/time.ts';
 import type { ConnectionContext, Protocol } from './protocol.ts';
 
 /**
  * Bytes that follow in the same direction within this time belong to the same burst. The recorded
  * size of a burst is that of its first chunk.
  */
-const BURST_GAP: Nanos = nanos(2); // 2 ms
+const BURST_GAP: Nanos = millisToNanos(2); // 2 ms
 
 /**
  * `toServer` and `toClient` forward a chunk. If they also get a description, they record it as a

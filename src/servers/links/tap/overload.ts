@@ -8,17 +8,17 @@
  */
 
 import type { ConversationLine, TapOverloaded } from '../../../model/conversation.ts';
-import { millis, type Nanos, nanos } from '../../../model/time.ts';
+import { millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { RecentMap } from './recent-map.ts';
 
-const WINDOW: Nanos = nanos(5_000);
+const WINDOW: Nanos = millisToNanos(5_000);
 /**
  * The tap is behind if its timer fires less often than this in one window. On an idle thread it
  * fires 250 times.
  */
 const MIN_TICKS = 20;
 /** Reports of key changes are behind if one comes this long after the reply to its request. */
-const MAX_LAG: Nanos = nanos(1_000);
+const MAX_LAG: Nanos = millisToNanos(1_000);
 /** With fewer unrelated requests a second than this, the traffic is not the cause of a delay. */
 const MIN_RATE = 1_000;
 const REPLIES_REMEMBERED = 10_000;
@@ -67,7 +67,7 @@ export class Overload {
     if (now - from < WINDOW || this.#isReported) return undefined;
     this.#window = windowFrom(now);
     // Requests a second, rounded to hundreds.
-    const rate = 100 * Math.round((10 * omitted) / millis(now - from));
+    const rate = 100 * Math.round((10 * omitted) / nanosToMillis(now - from));
     const isTimerStarved = ticks < MIN_TICKS;
     const hasLateChange = Number.isFinite(lateSince);
     this.#isReported = rate >= MIN_RATE && (isTimerStarved || hasLateChange);

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { ConversationLine } from '../../../model/conversation.ts';
-import { clockFrom, type Millis, nanos, newOrigin } from '../../../model/time.ts';
+import { clockFrom, type Millis, millisToNanos, newOrigin } from '../../../model/time.ts';
 import { TapLog } from './tap-log.ts';
 
 /** Writes one reply at each of these times. */
@@ -18,7 +18,7 @@ const linesOf = (
   const clock = { ...clockFrom(newOrigin()), now: () => now };
   const log = new TapLog({ file, clock, mostBytes, onWrite: () => {}, onFailure: () => {} });
   for (const time of times) {
-    now = nanos(time);
+    now = millisToNanos(time);
     log.add({ type: 'reply', by: 'c1', node: 'redis-1', connection: 1, text });
   }
   const count = log.close();
@@ -45,7 +45,7 @@ it('bounds texts', () => {
 it('writes its own stall before the line that it has delayed', () => {
   expect(linesOf([30, 200], 'OK')).toMatchObject([
     { type: 'reply' },
-    { type: 'gap', from: nanos(30), to: nanos(200) },
+    { type: 'gap', from: millisToNanos(30), to: millisToNanos(200) },
     { type: 'reply' },
   ]);
 });
@@ -68,7 +68,7 @@ const linesAtTicks = (
   let now = 0;
   const log = new TapLog({
     file,
-    clock: { ...clockFrom(newOrigin()), now: () => nanos(now) },
+    clock: { ...clockFrom(newOrigin()), now: () => millisToNanos(now) },
     onWrite: () => {},
     onFailure: () => {},
   });

@@ -12,7 +12,7 @@ import { writeLine } from '../../../history/writer.ts';
 import { type ConversationLine, MOST_TAP_MEGABYTES, TAP } from '../../../model/conversation.ts';
 import type { Gap } from '../../../model/event.ts';
 import { every } from '../../../model/ticks.ts';
-import { type Clock, type Millis, type Nanos, nanos } from '../../../model/time.ts';
+import { type Clock, type Millis, millisToNanos, type Nanos } from '../../../model/time.ts';
 import { Overload } from './overload.ts';
 
 const MAX_BYTES = MOST_TAP_MEGABYTES * 1_024 * 1_024;
@@ -24,7 +24,7 @@ const LONGEST_TEXT = 160;
 const LONGEST_NAME = 512;
 const TICK: Millis = 20;
 /** A longer time without activity means that the thread stood still, since the timer was due. */
-const STALL: Nanos = nanos(TICK + 50);
+const STALL: Nanos = millisToNanos(TICK + 50);
 
 /** Cuts a text to `most` characters, the last of which is then `…`. */
 export const bounded = (text: string, most = LONGEST_TEXT): string =>

@@ -14,7 +14,7 @@ import { UsageError } from '../../../model/errors.ts';
 import { processOf } from '../../../model/life.ts';
 import type { ServiceLog, ServiceTraits } from '../../../model/service.ts';
 import type { Millis } from '../../../model/time.ts';
-import { can } from '../../../model/topology.ts';
+import { hasAbility } from '../../../model/topology.ts';
 import { FIRST_COPY, type PreflightBed, SECOND_COPY } from '../../lock/preflight/preflight-bed.ts';
 import {
   changesConnection,
@@ -101,7 +101,7 @@ const chooseLog = (
   const hasOwnWork = loadedAt === undefined || seen.firstLine < linesBeforeLoad;
   const hasOneKey = new Set(seen.holds).size === 1;
   // Redis is left out, since `observeOnRedis` is what reads a lock there.
-  const canReadServers = can(topology, 'protocol') && !can(topology, 'redis');
+  const canReadServers = hasAbility(topology, 'protocol') && !hasAbility(topology, 'redis');
   const followsLoad = !hasOwnWork && hasOneKey && !contract?.oncePer;
   return {
     service: { hasOwnWork, log: logOf(seen, isLeader) },
@@ -189,7 +189,7 @@ const observeOnRedis = async (
  */
 export const chooseWitness = async (context: ServiceContext): Promise<Choice> => {
   const { bed, name, on: topology, options } = context;
-  if (options.key !== undefined && !can(topology, 'redis')) {
+  if (options.key !== undefined && !hasAbility(topology, 'redis')) {
     throw new UsageError('--key names keys on Redis', {
       hint: 'Leave it out: on other servers, the work names the lock.',
     });

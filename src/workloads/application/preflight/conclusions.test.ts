@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { nanos } from '../../../model/time.ts';
+import { millisToNanos } from '../../../model/time.ts';
 import { conclude, type Results } from './conclusions.ts';
 import type { SeenLock } from './find-lock.ts';
 
@@ -11,12 +11,12 @@ const pace = {
   sharesKeys: true,
   repeatsKeys: true,
 };
-const takeover = (after: number) => ({ victimAt: 0, heirAt: nanos(after) });
+const takeover = (after: number) => ({ victimAt: 0, heirAt: millisToNanos(after) });
 const seen: SeenLock = {
   lock: { keys: [], acquires: [], tenure: 'work' },
   name: 'mutex',
   lease: 2_000,
-  expiredAt: nanos(2_000),
+  expiredAt: millisToNanos(2_000),
   endsWithConnection: false,
 };
 

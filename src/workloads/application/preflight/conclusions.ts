@@ -18,7 +18,7 @@ import type { LockTraits } from '../../../model/custom-lock.ts';
 import type { Tenure } from '../../../model/found-lock.ts';
 import { duration } from '../../../model/phrases.ts';
 import type { ServiceTraits } from '../../../model/service.ts';
-import { type Millis, millis, type Nanos } from '../../../model/time.ts';
+import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { LONGEST_LEASE } from '../../lock/preflight/lease-experiments.ts';
 import type { SeenLock } from './find-lock.ts';
 import type { Pace } from './pace.ts';
@@ -166,11 +166,11 @@ const conclusionOf = (results: Results): Conclusion => {
     // `takeover: null` says that none came. An absent `takeover` says that no holder was killed.
     return { lease: leaseWithoutTakeover(results), behaviour: { takeover: null, ...hangUp } };
   }
-  const takeover = Math.ceil(millis(heirAt - victimAt));
+  const takeover = Math.ceil(nanosToMillis(heirAt - victimAt));
   const expiredAt = expiryOf(results);
   // If the lock was free before the heir entered, the heir slept for the difference.
   const freedAt = seen?.endsWithConnection ? victimAt : (expiredAt ?? heirAt);
-  const backOff = Math.max(longestSleep, Math.ceil(millis(heirAt - freedAt)));
+  const backOff = Math.max(longestSleep, Math.ceil(nanosToMillis(heirAt - freedAt)));
   return {
     lease: leaseOf(takeover, results),
     behaviour: {

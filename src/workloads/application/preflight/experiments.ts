@@ -23,7 +23,7 @@ import {
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
 import { SERVICE_START_LIMIT, type ServiceTraits, timeIn } from '../../../model/service.ts';
-import { type Millis, millis, nanos } from '../../../model/time.ts';
+import { type Millis, millisToNanos, nanosToMillis } from '../../../model/time.ts';
 import { BUSY_DELAY, ROUND_TRIP } from '../../../model/tolerances.ts';
 import { SECOND_COPY } from '../../lock/preflight/preflight-bed.ts';
 import { Readiness } from '../stage/readiness.ts';
@@ -309,7 +309,7 @@ export class ApplicationExperiments {
     if (known.takesTurns) {
       await this.#readiness.afterTurns([copyOf(victim)], known.interval, this.#options.signal);
     }
-    const alone = worksOnce ? millis(bed.now - heir.at) : 0;
+    const alone = worksOnce ? nanosToMillis(bed.now - heir.at) : 0;
     return this.#watchLongWork(
       before,
       worksOnce ? heir : await this.#keepNextHolder(),
@@ -352,22 +352,22 @@ export class ApplicationExperiments {
         ? event.key === holder.key && event.op > holder.op
         : event.type === 'exit' && event.op === holder.op;
     const what = 'the lock of a working holder to end, unless it is renewed';
-    const until = bed.now + nanos(longWorkOf(timing));
+    const until = bed.now + millisToNanos(longWorkOf(timing));
     const { lease = 0 } = timing;
     if (lease >= LEAST_FORECAST_LEASE) {
       // A holder that has renewed its lease, or has outlasted it, will most likely keep its lock.
       const first = await bed.next(
         what,
         (event) => endsLongWork(event) || hasRenewed(),
-        lease + millis(BUSY_DELAY),
+        lease + nanosToMillis(BUSY_DELAY),
       );
       if (!first || !endsLongWork(first)) {
         await onForecast(this.#withRerunsAndSleep(await resultsWith(keptLock())));
       }
     }
-    const end = await bed.next(what, endsLongWork, Math.max(0, millis(until - bed.now)));
+    const end = await bed.next(what, endsLongWork, Math.max(0, nanosToMillis(until - bed.now)));
     if (!end) return resultsWith(keptLock());
-    const after = Math.ceil(millis(end.at - holder.at));
+    const after = Math.ceil(nanosToMillis(end.at - holder.at));
     return resultsWith(
       end.type === 'enter' ? { lostAfter: after, alone } : { hangsUpAfter: after },
     );

@@ -25,7 +25,7 @@ import { namingsIn } from '../../../model/job-lock.ts';
 import { list } from '../../../model/phrases.ts';
 import { belongsToSession, keyInWords, lockNameOf } from '../../../model/postgres-lock.ts';
 import { matchesPattern } from '../../../model/service.ts';
-import { type Millis, millis, type Nanos } from '../../../model/time.ts';
+import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import {
   BACKOFF,
   BUSY_DELAY,
@@ -354,7 +354,7 @@ const leaseOf = ({ sightings }: Candidate): Millis | undefined => {
       entry.created;
     return ttl === undefined || entry.created.ephemeral
       ? []
-      : ttl - Math.max(0, millis(hold.from - at));
+      : ttl - Math.max(0, nanosToMillis(hold.from - at));
   });
   const usual = median(left);
   return usual === undefined ? undefined : Math.max(1, Math.round(usual / LEASE_STEP)) * LEASE_STEP;

@@ -8,7 +8,7 @@
 import type { RunState } from '../../../history/run-state.ts';
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
-import { type Millis, millis, type Nanos } from '../../../model/time.ts';
+import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
 
 export interface Pace {
   /** The longest time between two holds in which nobody was inside. */
@@ -48,8 +48,8 @@ export const paceOf = (events: readonly HistoryEvent[], since: Nanos): Pace => {
     events.flatMap(({ type, writer }) => (type === 'enter' ? processOf(writer) : [])),
   );
   return {
-    interval: Math.ceil(millis(interval)),
-    usualHold: Math.ceil(millis(medianLength)),
+    interval: Math.ceil(nanosToMillis(interval)),
+    usualHold: Math.ceil(nanosToMillis(medianLength)),
     overlaps,
     takesTurns: holders.size > 1,
   };
@@ -90,5 +90,5 @@ export const backOffIn = (events: readonly HistoryEvent[], run: RunState): Milli
     if (isLockedOut(by, at, run)) refusedAt.set(by, at);
     else refusedAt.delete(by);
   }
-  return Math.ceil(millis(longest));
+  return Math.ceil(nanosToMillis(longest));
 };

@@ -13,8 +13,8 @@ import { UsageError } from '../../../model/errors.ts';
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
 import type { FoundLock } from '../../../model/found-lock.ts';
 import { namesOfJob } from '../../../model/job-lock.ts';
-import { type Millis, millis, type Nanos, nanos } from '../../../model/time.ts';
-import { can } from '../../../model/topology.ts';
+import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
+import { hasAbility } from '../../../model/topology.ts';
 import { EVENTS_HINT, unreadableWorkLog } from '../../lock/preflight/application-found.ts';
 import { expires, removedKeys, roundedLease } from '../../lock/preflight/observed-keys.ts';
 import type { Keys } from '../../lock/preflight/server-inspector.ts';
@@ -86,13 +86,13 @@ const takeSnapshot = async (
   const { bed, on: topology } = context;
   const [keys, data] = await Promise.all([
     bed.servers.keys(),
-    can(topology, 'redis') ? bed.servers.entries() : undefined,
+    hasAbility(topology, 'redis') ? bed.servers.entries() : undefined,
   ]);
   const readAt = bed.now;
   // PostgreSQL reports no changes by itself. This has the rows recorded that may be the lock now.
   await scout.look(enter);
   const exitAt = await awaitExit(context, enter);
-  const mayHaveMissedHold = exitAt <= readAt + nanos(SHORTEST_HOLD);
+  const mayHaveMissedHold = exitAt <= readAt + millisToNanos(SHORTEST_HOLD);
   const later = mayHaveMissedHold && tries > 1 && (await awaitHoldAfter(context, bed.now));
   return later
     ? takeSnapshot(context, scout, later, tries - 1)
@@ -155,7 +155,7 @@ const findLockAfter = async (
     pattern: options.key,
     // Only one copy is running, so no rival can confirm a key. On Redis, a key that is named after
     // the work, such as `lock:order-7` for `order-7`, is accepted without that.
-    trustsNames: can(topology, 'redis'),
+    trustsNames: hasAbility(topology, 'redis'),
   })?.lock;
   // A key that outlasts all holds (the tenure `term`) may only be the copy's own registration.
   // Without a second copy, it counts only if the user has said that there is a leader.
@@ -203,7 +203,7 @@ export const readLock = async (
   const first = await awaitHoldAfter(context, since, HOLD_LIMIT);
   if (!first) return undefined;
   const snapshot = await takeSnapshot(context, scout, first);
-  const jobDuration = Math.ceil(millis(snapshot.exitAt - snapshot.enter.at));
+  const jobDuration = Math.ceil(nanosToMillis(snapshot.exitAt - snapshot.enter.at));
   if (jobDuration < SHORTEST_HOLD) {
     throw new UsageError(`${name} wrote \`enter\` and \`exit\` within ${jobDuration} ms`, {
       hint: 'Write each line at once, without a buffer. Let a piece of work take a few seconds, so that faults can happen during it.',

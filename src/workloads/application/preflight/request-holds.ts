@@ -11,7 +11,7 @@
 
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
 import { countParts, matchesPattern, partsOf } from '../../../model/service.ts';
-import { type Millis, millis, type Nanos, nanos } from '../../../model/time.ts';
+import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { commonPatternOf, mayExclude } from './lock-forms.ts';
 
 type Request = EventOf<'request'>;
@@ -19,7 +19,7 @@ type Request = EventOf<'request'>;
 /** The shapes of the requests that may remove a key. */
 const MAY_REMOVE = /^(?:DEL|DELEX|DELIFEQ|UNLINK|script|function)\b/;
 /** The requests of one release, or of one grant, follow each other within this time. */
-const ONE_OPERATION: Nanos = nanos(50);
+const ONE_OPERATION: Nanos = millisToNanos(50);
 
 /** One use of a key, from its creation to its release. */
 export interface KeyUse {
@@ -248,7 +248,7 @@ export const busiestOf = (
 /** The median time for which a key was held. */
 export const usualHoldOf = (uses: readonly KeyUse[]): Millis => {
   const lengths = uses.map(({ from, to }) => to - from).toSorted((a, b) => a - b);
-  return Math.ceil(millis(lengths[Math.floor(uses.length / 2)] ?? 0));
+  return Math.ceil(nanosToMillis(lengths[Math.floor(uses.length / 2)] ?? 0));
 };
 
 /** The highest number of keys that were held at the same time. */

@@ -12,7 +12,7 @@ import { type LockTraits, PREFLIGHT_TTL } from '../../../model/custom-lock.ts';
 import { namingsIn } from '../../../model/job-lock.ts';
 import { duration, list } from '../../../model/phrases.ts';
 import { countParts, type ServiceLog, type ServiceOptions } from '../../../model/service.ts';
-import { type Millis, millis, type Nanos, nanos } from '../../../model/time.ts';
+import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import {
   busiestOf,
   familyMatching,
@@ -32,8 +32,8 @@ const REPEATS = 3;
  * How long the preflight waits for one of several keys to recur. It waits for the longer time if it
  * has seen only one key, or only one or two uses.
  */
-const REPEAT_LIMIT = nanos(3_000);
-const RARE_LIMIT = nanos(10_000);
+const REPEAT_LIMIT = millisToNanos(3_000);
+const RARE_LIMIT = millisToNanos(10_000);
 /**
  * A lease is rounded to this, since a server reports only what is left a moment after the grant.
  */
@@ -228,7 +228,7 @@ export const locksInWords = (
     ownTtl === null
       ? 'no lease'
       : `lease ${duration(ownTtl)}, ${renews ? 'renewed' : 'no renewal seen'}`;
-  const longest = Math.max(...uses.map(({ from, to }) => millis(to - from)));
+  const longest = Math.max(...uses.map(({ from, to }) => nanosToMillis(to - from)));
   const held = `held for ${duration(jobDuration)}${longest > 1.5 * jobDuration ? ` (at most ${duration(longest)})` : ''}`;
   const others = keyFamiliesOf(
     sighting.uses.filter((use) => looksLikeLock(use) && !uses.includes(use)),

@@ -11,7 +11,7 @@ import { RedlockChaosError } from '../../../model/errors.ts';
 import type { Begin, Body, HistoryEvent } from '../../../model/event.ts';
 import { incarnationOf } from '../../../model/life.ts';
 import type { Scenario } from '../../../model/scenario.ts';
-import { isoDate, millis, type Nanos } from '../../../model/time.ts';
+import { isoDate, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import type { RunResult } from '../../../model/verdict.ts';
 import { beginLineOf } from '../../../run/conductor/begin-line.ts';
 import { writeResult } from '../../../run/conductor/execute.ts';
@@ -146,7 +146,7 @@ export const judgeStoppedWork = async (
   const folder = createRunFolder(process.cwd(), clock, [BASELINE.name, SEED]);
   // The line that the copies printed most often is usually the error that stops them.
   const printed = commonestLine(linesPrintedBy(COPIES, bed.keepLogs(folder.logs)));
-  const startedAt = isoDate(clock.wall() - millis(now));
+  const startedAt = isoDate(clock.wall() - nanosToMillis(now));
   const begin = {
     ...beginLineOf({ plan, deployment, seed: SEED, origin, clock }, { keys: [], nodes }),
     startedAt,
@@ -165,7 +165,7 @@ export const judgeStoppedWork = async (
     infra,
     seed: SEED,
     ...judgedOutcome(judged),
-    phases: [{ name: 'workload', ok: true, summary: 'the preflight', took: millis(now) }],
+    phases: [{ name: 'workload', ok: true, summary: 'the preflight', took: nanosToMillis(now) }],
     versions: { 'redlock-chaos': packageVersion(), node: process.version },
     images: {},
     events: judged.events,

@@ -12,8 +12,8 @@ import { blindnessInWords, isBlindness } from '../../../model/conversation.ts';
 import { BlindTapError, UsageError } from '../../../model/errors.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { SERVICE_START_LIMIT, type ServiceOptions } from '../../../model/service.ts';
-import { type Millis, millis, type Nanos } from '../../../model/time.ts';
-import { can, type TopologyKind } from '../../../model/topology.ts';
+import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
+import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
 import { clientsOf } from '../../../servers/kinds.ts';
 import { unreadableWorkLog } from '../../lock/preflight/application-found.ts';
 import { FIRST_COPY, type PreflightBed } from '../../lock/preflight/preflight-bed.ts';
@@ -182,12 +182,12 @@ class WatchDeadline {
     const { bed, writesEvents } = this.#context;
     const { now } = bed;
     // A program that is known to write the events file gets the whole time for a start.
-    if (writesEvents) return millis(now - this.#began) > SERVICE_START_LIMIT;
-    if (this.#readyAt === undefined && millis(now - this.#last.at) > 1_000) {
+    if (writesEvents) return nanosToMillis(now - this.#began) > SERVICE_START_LIMIT;
+    if (this.#readyAt === undefined && nanosToMillis(now - this.#last.at) > 1_000) {
       this.#checkReadiness(now, lines);
     }
-    if (this.#readyAt === undefined) return millis(now - this.#began) > SERVICE_START_LIMIT;
-    return millis(now - this.#readyAt) > this.#limit(lines, sighting);
+    if (this.#readyAt === undefined) return nanosToMillis(now - this.#began) > SERVICE_START_LIMIT;
+    return nanosToMillis(now - this.#readyAt) > this.#limit(lines, sighting);
   }
 
   /** The copy has started once it rests, its command has ended, or it has answered its load. */
@@ -195,7 +195,7 @@ class WatchDeadline {
     const { bed, options } = this.#context;
     const cpu = bed.contenders.cpu(FIRST_COPY);
     const isResting =
-      cpu - this.#last.cpu < STARTING_SHARE * millis(now - this.#last.at) &&
+      cpu - this.#last.cpu < STARTING_SHARE * nanosToMillis(now - this.#last.at) &&
       !bed.contenders.isRunnable(FIRST_COPY);
     const hasAnswered = options.load !== undefined && bed.lastLineOf(FIRST_COPY) !== undefined;
     if (rerunsIn(bed) > 0 || isResting || hasAnswered) this.#readyAt = now;
@@ -250,7 +250,7 @@ const checkObservable = (context: ServiceContext, hasEntered: boolean): void => 
       `${name} called the work address with a wrong header: ${bed.work.wrongHeader}`,
     );
   }
-  if (hasEntered || awaitsReport(context) || options.enter || !can(on, 'redis')) return;
+  if (hasEntered || awaitsReport(context) || options.enter || !hasAbility(on, 'redis')) return;
   // Such an event says that the proxy cannot follow the copy's requests or their effects.
   const blindness = bed.events.find(isBlindness);
   if (blindness) throw new BlindTapError(blindnessInWords(blindness));
@@ -285,9 +285,9 @@ const hasEnoughHolds = (
 const readHolds = async (context: ServiceContext, output: Output) => {
   const { bed, on, options } = context;
   const startedAt = bed.now;
-  const uses = can(on, 'redis') ? keyUsesIn(bed.events, options.key) : [];
+  const uses = hasAbility(on, 'redis') ? keyUsesIn(bed.events, options.key) : [];
   const log = await seenLogOf(output.lines, options);
-  const readTime = millis(bed.now - startedAt);
+  const readTime = nanosToMillis(bed.now - startedAt);
   return {
     uses,
     family: chooseKeyFamily(uses, log, options),

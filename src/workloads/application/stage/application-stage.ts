@@ -9,7 +9,7 @@
 import { startsWithStory } from '../../../model/application.ts';
 import { pause } from '../../../model/deadline.ts';
 import { SERVICE_START_LIMIT, type ServiceTraits } from '../../../model/service.ts';
-import { type Millis, millis } from '../../../model/time.ts';
+import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import type { Contenders } from '../../../testbed/contenders.ts';
 import type { LiveHistory } from '../../../testbed/live-history.ts';
 import { unlessLate } from '../../../testbed/unless-late.ts';
@@ -113,7 +113,7 @@ export const applicationStage = ({
       // Without a standstill, nothing is overdue. Otherwise two usual pauses between holds are
       // allowed.
       const { from = clock.now() } = workProgress.standstillAt(clock.now()) ?? {};
-      const overdue = millis(clock.now() - from) - 2 * (application?.interval ?? 0);
+      const overdue = nanosToMillis(clock.now() - from) - 2 * (application?.interval ?? 0);
       if (overdue < OVERDUE.suspect) return false;
       // Only an `enter` after this mark counts.
       watch.mark();

@@ -7,11 +7,11 @@
 
 import type { Gap } from '../../../model/event.ts';
 import { every } from '../../../model/ticks.ts';
-import { type Clock, type Millis, type Nanos, nanos } from '../../../model/time.ts';
+import { type Clock, type Millis, millisToNanos, type Nanos } from '../../../model/time.ts';
 import { ownCpuTime } from '../../../servers/runtime/processor-time.ts';
 
 const CHECK_INTERVAL: Millis = 200;
-const SHORTEST_GAP: Nanos = nanos(1_000);
+const SHORTEST_GAP: Nanos = millisToNanos(1_000);
 
 /** Calls `record` after each gap, until the result is disposed of. */
 export const watchOwnPauses = (clock: Clock, record: (gap: Gap) => void): Disposable => {

@@ -13,7 +13,7 @@ import { CrashError, TooLateError } from '../../../model/errors.ts';
 import type { HistoryEvent } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
 import { duration, list } from '../../../model/phrases.ts';
-import { type Clock, type Millis, millis, type Nanos } from '../../../model/time.ts';
+import { type Clock, type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import type { Contenders } from '../../../testbed/contenders.ts';
 import { unlessLate } from '../../../testbed/unless-late.ts';
 
@@ -98,7 +98,7 @@ export class Readiness {
           !this.#working.has(copy) &&
           !(mayBeReady && this.#hasStarted(copy, cpuBefore[index] ?? 0)),
       );
-      if (starting.length > 0 && millis(clock.now() - began) > limit) {
+      if (starting.length > 0 && nanosToMillis(clock.now() - began) > limit) {
         throw new TooLateError(
           `${list(starting)} did not begin to work within ${duration(limit)}`,
           {
@@ -137,7 +137,9 @@ export class Readiness {
     const { contenders, clock, isUnannounced } = this.#options;
     const connectedAt = this.#connectedAt.get(copy);
     if (connectedAt === undefined) return false;
-    if (isUnannounced(copy) && millis(clock.now() - connectedAt) < ANNOUNCEMENT_LIMIT) return false;
+    if (isUnannounced(copy) && nanosToMillis(clock.now() - connectedAt) < ANNOUNCEMENT_LIMIT) {
+      return false;
+    }
     const cpu = contenders.cpu(copy);
     // On a busy machine, a starting copy may use little CPU time because it waits for a processor.
     const isResting =

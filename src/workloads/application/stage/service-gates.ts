@@ -18,7 +18,7 @@ import { pause, until, within } from '../../../model/deadline.ts';
 import type { Begin, Body, EventOf, GateName, HistoryEvent } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
 import { matchesPattern, SERVICE_START_LIMIT, type ServiceTraits } from '../../../model/service.ts';
-import { type Millis, millis } from '../../../model/time.ts';
+import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import type { TapControl, Trap } from '../../../model/trap.ts';
 import type { ContenderControl, GateState } from '../../../testbed/contender-control.ts';
 import type { LiveHistory } from '../../../testbed/live-history.ts';
@@ -331,7 +331,7 @@ export class ServiceGates implements Disposable {
       .map(expiryOf);
     const left = Math.min(
       lease,
-      ...ends.filter((end) => end > now).map((end) => millis(end - now)),
+      ...ends.filter((end) => end > now).map((end) => nanosToMillis(end - now)),
     );
     // A holder that renews its lease needs only the time to do so, not the time to finish its work.
     const timeToFinish = begin.renewed ? SPARE_LEASE * lease : usualHold;

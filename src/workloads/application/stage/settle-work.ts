@@ -14,7 +14,7 @@ import type { RunState } from '../../../history/run-state.ts';
 import { patienceOf, WORK_LIMIT } from '../../../model/application.ts';
 import { pause } from '../../../model/deadline.ts';
 import { forbidsLoss } from '../../../model/delivery.ts';
-import { type Millis, millis, type Nanos, nanos } from '../../../model/time.ts';
+import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { BACKOFF, nearlyAll } from '../../../model/tolerances.ts';
 import type { ContenderControl } from '../../../testbed/contender-control.ts';
 import type { LiveHistory } from '../../../testbed/live-history.ts';
@@ -48,8 +48,8 @@ const isAwaited = (job: QueuedJob, now: Nanos, patience: Millis, run: RunState):
   if (!wait) return false;
   const mayBeLostByServers = dataLossIn(job.known.at, now, run);
   const limit = mayBeLostByServers
-    ? Math.max(BACKOFF, nanos(patience))
-    : nanos(run.begin.jobs?.deadline ?? 0);
+    ? Math.max(BACKOFF, millisToNanos(patience))
+    : millisToNanos(run.begin.jobs?.deadline ?? 0);
   return now - wait.from <= limit;
 };
 
@@ -74,7 +74,7 @@ export const settleWork = async ({
     !jobs &&
     !foundLock &&
     !run.work.successorOf(failure) &&
-    millis(clock.now() - failure.at) > nearlyAll(WORK_LIMIT);
+    nanosToMillis(clock.now() - failure.at) > nearlyAll(WORK_LIMIT);
   if (mayHaveKeptLock) {
     await contenders.kill(failure.copy, 'it may have kept its lock after failed work');
     await unlessLate(
@@ -99,7 +99,7 @@ export const settleWork = async ({
   }
   // Only the jobs known so far are awaited. Otherwise ever new ones could keep the run from ending.
   const keys = new Set(jobsOf(run).map(({ key }) => key));
-  const end = clock.now() + nanos(jobs.deadline + Math.max(jobs.deadline, WORK_LIMIT));
+  const end = clock.now() + millisToNanos(jobs.deadline + Math.max(jobs.deadline, WORK_LIMIT));
   while (
     clock.now() < end &&
     jobsOf(run).some((job) => keys.has(job.key) && isAwaited(job, clock.now(), patience, run))

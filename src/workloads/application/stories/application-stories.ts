@@ -30,9 +30,9 @@ import {
 import { needsWorkAddress, type Objection } from '../../../model/objection.ts';
 import { duration } from '../../../model/phrases.ts';
 import type { FaultSpec, Step, Story } from '../../../model/scenario.ts';
-import { millis, nanos } from '../../../model/time.ts';
+import { millisToNanos, nanosToMillis } from '../../../model/time.ts';
 import { BUSY_DELAY, leastRemaining, timeToStepDown } from '../../../model/tolerances.ts';
-import { can, type TopologyKind } from '../../../model/topology.ts';
+import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
 import {
   type AroundFault,
   after,
@@ -195,7 +195,7 @@ const stepDown = ({ isLeader, callsWork, lease, isLeaseSeen }: Application): Ste
   // The wait is only known if the lease was read from the key's time to live (`isLeaseSeen`).
   if (!isLeader || !isLeaseSeen || lease === undefined) return [];
   const time = Math.round(
-    leastRemaining(lease) + millis(timeToStepDown(nanos(lease)) + BUSY_DELAY),
+    leastRemaining(lease) + nanosToMillis(timeToStepDown(millisToNanos(lease)) + BUSY_DELAY),
   );
   const end = callsWork
     ? { when: after(time) }
@@ -429,7 +429,7 @@ const faultOnServers = (
 };
 
 /** Whether another server can take the place of the primary or leader. */
-const hasFailover = (topology: TopologyKind): boolean => can(topology, 'succession');
+const hasFailover = (topology: TopologyKind): boolean => hasAbility(topology, 'succession');
 
 const crashRestart: ForApplication = (application, topology) => {
   const nodes = hasFailover(topology) ? 'primary' : 'all';
@@ -441,7 +441,7 @@ const crashRestart: ForApplication = (application, topology) => {
   const sequel: Step[] = [{ name: 'back', when: NOW, heal: ['crash'], limit: SLACK }];
   // Redis comes back empty unless a replica takes over. On a busy machine, that takes most of a
   // lease.
-  const losesLock = can(topology, 'redis') && nodes === 'all' && !application.isLeader;
+  const losesLock = hasAbility(topology, 'redis') && nodes === 'all' && !application.isLeader;
   const headStart = losesLock
     ? ({ headStart: 'to-the-end' } as const)
     : headStartFor(expect, topology);
@@ -455,7 +455,7 @@ const crashRestart: ForApplication = (application, topology) => {
 const failover: ForApplication = (application, topology) => {
   const isRedlock = topology === 'independent';
   if (!hasFailover(topology) && !isRedlock) return undefined;
-  const replicates = can(topology, 'replication');
+  const replicates = hasAbility(topology, 'replication');
   // A lock that never ends would stay on the replicas for good, if they were cut off during a hold.
   const isEndless = application.takeover === null && !application.isLeader;
   const cut: Step = {
@@ -547,7 +547,7 @@ const eachInTurn: ForApplication = (application, topology) => {
 
 /** Moves the servers' clocks ahead, far beyond the end of the holder's lease. */
 const clockJump: ForApplication = (application, topology) => {
-  if (!can(topology, 'protocol') || topology === 'kubernetes') return undefined;
+  if (!hasAbility(topology, 'protocol') || topology === 'kubernetes') return undefined;
   const withoutPrimary = topology === 'independent' ? 'majority' : 'all';
   const nodes = hasFailover(topology) ? 'primary' : withoutPrimary;
   // The lock of a period is not measured, and may last far longer than the period: Laravel keeps

@@ -8,7 +8,7 @@ import { type Application, startsWithStory } from '../../../model/application.ts
 import { holds } from '../../../model/expectation.ts';
 import type { Step, Story } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
-import { can, type TopologyKind } from '../../../model/topology.ts';
+import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
 import { after, onHolder, SLACK, safeHoldTimeOf, storyOf } from './application-steps.ts';
 
 /** ioredis gives up a request after 10.5 s, and most other clients sooner. */
@@ -24,7 +24,7 @@ export const outageStory = (
 ): Story | undefined => {
   const { jobs, callsWork, interval } = application;
   const worksRarelyOrOnce = startsWithStory(application);
-  const hasFailover = can(topology, 'succession');
+  const hasFailover = hasAbility(topology, 'succession');
   if (!jobs || !callsWork || worksRarelyOrOnce || hasFailover) return undefined;
   // Long enough for two more jobs to begin, but not so long that the job outlasts its lock.
   const holdTime = Math.min(safeHoldTimeOf(application), 2 * interval + 1_000);

@@ -13,7 +13,7 @@ import { NEVER } from '../../../history/time-span.ts';
 import { takeoverLimitOf } from '../../../model/application.ts';
 import { hasPhases } from '../../../model/found-lock.ts';
 import { duration } from '../../../model/phrases.ts';
-import { type Millis, millis } from '../../../model/time.ts';
+import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import { BUSY_DELAY, renewalInterval } from '../../../model/tolerances.ts';
 import type { TapControl, Trap } from '../../../model/trap.ts';
 import type { Detainer } from '../../../run/nemesis/detention.ts';
@@ -64,7 +64,7 @@ export class Copies {
     this.#stage = stage;
     this.attemptInterval = backOff + 2 * MOMENT;
     this.patience = takeoverLimitOf(measuredLease) + backOff;
-    this.longestHold = lock.renews ? this.patience : 0.9 * millis(lock.earliestExpiry);
+    this.longestHold = lock.renews ? this.patience : 0.9 * nanosToMillis(lock.earliestExpiry);
   }
 
   /** Keeps this holder inside until it is released, or for `atMost`. */
@@ -104,7 +104,7 @@ export class Copies {
     const promptHold = await this.keepEntering(proofTime);
     // If such a key will never go, a short margin is enough. Otherwise a copy may still take over.
     const limit = suspectKeys.some(staysForGood)
-      ? proofTime + millis(BUSY_DELAY)
+      ? proofTime + nanosToMillis(BUSY_DELAY)
       : Math.max(proofTime, this.patience);
     const hold = promptHold ?? (await this.keepEntering(limit - proofTime));
     if (hold === undefined) throw new StuckError(`no copy entered within ${duration(limit)}`);

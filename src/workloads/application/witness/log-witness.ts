@@ -20,7 +20,7 @@ import {
   type ServiceLog,
   serviceOutputOf,
 } from '../../../model/service.ts';
-import { type Clock, type Nanos, nanos } from '../../../model/time.ts';
+import { type Clock, millisToNanos, type Nanos } from '../../../model/time.ts';
 import { isRelease } from './request-witness.ts';
 import type { ServiceHolds } from './service-holds.ts';
 import {
@@ -102,7 +102,8 @@ export class LogWitness implements Disposable {
         if (!message) return [];
         // `age` is how long ago the line was logged, by its own time. Without one, it was logged
         // between the previous poll (`earliest`) and now (`at`).
-        const at = message.age === undefined ? readAt : Math.max(0, readAt - nanos(message.age));
+        const at =
+          message.age === undefined ? readAt : Math.max(0, readAt - millisToNanos(message.age));
         return [{ copy, message, at, earliest: message.age === undefined ? unreadSince : at }];
       });
     });

@@ -12,7 +12,7 @@
 import { namesKey } from '../../../model/conversation.ts';
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
 import { isLockKey, type ServiceLocks } from '../../../model/service.ts';
-import { type Nanos, nanos } from '../../../model/time.ts';
+import { millisToNanos, type Nanos } from '../../../model/time.ts';
 import type { ServiceHold, ServiceHolds } from './service-holds.ts';
 
 /**
@@ -24,7 +24,7 @@ const RELEASES_REMEMBERED = 200;
  * A release this soon after an attempt cleans up after that attempt, and does not end an earlier
  * hold.
  */
-const CLEAN_UP_TIME: Nanos = nanos(20);
+const CLEAN_UP_TIME: Nanos = millisToNanos(20);
 
 /** A key that a server has created for a copy. */
 interface Vote {
@@ -117,7 +117,7 @@ export class RequestWitness {
     const isTakeover =
       what === 'overwritten' && !this.#holds.of(by).some((hold) => hold.key === key);
     const vote = this.#unanswered.get(request);
-    const end = ttl === undefined ? Number.POSITIVE_INFINITY : at + nanos(ttl);
+    const end = ttl === undefined ? Number.POSITIVE_INFINITY : at + millisToNanos(ttl);
     // A script may create the key, and then give it a lease.
     if (what === 'renewed' && vote) this.#unanswered.set(request, { ...vote, end });
     if (what !== 'created' && !isTakeover) return;

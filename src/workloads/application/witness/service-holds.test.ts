@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { nanos } from '../../../model/time.ts';
+import { millisToNanos } from '../../../model/time.ts';
 import { ServiceHolds } from './service-holds.ts';
 
 it('confirms an overlap although further rivals keep entering', () => {
@@ -7,8 +7,8 @@ it('confirms an overlap although further rivals keep entering', () => {
   const holds = new ServiceHolds({ record: vi.fn(), note });
   holds.enter('c1', 'sync', undefined, 0);
   for (const at of [100, 300]) {
-    holds.exit(holds.enter('c2', 'sync', undefined, nanos(at)), nanos(at + 50));
+    holds.exit(holds.enter('c2', 'sync', undefined, millisToNanos(at)), millisToNanos(at + 50));
   }
-  holds.confirmOverlaps(nanos(400));
-  expect(note.mock.calls).toEqual([[{ who: 'c1/1', key: 'sync' }, 'inside', nanos(400)]]);
+  holds.confirmOverlaps(millisToNanos(400));
+  expect(note.mock.calls).toEqual([[{ who: 'c1/1', key: 'sync' }, 'inside', millisToNanos(400)]]);
 });

@@ -12,13 +12,13 @@ import type { WorkLog } from '../../../history/work-log.ts';
 import type { Safeguards } from '../../../model/delivery.ts';
 import type { Exit } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
-import { type Nanos, nanos } from '../../../model/time.ts';
+import { millisToNanos, type Nanos } from '../../../model/time.ts';
 
 /**
  * The end of a hold by a hang-up or a death is seen at most this late, perhaps after another copy
  * has entered.
  */
-export const LATE_END: Nanos = nanos(250);
+export const LATE_END: Nanos = millisToNanos(250);
 
 export interface ServiceHold {
   readonly copy: string;

@@ -12,7 +12,7 @@ import { eventIn } from '../../../logs/reading/log-events.ts';
 import { type LogReading, readingsOf } from '../../../logs/reading/log-reading.ts';
 import { LogTimes } from '../../../logs/time/log-times.ts';
 import type { ServiceOptions } from '../../../model/service.ts';
-import { type Millis, type Nanos, nanos } from '../../../model/time.ts';
+import { type Millis, millisToNanos, type Nanos } from '../../../model/time.ts';
 
 /** What a line says about the lock. */
 export interface LockMessage {
@@ -46,7 +46,7 @@ export type LogLineReader = (line: string, wall: Millis) => LockMessage | undefi
 export const UNNAMED_LOCK = 'lock';
 
 /** Times in a log that are less precise than this are ignored. */
-const COARSEST_TIME: Nanos = nanos(10);
+const COARSEST_TIME: Nanos = millisToNanos(10);
 /**
  * All time zones differ by a multiple of this, so the age of a line follows without its zone and
  * date.

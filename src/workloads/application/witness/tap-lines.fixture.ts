@@ -8,7 +8,7 @@
 
 import type { ChangeLine } from '../../../model/conversation.ts';
 import type { Body, HistoryEvent } from '../../../model/event.ts';
-import { type Millis, nanos } from '../../../model/time.ts';
+import { type Millis, millisToNanos } from '../../../model/time.ts';
 
 type Effect = Pick<ChangeLine, 'what'> & Partial<ChangeLine>;
 
@@ -25,7 +25,7 @@ export class TapLines {
   }
 
   wait(duration: Millis): this {
-    this.#now += nanos(duration);
+    this.#now += millisToNanos(duration);
     return this;
   }
 

@@ -17,7 +17,7 @@ import { InfrastructureError } from '../../../model/errors.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { type ServiceOptions, type ServiceTraits, witnessOf } from '../../../model/service.ts';
 import { every } from '../../../model/ticks.ts';
-import { type Millis, millis } from '../../../model/time.ts';
+import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import { RECORDING_LAG } from '../../../model/tolerances.ts';
 import type { LiveHistory } from '../../../testbed/live-history.ts';
 import type { WorkAddresses } from '../../../testbed/work-address/work-addresses.ts';
@@ -96,7 +96,7 @@ export const openWitness = async ({
     // later look. The end of a hold is seen at most `LATE_END` late, so two holds that are both
     // still open after that time really overlap.
     if (event.type === 'enter' && workWitness) {
-      setTimeout(look, millis(LATE_END) + POLL_INTERVAL).unref();
+      setTimeout(look, nanosToMillis(LATE_END) + POLL_INTERVAL).unref();
     }
     requestWitness?.see(event);
   });

@@ -1,7 +1,7 @@
 import { EventEmitter, once } from 'node:events';
 import { expect, it } from 'vitest';
 import type { ServiceOptions } from '../../../model/service.ts';
-import { clockFrom, nanos, newOrigin } from '../../../model/time.ts';
+import { clockFrom, millisToNanos, newOrigin } from '../../../model/time.ts';
 import { WorkAddresses } from '../../../testbed/work-address/work-addresses.ts';
 import { ServiceHolds } from './service-holds.ts';
 import { WorkWitness } from './work-witness.ts';
@@ -62,9 +62,9 @@ it('proves nothing of a hold whose caller hangs up, unless it has outlasted the 
   await work.keep('c2', '/7');
   const since = work.holds.of('c2')[0]?.since ?? 0;
   for (const hold of work.holds.of('c2')) work.witness.finish(hold);
-  work.holds.confirmOverlaps(since + nanos(100));
+  work.holds.confirmOverlaps(since + millisToNanos(100));
   expect(work.lines).toHaveLength(3);
-  work.holds.confirmOverlaps(since + nanos(300));
+  work.holds.confirmOverlaps(since + millisToNanos(300));
   caller.abort();
   await work.changed();
   expect(work.lines.slice(3)).toEqual(['c1/1 inside', 'c1/1 left 7']);

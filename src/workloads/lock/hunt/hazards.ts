@@ -9,7 +9,7 @@
 
 import { draw, drawOne, shuffled } from '../../../model/random.ts';
 import type { FaultSpec, NodeSelector } from '../../../model/scenario.ts';
-import { can } from '../../../model/topology.ts';
+import { hasAbility } from '../../../model/topology.ts';
 import { VICTIM } from '../../../model/trial.ts';
 import type { HuntProfile } from './profile.ts';
 
@@ -41,7 +41,7 @@ const always = (): boolean => true;
 /**
  * Whether the test knows the protocol of these servers, and so can see that a request has arrived.
  */
-const hasProtocol = ({ topology }: HuntProfile): boolean => can(topology, 'protocol');
+const hasProtocol = ({ topology }: HuntProfile): boolean => hasAbility(topology, 'protocol');
 
 const minorityOf = (voters: readonly string[]): number => Math.floor((voters.length - 1) / 2);
 const someOf = (voters: readonly string[], count: number, random: Random): string[] =>

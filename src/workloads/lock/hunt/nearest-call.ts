@@ -8,7 +8,7 @@ import type { Hold } from '../../../history/holds.ts';
 import { HistoryReader, type HistorySource } from '../../../history/read-history.ts';
 import { RunState } from '../../../history/run-state.ts';
 import type { EventOf } from '../../../model/event.ts';
-import { type Millis, millis } from '../../../model/time.ts';
+import { type Millis, nanosToMillis } from '../../../model/time.ts';
 
 export interface NearestCall {
   /**
@@ -37,8 +37,8 @@ const CONFIRMATION: Millis = 100;
 const timeApart = ([first, second]: readonly [Hold, Hold]): Millis | undefined =>
   // `grant` is the acquire behind the hold. Its `releaseConfirmedAt` is Infinity if no release
   // succeeded.
-  first.grant && millis(first.grant.releaseConfirmedAt - second.enterAt) > CONFIRMATION
-    ? millis(second.enterAt - first.endAt)
+  first.grant && nanosToMillis(first.grant.releaseConfirmedAt - second.enterAt) > CONFIRMATION
+    ? nanosToMillis(second.enterAt - first.endAt)
     : undefined;
 
 /**

@@ -14,7 +14,7 @@ import { UsageError } from '../../../model/errors.ts';
 import type { LockDefinition } from '../../../model/lock.ts';
 import { canChoosePhase, steeringOf } from '../../../model/lock-profile.ts';
 import type { Millis } from '../../../model/time.ts';
-import { ARRANGEMENTS, can, type TopologyKind } from '../../../model/topology.ts';
+import { ARRANGEMENTS, hasAbility, type TopologyKind } from '../../../model/topology.ts';
 
 export interface HuntProfile {
   readonly topology: TopologyKind;
@@ -80,7 +80,7 @@ const VOTERS = 5;
 const tapTopologyOf = (lock: LockDefinition, topology: TopologyKind): TopologyKind => {
   // A built-in lock keeps its usual servers, unless those are a cluster that elects a leader, such
   // as etcd.
-  if (!lock.customLock && !can(topology, 'consensus')) return topology;
+  if (!lock.customLock && !hasAbility(topology, 'consensus')) return topology;
   return lock.topologies.find((kind) => kind.endsWith('single')) ?? topology;
 };
 
@@ -110,13 +110,13 @@ export const huntProfileOf = (lock: LockDefinition, requested: Millis | undefine
   const { grants, needs } = ARRANGEMENTS[topology];
   const servers = traits?.servers ?? VOTERS;
   const fixedTtl = ownTtlOf(lock) ?? requested;
-  const isKnownKindOfServer = can(topology, 'protocol');
-  const hasFailover = can(topology, 'succession');
+  const isKnownKindOfServer = hasAbility(topology, 'protocol');
+  const hasFailover = hasAbility(topology, 'succession');
   const canPauseAll = isKnownKindOfServer && !hasFailover;
   return {
     topology,
     tapTopology: tapTopologyOf(lock, topology),
-    ttl: fixedTtl ?? (can(topology, 'redis') ? REDIS_TTL : OTHER_TTL),
+    ttl: fixedTtl ?? (hasAbility(topology, 'redis') ? REDIS_TTL : OTHER_TTL),
     mayChangeTtl: fixedTtl === undefined,
     voters:
       grants === 'majority'
@@ -124,10 +124,10 @@ export const huntProfileOf = (lock: LockDefinition, requested: Millis | undefine
         : [],
     canSpareMinority: needs === 'majority' && servers > 2,
     canPauseAll,
-    canRestartAll: canPauseAll && can(topology, 'redis'),
+    canRestartAll: canPauseAll && hasAbility(topology, 'redis'),
     extends: traits?.extends ?? lock.lease,
     isInProcess: source?.kind !== 'program',
-    queues: traits ? traits.queues === true : can(topology, 'queues'),
+    queues: traits ? traits.queues === true : hasAbility(topology, 'queues'),
     contract: lock.contract,
     waitsForReplicas: traits?.waitsForReplicas === true,
     keepsLock: traits?.keepsLock === true,

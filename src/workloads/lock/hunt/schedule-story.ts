@@ -23,9 +23,9 @@ import {
   type Story,
 } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
-import { millis } from '../../../model/time.ts';
+import { nanosToMillis } from '../../../model/time.ts';
 import { BACKOFF, ROUND_TRIP } from '../../../model/tolerances.ts';
-import { can } from '../../../model/topology.ts';
+import { hasAbility } from '../../../model/topology.ts';
 import { VICTIM } from '../../../model/trial.ts';
 import { CRASH, STOP } from './hazards.ts';
 import type { HuntProfile } from './profile.ts';
@@ -38,11 +38,11 @@ const FIRST_HOLDER = 'c3';
 /** The timeouts of a built-in lock's requests, in milliseconds. */
 const TIMEOUTS = { patient: '20000', impatient: '200' } as const;
 /** Long enough for a request to be on its way. */
-const SENT: Millis = millis(ROUND_TRIP);
+const SENT: Millis = nanosToMillis(ROUND_TRIP);
 /** Longer than clients usually wait for a connection. */
 const CONNECTED: Millis = 2_500;
 /** The judge calls a lock stuck only if nobody gets it for one lease plus this time. */
-const STANDSTILL: Millis = millis(BACKOFF);
+const STANDSTILL: Millis = nanosToMillis(BACKOFF);
 const LONG_LEASE: Millis = 15_000;
 
 export const storyOf = (schedule: DrawnSchedule, profile: HuntProfile): Story => {
@@ -51,7 +51,7 @@ export const storyOf = (schedule: DrawnSchedule, profile: HuntProfile): Story =>
   const servers = serversOf(schedule, profile);
   return {
     ...(Object.keys(servers).length > 0 && { servers }),
-    ...(can(topology, 'redis') && {
+    ...(hasAbility(topology, 'redis') && {
       options: { [voters.length > 0 ? 'nodeTimeout' : 'timeout']: timeout },
     }),
     workload: workloadOf(schedule, profile),

@@ -23,7 +23,7 @@ import {
   type Story,
   type Trigger,
 } from '../../../model/scenario.ts';
-import { type Millis, millis } from '../../../model/time.ts';
+import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import { BACKOFF } from '../../../model/tolerances.ts';
 import { ARRANGEMENTS } from '../../../model/topology.ts';
 import {
@@ -244,7 +244,7 @@ const exitOf = (when: Trigger): Trigger => ({
 });
 
 /** A waiter that backs off makes its next attempt within this time. */
-const NEXT_ATTEMPT: Millis = millis(BACKOFF) + 1_000;
+const NEXT_ATTEMPT: Millis = nanosToMillis(BACKOFF) + 1_000;
 
 /** Gives the lock enough time to work again after the faults. */
 const recoveryOf = (story: Story, { isObserved }: LockProfile): Recovery => {

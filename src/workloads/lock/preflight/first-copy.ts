@@ -15,7 +15,7 @@ import type { ReportedTraits, Source } from '../../../model/custom-lock.ts';
 import { InfrastructureError, UsageError } from '../../../model/errors.ts';
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
 import { list } from '../../../model/phrases.ts';
-import { type Millis, millis } from '../../../model/time.ts';
+import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import type { Contenders } from '../../../testbed/contenders.ts';
 import {
   ApplicationFound,
@@ -100,7 +100,7 @@ export const firstEnter = async (
       throw new ApplicationFound();
     }
     const refusal = bed.events.find(isRefusedAcquire);
-    if (hasWarned || !refusal || millis(bed.now - refusal.at) < SILENT_WAIT) return;
+    if (hasWarned || !refusal || nanosToMillis(bed.now - refusal.at) < SILENT_WAIT) return;
     hasWarned = true;
     const lastLine = bed.lastLineOf(FIRST_COPY);
     say(

@@ -10,7 +10,7 @@
 
 import { UsageError } from '../../../model/errors.ts';
 import type { EventOf } from '../../../model/event.ts';
-import { type Millis, millis } from '../../../model/time.ts';
+import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import { clientsOf } from '../../../servers/kinds.ts';
 import {
@@ -83,7 +83,7 @@ export const inspectFirstHold = async (
 ): Promise<FirstHold> => {
   const { servers, contenders } = bed;
   const invokedAt = bed.events.find((event) => event.type === 'invoke')?.at ?? enter.at;
-  const acquireTime = millis(enter.at - invokedAt);
+  const acquireTime = nanosToMillis(enter.at - invokedAt);
   const keysAtEntry = await servers.keys();
   const keyEventsAtEntry = await servers.keyEvents();
   // A program that does not wait for the order to release gets the time to show that.

@@ -13,7 +13,7 @@ import { UsageError } from '../../../model/errors.ts';
 import { FOR_EVER } from '../../../model/event.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { faultsOf, hasTrials, isLongWork } from '../../../model/scenario.ts';
-import { type Millis, millis, type Nanos, nanos } from '../../../model/time.ts';
+import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { CLOCK_ERROR, leastRemaining, REACTION_TIME } from '../../../model/tolerances.ts';
 import { isExtended } from '../../../run/planning/story-steps.ts';
 import { contentIn, RELEASE_LIMIT } from './observed-keys.ts';
@@ -145,8 +145,8 @@ const leaseBetween = ({ events }: PreflightBed, rival: string, from: Nanos, to: 
   );
   return {
     by: 'lease',
-    minLease: millis(Math.max(0, (refused?.at ?? from) - from)),
-    maxLease: millis(to - from),
+    minLease: nanosToMillis(Math.max(0, (refused?.at ?? from) - from)),
+    maxLease: nanosToMillis(to - from),
   } as const;
 };
 
@@ -193,7 +193,10 @@ export const measureEnd = async (
   const askedAt = bed.now;
   const enteredAt = await freshHold(FIRST_COPY);
   // The experiments mean something only if the lock keeps the second copy out.
-  const intrusionLimit = Math.min(askedTtl / 2, INTRUSION_LIMIT + 2 * millis(enteredAt - askedAt));
+  const intrusionLimit = Math.min(
+    askedTtl / 2,
+    INTRUSION_LIMIT + 2 * nanosToMillis(enteredAt - askedAt),
+  );
   const refusalWait = isKeyVisible ? LOOK_INTERVAL : intrusionLimit;
   const intrudedAt = await awaitEntry(
     bed,
@@ -222,7 +225,7 @@ export const measureEnd = async (
   // where the key is visible, the time of the rival's last refusal is used instead.
   const endsWithHolder = isKeyVisible
     ? leaseAfterKill.minLease < CONNECTION_CLOSE_TIME
-    : millis(takenAt - killedAt) < CONNECTION_CLOSE_TIME;
+    : nanosToMillis(takenAt - killedAt) < CONNECTION_CLOSE_TIME;
   if (endsWithHolder && isKeyVisible) return { by: 'connection' };
 
   // Second experiment: let a holder work for longer than the lease.
@@ -248,7 +251,7 @@ export const measureEnd = async (
   if (lostAt !== undefined) {
     return {
       ...leaseAfterKill,
-      maxLease: Math.max(leaseAfterKill.maxLease, millis(lostAt - workedFrom)),
+      maxLease: Math.max(leaseAfterKill.maxLease, nanosToMillis(lostAt - workedFrom)),
       renews: false,
     };
   }
@@ -299,14 +302,14 @@ export const isLeaseRenewed = async (
   const left = inValue ?? Math.max(...timesLeft(keysAtStart));
   // No server has the key with a time to live.
   if (!Number.isFinite(left)) return false;
-  const end = bed.now + nanos(left + step) + CLOCK_ERROR;
-  for (const limit = Math.min(end, bed.now + nanos(LONGEST_LEASE)); bed.now < limit; ) {
+  const end = bed.now + millisToNanos(left + step) + CLOCK_ERROR;
+  for (const limit = Math.min(end, bed.now + millisToNanos(LONGEST_LEASE)); bed.now < limit; ) {
     await bed.rest(LOOK_INTERVAL, 'its holder to renew its lease');
     const at = bed.now;
     const keys = await bed.servers.keys();
     if (contentIn(keys, key) === undefined) return false;
     const renewedServers = timesLeft(keys).filter(
-      (time) => time > 0 && at + nanos(time) > end,
+      (time) => time > 0 && at + millisToNanos(time) > end,
     ).length;
     const hasMoved = renewedServers >= quorum;
     if (inValue === undefined ? hasMoved : contentIn(keys, key) !== contentIn(keysAtStart, key)) {

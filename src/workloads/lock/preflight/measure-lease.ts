@@ -14,7 +14,7 @@ import { effectsOf } from '../../../model/fault-kinds.ts';
 import { processOf } from '../../../model/life.ts';
 import { duration } from '../../../model/phrases.ts';
 import { type ContenderSettings, faultsOf } from '../../../model/scenario.ts';
-import { type Millis, millis } from '../../../model/time.ts';
+import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import { READINESS_LIMIT } from '../../../servers/kinds/other/readiness.ts';
 import { serverNamesOf, sharesLinks } from '../../../testbed/users-servers.ts';
@@ -214,7 +214,11 @@ const findTraits = async (
   };
   return {
     traits: { ...reported, ...servers, key, askedTtl, ...lease, sameValue: false, fenced },
-    linkUse: { usedServers: bed.usedServers, workload, timeToGrant: millis(enter.at - began) },
+    linkUse: {
+      usedServers: bed.usedServers,
+      workload,
+      timeToGrant: nanosToMillis(enter.at - began),
+    },
   };
 };
 

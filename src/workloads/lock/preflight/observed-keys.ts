@@ -11,7 +11,7 @@ import { type LockTraits, PREFLIGHT_TTL } from '../../../model/custom-lock.ts';
 import { pause } from '../../../model/deadline.ts';
 import { UsageError } from '../../../model/errors.ts';
 import { type EventOf, FOR_EVER, type HistoryEvent } from '../../../model/event.ts';
-import { type Millis, nanos } from '../../../model/time.ts';
+import { type Millis, millisToNanos } from '../../../model/time.ts';
 import { ARRANGEMENTS, type TopologyKind } from '../../../model/topology.ts';
 import { clientsOf } from '../../../servers/kinds.ts';
 import type { LockSession } from '../../../servers/server.ts';
@@ -143,7 +143,7 @@ const awaitKeys = async (
   keys: readonly string[],
   condition: (now: Keys, key: string) => boolean,
 ): Promise<readonly string[]> => {
-  for (const end = bed.now + nanos(RELEASE_LIMIT); bed.now < end; ) {
+  for (const end = bed.now + millisToNanos(RELEASE_LIMIT); bed.now < end; ) {
     const now = await bed.servers.keys();
     const matching = keys.filter((key) => condition(now, key));
     if (matching.length > 0) return matching;

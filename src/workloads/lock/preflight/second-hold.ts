@@ -9,7 +9,7 @@ import { type Contract, hasOneHolder, MUTEX } from '../../../model/contract.ts';
 import type { LockTraits } from '../../../model/custom-lock.ts';
 import { lockNameOf } from '../../../model/postgres-lock.ts';
 import type { Millis } from '../../../model/time.ts';
-import { can, type TopologyKind } from '../../../model/topology.ts';
+import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
 import { checkConfined, HOLD_LIMIT, holdAgain } from './first-copy.ts';
 import type { FirstHold } from './first-hold.ts';
 import { isLeaseNeeded } from './lease-experiments.ts';
@@ -139,12 +139,12 @@ const leaseStoredIn = (
   on: TopologyKind,
   contract: Contract,
 ) =>
-  can(on, 'redis') && hasOneHolder(contract)
+  hasAbility(on, 'redis') && hasOneHolder(contract)
     ? leaseInValue(contentIn(keys, key), now, remainingTtl(keys, key))
     : undefined;
 
 /** Only on servers where locks commonly have a queue is a waiter watched for longer. */
-const patienceOn = (on: TopologyKind): Millis => (can(on, 'queues') ? QUEUE_PATIENCE : 0);
+const patienceOn = (on: TopologyKind): Millis => (hasAbility(on, 'queues') ? QUEUE_PATIENCE : 0);
 
 const isPermanent = (keys: Keys, key: string): boolean => keys.has(key) && !expires(keys, key);
 

@@ -11,10 +11,10 @@
 import { type Contract, hasOneHolder } from '../../../model/contract.ts';
 import { type LockTraits, PREFLIGHT_TTL, RENEWAL_TTL } from '../../../model/custom-lock.ts';
 import type { Millis } from '../../../model/time.ts';
-import { millis } from '../../../model/time.ts';
+import { nanosToMillis } from '../../../model/time.ts';
 import { nearlyAll, SERVER_DELAY } from '../../../model/tolerances.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
-import { ARRANGEMENTS, can } from '../../../model/topology.ts';
+import { ARRANGEMENTS, hasAbility } from '../../../model/topology.ts';
 import { clientsOf } from '../../../servers/kinds.ts';
 import { handTo, isLeaseRenewed, LONGEST_LEASE, measureEnd } from './lease-experiments.ts';
 import { mayReadValue } from './lease-in-value.ts';
@@ -128,12 +128,12 @@ export const completeLease = async (
   });
   // A time to live that is longer than the requested lease may only be there to clean up. If
   // waiters read the key's value, the real lease may be in there.
-  const limit = PREFLIGHT_TTL + millis(SERVER_DELAY);
+  const limit = PREFLIGHT_TTL + nanosToMillis(SERVER_DELAY);
   const mayOnlyCleanUp =
     isExclusive &&
     !leaseInValue &&
     ownTtl > limit &&
-    can(on, 'redis') &&
+    hasAbility(on, 'redis') &&
     mayReadValue(bed.events, SECOND_COPY);
   const hidden = mayOnlyCleanUp ? await hiddenLeaseOf(bed, lock, limit) : {};
   // The measurement overrules the time to live only if it found exactly the requested lease.

@@ -15,7 +15,7 @@ import type { ChangeKind } from '../../../model/conversation.ts';
 import type { Begin, EventOf, HistoryEvent, Milestone } from '../../../model/event.ts';
 import { hasPhases } from '../../../model/found-lock.ts';
 import { grouped } from '../../../model/grouped.ts';
-import { type Millis, millis } from '../../../model/time.ts';
+import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import { type LockPhase, sweptTopics, type Trial, victimOf } from '../../../model/trial.ts';
 import { byPhase } from './request-phases.ts';
 import { type CopyRole, rolesByShape } from './request-roles.ts';
@@ -312,7 +312,7 @@ const learnVictim = (
  * then only wait for their turns, which keeps no other run from starting.
  */
 const startTimeIn = (events: readonly HistoryEvent[], begin: Begin | undefined): Millis =>
-  millis(
+  nanosToMillis(
     events.find(({ type }) => type === 'milestone' || (type === 'enter' && begin?.application))
       ?.at ?? 0,
   );
@@ -322,7 +322,7 @@ const lengthOf = (events: readonly HistoryEvent[], step = ''): Millis => {
   const [from, to] = (['triggered', 'settled'] as const).map(
     (what) => events[lineOf(events, step, what)]?.at,
   );
-  return from === undefined || to === undefined ? 0 : millis(to - from);
+  return from === undefined || to === undefined ? 0 : nanosToMillis(to - from);
 };
 
 /**

@@ -14,7 +14,7 @@ import { isPostgres } from '../../../history/quorum.ts';
 import { RENEWAL_TTL } from '../../../model/custom-lock.ts';
 import type { FaultSpec } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
-import { ARRANGEMENTS, can } from '../../../model/topology.ts';
+import { ARRANGEMENTS, hasAbility } from '../../../model/topology.ts';
 import {
   longerThan,
   type RequestFault,
@@ -176,7 +176,7 @@ const probes = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] => {
 const outages = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] => {
   const { topology } = profile;
   const kinds =
-    can(topology, 'consensus') || clientsOf(topology)?.sessions
+    hasAbility(topology, 'consensus') || clientsOf(topology)?.sessions
       ? (['refuse', 'kill'] as const)
       : (['refuse'] as const);
   if (!takesOrders(profile) || !lock.renews) return [];
@@ -213,7 +213,9 @@ const earlyExpiry = (
  * replicas.
  */
 const unreplicated = (profile: HuntProfile): PlannedTrial[] =>
-  can(profile.topology, 'replication') && can(profile.topology, 'redis') && takesOrders(profile)
+  hasAbility(profile.topology, 'replication') &&
+  hasAbility(profile.topology, 'redis') &&
+  takesOrders(profile)
     ? [
         planned(
           { phase: 'acquiring', fault: { kind: 'cut-replication' }, lasts: 'timeouts' },
@@ -293,7 +295,7 @@ export const singleFaults = (lock: LearnedLock, profile: HuntProfile): PlannedTr
 const serverFaults = ({ topology, voters, canRestartAll }: HuntProfile): FaultSpec[] => [
   ...(canRestartAll ? [{ kind: 'kill', nodes: 'all' } as const] : []),
   ...(voters.length > 2 ? [{ kind: 'kill', nodes: voters.slice(0, 1) } as const] : []),
-  ...(can(topology, 'succession') && ARRANGEMENTS[topology].grants === 'one'
+  ...(hasAbility(topology, 'succession') && ARRANGEMENTS[topology].grants === 'one'
     ? [{ kind: 'kill', nodes: 'primary' } as const]
     : []),
 ];

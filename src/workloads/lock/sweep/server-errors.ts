@@ -4,7 +4,7 @@
  * only prunes the plan: the tap, the proxy that injects the error, checks each request again.
  */
 
-import { can } from '../../../model/topology.ts';
+import { hasAbility } from '../../../model/topology.ts';
 import type { RedisError, ServerError } from '../../../model/trap.ts';
 import type { HuntProfile } from '../hunt/profile.ts';
 import type { LearnedRequest } from './learn.ts';
@@ -37,5 +37,5 @@ export const canFail = (
   { topology }: HuntProfile,
 ): boolean =>
   error in ON_REDIS
-    ? can(topology, 'redis') && ON_REDIS[error as RedisError](request)
+    ? hasAbility(topology, 'redis') && ON_REDIS[error as RedisError](request)
     : request.errors?.includes(error) === true;

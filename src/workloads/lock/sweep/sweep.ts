@@ -11,7 +11,7 @@
 import { join } from 'node:path';
 import { reportingTo } from '../../../model/errors.ts';
 import type { Story } from '../../../model/scenario.ts';
-import { type Clock, type Millis, millis } from '../../../model/time.ts';
+import { type Clock, type Millis, nanosToMillis } from '../../../model/time.ts';
 import type { RunResult } from '../../../model/verdict.ts';
 import { isInShard, type PlannedTrial } from '../../../search/planned-trial.ts';
 import { Repeats } from '../../../search/repeats.ts';
@@ -238,7 +238,7 @@ export class Sweep {
       },
     });
     this.#updateStage(stage, ({ took }) => ({
-      took: took + Math.round(millis(clock.now() - began)),
+      took: took + Math.round(nanosToMillis(clock.now() - began)),
     }));
   }
 

@@ -11,7 +11,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { mayViolate } from '../../../model/expectation.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { askerNames, type Step, type Story } from '../../../model/scenario.ts';
-import { can, type TopologyKind } from '../../../model/topology.ts';
+import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
 import {
   castOf,
   hasSecondWaiter,
@@ -85,7 +85,7 @@ const contendersFor = (trials: readonly PlannedTrial[], profile: HuntProfile) =>
     castOf(trial).includes(THIRD) || (queues && (!takesOrders(profile) || hasSecondWaiter(trial)));
   // If the test has not recognised an application's lock in its requests, it takes a third instance
   // to show that a holder has lost the lock.
-  const needsThirdInstance = isApplication && (!isLockFound || can(topology, 'queues'));
+  const needsThirdInstance = isApplication && (!isLockFound || hasAbility(topology, 'queues'));
   // In some trials the third contender is a reader, or uses another lock name.
   const [thirdRole] = trials.flatMap(({ trial }) => thirdRoleOf(trial) ?? []);
   const roles = {
@@ -139,7 +139,7 @@ export const storyOfTrials = (
     // The voters are the independent servers of a Redlock.
     ...(voters.length > 0 && { servers: { independent: voters.length } }),
     // A built-in Redis lock waits this many milliseconds for a reply.
-    ...(can(topology, 'redis') && {
+    ...(hasAbility(topology, 'redis') && {
       options: { [voters.length > 0 ? 'nodeTimeout' : 'timeout']: '20000' },
     }),
     workload: {

@@ -11,7 +11,7 @@
 
 import { isServerError } from '../../../faults/at-request.ts';
 import type { Millis } from '../../../model/time.ts';
-import { can } from '../../../model/topology.ts';
+import { hasAbility } from '../../../model/topology.ts';
 import { hasSecondWaiter, THIRD, type Trial } from '../../../model/trial.ts';
 import type { PlannedTrial } from '../../../search/planned-trial.ts';
 import type { HuntProfile } from '../hunt/profile.ts';
@@ -122,7 +122,7 @@ const trialsAt = (
     lock.listens &&
     !profile.isApplication &&
     profile.mayChangeTtl &&
-    can(profile.topology, 'redis');
+    hasAbility(profile.topology, 'redis');
   const repeats = isBriefDelay && phase === 'working' ? SELF_DRIVEN_REPEATS : 1;
   const aims = nodeChoices(variant, profile).flatMap((nodes) =>
     pairChoices(variant, request).map((pair) => ({ ...nodes, ...pair })),

@@ -16,17 +16,17 @@ import { lockModelOf } from '../../../history/lock-model.ts';
 import { pause } from '../../../model/deadline.ts';
 import type { Begin } from '../../../model/event.ts';
 import { duration, list } from '../../../model/phrases.ts';
-import { type Millis, millis } from '../../../model/time.ts';
+import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import { BACKOFF, BUSY_DELAY, ROUND_TRIP } from '../../../model/tolerances.ts';
 import { RIVAL, rivalOf, type Trial, victimOf } from '../../../model/trial.ts';
 import type { Cast } from './cast.ts';
 
 /** A correct waiter takes a free lock within this time, even if it backs off on a busy machine. */
-const LONGEST_SLEEP: Millis = millis(BACKOFF + BUSY_DELAY);
+const LONGEST_SLEEP: Millis = nanosToMillis(BACKOFF + BUSY_DELAY);
 /** A program may be started again in this time, on a busy machine. */
 export const START_LIMIT: Millis = 30_000;
 /** Long enough for a rival's request to be on its way. */
-export const SEND_TIME: Millis = millis(ROUND_TRIP);
+export const SEND_TIME: Millis = nanosToMillis(ROUND_TRIP);
 /**
  * The victim's last hold outlasts a lease up to this length. With a longer lease, it ends after the
  * first renewal.
@@ -70,7 +70,7 @@ export class Aftermath {
   /** @param begin the first line of the history, which describes the lock */
   constructor(cast: Cast, begin: Begin, { names, companions, ttl, signal }: TrialSettings) {
     // `outlivesOwner` is 0 for a lock that ends with its connection, or never.
-    this.expiry = millis(lockModelOf(begin).outlivesOwner) || ttl;
+    this.expiry = nanosToMillis(lockModelOf(begin).outlivesOwner) || ttl;
     this.expires = (begin.ttl ?? begin.session ?? begin.askedTtl) !== undefined;
     this.patience = this.expiry + LONGEST_SLEEP;
     this.#cast = cast;

@@ -12,7 +12,7 @@
 import { pause } from '../../../model/deadline.ts';
 import { processOf } from '../../../model/life.ts';
 import type { Millis } from '../../../model/time.ts';
-import { millis } from '../../../model/time.ts';
+import { nanosToMillis } from '../../../model/time.ts';
 import {
   CLOCK_ERROR,
   leastRemaining,
@@ -39,7 +39,7 @@ export const MOMENT: Millis = 250;
 /** Clients give up a request, with all of its retries, within this time, or never. */
 const CLIENT_TIMEOUT: Millis = 8_000;
 /** A correct lock has told its holder of a loss within this time, and the history shows that. */
-const REACTION_LIMIT: Millis = millis(REACTION_TIME + RECORDING_LAG + CLOCK_ERROR);
+const REACTION_LIMIT: Millis = nanosToMillis(REACTION_TIME + RECORDING_LAG + CLOCK_ERROR);
 /** A lock that renews does so before this share of its lease is over. */
 export const LAST_RENEWAL_SHARE = 0.85;
 /** A waiter has sent each kind of its requests within this time, apart from heartbeats. */

@@ -14,7 +14,7 @@
 
 import { pause } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
-import { millis } from '../../../model/time.ts';
+import { nanosToMillis } from '../../../model/time.ts';
 import { BACKOFF } from '../../../model/tolerances.ts';
 import { longerThan, rivalOf, THIRD, type Trial, victimOf } from '../../../model/trial.ts';
 import { SEND_TIME } from './aftermath.ts';
@@ -108,7 +108,7 @@ const probeNames: Probe = async (trial, stage) => {
     await aftermath.reset();
     begin(otherNameComes ? 'two-names' : 'one-name');
     // A lock may need a row that was prepared for its name.
-    if (otherNameComes === 'first' && !(await cast.take(THIRD, millis(BACKOFF)))) {
+    if (otherNameComes === 'first' && !(await cast.take(THIRD, nanosToMillis(BACKOFF)))) {
       return `${THIRD} did not get a lock of another name`;
     }
     // One name may block the other, so no round insists that both are held at once.

@@ -11,7 +11,7 @@
 
 import { pause } from '../../../model/deadline.ts';
 import { duration } from '../../../model/phrases.ts';
-import { type Millis, millis } from '../../../model/time.ts';
+import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import { BUSY_DELAY } from '../../../model/tolerances.ts';
 import {
   longerThan,
@@ -28,7 +28,7 @@ import { enterAfter, type ProbeStage } from './probe-stage.ts';
 /**
  * A takeover within this time counts as immediate, and a smaller difference between two as none.
  */
-const NEGLIGIBLE_WAIT: Millis = millis(BUSY_DELAY);
+const NEGLIGIBLE_WAIT: Millis = nanosToMillis(BUSY_DELAY);
 /** The second round has so many times the work or the wait of the first. */
 const SECOND_ROUND_FACTOR = 3;
 /** A lease may have grown to so many times the work or the wait. */
@@ -78,7 +78,7 @@ const timeTakeover = async (
     // Unlike `cast.take`, this throws if the rival does not get the lock.
     await aftermath.take(rival);
   }
-  const waited = millis(clock.now() - askedAt);
+  const waited = nanosToMillis(clock.now() - askedAt);
   await cast.leave(rival);
   await Promise.all(restarts.map((restart) => restart()));
   return waited;

@@ -9,7 +9,7 @@
  * behind PgBouncer.
  */
 import type { StoredFields } from '../../../../history/stored-lock.ts';
-import { type Millis, millis, type Nanos, nanos } from '../../../../model/time.ts';
+import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../../../model/time.ts';
 import { readLockRow } from '../lock-row.ts';
 import { quoted } from '../schema.ts';
 import { fieldsSql, idSql, NOW_SQL, type Table, timeColumnOf } from '../tables.ts';
@@ -37,7 +37,7 @@ interface Commit {
 }
 
 /** How long a change waits for the notice that names its author. A fault may hold that back. */
-const MARK_LIMIT: Nanos = nanos(100);
+const MARK_LIMIT: Nanos = millisToNanos(100);
 /** The server's clock is read at most this often, to notice when the lease expires. */
 const CLOCK_INTERVAL: Millis = 20;
 
@@ -153,7 +153,7 @@ where tgrelid = to_regclass(${quoted(table.name)}) and tgname = '${name}' and tg
       if (!author) return false;
       notifications.shift();
       const version = versionOf(commit.row);
-      const estimatedServerTime = lastStatus.now + millis(clock.now() - lastStatus.at);
+      const estimatedServerTime = lastStatus.now + nanosToMillis(clock.now() - lastStatus.at);
       changes.committed(version, author, commit.at, Math.max(commit.at, estimatedServerTime));
     }
     return true;
@@ -162,7 +162,7 @@ where tgrelid = to_regclass(${quoted(table.name)}) and tgname = '${name}' and tg
     // The first call reports the row that was there from the start, without an author.
     if (initialRow) changes.committed(initialRow, {}, lastStatus.now, lastStatus.now);
     initialRow = undefined;
-    if (!writeCommits() || millis(clock.now() - lastStatus.at) < CLOCK_INTERVAL) return;
+    if (!writeCommits() || nanosToMillis(clock.now() - lastStatus.at) < CLOCK_INTERVAL) return;
     lastStatus = await readStatus();
     if (lastStatus.file !== file) throw new Error('the table was emptied or replaced');
     // Report an expiry only if no commit is waiting, since that could be a renewal.

@@ -4,7 +4,7 @@
  * replica, a server that answers too slowly, or the same server under two addresses.
  */
 import { InfrastructureError, UsageError } from '../../../../model/errors.ts';
-import { type Clock, type Millis, millis } from '../../../../model/time.ts';
+import { type Clock, type Millis, nanosToMillis } from '../../../../model/time.ts';
 import { versionIn } from '../version.ts';
 import type { ExternalServer } from './external-server.ts';
 import { withClient } from './with-client.ts';
@@ -58,7 +58,7 @@ const inspect = async (externalServer: ExternalServer, clock: Clock): Promise<In
     for (let ping = 0; ping < PINGS; ping += 1) {
       const sent = clock.now();
       await redis.ping();
-      times.push(millis(clock.now() - sent));
+      times.push(nanosToMillis(clock.now() - sent));
     }
     return {
       address: redis.stream.remoteAddress,

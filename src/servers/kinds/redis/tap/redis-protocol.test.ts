@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { nanos } from '../../../../model/time.ts';
+import { millisToNanos } from '../../../../model/time.ts';
 import { type LockKeySpec, LockKeys } from '../../../links/tap/lock-keys.ts';
 import type { Reply, Request } from '../../../links/tap/protocol.ts';
 import { RedisProtocol, type RedisProtocolOptions } from './redis-protocol.ts';
@@ -170,7 +170,7 @@ it("records neither keys nor values of a cache that shares the prefix of a servi
 it('records a sample of the requests for other keys, and counts the rest', () => {
   const { seen, send, answer, pairs } = open();
   send(...Array.from({ length: 1_000 }, () => 'GET page'), 'GET orders', 'INCR visits');
-  seen.now = nanos(1_000);
+  seen.now = millisToNanos(1_000);
   send('GET page');
   answer('$-1\r\n'.repeat(1_000), bulk('a'), ':1\r\n$-1\r\n');
   expect(seen.requests.slice(50)).toMatchObject([

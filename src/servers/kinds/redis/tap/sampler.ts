@@ -4,12 +4,12 @@
  * client's GETs. The sample still shows that the client was active, and that its server answered.
  */
 
-import { type Clock, type Nanos, nanos } from '../../../../model/time.ts';
+import { type Clock, millisToNanos, type Nanos } from '../../../../model/time.ts';
 import { RecentMap } from '../../../links/tap/recent-map.ts';
 
 /** Each kind may have this many messages recorded at once, and then one in each interval. */
 const BURST = 50;
-const INTERVAL: Nanos = nanos(100);
+const INTERVAL: Nanos = millisToNanos(100);
 const KINDS_REMEMBERED = 1_000;
 
 export class Sampler {
