@@ -30,7 +30,8 @@ export default defineConfig({
         test: {
           name: 'e2e',
           include: ['{src,tests}/**/*.e2e.test.ts'],
-          // In a file's head, as `// @module-tag alone`. A single test can have `{ tags: ['quick'] }`. See tests/check/test-file.ts.
+          // In a file's head, as `// @module-tag alone`. A single test can have
+          // `{ tags: ['quick'] }`. See tests/check/test-file.ts.
           tags: [
             {
               name: 'quick',

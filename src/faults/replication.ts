@@ -1,8 +1,8 @@
 /**
  * Proves that replication is cut, for the faults that separate a primary from its replicas. The
  * test writes a marker on the primary, notes the primary's position in its log, and checks that no
- * replica reaches that position. Before the fault it does the same, to learn how long that usually
- * takes.
+ * replica reaches that position. Before the fault it writes a marker too, and measures how soon the
+ * replicas usually get it.
  */
 
 import { pause, until } from '../model/deadline.ts';

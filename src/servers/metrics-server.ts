@@ -2,9 +2,10 @@
  * Inspects servers that publish Prometheus metrics (etcd, Consul, Kubernetes). The metrics show
  * restarts and CPU time, with which the test proves that a fault has worked.
  *
- * `MetricsServer` connects to the server directly. `MetricsProbe` connects through a link, the
- * proxy where network faults act, and sends a request that nobody else sends. If the server's
- * counter for that request grows, the request has arrived, even if its reply was lost.
+ * Both classes are clients. `MetricsServer` connects to the server directly. `MetricsProbe`
+ * connects through a link, the proxy where network faults act, and sends a request that nobody else
+ * sends. If the server's counter for that request grows, the request has arrived, even if its reply
+ * was lost.
  */
 import type { Millis } from '../model/time.ts';
 import type { Address } from '../model/topology.ts';
@@ -16,7 +17,10 @@ import type { Arrival, ArrivalTest, ClockReading, Probe } from './server.ts';
 const WORK_REQUESTS = 4;
 const SECOND: Millis = 1_000;
 
-/** Requests that a server answers without the other members of its cluster. */
+/**
+ * How to inspect one kind of server. It must answer these requests without the other members of its
+ * cluster, since a fault may have cut it off from them.
+ */
 export interface MetricsApi extends HttpApi {
   /** The path of the metrics page. */
   readonly metrics: string;
@@ -58,7 +62,7 @@ export class MetricsServer extends HttpConnection {
     return { from: Date.parse(date), to: Date.parse(date) + SECOND };
   }
 
-  /** Keeps the server's CPU busy for a moment. */
+  /** Keeps the server's CPU busy for a moment, so that a throttled CPU shows as slower work. */
   async doWork(): Promise<void> {
     await Promise.all(
       Array.from({ length: WORK_REQUESTS }, () =>
@@ -71,7 +75,7 @@ export class MetricsServer extends HttpConnection {
     return SECOND * (await this.metric('process_cpu_seconds_total'));
   }
 
-  /** Reads how many requests of probes have arrived so far. */
+  /** Remembers how many requests of probes have arrived so far. `arrival` compares with that. */
   async countProbes(): Promise<void> {
     await this.#enqueue(async () => {
       this.#probesCounted = await this.metric(...this.#api.probeCounters);

@@ -17,7 +17,10 @@ import { redisStore } from '../servers/kinds/redis/store.ts';
 import { MOST_SAVED_ROWS, type SqlStore, type Store } from '../servers/store.ts';
 import type { Shell } from './shell.ts';
 
-/** The data of a server could not be read, saved or restored. The message is a clause. */
+/**
+ * The data of a server could not be read, saved or restored. Its message is built to fit into
+ * another sentence.
+ */
 export class StoreError extends InfrastructureError {}
 
 type ServerAccess = Pick<Shell, 'variables' | 'servers'>;

@@ -3,8 +3,8 @@
  * its places for as long as its servers and processes exist. `--jobs` fixes the number of places.
  *
  * By default that number follows the load of the machine. A run waits for most of its time, so more
- * runs at once end sooner. But this process injects and proves the faults of all of them. Once it
- * has to wait for a processor, faults land late, and runs prove nothing.
+ * runs at once end sooner. But this one process injects the faults of all of them. Once it has to
+ * wait for a processor, faults land late, and the runs are inconclusive.
  */
 import type { Millis } from '../../model/time.ts';
 import type { Jobs } from '../run-flags.ts';
@@ -27,7 +27,8 @@ export interface Task {
 
 /**
  * The number of places: `least` on a busy machine, `most` while this process's timers fire on time,
- * and `whileIdle` if the machine also has processor time and memory to spare.
+ * and `whileIdle`, the highest of the three, if the machine also has processor time and memory to
+ * spare.
  */
 type Limits = Pick<Jobs, 'least' | 'most' | 'whileIdle'>;
 
@@ -39,10 +40,10 @@ interface Occupant {
 }
 
 /**
- * This many places are reserved for tasks. Otherwise the long runs that ask through `admit` would
- * keep them waiting on a busy machine, which has few places.
+ * While fewer tasks than this are running, a run that asks through `admit` lets one waiting task go
+ * first. Those runs are long, and would otherwise take all the few places of a busy machine.
  */
-const KEPT_PLACES = 2;
+const MIN_RUNNING_TASKS = 2;
 
 export class Scheduler {
   #jobs: Limits;
@@ -57,7 +58,10 @@ export class Scheduler {
     this.#measure = measure;
   }
 
-  /** The default limits depend on the servers and the leases, which `test` learns as it goes. */
+  /**
+   * The command `test` calls this once it knows the lock. Runs that wait out a long lease are
+   * mostly idle, so more of them may run at once.
+   */
   setLimits(jobs: Limits): void {
     this.#jobs = jobs;
     this.#startNext();
@@ -102,15 +106,14 @@ export class Scheduler {
   };
 
   /**
-   * Where an unplanned run joins the queue. It overtakes all waiting tasks, unless the tasks hold
-   * fewer than their reserved places: then the first task stays ahead. A task that must run alone
-   * is always overtaken.
+   * Where an unplanned run joins the queue. It overtakes all waiting tasks, unless too few tasks
+   * are running: then the first task stays ahead. A task that must run alone is always overtaken.
    */
   #positionForUnplanned(): number {
     const firstTask = this.#waiting.findIndex(({ task }) => !task.isUnplanned);
     if (firstTask === -1) return this.#waiting.length;
     const runningTasks = [...this.#running].filter(({ isUnplanned }) => !isUnplanned).length;
-    const goesFirst = this.#waiting[firstTask]?.task.alone || runningTasks >= KEPT_PLACES;
+    const goesFirst = this.#waiting[firstTask]?.task.alone || runningTasks >= MIN_RUNNING_TASKS;
     return goesFirst ? firstTask : firstTask + 1;
   }
 

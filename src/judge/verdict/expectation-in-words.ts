@@ -1,20 +1,22 @@
 /**
- * Writes the expected outcome of a run in the syntax of the option `--expect`: `holds` (the lock
- * works), `violated:mutual-exclusion:split-brain`, `unavailable` or `any`. Results store that text,
- * and reports show it.
+ * Puts the expected outcome of a run into words. They are those of the option `--expect`: `holds`
+ * (the lock works), `violated:mutual-exclusion:split-brain`, `unavailable` or `any`. Results store
+ * that text, and reports show it.
  */
 import type { Expectation, Violation } from '../../model/expectation.ts';
 
+/** Separates whole outcomes. A plain ` or `, without the comma, stays inside one of them. */
 const OR = ', or ';
 
-/** The name of the failed check, followed by the class of the violation if it has one. */
+/** The name of the failed check, followed by the way in which it failed (`class`), if known. */
 export const violationInWords = ({ check, class: name }: Violation): string =>
   name === undefined ? check : `${check}:${name}`;
 
 /**
  * An expectation of the kind `violations` lists the violations that must appear (`required`), those
- * that may appear (`allowed`), and those that are tolerated after a fault (`accepted`). `anyOf`
- * demands some violation, no matter which. If none is demanded, the text lists the alternatives:
+ * that may appear (`allowed`), and those that the user has accepted, as with `--accept`
+ * (`accepted`). The flag `anyOf` demands some violation, no matter which. The flag `orUnavailable`
+ * also allows the lock to stop granting. If none is demanded, the text lists the alternatives:
  * `holds, or unavailable, or violated:fencing`.
  */
 export const expectationInWords = (expectation: Expectation): string => {

@@ -1,7 +1,8 @@
 /**
- * Tests whether the data of a service survives races and faults at each request of one call. Every
- * trial holds back a request while a second instance, the rival, makes the same call, and then
- * checks the user's invariants. `test` takes three steps with it:
+ * Tests whether the data of a service survives races and faults at each request of one call. A call
+ * is one run of `--load`, and its requests are the queries and commands that the service then sends
+ * to its servers. Every trial (`DataCase`) holds back a request while a second instance, the rival,
+ * makes the same call, and then checks the user's invariants. `test` takes three steps with it:
  *
  * 1. `race` holds each request for a moment. That shows where something keeps the rival out.
  * 2. `planFaults` measures how long that lasts after the first instance has died.
@@ -44,8 +45,10 @@ export interface DataSweepOptions extends DataSearchOptions {
 
 export class DataSweep {
   readonly #options: DataSweepOptions;
+  /** Runs the trials for the search, and keeps the latest outcome of each in `outcomes`. */
   readonly #rules: DataSearchRules;
   readonly #search: Search<DataCase, DataSuspicion>;
+  /** Counts the planned trials and their answers, for the report. */
   readonly #tally: DataTally;
   readonly #races: readonly DataCase[];
   /** By the name of a trial: why its latest try got no answer. */
@@ -121,9 +124,10 @@ export class DataSweep {
     const { calls, service, signal, doing } = this.#options;
     const sound = this.#soundRequests();
     const guarded = sound.filter(({ barrier }) => barrier !== undefined);
-    const takeover = await measureTakeover(guarded, calls, service, async (timings) => {
-      if (timings.length > 0) doing("timing the takeover of a dead copy's work");
-      await this.#tryAll(timings);
+    // The measurement chooses its trials, and this function runs them through the search.
+    const takeover = await measureTakeover(guarded, calls, service, async (timingTrials) => {
+      if (timingTrials.length > 0) doing("timing the takeover of a dead copy's work");
+      await this.#tryAll(timingTrials);
       // For each timing trial: the record of its two calls, or else why it has none.
       return ({ name }) => this.#rules.outcomes.get(name)?.race ?? this.#doubts.get(name);
     });
@@ -133,6 +137,7 @@ export class DataSweep {
     const planning = {
       service,
       calls,
+      // One server, where that can stand in for a cluster.
       fewestServers: topologyOfCases([], service),
       barriers: guarded.flatMap(({ barrier }) => barrier ?? []),
       sound,
@@ -146,6 +151,7 @@ export class DataSweep {
       // Correct data after a kill says nothing about a lock that stays with its dead holder.
       const isTakenOver = takeover.kind === 'after';
       const answersQuestions = fault !== 'kill' || isTakenOver;
+      // The table has the questions that each fault answers.
       if (plan.skipped === undefined && answersQuestions) questions.push(...DATA_FAULTS[fault]);
     }
     return questions;

@@ -2,9 +2,10 @@
  * Measures how long a dead instance keeps others from its work. The test of the data needs that
  * time, since a pause shows a stale holder only if it outlasts the holder's lock.
  *
- * The measurement kills an instance at a request where a second call was kept out, and waits until
- * that call gets in: the takeover. Two things can keep it out. One is a lock. The other is a claim,
- * such as a row that marks a job as taken, which makes the second call think the work is done.
+ * A call is one unit of the service's work, and it sends requests to Redis or a database. The
+ * measurement kills an instance at a request where a second call was kept out, and waits until that
+ * call gets in: the takeover. Two things can keep it out. One is a lock. The other is a claim, such
+ * as a row that marks a job as taken, which makes the second call think the work is done.
  */
 
 import { WORK_LIMIT } from '../../model/application.ts';
@@ -19,12 +20,15 @@ import { RIVAL_DELAY, type SoundRequest, type Takeover } from './plan-faults.ts'
 const TAKEOVER_LIMIT: Millis = 35_000;
 
 /**
- * The record of the two calls in a trial that times a takeover. Without one, a string gives the
- * reason if that is known.
+ * What a trial that times a takeover has given: the record of its two calls, a string with the
+ * reason why it failed, or undefined if it failed for no known reason.
  */
 export type TimingOutcome = CaseOutcome['race'] | string;
 
-/** A server shows the lease, and `--ttl` has not agreed to wait for so long. */
+/**
+ * Whether a server shows a lease that is too long to wait for. The test waits 65 s (`WORK_LIMIT`),
+ * or twice the lease that the user has stated with `--ttl`.
+ */
 export const isLeaseTooLong = ({ lease = 0 }: CallProfile, { ttl }: DataService): boolean =>
   lease > Math.max(WORK_LIMIT, 2 * ttl);
 
@@ -66,7 +70,7 @@ export const measureTakeover = async (
   const ofClaim = claimTiming ? takeoverIn(outcomeOf(claimTiming)) : after(0);
   // A claim may rightly stay for good. Then only the lock decides how long a fault must last.
   if (ofClaim.kind === 'never') return { ...ofLock, claimKeptFor: patience };
-  // Otherwise both must have ended, so the later one counts. If either has no delay, neither has
+  // Otherwise both must have ended, so the later one counts. If either was not seen to end, that is
   // the result.
   if (ofLock.kind !== 'after') return ofLock;
   return ofClaim.kind === 'after' ? after(Math.max(ofLock.delay, ofClaim.delay)) : ofClaim;
@@ -82,5 +86,6 @@ const takeoverIn = (outcome: TimingOutcome): Takeover => {
   const { barrier, enteredAfter } = outcome;
   // The lock has ended with its holder, so nothing kept the second call out.
   if (barrier === undefined) return after(0);
+  // The margin is half of the 1.5 s that a second call gets to notice a free lock.
   return enteredAfter === undefined ? { kind: 'never' } : after(enteredAfter + RIVAL_DELAY / 2);
 };

@@ -92,11 +92,13 @@ const hasOtherGrantingNode = ({ inside, entering }: HoldPair): boolean => {
  *
  * For example, a semaphore has 2 permits, and d enters while a, b and c are inside. That is two
  * holders too many, so two of a, b and c must have lost their permits. Assume that these are the
- * two with the most harmless explanation. The worse of those two decides. In the sorted list, it is
- * followed by the `permits - 1` holders that kept their permits.
+ * two with the most harmless explanation. The worse of those two decides. Sorted from harmless to
+ * harmful, the pairs might be a, b, c. Then b decides, which is the second from the end, and in
+ * general the one at `-permits`.
  *
  * Among pairs of one kind, a hold that another server granted is taken to have lost its permit
- * first, and then the oldest hold, whose lease ends first.
+ * first, and then the oldest hold, whose lease ends first. The sort is stable, and `pairs` has the
+ * oldest first.
  */
 export const decidingPair = (
   { permits, pairs }: Crowd,

@@ -5,6 +5,9 @@
  * or joins a queue.
  *
  * The test directs a copy by two gates: `acquire` before each attempt, and `exit` before a release.
+ * A copy prints `try KEY` before an attempt, and `enter KEY` when it has the lock. `bed` is the
+ * preflight's servers and copies; its waits resolve to undefined when their time is up. `name` is
+ * the user's command, for messages.
  */
 
 import { type Contract, hasOneHolder } from '../../../model/contract.ts';
@@ -86,8 +89,9 @@ const checkOneHolder = async (
   const nobody = await bed.servers.entries();
   for (const [node, entries] of both) {
     const entriesIn = (snapshot: EntriesByNode): LockEntries => snapshot.get(node) ?? new Map();
-    // Gives one entry that counts the holders, or two entries with one holder each. It gives none
-    // for a mutex that has failed.
+    // A semaphore's server knows of both holders: one entry counts 1, 2, 1 and 0 in these four
+    // snapshots, or each holder has an entry of its own. A mutex that has failed shows neither, and
+    // its bug is left for the runs to prove.
     const shared = entriesOfHolders({
       first: entriesIn(first),
       both: entries,
