@@ -17,7 +17,9 @@ import type { Expectation, Reference } from '../model/expectation.ts';
 import type { LockDefinition } from '../model/lock.ts';
 import type { RunProgress } from '../model/run-progress.ts';
 import type { Scenario, Story } from '../model/scenario.ts';
+import type { Millis } from '../model/time.ts';
 import type { TopologyKind } from '../model/topology.ts';
+import type { Trial } from '../model/trial.ts';
 import type { LockKeySpec } from '../servers/links/tap/lock-keys.ts';
 import type { ProgramContext } from '../testbed/environment.ts';
 import type { LiveHistory } from '../testbed/live-history.ts';
@@ -53,6 +55,8 @@ export interface Workload {
   traitsIn(plan: ScenarioPlan): WorkloadTraits;
   /** Is called when the servers are up, and before the contenders get their assignment. */
   open(context: WorkloadContext): Promise<WorkloadRun>;
+  /** How long one of its trials may take. Without this, the limit follows from the lease. */
+  timeLimitOf?(trial: Trial): Millis;
 }
 
 /** The user's program or module. `run.json` stores this, so that the run can be replayed. */

@@ -92,7 +92,7 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
   using slot = options.slot ?? (await pool?.testbedStarts.take());
   // A second process, which removes the servers if this one is killed.
   using _watchdog = startWatchdog();
-  using deadline = withDeadline(deadlineOf(plan.story), options.signal);
+  using deadline = withDeadline(deadlineOf(plan.story, plan.workload), options.signal);
   const { signal } = deadline;
   // The moment from which all times of this run count.
   const origin = newOrigin();

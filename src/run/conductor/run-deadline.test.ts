@@ -2,13 +2,14 @@ import { expect, it } from 'vitest';
 import { holds } from '../../model/expectation.ts';
 import { deadlineOf, withDeadline } from './run-deadline.ts';
 
+const story = {
+  workload: { contenders: 1, ttl: 3_000, hold: [1, 1], think: [1, 1], retry: [1, 1] },
+  recovery: { grants: 1, within: 5_000 },
+  coverage: { faultsMeetLiveLock: false },
+  expect: holds(''),
+} as const;
+
 it('grows with all that a story may wait for', () => {
-  const story = {
-    workload: { contenders: 1, ttl: 3_000, hold: [1, 1], think: [1, 1], retry: [1, 1] },
-    recovery: { grants: 1, within: 5_000 },
-    coverage: { faultsMeetLiveLock: false },
-    expect: holds(''),
-  } as const;
   const none = deadlineOf({ ...story, steps: [] });
   expect(none).toBe(131_000);
   const step = {
@@ -29,4 +30,10 @@ it('aborts with an error that names itself, and with what it was given', async (
   using early = withDeadline(60_000, outer.signal);
   outer.abort(new Error('asked to'));
   expect(String(early.signal.reason)).toContain('asked to');
+});
+
+it("takes the limit of a trial from the workload's own rule, if it has one", () => {
+  const trial = { name: 'trial', when: { on: 'previous' }, trial: { phase: 'working' } } as const;
+  const none = deadlineOf({ ...story, steps: [] });
+  expect(deadlineOf({ ...story, steps: [trial] }, { timeLimitOf: () => 7 }) - none).toBe(7);
 });

@@ -3,13 +3,13 @@
  * steps has its own limit, so the deadline is the sum of those, plus time to start and to stop.
  */
 
-import { LONGEST_SETTLE } from '../../model/data.ts';
 import { InfrastructureError } from '../../model/errors.ts';
 import { duration } from '../../model/phrases.ts';
 import type { Trigger } from '../../model/scenario.ts';
 import { DEFAULT_LIMIT, inMillis, type Step, type Story } from '../../model/scenario.ts';
 import { LONGEST_TIMER, type Millis } from '../../model/time.ts';
 import type { Trial } from '../../model/trial.ts';
+import type { Workload } from '../workload.ts';
 
 /** For starting, healing and stopping. Each has a shorter limit of its own. */
 const START_AND_STOP_LIMIT: Millis = 120_000;
@@ -19,11 +19,6 @@ const START_AND_STOP_LIMIT: Millis = 120_000;
  * than the sum of its waits' limits, because the first wait that times out ends the steps.
  */
 const TRIAL_LIMIT: Millis = 90_000;
-/**
- * A trial of the application's data may start instances and send several requests. After each, it
- * may wait up to `LONGEST_SETTLE` for the user's invariants to come true.
- */
-const DATA_TRIAL_LIMIT: Millis = 4 * LONGEST_SETTLE;
 /** How many leases a trial may wait for, in addition to its limit. */
 const TRIAL_LEASES = 20;
 /** A trial that probes the lock's behaviour repeats its experiment up to this often. */
@@ -48,8 +43,6 @@ const longestTrial = ({ lasts, probe }: Trial, ttl: Millis): Millis => {
 
 /** The wait for the trigger and the proof of the fault may each take the step's limit. */
 const longestStep = (step: Step, ttl: Millis): Millis => {
-  // `patience` is how long a request that is locked out goes on trying.
-  if ('trial' in step && step.trial.data) return DATA_TRIAL_LIMIT + (step.trial.data.patience ?? 0);
   // `atLatest`, if set, replaces `limit` as the longest wait for the trigger.
   const { when, limit = DEFAULT_LIMIT, atLatest = limit } = step;
   const faultTime = 'inject' in step && step.for !== undefined ? inMillis(step.for, ttl) : 0;
@@ -61,11 +54,17 @@ const longestStep = (step: Step, ttl: Millis): Millis => {
  * After the steps, the run waits up to `recovery.within` for the lock to work again. It may also
  * wait for the session of a dead holder, which can last twice its `ttl`.
  */
-export const deadlineOf = ({ steps, recovery, workload: { ttl } }: Story): Millis =>
-  START_AND_STOP_LIMIT +
-  recovery.within +
-  2 * ttl +
-  steps.reduce((sum, step) => sum + longestStep(step, ttl), 0);
+export const deadlineOf = (
+  { steps, recovery, workload: { ttl } }: Story,
+  workload: Pick<Workload, 'timeLimitOf'> = {},
+): Millis => {
+  const limitOf = (step: Step): Millis => {
+    const ownLimit = 'trial' in step ? workload.timeLimitOf?.(step.trial) : undefined;
+    return ownLimit ?? longestStep(step, ttl);
+  };
+  const timeOfSteps = steps.reduce((sum, step) => sum + limitOf(step), 0);
+  return START_AND_STOP_LIMIT + recovery.within + 2 * ttl + timeOfSteps;
+};
 
 /** Aborts with `signal`, or with an InfrastructureError after `limit`. Ends when disposed of. */
 export const withDeadline = (

@@ -9,8 +9,10 @@
 
 import { askedBy } from '../../model/asked-by.ts';
 import { sourceInWords } from '../../model/custom-lock.ts';
+import { LONGEST_SETTLE } from '../../model/data.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { Scenario } from '../../model/scenario.ts';
+import type { Millis } from '../../model/time.ts';
 import { hasAbility, topologiesLike } from '../../model/topology.ts';
 import type { Stage } from '../../run/stage.ts';
 import type {
@@ -24,6 +26,12 @@ import { clientsOf } from '../../servers/kinds.ts';
 import { assignCustomLock } from '../../testbed/environment.ts';
 import type { DataService } from './data-service.ts';
 import { openDataStage } from './data-stage.ts';
+
+/**
+ * A trial may start instances and make several calls. After each call, it may wait up to
+ * `LONGEST_SETTLE` for the user's invariants to come true.
+ */
+const TRIAL_LIMIT: Millis = 4 * LONGEST_SETTLE;
 
 /**
  * Any request may matter to the data, so the tap records all. `isPreflight` makes it store keys,
@@ -64,6 +72,8 @@ export const dataWorkload = (service: DataService): Workload => {
       };
     },
     open: async (context) => runOf(service, context),
+    // `patience` is how long a second call that is locked out goes on trying.
+    timeLimitOf: ({ data }) => TRIAL_LIMIT + (data?.patience ?? 0),
   };
 };
 
