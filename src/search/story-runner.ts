@@ -17,8 +17,8 @@ import { mistakesIn } from '../run/planning/scenario-file/check-scenario.ts';
 import type { Workload } from '../run/workload.ts';
 
 /** What is under test, and the servers on which its stories usually run. */
-export interface Subject<Tested extends Workload = Workload> {
-  readonly workload: Tested;
+export interface Subject {
+  readonly workload: Workload;
   readonly topology: TopologyKind;
 }
 
@@ -73,13 +73,13 @@ export interface StoryRun extends Pick<ExecuteOptions, 'isWanted'> {
   readonly isUrgent?: true;
 }
 
-export class StoryRunner<Tested extends Workload = Workload> implements Disposable {
-  readonly subject: Subject<Tested>;
+export class StoryRunner implements Disposable {
+  readonly subject: Subject;
   readonly #options: Omit<ExecuteOptions, 'signal'>;
   /** The folders of this runner's runs that are still to be removed. */
   readonly #folders = new Set<string>();
 
-  constructor(subject: Subject<Tested>, options: Omit<ExecuteOptions, 'signal'>) {
+  constructor(subject: Subject, options: Omit<ExecuteOptions, 'signal'>) {
     this.subject = subject;
     this.#options = options;
   }

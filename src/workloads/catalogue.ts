@@ -21,11 +21,11 @@ import { applicationWorkload } from './application/application-workload.ts';
 import { type DataService, DEFAULT_TTL } from './data/data-service.ts';
 import { dataWorkload } from './data/data-workload.ts';
 import { withInvariants } from './data/with-invariants.ts';
-import { lockWorkload, type WorkloadWithLock } from './lock/lock-workload.ts';
+import { lockWorkload } from './lock/lock-workload.ts';
 import { customLockDefinition } from './lock/planning/custom-lock-definition.ts';
 
 /** The workload for a built-in or custom lock. */
-export const workloadOf = (lock: LockDefinition): WorkloadWithLock => {
+export const workloadOf = (lock: LockDefinition): Workload => {
   const { customLock } = lock;
   if (!customLock) return lockWorkload(lock);
   const { traits } = customLock;

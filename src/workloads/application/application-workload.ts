@@ -12,9 +12,9 @@ import { TooLateError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import type { Millis } from '../../model/time.ts';
 import type { Stage } from '../../run/stage.ts';
-import type { WorkloadContext, WorkloadRun } from '../../run/workload.ts';
+import type { Workload, WorkloadContext, WorkloadRun } from '../../run/workload.ts';
 import { keysOfLock } from '../lock/lock-keys.ts';
-import { assignmentOf, type WorkloadWithLock } from '../lock/lock-workload.ts';
+import { assignmentOf } from '../lock/lock-workload.ts';
 import { isReplay, planLockRun } from '../lock/planning/plan-lock-run.ts';
 import { Trials } from '../lock/trials/trials.ts';
 import { traitsOfApplication } from './application-traits.ts';
@@ -30,10 +30,7 @@ import { selfDrivenMoves } from './trials/self-driven-moves.ts';
 const FINISH_MARGIN: Millis = 5_000;
 
 /** @param customLock the user's program, with what the preflight has found out about it */
-export const applicationWorkload = (
-  lock: LockDefinition,
-  customLock: CustomLock,
-): WorkloadWithLock => ({
+export const applicationWorkload = (lock: LockDefinition, customLock: CustomLock): Workload => ({
   name: lock.name,
   program: customLock,
   lock,

@@ -16,32 +16,30 @@ import { failureAmong, type InvariantAnswer } from './invariants.ts';
  * Runs with *trials*, which inject a fault at a single request, get no check. The test of the data
  * has such trials of its own. A plan's `story` is the list of steps that its run plays.
  */
-export const withInvariants = <Inner extends Workload>(
-  workload: Inner,
+export const withInvariants = (
+  workload: Workload,
   { source }: WorkloadProgram,
   calls: CallProfile,
-): Inner => {
-  const additions: Pick<Workload, 'traitsIn' | 'open'> = {
-    // `data` tells the judge that the run checks invariants, and `isApart` that the data has its
-    // own server.
-    traitsIn: (plan) => ({
-      ...workload.traitsIn(plan),
-      ...(!hasTrials(plan.story) && { data: source.data ? { isApart: true } : {} }),
-    }),
-    async open(context) {
-      const run = await workload.open(context);
-      if (hasTrials(context.plan.story)) return run;
-      return {
-        ...run,
-        async afterStory() {
-          await run.afterStory?.();
-          await checkInvariants(source, calls, context);
-        },
-      };
-    },
-  };
-  return { ...workload, ...additions };
-};
+): Workload => ({
+  ...workload,
+  // `data` tells the judge that the run checks invariants, and `isApart` that the data has its
+  // own server.
+  traitsIn: (plan) => ({
+    ...workload.traitsIn(plan),
+    ...(!hasTrials(plan.story) && { data: source.data ? { isApart: true } : {} }),
+  }),
+  async open(context) {
+    const run = await workload.open(context);
+    if (hasTrials(context.plan.story)) return run;
+    return {
+      ...run,
+      async afterStory() {
+        await run.afterStory?.();
+        await checkInvariants(source, calls, context);
+      },
+    };
+  },
+});
 
 /**
  * The instances that were working or waiting for the lock at that time, shortly before, or since.

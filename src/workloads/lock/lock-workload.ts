@@ -27,11 +27,6 @@ import { planLockRun } from './planning/plan-lock-run.ts';
 import { directedMoves } from './trials/moves.ts';
 import { Trials } from './trials/trials.ts';
 
-/** A workload that tests a lock: this one, or an application. */
-export interface WorkloadWithLock extends Workload {
-  readonly lock: LockDefinition;
-}
-
 /**
  * A stage is a set of optional hooks by which a workload changes how a run is played. This workload
  * needs only one: the runner of trials, which are steps that inject a fault at one exact request.
@@ -39,7 +34,7 @@ export interface WorkloadWithLock extends Workload {
  */
 const STAGE: Stage = { trialsOf: (options) => new Trials(options, directedMoves) };
 
-export const lockWorkload = (lock: LockDefinition): WorkloadWithLock => ({
+export const lockWorkload = (lock: LockDefinition): Workload => ({
   name: lock.name,
   program: lock.customLock,
   lock,
