@@ -63,8 +63,8 @@ const wordsOf = (name: string): string[] => {
 };
 
 /**
- * Of the whole machine, which must be idle: no parent is told the CPU time of a program that was
- * killed with its contender.
+ * The CPU time of the whole machine, which must therefore be idle. Summing our child processes
+ * would miss every program that was killed with its contender.
  */
 const cpuSeconds = (): number =>
   cpus().reduce((sum, { times: { user, nice, sys, irq } }) => sum + user + nice + sys + irq, 0) /

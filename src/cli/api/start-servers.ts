@@ -185,9 +185,9 @@ export const startServers = async <On extends TopologyKind>(
       // With `stays: false`, the servers do not outlive this process.
       start: { on, infra, stays: false },
     });
-    // The object has all methods, and only its type hides those that these servers lack. The
-    // wrapper rejects calls such as `kill('redis-1', 'redis-2')`, whose second name would be
-    // ignored.
+    // The object has all methods, and only its type hides the methods that these servers do not
+    // support. The wrapper rejects calls such as `kill('redis-1', 'redis-2')`, whose second name
+    // would be ignored.
     return {
       url,
       urls,

@@ -241,7 +241,10 @@ const runsOrThrow = ({ runs, failure }: LockTestAnswer): readonly RunResult[] =>
   return runs;
 };
 
-/** Makes the runs in a child process, which is told to stop if the signal is aborted. */
+/**
+ * Makes the runs in a child process, and sends that process a request to stop if the signal is
+ * aborted.
+ */
 const makeRuns = async (
   request: LockTestRequest,
   signal: AbortSignal | undefined,

@@ -1,7 +1,7 @@
 /**
  * `redlock-chaos clean`: removes the containers, processes and folders that killed runs left
- * behind. It then lists the servers that it did not remove, such as those that were left running on
- * purpose.
+ * behind. It then lists the servers that it did not remove, such as servers that were left running
+ * on purpose.
  */
 import type { Command } from 'commander';
 import { engineAnswers } from '../../servers/runtime/docker/engine.ts';

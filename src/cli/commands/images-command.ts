@@ -1,7 +1,7 @@
 /**
  * `redlock-chaos images pull` and `images build`: get the Docker images of the servers ahead of a
- * run. `pull` downloads those that our compose file names, and `build` makes images from the server
- * programs that are installed on this machine.
+ * run. `pull` downloads the images that our compose file names, and `build` makes images from the
+ * server programs that are installed on this machine.
  */
 
 import type { Command } from 'commander';

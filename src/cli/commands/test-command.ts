@@ -102,7 +102,8 @@ export const addTestCommand = (
         hint: 'Put -- before your program. For one scenario, use `run`.',
       });
     }
-    // `flags` are the configured options of `run`, and `ofTest` those that only `test` has.
+    // `flags` are the configured options of `run`, and `ofTest` are the options that only `test`
+    // has.
     const { flags, ofTest, ...configuration } = readConfiguration(run.options, scenarios);
     const usable = Object.fromEntries(
       Object.entries(flags).filter(([name]) => !RUN_ONLY_OPTIONS.includes(name)),

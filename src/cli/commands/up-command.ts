@@ -211,7 +211,7 @@ export const addUpCommand = (program: Command): void => {
   const command = program
     .command('up')
     .description(
-      'Start servers, and leave them running: Redis and Sentinel, or those that --on names',
+      'Start servers, and leave them running: Redis and Sentinel, or the servers that --on names',
     )
     .option(
       '--on <servers>',

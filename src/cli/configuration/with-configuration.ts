@@ -1,6 +1,6 @@
 /**
- * Merges the options of the configuration file with those that the user typed. Typed options win,
- * and they also remove the configured options that no longer make sense. For example,
+ * Merges the options of the configuration file with the options that the user typed. Typed options
+ * win, and they also remove the configured options that no longer make sense. For example,
  * `--lock redlock` drops the configured program together with its `on` and `load`.
  */
 import { SERVICE_OPTIONS } from '../../model/service.ts';
@@ -89,7 +89,7 @@ const isSetupObsolete = (typed: Flags, configured: Flags, remaining: Flags): boo
 /**
  * The second argument is the configuration file, and `command` is the user's program. Pass
  * `neededServerOption` when an earlier run is repeated (`--replay`, `--last-failed`). That run has
- * its own options, so only those that are never stored come from the configuration. The callback
+ * its own options, so only options that are never stored come from the configuration. The callback
  * returns the option that must name the run's servers again, if any.
  */
 export const withConfiguration = (

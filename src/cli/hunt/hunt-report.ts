@@ -7,7 +7,7 @@
  * combinations of a moment, a fault and a duration. A find is a confirmed failure of the lock.
  *
  * The tally counts what has been tried. Its `runs` are the random runs, of which `judged` proved
- * something. `undecided` lists those that failed, perhaps only because the machine was busy, and
+ * something. `undecided` lists the runs that failed, perhaps only because the machine was busy, and
  * that there was no time to repeat. `doubt` says why the latest run without a verdict has none.
  */
 

@@ -1,7 +1,7 @@
 /**
- * Decides what `run` prints, and when. While runs finish, it prints the full report of those that
- * deserve attention. At the end it prints a summary (or, for a user's own lock, the scorecard of
- * what the lock survives), and writes the reports that `--report` requested.
+ * Decides what `run` prints, and when. While runs finish, it prints the full report of each run
+ * that deserve attention. At the end it prints a summary (or, for a user's own lock, the scorecard
+ * of what the lock survives), and writes the reports that `--report` requested.
  */
 
 import { createReadStream } from 'node:fs';

@@ -83,7 +83,7 @@ export class DataTally {
     } else if (decision === 'not-repeated') {
       this.doubt = `The invariant failed once in ${blamed.name}, and not again on fresh servers.`;
     } else if (decision === 'undecided') {
-      this.doubt = `The invariant failed once in ${blamed.name}, and the test could not confirm why.`;
+      this.doubt = `The invariant failed once in ${blamed.name}, but the further runs that must confirm such a failure gave no answer.`;
     }
   }
 

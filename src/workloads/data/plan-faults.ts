@@ -60,7 +60,7 @@ const LOCK_OUTLASTS_WAIT =
 
 /** Without a full stop, since reports put it into their own sentences. */
 export const failedMeasurementInWords = (cause: string): string =>
-  `the test's own measurement of a takeover failed: ${cause.replace(/\.$/, '')}`;
+  `the test's own measurement of a takeover failed (it times how soon another instance can do the work of a dead one): ${cause.replace(/\.$/, '')}`;
 
 const requestsFor = (
   fault: DataFault,
