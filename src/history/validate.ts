@@ -248,6 +248,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     text,
     shape: text,
     keys: optional(list(text)),
+    tables: optional(list(text)),
     replicas: optional(count),
     commits: optional(isTrue),
     unlocks: optional(isTrue),

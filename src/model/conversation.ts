@@ -62,6 +62,11 @@ export interface RequestLine extends OnConnection {
    * older versions lack this field.
    */
   readonly keys?: readonly string[];
+  /**
+   * The tables that an SQL statement names, in lower case and without schema and quotes, at most
+   * 12. Present only if there are several, since `shape` has the first.
+   */
+  readonly tables?: readonly string[];
   /** It waits until this many replicas have the earlier writes of its connection. */
   readonly replicas?: number;
   /**

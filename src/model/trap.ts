@@ -29,8 +29,12 @@ export interface TrapSpec {
    * - `request`: the request is held back, and the trap springs at once.
    * - `reply`: the request goes on, and its reply is held back. The trap springs when the reply has
    *   come, or after a moment without one.
+   * - `commit`: for an SQL statement outside a transaction. The statement runs, but its implicit
+   *   commit and its reply wait until the trap is lifted. The trap springs when the statement has
+   *   run, or after a moment if it blocks. Where the commit cannot be held, such as inside a
+   *   transaction or on Redis, this acts like `request`. `TrappedRequest.hasRun` tells which.
    */
-  readonly holds: 'request' | 'reply';
+  readonly holds: 'request' | 'reply' | 'commit';
   /**
    * What else the trap holds back once it has sprung.
    * - `connection`: it holds back only what follows on the request's connection, in the same
@@ -66,6 +70,11 @@ export interface TrappedRequest {
    * Redis outside a transaction.
    */
   readonly errors: readonly ServerError[];
+  /**
+   * Only for a trap that holds a `commit`: the statement has gone to the server, and its commit
+   * waits. If this is absent, the trap holds the request itself.
+   */
+  readonly hasRun?: true;
 }
 
 /**

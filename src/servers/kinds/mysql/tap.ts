@@ -105,10 +105,11 @@ export const mysqlProtocol = (context: ConnectionContext, clock: Clock): Protoco
   };
 
   /** The request's line in the history. `shape` is what all repetitions of a statement share. */
-  const requestOf = ({ sql, shape, kind, commits }: SqlStatement): Omit<Request, 'id'> => ({
+  const requestOf = ({ sql, shape, kind, tables, commits }: SqlStatement): Omit<Request, 'id'> => ({
     topic: topicOf(kind),
     text: shortenedSql(sql) || shape,
     shape,
+    ...(tables.length > 1 && { tables }),
     ...(commits && { commits }),
   });
 

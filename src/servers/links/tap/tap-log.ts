@@ -42,6 +42,7 @@ const withBoundedTexts = (line: ConversationLine | Gap): ConversationLine | Gap 
       text: bounded(line.text),
       shape: bounded(line.shape),
       keys: boundedKeys(line.keys),
+      ...(line.tables && { tables: line.tables.map((table) => bounded(table)) }),
     };
   }
   if (line.type === 'reply') return { ...line, text: bounded(line.text) };

@@ -195,7 +195,7 @@ export class PostgresProtocol implements Protocol {
 
   /** Creates the request for a statement, and queues it for its reply. */
   #begin(statement: SqlStatement, endsWhenReady: boolean, message?: Buffer): void {
-    const { sql, shape, commits, unlocks, mayRelease } = statement;
+    const { sql, shape, tables, commits, unlocks, mayRelease } = statement;
     const id = this.#context.newId();
     const offset = sizeOf(this.#output.client);
     const pending: Pending = {
@@ -221,6 +221,7 @@ export class PostgresProtocol implements Protocol {
       topic,
       text: shortenedSql(sql) || shape,
       shape,
+      ...(tables.length > 1 && { tables }),
       ...(isFirstOfShape && { errors: errorsFor(statement, 'open') }),
       ...(commits && { commits }),
       ...(unlocks && { unlocks }),

@@ -7,6 +7,7 @@
  * heuristics, so no verdict rests on them alone.
  */
 import { createHash } from 'node:crypto';
+import { tablesIn } from './tables.ts';
 
 export interface SqlStatement {
   /** Without comments, and with `?` for each literal. */
@@ -24,6 +25,8 @@ export interface SqlStatement {
    */
   readonly kind: 'control' | 'setup' | 'ping' | 'work';
   readonly namesTable: boolean;
+  /** All tables in `sql`, including those of joins and subqueries. */
+  readonly tables: readonly string[];
   /** It changes or locks rows. */
   readonly writes: boolean;
   /** It may wait for a lock of another session. */
@@ -139,6 +142,7 @@ export const describeStatement = (source: string): SqlStatement => {
     shape: work ? [...[verb, subject].filter(isShown), digestOf(work)].join(' ') : verb,
     kind: kindOf(main),
     namesTable: table !== undefined,
+    tables: work ? tablesIn(sql) : [],
     writes,
     mayWait:
       (writes || /pg_advisory_(?:xact_)?lock|^lock /.test(work)) &&
