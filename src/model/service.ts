@@ -18,8 +18,8 @@ import type { Millis } from './time.ts';
  */
 export const LISTEN = '{listen}';
 
-/** How long a copy may take until it listens, or asks for its lock. */
-export const SERVICE_START_LIMIT: Millis = 120_000;
+/** The default of `--start-timeout`. */
+export const SERVICE_START_LIMIT: Millis = 300_000;
 
 /** What the user says about a service. */
 export interface ServiceOptions {
@@ -53,7 +53,13 @@ export interface ServiceOptions {
   readonly verify?: readonly string[];
   /** How long a false invariant may take to come true. Default: 3 s. */
   readonly settle?: Millis;
+  /** How long an instance may take to start, in milliseconds. Default: 5 minutes. */
+  readonly startTimeout?: Millis;
 }
+
+/** How long an instance may take until it listens, or asks for its lock. */
+export const startLimitOf = ({ startTimeout }: ServiceOptions): Millis =>
+  startTimeout ?? SERVICE_START_LIMIT;
 
 export const SERVICE_OPTIONS = [
   'load',
@@ -69,6 +75,7 @@ export const SERVICE_OPTIONS = [
   'verifySql',
   'verify',
   'settle',
+  'startTimeout',
 ] as const satisfies readonly (keyof ServiceOptions)[];
 
 export const hasInvariant = ({ verify, verifySql }: ServiceOptions): boolean =>

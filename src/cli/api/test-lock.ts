@@ -154,6 +154,7 @@ const LOCK_OPTIONS: OptionRules<LockToTest> = {
   verifySql: ['a list of queries', isNames],
   verify: ['a list of shell commands', isNames],
   settle: wholeNumberFrom(0),
+  startTimeout: wholeNumberFrom(1),
   callAnswer: ['the text of a body', (value) => typeof value === 'string'],
 };
 

@@ -51,6 +51,7 @@ const serviceOptions = z
     verifySql: texts,
     verify: texts,
     settle: z.number(),
+    startTimeout: z.number(),
   })
   .partial();
 const flag = z.literal(true).optional();

@@ -1,0 +1,66 @@
+/**
+ * Tells the user about an instance of their service that is slow to start: first as progress, and
+ * then as an error when the time of `--start-timeout` is over. Both quote the file to which the
+ * instance writes its output.
+ */
+
+import { closeSync, existsSync, fstatSync, openSync, readSync } from 'node:fs';
+import { join } from 'node:path';
+import { CrashError } from '../../model/errors.ts';
+import { lastLineInWords, lastLinesIn, showWait } from '../../model/long-wait.ts';
+import { duration } from '../../model/phrases.ts';
+import { serviceOutputOf } from '../../model/service.ts';
+import type { Millis } from '../../model/time.ts';
+
+const TAIL_BYTES = 65_536;
+
+/** The end of an instance's output. Empty if the instance has not been started yet. */
+export const endOfOutput = (file: string): string => {
+  if (!existsSync(file)) return '';
+  const descriptor = openSync(file, 'r');
+  try {
+    const bytes = Buffer.alloc(TAIL_BYTES);
+    const from = Math.max(0, fstatSync(descriptor).size - TAIL_BYTES);
+    return bytes.toString('utf8', 0, readSync(descriptor, bytes, 0, TAIL_BYTES, from));
+  } finally {
+    closeSync(descriptor);
+  }
+};
+
+/**
+ * Shows "waiting for c1 to start" until it is disposed of.
+ * @param logs the folder with the output of the instances
+ * @param instance returns the name of an instance that is still starting
+ */
+export const showStart = (
+  doing: ((text: string) => void) | undefined,
+  logs: string,
+  instance: () => string,
+): Disposable =>
+  showWait(
+    doing,
+    () => `${instance()} to start`,
+    () => endOfOutput(join(logs, serviceOutputOf(instance()))),
+  );
+
+interface LateStart {
+  /** Such as `c1`. */
+  readonly instance: string;
+  /** The value of `{listen}`, if the test has waited for that port. */
+  readonly port?: number | string | undefined;
+  readonly limit: Millis;
+  /** The path of the file with its output. */
+  readonly output: string;
+}
+
+/** The error for an instance that still runs, but did not get ready in time. */
+export const lateStartError = ({ instance, port, limit, output }: LateStart): CrashError => {
+  const printed = endOfOutput(output);
+  const goal = port ? `listen on port ${port}` : 'finish starting';
+  const advice = 'If it needs longer, raise --start-timeout.';
+  return new CrashError(
+    `${instance} did not ${goal} within ${duration(limit)}; ${lastLineInWords(printed)}`,
+    lastLinesIn(printed),
+    port ? `It must listen on that port, which it gets as {listen}. ${advice}` : advice,
+  );
+};
