@@ -501,7 +501,9 @@ services:
     command: ['as=; [ "$$(id -u)" != 0 ] || as="unshare --user --map-user=1 --map-group=1"; echo "$$SETTINGS" >pgbouncer.ini; echo ''"postgres" ""'' >users; exec $$as pgbouncer pgbouncer.ini']
 
   # MariaDB, for `--data mysql` and `--on mysql`. A run puts it into a pod that it has anyway, and appends the port. The user `app` has no password,
-  # and so no global privileges either. The system tables are made once, and copied.
+  # and so its only global privilege is PROCESS, which shows who waits for a lock. The system tables are made once, and copied, so the name of their
+  # folder must change whenever they do. Newer versions are set to behave as 10.11 does. Their snapshot isolation refuses a lost update that MySQL
+  # allows, and the test cannot read queries through their TLS.
   mysql:
     <<: *process
     image: ${MARIADB_IMAGE:-mariadb:10.11.14}
@@ -515,16 +517,17 @@ services:
       - |
         set -e
         set -- mariadbd --no-defaults --user="$$(id -u)" --socket= --skip-name-resolve --character-set-server=utf8mb4 --innodb-buffer-pool-size=32M \
-          --innodb-log-file-size=4M --innodb-use-native-aio=0 --innodb-flush-method=fsync --debug-no-sync --innodb-flush-log-at-trx-commit=2 "$$@"
+          --innodb-log-file-size=4M --innodb-use-native-aio=0 --innodb-flush-method=fsync --debug-no-sync --innodb-flush-log-at-trx-commit=2 \
+          --loose-innodb-snapshot-isolation=0 --skip-ssl "$$@"
         if [ ! -s kept ]; then
-          made="${REDLOCK_CHAOS_CACHE:-/tmp}/$$(mariadbd --version | tr -cd '[:alnum:].')"
+          made="${REDLOCK_CHAOS_CACHE:-/tmp}/$$(mariadbd --version | tr -cd '[:alnum:].')-process"
           if [ ! -d "$$made" ]; then
             read -r id </proc/sys/kernel/random/uuid
             mkdir -p "$$made.$$id"
             {
               printf '%s;\n' 'create database if not exists mysql' 'use mysql'
               cat /usr/share/m*/m*_system_tables.sql
-              printf '%s;\n' 'flush privileges' 'create database app' 'create user app' 'grant all on app.* to app'
+              printf '%s;\n' 'flush privileges' 'create database app' 'create user app' 'grant all on app.* to app' 'grant process on *.* to app'
             } | "$$@" --datadir="$$made.$$id" --bootstrap
             mv --no-target-directory "$$made.$$id" "$$made" || rm -r "$$made.$$id"
           fi

@@ -16,6 +16,8 @@ export interface Store {
    * the data.
    */
   fingerprints(): Promise<ReadonlyMap<string, string> | undefined>;
+  /** A table's name in lower case, without its schema and quotes, or a key without its database. */
+  nameOf(part: string): string;
   /**
    * Saves all data.
    * @returns a function that restores the named tables or keys, and empties those of them that did
@@ -25,6 +27,11 @@ export interface Store {
 }
 
 export interface SqlStore extends Store {
+  /**
+   * The statements that are waiting for a lock of another session, without their values. A long one
+   * may be cut at its end. If the server will not tell, this throws or gives undefined.
+   */
+  blockedStatements(): Promise<readonly string[] | undefined>;
   /** Whether it has no table. */
   isEmpty(): Promise<boolean>;
   /**

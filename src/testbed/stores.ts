@@ -9,7 +9,9 @@
 
 import { unescape as unescapeText } from 'node:querystring';
 import { DATA_NODE } from '../model/data.ts';
+import { within } from '../model/deadline.ts';
 import { firstLineOf, InfrastructureError } from '../model/errors.ts';
+import type { Millis } from '../model/time.ts';
 import { type Address, type Endpoint, hasAbility, type TopologyKind } from '../model/topology.ts';
 import { mysqlStore } from '../servers/kinds/mysql/store.ts';
 import { postgresStore } from '../servers/kinds/postgresql/store.ts';
@@ -22,6 +24,9 @@ import type { Shell } from './shell.ts';
  * another sentence.
  */
 export class StoreError extends InfrastructureError {}
+
+/** A fault may have frozen the server, and a trial must not wait long for its list of locks. */
+const BLOCKED_LIMIT: Millis = 2_000;
 
 type ServerAccess = Pick<Shell, 'variables' | 'servers'>;
 
@@ -125,18 +130,24 @@ const changedParts = (before: Fingerprints, after: Fingerprints): string[] =>
   );
 
 export interface SavedData {
-  /** @throws StoreError */
-  restore(): Promise<void>;
+  /**
+   * Restores the tables and keys that have changed, or only those whose name `includes` accepts. A
+   * table's name is in lower case, without its schema and quotes.
+   * @throws StoreError
+   */
+  restore(includes?: (name: string) => boolean): Promise<void>;
 }
 
 const saveServer = async (server: DataServer): Promise<SavedData> => {
   const saved = await fingerprintsOf(server);
   const restoreParts = await withStore(server, 'saving', (store) => store.save());
   return {
-    async restore() {
+    async restore(includes = () => true) {
       const current = await withStore(server, 'reading', (store) => store.fingerprints());
       const changed = changedParts(saved, current ?? new Map());
-      await withStore(server, 'restoring', () => restoreParts(changed));
+      await withStore(server, 'restoring', (store) =>
+        restoreParts(changed.filter((part) => includes(store.nameOf(part)))),
+      );
       // Without `current`, the data had grown too large to be read. All saved tables and keys were
       // restored, but new ones are still there. This throws if the data is still too large.
       if (!current) await fingerprintsOf(server);
@@ -152,11 +163,28 @@ export class Stores {
     this.#servers = dataServersOf(shell, on);
   }
 
-  /** The first SQL database, in which `--verify-sql` runs. Only SQL stores have `read`. */
-  get sql(): SqlStore | undefined {
+  /** Only SQL stores have `read`. */
+  get #databases(): SqlStore[] {
     return this.#servers
       .map(({ store }) => store)
-      .find((store): store is SqlStore => store !== undefined && 'read' in store);
+      .filter((store): store is SqlStore => store !== undefined && 'read' in store);
+  }
+
+  /** The first SQL database, in which `--verify-sql` runs. */
+  get sql(): SqlStore | undefined {
+    return this.#databases[0];
+  }
+
+  /**
+   * The statements that are waiting for a lock of another session right now, in all SQL databases.
+   * Each is without its values, as the proxy records it, and a long one may be cut at its end.
+   * Undefined if there is no such database, or if one does not tell in time. It never throws.
+   */
+  async blockedStatements(): Promise<readonly string[] | undefined> {
+    const asked = Promise.all(this.#databases.map((store) => store.blockedStatements()));
+    const lists = await within(BLOCKED_LIMIT, 'blocked statements', asked).catch(() => undefined);
+    if (!lists?.length || lists.includes(undefined)) return undefined;
+    return lists.flatMap((list) => list ?? []);
   }
 
   /**
@@ -174,8 +202,8 @@ export class Stores {
   async save(): Promise<SavedData> {
     const saved = await Promise.all(this.#servers.map(saveServer));
     return {
-      async restore() {
-        await Promise.all(saved.map((ofServer) => ofServer.restore()));
+      async restore(includes) {
+        await Promise.all(saved.map((ofServer) => ofServer.restore(includes)));
       },
     };
   }

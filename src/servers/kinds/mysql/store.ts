@@ -7,6 +7,8 @@
 import type { Connection, RowDataPacket } from 'mysql2/promise';
 import type { Endpoint } from '../../../model/topology.ts';
 import { MOST_SAVED_ROWS, type SqlStore, STATEMENT_LIMIT } from '../../store.ts';
+import { blockedStatements } from './blocked-statements.ts';
+import { withSession } from './session.ts';
 
 const TABLES = `select table_name, auto_increment, table_rows, table_type from information_schema.tables
   where table_schema = database() and table_type <> 'VIEW'`;
@@ -147,6 +149,9 @@ export const mysqlStore = (
             for (const name of changed) await restoreTable(ask, name, saved.get(name));
           });
       }),
+    nameOf: (part) => part.toLowerCase(),
+    blockedStatements: () =>
+      withSession({ host, port, username: user, password }, database, blockedStatements),
     isEmpty: () => withConnection(async (ask) => (await ask(TABLES)).length === 0),
     dump: () => withConnection(dump),
     load: (statements) => withConnection((ask) => load(ask, statements)),

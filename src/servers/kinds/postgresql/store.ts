@@ -7,6 +7,7 @@
 import type { Client } from 'pg';
 import type { Endpoint } from '../../../model/topology.ts';
 import { MOST_SAVED_ROWS, type SqlStore, STATEMENT_LIMIT } from '../../store.ts';
+import { blockedStatements } from './blocked-statements.ts';
 import { newClient } from './client.ts';
 import { dumpDatabase } from './dump.ts';
 import { quoted } from './schema.ts';
@@ -112,6 +113,12 @@ export const postgresStore = (endpoint: Endpoint, database: string): SqlStore =>
             await client.query('commit');
           });
       }),
+    nameOf: (part) =>
+      part
+        .replace(/^(?:"[^"]*"|\w+)\./, '')
+        .replaceAll('"', '')
+        .toLowerCase(),
+    blockedStatements: () => withClient(blockedStatements),
     isEmpty: () => withClient(async (client) => (await tablesOf(client)).length === 0),
     /** The SQL that recreates the database. Undefined if it would miss a part of the data. */
     dump: () =>

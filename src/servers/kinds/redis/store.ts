@@ -68,6 +68,7 @@ export const redisStore = (endpoint: Endpoint): Store => {
         )
       );
     },
+    nameOf: (part) => Buffer.from(part.slice(part.indexOf(':') + 1), KEY_ENCODING).toString(),
     /** Saves all keys, and returns a function that restores or deletes the parts in `changed`. */
     async save() {
       const saved = await withClient(dumpAll);

@@ -1,0 +1,56 @@
+/** Starts a Redis and an SQL database for the tests of the stores, and connects clients to them. */
+
+import mysql from 'mysql2/promise';
+import type { Database } from '../model/data.ts';
+import { openTogether } from '../model/open-together.ts';
+import type { Address } from '../model/topology.ts';
+import { databaseVariables, withDataServer } from '../servers/data-server.ts';
+import { newClient } from '../servers/kinds/postgresql/client.ts';
+import type { RedisServer } from '../servers/kinds/redis/server.ts';
+import { readComposeFile } from '../servers/runtime/compose/file.ts';
+import { planCluster } from '../servers/runtime/compose/plan-cluster.ts';
+import { LocalRuntime } from '../servers/runtime/local/runtime.ts';
+import { composePath } from '../servers/runtime/package-root.ts';
+import { startCluster } from '../servers/start-cluster.ts';
+import { newProject } from './choose-mode.ts';
+import { Stores } from './stores.ts';
+
+/** A session of the application. It runs statements, and returns the rows of a single query. */
+export type Query = (sql: string) => Promise<unknown[][]>;
+
+const connectTo = async (
+  database: Database,
+  { host, port }: Address,
+): Promise<AsyncDisposable & { query: Query }> => {
+  if (database === 'postgresql') {
+    const client = await newClient({ host, port }, 'shop');
+    await client.connect();
+    return {
+      query: async (text) => (await client.query({ text, rowMode: 'array' })).rows,
+      [Symbol.asyncDispose]: () => client.end(),
+    };
+  }
+  const options = { user: 'app', database: 'app', multipleStatements: true, rowsAsArray: true };
+  const connection = await mysql.createConnection({ host, port, ...options });
+  return {
+    query: async (sql) => (await connection.query(sql))[0] as unknown[][],
+    [Symbol.asyncDispose]: async () => connection.destroy(),
+  };
+};
+
+export const startStores = (database: Database, signal: AbortSignal) =>
+  openTogether(async (open, close) => {
+    const runtime = open(await LocalRuntime.open(newProject(), { kept: false }));
+    const plan = withDataServer(
+      planCluster(readComposeFile(composePath()), { topologies: ['single'], apart: [] }),
+      database,
+    );
+    const cluster = open(await startCluster({ runtime, plan, signal }));
+    const servers = cluster.serversFor('c1');
+    const redis = cluster.node('redis-1').server as RedisServer;
+    const data = servers.data as Address;
+    const variables = databaseVariables(database, data.host, String(data.port));
+    const stores = new Stores({ servers, variables }, 'single');
+    const connect = async (): Promise<Query> => open(await connectTo(database, data)).query;
+    return { stores, redis, connect, query: await connect(), [Symbol.asyncDispose]: close };
+  });
