@@ -8,6 +8,7 @@ import { isIP } from 'node:net';
 import { extname } from 'node:path';
 import { LONGEST_SETTLE } from '../model/data.ts';
 import { UsageError } from '../model/errors.ts';
+import { LONGEST_TIMEOUT } from '../model/long-wait.ts';
 import { type Millis, millisToNanos, type Nanos } from '../model/time.ts';
 
 /** @throws UsageError unless it is a whole number. */
@@ -144,6 +145,18 @@ export const lengthOfTime =
         hint: 'Such as 90s, 20m or 1h.',
       });
     }
+    return time;
+  };
+
+/**
+ * Parses `--setup-timeout` or `--start-timeout`.
+ * @throws UsageError
+ */
+export const timeout =
+  (option: string) =>
+  (text: string): Millis => {
+    const time = lengthOfTime(option)(text);
+    if (time > LONGEST_TIMEOUT) throw new UsageError(`${option} ${text}: at most 24h`);
     return time;
   };
 

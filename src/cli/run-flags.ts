@@ -42,6 +42,7 @@ export interface RunFlags extends ServiceOptions, ContractFlags {
   readonly yes?: true;
   /** A shell command that prepares the servers, such as a migration. */
   readonly setup?: string;
+  readonly setupTimeout?: Millis;
   /** A server for the application's data: `postgresql`, `mysql`, or a start command. */
   readonly data?: string;
   readonly seed?: string;

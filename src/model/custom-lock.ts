@@ -33,9 +33,14 @@ export type Source = (
 ) & {
   /** A shell command that prepares the servers of `--on` for it. */
   readonly setup?: string;
+  /** The limit for any setup of its servers, also one that belongs to `--server` or `--stack`. */
+  readonly setupTimeout?: Millis;
   /** The database of `--data`, such as `postgresql`, or the command that starts one. */
   readonly data?: string;
 };
+
+/** How long a setup may take. Without `--setup-timeout`, that is ten minutes. */
+export const setupLimitOf = (source: Source | undefined): Millis => source?.setupTimeout ?? 600_000;
 
 /** The command, or the path of the module relative to the working directory. */
 export const sourceInWords = (source: Source): string =>

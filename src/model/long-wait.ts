@@ -8,6 +8,9 @@ import { stripVTControlCharacters } from 'node:util';
 import { duration } from './phrases.ts';
 import type { Millis } from './time.ts';
 
+/** The most that `--setup-timeout` and `--start-timeout` accept. */
+export const LONGEST_TIMEOUT: Millis = 24 * 3_600_000;
+
 /** A shorter wait is usual, and needs no details. */
 const LONG_WAIT: Millis = 10_000;
 const REFRESH: Millis = 1_000;
@@ -59,6 +62,7 @@ export const showWait = (
   const timer = setInterval(() => refresh().catch(() => {}), REFRESH).unref();
   return {
     [Symbol.dispose]() {
+      if (isOver) return;
       isOver = true;
       clearInterval(timer);
       // Otherwise the details would stay on the screen, as if the wait went on.

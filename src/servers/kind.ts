@@ -23,6 +23,10 @@ export interface StartContext {
   readonly runtime: Runtime;
   readonly plan: ClusterPlan;
   readonly links: readonly Link[];
+  /** How long the user's setup of these servers may take. */
+  readonly setupLimit: Millis;
+  /** Shows the user what the start is waiting for. */
+  readonly doing: ((text: string) => void) | undefined;
   readonly signal: AbortSignal;
   /** The nodes with these roles, in the plan's order. */
   withRole(...roles: readonly NodeRole[]): Node[];

@@ -7,6 +7,7 @@
  * `runtime` does the actual starting, with local processes or with containers.
  */
 
+import { setupLimitOf } from '../model/custom-lock.ts';
 import { InfrastructureError, messageOf } from '../model/errors.ts';
 import type { ObservedKey } from '../model/event.ts';
 import { list } from '../model/phrases.ts';
@@ -36,6 +37,8 @@ const EXIT_CHECK_INTERVAL: Millis = 1_000;
 export interface StartOptions {
   readonly runtime: Runtime;
   readonly plan: ClusterPlan;
+  /** How long the user's setup of the servers may take. Default: that of `--setup-timeout`. */
+  readonly setupLimit?: Millis;
   readonly signal: AbortSignal;
   /** Shows the user what the start is waiting for. */
   readonly doing?: ((text: string) => void) | undefined;
@@ -48,6 +51,7 @@ export interface StartOptions {
 export const startCluster = async ({
   runtime,
   plan,
+  setupLimit = setupLimitOf(undefined),
   signal: outerSignal,
   doing,
 }: StartOptions): Promise<Cluster> => {
@@ -95,7 +99,16 @@ export const startCluster = async ({
     );
   };
   try {
-    const context: StartContext = { runtime, plan, links, signal, withRole, start };
+    const context: StartContext = {
+      runtime,
+      plan,
+      links,
+      setupLimit,
+      doing,
+      signal,
+      withRole,
+      start,
+    };
     // `other` is a server of unknown kind, which a command of the user starts.
     const describeWait = ({ name }: StartedKind): string =>
       name === 'other'

@@ -19,7 +19,7 @@ import { CrashError, InfrastructureError } from '../model/errors.ts';
 import type { Cancellable, GateName } from '../model/event.ts';
 import { incarnationName, processOf } from '../model/life.ts';
 import { askersOf } from '../model/scenario.ts';
-import { SERVICE_START_LIMIT } from '../model/service.ts';
+import { startLimitOf } from '../model/service.ts';
 import {
   type Clock,
   type Millis,
@@ -88,6 +88,7 @@ export interface ContendersOptions {
 export class Contenders implements ContenderControl, AsyncDisposable {
   readonly #options: ContendersOptions;
   /** Every incarnation so far, including dead ones. */
+  readonly #connected = new WeakSet<Contender>();
   readonly #members: Contender[] = [];
   readonly #clocks: ContenderClocks | undefined;
   readonly #pool: TestbedPool;
@@ -202,8 +203,14 @@ export class Contenders implements ContenderControl, AsyncDisposable {
       await within(START_SLOT_LIMIT, what, member.ready, signal).catch(() => {});
     }
     const { source } = assignment.customLock ?? {};
-    const isService = source?.kind === 'program' && source.service;
-    await within(READY_LIMIT + (isService ? SERVICE_START_LIMIT : 0), what, member.ready, signal);
+    const service = source?.kind === 'program' && source.service;
+    await within(READY_LIMIT + (service ? startLimitOf(service) : 0), what, member.ready, signal);
+    this.#connected.add(member);
+  }
+
+  /** The contenders that have not yet got ready for their first attempt. */
+  get starting(): string[] {
+    return this.#members.filter((member) => !this.#connected.has(member)).map(({ name }) => name);
   }
 
   /** Lets the contenders begin their first attempts. */

@@ -7,6 +7,7 @@
 import { appendFileSync } from 'node:fs';
 import type { CopyAssignment } from '../model/custom-lock.ts';
 import { within } from '../model/deadline.ts';
+import { showWait } from '../model/long-wait.ts';
 import type { Millis } from '../model/time.ts';
 import type { LockServers } from '../model/topology.ts';
 import type { Cluster } from '../servers/cluster.ts';
@@ -17,9 +18,6 @@ import type { SetupDump } from './setup-dump.ts';
 import { openShell, type Shell, withoutLinks } from './shell.ts';
 import { Stores } from './stores.ts';
 
-/** A setup may take as long as a service may take to start. */
-const SETUP_LIMIT: Millis = 120_000;
-
 interface SetupContext {
   readonly cluster: Cluster;
   /** The addresses of the servers, as an instance of the program gets them. */
@@ -28,6 +26,9 @@ interface SetupContext {
   readonly copy: CopyAssignment;
   /** The file that gets its output. */
   readonly log: string;
+  readonly limit: Millis;
+  /** Shows the wait to the user. */
+  readonly doing: ((text: string) => void) | undefined;
   readonly signal: AbortSignal;
   /**
    * Loads the result of an earlier setup instead of running it. Without this, the command always
@@ -39,16 +40,27 @@ interface SetupContext {
 const runCommand = async (
   script: string,
   shell: Shell,
-  { log, signal }: SetupContext,
+  { log, limit, doing, signal }: SetupContext,
 ): Promise<void> => {
   const stop = new AbortController();
-  const { end: codeOrSignal, output } = await within(
-    SETUP_LIMIT,
-    setupTimeout,
-    shell.run(script, stop.signal),
+  let output = '';
+  using _ = showWait(
+    doing,
+    () => 'the end of --setup',
+    () => output,
+  );
+  const running = shell.run(script, stop.signal, (printed) => {
+    output = printed;
+  });
+  const { end: codeOrSignal } = await within(
+    limit,
+    () => setupTimeout(limit, output),
+    running,
     signal,
-  ).finally(() => stop.abort());
-  appendFileSync(log, output);
+  ).finally(() => {
+    stop.abort();
+    appendFileSync(log, output);
+  });
   if (codeOrSignal !== 0) throw setupFailure(codeOrSignal, output);
 };
 
@@ -57,7 +69,7 @@ const runCommand = async (
  * an InfrastructureError with the last line of a command that fails.
  */
 export const setupOf = (script: string, program: UsersProgram, context: SetupContext): Setup => ({
-  limit: SETUP_LIMIT,
+  limit: context.limit,
   async run() {
     const { cluster, servers, copy, dump } = context;
     // `withoutLinks` gives addresses that bypass the proxies in which faults act.

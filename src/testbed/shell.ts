@@ -41,15 +41,21 @@ export interface Shell extends AsyncDisposable {
   fill(text: string): string;
   /**
    * Everything that the script has started ends with it.
+   * @param onOutput gets the end of the output so far, whenever there is more
    * @throws the reason of the signal
    */
-  run(script: string, signal: AbortSignal): Promise<ShellResult>;
+  run(
+    script: string,
+    signal: AbortSignal,
+    onOutput?: (output: string) => void,
+  ): Promise<ShellResult>;
 }
 
 const runScript = async (
   script: string,
   variables: NodeJS.ProcessEnv,
   signal: AbortSignal,
+  onOutput?: (output: string) => void,
 ): Promise<ShellResult> => {
   signal.throwIfAborted();
   // All descendants inherit this mark, so that even a daemon can be found and ended. It is passed
@@ -70,6 +76,7 @@ const runScript = async (
   let output = '';
   child.stdout.setEncoding('utf8').on('data', (text: string) => {
     output = (output + text).slice(-KEPT_OUTPUT);
+    onOutput?.(output);
   });
   const ended = once(child, 'exit', { signal }).finally(() =>
     endFamily({ mark, group: child.pid }, startedAt),
@@ -130,7 +137,7 @@ export const openShell = (
       variables,
       servers,
       fill,
-      run: (script, signal) => runScript(fill(script), variables, signal),
+      run: (script, signal, onOutput) => runScript(fill(script), variables, signal, onOutput),
       [Symbol.asyncDispose]: close,
     };
   });

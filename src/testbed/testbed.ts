@@ -14,6 +14,7 @@ import {
   type CopyAssignment,
   type CustomLockAssignment,
   serviceOptionsOf,
+  setupLimitOf,
 } from '../model/custom-lock.ts';
 import { hasInvariant } from '../model/service.ts';
 import type { Millis, Origin } from '../model/time.ts';
@@ -28,6 +29,7 @@ import { startCluster } from '../servers/start-cluster.ts';
 import type { Assignment } from './contender/protocol.ts';
 import { Contenders, type ContendersOptions } from './contenders.ts';
 import { CopyResources, type UsersProgram } from './copy-resources.ts';
+import { showStart } from './drivers/service-start.ts';
 import type { LiveHistory } from './live-history.ts';
 import { setupOf } from './setup-command.ts';
 import { openShell, type Shell, withoutLinks } from './shell.ts';
@@ -48,7 +50,7 @@ export interface TestbedOptions
   /** The origin of the history's clock. */
   readonly origin: Origin;
   readonly signal: AbortSignal;
-  /** Shows what the start of the servers waits for. */
+  /** Shows what the start of the servers and of a service waits for. */
   readonly doing?: (text: string) => void;
 }
 
@@ -128,9 +130,11 @@ export class Testbed implements AsyncDisposable {
       // The contenders and the tap's thread load their code while the servers start.
       for (const name of options.contenders) contenders.launch(name);
       startTapThread();
+      const setupLimit = setupLimitOf(program?.source);
       cluster = await startCluster({
         runtime,
         plan: withDataServer(servers, program?.source.data),
+        setupLimit,
         signal,
         doing,
       });
@@ -148,6 +152,8 @@ export class Testbed implements AsyncDisposable {
           servers: cluster.serversFor(options.contenders[0] ?? ''),
           copy,
           log,
+          limit: setupLimit,
+          doing,
           signal,
           dump,
         };
@@ -202,7 +208,11 @@ export class Testbed implements AsyncDisposable {
           }
         : {};
     };
-    return this.contenders.assign(
+    const isService = customLock?.source.kind === 'program' && customLock.source.service;
+    const { doing, logs, contenders } = this.#options;
+    const firstStarting = (): string => this.contenders.starting[0] ?? contenders[0] ?? '';
+    using _ = isService ? showStart(doing, logs, firstStarting) : undefined;
+    return await this.contenders.assign(
       (name, incarnation) => ({
         ...task,
         workload: { ...task.workload, ttl: ttlOf?.(name) ?? task.workload.ttl },
@@ -211,7 +221,7 @@ export class Testbed implements AsyncDisposable {
         name,
         incarnation,
         history: history.file,
-        logs: this.#options.logs,
+        logs,
         origin,
         servers: serversFor(name),
         ledger: this.cluster.ledger,

@@ -22,6 +22,7 @@ export interface LockTestRequest extends ServiceOptions, ContractFlags {
   readonly ttl?: Millis;
   readonly env?: Readonly<Record<string, string>>;
   readonly setup?: string;
+  readonly setupTimeout?: Millis;
   readonly infra?: 'auto' | 'docker' | 'local';
   readonly accept?: Readonly<Record<string, string | undefined>>;
   readonly retries?: number;

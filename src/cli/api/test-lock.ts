@@ -7,6 +7,7 @@
 import type { ContractFlags } from '../../model/contract.ts';
 import { DELIVERIES } from '../../model/delivery.ts';
 import { UsageError } from '../../model/errors.ts';
+import { LONGEST_TIMEOUT } from '../../model/long-wait.ts';
 import type { QuestionId } from '../../model/question.ts';
 import type { ServiceOptions } from '../../model/service.ts';
 import type { Millis } from '../../model/time.ts';
@@ -38,6 +39,8 @@ interface LockOptions extends ServiceOptions, ContractFlags {
   readonly env?: Readonly<Record<string, string>>;
   /** A shell command that prepares the servers of each run, such as a migration. */
   readonly setup?: string;
+  /** How long the setup may take, in milliseconds. Default: 10 minutes. */
+  readonly setupTimeout?: Millis;
   /** A server for the data, beside those of the lock: `postgresql`, `mysql`, or a start command. */
   readonly data?: string;
   /**
@@ -124,6 +127,11 @@ export interface LockTest {
 
 const BOOLEAN = ['true or false', (value: unknown) => typeof value === 'boolean'] as const;
 
+const TIMEOUT = [
+  'a number of milliseconds, from one second to 24 hours',
+  (value: unknown) => typeof value === 'number' && value >= 1_000 && value <= LONGEST_TIMEOUT,
+] as const;
+
 /** For each option: what an error message says that it must be, and the check of its value. */
 const LOCK_OPTIONS: OptionRules<LockToTest> = {
   module: ['a path or a URL', (value) => typeof value === 'string' || value instanceof URL],
@@ -137,6 +145,7 @@ const LOCK_OPTIONS: OptionRules<LockToTest> = {
   reentrant: BOOLEAN,
   env: recordOf('an object with the values of variables', ['string', 'number', 'boolean']),
   setup: ['a shell command', (value) => typeof value === 'string'],
+  setupTimeout: TIMEOUT,
   infra: INFRA_RULE,
   load: ['a shell command', (value) => typeof value === 'string'],
   key: ["a pattern, such as 'order:*'", (value) => typeof value === 'string'],
@@ -154,7 +163,7 @@ const LOCK_OPTIONS: OptionRules<LockToTest> = {
   verifySql: ['a list of queries', isNames],
   verify: ['a list of shell commands', isNames],
   settle: wholeNumberFrom(0),
-  startTimeout: wholeNumberFrom(1),
+  startTimeout: TIMEOUT,
   callAnswer: ['the text of a body', (value) => typeof value === 'string'],
 };
 

@@ -27,6 +27,7 @@ import {
   RUN_FOLDERS,
   repeated,
   shard,
+  timeout,
   variable,
   wholeNumber,
   workTime,
@@ -141,6 +142,11 @@ export const addServiceOptions = (command: Command): Command =>
     .option(
       '--grace <time>',
       'the time from SIGTERM to SIGKILL, for work that outlasts it; default: 2s',
+    )
+    .option(
+      '--start-timeout <time>',
+      'how long an instance of a service may take to start; default: 5m',
+      timeout('--start-timeout'),
     );
 
 const addOwnServerOptions = (run: Command): void => {
@@ -201,6 +207,11 @@ const addWorkloadOptions = (run: Command): Command =>
     .option(
       '--setup <command>',
       "a shell command that prepares the servers of --on or --server, such as './app migrate'",
+    )
+    .option(
+      '--setup-timeout <time>',
+      'how long --setup, or the setups of --stack, may take; default: 10m',
+      timeout('--setup-timeout'),
     )
     .option('--ttl <ms>', 'the lease to ask for, in milliseconds', wholeNumber('--ttl'))
     .option('--work <time>', 'how long each holder works, such as 30s (at most 10m)', workTime)

@@ -93,6 +93,7 @@ export const sourcesOf = (flags: RunFlags, command: readonly string[]): Source[]
   // part of starting the servers of `--server`.
   const setup = {
     ...(setsUpAsProgram(flags) && flags.setup !== undefined && { setup: flags.setup }),
+    ...(flags.setupTimeout !== undefined && { setupTimeout: flags.setupTimeout }),
     ...(flags.data !== undefined && { data: flags.data }),
   };
   if (isProgram) return [{ kind: 'program', command, ...(service && { service }), ...setup }];

@@ -1,7 +1,9 @@
 /** A program that needs a setup, placeholders and a daemon. */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { readRecipe } from '../../run/conductor/recipe.ts';
 import { processTable } from '../../servers/runtime/process-table.ts';
 import { RunningCommand } from '../command.fixture.ts';
 import { expectRuns } from '../expect-run.fixture.ts';
@@ -20,7 +22,15 @@ while echo "try $LOCK_KEY" && read -r _; do
 done
 `,
 };
-const OPTIONS = ['--infra', 'local', '--env', 'SETTINGS=@settings.sh', '--json'];
+const OPTIONS = [
+  '--infra',
+  'local',
+  '--env',
+  'SETTINGS=@settings.sh',
+  '--json',
+  '--setup-timeout',
+  '7m',
+];
 
 const start = (setup: string, ...program: string[]): RunningCommand =>
   new RunningCommand(
@@ -39,6 +49,7 @@ it('prepares the servers of the preflight and of the run, and ends the daemons o
   expect(fileOf('logs/setup.log')).toBe('1\n');
   expect(fileOf('history.jsonl')).not.toMatch(/incr schema/i);
   expect(JSON.parse(fileOf('run.json')).brought.source.setup).toContain('incr schema');
+  expect(readRecipe(runs[0].folder).customLock?.source.setupTimeout).toBe(420_000);
   expect(daemons()).toEqual([]);
 });
 

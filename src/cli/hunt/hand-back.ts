@@ -144,6 +144,7 @@ const optionsFor = (
     ...(source.data === undefined ? [] : ['--data', source.data]),
     ...promiseOptions(lock?.contract),
     ...(setup === undefined ? [] : ['--setup', setup]),
+    ...(source.setupTimeout ? ['--setup-timeout', `${source.setupTimeout / 1_000}s`] : []),
     ...servers.flatMap((file) => ['--stack', file]),
     ...Object.entries(env).flatMap(([variable, value]) => [
       '--env',

@@ -11,7 +11,7 @@ import { withDeadline } from '../../run/conductor/run-deadline.ts';
 import type { Admit } from '../../search/run-batches.ts';
 import { StoryRunner } from '../../search/story-runner.ts';
 import { INFRA_CHOICES } from '../../testbed/choose-mode.ts';
-import { lengthOfTime, oneOf, repeated, variable, wholeNumber } from '../options.ts';
+import { lengthOfTime, oneOf, repeated, timeout, variable, wholeNumber } from '../options.ts';
 import { addRenamedOption } from '../renamed-options.ts';
 import { prepareRuns } from '../run/prepare-runs.ts';
 import { CommandContext } from '../run/run-context.ts';
@@ -47,6 +47,11 @@ export const addBedOptions = (command: Command): Command => {
     parse: repeated,
   })
     .option('--setup <command>', 'prepare the servers of --on or --server, as for run')
+    .option(
+      '--setup-timeout <time>',
+      'how long a setup may take; default: 10m',
+      timeout('--setup-timeout'),
+    )
     .option('--yes', 'continue even if the servers of --server are on other machines')
     .optionsGroup('Where it runs, and output:')
     .option('--infra <where>', 'docker, local or auto', oneOf('--infra', INFRA_CHOICES))

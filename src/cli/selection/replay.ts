@@ -5,6 +5,7 @@
  */
 
 import { existsSync } from 'node:fs';
+import type { Source } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import { type Recipe, readRecipe } from '../../run/conductor/recipe.ts';
 import { planRun } from '../../run/planning/plan-run.ts';
@@ -91,6 +92,15 @@ export const serverOptionOf = (
   return (infra ?? recipe.infra) === 'external' ? 'nodes' : undefined;
 };
 
+/** Typed timeouts replace the stored ones, because a replay may run on a slower machine. */
+const withTimeouts = (source: Source, { setupTimeout, startTimeout }: RunFlags): Source => ({
+  ...source,
+  ...(setupTimeout !== undefined && { setupTimeout }),
+  ...(startTimeout !== undefined &&
+    source.kind === 'program' &&
+    source.service && { service: { ...source.service, startTimeout } }),
+});
+
 /**
  * Repeats a run with its scenario, lock, options and seed. `--infra` may run the servers elsewhere.
  * `run`: its folder, or `last`.
@@ -110,7 +120,10 @@ export const selectReplay = (run: string, flags: RunFlags): Selection => {
   const workload = workloadOfRecipe({
     ...recipe,
     ...(customLock && {
-      customLock: { ...customLock, source: { ...customLock.source, ...setup } },
+      customLock: {
+        ...customLock,
+        source: withTimeouts({ ...customLock.source, ...setup }, flags),
+      },
     }),
   });
   const infra = flags.infra === 'auto' ? recorded.infra : flags.infra;

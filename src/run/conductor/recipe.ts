@@ -19,6 +19,7 @@ import type { Reference } from '../../model/expectation.ts';
 import { referenceSchema } from '../../model/expectation-schema.ts';
 import { firstIssue } from '../../model/first-issue.ts';
 import { foundLockSchema } from '../../model/found-lock-schema.ts';
+import { LONGEST_TIMEOUT } from '../../model/long-wait.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 import { TOPOLOGY_KINDS } from '../../model/topology.ts';
@@ -34,6 +35,7 @@ const VERSION = 1;
 const COMPOSE_FILE = 'docker-compose.yml';
 
 const texts = z.array(z.string());
+const timeout = z.number().positive().max(LONGEST_TIMEOUT);
 // The schemas below only validate what is stored. model/service.ts and model/custom-lock.ts explain
 // the fields.
 const serviceOptions = z
@@ -51,7 +53,7 @@ const serviceOptions = z
     verifySql: texts,
     verify: texts,
     settle: z.number(),
-    startTimeout: z.number(),
+    startTimeout: timeout,
   })
   .partial();
 const flag = z.literal(true).optional();
@@ -100,12 +102,14 @@ const source = z.union([
     command: z.array(z.string()).min(1),
     service: serviceOptions.optional(),
     setup: z.string().optional(),
+    setupTimeout: timeout.optional(),
     data: z.string().optional(),
   }),
   z.object({
     kind: z.literal('module'),
     file: z.string(),
     setup: z.string().optional(),
+    setupTimeout: timeout.optional(),
     data: z.string().optional(),
   }),
 ]);

@@ -22,6 +22,20 @@ it('grows with all that a story may wait for', () => {
   expect(deadlineOf({ ...story, steps: [step] }) - none).toBe(2_000 + 3_000 + 400);
 });
 
+it("leaves room for the user's setup and the start of their service", () => {
+  const deadlineFor = (setupTimeout: number, startTimeout: number): number => {
+    const source = {
+      kind: 'program',
+      command: ['shop'],
+      setupTimeout,
+      service: { startTimeout },
+    } as const;
+    return deadlineOf({ ...story, steps: [] }, { program: { source, on: 'single', traits: {} } });
+  };
+  expect(deadlineFor(3_600_000, 1_000)).toBeGreaterThan(3_600_000);
+  expect(deadlineFor(1_000, 3_600_000)).toBeGreaterThan(3_600_000);
+});
+
 it('aborts with an error that names itself, and with what it was given', async () => {
   using late = withDeadline(5, new AbortController().signal);
   await new Promise((resolve) => late.signal.addEventListener('abort', resolve));

@@ -3,10 +3,12 @@
  * steps has its own limit, so the deadline is the sum of those, plus time to start and to stop.
  */
 
+import { serviceOptionsOf, setupLimitOf } from '../../model/custom-lock.ts';
 import { InfrastructureError } from '../../model/errors.ts';
 import { duration } from '../../model/phrases.ts';
 import type { Trigger } from '../../model/scenario.ts';
 import { DEFAULT_LIMIT, inMillis, type Step, type Story } from '../../model/scenario.ts';
+import { startLimitOf } from '../../model/service.ts';
 import { LONGEST_TIMER, type Millis } from '../../model/time.ts';
 import type { Trial } from '../../model/trial.ts';
 import type { Workload } from '../workload.ts';
@@ -51,19 +53,32 @@ const longestStep = (step: Step, ttl: Millis): Millis => {
 };
 
 /**
+ * A setup runs again when a fault has erased the servers' data. A start is awaited twice: until the
+ * service listens, and until it works.
+ */
+const timeForUsersCode = ({ program }: Pick<Workload, 'program'>): Millis => {
+  if (!program) return 0;
+  const { source } = program;
+  const isService = source.kind === 'program' && source.service !== undefined;
+  return 2 * (setupLimitOf(source) + (isService ? startLimitOf(serviceOptionsOf(source)) : 0));
+};
+
+/**
  * After the steps, the run waits up to `recovery.within` for the lock to work again. It may also
  * wait for the session of a dead holder, which can last twice its `ttl`.
  */
 export const deadlineOf = (
   { steps, recovery, workload: { ttl } }: Story,
-  workload: Pick<Workload, 'timeLimitOf'> = {},
+  workload: Pick<Workload, 'timeLimitOf' | 'program'> = {},
 ): Millis => {
   const limitOf = (step: Step): Millis => {
     const ownLimit = 'trial' in step ? workload.timeLimitOf?.(step.trial) : undefined;
     return ownLimit ?? longestStep(step, ttl);
   };
   const timeOfSteps = steps.reduce((sum, step) => sum + limitOf(step), 0);
-  return START_AND_STOP_LIMIT + recovery.within + 2 * ttl + timeOfSteps;
+  return (
+    START_AND_STOP_LIMIT + timeForUsersCode(workload) + recovery.within + 2 * ttl + timeOfSteps
+  );
 };
 
 /** Aborts with `signal`, or with an InfrastructureError after `limit`. Ends when disposed of. */

@@ -9,7 +9,7 @@
 
 import type { Servers } from '../../model/scenario.ts';
 import type { Credentials, Endpoint, NodeRole } from '../../model/topology.ts';
-import type { Stack } from './stack/stack.ts';
+import type { SetupWait, Stack } from './stack/stack.ts';
 
 /**
  * The port of every Toxiproxy's control API. Not the usual 8474: another program may listen there
@@ -115,6 +115,8 @@ export interface NodePlan {
    * the idle containers that own the network namespaces of the user's servers.
    */
   readonly stack?: Stack;
+  /** How to wait for the setups of that stack. */
+  readonly setupWait?: SetupWait;
 }
 
 /**

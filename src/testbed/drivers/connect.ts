@@ -25,7 +25,7 @@ import { UsageError } from '../../model/errors.ts';
 import type { Lock } from '../../model/lock.ts';
 import { type Open, openTogether } from '../../model/open-together.ts';
 import { askersOf, type ContenderSettings } from '../../model/scenario.ts';
-import { serviceOutputOf } from '../../model/service.ts';
+import { serviceOutputOf, startLimitOf } from '../../model/service.ts';
 import type { Clock, Millis } from '../../model/time.ts';
 import { millisToNanos } from '../../model/time.ts';
 import {
@@ -314,6 +314,7 @@ export const startService = (
         command: source.command.map(fill),
         load: source.service?.load && fill(source.service.load),
         port: copy.values['listen'],
+        startLimit: startLimitOf(source.service ?? {}),
         environment: {
           ...environment,
           ...variablesOf({ name, workload }, lock, { addresses, ttl }),

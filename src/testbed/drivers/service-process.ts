@@ -6,28 +6,28 @@
 
 import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { closeSync, openSync } from 'node:fs';
 import { connect } from 'node:net';
 import { pause } from '../../model/deadline.ts';
 import { JOB } from '../../model/delivery.ts';
-import { LISTEN, SERVICE_START_LIMIT } from '../../model/service.ts';
 import type { Millis } from '../../model/time.ts';
 import { EndedError } from './driver.ts';
 import { OutputTail } from './output-tail.ts';
 import type { ProgramFamily } from './program-family.ts';
 import type { ProgramProcess } from './program-process.ts';
+import { endOfOutput, lateStartError } from './service-start.ts';
 
 const LISTEN_INTERVAL: Millis = 25;
 /** How much is kept from the end of the output of `--load`. */
 const QUOTED_BYTES = 2_000;
-/** How much of the service's output is read to explain its end. */
-const TAIL_BYTES = 65_536;
 
 export interface ServiceProcessOptions {
   readonly command: readonly string[];
   readonly load: string | undefined;
   /** The value of `{listen}`, if it has one. */
   readonly port: string | undefined;
+  /** How long it may take until it listens on that port. */
+  readonly startLimit: Millis;
   readonly environment: Readonly<Record<string, string>>;
   /**
    * The service writes to this file itself. So its lines are there at once, also on a busy machine.
@@ -86,16 +86,8 @@ export class ServiceProcess implements AsyncDisposable {
   }
 
   #throwEnded(how: string, code?: number): never {
-    const bytes = Buffer.alloc(TAIL_BYTES);
     const tail = new OutputTail();
-    const length = readSync(
-      this.#output,
-      bytes,
-      0,
-      TAIL_BYTES,
-      Math.max(0, fstatSync(this.#output).size - TAIL_BYTES),
-    );
-    for (const line of bytes.toString('utf8', 0, length).split('\n')) tail.add(line);
+    for (const line of endOfOutput(this.#options.output).split('\n')) tail.add(line);
     const wasAcquiring = false; // a service does not report when it asks for its lock
     throw new EndedError(
       `${how}; ${tail.summary ?? 'it printed nothing'}`,
@@ -110,14 +102,14 @@ export class ServiceProcess implements AsyncDisposable {
    * load.
    */
   async listening(signal: AbortSignal): Promise<void> {
-    const { port, load } = this.#options;
+    const { port, load, startLimit: limit, output } = this.#options;
     if (port === undefined || load === undefined) return;
-    const limit = AbortSignal.timeout(SERVICE_START_LIMIT);
+    const deadline = AbortSignal.timeout(limit);
     while (!(await accepts(port, '127.0.0.1')) && !(await accepts(port, '::1'))) {
-      if (limit.aborted) {
-        this.#throwEnded(
-          `it did not listen on ${LISTEN}, port ${port}, within ${SERVICE_START_LIMIT / 1_000} s`,
-        );
+      if (deadline.aborted) {
+        // The instance's name is put in front of the message by the process that receives it.
+        const { sentence, choices } = lateStartError({ instance: 'it', port, limit, output });
+        throw new EndedError(sentence, false, choices);
       }
       await pause(LISTEN_INTERVAL, signal);
     }

@@ -48,15 +48,18 @@ interface LateStart {
   readonly instance: string;
   /** The value of `{listen}`, if the test has waited for that port. */
   readonly port?: number | string | undefined;
+  /** What it has failed to do. Default: `listen on port N`, or else `finish starting`. */
+  readonly goal?: string;
   readonly limit: Millis;
   /** The path of the file with its output. */
   readonly output: string;
 }
 
 /** The error for an instance that still runs, but did not get ready in time. */
-export const lateStartError = ({ instance, port, limit, output }: LateStart): CrashError => {
+export const lateStartError = (start: LateStart): CrashError => {
+  const { instance, port, limit, output } = start;
   const printed = endOfOutput(output);
-  const goal = port ? `listen on port ${port}` : 'finish starting';
+  const goal = start.goal ?? (port ? `listen on port ${port}` : 'finish starting');
   const advice = 'If it needs longer, raise --start-timeout.';
   return new CrashError(
     `${instance} did not ${goal} within ${duration(limit)}; ${lastLineInWords(printed)}`,

@@ -3,10 +3,12 @@
  * NATS. They run already, or a command or compose file of the user starts them. The test can check
  * only that they answer, and it runs the user's `--setup` command once they do.
  */
+
 import { UsageError } from '../../../model/errors.ts';
 import type { ClientSupport, StartedKind } from '../../kind.ts';
+import { READINESS_LIMIT } from './readiness.ts';
 import { OtherProbe, OtherServer } from './server.ts';
-import { runSetup, SETUP_LIMIT } from './setup.ts';
+import { runSetup } from './setup.ts';
 
 /**
  * A program gets the addresses of these servers from the user's `--env`, not from our variables.
@@ -31,15 +33,23 @@ export const other: StartedKind = {
   // A probe is a connection through the clients' proxy, which shows whether a network fault works.
   probe: (name, endpoint, server) => new OtherProbe(name, endpoint, server as OtherServer),
   clients: otherClients,
-  async start({ runtime, plan, signal, withRole, start }) {
+  async start(context) {
+    const { runtime, plan, setupLimit, doing, withRole, start } = context;
     // The runtime manages the run's processes. A server object asks it whether its process runs.
     for (const { server } of withRole('other')) (server as OtherServer).startedBy(runtime);
-    await start(plan.nodes.filter(({ role }) => role === 'other'));
+    const nodes = plan.nodes.filter(({ role }) => role === 'other');
+    await start(
+      nodes.map((node) =>
+        node.stack ? { ...node, setupWait: { limit: setupLimit, doing } } : node,
+      ),
+    );
     const { setupCommand } = plan;
     // The returned `setup` is run again if a fault erases the servers' data. For servers from a
     // compose file, the runtime supplies it.
     if (!setupCommand) return { setup: runtime.stackSetup };
-    const setup = { run: () => runSetup(runtime, setupCommand, signal), limit: SETUP_LIMIT };
+    // Failed attempts are retried for as long as the servers may need to get ready.
+    const limit = READINESS_LIMIT + setupLimit;
+    const setup = { run: () => runSetup(runtime, setupCommand, context), limit };
     await setup.run();
     return { setup };
   },

@@ -5,9 +5,11 @@
  */
 
 import { abortedAfter, pause, until } from '../../../model/deadline.ts';
-import { InfrastructureError, TooLateError } from '../../../model/errors.ts';
+import { CrashError, InfrastructureError, TooLateError } from '../../../model/errors.ts';
+import { lastLineInWords, lastLinesIn, showWait } from '../../../model/long-wait.ts';
 import { duration } from '../../../model/phrases.ts';
 import type { Millis } from '../../../model/time.ts';
+import type { StartContext } from '../../kind.ts';
 import type { NodePlan } from '../../runtime/plan.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { READINESS_LIMIT } from './readiness.ts';
@@ -17,9 +19,7 @@ export const SETUP_NAME = 'setup.command';
 /** The file in the setup's working folder to which its script writes the exit code. */
 export const SETUP_STATUS = 'status';
 
-const ATTEMPT_LIMIT: Millis = 60_000;
 const RETRY_DELAY: Millis = 500;
-export const SETUP_LIMIT: Millis = READINESS_LIMIT + ATTEMPT_LIMIT;
 
 /** The exit codes with which a shell says that it could not find or run the program. */
 const NOT_RUNNABLE = ['126', '127'];
@@ -48,10 +48,13 @@ export const setupFailure = (
   );
 };
 
-export const setupTimeout = (limit: Millis): InfrastructureError =>
-  new InfrastructureError(`--setup did not finish within ${duration(limit)}`, {
-    hint: 'It must prepare the servers and exit, without waiting for input. If its migrations take longer, let it load a dump.',
-  });
+/** The error for a setup that still runs when its time is over. It carries the last lines. */
+export const setupTimeout = (limit: Millis, output: string): InfrastructureError =>
+  new CrashError(
+    `--setup did not finish within ${duration(limit)}; ${lastLineInWords(output)}`,
+    lastLinesIn(output),
+    'It must prepare the servers and exit, without waiting for input. If it needs longer, raise --setup-timeout.',
+  );
 
 /**
  * Runs the setup until it succeeds. A failure is retried for a while, since the servers may not be
@@ -61,8 +64,10 @@ export const setupTimeout = (limit: Millis): InfrastructureError =>
 export const runSetup = async (
   runtime: Runtime,
   setup: NodePlan,
-  signal: AbortSignal,
+  { setupLimit, doing, signal }: Pick<StartContext, 'setupLimit' | 'doing' | 'signal'>,
 ): Promise<void> => {
+  const readOutput = async (): Promise<string> => (await runtime.logs()).get(setup.name) ?? '';
+  using _ = showWait(doing, () => 'the setup of the servers to succeed', readOutput);
   // READINESS_LIMIT is how long servers may need after their start until they serve clients.
   const retryDeadline = abortedAfter(READINESS_LIMIT);
   // `until` polls this for as long as it returns undefined.
@@ -70,15 +75,15 @@ export const runSetup = async (
     (await runtime.state(setup.name)) === 'exited' || undefined;
   for (;;) {
     await runtime.startNodes([setup], signal);
-    await until(ATTEMPT_LIMIT, 'the end of --setup', hasEnded, signal).catch((error) => {
-      throw error instanceof TooLateError ? setupTimeout(ATTEMPT_LIMIT) : error;
+    await until(setupLimit, 'the end of --setup', hasEnded, signal).catch(async (error) => {
+      throw error instanceof TooLateError ? setupTimeout(setupLimit, await readOutput()) : error;
     });
     // A syntax error ends the shell before it writes the file.
     const code = (await runtime.readFile(setup.name, SETUP_STATUS))?.toString().trim();
     if (code === '0') return;
     const isBrokenCommand = code === undefined || NOT_RUNNABLE.includes(code);
     if (isBrokenCommand || retryDeadline.aborted) {
-      throw setupFailure(code, (await runtime.logs()).get(setup.name) ?? '');
+      throw setupFailure(code, await readOutput());
     }
     await pause(RETRY_DELAY, signal);
   }

@@ -6,10 +6,12 @@
  * Docker Compose creates and starts the containers, from a rewritten file that shares nothing with
  * the user's own containers. They carry the run's labels, and so are removed with the run.
  */
+
 import type Docker from 'dockerode';
 import type { Container, ContainerInspectInfo } from 'dockerode';
 import { abortedAfter, pause } from '../../../model/deadline.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
+import { showWait } from '../../../model/long-wait.ts';
 import { duration } from '../../../model/phrases.ts';
 import type { Millis } from '../../../model/time.ts';
 import { hasOpenNetwork, NETWORK_LABEL } from '../stack/check-isolable.ts';
@@ -26,16 +28,13 @@ import {
 } from '../stack/isolate.ts';
 import type { Copy } from '../stack/mounts.ts';
 import { dependenciesOf } from '../stack/project.ts';
-import { type Stack, servicesOf } from '../stack/stack.ts';
+import { type SetupWait, type Stack, servicesOf } from '../stack/stack.ts';
 import { call, callUnlessGone } from './call.ts';
 import { readLog } from './logs.ts';
 import { StackCopier } from './stack-copies.ts';
 
-/**
- * How long the services may take to get ready. It is less than a run allows for its start, so that
- * the error can name the service.
- */
-export const READY_LIMIT: Millis = 100_000;
+/** How long the services of a stack without setups may take to get ready. */
+const READY_LIMIT: Millis = 100_000;
 const POLL_INTERVAL: Millis = 200;
 
 /** Why a service is not ready. */
@@ -68,8 +67,16 @@ export class RunningStack implements AsyncDisposable {
   /** The containers and volumes that have their copies of the user's files. */
   readonly #filled = { services: new Set<string>(), volumes: new Set<string>() };
   #lastChange: Promise<unknown> = Promise.resolve();
+  readonly #doing: SetupWait['doing'];
+  /**
+   * How long the services may take to get ready. Setups and health checks wait for each other, so
+   * they share one limit.
+   */
+  readonly readyLimit: Millis;
 
-  constructor(docker: Docker, stack: Stack, options: IsolateOptions) {
+  constructor(docker: Docker, stack: Stack, options: IsolateOptions, setupWait?: SetupWait) {
+    this.#doing = setupWait?.doing;
+    this.readyLimit = setupWait && stack.setups.length > 0 ? setupWait.limit : READY_LIMIT;
     this.#docker = docker;
     this.#stack = stack;
     ({ file: this.#file, copies: this.#copies } = isolateStack(stack, options));
@@ -226,7 +233,17 @@ export class RunningStack implements AsyncDisposable {
    */
   async #bringUp(services: readonly string[], signal = this.#ended.signal): Promise<void> {
     const stop = AbortSignal.any([signal, this.#ended.signal]);
-    const deadline = abortedAfter(READY_LIMIT, stop);
+    const deadline = abortedAfter(this.readyLimit, stop);
+    let awaited = 'the services of --stack';
+    using _ = showWait(
+      this.#doing,
+      () => awaited,
+      async () => {
+        const { service } = (await this.#firstNotReady(services)) ?? {};
+        awaited = service ?? awaited;
+        return service === undefined ? '' : await readLog(this.container(service), service);
+      },
+    );
     try {
       await this.#composeUp(services, deadline);
       let notReady = await this.#firstNotReady(services);
@@ -244,18 +261,18 @@ export class RunningStack implements AsyncDisposable {
       if (!notReady || !(notReady.isFinal || deadline.aborted)) throw cause;
       const { service, words, isFinal } = notReady;
       const log = lastLineOf(await readLog(this.container(service), service));
-      const when = isFinal ? '' : ` after ${duration(READY_LIMIT)}`;
+      const when = isFinal ? '' : ` after ${duration(this.readyLimit)}`;
       const { file, services: userServices } = this.#stack.project;
       const hasNoInternet =
         userServices[service] !== undefined && !hasOpenNetwork(userServices[service]);
+      const hints = [
+        hasNoInternet &&
+          `It can reach only the services of the run. If it must download, give it the label ${NETWORK_LABEL}: open.`,
+        !isFinal && this.#stack.setups.length > 0 && 'If it needs longer, raise --setup-timeout.',
+      ].filter(Boolean);
       throw new InfrastructureError(
         `${file}: ${service} ${words}${when}; the last line of its log: ${log}`,
-        {
-          ...(hasNoInternet && {
-            hint: `It can reach only the services of the run. If it must download, give it the label ${NETWORK_LABEL}: open.`,
-          }),
-          cause,
-        },
+        { ...(hints.length > 0 && { hint: hints.join(' ') }), cause },
       );
     }
   }

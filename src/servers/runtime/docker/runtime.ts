@@ -46,7 +46,7 @@ import {
   setContainerControl,
 } from './process-controls.ts';
 import { hasSeveralProcesses, processState } from './process-state.ts';
-import { READY_LIMIT, RunningStack } from './running-stack.ts';
+import { RunningStack } from './running-stack.ts';
 
 /** The period of CPU throttling, in microseconds. */
 const CPU_PERIOD = 1_000 * THROTTLE_PERIOD;
@@ -260,7 +260,7 @@ export class DockerRuntime implements Runtime {
   /** Starts the user's stack on a closed network, which the namespace of this node joins. */
   async #startStack(
     stack: Stack,
-    { service, namespace }: NodePlan,
+    { service, namespace, setupWait }: NodePlan,
     signal: AbortSignal,
   ): Promise<void> {
     // For a stack's node, `service` only provides the image for idle helper containers.
@@ -281,11 +281,16 @@ export class DockerRuntime implements Runtime {
     };
     await call('joining the closed network', join, START_LIMIT);
     this.#failIfDisposed(`starting ${stack.project.file}`);
-    this.#stack = new RunningStack(this.#docker, stack, {
-      run: this.project,
-      labels: runLabels(this.#labels),
-      idleImage,
-    });
+    this.#stack = new RunningStack(
+      this.#docker,
+      stack,
+      {
+        run: this.project,
+        labels: runLabels(this.#labels),
+        idleImage,
+      },
+      setupWait,
+    );
     for (const name of this.#stack.services) {
       this.#members.set(name, this.#stack.container(name));
       await this.#image({ image: imageOf(stack.project, name) }, signal);
@@ -295,7 +300,7 @@ export class DockerRuntime implements Runtime {
 
   get stackSetup(): Setup | undefined {
     const stack = this.#stack;
-    return stack && { run: () => stack.setUpAgain(), limit: READY_LIMIT };
+    return stack && { run: () => stack.setUpAgain(), limit: stack.readyLimit };
   }
 
   #stackOf(node: string): RunningStack | undefined {

@@ -6,8 +6,10 @@
  * The choice is guessed from `depends_on` and from the names of services. The label
  * `redlock-chaos.role` overrides the guess.
  */
+
 import { UsageError } from '../../../model/errors.ts';
 import { list } from '../../../model/phrases.ts';
+import type { Millis } from '../../../model/time.ts';
 import { checkIsolable } from './check-isolable.ts';
 import { withHooksAsServices } from './pre-start.ts';
 import { dependenciesOf, hostNamesOf, type Project, type Service } from './project.ts';
@@ -38,6 +40,12 @@ export interface Stack {
   readonly setups: readonly string[];
   /** Services that run beside the servers, without faults. */
   readonly support: readonly string[];
+}
+
+/** How long the setups of a stack may take, and where that wait is shown. */
+export interface SetupWait {
+  readonly limit: Millis;
+  readonly doing?: ((text: string) => void) | undefined;
 }
 
 export const servicesOf = ({

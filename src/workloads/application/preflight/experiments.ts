@@ -22,7 +22,7 @@ import {
 } from '../../../model/application.ts';
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
-import { SERVICE_START_LIMIT, type ServiceTraits, timeIn } from '../../../model/service.ts';
+import { type ServiceTraits, startLimitOf, timeIn } from '../../../model/service.ts';
 import { type Millis, millisToNanos, nanosToMillis } from '../../../model/time.ts';
 import { BUSY_DELAY, ROUND_TRIP } from '../../../model/tolerances.ts';
 import { SECOND_COPY } from '../../lock/preflight/preflight-bed.ts';
@@ -39,6 +39,8 @@ type Enter = EventOf<'enter'>;
 /** The pace is measured over this many holds, or for this time, and then over two more holds. */
 const PACE_HOLDS = 5;
 const PACE_TIME = 4_000;
+/** How long running copies may take until one of them holds the lock. */
+const HOLDER_LIMIT: Millis = 120_000;
 
 /**
  * During the long work, the preflight forecasts its result so that runs can start early. They load
@@ -111,6 +113,9 @@ export class ApplicationExperiments {
     const { bed, witness } = options;
     this.#options = options;
     this.#readiness = new Readiness({
+      startLimit: startLimitOf(options.options),
+      logs: options.bed.logs,
+      doing: (text) => options.bed.doing(text),
       contenders: bed.contenders,
       clock: bed.history.clock,
       isUnannounced: witness.isUnannounced,
@@ -228,8 +233,7 @@ export class ApplicationExperiments {
   async #start(copy: string): Promise<void> {
     const { bed, signal } = this.#options;
     await bed.startCopy(copy);
-    bed.doing(`waiting for ${copy} to start`);
-    await this.#readiness.waitFor([copy], { limit: SERVICE_START_LIMIT, hasLoad: false }, signal);
+    await this.#readiness.waitFor([copy], { hasLoad: false }, signal);
   }
 
   /** @throws WorkIsDone if the first copy does not work again */
@@ -269,7 +273,10 @@ export class ApplicationExperiments {
     bed.mark();
     // For work that is done only once, the copies have waited until now, so that it is not missed.
     if (worksOnce) bed.contenders.go();
-    const enter = leader ?? (await this.#nextEnter('a holder', isOpen, SERVICE_START_LIMIT));
+    // Those copies have yet to start.
+    const startTime = worksOnce ? startLimitOf(this.#options.options) : 0;
+    const limit = Math.max(HOLDER_LIMIT, startTime);
+    const enter = leader ?? (await this.#nextEnter('a holder', isOpen, limit));
     if (!enter) return undefined;
     witness.keep(enter);
     // A leader entered long ago. The experiments measure from the moment at which they begin.

@@ -11,10 +11,11 @@ import type { Contract } from '../../../model/contract.ts';
 import { blindnessInWords, isBlindness } from '../../../model/conversation.ts';
 import { BlindTapError, UsageError } from '../../../model/errors.ts';
 import type { EventOf } from '../../../model/event.ts';
-import { SERVICE_START_LIMIT, type ServiceOptions } from '../../../model/service.ts';
+import { type ServiceOptions, startLimitOf } from '../../../model/service.ts';
 import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
 import { clientsOf } from '../../../servers/kinds.ts';
+import { lateStartError, showStart } from '../../../testbed/drivers/service-start.ts';
 import { unreadableWorkLog } from '../../lock/preflight/application-found.ts';
 import { FIRST_COPY, type PreflightBed } from '../../lock/preflight/preflight-bed.ts';
 import {
@@ -177,16 +178,29 @@ class WatchDeadline {
     this.#last = { at: this.#began, cpu: 0 };
   }
 
+  get isStarting(): boolean {
+    return this.#readyAt === undefined;
+  }
+
+  /** This is no error, because a busy program that never takes a lock looks the same. */
+  sayIfStarting(): void {
+    if (!this.isStarting) return;
+    const { bed, name, options, say } = this.#context;
+    const limit = startLimitOf(options);
+    say(lateStartError({ instance: name, limit, output: bed.serviceOutput }).sentence);
+  }
+
   /** @param lines how many lines the copy has printed */
   isOver(lines: number, sighting: Sighting): boolean {
-    const { bed, writesEvents } = this.#context;
+    const { bed, options, writesEvents } = this.#context;
     const { now } = bed;
+    const isStartLate = nanosToMillis(now - this.#began) > startLimitOf(options);
     // A program that is known to write the events file gets the whole time for a start.
-    if (writesEvents) return nanosToMillis(now - this.#began) > SERVICE_START_LIMIT;
+    if (writesEvents) return isStartLate;
     if (this.#readyAt === undefined && nanosToMillis(now - this.#last.at) > 1_000) {
       this.#checkReadiness(now, lines);
     }
-    if (this.#readyAt === undefined) return nanosToMillis(now - this.#began) > SERVICE_START_LIMIT;
+    if (this.#readyAt === undefined) return isStartLate;
     return nanosToMillis(now - this.#readyAt) > this.#limit(lines, sighting);
   }
 
@@ -309,9 +323,15 @@ export const watchService = async (context: ServiceContext): Promise<Sighting> =
   };
   const deadline = new WatchDeadline(context);
   bed.contenders.go();
+  using start = showStart(
+    (text) => bed.doing(text),
+    bed.logs,
+    () => FIRST_COPY,
+  );
   let wait = LOOK_INTERVAL;
   while (true) {
-    const firstEnter = await awaitReportedHold(context, wait);
+    if (!deadline.isStarting) start[Symbol.dispose]();
+    const firstEnter = await awaitReportedHold(context, wait, deadline.isStarting);
     const { readTime, ...holds } = await readHolds(context, output);
     // Each look reads all lines again, which must not take more than a quarter of the time.
     wait = Math.max(LOOK_INTERVAL, 3 * readTime);
@@ -320,7 +340,10 @@ export const watchService = async (context: ServiceContext): Promise<Sighting> =
     const isOver = deadline.isOver(output.count, sighting);
     const hasEnough = sighting.isLeader || hasEnoughHolds(context, sighting, began, isOver);
     if (hasEnough && !awaitsReport(context)) return sighting;
-    if (isOver) throw noHoldSeen(name, observationOf(context, sighting, output));
+    if (isOver) {
+      deadline.sayIfStarting();
+      throw noHoldSeen(name, observationOf(context, sighting, output));
+    }
   }
 };
 
@@ -331,9 +354,12 @@ export const watchService = async (context: ServiceContext): Promise<Sighting> =
 const awaitReportedHold = async (
   context: ServiceContext,
   limit: Millis,
+  isStarting: boolean,
 ): Promise<EventOf<'enter'> | undefined> => {
   const { bed, name } = context;
-  const event = await bed.next('its first holds', ({ type }) => type === 'enter', limit);
+  // The progress line shows the start for as long as that lasts.
+  const what = isStarting ? undefined : 'its first holds';
+  const event = await bed.next(what, ({ type }) => type === 'enter', limit);
   checkObservable(context, event !== undefined);
   if (event && isApi(context)) {
     await bed.rest(CALLS_WAIT);

@@ -8,7 +8,7 @@
 
 import { startsWithStory } from '../../../model/application.ts';
 import { pause } from '../../../model/deadline.ts';
-import { SERVICE_START_LIMIT, type ServiceTraits } from '../../../model/service.ts';
+import type { ServiceTraits } from '../../../model/service.ts';
 import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import type { Contenders } from '../../../testbed/contenders.ts';
 import type { LiveHistory } from '../../../testbed/live-history.ts';
@@ -48,6 +48,8 @@ interface StageOptions {
   readonly contenders: Contenders;
   /** The folder of the copies' output. */
   readonly logs: string;
+  /** How long a copy may take to start. */
+  readonly startLimit: Millis;
   readonly signal: AbortSignal;
 }
 
@@ -62,11 +64,19 @@ export const applicationStage = ({
   witness,
   contenders,
   logs,
+  startLimit,
   signal,
 }: StageOptions): ServiceRun => {
   const { application, log, hasOwnWork } = service;
   const detainer = new ApplicationDetention(witness, log?.leader !== undefined);
-  const readiness = new Readiness({ contenders, clock, isUnannounced: witness.isUnannounced });
+  const readiness = new Readiness({
+    contenders,
+    clock,
+    startLimit,
+    logs,
+    doing: showProgress,
+    isUnannounced: witness.isUnannounced,
+  });
   const { infra, foundLock } = watch.run.begin;
   const workProgress = new WorkProgress(watch.run, {
     copies,
@@ -84,11 +94,7 @@ export const applicationStage = ({
       // If the work is rare or is done only once, the steps must not miss it, so they begin at
       // once.
       if (application && !startsWithStory(application)) {
-        await readiness.waitFor(
-          copies,
-          { limit: SERVICE_START_LIMIT, hasLoad: !hasOwnWork },
-          signal,
-        );
+        await readiness.waitFor(copies, { hasLoad: !hasOwnWork }, signal);
         onStarted();
         // If the copies are known to share the work, each gets time for a hold of its own. Periodic
         // work only gets time to finish the jobs that piled up during the start.

@@ -8,13 +8,17 @@
  * work.
  */
 
+import { join } from 'node:path';
 import { pause, until } from '../../../model/deadline.ts';
 import { CrashError, TooLateError } from '../../../model/errors.ts';
 import type { HistoryEvent } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
+import { lastLineInWords } from '../../../model/long-wait.ts';
 import { duration, list } from '../../../model/phrases.ts';
+import { serviceOutputOf } from '../../../model/service.ts';
 import { type Clock, type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import type { Contenders } from '../../../testbed/contenders.ts';
+import { endOfOutput, showStart } from '../../../testbed/drivers/service-start.ts';
 import { unlessLate } from '../../../testbed/unless-late.ts';
 
 const LOOK_INTERVAL: Millis = 400;
@@ -39,6 +43,12 @@ export interface ReadinessOptions {
   /** The copies' processes. `cpu` is the total CPU time that one has used. */
   readonly contenders: Pick<Contenders, 'cpu' | 'failures' | 'isRunnable' | 'lastLines'>;
   readonly clock: Clock;
+  /** How long a copy may take to start. */
+  readonly startLimit: Millis;
+  /** The folder of the copies' output. */
+  readonly logs: string;
+  /** Shows a wait to the user. */
+  readonly doing: (text: string) => void;
   /** Whether the copy's log has yet to say that it follows a leader. */
   readonly isUnannounced: (copy: string) => boolean;
 }
@@ -75,16 +85,18 @@ export class Readiness {
   /**
    * Resolves when these copies are ready.
    * @param hasLoad the work begins only when all copies are ready
-   * @throws InfrastructureError if a copy ends, or is not ready within `limit`
+   * @throws InfrastructureError if a copy ends, or is not ready in time
    */
   async waitFor(
     copies: readonly string[],
-    { limit, hasLoad }: { limit: Millis; hasLoad: boolean },
+    { hasLoad }: { hasLoad: boolean },
     signal: AbortSignal,
   ): Promise<void> {
-    const { contenders, clock } = this.#options;
+    const { contenders, clock, startLimit: limit, logs, doing } = this.#options;
     const began = clock.now();
     let starting = copies.filter((copy) => !this.#working.has(copy));
+    if (starting.length === 0) return;
+    using _ = showStart(doing, logs, () => starting[0] ?? '');
     while (starting.length > 0) {
       const cpuBefore = starting.map((copy) => contenders.cpu(copy));
       await pause(LOOK_INTERVAL, signal);
@@ -99,10 +111,12 @@ export class Readiness {
           !(mayBeReady && this.#hasStarted(copy, cpuBefore[index] ?? 0)),
       );
       if (starting.length > 0 && nanosToMillis(clock.now() - began) > limit) {
+        const output = serviceOutputOf(starting[0] ?? '');
+        const lastLine = lastLineInWords(endOfOutput(join(logs, output)));
         throw new TooLateError(
-          `${list(starting)} did not begin to work within ${duration(limit)}`,
+          `${list(starting)} did not begin to work within ${duration(limit)}; ${lastLine}`,
           {
-            hint: `See the output in ${starting[0]}.out among the logs.`,
+            hint: `See the output in ${output} among the logs. If it needs longer, raise --start-timeout.`,
           },
         );
       }

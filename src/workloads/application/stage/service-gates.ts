@@ -12,15 +12,17 @@
  *   `ok`, `fail`, `enter` and `exit`. These are never written to the history.
  */
 
+import { join } from 'node:path';
 import { expiryOf } from '../../../history/entries.ts';
 import { namesKey } from '../../../model/conversation.ts';
 import { pause, until, within } from '../../../model/deadline.ts';
 import type { Begin, Body, EventOf, GateName, HistoryEvent } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
-import { matchesPattern, SERVICE_START_LIMIT, type ServiceTraits } from '../../../model/service.ts';
+import { matchesPattern, type ServiceTraits, serviceOutputOf } from '../../../model/service.ts';
 import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import type { TapControl, Trap } from '../../../model/trap.ts';
 import type { ContenderControl, GateState } from '../../../testbed/contender-control.ts';
+import { lateStartError, showStart } from '../../../testbed/drivers/service-start.ts';
 import type { LiveHistory } from '../../../testbed/live-history.ts';
 import { Watch } from '../../../testbed/watch.ts';
 import { isRelease } from '../witness/request-witness.ts';
@@ -55,6 +57,15 @@ export interface ServiceGatesOptions {
   readonly witness: ServiceWitness;
   readonly contenders: ContenderControl;
   readonly signal: AbortSignal;
+}
+
+interface StartWait {
+  /** How long a copy may take to start. */
+  readonly limit: Millis;
+  /** The folder of the copies' output. */
+  readonly logs: string;
+  /** Shows the wait to the user. */
+  readonly doing: (text: string) => void;
 }
 
 export class ServiceGates implements Disposable {
@@ -109,11 +120,20 @@ export class ServiceGates implements Disposable {
    * Resolves when every copy has asked for a lock.
    * @returns the key that the first copy asks for
    */
-  async firstRequests(): Promise<string | undefined> {
+  async firstRequests({ limit, logs, doing }: StartWait): Promise<string | undefined> {
     const { service, signal } = this.#options;
-    const caughtRequests = [...this.#traps].map(([copy, trap]) =>
-      within(SERVICE_START_LIMIT, `${copy} asking for its lock`, trap.sprung, signal),
-    );
+    const starting = new Set(this.#traps.keys());
+    using _ = starting.size > 0 ? showStart(doing, logs, () => [...starting][0] ?? '') : undefined;
+    const caughtRequests = [...this.#traps].map(([copy, trap]) => {
+      const late = (): Error =>
+        lateStartError({
+          instance: copy,
+          goal: 'ask for its lock',
+          limit,
+          output: join(logs, serviceOutputOf(copy)),
+        });
+      return within(limit, late, trap.sprung, signal).finally(() => starting.delete(copy));
+    });
     const [first] = await Promise.all(caughtRequests);
     // A word that ends in an ellipsis was cut short when it was recorded.
     return first?.keys.find(

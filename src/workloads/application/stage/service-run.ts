@@ -16,6 +16,7 @@ import type { CustomLock } from '../../../model/custom-lock.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { steeringOf } from '../../../model/lock-profile.ts';
 import { faultsOf, hasTrials } from '../../../model/scenario.ts';
+import { startLimitOf } from '../../../model/service.ts';
 import type { WorkloadContext } from '../../../run/workload.ts';
 import { openWitness } from '../witness/witnesses.ts';
 import { applicationStage } from './application-stage.ts';
@@ -61,6 +62,7 @@ export const openServiceRun = async (
       witness,
       contenders,
       logs,
+      startLimit: startLimitOf(options),
       signal,
     });
   }
@@ -94,7 +96,11 @@ export const openServiceRun = async (
   return {
     async stage() {
       if (!gates) return undefined;
-      const firstKey = await gates.firstRequests();
+      const firstKey = await gates.firstRequests({
+        limit: startLimitOf(options),
+        logs,
+        doing: progress,
+      });
       // By default, the steps are about the key that was used most in the preflight. The key of the
       // first request is certain to be asked for, so it is taken instead if no `--load` asks for
       // the usual key, or if a step waits for the key to appear on the servers.

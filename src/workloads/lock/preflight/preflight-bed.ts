@@ -19,7 +19,7 @@ import type { HistoryEvent } from '../../../model/event.ts';
 import { LONGEST_AWAITED_PERIOD } from '../../../model/period.ts';
 import { RUNS } from '../../../model/runs-folder.ts';
 import type { ContenderSettings, Story } from '../../../model/scenario.ts';
-import { LISTEN, serviceOutputOf } from '../../../model/service.ts';
+import { serviceOutputOf } from '../../../model/service.ts';
 import { clockFrom, type Millis, type Nanos, newOrigin, type Origin } from '../../../model/time.ts';
 import type { LockServers, TopologyKind } from '../../../model/topology.ts';
 import { serversToPlan } from '../../../run/planning/cluster-requirements.ts';
@@ -308,9 +308,7 @@ export class PreflightBed implements AsyncDisposable {
       };
     };
     await beforeCopy?.();
-    // If the `--load` command has the placeholder for a port, the program must listen on that port.
-    const mustListen = source.kind === 'program' && source.service?.load?.includes(LISTEN);
-    this.doing(`waiting for its first copy to ${mustListen ? `listen on ${LISTEN}` : 'start'}`);
+    this.doing('waiting for its first copy to start');
     const assigned = testbed.assign({
       seed: 'preflight',
       // No built-in lock is used: `customLock` below takes its place.
@@ -408,15 +406,15 @@ export class PreflightBed implements AsyncDisposable {
 
   /**
    * The first matching event since the mark, or undefined if there is none within the limit.
-   * @param what completes the progress message "waiting for"
+   * @param what completes the progress message "waiting for". Without it, the message stays.
    * @throws InfrastructureError if a program has ended by itself
    */
   async next(
-    what: string,
+    what: string | undefined,
     matches: (event: HistoryEvent) => boolean,
     limit: Millis,
   ): Promise<HistoryEvent | undefined> {
-    this.doing(`waiting for ${what}`);
+    if (what !== undefined) this.doing(`waiting for ${what}`);
     const done = new AbortController();
     const signal = AbortSignal.any([this.#options.signal, done.signal]);
     const event = this.#history.watch.next(matches, limit, signal);
