@@ -28,7 +28,8 @@ export interface TrapSpec {
   /**
    * - `request`: the request is held back, and the trap springs at once.
    * - `reply`: the request goes on, and its reply is held back. The trap springs when the reply has
-   *   come, or after a moment without one.
+   *   come, or after a moment without one. On PostgreSQL and MySQL, a reply counts as come only
+   *   once its statement's commit is done.
    * - `commit`: for an SQL statement outside a transaction. The statement runs, but its implicit
    *   commit and its reply wait until the trap is lifted. The trap springs when the statement has
    *   run, or after a moment if it blocks. Where the commit cannot be held, such as inside a

@@ -51,6 +51,8 @@ export const openRecognisedTap: OpenKindTap = (context) => {
         },
         unread: (side) => chosen?.unread(side) ?? Buffer.alloc(0),
         onPassed: (request) => chosen?.onPassed?.(request),
+        split: (request, bytes) => chosen?.split?.(request, bytes),
+        awaitsCommit: (request) => chosen?.awaitsCommit?.(request) === true,
         onClosed: () => chosen?.onClosed?.(),
       };
     },

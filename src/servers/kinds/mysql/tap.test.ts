@@ -47,7 +47,7 @@ it('knows a greeting', () => {
 it('names a prepared statement that arrives byte by byte, and passes every byte on', () => {
   const { protocol, requests, replies, sent } = connection();
   protocol.fromClient(packet(0, [0x16], 'DELETE FROM carts WHERE id = ?'));
-  protocol.fromServer(packet(1, [0, 7, 0, 0, 0]));
+  protocol.fromServer(packet(1, [0, 7, 0, 0, 0, 0, 0, 0, 0]));
   const execute = packet(0, [0x17, 7, 0, 0, 0], 'secret');
   for (const byte of execute) protocol.fromClient(Buffer.from([byte]));
   protocol.fromServer(packet(1, [0, 1, 0xfc, 0, 4, 3, 0]));
@@ -62,4 +62,26 @@ it('names a prepared statement that arrives byte by byte, and passes every byte 
 
 it('counts bursts on an encrypted connection', () => {
   expect(connection([0x00, 0x0a]).requests).toMatchObject([{ topic: 'burst' }]);
+});
+
+it('gives the error of a held commit in place of the last packet of a result set', () => {
+  const { protocol, requests } = connection();
+  const query = packet(0, [0x03], 'INSERT INTO seats VALUES (1) RETURNING id');
+  protocol.fromClient(query);
+  const split = protocol.split?.(requests.at(-1) as Request, query);
+  const ok = packet(1, [0, 0, 0, 3, 0, 0, 0]);
+  const eof = (sequence: number, status: number) => packet(sequence, [0xfe, 0, 0, status, 0]);
+  const rows = (status: number) => [
+    packet(1, [1]),
+    packet(2, [3], 'def'),
+    eof(3, status),
+    packet(4, [1], '1'),
+  ];
+  const deadlock = (sequence: number) => packet(sequence, [0xff, 0xbd, 0x04], '#40001');
+  for (const byte of Buffer.concat([ok, ...rows(3), eof(5, 3)])) {
+    split?.fromServer(Buffer.from([byte]));
+  }
+  expect(split).toMatchObject({ hasRun: true, hasEnded: false });
+  split?.fromServer(deadlock(1));
+  expect(split?.takeReply()).toEqual(Buffer.concat([...rows(2), deadlock(5)]));
 });

@@ -1,15 +1,22 @@
 /**
  * Parses one MySQL connection for the tap, the relay that records clients' requests. It records
- * each statement without its values, and the status of each reply. Rows pass unread. On a
- * compressed or encrypted connection, it records only bursts: when bytes were sent, and how many.
+ * each statement without its values, and the outcome of each response. On a compressed or encrypted
+ * connection, it records only bursts: when bytes were sent, and how many.
  *
- * A packet has a length of three bytes, a sequence number, and a body. A command has the sequence
- * number 0, and its body begins with the command's code.
+ * A command is a packet with the sequence number 0, whose body begins with the command's code. Its
+ * reply is recorded with the last packet of the response, so a fault that holds the reply back
+ * always hides the statement's completion.
  */
 
 import type { Clock } from '../../../model/time.ts';
 import { bursts } from '../../links/tap/bursts.ts';
-import type { ConnectionContext, Protocol, Reply, Request } from '../../links/tap/protocol.ts';
+import type {
+  ConnectionContext,
+  Protocol,
+  Reply,
+  Request,
+  SplitStatement,
+} from '../../links/tap/protocol.ts';
 import { RecentMap } from '../../links/tap/recent-map.ts';
 import {
   describeStatement,
@@ -17,23 +24,52 @@ import {
   type SqlStatement,
   shortenedSql,
 } from '../postgresql/tap/statement.ts';
+import { MessageBuffer } from '../postgresql/tap/wire.ts';
+import { Outcome } from './tap-outcome.ts';
+import {
+  AUTOCOMMIT,
+  HEADER,
+  IN_TRANSACTION,
+  isFull,
+  OK,
+  packetsIn,
+  Response,
+  type ResponseForm,
+  SEND_FILE,
+  sizeOf,
+  statusIn,
+} from './tap-packets.ts';
+import { type Dialect, splitCommand } from './tap-split.ts';
 
-const HEADER = 4;
 // The codes of commands.
 const QUERY = 0x03;
+const FIELD_LIST = 0x04;
 const PING = 0x0e;
 const PREPARE = 0x16;
 const EXECUTE = 0x17;
 const SEND_DATA = 0x18;
 const CLOSE = 0x19;
-// The first byte of a reply.
-const OK = 0x00;
-const ERROR = 0xff;
-// Capability flags in the client's first packet.
+const FETCH = 0x1c;
+/** MariaDB's EXECUTE with many sets of parameters. */
+const BULK_EXECUTE = 0xfa;
+/** Any other command is answered with one packet. */
+const RESPONSE_FORMS: Readonly<Record<number, ResponseForm>> = {
+  [QUERY]: 'results',
+  [EXECUTE]: 'results',
+  [BULK_EXECUTE]: 'results',
+  [PREPARE]: 'prepared',
+  [FIELD_LIST]: 'rows',
+  [FETCH]: 'rows',
+};
+/** On MariaDB, this id stands for the statement that was prepared last. */
+const LAST_PREPARED = 0xff_ff_ff_ff;
+/** The flags of an EXECUTE that ask for a cursor. */
+const CURSOR_TYPES = 0b111;
+// Capability flags, which each side sends in its first packet.
 const COMPRESS = 0x20;
 const SSL = 0x800;
-/** The bytes of a reply that we read: enough for an OK packet up to its status flags. */
-const REPLY_START = HEADER + 21;
+const DEPRECATE_EOF = 1 << 24;
+const QUERY_ATTRIBUTES = 1 << 27;
 const STATEMENTS_REMEMBERED = 5_000;
 /**
  * Matches a name in backticks, a comment, or a string. Unlike in PostgreSQL, double quotes make a
@@ -48,21 +84,6 @@ export const describeMysql = (sql: string): SqlStatement =>
     sql.replace(QUOTED, (_, name?: string, comment?: string) => name ?? (comment ? ' ' : '?')),
   );
 
-const isCommand = (packet: Buffer): boolean => packet[3] === 0;
-
-const sizeOf = (packet: Buffer): number => HEADER + packet.readUIntLE(0, 3);
-
-/** How many more bytes a length-encoded integer has, by its first byte. */
-const NUMBER_SIZES: Readonly<Record<number, number>> = { 252: 2, 253: 3, 254: 8 };
-
-/**
- * Reads the transaction flag of an OK packet. The status flags follow two length-encoded integers.
- */
-const isInTransaction = (packet: Buffer): boolean => {
-  const after = (at: number): number => at + 1 + (NUMBER_SIZES[packet.readUInt8(at)] ?? 0);
-  return (packet.readUInt8(after(after(HEADER + 1))) & 1) === 1;
-};
-
 /** Whether this is a MySQL server's first packet, which begins with the protocol version 10. */
 export const isMysqlGreeting = (chunk: Buffer): boolean =>
   chunk.length > HEADER && sizeOf(chunk) === chunk.length && chunk.readUInt16BE(3) === 10;
@@ -73,102 +94,180 @@ const topicOf = (kind: SqlStatement['kind']): Request['topic'] => {
   return kind === 'setup' ? 'other' : 'lock';
 };
 
-export const mysqlProtocol = (context: ConnectionContext, clock: Clock): Protocol => {
-  const prepared = new RecentMap<number, SqlStatement>(STATEMENTS_REMEMBERED);
-  /** The statement that awaits its reply. */
-  let running: SqlStatement | undefined;
-  /** The statement whose PREPARE awaits the id that the server gives it. */
-  let preparing: SqlStatement | undefined;
+/** The capability flags of a greeting. Their two halves lie at fixed distances from its version. */
+const capabilitiesIn = (greeting: Buffer): number => {
+  const at = greeting.indexOf(0, HEADER) + 14;
+  return greeting.readUInt16LE(at) | (greeting.readUInt16LE(at + 5) << 16);
+};
+
+/** The SQL of a query or a PREPARE. MySQL 8 puts the number of query attributes before it. */
+const sqlIn = (packet: Buffer): string =>
+  packet.toString('utf8', HEADER + (packet[HEADER + 1] === 0 ? 3 : 1));
+
+/** The request's line in the history. `shape` is what all repetitions of a statement share. */
+const requestOf = (id: number, { sql, shape, kind, tables, commits }: SqlStatement): Request => ({
+  id,
+  topic: topicOf(kind),
+  text: shortenedSql(sql) || shape,
+  shape,
+  ...(tables.length > 1 && { tables }),
+  ...(commits && { commits }),
+});
+
+/** A request that awaits the end of its response. */
+interface Pending {
+  readonly id: number;
+  readonly statement: SqlStatement;
+  readonly response: Response;
+  readonly outcome: Outcome;
+  /** For a PREPARE: its statement, until the server has given it an id. */
+  preparing: SqlStatement | undefined;
+}
+
+class MysqlProtocol implements Protocol {
+  readonly #context: ConnectionContext;
+  readonly #fallback: Protocol;
+  readonly #input = { client: new MessageBuffer(), server: new MessageBuffer() };
+  /** The server's packets that are read, but not emitted yet. */
+  readonly #output: Buffer[] = [];
+  readonly #prepared = new RecentMap<number, SqlStatement>(STATEMENTS_REMEMBERED);
+  /** What the server has yet to answer, in order. Some clients do not wait for each response. */
+  readonly #queue: Pending[] = [];
+  /** The capabilities that neither side has ruled out so far. */
+  #capabilities = ~0;
   /** False on a compressed or encrypted connection. Undefined until the client's first packet. */
-  let isReadable: boolean | undefined;
+  #isReadable: boolean | undefined;
+  /** The server's latest status flags. */
+  #status = 0;
+  /** A BEGIN would release the locks of a LOCK TABLES. */
+  #mayHaveTableLocks = false;
+  /** What the client's next packet continues, if it is no request of its own. */
+  #unfinished: 'command' | 'file' | undefined;
 
-  /**
-   * Describes a client's packet. One that runs no SQL becomes a `protocolStep`, which has only a
-   * name.
-   */
-  const statementIn = (packet: Buffer): SqlStatement => {
-    // A packet that is not a command is taken as part of the login.
-    if (!isCommand(packet)) return protocolStep('connect');
-    // MySQL 8 puts the number of query attributes before the text.
-    const text = (): string =>
-      packet.toString('utf8', HEADER + (packet[HEADER + 1] === 0 ? 3 : 1), sizeOf(packet));
-    const command = packet[HEADER];
-    if (command === QUERY) return describeMysql(text());
-    if (command === EXECUTE) {
-      return prepared.get(packet.readUInt32LE(HEADER + 1)) ?? describeMysql('execute');
+  constructor(context: ConnectionContext, clock: Clock) {
+    this.#context = context;
+    this.#fallback = bursts(context, clock);
+  }
+
+  get #dialect(): Dialect {
+    return {
+      hasEof: (this.#capabilities & DEPRECATE_EOF) === 0,
+      hasAttributes: (this.#capabilities & QUERY_ATTRIBUTES) !== 0,
+    };
+  }
+
+  fromClient(chunk: Buffer): void {
+    if (this.#isReadable === undefined) {
+      const flags = chunk.length >= HEADER + 4 ? chunk.readInt32LE(HEADER) : undefined;
+      this.#isReadable = flags !== undefined && (flags & (COMPRESS | SSL)) === 0;
+      this.#capabilities &= flags ?? 0;
     }
-    if (command === PREPARE) preparing = describeMysql(text());
-    // The empty statement counts as a ping.
-    return command === PING
-      ? describeMysql('')
-      : protocolStep(command === PREPARE ? 'prepare' : 'connect');
-  };
-
-  /** The request's line in the history. `shape` is what all repetitions of a statement share. */
-  const requestOf = ({ sql, shape, kind, tables, commits }: SqlStatement): Omit<Request, 'id'> => ({
-    topic: topicOf(kind),
-    text: shortenedSql(sql) || shape,
-    shape,
-    ...(tables.length > 1 && { tables }),
-    ...(commits && { commits }),
-  });
-
-  const replyIn = (packet: Buffer): Reply => {
-    const [status, affectedRows] = packet.subarray(HEADER);
-    if (status === OK && preparing) prepared.set(packet.readUInt32LE(HEADER + 1), preparing);
-    preparing = undefined;
-    if (status === ERROR) return { text: `error ${packet.readUInt16LE(HEADER + 1)}`, error: true };
-    if (status === OK && affectedRows === 0 && running?.writes) {
-      return { text: 'no row changed', refused: true };
-    }
-    const awaitsCommit = status === OK && running?.writes && isInTransaction(packet);
-    return { text: 'OK', ...(awaitsCommit && { deferred: true }) };
-  };
-
-  const fallback = bursts(context, clock);
-  /** The id of the request that the server's next chunk answers. */
-  let awaitedId: number | undefined;
-  /** The client's bytes that do not make up a whole packet yet. */
-  let partial: Buffer = Buffer.alloc(0);
-  const send = (packet: Buffer): void => {
-    // These two commands get no reply, so they are not recorded as requests.
-    if (isCommand(packet) && (packet[HEADER] === CLOSE || packet[HEADER] === SEND_DATA)) {
-      context.toServer(packet);
+    if (!this.#isReadable) {
+      this.#fallback.fromClient(chunk);
       return;
     }
-    running = statementIn(packet);
-    awaitedId = context.newId();
-    context.toServer(packet, { id: awaitedId, ...requestOf(running) });
-  };
-  return {
-    fromClient(chunk) {
-      // The client's first packet says whether it will compress or encrypt.
-      isReadable ??=
-        chunk.length > HEADER + 1 && (chunk.readUInt16LE(HEADER) & (COMPRESS | SSL)) === 0;
-      if (!isReadable) return fallback.fromClient(chunk);
-      partial = Buffer.concat([partial, chunk]);
-      while (partial.length >= HEADER && partial.length >= sizeOf(partial)) {
-        send(partial.subarray(0, sizeOf(partial)));
-        partial = partial.subarray(sizeOf(partial));
-      }
-    },
-    fromServer(chunk) {
-      if (isReadable === false) return fallback.fromServer(chunk);
-      const request = awaitedId;
-      awaitedId = undefined;
-      // The chunk is cut or padded to a fixed size, so that an incomplete packet can be read too.
-      context.toClient(
-        chunk,
-        request === undefined
-          ? undefined
-          : { request, ...replyIn(Buffer.concat([chunk], REPLY_START)) },
-      );
-    },
-    /** Hands over the bytes that were not forwarded yet. The server's bytes are never kept. */
-    unread(side) {
-      const bytes = side === 'client' ? partial : Buffer.alloc(0);
-      partial = partial.subarray(bytes.length);
-      return bytes;
-    },
-  };
-};
+    this.#input.client.add(chunk);
+    for (const packet of packetsIn(this.#input.client)) this.#readRequest(packet);
+  }
+
+  #readRequest(packet: Buffer): void {
+    const unfinished = this.#unfinished;
+    // A file ends with an empty packet.
+    if (unfinished !== 'file' || packet.length === HEADER) {
+      this.#unfinished = isFull(packet) ? 'command' : undefined;
+    }
+    const command = packet[3] === 0 && !unfinished ? packet[HEADER] : undefined;
+    const getsNoResponse =
+      this.#unfinished === 'file' ||
+      unfinished === 'command' ||
+      command === CLOSE ||
+      command === SEND_DATA;
+    if (getsNoResponse) this.#context.toServer(packet);
+    else this.#begin(packet, command);
+  }
+
+  /** Creates a request. A packet that is no command is taken as part of the login. */
+  #begin(packet: Buffer, command: number | undefined): void {
+    const statement = this.#statementIn(packet, command);
+    const preparing = command === PREPARE ? describeMysql(sqlIn(packet)) : undefined;
+    if (preparing) this.#prepared.set(LAST_PREPARED, preparing);
+    if (/(?:^|; ?)(?:lock|flush) tables?\b/i.test(statement.sql)) this.#mayHaveTableLocks = true;
+    else if (/^unlock tables?$/i.test(statement.sql)) this.#mayHaveTableLocks = false;
+    const id = this.#context.newId();
+    const response = new Response(RESPONSE_FORMS[command ?? 0] ?? 'packet', this.#dialect.hasEof);
+    const outcome = new Outcome(statement, command !== QUERY);
+    this.#queue.push({ id, statement, response, outcome, preparing });
+    this.#context.toServer(packet, requestOf(id, statement));
+  }
+
+  /** A packet that runs no SQL becomes a `protocolStep`, which has only a name. */
+  #statementIn(packet: Buffer, command: number | undefined): SqlStatement {
+    if (command === QUERY) return describeMysql(sqlIn(packet));
+    if (command === EXECUTE) {
+      return this.#prepared.get(packet.readUInt32LE(HEADER + 1)) ?? describeMysql('execute');
+    }
+    // The empty statement counts as a ping.
+    if (command === PING) return describeMysql('');
+    return protocolStep(command === PREPARE ? 'prepare' : 'connect');
+  }
+
+  fromServer(chunk: Buffer): void {
+    if (this.#isReadable === false) {
+      this.#fallback.fromServer(chunk);
+      return;
+    }
+    this.#input.server.add(chunk);
+    for (const packet of packetsIn(this.#input.server)) {
+      const reply = this.#readReply(packet);
+      this.#output.push(packet);
+      if (reply) this.#context.toClient(Buffer.concat(this.#output.splice(0)), reply);
+    }
+    if (this.#output.length > 0) this.#context.toClient(Buffer.concat(this.#output.splice(0)));
+  }
+
+  /** @returns the reply that this packet completes, if any */
+  #readReply(packet: Buffer): Reply | undefined {
+    const [pending] = this.#queue;
+    if (!pending) {
+      // The server sends its greeting unasked, and with some plugins also the OK of the login.
+      if (isMysqlGreeting(packet)) this.#capabilities &= capabilitiesIn(packet);
+      else if (packet[HEADER] === OK) this.#status = statusIn(packet);
+      return undefined;
+    }
+    const { id, response, outcome, preparing } = pending;
+    if (preparing && packet[HEADER] === OK) {
+      this.#prepared.set(packet.readUInt32LE(HEADER + 1), preparing);
+    }
+    pending.preparing = undefined;
+    const role = response.read(packet);
+    if (role === 'status') this.#status = statusIn(packet);
+    outcome.add(packet, role, response.columns);
+    if (!response.isComplete) return undefined;
+    this.#queue.shift();
+    if (packet[HEADER] !== SEND_FILE) return { request: id, ...outcome.reply };
+    this.#unfinished = 'file';
+    return { request: id, text: 'send the file' };
+  }
+
+  split({ id }: Request, bytes: Buffer): SplitStatement | undefined {
+    const [pending] = this.#queue;
+    // While earlier requests are under way, the state in which this one will run is unknown.
+    if (pending?.id !== id || isFull(bytes) || this.#mayHaveTableLocks) return undefined;
+    const commitsByItself = (this.#status & (AUTOCOMMIT | IN_TRANSACTION)) === AUTOCOMMIT;
+    // Each of several statements has its own commit, and a commit would close a cursor.
+    const { sql, fitsTransaction } = pending.statement;
+    const isSingle = !sql.includes(';');
+    const opensCursor =
+      bytes[HEADER] === EXECUTE && ((bytes[HEADER + 5] ?? 0) & CURSOR_TYPES) !== 0;
+    const canSplit = commitsByItself && fitsTransaction && isSingle && !opensCursor;
+    return canSplit ? splitCommand(bytes, this.#dialect) : undefined;
+  }
+
+  unread(side: 'client' | 'server'): Buffer {
+    const read = side === 'server' ? this.#output.splice(0) : [];
+    return Buffer.concat([...read, ...this.#input[side].takeAll()]);
+  }
+}
+
+export const mysqlProtocol = (context: ConnectionContext, clock: Clock): Protocol =>
+  new MysqlProtocol(context, clock);

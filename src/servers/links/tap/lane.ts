@@ -50,6 +50,11 @@ export class Lane<Message> {
     this.#queue.push(chunk);
   }
 
+  /** Queues a chunk ahead of all that wait. */
+  addFirst(chunk: Chunk<Message>): void {
+    this.#queue.unshift(chunk);
+  }
+
   /** Sends the chunks before the first held one, and pauses or resumes reading as needed. */
   pass(): void {
     const { from, to, readAhead = 0, isHeld, onPass, beforeSend } = this.#options;

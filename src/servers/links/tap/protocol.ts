@@ -48,6 +48,27 @@ export interface ConnectionContext {
   resume?(): void;
 }
 
+/** An SQL statement outside a transaction, separated from its implicit commit. */
+export interface SplitStatement {
+  /** What the server gets in place of the request. It runs the statement, and does not commit. */
+  readonly statement: Buffer;
+  /** What the server gets afterwards to commit. */
+  readonly commit: Buffer;
+  /**
+   * Takes the server's bytes in place of the protocol, and keeps them.
+   * @throws if they are unreadable
+   */
+  fromServer(chunk: Buffer): void;
+  /** The statement has ended in the server, with or without success. */
+  readonly hasRun: boolean;
+  /** The server owes no answer to `commit` any more. */
+  readonly hasEnded: boolean;
+  /** The bytes that the server would have sent for the original request, and any that followed. */
+  takeReply(): Buffer;
+  /** The bytes that the client gets if the server closes the connection before the commit. */
+  takeFatalError(): Buffer;
+}
+
 /**
  * Reads one connection. It must emit all bytes in their order, and may keep an incomplete message
  * until the rest has come.
@@ -89,6 +110,16 @@ export interface Protocol {
    * @returns the bytes that the server gets in place of `bytes`
    */
   fail?(request: Request, bytes: Buffer, error: ServerError): Buffer;
+  /**
+   * Separates the request that was just emitted from its implicit commit. Undefined if it has none,
+   * or if the server has yet to answer earlier requests.
+   */
+  split?(request: Request, bytes: Buffer): SplitStatement | undefined;
+  /**
+   * Whether the request's implicit commit is still to come. PostgreSQL may answer an Execute before
+   * the Sync that commits it has even been sent.
+   */
+  awaitsCommit?(request: Request): boolean;
 }
 
 /**

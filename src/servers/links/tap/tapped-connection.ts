@@ -12,6 +12,7 @@ import type { Clock } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
 import type { ServerError } from '../../../model/trap.ts';
 import { bursts } from './bursts.ts';
+import { HeldCommit } from './held-commit.ts';
 import { type Chunk, Lane } from './lane.ts';
 import type { ConnectionContext, KindTap, Protocol, Reply, Request } from './protocol.ts';
 import type { TapLog } from './tap-log.ts';
@@ -30,6 +31,10 @@ const READ_AHEAD = 64 * 1_024 * 1_024;
 export interface ConnectionTraps {
   onRequest(connection: TappedConnection, queued: Chunk<Request>, request: Request): void;
   onReply(connection: TappedConnection, queued: Chunk<Reply>, reply: Reply): void;
+  /** The client has sent bytes that are no request of their own, such as PostgreSQL's Sync. */
+  onContinuation(connection: TappedConnection, queued: Chunk<Request>): void;
+  /** Called after each chunk from the server has been read. */
+  onProgress(connection: TappedConnection): void;
   holds(connection: TappedConnection, queued: Chunk<unknown>): boolean;
 }
 
@@ -59,6 +64,8 @@ export class TappedConnection {
   /** For each side, whether the protocol still parses its bytes. */
   readonly #isParsed = { client: true, server: true };
   readonly #link: Address;
+  readonly #traps: ConnectionTraps;
+  #heldCommit: HeldCommit | undefined;
   #isOpen = true;
   #isConnected = false;
 
@@ -76,6 +83,7 @@ export class TappedConnection {
     this.name = name;
     this.#log = log;
     this.#link = link;
+    this.#traps = traps;
     const server = new Socket({ allowHalfOpen: true }).setNoDelay();
     this.#sockets = { client, server };
     const shared = {
@@ -88,7 +96,10 @@ export class TappedConnection {
         ...shared,
         // A request also waits while our watch on the server has yet to see what the previous one
         // did to the lock.
-        isHeld: (queued) => shared.isHeld(queued) || this.#protocol.awaitsWatch?.() === true,
+        isHeld: (queued) =>
+          shared.isHeld(queued) ||
+          this.#heldCommit?.holds(queued) === true ||
+          this.#protocol.awaitsWatch?.() === true,
         from: client,
         to: server,
         onPass: (queued) => this.#passRequest(queued),
@@ -110,7 +121,7 @@ export class TappedConnection {
       toServer: (bytes, message) => {
         const queued = { bytes, message };
         this.#lanes.client.add(queued);
-        if (!message) return;
+        if (!message) return traps.onContinuation(this, queued);
         log.add({ type: 'request', ...name, ...message });
         traps.onRequest(this, queued, message);
       },
@@ -147,6 +158,37 @@ export class TappedConnection {
   }
 
   #read(side: Side, chunk: Buffer): void {
+    if (side === 'server' && this.#heldCommit) this.#readWhileHeld(this.#heldCommit, chunk);
+    else this.#parse(side, chunk);
+    if (side === 'server') this.#traps.onProgress(this);
+    this.pass();
+  }
+
+  #readWhileHeld(held: HeldCommit, chunk: Buffer): void {
+    try {
+      held.fromServer(chunk);
+    } catch {
+      // The tap could neither end its own transaction nor hide the replies to it.
+      this.#log.add({ type: 'unreadable', ...this.name });
+      this.close();
+    }
+    this.#advanceCommit();
+  }
+
+  /** Queues a held commit that is due, and the statement's reply once the commit is answered. */
+  #advanceCommit(): void {
+    const commit = this.#heldCommit?.takeCommit();
+    if (commit) this.#lanes.client.addFirst(commit);
+    if (this.#heldCommit?.isOver) this.#endHeldCommit();
+  }
+
+  #endHeldCommit(): void {
+    const reply = this.#heldCommit?.takeReply();
+    this.#heldCommit = undefined;
+    if (reply?.length) this.#parse('server', reply);
+  }
+
+  #parse(side: Side, chunk: Buffer): void {
     const reader = this.#isParsed[side] ? this.#protocol : this.#bursts;
     try {
       if (side === 'client') reader.fromClient(chunk);
@@ -161,7 +203,6 @@ export class TappedConnection {
     // The protocol may have inserted requests of its own, whose replies the client must not get. So
     // it goes on parsing the server's side until it has removed those replies.
     if (!this.#isParsed.client && !this.#protocol.awaitsOwnReply?.()) this.#stopParsing('server');
-    this.pass();
   }
 
   /**
@@ -183,6 +224,7 @@ export class TappedConnection {
       this.close();
       return;
     }
+    if (side === 'server') this.#endHeldCommit();
     const bytes = this.#isParsed[side] ? this.#protocol.unread(side) : NO_BYTES;
     // A client's reset is forwarded as a close, which Toxiproxy would make of it anyway. After a
     // close, the tap still reads the replies that are on their way.
@@ -240,6 +282,30 @@ export class TappedConnection {
     if (queued.message) {
       queued.bytes = this.#protocol.fail?.(queued.message, queued.bytes, error) ?? queued.bytes;
     }
+  }
+
+  /**
+   * Lets the request that was just queued run without its implicit commit.
+   * @returns undefined if that is not possible, in which case nothing has changed
+   */
+  holdCommit(queued: Chunk<Request>): HeldCommit | undefined {
+    if (this.#heldCommit || !queued.message) return undefined;
+    const split = this.#protocol.split?.(queued.message, queued.bytes);
+    if (!split) return undefined;
+    queued.bytes = split.statement;
+    this.#heldCommit = new HeldCommit(split, this.waitingRequests);
+    return this.#heldCommit;
+  }
+
+  /** Lets the held commit go on with the next `pass`, or as soon as its statement has run. */
+  releaseCommit(): void {
+    this.#heldCommit?.release();
+    this.#advanceCommit();
+  }
+
+  /** Whether the request's implicit commit is still to come, even if it has been answered. */
+  awaitsCommit(request: Request | undefined): boolean {
+    return request !== undefined && this.#protocol.awaitsCommit?.(request) === true;
   }
 
   /** Closes both sockets, and drops what is held back. */

@@ -1,8 +1,8 @@
 /**
  * The traps of one run. A trap lets a fault strike at an exact request: it waits in the tap (the
  * relay between clients and servers) for a matching request of one contender (a process that
- * competes for the lock), and holds back that request or its reply. For example: "hold the reply to
- * c1's second `SET NX`".
+ * competes for the lock), and holds back that request, its reply or its commit. For example: "hold
+ * the reply to c1's second `SET NX`".
  *
  * The trap then springs, which means that it notifies the fault. The fault ends it with `lift`
  * (forward everything) or `fail` (reply with an error), and may `close` its connections first.
@@ -19,16 +19,22 @@ import {
   type TrappedRequest,
   type TrapSpec,
 } from '../../../model/trap.ts';
+import type { HeldCommit } from './held-commit.ts';
 import type { Chunk } from './lane.ts';
 import type { Reply, Request } from './protocol.ts';
 import { bounded, boundedKeys } from './tap-log.ts';
 import type { ConnectionTraps, TappedConnection } from './tapped-connection.ts';
 
 /**
- * A trap that holds a reply springs after this time even without one, because a request may block
- * in the server, or get no reply at all.
+ * A trap that holds a reply or a commit springs after this time even without a reply, because a
+ * request may block in the server, or get no reply at all.
  */
 const REPLY_LIMIT: Millis = 300;
+/**
+ * The limit for the COMMIT of SQL. One that takes long is usually waiting for the disk, and a fault
+ * at its reply is meant to strike when the transaction is durable.
+ */
+const COMMIT_LIMIT: Millis = 2_000;
 
 /** The request that a trap has caught. */
 interface CaughtRequest {
@@ -36,7 +42,9 @@ interface CaughtRequest {
   readonly chunk: Chunk<Request>;
   readonly request: TrappedRequest;
   /** The chunks that came with the request or before it, and may still pass. */
-  readonly passing: ReadonlySet<Chunk<unknown>>;
+  readonly passing: Set<Chunk<unknown>>;
+  /** Set if the request runs, and the trap holds its commit. */
+  readonly commit: HeldCommit | undefined;
 }
 
 interface ActiveTrap {
@@ -52,7 +60,7 @@ interface ActiveTrap {
   caught?: CaughtRequest;
   /** The reply that the trap holds back. */
   reply?: Chunk<Reply>;
-  /** Runs while the trap waits for the reply. */
+  /** Runs while the trap waits for the server. */
   timer?: NodeJS.Timeout | undefined;
   /** The fault has closed the connections in the trap's scope. */
   isClosed?: true;
@@ -108,23 +116,41 @@ export class Traps implements ConnectionTraps {
       if (trap.caught || !covers(spec, connection.name) || !spec.topics.includes(request.topic)) {
         continue;
       }
-      if (!countAndMatch(trap, connection, request)) continue;
-      const holdsReply = spec.holds === 'reply';
+      if (countAndMatch(trap, connection, request)) this.#catch(trap, connection, chunk, request);
+    }
+  }
+
+  #catch(
+    trap: ActiveTrap,
+    connection: TappedConnection,
+    chunk: Chunk<Request>,
+    request: Request,
+  ): void {
+    const commit = trap.spec.holds === 'commit' ? connection.holdCommit(chunk) : undefined;
+    const goesOn = trap.spec.holds === 'reply' || commit !== undefined;
+    const trapped: TrappedRequest = {
+      id: request.id,
+      node: connection.name.node,
+      text: bounded(request.text),
+      keys: boundedKeys(request.keys),
       // An error can replace only a request that has not reached the server.
-      const errors = holdsReply ? [] : connection.errorsFor(request);
-      const trapped = {
-        id: request.id,
-        node: connection.name.node,
-        text: bounded(request.text),
-        keys: boundedKeys(request.keys),
-        errors,
-      };
-      const passing = new Set(
-        connection.waitingRequests.filter((waiting) => holdsReply || waiting !== chunk),
-      );
-      trap.caught = { connection, chunk, request: trapped, passing };
-      if (holdsReply) trap.timer = setTimeout(() => this.#spring(trap), REPLY_LIMIT);
-      else this.#spring(trap);
+      errors: goesOn ? [] : connection.errorsFor(request),
+      ...(commit && { hasRun: true }),
+    };
+    const passing = new Set(
+      connection.waitingRequests.filter((waiting) => goesOn || waiting !== chunk),
+    );
+    trap.caught = { connection, chunk, request: trapped, passing, commit };
+    const limit = request.shape === 'COMMIT' ? COMMIT_LIMIT : REPLY_LIMIT;
+    if (goesOn) trap.timer = setTimeout(() => this.#spring(trap), limit);
+    else this.#spring(trap);
+  }
+
+  /** A trap that holds a reply lets the server have the rest of the request, up to its commit. */
+  onContinuation(connection: TappedConnection, chunk: Chunk<Request>): void {
+    for (const { spec, caught } of this.#traps.values()) {
+      if (spec.holds !== 'reply' || caught?.connection !== connection) continue;
+      if (connection.awaitsCommit(caught.chunk.message)) caught.passing.add(chunk);
     }
   }
 
@@ -133,8 +159,16 @@ export class Traps implements ConnectionTraps {
       const awaitsReply = trap.spec.holds === 'reply' && !trap.reply;
       if (!awaitsReply || !trap.caught || trap.caught.request.id !== reply.request) continue;
       trap.reply = chunk;
-      // Without a timer, the trap has sprung already, because the reply took too long.
-      if (trap.timer) this.#spring(trap);
+    }
+  }
+
+  onProgress(connection: TappedConnection): void {
+    for (const trap of this.#traps.values()) {
+      const { caught, reply, timer } = trap;
+      // Without a timer, the trap has sprung already.
+      if (!timer || caught?.connection !== connection) continue;
+      const isAnswered = reply !== undefined && !connection.awaitsCommit(caught.chunk.message);
+      if (isAnswered || caught.commit?.hasRun) this.#spring(trap);
     }
   }
 
@@ -207,6 +241,7 @@ export class Traps implements ConnectionTraps {
     const trap = this.#traps.get(id);
     clearTimeout(trap?.timer);
     this.#traps.delete(id);
+    if (trap?.caught?.commit) trap.caught.connection.releaseCommit();
     trap?.caught?.connection.pass();
     for (const connection of this.#connections) connection.pass();
   }

@@ -15,7 +15,13 @@
  */
 import type { Topic } from '../../../../model/conversation.ts';
 import type { PostgresError } from '../../../../model/trap.ts';
-import type { ConnectionContext, Protocol, Reply, Request } from '../../../links/tap/protocol.ts';
+import type {
+  ConnectionContext,
+  Protocol,
+  Reply,
+  Request,
+  SplitStatement,
+} from '../../../links/tap/protocol.ts';
 import { RecentMap } from '../../../links/tap/recent-map.ts';
 import {
   errorReply,
@@ -25,8 +31,17 @@ import {
   type TransactionState,
 } from './errors.ts';
 import { MARK, type SentStatement, type Sessions, type TappedSession } from './sessions.ts';
+import { splitExecute, splitQuery } from './split-statement.ts';
 import { protocolStep, type SqlStatement, shortenedSql } from './statement.ts';
-import { booleanIn, HEADER, MessageBuffer, reportIn, stringsOf, typeOf } from './wire.ts';
+import {
+  booleanIn,
+  HEADER,
+  LONGEST_STRING,
+  MessageBuffer,
+  reportIn,
+  stringsOf,
+  typeOf,
+} from './wire.ts';
 
 export interface ProtocolOptions {
   readonly sessions: Sessions;
@@ -46,7 +61,10 @@ interface Pending extends SentStatement {
   readonly message: Buffer | undefined;
   /** Where that message begins in the request's bytes. */
   readonly offset: number;
-  /** True if ReadyForQuery completes its reply. Otherwise its first tag does. */
+  /**
+   * True if ReadyForQuery completes its reply. Otherwise its first tag does, unless an implicit
+   * commit follows at once.
+   */
   readonly endsWhenReady: boolean;
   /** The tags of its CommandComplete messages so far, such as `UPDATE 1`. */
   readonly tags: string[];
@@ -105,6 +123,10 @@ export class PostgresProtocol implements Protocol {
   #state: TransactionState = 'idle';
   /** Whether the open transaction has touched a table, and so could conflict with another one. */
   #hasUsedTable = false;
+  /** After an error, the server skips all messages of the extended protocol up to the next Sync. */
+  #isSkipping = false;
+  /** The Executes since the last ReadyForQuery that were answered before their implicit commit. */
+  #uncommitted = new WeakSet<Pending>();
 
   constructor(context: ConnectionContext, options: ProtocolOptions) {
     this.#context = context;
@@ -256,7 +278,20 @@ export class PostgresProtocol implements Protocol {
     }
     // Replies to a substitute statement wait for its error, where `#readError` removes them.
     const mayHaveHiddenReplies = this.#current?.substitute?.hidden;
-    if (this.#output.server.length > 0 && !mayHaveHiddenReplies) this.#emitReply();
+    if (this.#output.server.length > 0 && !mayHaveHiddenReplies && !this.#keepsCompletion) {
+      this.#emitReply();
+    }
+  }
+
+  /**
+   * Whether the server's waiting messages end with the completion of a request whose reply is not
+   * over. They must travel with that reply, or a fault that drops it would let the client see them.
+   * A notification (A), a changed setting (S) or CloseComplete (3) may come in between.
+   */
+  get #keepsCompletion(): boolean {
+    const last = this.#output.server.at(-1);
+    const hasTag = (this.#current?.tags.length ?? 0) > 0;
+    return hasTag && last !== undefined && 'CAS3'.includes(typeOf(last));
   }
 
   /** The request that the server is answering. */
@@ -277,7 +312,8 @@ export class PostgresProtocol implements Protocol {
     } else if (type === 'K') {
       this.#options.sessions.byBackend.set(message.readInt32BE(HEADER), this.#session);
     } else if (type === 'A') {
-      this.#emitReply({ text: 'notification' });
+      const bytes = this.#keepsCompletion ? [] : this.#output.server.splice(0);
+      this.#context.toClient(Buffer.concat(bytes), { text: 'notification' });
     } else if (pending && !pending.substitute) {
       this.#readResult(type, message, pending);
     }
@@ -303,17 +339,26 @@ export class PostgresProtocol implements Protocol {
     pending.tags.push(tag);
     if (tag === 'BEGIN') this.#state = 'open';
     this.#hasUsedTable ||= pending.statement.namesTable;
-    if (!pending.endsWhenReady) this.#answer(pending, this.#resultOf(pending));
+    if (pending.endsWhenReady) return;
+    if (this.#state === 'idle') {
+      // The next Sync commits the statement, and that may still fail. If the client has not sent
+      // it yet, it may be waiting for this reply.
+      if (this.#queue[1] === READY) return;
+      this.#uncommitted.add(pending);
+    }
+    this.#answer(pending, this.#resultOf(pending));
   }
 
   /** Reads ReadyForQuery, which ends all requests before it that have no reply yet. */
   #readReady(message: Buffer): void {
     this.#state = STATES[String.fromCharCode(message[HEADER] ?? 0)] ?? 'idle';
     this.#hasUsedTable &&= this.#state === 'open';
+    this.#uncommitted = new WeakSet();
+    this.#isSkipping = false;
     for (let pending = this.#current; pending; pending = this.#current) {
       this.#answer(
         pending,
-        pending.endsWhenReady
+        pending.endsWhenReady || pending.tags.length > 0
           ? this.#resultOf(pending)
           : { text: 'skipped after an error', error: true },
       );
@@ -326,6 +371,7 @@ export class PostgresProtocol implements Protocol {
    * gets the error that the fault has chosen, and none of the substitute's other replies.
    */
   #readError(message: Buffer, pending: Pending | undefined): void {
+    this.#isSkipping = true;
     const substitute = pending?.substitute;
     const replaced = substitute?.errorFor(reportIn(message).code);
     if (substitute && replaced) {
@@ -406,6 +452,29 @@ export class PostgresProtocol implements Protocol {
    */
   awaitsWatch(): boolean {
     return this.#options.sessions.mustWait(this.#session);
+  }
+
+  awaitsCommit(request: Request): boolean {
+    const pending = this.#pendingOf.get(request);
+    if (!pending || pending.endsWhenReady) return false;
+    return this.#uncommitted.has(pending) || this.#queue.includes(pending);
+  }
+
+  split(request: Request, bytes: Buffer): SplitStatement | undefined {
+    const pending = this.#pendingOf.get(request);
+    // While earlier requests are under way, the state in which this one will run is unknown.
+    const runsAlone = pending === this.#current && this.#state === 'idle' && !this.#isSkipping;
+    // The rest of a message that has come in part, such as a notification, must reach this parser.
+    if (this.#input.server.peek(1)) return undefined;
+    if (!pending?.message || !runsAlone || !pending.statement.fitsTransaction) return undefined;
+    if (!pending.endsWhenReady) return splitExecute(bytes, this.#queue[1] === READY);
+    // Only the beginning of a long query has been read, and the rest may control transactions.
+    const mayHideStatement =
+      bytes
+        .subarray(LONGEST_STRING)
+        .toString('latin1')
+        .search(/;\s*[^\s\0]/) >= 0;
+    return pending.offset > 0 || mayHideStatement ? undefined : splitQuery(bytes);
   }
 
   errorsFor(request: Request): readonly PostgresError[] {

@@ -44,3 +44,12 @@ it('keeps the traits of a statement whose end is hidden', () =>
     sql: 'select from t where a like $1 escape ? …',
     writes: true,
   }));
+
+it.each([
+  ['with a as (select 1) insert into t select * from a; select f()', true],
+  ['insert into t values (1); commit', false],
+  ['call transfer(1)', false],
+  ['vacuum t', false],
+])('knows whether %s can be put into a transaction', (sql, fits) =>
+  expect(describeStatement(sql).fitsTransaction).toBe(fits),
+);

@@ -32,6 +32,11 @@ export interface SqlStatement {
   /** It may wait for a lock of another session. */
   readonly mayWait: boolean;
   readonly commits: boolean;
+  /**
+   * It only reads and writes rows, so it acts the same inside a transaction block. DDL, VACUUM,
+   * CALL and transaction control do not.
+   */
+  readonly fitsTransaction: boolean;
   /** It calls `pg_advisory_unlock` or a variant. */
   readonly unlocks: boolean;
   /** It may end a lock of its session or transaction. */
@@ -101,6 +106,7 @@ const PING = /^(?:select \?(?: as \S+)?)?$/;
 /** Captures the first table that a statement names. `FOR UPDATE` and `FROM f(...)` name none. */
 const TABLE =
   /\b(?:into|(?<!for |key |do )update|lock table|from(?! [\w."]+ ?\()) (?:only )?((?:"[^"]*"|[\w.])+)/;
+const ON_ROWS = /^[( ]*(?:select|insert|update|delete|merge|replace|with)\b/;
 const WRITE = /\b(?:insert|update|delete|merge|for (?:key )?share)\b/;
 
 const kindOf = (part: string): SqlStatement['kind'] => {
@@ -148,6 +154,7 @@ export const describeStatement = (source: string): SqlStatement => {
       (writes || /pg_advisory_(?:xact_)?lock|^lock /.test(work)) &&
       !/\b(?:skip locked|nowait)\b/.test(work),
     commits: parts.some((part) => /^(?:commit|end)\b/.test(part)),
+    fitsTransaction: parts.every((part) => ON_ROWS.test(part)),
     unlocks,
     mayRelease:
       unlocks || parts.some((part) => /^(?:commit|end|rollback|abort|discard)\b/.test(part)),

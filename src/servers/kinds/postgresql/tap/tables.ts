@@ -10,6 +10,7 @@ const TOKEN = /(?:"[^"]*"|[\p{L}\w$.])+|\S/gu;
 const NAME = /^["\p{L}_]/u;
 /** After these words, a comma separates tables. */
 const BEGINS_LIST = /^(?:from|update|using)$/;
+const BEFORE_TABLE = /^(?:join|straight_join|into)$/;
 const ENDS_LIST = /^(?:select|set|where|group|order|limit|window|returning|for|values|update|;)$/;
 /** Words that may stand between a keyword and its table. */
 const MODIFIER = /^(?:only|lateral|ignore|low_priority)$/;
@@ -28,45 +29,53 @@ interface Level {
 const bareName = (token: string): string =>
   /"([^"]*)"$/.exec(token)?.[1] ?? token.slice(token.lastIndexOf('.') + 1);
 
+/** Whether a table follows this token. It also notes whether a list of tables begins or ends. */
+const introducesTable = (level: Level, token: string, previous: string): boolean => {
+  if (level.isArguments) return false;
+  const beginsList = BEGINS_LIST.test(token) && !QUALIFIER.test(previous);
+  level.isInList = beginsList || (level.isInList && !ENDS_LIST.test(token));
+  return beginsList || (token === ',' && level.isInList) || BEFORE_TABLE.test(token);
+};
+
+/** The table after the keyword or comma at `at`, unless a function or a subquery stands there. */
+const tableAfter = (tokens: readonly string[], at: number): string | undefined => {
+  const keyword = tokens[at];
+  // `USING (id)` names columns, whereas `FROM (a JOIN b)` names tables.
+  const isSkipped = (token = ''): boolean =>
+    MODIFIER.test(token) || (token === '(' && keyword !== 'using');
+  let start = at + 1;
+  while (isSkipped(tokens[start])) start += 1;
+  const name = tokens[start] ?? '';
+  const isFunction = tokens[start + 1] === '(' && keyword !== 'into';
+  return NAME.test(name) && !isFunction && !BEGINS_QUERY.test(name) ? bareName(name) : undefined;
+};
+
 /**
  * The distinct tables in their order, in lower case and without schema and quotes. `sql` must have
  * no values or comments left, because words in them would be taken for tables.
  */
 export const tablesIn = (sql: string): string[] => {
   const tokens = sql.toLowerCase().match(TOKEN) ?? [];
-  const tables = new Set<string>();
+  const tables = new Set<string | undefined>();
   /** The names that a WITH clause defines, which are no tables. */
   const defined = new Set<string>();
   const outer: Level[] = [];
   let level: Level = { isArguments: false, isInList: false };
-  /** The keyword or comma whose table comes next. */
-  let keyword: string | undefined;
   for (const [at, token] of tokens.entries()) {
     const previous = tokens[at - 1] ?? '';
-    const next = tokens[at + 1];
     if (token === '(') {
       outer.push(level);
       level = { isArguments: HAS_KEYWORDS.test(previous), isInList: false };
-      // `USING (id)` names columns, whereas `FROM (a JOIN b)` names tables.
-      if (keyword === 'using') keyword = undefined;
     } else if (token === ')') {
       level = outer.pop() ?? level;
-    } else if (keyword) {
-      if (MODIFIER.test(token)) continue;
-      const isFunction = next === '(' && keyword !== 'into';
-      const isTable = NAME.test(token) && !isFunction && !BEGINS_QUERY.test(token);
-      if (isTable && !defined.has(bareName(token))) tables.add(bareName(token));
-      keyword = undefined;
-    } else if (!level.isArguments) {
-      const beginsList = BEGINS_LIST.test(token) && !QUALIFIER.test(previous);
-      level.isInList = beginsList || (level.isInList && !ENDS_LIST.test(token));
-      const continuesList = token === ',' && level.isInList;
-      if (beginsList || continuesList || /^(?:join|straight_join|into)$/.test(token)) {
-        keyword = token;
-      } else if (next === 'as' && tokens[at + 2] === '(') {
-        defined.add(bareName(token));
-      }
+    } else if (token === 'as' && tokens[at + 1] === '(') {
+      defined.add(bareName(previous));
+    } else if (introducesTable(level, token, previous)) {
+      tables.add(tableAfter(tokens, at));
     }
   }
-  return [...tables].slice(0, MAX_TABLES);
+  return [...tables]
+    .filter((table) => table !== undefined)
+    .filter((table) => !defined.has(table))
+    .slice(0, MAX_TABLES);
 };

@@ -58,7 +58,7 @@ export class MessageBuffer {
 export const typeOf = (message: Buffer): string => String.fromCharCode(message[0] ?? 0);
 
 /** Strings are cut to this many bytes, since a statement with its values may have megabytes. */
-const LONGEST_STRING = 16_384;
+export const LONGEST_STRING = 16_384;
 
 /** The first `count` zero-terminated strings of a message, from `offset` in its body. */
 export const stringsOf = (message: Buffer, count: number, offset = 0): string[] => {
