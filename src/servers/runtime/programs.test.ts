@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
@@ -31,3 +31,12 @@ it('takes all programs of PostgreSQL from where the one on the PATH is, whatever
     join(server, 'pg_basebackup'),
   ]);
 });
+
+it.runIf(existsSync('/usr/sbin/mariadbd'))(
+  'finds a server in /usr/sbin, which a user may lack on the PATH',
+  () => {
+    vi.stubEnv('PATH', folder);
+    vi.stubEnv('XDG_CACHE_HOME', folder);
+    expect(findProgram('mariadbd')).toBe('/usr/sbin/mariadbd');
+  },
+);

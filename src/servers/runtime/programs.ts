@@ -43,11 +43,15 @@ const postgresqlFolder = (): string[] => {
 /** Debian's folder for Java libraries. */
 const JAR_FOLDER = '/usr/share/java';
 
+/** Debian installs MariaDB and PgBouncer here, and only root has it on the PATH. */
+const SYSTEM_PROGRAMS = '/usr/sbin';
+
 /** The PATH for us and for the servers that we start. */
 export const programFolders = (): string[] => [
   ...postgresqlFolder(),
   ...pathFolders(),
   cacheFolder('bin'),
+  SYSTEM_PROGRAMS,
 ];
 
 /** The path of a program or a jar; undefined if it is not installed. */
