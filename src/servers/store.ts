@@ -3,27 +3,53 @@
  * many trials (each tries one race or fault), and all must start from the same state. So the test
  * saves the data after `--setup`, compares fingerprints after a trial, and restores the parts
  * (tables or keys) that have changed. Redis, PostgreSQL and MySQL implement this in `kinds/`.
+ *
+ * Id generators, such as sequences, are not a part of the data, and keep running. An instance may
+ * hold a block of ids in memory. If a restore set the generator back, another instance would get
+ * the same block, and their duplicate keys would hide the races that the test looks for.
  */
 
 import type { Millis } from '../model/time.ts';
 
 /** Saved data is kept in memory. A store with more rows than this is set up anew for each trial. */
-export const MOST_SAVED_ROWS = 200_000;
+const MOST_SAVED_ROWS = 200_000;
+
+/**
+ * The test cannot save this data, or bring it back. The message says what the server has, such as
+ * "a second database".
+ */
+export class UnrestorableData extends Error {}
+
+/** @throws UnrestorableData if there are too many rows or keys to keep in memory */
+export const checkSize = (count: number, unit: 'rows' | 'keys'): void => {
+  if (count <= MOST_SAVED_ROWS) return;
+  throw new UnrestorableData(`over ${MOST_SAVED_ROWS.toLocaleString('en-US')} ${unit}`);
+};
+
+/**
+ * Hibernate keeps its id generators in tables where it uses no sequences, as on MySQL. Such a table
+ * has this column, and a name that matches this pattern, which is valid in both dialects of SQL.
+ */
+export const ID_TABLE = { column: 'next_val', name: '_seq$|^hibernate_sequences?$' } as const;
+
+/**
+ * Restores the changed tables or keys whose name `includes` accepts. A table's name is in lower
+ * case, without its schema and quotes. A table that is newer than the saved data is emptied, and
+ * such a key is deleted.
+ */
+export type Restore = (includes: (name: string) => boolean) => Promise<void>;
 
 export interface Store {
   /**
-   * A checksum of each table or key, by its name. Undefined if the test cannot see or save all of
-   * the data.
+   * A checksum of each table or key, by a name that is unique on this server.
+   * @throws UnrestorableData
    */
-  fingerprints(): Promise<ReadonlyMap<string, string> | undefined>;
-  /** A table's name in lower case, without its schema and quotes, or a key without its database. */
-  nameOf(part: string): string;
+  fingerprints(): Promise<ReadonlyMap<string, string>>;
   /**
-   * Saves all data.
-   * @returns a function that restores the named tables or keys, and empties those of them that did
-   *   not exist when the data was saved
+   * Saves all data. An SQL database is read from one snapshot.
+   * @throws UnrestorableData
    */
-  save(): Promise<(changed: readonly string[]) => Promise<void>>;
+  save(): Promise<Restore>;
 }
 
 export interface SqlStore extends Store {
@@ -32,11 +58,11 @@ export interface SqlStore extends Store {
    * may be cut at its end. If the server will not tell, this throws or gives undefined.
    */
   blockedStatements(): Promise<readonly string[] | undefined>;
-  /** Whether it has no table. */
+  /** Whether it has no table and no sequence. */
   isEmpty(): Promise<boolean>;
   /**
-   * The statements that recreate this database in an empty one. Undefined if they would miss a part
-   * of it.
+   * The statements that recreate this database in an empty one, with the values of its id
+   * generators. Undefined if they would miss a part of it.
    */
   dump(): Promise<readonly string[] | undefined>;
   /** Runs the statements of a dump. If one fails, the database stays empty. */

@@ -1,20 +1,9 @@
 // @module-tag quick
 
 import { expect, it } from 'vitest';
-import { openTogether } from '../model/open-together.ts';
 import { clockFrom, millisToNanos } from '../model/time.ts';
-import type { Address } from '../model/topology.ts';
-import { databaseVariables, withDataServer } from '../servers/data-server.ts';
-import { newClient, PostgresClient } from '../servers/kinds/postgresql/client.ts';
-import type { RedisServer } from '../servers/kinds/redis/server.ts';
-import { readComposeFile } from '../servers/runtime/compose/file.ts';
-import { planCluster } from '../servers/runtime/compose/plan-cluster.ts';
-import { LocalRuntime } from '../servers/runtime/local/runtime.ts';
-import { composePath } from '../servers/runtime/package-root.ts';
-import { startCluster } from '../servers/start-cluster.ts';
-import { newProject } from './choose-mode.ts';
 import { SetupDump } from './setup-dump.ts';
-import { Stores } from './stores.ts';
+import { startStores } from './stores.fixture.ts';
 
 const SCHEMA = `create schema "Shop";
   create table "Shop".items (id int generated always as identity primary key, t text, tags text[], doc jsonb, raw bytea, twice int generated always as (2 * id) stored);
@@ -23,24 +12,6 @@ const SCHEMA = `create schema "Shop";
   create trigger append_only before delete on lines for each row execute function refuse();
   insert into "Shop".items (t, tags, doc, raw) values ('a "b", \\c', '{x,NULL}', '{"k": [1]}', '\\x00ff'), (null, null, null, null);
   insert into lines (item) values (1)`;
-
-const startStores = (signal: AbortSignal) =>
-  openTogether(async (open, close) => {
-    const runtime = open(await LocalRuntime.open(newProject(), { kept: false }));
-    const plan = withDataServer(
-      planCluster(readComposeFile(composePath()), { topologies: ['single'], apart: [] }),
-      'postgresql',
-    );
-    const cluster = open(await startCluster({ runtime, plan, signal }));
-    const servers = cluster.serversFor('c1');
-    const redis = cluster.node('redis-1').server as RedisServer;
-    const data = servers.data as Address;
-    const stores = new Stores(
-      { servers, variables: databaseVariables('postgresql', data.host, String(data.port)) },
-      'single',
-    );
-    return { stores, redis, data, [Symbol.asyncDispose]: close };
-  });
 
 it.for([
   { setup: 'only migrates', sql: '', runs: 1 },
@@ -56,14 +27,10 @@ it.for([
     let made = 0;
     const dump = new SetupDump({ ...clockFrom('0'), now: () => millisToNanos(made * 60_000) });
     for (const _ of [1, 2]) {
-      await using bed = await startStores(signal);
+      await using bed = await startStores('postgresql', signal);
       await dump.fill(bed.stores, async () => {
         made += 1;
-        await using client = new PostgresClient(bed.data);
-        await Promise.all([
-          client.query(`${SCHEMA}; ${sql}`),
-          key && bed.redis.call('SET', key, '1'),
-        ]);
+        await Promise.all([bed.query(`${SCHEMA}; ${sql}`), key && bed.redis.call('SET', key, '1')]);
       });
       expect(
         await bed.stores.sql?.read('select t from "Shop".items i join lines on item = i.id'),
@@ -73,20 +40,16 @@ it.for([
   },
 );
 
-it('restores rows, sequences and keys past foreign keys and triggers, and lets no invariant write', async ({
+it('restores rows and keys past foreign keys and triggers, and lets no invariant write', async ({
   signal,
-  onTestFinished,
 }) => {
-  await using bed = await startStores(signal);
-  const { stores, redis, data } = bed;
-  const client = await newClient(data, 'shop');
-  await client.connect();
-  onTestFinished(() => client.end());
-  await Promise.all([client.query(SCHEMA), redis.call('SET', 'stock', '5', 'EX', '900')]);
+  await using bed = await startStores('postgresql', signal);
+  const { stores, redis, query } = bed;
+  await Promise.all([query(SCHEMA), redis.call('SET', 'stock', '5', 'EX', '900')]);
   const before = await stores.fingerprint();
   const saved = await stores.save();
 
-  await client.query(`update "Shop".items set t = 'changed'; insert into lines (item) values (2)`);
+  await query(`update "Shop".items set t = 'changed'; insert into lines (item) values (2)`);
   await redis.call('MSET', 'stock', '4', 'sold', '1');
   expect(await stores.fingerprint()).not.toBe(before);
   await saved.restore();

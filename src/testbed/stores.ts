@@ -16,7 +16,7 @@ import { type Address, type Endpoint, hasAbility, type TopologyKind } from '../m
 import { mysqlStore } from '../servers/kinds/mysql/store.ts';
 import { postgresStore } from '../servers/kinds/postgresql/store.ts';
 import { redisStore } from '../servers/kinds/redis/store.ts';
-import { MOST_SAVED_ROWS, type SqlStore, type Store } from '../servers/store.ts';
+import { type SqlStore, type Store, UnrestorableData } from '../servers/store.ts';
 import type { Shell } from './shell.ts';
 
 /**
@@ -107,51 +107,29 @@ const withStore = async <T>(
   try {
     return await use(store);
   } catch (cause) {
+    if (cause instanceof UnrestorableData) {
+      const reason = `the server "${name}" has ${cause.message}, which the test cannot restore`;
+      throw new StoreError(reason, { cause });
+    }
     throw new StoreError(`${action} the data on "${name}" failed (${firstLineOf(cause)})`, {
       cause,
     });
   }
 };
 
-/** One fingerprint for each *part* of the data, a table or a key, by its name. */
-type Fingerprints = ReadonlyMap<string, string>;
-
-const fingerprintsOf = async (server: DataServer): Promise<Fingerprints> => {
-  const fingerprints = await withStore(server, 'reading', (store) => store.fingerprints());
-  if (fingerprints) return fingerprints;
-  throw new StoreError(
-    `the server "${server.name}" has over ${MOST_SAVED_ROWS.toLocaleString('en-US')} rows or keys, or a layout that the test cannot save, such as a second PostgreSQL database or a MySQL trigger`,
-  );
-};
-
-const changedParts = (before: Fingerprints, after: Fingerprints): string[] =>
-  [...new Set([...before.keys(), ...after.keys()])].filter(
-    (part) => before.get(part) !== after.get(part),
-  );
-
 export interface SavedData {
   /**
    * Restores the tables and keys that have changed, or only those whose name `includes` accepts. A
-   * table's name is in lower case, without its schema and quotes.
+   * table's name is in lower case, without its schema and quotes. Id generators keep running.
    * @throws StoreError
    */
   restore(includes?: (name: string) => boolean): Promise<void>;
 }
 
 const saveServer = async (server: DataServer): Promise<SavedData> => {
-  const saved = await fingerprintsOf(server);
-  const restoreParts = await withStore(server, 'saving', (store) => store.save());
+  const restore = await withStore(server, 'saving', (store) => store.save());
   return {
-    async restore(includes = () => true) {
-      const current = await withStore(server, 'reading', (store) => store.fingerprints());
-      const changed = changedParts(saved, current ?? new Map());
-      await withStore(server, 'restoring', (store) =>
-        restoreParts(changed.filter((part) => includes(store.nameOf(part)))),
-      );
-      // Without `current`, the data had grown too large to be read. All saved tables and keys were
-      // restored, but new ones are still there. This throws if the data is still too large.
-      if (!current) await fingerprintsOf(server);
-    },
+    restore: (includes = () => true) => withStore(server, 'restoring', () => restore(includes)),
   };
 };
 
@@ -194,7 +172,9 @@ export class Stores {
   async fingerprint(except?: Store): Promise<string> {
     // A server without a store stays in the list, so that it causes the error.
     const servers = this.#servers.filter(({ store }) => !store || store !== except);
-    const fingerprints = await Promise.all(servers.map(fingerprintsOf));
+    const fingerprints = await Promise.all(
+      servers.map((server) => withStore(server, 'reading', (store) => store.fingerprints())),
+    );
     return JSON.stringify(fingerprints.map((ofServer) => [...ofServer].sort()));
   }
 

@@ -4,170 +4,157 @@
  * compares a checksum of each table, and rewrites only those that changed.
  */
 
-import type { Connection, RowDataPacket } from 'mysql2/promise';
+import type { FieldPacket, RowDataPacket } from 'mysql2/promise';
 import type { Endpoint } from '../../../model/topology.ts';
-import { MOST_SAVED_ROWS, type SqlStore, STATEMENT_LIMIT } from '../../store.ts';
+import { type Attempt, betweenTransactions } from '../../between-transactions.ts';
+import { type SqlStore, STATEMENT_LIMIT, UnrestorableData } from '../../store.ts';
 import { blockedStatements } from './blocked-statements.ts';
-import { withSession } from './session.ts';
+import { dropTables, dumpDatabase, loadDump } from './dump.ts';
+import { type Session, withSession } from './session.ts';
+import {
+  checkRowCount,
+  checksumsOf,
+  EXACT_ROWS,
+  insertsOf,
+  quotedName,
+  type Table,
+  tablesOf,
+  withoutIdGenerators,
+} from './tables.ts';
 
-const TABLES = `select table_name, auto_increment, table_rows, table_type from information_schema.tables
-  where table_schema = database() and table_type <> 'VIEW'`;
-const COLUMNS = `select column_name from information_schema.columns
-  where table_schema = database() and table_name = ? and coalesce(generation_expression, '') = ''`;
-/** Finds triggers. A database with one cannot be restored here, as the trigger would fire. */
-const TRIGGERS = 'select 1 from information_schema.triggers where trigger_schema = database()';
-/** Finds what `dump` would miss: triggers, routines, events, views and other databases. */
-const BEYOND_A_DUMP = `${TRIGGERS}
-  union select 1 from information_schema.routines where routine_schema = database()
-  union select 1 from information_schema.events where event_schema = database()
-  union select 1 from information_schema.tables where table_schema not in ('information_schema', 'performance_schema', 'mysql', 'sys')
-    and (table_schema <> database() or table_type <> 'BASE TABLE')`;
+const TRIGGERS =
+  'select trigger_name from information_schema.triggers where trigger_schema = database()';
+/** At this level a transaction reads one snapshot, and its DELETE keeps new rows out of a table. */
+const REPEATABLE_READ = 'set session transaction isolation level repeatable read';
 /**
- * Settings under which rows can be written back exactly: in any order of tables, and with an id of
- * 0 left as it is.
+ * The numbers of a lock timeout, a deadlock, and MariaDB's "record has changed since last read".
  */
-const WITHOUT_CHECKS =
-  "set foreign_key_checks = 0, lock_wait_timeout = 1, sql_mode = 'NO_AUTO_VALUE_ON_ZERO'";
-const INSERT = 'insert into ?? (??) values ?';
+const CONFLICTS = [1205, 1213, 1020];
+/** The protocol's number for the column type BIT. */
+const BIT = 16;
 
-/** Runs a query, and returns each row as an array. `?` stands for a value, and `??` for a name. */
-type Ask = (sql: string, ...values: unknown[]) => Promise<unknown[][]>;
-
-const readTable = async (ask: Ask, name: unknown) => {
-  const columns = (await ask(COLUMNS, name)).flat();
-  return { columns, rows: await ask('select ?? from ??', columns, name) };
-};
-
-interface SavedTable {
-  readonly columns: unknown[];
-  readonly rows: unknown[][];
-  /** The table's next AUTO_INCREMENT value, or null if it has none. */
-  readonly nextId: unknown;
+/** Both maps are by the name of the table. */
+interface Snapshot {
+  readonly checksums: ReadonlyMap<string, string>;
+  readonly inserts: ReadonlyMap<string, readonly string[]>;
 }
 
-/** Rewrites a table. One that was not saved is only emptied. */
-const restoreTable = async (
-  ask: Ask,
-  name: string,
-  saved: SavedTable | undefined,
-): Promise<void> => {
-  const { columns, rows = [], nextId } = saved ?? {};
-  await ask('delete from ??', name);
-  if (rows.length > 0) await ask(INSERT, name, columns, rows);
-  if (nextId) await ask('alter table ?? auto_increment = ?', name, Number(nextId));
+/**
+ * The tables that hold the application's data.
+ * @throws UnrestorableData if rewriting them would have side effects, or the data is elsewhere
+ */
+const dataTablesOf = async (session: Session): Promise<Table[]> => {
+  const allTables = await tablesOf(session);
+  if (allTables.length === 0) throw new UnrestorableData('a database without tables');
+  const [trigger] = (await session.query(TRIGGERS)).flat();
+  if (trigger !== undefined) throw new UnrestorableData(`the trigger ${trigger}`);
+  const tables = await withoutIdGenerators(session, allTables);
+  const special = tables.find(({ type }) => type !== 'BASE TABLE');
+  if (special) {
+    throw new UnrestorableData(`the ${special.type.toLowerCase()} table ${special.name}`);
+  }
+  return tables;
+};
+
+/** Begins a transaction in which all reads see the same data, and lists the tables. */
+const beginSnapshot = async (session: Session): Promise<Table[]> => {
+  const tables = await dataTablesOf(session);
+  await checkRowCount(session);
+  await session.query(EXACT_ROWS);
+  await session.query(REPEATABLE_READ);
+  await session.query('start transaction with consistent snapshot');
+  return tables;
+};
+
+const takeSnapshot = async (session: Session): Promise<Snapshot> => {
+  const tables = await beginSnapshot(session);
+  return {
+    checksums: await checksumsOf(session, tables),
+    inserts: await insertsOf(session, tables),
+  };
 };
 
 /**
- * The statements that recreate the database. Undefined if it is too large, or they would miss a
- * part.
+ * Restores the changed tables whose name `includes` accepts, in one transaction. It uses neither
+ * LOCK TABLES nor DDL, which would wait for every client that has read a table with autocommit off.
  */
-const dump = async (ask: Ask, connection: Connection): Promise<string[] | undefined> => {
-  if ((await ask(BEYOND_A_DUMP)).length > 0) return undefined;
-  const statements: string[] = [];
-  for (const [name, , rowCount] of await ask(TABLES)) {
-    if (Number(rowCount) > MOST_SAVED_ROWS) return undefined;
-    const { columns, rows } = await readTable(ask, name);
-    statements.push(String((await ask('show create table ??', name))[0]?.[1]));
-    if (rows.length > 0) statements.push(connection.format(INSERT, [name, columns, rows]));
-  }
-  return statements;
-};
-
-/** Runs a dump. MySQL cannot roll back the creation of a table, so a failure drops all tables. */
-const load = async (ask: Ask, statements: readonly string[]): Promise<void> => {
-  await ask(WITHOUT_CHECKS);
-  try {
-    for (const statement of statements) await ask(statement);
-  } catch (error) {
-    for (const [name] of await ask(TABLES)) await ask('drop table ??', name);
-    throw error;
-  }
-};
-
-export const mysqlStore = (
-  { host, port, username: user = '', password = '' }: Endpoint,
-  database: string,
-): SqlStore => {
-  const withConnection = async <T>(
-    work: (ask: Ask, connection: Connection) => Promise<T>,
-  ): Promise<T> => {
-    // The package is loaded only when a run needs it.
-    const { default: mysql } = await import('mysql2/promise');
-    const asText = { dateStrings: true, jsonStrings: true, supportBigNumbers: true };
-    const connection = await mysql.createConnection({
-      host,
-      port,
-      user,
-      password,
-      database,
-      rowsAsArray: true,
-      ...asText,
-    });
-    connection.on('error', () => {}); // every query reports its own failure
+const restoreSnapshot = async (
+  session: Session,
+  saved: Snapshot,
+  includes: (name: string) => boolean,
+): Promise<void> => {
+  const { query } = session;
+  const tables = (await dataTablesOf(session)).filter(({ name }) => includes(name.toLowerCase()));
+  await query(EXACT_ROWS);
+  await query(REPEATABLE_READ);
+  const restore = async ({ isOverdue }: Attempt): Promise<void> => {
+    // MariaDB then does not wait for a row at all. MySQL raises the 0 to its least value, a second.
+    await query(`set lock_wait_timeout = 1, innodb_lock_wait_timeout = ${isOverdue ? 1 : 0}`);
+    const changed = [...(await checksumsOf(session, tables))]
+      .filter(([name, checksum]) => checksum !== saved.checksums.get(name))
+      .map(([name]) => name);
+    await query('start transaction');
     try {
-      return await work(
-        async (sql, ...values) =>
-          (await connection.query({ sql, values, timeout: STATEMENT_LIMIT }))[0] as unknown[][],
-        connection,
-      );
-    } finally {
-      connection.destroy();
+      // The deletions take all the locks, so a conflict shows before the slow part.
+      for (const name of changed) await query(`delete from ${quotedName(name)}`);
+      for (const sql of changed.flatMap((name) => saved.inserts.get(name) ?? [])) await query(sql);
+      await query('commit');
+    } catch (error) {
+      await query('rollback').catch(() => {}); // the first error has the reason
+      throw error;
     }
   };
+  await betweenTransactions(restore, (error) =>
+    CONFLICTS.includes((error as { errno?: number }).errno ?? 0),
+  );
+};
+
+/**
+ * MySQL has 1 and 0 for true and false. They become booleans in a column of length 1, such as a
+ * comparison, a BOOL or a BIT(1), and in the first column, where an invariant has its answer.
+ */
+const withTruth = (
+  value: unknown,
+  { columnLength, columnType }: FieldPacket,
+  index: number,
+): unknown => {
+  const isTruth = index === 0 || columnLength === 1;
+  const isBit = columnType === BIT && columnLength === 1 && Buffer.isBuffer(value);
+  const number = isBit ? value[0] : value;
+  return isTruth && (number === 0 || number === 1) ? number === 1 : value;
+};
+
+export const mysqlStore = (endpoint: Endpoint, database: string): SqlStore => {
+  const connected = <T>(work: (session: Session) => Promise<T>): Promise<T> =>
+    withSession(endpoint, database, work);
   return {
-    /**
-     * A checksum of each table, by its name. Undefined if the data cannot be saved and restored
-     * here: saved rows are kept in memory, and restoring them must have no side effects.
-     */
     fingerprints: () =>
-      withConnection(async (ask) => {
-        const tables = await ask(TABLES);
-        const isSmall =
-          tables.reduce((sum, [, , rows]) => sum + Number(rows), 0) <= MOST_SAVED_ROWS;
-        const isPlain =
-          tables.every(([, , , type]) => type === 'BASE TABLE') &&
-          (await ask(TRIGGERS)).length === 0;
-        if (!isSmall || !isPlain || tables.length === 0) return undefined;
-        const sums = await ask(
-          'checksum table ??',
-          tables.map(([name]) => name),
-        );
-        return new Map(
-          tables.map(([name, nextId], index) => [String(name), `${sums[index]?.[1]} ${nextId}`]),
-        );
-      }),
-    /** Saves all tables, and returns a function that restores those that are named in `changed`. */
-    save: () =>
-      withConnection(async (askNow) => {
-        const saved = new Map<unknown, SavedTable>();
-        for (const [name, nextId] of await askNow(TABLES)) {
-          saved.set(name, { ...(await readTable(askNow, name)), nextId });
-        }
-        return (changed) =>
-          withConnection(async (ask) => {
-            await ask(WITHOUT_CHECKS);
-            for (const name of changed) await restoreTable(ask, name, saved.get(name));
-          });
-      }),
-    nameOf: (part) => part.toLowerCase(),
-    blockedStatements: () =>
-      withSession({ host, port, username: user, password }, database, blockedStatements),
-    isEmpty: () => withConnection(async (ask) => (await ask(TABLES)).length === 0),
-    dump: () => withConnection(dump),
-    load: (statements) => withConnection((ask) => load(ask, statements)),
-    /** Runs a query of the user, such as an invariant. Each row is a list of [column, value]. */
+      connected(async (session) => checksumsOf(session, await beginSnapshot(session))),
+    async save() {
+      const saved = await connected(takeSnapshot);
+      return (includes) => connected((session) => restoreSnapshot(session, saved, includes));
+    },
+    blockedStatements: () => connected(blockedStatements),
+    isEmpty: async () => (await connected(tablesOf)).length === 0,
+    dump: () => connected(dumpDatabase),
+    async load(statements) {
+      try {
+        await connected((session) => loadDump(session, statements));
+      } catch (error) {
+        // The failure may have closed the first connection.
+        await connected(dropTables);
+        throw error;
+      }
+    },
     read: (sql) =>
-      withConnection(async (ask, connection) => {
-        await ask('start transaction read only');
+      connected(async ({ query, connection }) => {
+        await query('start transaction read only');
         const [rows, fields] = await connection.query<RowDataPacket[]>({
           sql,
           timeout: STATEMENT_LIMIT,
         });
-        // MySQL has 1 and 0 for true and false, so those become booleans in the first column.
-        const truthOf = (value: unknown, index: number): unknown =>
-          index === 0 && (value === 0 || value === 1) ? value === 1 : value;
         return rows.map((row) =>
-          fields.map(({ name }, index) => [name, truthOf(row[index], index)] as const),
+          fields.map((field, index) => [field.name, withTruth(row[index], field, index)] as const),
         );
       }),
   };

@@ -8,7 +8,7 @@ import { createHash } from 'node:crypto';
 import { Redis } from 'ioredis';
 import type { Millis } from '../../../model/time.ts';
 import type { Endpoint } from '../../../model/topology.ts';
-import { MOST_SAVED_ROWS, STATEMENT_LIMIT, type Store } from '../../store.ts';
+import { checkSize, STATEMENT_LIMIT, type Store } from '../../store.ts';
 import { WATCH_CLIENT } from './watch-client.ts';
 
 interface Dump {
@@ -20,16 +20,16 @@ interface Dump {
 /** Keys are arbitrary bytes, and this encoding turns them into strings without loss. */
 const KEY_ENCODING = 'latin1';
 
-/**
- * Dumps all keys, by part. Undefined if there are too many. A replica yields none, since its keys
- * are its primary's.
- */
-const dumpAll = async (client: Redis): Promise<Map<string, Dump> | undefined> => {
+const keyOf = (part: string): Buffer =>
+  Buffer.from(part.slice(part.indexOf(':') + 1), KEY_ENCODING);
+
+/** Dumps all keys, by part. A replica yields none, since its keys are its primary's. */
+const dumpAll = async (client: Redis): Promise<Map<string, Dump>> => {
   const dumps = new Map<string, Dump>();
   const info = await client.info();
   if (!info.includes('role:master')) return dumps;
   for (const [, db = '', count] of info.matchAll(/^db(\d+):keys=(\d+)/gm)) {
-    if (dumps.size + Number(count) > MOST_SAVED_ROWS) return undefined;
+    checkSize(dumps.size + Number(count), 'keys');
     await client.select(db);
     const dump = async (key: Buffer): Promise<void> => {
       const [ttl, value] = await Promise.all([client.pttl(key), client.dumpBuffer(key)]);
@@ -41,6 +41,30 @@ const dumpAll = async (client: Redis): Promise<Map<string, Dump> | undefined> =>
     await Promise.all((await client.keysBuffer('*')).map(dump));
   }
   return dumps;
+};
+
+/** Restores the changed keys in one transaction, so that no client sees only some of them. */
+const restore = async (
+  client: Redis,
+  saved: ReadonlyMap<string, Dump>,
+  includes: (name: string) => boolean,
+): Promise<void> => {
+  const current = await dumpAll(client);
+  const changed = [...new Set([...saved.keys(), ...current.keys()])].filter((part) => {
+    const value = current.get(part)?.value;
+    const isSame = value !== undefined && saved.get(part)?.value.equals(value);
+    return !isSame && includes(keyOf(part).toString());
+  });
+  if (changed.length === 0) return;
+  const transaction = client.multi();
+  for (const part of changed) {
+    const dump = saved.get(part);
+    transaction.select(Number.parseInt(part, 10));
+    if (dump) transaction.restore(keyOf(part), dump.ttl, dump.value, 'REPLACE');
+    else transaction.del(keyOf(part));
+  }
+  const failure = (await transaction.exec())?.find(([error]) => error)?.[0];
+  if (failure) throw failure;
 };
 
 export const redisStore = (endpoint: Endpoint): Store => {
@@ -55,35 +79,18 @@ export const redisStore = (endpoint: Endpoint): Store => {
     return work(client).finally(() => client.disconnect());
   };
   return {
-    /** A checksum of each part. Undefined if there are too many keys to keep in memory. */
     async fingerprints() {
       const dumps = await withClient(dumpAll);
-      return (
-        dumps &&
-        new Map(
-          [...dumps].map(([part, { value }]) => [
-            part,
-            createHash('sha1').update(value).digest('hex'),
-          ]),
-        )
+      return new Map(
+        [...dumps].map(([part, { value }]) => [
+          part,
+          createHash('sha1').update(value).digest('hex'),
+        ]),
       );
     },
-    nameOf: (part) => Buffer.from(part.slice(part.indexOf(':') + 1), KEY_ENCODING).toString(),
-    /** Saves all keys, and returns a function that restores or deletes the parts in `changed`. */
     async save() {
       const saved = await withClient(dumpAll);
-      const restore = (client: Redis, part: string): Promise<unknown>[] => {
-        const key = Buffer.from(part.slice(part.indexOf(':') + 1), KEY_ENCODING);
-        const dump = saved?.get(part);
-        return [
-          client.select(Number.parseInt(part, 10)),
-          dump ? client.restore(key, dump.ttl, dump.value, 'REPLACE') : client.del(key),
-        ];
-      };
-      return (changed) =>
-        withClient(async (client) => {
-          await Promise.all(changed.flatMap((part) => restore(client, part)));
-        });
+      return (includes) => withClient((client) => restore(client, saved, includes));
     },
   };
 };

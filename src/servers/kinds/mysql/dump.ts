@@ -1,0 +1,48 @@
+/**
+ * Dumps a whole MySQL database as a list of statements, and loads such a dump. The test dumps the
+ * result of the user's `--setup` command, so that it can load it into other fresh servers instead
+ * of running the command again.
+ */
+
+import type { Session } from './session.ts';
+import { checkRowCount, EXACT_ROWS, insertsOf, quotedName, tablesOf } from './tables.ts';
+
+/** Finds what a dump would miss: triggers, routines, events, views and other databases. */
+const BEYOND_A_DUMP = `select 1 from information_schema.triggers where trigger_schema = database()
+  union select 1 from information_schema.routines where routine_schema = database()
+  union select 1 from information_schema.events where event_schema = database()
+  union select 1 from information_schema.tables where table_schema not in ('information_schema', 'performance_schema', 'mysql', 'sys')
+    and (table_schema <> database() or table_type not in ('BASE TABLE', 'SEQUENCE'))`;
+
+/**
+ * Undefined if the statements would miss a part of the database. A table's definition includes its
+ * AUTO_INCREMENT value, and MariaDB treats a sequence as a table whose one row is its state.
+ * @throws UnrestorableData if the database is too large
+ */
+export const dumpDatabase = async (session: Session): Promise<string[] | undefined> => {
+  const { query } = session;
+  if ((await query(BEYOND_A_DUMP)).length > 0) return undefined;
+  await checkRowCount(session);
+  await query(EXACT_ROWS);
+  const tables = await tablesOf(session);
+  const definitions: string[] = [];
+  for (const { name } of tables) {
+    definitions.push(String((await query(`show create table ${quotedName(name)}`))[0]?.[1]));
+  }
+  return [...definitions, ...[...(await insertsOf(session, tables)).values()].flat()];
+};
+
+export const loadDump = async (
+  { query }: Session,
+  statements: readonly string[],
+): Promise<void> => {
+  for (const statement of [EXACT_ROWS, ...statements]) await query(statement);
+};
+
+/** Undoes a part of a dump. MySQL cannot roll back the creation of a table. */
+export const dropTables = async (session: Session): Promise<void> => {
+  await session.query(EXACT_ROWS);
+  for (const { name } of (await tablesOf(session)).toReversed()) {
+    await session.query(`drop table ${quotedName(name)}`);
+  }
+};

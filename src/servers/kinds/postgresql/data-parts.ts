@@ -1,0 +1,156 @@
+/**
+ * Lists the parts of a PostgreSQL database that the test saves and restores, and computes their
+ * checksums. A *part* is a table, a materialized view, or all large objects together. Each kind is
+ * described by the SQL that reads and writes its rows, so that the store can treat them alike.
+ */
+
+import type { Client, QueryResult } from 'pg';
+import { ID_TABLE, STATEMENT_LIMIT, UnrestorableData } from '../../store.ts';
+
+/**
+ * With `row_security` off, a query fails if a policy would hide rows from it. Otherwise such a
+ * table would look empty, and most invariants would hold.
+ */
+export const TRANSACTION_SETTINGS = `set local statement_timeout = ${STATEMENT_LIMIT}; set local row_security = off`;
+
+/** Leaves out the schemas of the server and of the built-in locks. */
+export const USERS_RELATIONS = `pg_class c join pg_namespace n
+  on n.oid = relnamespace and nspname !~ '^(pg_|information_schema$|redlock_chaos$)'`;
+export const OTHER_DATABASES =
+  "select from pg_database where not datistemplate and datname not in ('postgres', current_database())";
+
+/**
+ * `columns` are those that an INSERT may set. A view is usually newer than the views that it reads,
+ * so the order of creation is the one in which to refresh them.
+ */
+const RELATIONS = `select format('%I.%I', nspname, relname) as id,
+    lower(coalesce((select relname from pg_class where oid = pg_partition_root(c.oid)), relname)) as name,
+    relkind = 'm' as "isView", relispopulated as "isPopulated",
+    has_table_privilege(c.oid, 'update, delete, truncate') as "mayLock",
+    (select string_agg(quote_ident(attname), ', ') from pg_attribute where attrelid = c.oid and attnum > 0 and not attisdropped and attgenerated = '') as columns
+  from ${USERS_RELATIONS}
+  where relkind in ('r', 'm') and not (relname ~* '${ID_TABLE.name}'
+    and exists (select from pg_attribute where attrelid = c.oid and attname = '${ID_TABLE.column}'))
+  order by c.oid`;
+
+interface Relation {
+  readonly id: string;
+  readonly name: string;
+  readonly isView: boolean;
+  readonly isPopulated: boolean;
+  readonly mayLock: boolean;
+  readonly columns: string;
+}
+
+export interface Part {
+  /** The name with its schema, as SQL. */
+  readonly id: string;
+  /** The name that the application's statements use, in lower case. A partition has its root's. */
+  readonly name: string;
+  /** Whether the server can lock it against writers. */
+  readonly isLockable: boolean;
+  /** Whether its rows are computed, so that writing them may give others than the saved ones. */
+  readonly isView: boolean;
+  /** A SELECT that gives each row as one text. */
+  readonly read: string;
+  /** Replaces its rows by those that `read` gave earlier. */
+  write(client: Client, rows: readonly string[]): Promise<unknown>;
+}
+
+const tablePart = ({ id, name, mayLock, columns }: Relation): Part => ({
+  id,
+  name,
+  isLockable: mayLock,
+  isView: false,
+  read: `select (t.*)::text from only ${id} t`,
+  async write(client, rows) {
+    await client.query(`delete from only ${id}`);
+    await client.query(
+      `insert into ${id} (${columns}) overriding system value select ${columns} from unnest($1::text[]::${id}[])`,
+      [rows],
+    );
+  },
+});
+
+/** Stands for the rows of a view that was never filled. A real row is in parentheses. */
+const NO_DATA = 'no data';
+
+/** A materialized view cannot be written, but only computed again from its tables. */
+const viewPart = ({ id, name, isPopulated }: Relation): Part => ({
+  id,
+  name,
+  isLockable: false,
+  isView: true,
+  read: isPopulated ? `select (t.*)::text from ${id} t` : `select '${NO_DATA}'::text`,
+  write: (client, rows) =>
+    client.query(
+      `refresh materialized view ${id} with ${rows[0] === NO_DATA ? 'no data' : 'data'}`,
+    ),
+});
+
+const LARGE_OBJECTS: Part = {
+  id: 'pg_largeobject',
+  name: 'pg_largeobject',
+  isLockable: false,
+  isView: false,
+  read: "select oid || ' ' || encode(lo_get(oid), 'hex') from pg_largeobject_metadata",
+  async write(client, rows) {
+    await client.query('select lo_unlink(oid) from pg_largeobject_metadata');
+    await client.query(
+      "select lo_from_bytea(split_part(saved, ' ', 1)::oid, decode(split_part(saved, ' ', 2), 'hex')) from unnest($1::text[]) saved",
+      [rows],
+    );
+  },
+};
+
+/**
+ * The views come last, as they are computed from the other parts.
+ * @throws UnrestorableData if some of the data may be in another database
+ */
+export const partsOf = async (client: Client): Promise<Part[]> => {
+  if ((await client.query(OTHER_DATABASES)).rows.length > 0) {
+    throw new UnrestorableData('a second PostgreSQL database');
+  }
+  const { rows } = await client.query<Relation>(RELATIONS);
+  return [
+    ...rows.filter(({ isView }) => !isView).map(tablePart),
+    LARGE_OBJECTS,
+    ...rows.filter(({ isView }) => isView).map(viewPart),
+  ];
+};
+
+/**
+ * Runs several queries in one round trip, and returns the rows of each. For hundreds of tables,
+ * this takes half as long as one UNION, which is slow to plan.
+ */
+export const queryEach = async (
+  client: Client,
+  queries: readonly string[],
+): Promise<string[][][]> => {
+  if (queries.length === 0) return [];
+  // The client gives a list of results only if there are several.
+  const results: QueryResult | QueryResult[] = await client.query({
+    text: queries.join(';\n'),
+    rowMode: 'array',
+  });
+  return [results].flat().map(({ rows }) => rows);
+};
+
+interface Checksums {
+  /** By the id of the part. A checksum ignores the order of the rows. */
+  readonly byPart: ReadonlyMap<string, string>;
+  readonly rowCount: number;
+}
+
+export const checksumsOf = async (client: Client, parts: readonly Part[]): Promise<Checksums> => {
+  const results = await queryEach(
+    client,
+    parts.map(
+      ({ read }) => `select count(*), sum(hashtextextended(line, 0)) from (${read}) lines (line)`,
+    ),
+  );
+  return {
+    byPart: new Map(parts.map(({ id }, index) => [id, String(results[index])])),
+    rowCount: results.reduce((sum, [row]) => sum + Number(row?.[0]), 0),
+  };
+};
