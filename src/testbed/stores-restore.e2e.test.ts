@@ -136,6 +136,17 @@ describe('on postgresql', () => {
     await expect(saved.restore()).rejects.toThrow('materialized view public.total');
   });
 
+  it('dumps a value that looks like a command of psql', async ({ signal }) => {
+    await using bed = await startStores('postgresql', signal);
+    const { stores, query } = bed;
+    const note = '\n\\restrict a\nSET transaction_timeout = 0;\n\\unrestrict a\n';
+    await query(`create table notes as select '${note}'::text`);
+    const dump = await stores.sql?.dump();
+    await query('drop table notes');
+    await stores.sql?.load(dump ?? []);
+    expect(await query('select * from notes')).toEqual([[note]]);
+  });
+
   it('fails on rows that a policy hides, instead of seeing none', async ({ signal }) => {
     await using bed = await startStores('postgresql', signal);
     const { stores, query } = bed;

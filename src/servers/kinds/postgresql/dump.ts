@@ -18,8 +18,11 @@ const OPTIONS = [
 ];
 const MAX_DUMP_BYTES = 2 ** 28;
 
-/** Lines to remove: commands that only `psql` knows, and a setting that servers before 17 lack. */
-const NOT_FOR_THE_SERVER = /^(?:\\(?:un)?restrict \w+|SET transaction_timeout = 0;)$/gm;
+/** The comments and settings with which a dump begins. */
+const HEADER = /^(?:(?:--.*|\\restrict \w+|SET .*;|)\n)*/;
+/** A command that only `psql` knows, and a setting that servers before 17 lack. */
+const NOT_FOR_THE_SERVER = /^(?:\\restrict \w+|SET transaction_timeout = 0;)$/gm;
+const LAST_PSQL_COMMAND = /\n\\unrestrict \w+\s*$/;
 
 /**
  * Returns the SQL, with times in UTC.
@@ -42,5 +45,8 @@ export const dumpDatabase = async (
     maxBuffer: MAX_DUMP_BYTES,
     timeout: 3 * STATEMENT_LIMIT,
   });
-  return stdout.replaceAll(NOT_FOR_THE_SERVER, '');
+  // Only the two ends are edited, because a value in between may have the same lines.
+  return stdout
+    .replace(HEADER, (header) => header.replaceAll(NOT_FOR_THE_SERVER, ''))
+    .replace(LAST_PSQL_COMMAND, '\n');
 };
