@@ -26,10 +26,8 @@ const TRIGGERS =
   'select trigger_name from information_schema.triggers where trigger_schema = database()';
 /** At this level a transaction reads one snapshot, and its DELETE keeps new rows out of a table. */
 const REPEATABLE_READ = 'set session transaction isolation level repeatable read';
-/**
- * The numbers of a lock timeout, a deadlock, and MariaDB's "record has changed since last read".
- */
-const CONFLICTS = [1205, 1213, 1020];
+/** The numbers of a lock timeout, a refused NOWAIT, a deadlock, and MariaDB's changed record. */
+const CONFLICTS = [1205, 3572, 1213, 1020];
 /** The protocol's number for the column type BIT. */
 const BIT = 16;
 
@@ -75,6 +73,13 @@ const takeSnapshot = async (session: Session): Promise<Snapshot> => {
 };
 
 /**
+ * Locks all rows of a table, and the gaps between them. Only MySQL 8 and later run what is in the
+ * comment, which older versions would refuse. With `count(*)`, MySQL would lock nothing.
+ */
+const lockWithoutWaiting = (table: string): string =>
+  `select sum(1) from ${quotedName(table)} use index () for update /*!80001 nowait */`;
+
+/**
  * Restores the changed tables whose name `includes` accepts, in one transaction. It uses neither
  * LOCK TABLES nor DDL, which would wait for every client that has read a table with autocommit off.
  */
@@ -88,14 +93,17 @@ const restoreSnapshot = async (
   await query(EXACT_ROWS);
   await query(REPEATABLE_READ);
   const restore = async ({ isOverdue }: Attempt): Promise<void> => {
-    // MariaDB then does not wait for a row at all. MySQL raises the 0 to its least value, a second.
+    // With 0, MariaDB does not wait for a row at all. MySQL takes it for a second, and needs
+    // NOWAIT.
     await query(`set lock_wait_timeout = 1, innodb_lock_wait_timeout = ${isOverdue ? 1 : 0}`);
     const changed = [...(await checksumsOf(session, tables))]
       .filter(([name, checksum]) => checksum !== saved.checksums.get(name))
       .map(([name]) => name);
     await query('start transaction');
     try {
-      // The deletions take all the locks, so a conflict shows before the slow part.
+      if (!isOverdue) {
+        for (const name of changed) await query(lockWithoutWaiting(name));
+      }
       for (const name of changed) await query(`delete from ${quotedName(name)}`);
       for (const sql of changed.flatMap((name) => saved.inserts.get(name) ?? [])) await query(sql);
       await query('commit');
