@@ -49,6 +49,24 @@ export const backgroundOf = (
 };
 
 /**
+ * The background without the requests that a call is known to send too. A job that awards points
+ * may use the same INSERT as a call that spends them, and the call's write must not be dropped.
+ */
+export const backgroundBeside = ({
+  background,
+  idleKeys,
+  requests = [],
+}: Background & Partial<Pick<CallProfile, 'requests'>>): Background => {
+  const shared = requests
+    .filter(({ isShared }) => isShared)
+    .map(({ node, shape, followedBy = shape }) => ` ${node} ${followedBy}: `);
+  return {
+    background: background.filter((signature) => !shared.some((part) => signature.includes(part))),
+    ...(idleKeys && { idleKeys }),
+  };
+};
+
+/**
  * Removes the background traffic, and the commits of transactions that had no other requests. A
  * poll that has found something is kept, because its reply gives it another signature.
  */

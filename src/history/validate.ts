@@ -10,7 +10,7 @@
 import { z } from 'zod';
 import { contractSchema } from '../model/contract-schema.ts';
 import { CHANGES, ERROR_KINDS, TOPICS } from '../model/conversation.ts';
-import { DATA_FAULT_NAMES, VERIFY_MOMENTS, VERIFY_RESULTS } from '../model/data.ts';
+import { DATA_FAULT_NAMES, KEPT_OUT, VERIFY_MOMENTS, VERIFY_RESULTS } from '../model/data.ts';
 import { callProfileSchema } from '../model/data-schema.ts';
 import { DELIVERIES } from '../model/delivery.ts';
 import { type Body, type HistoryEvent, MILESTONES, SIGNS_OF_WORK } from '../model/event.ts';
@@ -294,11 +294,13 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
   race: fields({
     step: text,
     fault: oneOf(...DATA_FAULT_NAMES),
-    request: count,
+    request: optional(count),
+    first: optional(text),
     rival: text,
     from: number,
     releasedAt: number,
     barrier: optional(text),
+    keptOut: optional(oneOf(...KEPT_OUT)),
     enteredAfter: optional(number),
   }),
   verify: fields({
@@ -312,7 +314,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
   }),
   'call-profile': fields({ profile: (value) => callProfileSchema.safeParse(value).success }),
   'tap-full': () => true,
-  end: fields({ counts: values(count) }),
+  end: fields({ counts: values(count), about: optional(list(text)) }),
 };
 
 /** The fields that every line has. */

@@ -5,7 +5,7 @@
  */
 
 import { z } from 'zod';
-import { DATA_FAULT_NAMES } from './data.ts';
+import { DATA_FAULT_NAMES, REQUEST_ROLES } from './data.ts';
 
 const flag = z.literal(true).optional();
 const signatures = z.array(z.string());
@@ -18,12 +18,21 @@ const request = z.strictObject({
   followedBy: z.string().optional(),
   notOn: z.array(z.string()).optional(),
   writes: flag,
+  role: z.enum(REQUEST_ROLES).optional(),
+  isShared: flag,
+  isLocked: flag,
+  isFirstOnly: flag,
 });
 
 export const dataTrialSchema = z.strictObject({
   fault: z.enum([...DATA_FAULT_NAMES, 'learn']),
   at: request.optional(),
+  beforeCommit: flag,
+  oneInstance: flag,
   patience: time.optional(),
+  holdsFor: time.optional(),
+  rounds: z.number().int().min(1).optional(),
+  inTurn: z.array(z.string()).optional(),
 });
 
 export const callProfileSchema = z.object({
@@ -34,11 +43,13 @@ export const callProfileSchema = z.object({
   background: signatures,
   idleKeys: z.array(z.string()).optional(),
   gap: time,
+  duration: time.optional(),
   isAsync: z.boolean(),
   restores: z.boolean(),
+  remembered: z.array(z.string()).optional(),
   loop: request.optional(),
   isSteady: flag,
-  lags: flag,
+  callsWork: flag,
   locks: flag,
   lease: time.optional(),
   whyNoRestore: z.string().optional(),

@@ -31,6 +31,7 @@ export const DATA_FAULTS = {
   race: [],
   pause: ['holder-paused'],
   kill: ['holder-dies'],
+  'lost-reply': ['slow-request'],
   delay: ['long-work', 'slow-request'],
   cut: ['holder-cut-off'],
   restart: ['server-restart'],
@@ -44,6 +45,30 @@ export const isServerFault = (fault: string): boolean =>
   fault === 'restart' || fault === 'clock-jump' || fault === 'failover';
 
 /**
+ * What a request does in its call, which decides the trials that it gets.
+ * - `commit`: it commits a transaction that has written.
+ * - `statement`: an SQL statement that may write, outside a transaction. It commits itself.
+ * - `write`: an SQL statement that may write, inside a transaction.
+ * - `command`: it may write to another kind of server, such as Redis, and takes effect at once.
+ * - `cache`: a command that stores a value with a time to live, after a read has missed that key,
+ *   or one that removes such a key.
+ * - `lock`: it takes a lock.
+ * - `read`: it reads a table or key that the call also writes, so a second call can affect it.
+ * - `other`: any other read, or the release of a lock.
+ */
+export const REQUEST_ROLES = [
+  'commit',
+  'statement',
+  'write',
+  'command',
+  'cache',
+  'lock',
+  'read',
+  'other',
+] as const;
+export type RequestRole = (typeof REQUEST_ROLES)[number];
+
+/**
  * A request of a call, described so that it can be found again in the next call. A *trap*, which is
  * a rule in the test's proxy, then holds it back.
  */
@@ -55,9 +80,9 @@ export interface CallRequest {
   /** Which of the call's requests of this shape it is, from 1. */
   readonly count: number;
   /**
-   * Set if the request to hold back is a commit, and then has the commit's shape. Background work
-   * commits too, so the trap first finds the last statement of the call's transaction, which the
-   * other fields describe, and then holds back the commit that follows it.
+   * Set if background work may send the request to hold back too, as it does a commit. It then has
+   * that request's shape, and the other fields describe an earlier statement of the call. The trap
+   * first finds that statement, and then holds back the request that follows on its connection.
    */
   readonly followedBy?: string;
   /**
@@ -67,6 +92,14 @@ export interface CallRequest {
   readonly notOn?: readonly string[];
   /** It may change data. */
   readonly writes?: true;
+  /** Absent in the runs of older versions, like the fields below. */
+  readonly role?: RequestRole;
+  /** Background work sends the same request, so a trap may catch that one instead. */
+  readonly isShared?: true;
+  /** The call has a lock at this point, which its requests show. */
+  readonly isLocked?: true;
+  /** Only the very first call of an instance sends it, so its trials need fresh instances. */
+  readonly isFirstOnly?: true;
 }
 
 /** The part of a trial that is about the data. */
@@ -74,12 +107,22 @@ export interface DataTrial {
   /** `learn`: no fault. The calls are made one after the other, to see which requests they send. */
   readonly fault: DataFault | 'learn';
   /**
-   * The request to hold back. Without it, the fault comes between two calls. That shows whether the
-   * fault itself destroys data.
+   * The request to hold back. Without it, the two calls of a `race` simply begin at once, and any
+   * other fault comes between two calls, which shows whether it destroys data by itself.
    */
   readonly at?: CallRequest;
+  /** The statement `at` runs, and only its commit is held back. */
+  readonly beforeCommit?: true;
+  /** Both calls go to the same instance. */
+  readonly oneInstance?: true;
   /** How long a rival that is kept out goes on trying. */
   readonly patience?: Millis;
+  /** The request is held back for this long, even if nothing keeps the rival out. */
+  readonly holdsFor?: Millis;
+  /** The trial is played this often, or until an invariant fails. Default: once. */
+  readonly rounds?: number;
+  /** The trial is a control: these instances each make a call, one after the other. */
+  readonly inTurn?: readonly string[];
 }
 
 /**
@@ -103,12 +146,17 @@ export interface CallProfile {
   readonly idleKeys?: readonly string[];
   /** The longest time between two requests of a call. */
   readonly gap: Millis;
+  /** How long a usual call takes until it returns. Absent in the runs of older versions. */
+  readonly duration?: Millis;
   /** The work goes on after the reply, perhaps in another copy. */
   readonly isAsync: boolean;
-  /** The invariant came true only some time after a call. */
-  readonly lags?: true;
   /** The data can be restored under running copies. Otherwise each trial needs fresh servers. */
   readonly restores: boolean;
+  /**
+   * The tables and keys that a restore leaves alone. An instance writes them in its first call and
+   * then remembers the result, as when it reserves a block of ids.
+   */
+  readonly remembered?: readonly string[];
   /**
    * The request with which each round of the application's loop begins. Only a self-driven
    * application has one. One round then counts as one call.
@@ -116,6 +164,8 @@ export interface CallProfile {
   readonly loop?: CallRequest;
   /** The invariant also holds while a self-driven copy works. */
   readonly isSteady?: true;
+  /** The call reaches the test's HTTP server, `WORK_URL`, which stands for protected work. */
+  readonly callsWork?: true;
   /** The call takes a lock that its requests show. */
   readonly locks?: true;
   /** The longest time to live of such a lock. */
@@ -136,19 +186,34 @@ export interface CallLine {
   readonly state: 'begins' | 'ends';
 }
 
+/**
+ * How the rival was seen to be kept out.
+ * - `blocked`: the database said that its statement was waiting for a lock.
+ * - `refused`: it repeated a request or gave up, after a reply that a usual call does not get.
+ * - `silent`: it sent nothing for much longer than a usual call does, and used no processor.
+ */
+export const KEPT_OUT = ['blocked', 'refused', 'silent'] as const;
+export type KeptOut = (typeof KEPT_OUT)[number];
+
 /** Written when both calls of a trial have ended. */
 export interface RaceLine {
   readonly type: 'race';
   readonly step: string;
   readonly fault: DataFault;
-  /** The `id` of the held request. */
-  readonly request: number;
+  /** The `id` of the held request. Absent if the calls simply began at once. */
+  readonly request?: number;
+  /** That statement had run, and only its commit was held back. */
+  readonly beforeCommit?: true;
+  /** The instance that made the first call. Older versions leave it to the held request. */
+  readonly first?: string;
   readonly rival: string;
   /** When the first call began, and when its request was let go. */
   readonly from: Nanos;
   readonly releasedAt: Nanos;
   /** The server at which the rival's first try stopped. Absent if nothing kept it out. */
   readonly barrier?: string;
+  /** Absent if nothing kept it out, and in the runs of older versions. */
+  readonly keptOut?: KeptOut;
   /** That try looked like an ordinary second call, which finds that the work is already done. */
   readonly foundDone?: true;
   /** The rival got past the barrier while the request was held, after this time. */
@@ -192,7 +257,7 @@ export interface VerifyLine extends InvariantReading {
   readonly atWork?: readonly string[];
 }
 
-/** The result of the first run. */
+/** What the first run has learned. Later runs repeat it, so that each can be judged alone. */
 export interface ProfileLine {
   readonly type: 'call-profile';
   readonly profile: CallProfile;

@@ -580,6 +580,13 @@ export interface ClockMoved {
 export interface End {
   readonly type: 'end';
   readonly counts: Readonly<Record<string, number>>;
+  /**
+   * Set in a snapshot, which is a copy of the history of a run that went on. The snapshot is kept
+   * as the evidence of these steps, and the checks after other steps are not judged.
+   */
+  readonly about?: readonly string[];
+  /** An invariant failed in those steps, and no repeat had confirmed that yet. */
+  readonly isUnconfirmed?: true;
 }
 
 /** A line without the fields of `Stamp`. */

@@ -652,6 +652,20 @@ export const BREACHES = {
       'Make its writes in one transaction, or record the work first so that a retry can finish it once. If a repair only needs longer, raise --settle.',
     endsLock: false,
   },
+  'data:slow-call': {
+    duty: 'keep the data right',
+    title: 'A call that is held up breaks the data',
+    advice:
+      'The same calls are harmless without the delay. Look for a timeout, a retry or a background job that acts while the call is still under way.',
+    endsLock: false,
+  },
+  'data:lost-reply': {
+    duty: 'keep the data right',
+    title: 'A write is repeated when its reply is lost',
+    advice:
+      'A broken connection does not say whether the write took effect. Store an id of the request with the write, under a unique index, and let a retry look for that id first.',
+    endsLock: false,
+  },
   'data:in-turn': {
     duty: 'keep the data right',
     title: 'The invariant fails even when calls run one after the other',

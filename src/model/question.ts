@@ -18,6 +18,16 @@ export const QUESTIONS = {
 } as const;
 
 export type QuestionId = keyof typeof QUESTIONS;
+
+/** The same questions for a service that has no lock, and so no holder and no lease. */
+export const QUESTIONS_WITHOUT_LOCK: Readonly<Record<QuestionId, string>> = {
+  ...QUESTIONS,
+  'long-work': 'a call outlasts its timeouts',
+  'holder-dies': 'an instance dies in a call',
+  'holder-paused': 'an instance is paused',
+  'holder-cut-off': 'an instance is cut off',
+  deploy: 'a deploy stops an instance',
+};
 export const QUESTION_IDS = Object.keys(QUESTIONS) as readonly QuestionId[];
 
 /** The question that one run answers. */

@@ -19,7 +19,7 @@ import type { Millis } from './time.ts';
 export const LISTEN = '{listen}';
 
 /** The default of `--start-timeout`. */
-export const SERVICE_START_LIMIT: Millis = 300_000;
+const SERVICE_START_LIMIT: Millis = 300_000;
 
 /** What the user says about a service. */
 export interface ServiceOptions {

@@ -47,7 +47,7 @@ export interface DataFaultFacts {
   readonly trials: number;
   /** The trials after which every invariant held. */
   readonly held: number;
-  /** A trial has broken an invariant, also on fresh servers. */
+  /** A trial has broken an invariant, and did so again when it was repeated. */
   readonly isBroken?: true;
   /**
    * The number of trials without an answer. It is stored only if a trial found a bug that
@@ -68,11 +68,31 @@ export interface DataFaultFacts {
 export const trialsLeftIn = ({ trials, held, isBroken, left }: DataFaultFacts): number =>
   left ?? (isBroken ? 0 : trials - held);
 
+/** A failure of an invariant that was seen, but not confirmed. It keeps the test from passing. */
+export interface SeenOnce {
+  readonly trial: string;
+  /** What the invariant printed, such as `false, orders = 2`. */
+  readonly output: string;
+  /** Why it is not confirmed, as a clause. */
+  readonly why: string;
+  /** The run folder with its evidence. */
+  readonly folder: string;
+}
+
 export interface DataFacts {
   /** The requests of one call. It is 0 if the invariants were only checked after each scenario. */
   readonly requests: number;
   /** By the name of the fault, such as `race` or `pause`. */
   readonly faults: Readonly<Record<string, DataFaultFacts>>;
+  /** Set if the calls show neither a lock nor jobs, so that a report should not speak of any. */
+  readonly showsNoLock?: true;
+  /** How many trials were not planned, because a call has too many requests. */
+  readonly leftOut?: number;
+  /** The milliseconds for which calls were held back, to pass the application's own timeouts. */
+  readonly heldFor?: number;
+  readonly seenOnce?: readonly SeenOnce[];
+  /** Remarks on the invariants, which fail nothing. */
+  readonly warnings?: readonly string[];
   /** Why trials have no answer. */
   readonly doubt?: string;
   /**

@@ -25,10 +25,7 @@ export interface PlannedTrial {
   readonly series?: string;
   /** It must meet servers that nothing has used yet, so its run has no warm-up. */
   readonly isCold?: true;
-  /**
-   * Later plans depend on its outcome. So it is run whatever other trials have found, and a run
-   * that begins with it does not stop early when it finds a bug.
-   */
+  /** Later plans depend on its outcome, so it is run whatever other trials have found. */
   readonly isEssential?: true;
 }
 

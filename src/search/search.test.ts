@@ -62,7 +62,7 @@ const searchWith = async (trials: FakeTrial[], settings: Settings = {}) => {
       }
       batches.push(played.join(' '));
       await takeTime();
-      return result({ failure: 'no server' });
+      return result();
     },
     bugsSoFar: (_, taken) => taken.flatMap(({ bug }) => bug ?? []),
     outcomeOf: async (_, taken) => ({
@@ -115,6 +115,7 @@ it('tries a trial without an answer three times, and tells the reason', async ()
     failed,
     unreached: [],
     suspicions: [],
+    whyNoAnswer: 'no server',
   });
   expect(await searchWith(trialsOf('a'), { rules: { outcomeOf } })).toMatchObject({
     batches: ['a', 'a', 'a'],
@@ -128,7 +129,7 @@ it('drops the rest of a group after a bug, except for essential trials', async (
   expect((await searchWith(trialsOf('a:theft b c'), { rules })).batches).toEqual(['a']);
   const essential = trialsOf('a:theft b c:stall', { isEssential: true });
   expect(await searchWith(essential, { rules })).toMatchObject({
-    batches: ['a b c'],
+    batches: ['a', 'b c'],
     decisions: ['a bug', 'c needless'],
   });
 });

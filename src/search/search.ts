@@ -38,6 +38,8 @@ export interface BatchOutcome<Trial, Suspected> {
   readonly unreached: readonly Trial[];
   /** They are confirmed in this order. */
   readonly suspicions: readonly Suspected[];
+  /** Why the `failed` trials have no answer, if that is known. */
+  readonly whyNoAnswer?: string | undefined;
   /** The program under test could not bear so many runs at once, so fewer should be started. */
   readonly isOverloaded?: boolean;
 }
@@ -67,24 +69,35 @@ export type BatchHooks = Pick<StoryRun, 'onStep' | 'isWanted'>;
  * What a workload supplies. The search calls `run`, `control` and `confirm` only while it holds a
  * place, which is the scheduler's permission for one run (`--jobs` sets their number). So they must
  * not ask for another place, and must make one run at a time.
+ *
+ * `Run` is what a batch leaves behind. That is the result of a finished run, or else a run whose
+ * servers are still up, so that a repeat can use them.
  */
-export interface SearchRules<Trial, Suspected> {
-  /** Makes one run whose steps are these trials. Resolves to undefined if it was cut short. */
-  run(trials: readonly Trial[], hooks: BatchHooks): Promise<RunResult | undefined>;
-  /** The names of the bugs that a run shows while it is still going on. */
-  bugsSoFar(findings: RunFindings, trials: readonly Trial[]): readonly string[];
-  outcomeOf(result: RunResult, trials: readonly Trial[]): Promise<BatchOutcome<Trial, Suspected>>;
+export interface SearchRules<Trial, Suspected, Run = RunResult> {
   /**
-   * Repeats a suspicion on fresh servers, and reports the bug to the user if that proves it.
+   * Set if a run stays up after its batch, and can play the next one. The remaining trials then
+   * wait while it confirms a bug, since starting another run for them would only slow that down.
+   */
+  readonly keepsRunsUp?: true;
+  /** Plays these trials in one run. Resolves to undefined if it was cut short. */
+  run(trials: readonly Trial[], hooks: BatchHooks): Promise<Run | undefined>;
+  /**
+   * The names of the bugs that a run shows while it is still going on. A workload whose `run` stops
+   * at a failure by itself needs none.
+   */
+  bugsSoFar?(findings: RunFindings, trials: readonly Trial[]): readonly string[];
+  outcomeOf(result: Run, trials: readonly Trial[]): Promise<BatchOutcome<Trial, Suspected>>;
+  /**
+   * Repeats a suspicion, and reports the bug to the user if that proves it.
    * @returns whether the bug was reported
    */
-  confirm(suspicion: Suspected, firstRun: RunResult): Promise<boolean>;
+  confirm(suspicion: Suspected, firstRun: Run): Promise<boolean>;
   /**
    * Makes a control run, in which a correct and a faulty program would behave alike. If that fails
    * too, the fault alone causes the failure.
    * @returns undefined if that run gave no answer
    */
-  control?(suspicion: Suspected): Promise<'passes' | 'fails' | undefined>;
+  control?(suspicion: Suspected, firstRun: Run): Promise<'passes' | 'fails' | undefined>;
   /** Whether a bug is only a consequence of some known ones, and needs no report of its own. */
   isExplainedBy?(bug: string, knownBugs: ReadonlySet<string>): boolean;
   /**
@@ -95,7 +108,7 @@ export interface SearchRules<Trial, Suspected> {
   groupOf?(trial: Trial): string;
 }
 
-export interface SearchOptions<Trial, Suspected> {
+export interface SearchOptions<Trial, Suspected, Run = RunResult> {
   /** Waits for a place of the command's scheduler. */
   readonly admit: Admit;
   /** Aborts at the time limit, and when the command ends. */
@@ -109,8 +122,8 @@ export interface SearchOptions<Trial, Suspected> {
   readonly reported?: readonly string[] | undefined;
   /** The bugs that other runs of the command have proved. The set may grow during the search. */
   readonly provedElsewhere?: ReadonlySet<string> | undefined;
-  /** Removes the folder of a run, unless it has been kept as evidence. */
-  readonly discard: (result: RunResult) => void;
+  /** Is called when a batch needs its run no more, for example to remove the run's folder. */
+  readonly discard: (result: Run) => void | Promise<void>;
   readonly onInternalError: OnInternalError;
   /**
    * Is called after each try of a trial that got no answer, with the run's reason if it has one.
@@ -129,9 +142,13 @@ export interface RoundOptions<Trial> extends TimeEstimates<Trial> {
   }) => void;
 }
 
-export class Search<Trial extends PlannedTrial, Suspected extends Suspicion<Trial>> {
-  readonly #rules: SearchRules<Trial, Suspected>;
-  readonly #options: SearchOptions<Trial, Suspected>;
+export class Search<
+  Trial extends PlannedTrial,
+  Suspected extends Suspicion<Trial>,
+  Run = RunResult,
+> {
+  readonly #rules: SearchRules<Trial, Suspected, Run>;
+  readonly #options: SearchOptions<Trial, Suspected, Run>;
   /** The bugs that are reported, or are being confirmed right now. */
   readonly #knownBugs: Set<string>;
   /** For each bug, the decision on its latest suspicion. */
@@ -143,7 +160,10 @@ export class Search<Trial extends PlannedTrial, Suspected extends Suspicion<Tria
   readonly #settledGroups = new Set<string | undefined>();
   readonly #groupsWithPassedControl = new Set<string | undefined>();
 
-  constructor(rules: SearchRules<Trial, Suspected>, options: SearchOptions<Trial, Suspected>) {
+  constructor(
+    rules: SearchRules<Trial, Suspected, Run>,
+    options: SearchOptions<Trial, Suspected, Run>,
+  ) {
     this.#rules = rules;
     this.#options = options;
     this.#knownBugs = new Set(options.reported);
@@ -161,6 +181,7 @@ export class Search<Trial extends PlannedTrial, Suspected extends Suspicion<Tria
   async tryAll(trials: readonly Trial[], round: RoundOptions<Trial>): Promise<void> {
     const { admit, signal, onInternalError } = this.#options;
     const queue = new TrialQueue(trials, round);
+    queue.drop((trial) => this.#isNeedless(trial));
     await runBatches(queue, {
       admit,
       signal,
@@ -173,7 +194,7 @@ export class Search<Trial extends PlannedTrial, Suspected extends Suspicion<Tria
    * Decides on a suspicion. The caller must hold a place of the scheduler, which the repeats use. A
    * second sighting of a bug waits for the first, and gets its own chance if that does not repeat.
    */
-  decide(suspicion: Suspected, firstRun: RunResult): Promise<Decision> {
+  decide(suspicion: Suspected, firstRun: Run): Promise<Decision> {
     const earlier = this.#latestDecisions.get(suspicion.bug);
     const decided = Promise.resolve(earlier).then(async () => {
       const decision = await this.#examine(suspicion, firstRun);
@@ -204,20 +225,16 @@ export class Search<Trial extends PlannedTrial, Suspected extends Suspicion<Tria
       onStep: () => onProgress?.({ waiting: queue.size, timeLeft: queue.timeLeft(runsAtOnce()) }),
       isWanted: this.#stepFilterOf(batch),
     });
-    batch.close();
+    if (!this.#rules.keepsRunsUp) batch.close();
     if (!result) return 'done';
 
-    const { judged, absent, failed, unreached, suspicions, isOverloaded } =
+    const { judged, absent, failed, unreached, suspicions, whyNoAnswer, isOverloaded } =
       await this.#rules.outcomeOf(result, batch.taken);
-    // An essential trial is always run, because later plans depend on its outcome.
-    const dropNeedlessTrials = (): void =>
-      queue.drop((trial) => !trial.isEssential && this.#isSettled(trial));
+    const dropNeedlessTrials = (): void => queue.drop((trial) => this.#isNeedless(trial));
     queue.giveBack(unreached, failed);
     dropNeedlessTrials();
     if (!signal.aborted) {
-      // The reason is an infrastructure error, or else the first thing that made the run
-      // inconclusive.
-      for (const trial of failed) onNoAnswer(trial, result.failure ?? result.doubts[0]);
+      for (const trial of failed) onNoAnswer(trial, whyNoAnswer);
     }
 
     const undecided = new Set<Trial | undefined>();
@@ -226,35 +243,27 @@ export class Search<Trial extends PlannedTrial, Suspected extends Suspicion<Tria
       dropNeedlessTrials();
     }
     onDone?.({ tried: judged.filter((trial) => !undecided.has(trial)), absent });
-    discard(result);
+    await discard(result);
     return isOverloaded ? 'overloaded' : 'done';
   }
 
   /**
    * Tells a run, before each step, whether to execute it. The run stops taking trials once it shows
-   * a bug that ends the batch, unless it began with an essential trial.
+   * a new bug, so that the bug is confirmed soon.
    */
   #stepFilterOf(batch: Batch<Trial>): BatchHooks['isWanted'] {
-    if (batch.taken[0]?.isEssential) return async (step) => batch.claim(step);
+    const { bugsSoFar } = this.#rules;
+    if (!bugsSoFar) return async (step) => batch.claim(step);
     return claimUntilFind(batch, (findings) =>
-      this.#rules.bugsSoFar(findings, batch.taken).some((bug) => this.#endsBatch(bug)),
+      bugsSoFar(findings, batch.taken).some((bug) => this.#isNew(bug)),
     );
   }
 
-  /**
-   * A batch ends early for a new bug, so that it is confirmed soon, and for one that may settle a
-   * group. An ignored bug therefore ends batches only until its confirmation has begun.
-   */
-  #endsBatch(bug: string): boolean {
-    const maySettleGroup = this.#rules.groupOf !== undefined && !this.#isIgnored(bug);
-    return maySettleGroup || this.#isNew(bug);
-  }
-
-  async #examine(suspicion: Suspected, firstRun: RunResult): Promise<Decision> {
+  async #examine(suspicion: Suspected, firstRun: Run): Promise<Decision> {
     const { bug, blamed } = suspicion;
     if (this.#isSettled(blamed)) return 'needless';
 
-    const control = await this.#control(suspicion);
+    const control = await this.#control(suspicion, firstRun);
     if (control === undefined) return 'undecided';
     if (control === 'fails') return 'control-failed';
 
@@ -268,10 +277,10 @@ export class Search<Trial extends PlannedTrial, Suspected extends Suspicion<Tria
     return this.#isIgnored(bug) ? 'ignored-bug' : 'bug';
   }
 
-  async #control(suspicion: Suspected): Promise<'passes' | 'fails' | undefined> {
+  async #control(suspicion: Suspected, firstRun: Run): Promise<'passes' | 'fails' | undefined> {
     const group = this.#groupOf(suspicion.blamed);
     if (!this.#rules.control || this.#groupsWithPassedControl.has(group)) return 'passes';
-    const outcome = await this.#rules.control(suspicion);
+    const outcome = await this.#rules.control(suspicion, firstRun);
     if (outcome === 'passes' && group !== undefined) this.#groupsWithPassedControl.add(group);
     return outcome;
   }
@@ -285,6 +294,11 @@ export class Search<Trial extends PlannedTrial, Suspected extends Suspicion<Tria
 
   #isIgnored(bug: string): boolean {
     return this.#options.ignored.includes(bug);
+  }
+
+  /** An essential trial is always run, because later plans depend on its outcome. */
+  #isNeedless(trial: Trial): boolean {
+    return !trial.isEssential && this.#isSettled(trial);
   }
 
   #isSettled(trial: Trial | undefined): boolean {

@@ -55,7 +55,7 @@ const planOwnStory = (run: StoryRun, subject: Subject): RunPlan => {
   }
 };
 
-export interface StoryRun extends Pick<ExecuteOptions, 'isWanted'> {
+export interface StoryRun extends Pick<ExecuteOptions, 'isWanted' | 'onBegin'> {
   readonly story: Story;
   readonly seed: string;
   /** The name of the scenario. */
@@ -67,6 +67,8 @@ export interface StoryRun extends Pick<ExecuteOptions, 'isWanted'> {
   readonly signal: AbortSignal;
   /** Called with the name of each step, when its turn has come. */
   readonly onStep?: (step: string) => void;
+  /** Gets what the run is doing, in words. */
+  readonly onDoing?: ((text: string) => void) | undefined;
   /** The result is wanted even if the signal cuts the run short. */
   readonly mayBePartial?: true;
   /** Other runs, or the command's answer, wait for this run, so it starts before them. */
@@ -97,17 +99,19 @@ export class StoryRunner implements Disposable {
 
   /** @returns undefined if the signal has cut the run short */
   async run(run: StoryRun): Promise<RunResult | undefined> {
-    const { seed, signal, onStep, mayBePartial, isUrgent, isWanted } = run;
+    const { seed, signal, onStep, onDoing, mayBePartial, isUrgent, isWanted, onBegin } = run;
     // Only a few runs may start their servers at once. `execute` frees the slot after the start.
     using slot = await this.#options.pool?.testbedStarts.take(isUrgent);
     if (signal.aborted) return undefined;
     const result = await execute(planOwnStory(run, this.subject), {
       ...this.#options,
       isWanted,
+      onBegin,
       ...(slot && { slot }),
       progress: {
         ...SILENT,
-        doing(_, step) {
+        doing(text, step) {
+          onDoing?.(text);
           if (step !== undefined) onStep?.(step);
         },
       },

@@ -20,6 +20,8 @@ export interface TimeEstimates<Trial> {
   readonly startTime: Millis;
   /** How long it then waits before its first trial. */
   readonly warmUp?: Millis;
+  /** The most runs that work on the same trials, for trials that keep a processor busy. */
+  readonly mostRuns?: number;
 }
 
 interface QueueOptions<Trial> extends TimeEstimates<Trial> {
@@ -159,6 +161,7 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
    */
   #groupsInNeed(): Group<Trial>[] {
     const { startTime, warmUp = 0, processors = availableParallelism() } = this.#options;
+    const { mostRuns = Number.POSITIVE_INFINITY } = this.#options;
     const groups: [Trial, ...Trial[]][] = [];
     for (const trial of this.#trials.filter((candidate) => this.#waiting.has(candidate))) {
       const group = groups.find(([first]) => canShare(first, trial));
@@ -189,7 +192,8 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
         return { trials, runs, gain: timeNow - timeWithAnotherRun };
       })
       .filter(
-        ({ runs, gain }) => runs === 0 || gain > (startTime * STARTING_PROCESSORS) / processors,
+        ({ runs, gain }) =>
+          runs === 0 || (runs < mostRuns && gain > (startTime * STARTING_PROCESSORS) / processors),
       );
   }
 

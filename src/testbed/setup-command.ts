@@ -49,8 +49,10 @@ const runCommand = async (
     () => 'the end of --setup',
     () => output,
   );
-  const running = shell.run(script, stop.signal, (printed) => {
-    output = printed;
+  const running = shell.run(script, stop.signal, {
+    onOutput(printed) {
+      output = printed;
+    },
   });
   const { end: codeOrSignal } = await within(
     limit,

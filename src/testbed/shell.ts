@@ -34,6 +34,17 @@ export interface ShellResult {
   readonly output: string;
 }
 
+interface ScriptOptions {
+  /** Gets the end of the output so far, whenever there is more. */
+  readonly onOutput?: ((output: string) => void) | undefined;
+  /**
+   * Is called when the shell is about to run the script, which then waits until the promise
+   * resolves. Starting a process takes milliseconds, and this lets two scripts begin at the same
+   * moment.
+   */
+  readonly startsWhen?: (() => Promise<void>) | undefined;
+}
+
 export interface Shell extends AsyncDisposable {
   readonly variables: Readonly<Record<string, string>>;
   readonly servers: LockServers;
@@ -41,36 +52,34 @@ export interface Shell extends AsyncDisposable {
   fill(text: string): string;
   /**
    * Everything that the script has started ends with it.
-   * @param onOutput gets the end of the output so far, whenever there is more
    * @throws the reason of the signal
    */
-  run(
-    script: string,
-    signal: AbortSignal,
-    onOutput?: (output: string) => void,
-  ): Promise<ShellResult>;
+  run(script: string, signal: AbortSignal, options?: ScriptOptions): Promise<ShellResult>;
 }
 
 const runScript = async (
   script: string,
   variables: NodeJS.ProcessEnv,
   signal: AbortSignal,
-  onOutput?: (output: string) => void,
+  { onOutput, startsWhen }: ScriptOptions = {},
 ): Promise<ShellResult> => {
   signal.throwIfAborted();
   // All descendants inherit this mark, so that even a daemon can be found and ended. It is passed
   // in a variable, and the outer shell also stores it in a resource limit, which survives a cleared
   // environment. That shell then becomes the script, which it gets as `$0`.
   const mark = newMark();
+  // The shell prints an empty line, and waits for the end of its input.
+  const gate = startsWhen ? 'echo; read -r _; ' : '';
   const child = spawn(
     '/bin/sh',
-    ['-c', `${markingCommand('$$')}; exec /bin/sh -c "$0" 2>&1`, script],
+    ['-c', `${markingCommand('$$')}; ${gate}exec /bin/sh -c "$0" 2>&1 </dev/null`, script],
     {
       env: { ...variables, [FAMILY_VARIABLE]: mark },
       detached: true,
-      stdio: ['ignore', 'pipe', 'ignore'],
+      stdio: ['pipe', 'pipe', 'ignore'],
     },
   );
+  child.stdout.once('data', () => startsWhen?.().then(() => child.stdin.destroy()));
   // The search for descendants skips processes that are older than this.
   const startedAt = Number(procStat(child.pid ?? 0)?.startedAt ?? 0);
   let output = '';
@@ -137,7 +146,7 @@ export const openShell = (
       variables,
       servers,
       fill,
-      run: (script, signal, onOutput) => runScript(fill(script), variables, signal, onOutput),
+      run: (script, signal, options) => runScript(fill(script), variables, signal, options),
       [Symbol.asyncDispose]: close,
     };
   });

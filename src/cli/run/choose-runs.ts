@@ -86,6 +86,7 @@ export const chooseRuns = async (
     // queries a request to the service sends. Only that knowledge is kept, and not the run's
     // folder.
     const data = await preflightOfData(source, context, signal);
+    await data?.[Symbol.asyncDispose]();
     if (data) rmSync(data.result.folder, { recursive: true, force: true });
     const lock = customLockDefinition(await preflightOf(source, chosen, context, signal));
     // With `calls`, each scenario ends by checking the invariants.

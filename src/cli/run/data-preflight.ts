@@ -12,30 +12,37 @@ import { CrashError, EXIT, UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import { hasInvariant } from '../../model/service.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import { type ExecuteOptions, execute } from '../../run/conductor/execute.ts';
-import { planStory } from '../../search/story-runner.ts';
+import { writeResult } from '../../run/conductor/execute.ts';
+import { StoryRunner } from '../../search/story-runner.ts';
 import { readComposeFile } from '../../servers/runtime/compose/file.ts';
 import { composePath } from '../../servers/runtime/package-root.ts';
 import type { Deployment } from '../../testbed/deployment.ts';
 import { StoppedWorkError } from '../../workloads/application/preflight/stopped-preflight.ts';
-import { outcomesIn } from '../../workloads/data/case-outcomes.ts';
 import { type DataService, DEFAULT_TTL } from '../../workloads/data/data-service.ts';
 import { dataWorkload } from '../../workloads/data/data-workload.ts';
-import { limitsInWords } from '../../workloads/data/limits-in-words.ts';
-import { LEARNING, storyOfCases, topologyOfCases } from '../../workloads/data/plan-data.ts';
+import { limitsInWords } from '../../workloads/data/learn/limits-in-words.ts';
+import { topologyOfCases } from '../../workloads/data/plan/plan-data.ts';
+import { LiveRun } from '../../workloads/data/sweep/live-run.ts';
 import { CUSTOM_LOCK_SERVERS, checkProgram, serversFor } from '../custom-lock/load-lock.ts';
 import { usersServersIn } from '../external-servers/external-servers.ts';
 import { seedIn } from '../selection/cells.ts';
 import { deploymentOf } from './prepare-runs.ts';
 import type { CommandContext } from './run-context.ts';
 
-export interface LearnedData {
+/** Disposing of it ends the first run, and removes the folders of all runs of `runner`. */
+export interface LearnedData extends AsyncDisposable {
   /** The user's service, with its calls. */
   readonly service: DataService;
   readonly calls: CallProfile;
+  /** The calls that were made one after the other, as a run with a folder of its own. */
   readonly result: RunResult;
-  /** The servers and variables with which later runs of the data must be made. */
-  readonly execution: Omit<ExecuteOptions, 'signal'> & { readonly deployment: Deployment };
+  /** Its servers and instances are still up, so that trials can use them. */
+  readonly firstRun: LiveRun;
+  /** Makes further runs of the data. */
+  readonly runner: StoryRunner;
+  readonly deployment: Deployment;
+  /** Remarks on the invariants. Later runs add theirs. */
+  readonly warnings: Set<string>;
 }
 
 /**
@@ -68,28 +75,43 @@ export const preflightOfData = async (
     onInternalError,
   };
   const service: DataService = { source, on, ttl: ttl ?? DEFAULT_TTL };
-  // The run has a single step, `LEARNING`, which makes the calls.
-  const story = storyOfCases([LEARNING], service);
   // Without faults to inject (the empty list), the smallest arrangement of these servers will do.
-  const topology = topologyOfCases([], service);
-  const seed = seedIn(flags);
-  const result = await execute(
-    planStory(story, { workload: dataWorkload(service), topology }, seed, CALLS_IN_TURN),
-    {
-      ...execution,
-      seed,
-      signal,
-    },
-  );
-  signal.throwIfAborted();
-  const { profile: calls } = await outcomesIn(result);
-  // Tell the user what the test cannot do with this service, such as restore its data.
-  for (const sentence of calls ? limitsInWords(calls) : []) context.say(sentence);
-  if (calls) return { service: { ...service, calls }, calls, result, execution };
-  // The run gave no profile. If no error cut it short (`failure`), the service itself went wrong
-  // without any fault, and this error carries that result to the reports.
+  const subject = { workload: dataWorkload(service), topology: topologyOfCases([], service) };
+  const runner = new StoryRunner(subject, execution);
+  const warnings = new Set<string>();
+  const firstRun = await LiveRun.start(runner, service, {
+    seed: seedIn(flags),
+    signal,
+    onDoing: line.doing,
+    onWarning: (warning) => warnings.add(warning),
+  });
+  const close = async (): Promise<void> => {
+    using _ = runner;
+    await firstRun.discard();
+  };
+  try {
+    signal.throwIfAborted();
+    const calls = firstRun.profile ?? throwFailureOf(await firstRun.keep(), context);
+    // Tell the user what the test cannot do with this service, such as restore its data.
+    for (const sentence of limitsInWords(calls)) context.say(sentence);
+    const result = await firstRun.snapshotOfLearning();
+    const learned = { service: { ...service, calls }, calls, result, deployment, warnings };
+    return { ...learned, firstRun, runner, [Symbol.asyncDispose]: close };
+  } catch (error) {
+    await close();
+    throw error;
+  }
+};
+
+/**
+ * The first run has ended without a profile. If no error cut it short (`failure`), the service
+ * itself went wrong without any fault, and the error carries that result to the reports.
+ */
+const throwFailureOf = (run: RunResult, { say }: CommandContext): never => {
+  const result = { ...run, scenario: CALLS_IN_TURN };
+  writeResult(result);
   if (result.failure === undefined) throw new StoppedWorkError(result);
-  context.say(`Your program's output is in ${relative('.', join(result.folder, 'logs'))}.`);
+  say(`Your program's output is in ${relative('.', join(result.folder, 'logs'))}.`);
   throw result.exitCode === EXIT.usage
     ? new UsageError(result.failure)
     : new CrashError(result.failure, result.lastLines ?? []);

@@ -53,6 +53,12 @@ export const testAll = async (
     aside: (write) => progress.aside(write),
   });
   using deadline = withDeadline(timeLimit, signal);
+  deadline.signal.addEventListener('abort', () => {
+    if (signal.aborted || progress.longWait === undefined) return;
+    context.say(
+      `The time of --for ran out (${progress.longWait}). Raise --for, which includes the time that --setup-timeout and --start-timeout allow.`,
+    );
+  });
   const record = new TestRecord(flags, context);
   const scheduler = new Scheduler(
     // Until a first run has shown where the servers run, the lower limits of Docker apply.
@@ -70,7 +76,7 @@ export const testAll = async (
   try {
     // The preflight is a first run without faults. It gives undefined if there is no invariant.
     // Nothing else has begun, so it bypasses the scheduler.
-    const data = await preflightOfData(source, context, deadline.signal);
+    await using data = await preflightOfData(source, context, deadline.signal);
     // `testData` decides whether the lock is worth testing too.
     if (data) await testData(data, { testLock: testTheLock, signal: deadline.signal }, test);
     else await testTheLock(deadline.signal);

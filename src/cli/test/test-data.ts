@@ -8,11 +8,10 @@
 import { RACE_FIRST } from '../../model/data.ts';
 import { BypassError, UsageError } from '../../model/errors.ts';
 import { duration } from '../../model/phrases.ts';
-import { StoryRunner } from '../../search/story-runner.ts';
 import { databaseVariables } from '../../servers/data-server.ts';
-import { DataSweep } from '../../workloads/data/data-sweep.ts';
-import { dataWorkload } from '../../workloads/data/data-workload.ts';
-import { topologyOfCases } from '../../workloads/data/plan-data.ts';
+import { DataSweep } from '../../workloads/data/sweep/data-sweep.ts';
+import { LiveRun } from '../../workloads/data/sweep/live-run.ts';
+import { LiveRuns } from '../../workloads/data/sweep/live-runs.ts';
 import { MYSQL } from '../data-options.ts';
 import { isNoSecret } from '../hunt/hand-back.ts';
 import type { LearnedData } from '../run/data-preflight.ts';
@@ -54,44 +53,53 @@ const replayOptions = ({ env = {}, server = [], servers = [] }: RunFlags): strin
  * @throws the first error, once both parts have cleaned up
  */
 export const testData = async (
-  { service, calls, result, execution }: LearnedData,
+  { service, calls, result, deployment, firstRun, runner, warnings }: LearnedData,
   { testLock, ...settings }: DataTestSettings,
   { context, scheduler, record }: TestContext,
 ): Promise<void> => {
   const { flags, progress, onInternalError } = context;
   const failure = new AbortController();
   const signal = AbortSignal.any([settings.signal, failure.signal]);
-  scheduler.setLimits(concurrencyOf(flags)(execution.deployment.mode));
+  scheduler.setLimits(concurrencyOf(flags)(deployment.mode));
   record.beginData(result, replayOptions(flags));
   // Races and faults aim at the requests of one call. If those are unknown, the invariant is only
   // checked after each scenario of the lock.
   const canTellCallsApart = calls.requests.length > 0;
+  // The first run goes on with the trials, unless they need fresh servers.
+  if (!canTellCallsApart || !calls.restores) await firstRun.discard();
   if (!canTellCallsApart) return await testLock(signal, { calls });
 
-  // With no failover planned, the smallest set of servers is enough.
-  const smallestTopology = topologyOfCases([], service);
-  using runner = new StoryRunner(
-    { workload: dataWorkload(service), topology: smallestTopology },
-    execution,
-  );
+  const trialSignal = AbortSignal.any([signal, record.signal]);
+  await using runs = new LiveRuns({
+    first: firstRun,
+    admit: scheduler.admit,
+    start: (dataCase, number) =>
+      LiveRun.start(runner, service, {
+        dataCase,
+        seed: `${result.seed}-d${number}`,
+        signal: trialSignal,
+        onWarning: (warning) => warnings.add(warning),
+      }),
+  });
   using line = progress.ofRun('data');
   // The sweep tries a race, and later each fault, at each request of a call.
   const sweep = new DataSweep({
     service,
-    runner,
+    runs,
     calls,
     ignored: record.rules.ignored,
     onInternalError,
-    signal: AbortSignal.any([signal, record.signal]),
-    admit: scheduler.admit,
-    seed: result.seed,
+    signal: trialSignal,
     shard: flags.shard,
-    preflight: result,
     doing: line.doing,
+    onSighting: (trial, output) => record.announceSighting(trial, output),
     onFind: (found, name) => record.addDataFind(found, name),
   });
   // The report needs what was tried, also after an error or at the time limit.
-  using _ = { [Symbol.dispose]: () => record.setData(sweep.facts) };
+  using _ = {
+    [Symbol.dispose]: () =>
+      record.setData({ ...sweep.facts, ...(warnings.size > 0 && { warnings: [...warnings] }) }),
+  };
   await sweep.race();
   // The situations that the planned faults cover, such as a paused holder.
   const asked = await sweep.planFaults();
@@ -109,9 +117,12 @@ export const testData = async (
     if (sweep.isLeaseTooLong) {
       return skipLock(`its lease of ${duration(calls.lease ?? 0)} is too long to wait for`);
     }
-    // `hasBarrier`: in some race, the second call was kept out. `locks`: a request took a lock.
-    const hasSignOfLock = sweep.hasBarrier || calls.locks;
-    if (!hasSignOfLock) return skipLock('nothing keeps a second call out');
+    const isRequired = record.rules.required.some(
+      (id) => !asked.some((question) => question === id),
+    );
+    if (!sweep.showsLock && !isRequired) {
+      return skipLock('the service has no lease to lose and no jobs');
+    }
     // For a service that works in a loop of its own, each scenario checks the invariant too. For
     // any other, the scenarios of the situations in `asked` can be left out.
     const share: DataShare = calls.loop ? { calls } : { asked };
@@ -126,8 +137,8 @@ export const testData = async (
     });
   };
   await Promise.all(
-    [sweep.injectFaults(), testLockIfUseful()].map((part) =>
-      part.catch((error: unknown) => failure.abort(error)),
+    [sweep.injectFaults().finally(() => runs[Symbol.asyncDispose]()), testLockIfUseful()].map(
+      (part) => part.catch((error: unknown) => failure.abort(error)),
     ),
   );
   failure.signal.throwIfAborted();

@@ -152,6 +152,13 @@ export class TestRecord {
     this.#data = { requests: 0, faults: {}, replayOptions };
   }
 
+  /** Tells the user of a failed invariant at once, although it has yet to be confirmed. */
+  announceSighting(trial: string, output: string): void {
+    const { clock, say } = this.#context;
+    const time = duration(nanosToMillis(clock.now()));
+    say(`Seen after ${time}: an invariant failed (${output}). Repeating the trial ${trial}.`);
+  }
+
   addDataFind(result: RunResult, trial: string): void {
     this.#storeFind({ ...result, scenario: `${DATA_PREFIX}${trial}` });
   }

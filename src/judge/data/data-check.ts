@@ -17,6 +17,7 @@ import { hasSucceeded, isSqlWork, subjectOf, useOf } from '../../history/call-re
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
 import type { Exchange } from '../../history/traffic.ts';
+import type { CallProfile } from '../../model/data.ts';
 import type { Body, EventOf } from '../../model/event.ts';
 import { list, plural } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
@@ -123,12 +124,15 @@ export const discountedFailuresIn = (checks: readonly CheckResult[]): Finding[] 
 export class DataCheck implements Checker {
   readonly name = 'data';
   readonly #run: RunState;
-  readonly #answers: Numbered<'verify'>[] = [];
+  #answers: Numbered<'verify'>[] = [];
   /**
    * The record of each trial, by the name of its step. The trial's answers have the same `step`.
    */
   readonly #races = new Map<string, Numbered<'race'>>();
-  #firstCallAt: Nanos | undefined;
+  readonly #calls: EventOf<'call'>[] = [];
+  #profile: CallProfile | undefined;
+  /** The history is a snapshot that was taken before its failure had been repeated. */
+  #isUnconfirmed = false;
 
   constructor(run: RunState) {
     this.#run = run;
@@ -137,8 +141,14 @@ export class DataCheck implements Checker {
   readonly on: Handlers = {
     verify: (event, line) => this.#answers.push({ ...event, line }),
     race: (event, line) => this.#races.set(event.step, { ...event, line }),
-    call: ({ at }) => {
-      this.#firstCallAt ??= at;
+    call: (event) => this.#calls.push(event),
+    'call-profile': ({ profile }) => {
+      this.#profile = profile;
+    },
+    // A snapshot of a longer run names the steps that it is the evidence of.
+    end: ({ about, isUnconfirmed }) => {
+      if (about) this.#answers = this.#answers.filter(({ step }) => about.includes(step));
+      this.#isUnconfirmed = isUnconfirmed === true;
     },
   };
 
@@ -194,7 +204,7 @@ export class DataCheck implements Checker {
     if (result === 'error') {
       return doubt(`The invariant "${invariant}" could not run: ${output}.`, answer);
     }
-    if (after === 'turns') return inTurnFinding(answer, this.#firstCallAt ?? 0, this.#run);
+    if (after === 'turns') return inTurnFinding(answer, this.#calls[0]?.at ?? 0, this.#run);
     if (after === 'run') {
       // There is no finding if a fault of the test may itself have destroyed the data.
       return scenarioFinding(answer, before, this.#run) ?? doubt(LOST_WRITES, answer);
@@ -208,10 +218,24 @@ export class DataCheck implements Checker {
     if (!race || failsControl) {
       return doubt(`The invariant "${invariant}" is false even without a race: ${output}.`, answer);
     }
-    return (
-      raceFinding(answer, race, this.#run) ??
-      doubt('The invariant is false, but the held request is not in the history.', answer)
+    const evidence = { profile: this.#profile, inTurn: this.#secondCallInTurn() };
+    const finding = raceFinding(answer, race, this.#run, evidence);
+    if (!finding) {
+      return doubt('The invariant is false, but the held request is not in the history.', answer);
+    }
+    if (!this.#isUnconfirmed) return finding;
+    return { ...doubt(`Seen once: ${finding.text}`, answer), lines: finding.lines };
+  }
+
+  /** The requests of the last call of a control in which the invariants held. */
+  #secondCallInTurn(): Exchange[] {
+    const control = this.#answers.find(
+      ({ after, result }) => after === 'control' && result === 'holds',
     );
+    const call = this.#calls.findLast(
+      ({ step, state }) => step === control?.step && state === 'begins',
+    );
+    return control && call ? this.#run.traffic.sentBy(call.copy, call.at, control.at) : [];
   }
 }
 

@@ -60,7 +60,7 @@ export const testFactsSchema = z.object({
             trials: count,
             held: count.describe('the trials after which every invariant held'),
             isBroken: z.exactOptional(
-              z.literal(true).describe('a trial has broken an invariant, also on fresh servers'),
+              z.literal(true).describe('a trial has broken an invariant, and again in its repeat'),
             ),
             left: z.exactOptional(
               count.describe('the trials without an answer; present only after an ignored bug'),
@@ -68,6 +68,32 @@ export const testFactsSchema = z.object({
             skipped: z.exactOptional(z.string().describe('why this fault was not tried')),
           }),
         ),
+        showsNoLock: z.exactOptional(
+          z.literal(true).describe('the calls show neither a lock nor jobs'),
+        ),
+        leftOut: z.exactOptional(
+          count.describe('trials that were not planned, since a call has too many requests'),
+        ),
+        heldFor: z.exactOptional(
+          z
+            .number()
+            .describe("ms for which calls were held back, to pass the application's timeouts"),
+        ),
+        seenOnce: z.exactOptional(
+          z
+            .array(
+              z.object({
+                trial: z.string(),
+                output: z.string(),
+                why: z.string(),
+                folder: z.string(),
+              }),
+            )
+            .describe(
+              'failures of an invariant that no repeat has confirmed, each with the run folder of its evidence',
+            ),
+        ),
+        warnings: z.exactOptional(names('remarks on the invariants, which fail nothing')),
         doubt: z.exactOptional(
           z.string().describe('why the last trial without an answer has none'),
         ),

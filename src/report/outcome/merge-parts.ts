@@ -167,7 +167,13 @@ const joinData = (first: DataFacts, second: DataFacts): DataFacts => {
       },
     ];
   });
-  return { ...second, ...first, faults: Object.fromEntries(faults) };
+  const seenOnce = [...(first.seenOnce ?? []), ...(second.seenOnce ?? [])];
+  return {
+    ...second,
+    ...first,
+    faults: Object.fromEntries(faults),
+    ...(seenOnce.length > 0 && { seenOnce }),
+  };
 };
 
 const joinTests = (first: TestFacts, second: TestFacts): TestFacts => ({

@@ -13,7 +13,12 @@ import { harmInWords } from '../../judge/verdict/mistakes.ts';
 import { CHECKS } from '../../model/failures.ts';
 import { grouped } from '../../model/grouped.ts';
 import { plural } from '../../model/phrases.ts';
-import { QUESTION_IDS, QUESTIONS, type QuestionId } from '../../model/question.ts';
+import {
+  QUESTION_IDS,
+  QUESTIONS,
+  QUESTIONS_WITHOUT_LOCK,
+  type QuestionId,
+} from '../../model/question.ts';
 import type { DataFacts, DataFaultFacts } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { testStatusOf } from '../outcome/test-status.ts';
@@ -212,7 +217,8 @@ const answerTo = (
   index: EvidenceIndex,
 ): Answer & { readonly id: QuestionId } => {
   const evidence = index.evidenceOf(id);
-  const row = { id, question: QUESTIONS[id], ...evidence };
+  const hasNoLock = data?.showsNoLock && data.withoutLock !== undefined;
+  const row = { id, question: (hasNoLock ? QUESTIONS_WITHOUT_LOCK : QUESTIONS)[id], ...evidence };
   // A run that failed before its fault began says nothing about this question. Its failure is
   // shown in the row "other scenarios".
   const earlyFailures = evidence.runs.filter(failedBeforeFault);

@@ -4,8 +4,8 @@
  * fault at one database request of the user's service, and then checks the invariants.
  *
  * Each row of the report asks a question, such as "what if the holder is paused?", and the trials
- * of one fault answer it. The trials named `race` inject no fault, and only run two calls at once.
- * They belong to no question, so an undefined `question` selects them.
+ * of one or two faults answer it. The trials named `race` inject no fault, and only run two calls
+ * at once. They belong to no question, so an undefined `question` selects them.
  */
 
 import { DATA_FAULT_NAMES, DATA_FAULTS, type DataFault, RACE_FIRST } from '../../model/data.ts';
@@ -15,22 +15,41 @@ import type { QuestionId } from '../../model/question.ts';
 import { type DataFacts, type DataFaultFacts, trialsLeftIn } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 
-const faultOf = (question: QuestionId | undefined): DataFault | undefined =>
+const faultsOf = (question: QuestionId | undefined): DataFault[] =>
   question === undefined
-    ? 'race'
-    : DATA_FAULT_NAMES.find((fault) =>
+    ? ['race']
+    : DATA_FAULT_NAMES.filter((fault) =>
         DATA_FAULTS[fault].some((answered) => answered === question),
       );
 
+/** A question that several faults answer survives only if all of them were tried, and passed. */
+const joinFaults = (first: DataFaultFacts, second: DataFaultFacts): DataFaultFacts => {
+  const hasLeft = (first.left ?? second.left) !== undefined;
+  return {
+    ...second,
+    ...first,
+    trials: first.trials + second.trials,
+    held: first.held + second.held,
+    ...(hasLeft && { left: trialsLeftIn(first) + trialsLeftIn(second) }),
+  };
+};
+
 /** Whether the fault had trials, and the invariants held after every one of them. */
 const hasHeld = (facts: DataFaultFacts | undefined): boolean =>
-  facts !== undefined && facts.trials > 0 && facts.held === facts.trials;
+  facts !== undefined &&
+  facts.skipped === undefined &&
+  facts.trials > 0 &&
+  facts.held === facts.trials;
 
 /** The trials that answer a question. For a run that asks none, those are the races. */
 export const dataTrialsOf = (
   data: DataFacts | undefined,
   question: QuestionId | undefined,
-): DataFaultFacts | undefined => data?.faults[faultOf(question) ?? ''];
+): DataFaultFacts | undefined => {
+  // The report of an older version may lack a fault.
+  const [first, ...more] = faultsOf(question).flatMap((fault) => data?.faults[fault] ?? []);
+  return first && more.reduce(joinFaults, first);
+};
 
 /** Whether the trials show that the data stays correct in the question's situation. */
 export const dataSurvives = (
@@ -38,7 +57,7 @@ export const dataSurvives = (
   question: QuestionId | undefined,
 ): boolean => {
   if (!hasHeld(dataTrialsOf(data, question))) return false;
-  // The fault of this question, a kill, is tried at every request.
+  // The fault of this question, a kill, needs no second call at the same time.
   if (question === 'holder-dies') return true;
   // Other faults are not tried at a request where a race already breaks the data. Their trials are
   // then incomplete, even if all of them passed.

@@ -6,7 +6,7 @@
  */
 
 import { PRECAUTIONS } from '../../model/failures.ts';
-import { duration } from '../../model/phrases.ts';
+import { duration, plural } from '../../model/phrases.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { LIMIT_IN_WORDS } from '../outcome/limits.ts';
@@ -67,6 +67,7 @@ export const remediesOf = (
   // If the user gave invariants for their data, only a broken invariant calls for a remedy.
   const runsTwice = !data && risksOf([...tolerated, ...bugsWithoutFix]).includes('run twice');
   return [
+    ...(data?.warnings ?? []).map((warning) => `Warning: ${warning}`),
     jobNoteOf(runs, rows),
     [hasLimit && LIMIT_IN_WORDS, runsTwice && IDEMPOTENCY_ADVICE].filter(Boolean).join(' '),
     precautions.size > 0 ? `Optional precautions: ${[...precautions].join('; ')}.` : '',
@@ -119,6 +120,11 @@ export const untestedInWords = (
     missesUnbegunJobs(runs) &&
       'jobs that are lost before they begin (submit them with {job} in --load)',
     data?.requests === 0 && 'two calls at once (add --load)',
+    data?.heldFor !== undefined &&
+      data.showsNoLock &&
+      `calls that are held up for more than ${duration(data.heldFor)} (state a longer timeout with --ttl)`,
+    data?.leftOut !== undefined &&
+      `${plural(data.leftOut, 'more trial')}, since a call has too many requests`,
     // For this long, no other instance took over the work that a killed one had claimed.
     data?.claimKeptFor !== undefined &&
       `a retry of a dead worker's call after more than ${duration(data.claimKeptFor)} (state its timeout with --ttl)`,
@@ -127,6 +133,7 @@ export const untestedInWords = (
       'releases and renewals (the lock was not found on the servers)',
     // The sweep, which delays or fails each request of the lock in turn, did not apply.
     skipped !== undefined &&
+      !data?.showsNoLock &&
       (data?.withoutLock === undefined
         ? "a delay or an error in each of the lock's requests"
         : 'the lock itself'),

@@ -149,6 +149,14 @@ const workLeft = ({
   );
 };
 
+/** A failure that was seen keeps the test from passing, even if it could not be repeated. */
+const failuresSeenOnce = ({ data }: TestFacts): TestObjection[] =>
+  (data?.seenOnce ?? []).map(({ trial, output, why, folder }) => ({
+    title: 'no invariant has failed',
+    text: `Seen once: an invariant failed in the trial ${trial} (${output}), but ${why}. Its evidence: npx redlock-chaos report .redlock-chaos/${basename(folder)}`,
+    exitCode: EXIT.inconclusive,
+  }));
+
 const sweepInWords = ({ requests, trials, tried, skipped }: TestFacts['sweep']): string => {
   if (skipped !== undefined) {
     return `The test that delays or fails each request was left out: ${skipped}.`;
@@ -279,6 +287,12 @@ const headlineOf = (results: TestResults, exitCode: number): Headline => {
       ],
     };
   }
+  if (facts.data?.seenOnce) {
+    return {
+      colour: 'yellow',
+      parts: ['No full answer: an invariant failed, and that is not confirmed'],
+    };
+  }
   const gap = isIncomplete
     ? 'not all runs could be made'
     : unproved.length > 0 && `${plural(unproved.length, 'run')} proved nothing`;
@@ -290,7 +304,11 @@ const headlineOf = (results: TestResults, exitCode: number): Headline => {
 
 export const testVerdictOf = (results: TestResults): TestVerdict => {
   const { facts, runs, isIncomplete } = results;
-  const objections = [...unmetRequirements(results), ...(isIncomplete ? [] : workLeft(facts))];
+  const objections = [
+    ...failuresSeenOnce(facts),
+    ...unmetRequirements(results),
+    ...(isIncomplete ? [] : workLeft(facts)),
+  ];
   const codeOf = (run: ScoredRun): number => {
     if (run.status === 'passed') return EXIT.asExpected;
     if (run.failureClass) return exitCodeOfFailures([run]);

@@ -6,7 +6,9 @@
  *   being waited for.
  * - A brief log gets only a line of dots.
  */
+
 import ora, { type Ora } from 'ora';
+import { isLongWait } from '../../model/long-wait.ts';
 import { duration, plural, span } from '../../model/phrases.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
 import { type Clock, type Millis, type Nanos, nanosToMillis } from '../../model/time.ts';
@@ -20,6 +22,8 @@ const LONG_WAIT: Millis = 5_000;
 const LONGEST_SILENCE: Millis = 20_000;
 /** A brief log begins its line of dots after this silence. */
 const BRIEF_SILENCE: Millis = 60_000;
+/** A brief log names a slow setup or start this often. */
+const LONG_WAIT_INTERVAL: Millis = 30_000;
 
 export interface ProgressOptions {
   /** Default: standard error. */
@@ -148,6 +152,12 @@ export class Progress implements Disposable {
     };
   }
 
+  /** The line of a setup or a start that has been going on for a while, if there is one. */
+  get longWait(): string | undefined {
+    const activity = [...this.#activities].find(({ step }) => isLongWait(step));
+    return activity && this.#inWords(activity);
+  }
+
   /** Prints a permanent line. If several runs report the same line, it is printed once. */
   say(line: string): void {
     if (this.#printed.has(line)) return;
@@ -220,6 +230,12 @@ export class Progress implements Disposable {
 
   /** Prints a dot now and then, because some CI servers end a job that prints nothing. */
   #addDot(): void {
+    const { longWait } = this;
+    if (longWait !== undefined) {
+      if (this.#elapsedSince(this.#lastOutput) < LONG_WAIT_INTERVAL) return;
+      this.aside(() => this.#stream.write(`${escapeText(longWait)}\n`));
+      return;
+    }
     if (
       this.#elapsedSince(this.#lastOutput) < (this.#hasOpenLine ? LONGEST_SILENCE : BRIEF_SILENCE)
     ) {

@@ -7,7 +7,7 @@
  * is still judged, and the error becomes part of the result.
  */
 
-import { checkHistory } from '../../judge/check-history.ts';
+import { checkHistory, type Judged } from '../../judge/check-history.ts';
 import { crashesIn } from '../../judge/checkers/guarded-checker.ts';
 import { BypassError, InternalError, type OnInternalError } from '../../model/errors.ts';
 import { newSeed } from '../../model/random.ts';
@@ -24,10 +24,11 @@ import { type Deployment, infraOf, keyPrefixOf, redisServersOf } from '../../tes
 import type { TestbedPool } from '../../testbed/testbed-pool.ts';
 import type { RunPlan } from '../planning/plan-run.ts';
 import { Conductor } from './conductor.ts';
-import { createRunFolder, writeIn } from './folder.ts';
+import { createRunFolder, type RunFolder, writeIn } from './folder.ts';
 import { outcomeOf } from './outcome.ts';
 import { writeRecipe } from './recipe.ts';
 import { deadlineOf, withDeadline } from './run-deadline.ts';
+import { copyRun, type TakeSnapshot } from './snapshot.ts';
 
 /** When to leave the servers running at the end. */
 export type Keep = 'never' | 'on-failure' | 'always';
@@ -59,11 +60,20 @@ export interface ExecuteOptions {
   readonly pool?: TestbedPool;
   /** Asked before each step, with the file of the history. If it says no, that step is skipped. */
   readonly isWanted?: ((step: string, history: string) => Promise<boolean>) | undefined;
+  /** Gets a function that saves the run so far as a run of its own. */
+  readonly onBegin?: ((takeSnapshot: TakeSnapshot) => void) | undefined;
   /**
    * Only a few runs may start their servers at once. This is the run's permission, if the caller
    * already has it. Default: the run waits for one.
    */
   readonly slot?: Disposable;
+}
+
+/** What a run that has ended adds to its judged history. */
+interface RunEnding {
+  readonly errors?: readonly unknown[];
+  readonly removalErrors?: readonly unknown[];
+  readonly lastPhases?: readonly Phase[];
 }
 
 /**
@@ -97,11 +107,9 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
   // The moment from which all times of this run count.
   const origin = newOrigin();
   const clock = clockFrom(origin);
-  const folder = createRunFolder(base, clock, [
-    plan.scenario.name,
-    inFileName(plan.workload.name),
-    seed,
-  ]);
+  const newFolder = ({ scenario, workload }: RunPlan): RunFolder =>
+    createRunFolder(base, clock, [scenario.name, inFileName(workload.name), seed]);
+  const folder = newFolder(plan);
   const infra = infraOf(deployment);
   // The recipe is the file `run.json`, from which `--replay` repeats the run.
   const recipe = { seed, infra, version: packageVersion(), compose };
@@ -141,8 +149,43 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
     say: progress.say,
     publishAddress,
   }).catch(addTo(runErrors));
+  const resultOf = (
+    { scenario, workload, topology }: RunPlan,
+    judged: Judged,
+    { path, logs }: RunFolder,
+    { errors = [], removalErrors = [], lastPhases = [] }: RunEnding = {},
+  ): RunResult => {
+    const { phases, versions, images } = conductor.details;
+    return {
+      scenario: scenario.name,
+      lock: workload.name,
+      topology,
+      ...(deployment.usersServers?.kind === 'mysql' && { on: 'mysql' }),
+      infra,
+      seed,
+      ...(trial !== undefined && { trial }),
+      ...outcomeOf(judged, errors, removalErrors, logs),
+      phases: [...phases, ...lastPhases],
+      versions: { 'redlock-chaos': packageVersion(), node: process.version, ...versions },
+      images,
+      events: judged.events,
+      folder: path,
+    };
+  };
+  let isRunning = true;
+  options.onBegin?.(async (replayPlan, subject) => {
+    // A run that has ended has saved the logs of its servers already.
+    if (runtime && isRunning) await conductor.keepLogs(runtime);
+    const copy = newFolder(replayPlan);
+    writeRecipe(copy, replayPlan, recipe);
+    copyRun(folder, copy, subject);
+    const snapshot = resultOf(replayPlan, await checkHistory(copy.history), copy);
+    writeResult(snapshot);
+    return snapshot;
+  });
   if (runtime) {
     await conductor.run(runtime).catch(addTo(runErrors));
+    isRunning = false;
     await conductor.keepLogs(runtime).catch(addTo(runErrors));
   }
 
@@ -172,22 +215,11 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
   // If steps were skipped, a replay must skip them too.
   if (wantedSteps.size > 0) writeRecipe(folder, withOnlySteps(wantedSteps, plan), recipe);
   folder.write('schedule.json', `${JSON.stringify(conductor.schedule, null, 2)}\n`);
-  const { phases, versions, images } = conductor.details;
-  const result: RunResult = {
-    scenario: plan.scenario.name,
-    lock: plan.workload.name,
-    topology: plan.topology,
-    ...(deployment.usersServers?.kind === 'mysql' && { on: 'mysql' }),
-    infra,
-    seed,
-    ...(trial !== undefined && { trial }),
-    ...outcomeOf(judged, runErrors, removalErrors, folder.logs),
-    phases: [...phases, checks, removal],
-    versions: { 'redlock-chaos': packageVersion(), node: process.version, ...versions },
-    images,
-    events: judged.events,
-    folder: folder.path,
-  };
+  const result = resultOf(plan, judged, folder, {
+    errors: runErrors,
+    removalErrors,
+    lastPhases: [checks, removal],
+  });
   writeResult(result);
   reportErrors([...runErrors, ...removalErrors], options.onInternalError);
   return result;

@@ -1,42 +1,154 @@
 /**
  * Prepares one run of a test of the data, and returns its *stage*: the part of a run that starts
- * the work and plays the trials. A *trial* holds back one request of a call while another instance
- * makes the same call.
+ * the instances and plays the trials. A *trial* is one experiment, such as holding back a request
+ * of one call while another call runs.
  *
- * The first run has no profile of the service's calls yet, so it gets a single trial that learns
- * one. Later runs get the real trials.
+ * A replay has its trial as a step of the run. A run of `test` has a single step, in which it first
+ * learns what a call does, unless an earlier run has. Then it hands over to a *director*, which
+ * chooses each trial when it knows how the previous ones came out.
  */
 
+import type { CallProfile, CallRequest } from '../../model/data.ts';
 import { openTogether } from '../../model/open-together.ts';
-import type { TrialRunner } from '../../run/nemesis/trial-runner.ts';
+import type { Millis } from '../../model/time.ts';
+import type { TrialRunner, TrialsOptions } from '../../run/nemesis/trial-runner.ts';
 import type { Stage } from '../../run/stage.ts';
 import type { WorkloadContext } from '../../run/workload.ts';
-import { type Caller, loadCaller, loopCaller } from './callers.ts';
-import { Calls } from './calls.ts';
-import { COPIES, DataBed } from './data-bed.ts';
+import { type Caller, loadCaller, loopCaller } from './calls/callers.ts';
+import { Calls } from './calls/calls.ts';
+import { COPIES, DataBed } from './calls/data-bed.ts';
 import type { DataService } from './data-service.ts';
-import { DataTrials } from './data-trials.ts';
-import { learnCalls } from './learn-calls.ts';
-import { learnLoop } from './learn-loop.ts';
+import { type Learned, learnCalls } from './learn/learn-calls.ts';
+import { learnLoop } from './learn/learn-loop.ts';
+import type { StoredTrial } from './trials/script.ts';
+import { type TrialOutcome, TrialPlayer } from './trials/trial-player.ts';
 
-/** The first run has one trial, which learns what a call does, and writes that into the history. */
-const learner = (bed: DataBed, caller: Caller | undefined): TrialRunner => ({
-  async run(step) {
-    const profile = await (caller ? learnCalls(bed, caller, step) : learnLoop(bed, step));
-    if (profile) bed.write({ type: 'call-profile', profile });
-    return true;
-  },
-});
+/** What a run offers to its director. */
+export interface DirectedRun {
+  readonly profile: CallProfile;
+  /** How long the run took to start its servers and instances. */
+  readonly startTime: Millis;
+  /** @param step the trial's name in the run's history, which must be unique in the run */
+  play(step: string, trial: StoredTrial): Promise<TrialOutcome>;
+}
 
-/**
- * A caller makes an instance do one call: one run of `--load`, or else one round of the service's
- * own loop.
- * @returns undefined if there is no `--load`, and the loop is not known yet
- */
-const openCaller = async (bed: DataBed, { calls }: DataService): Promise<Caller | undefined> => {
-  const { load } = bed.options;
-  if (load !== undefined) return loadCaller(bed, load);
-  return calls?.loop && loopCaller(bed, calls.loop);
+export interface Director {
+  /**
+   * The run ends when this resolves, which it must when the run's `signal` aborts. It is not called
+   * if the application fails while it is learned.
+   */
+  direct(run: DirectedRun, signal: AbortSignal): Promise<void>;
+  /** Gets a remark on an invariant that the user should read, perhaps more than once. */
+  readonly onWarning: (warning: string) => void;
+}
+
+/** A replayed trial without an answer must not count as a pass, so its milestone says why. */
+const milestoneOf = (outcome: TrialOutcome): ['settled' | 'missed' | 'stuck', string] => {
+  if (outcome.result === 'holds' || outcome.result === 'broken') {
+    return ['settled', 'the calls have ended'];
+  }
+  return ['spoilsRun' in outcome ? 'stuck' : 'missed', outcome.why];
+};
+
+/** Starts the instances of one run when their turn comes, and keeps what makes their calls. */
+class Instances implements AsyncDisposable {
+  readonly #bed: DataBed;
+  #caller: Caller | undefined;
+  #calls: Calls | undefined;
+  /** How long the run took until both instances were ready. */
+  startTime: Millis = 0;
+
+  constructor(bed: DataBed) {
+    this.#bed = bed;
+  }
+
+  /**
+   * A caller makes an instance do one call: one run of `--load`, or else one round of the service's
+   * own loop, which begins with the request `loop`.
+   */
+  async #start(loop?: CallRequest): Promise<Caller> {
+    if (this.#caller) return this.#caller;
+    const bed = this.#bed;
+    const caller = await (loop ? loopCaller(bed, loop) : loadCaller(bed, bed.options.load ?? ''));
+    this.#caller = caller;
+    // Opening its gate starts an instance.
+    await Promise.all(COPIES.map((copy) => bed.testbed.contenders.gate(copy, 'acquire', 'open')));
+    await Promise.all(COPIES.map((copy) => caller.ready(copy)));
+    this.startTime = bed.since(0);
+    return caller;
+  }
+
+  /** Undefined if the invariants fail even for calls that are made one after the other. */
+  async learn(step: string): Promise<Learned | undefined> {
+    const bed = this.#bed;
+    // `learnLoop` starts one instance alone.
+    const learned = await (bed.options.load === undefined
+      ? learnLoop(bed, step)
+      : learnCalls(bed, await this.#start(), step));
+    if (!learned || !bed.hasCalledWork) return learned;
+    return { ...learned, profile: { ...learned.profile, callsWork: true } };
+  }
+
+  async playerFor(learned: Learned, nemesis: TrialsOptions): Promise<TrialPlayer> {
+    const { profile } = learned;
+    this.#calls = new Calls(this.#bed, await this.#start(profile.loop), profile);
+    return new TrialPlayer(this.#bed, this.#calls, learned, nemesis);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#calls?.[Symbol.dispose]();
+    await this.#caller?.[Symbol.asyncDispose]();
+  }
+}
+
+interface RunParts {
+  readonly bed: DataBed;
+  readonly instances: Instances;
+  /** Undefined in the first run of a test. */
+  readonly known: CallProfile | undefined;
+  readonly director: Director | undefined;
+}
+
+/** The nemesis injects the faults, and passes each step of the run to this runner. */
+const runnerOf = (
+  { bed, instances, known, director }: RunParts,
+  nemesis: TrialsOptions,
+): TrialRunner => {
+  let learned: Learned | undefined = known && { profile: known, saved: undefined };
+  let player: TrialPlayer | undefined;
+  const play = async (step: string, trial: StoredTrial): Promise<TrialOutcome> => {
+    if (!learned) throw new Error(`${step} comes before the calls are known`);
+    player ??= await instances.playerFor(learned, nemesis);
+    return player.play(step, trial);
+  };
+  if (known) bed.write({ type: 'call-profile', profile: known });
+  return {
+    async run(step, trial) {
+      if (!trial.data) throw new Error(`${step} is no trial of the data`);
+      if (trial.data.fault !== 'learn') {
+        const outcome = await play(step, trial as StoredTrial);
+        nemesis.log.milestone(step, ...milestoneOf(outcome));
+        return !('spoilsRun' in outcome);
+      }
+      if (!known || !director) {
+        learned = await instances.learn(step);
+        if (learned) bed.write({ type: 'call-profile', profile: learned.profile });
+      }
+      if (learned) {
+        await director?.direct(
+          {
+            profile: learned.profile,
+            get startTime() {
+              return instances.startTime;
+            },
+            play,
+          },
+          bed.signal,
+        );
+      }
+      return true;
+    },
+  };
 };
 
 /**
@@ -44,33 +156,23 @@ const openCaller = async (bed: DataBed, { calls }: DataService): Promise<Caller 
  * command to start.
  */
 export const openDataStage = (
-  service: DataService,
+  { source, on, calls: known }: DataService,
   context: WorkloadContext,
+  director: Director | undefined,
 ): Promise<Stage & AsyncDisposable> =>
   openTogether(async (open, close) => {
-    const { source, on, calls: profile } = service;
-    const { contenders, work } = context.bed;
     // The bed gives access to the servers' data, the user's invariants and the recorded requests.
-    const bed = open(await DataBed.open({ ...context, source, on }));
-    const caller = await openCaller(bed, service);
-    if (caller) open(caller);
-    const calls = caller && profile && new Calls(bed, caller, profile);
+    const bed = open(
+      await DataBed.open({ ...context, source, on, onWarning: director?.onWarning }),
+    );
+    const instances = open(new Instances(bed));
     // The service's own calls to the test's HTTP server, `WORK_URL`, are answered at once.
-    work.onCall = (call) => call.answer(bed.options.callAnswer ?? '{}');
+    context.bed.work.onCall = (call) => {
+      bed.hasCalledWork = true;
+      call.answer(bed.options.callAnswer ?? '{}');
+    };
     return {
-      // The nemesis injects the faults. `calls` is undefined in the first run, which has no
-      // profile.
-      trialsOf: (nemesis) =>
-        calls ? new DataTrials(bed, calls, profile, nemesis) : learner(bed, caller),
-      async go() {
-        // Opening its gate starts an instance. Without a caller, the loop has yet to be learned,
-        // and `learnLoop` starts one instance alone for that.
-        if (!caller) return;
-        await Promise.all(COPIES.map((copy) => contenders.gate(copy, 'acquire', 'open')));
-      },
-      async [Symbol.asyncDispose]() {
-        calls?.[Symbol.dispose]();
-        await close();
-      },
+      trialsOf: (nemesis) => runnerOf({ bed, instances, known, director }, nemesis),
+      [Symbol.asyncDispose]: close,
     };
   });

@@ -12,7 +12,8 @@ import { sourceInWords } from '../../model/custom-lock.ts';
 import { LONGEST_SETTLE } from '../../model/data.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { Scenario } from '../../model/scenario.ts';
-import type { Millis } from '../../model/time.ts';
+import { startLimitOf } from '../../model/service.ts';
+import { LONGEST_TIMER, type Millis } from '../../model/time.ts';
 import { hasAbility, topologiesLike } from '../../model/topology.ts';
 import type { Stage } from '../../run/stage.ts';
 import type {
@@ -25,7 +26,7 @@ import type {
 import { clientsOf } from '../../servers/kinds.ts';
 import { assignCustomLock } from '../../testbed/environment.ts';
 import type { DataService } from './data-service.ts';
-import { openDataStage } from './data-stage.ts';
+import { type Director, openDataStage } from './data-stage.ts';
 
 /**
  * A trial may start instances and make several calls. After each call, it may wait up to
@@ -44,7 +45,8 @@ const KEYS: WorkloadKeys = {
   watchesQueue: false,
 };
 
-export const dataWorkload = (service: DataService): Workload => {
+/** With a `director`, a run plays the trials that it is given one by one, and not its own steps. */
+export const dataWorkload = (service: DataService, director?: Director): Workload => {
   const { source, on, ttl, calls } = service;
   const name = sourceInWords(source);
   return {
@@ -71,9 +73,12 @@ export const dataWorkload = (service: DataService): Workload => {
         ...(!hasKnownProtocol && { unseen: true }),
       };
     },
-    open: async (context) => runOf(service, context),
-    // `patience` is how long a second call that is locked out goes on trying.
-    timeLimitOf: ({ data }) => TRIAL_LIMIT + (data?.patience ?? 0),
+    open: async (context) => runOf(service, context, director),
+    // A director decides when its run ends, and each wait in a trial has a limit of its own.
+    timeLimitOf: ({ data: { rounds = 1, patience = 0, holdsFor = 0 } = {} }) =>
+      director
+        ? LONGEST_TIMER
+        : rounds * TRIAL_LIMIT + patience + holdsFor + startLimitOf(source.service ?? {}),
   };
 };
 
@@ -87,7 +92,11 @@ const planOf = (scenario: Scenario, { on }: DataService, name: string): StoryPla
   return { topology, story, expectation, reference: { lock: name, expectation }, lockOptions: {} };
 };
 
-const runOf = (service: DataService, context: WorkloadContext): WorkloadRun => {
+const runOf = (
+  service: DataService,
+  context: WorkloadContext,
+  director?: Director,
+): WorkloadRun => {
   const onTopology = { ...service, on: context.plan.topology };
   let stage: (Stage & AsyncDisposable) | undefined;
   // The assignment tells the test's supervising processes how to run the service. They only keep it
@@ -100,7 +109,7 @@ const runOf = (service: DataService, context: WorkloadContext): WorkloadRun => {
       onlyKeepsRunning: true,
     },
     async stage() {
-      stage = await openDataStage(onTopology, context);
+      stage = await openDataStage(onTopology, context, director);
       return stage;
     },
     async [Symbol.asyncDispose]() {

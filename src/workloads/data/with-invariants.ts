@@ -9,8 +9,8 @@ import { hasTrials } from '../../model/scenario.ts';
 import type { Nanos } from '../../model/time.ts';
 import { BUSY_DELAY } from '../../model/tolerances.ts';
 import type { Workload, WorkloadContext, WorkloadProgram } from '../../run/workload.ts';
-import { DataBed } from './data-bed.ts';
-import { failureAmong, type InvariantAnswer } from './invariants.ts';
+import { DataBed } from './calls/data-bed.ts';
+import { failureAmong, type InvariantAnswer } from './calls/invariants.ts';
 
 /**
  * Runs with *trials*, which inject a fault at a single request, get no check. The test of the data

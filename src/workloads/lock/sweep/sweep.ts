@@ -259,6 +259,9 @@ export class Sweep {
     return {
       ...outcome,
       suspicions: suspicions.filter(({ cause }) => isCredible(cause) && this.#isSought(cause)),
+      // The reason is an infrastructure error, or else the first thing that made the run
+      // inconclusive.
+      whyNoAnswer: result.failure ?? result.doubts[0],
       isOverloaded: !isWarm,
     };
   }

@@ -1,0 +1,153 @@
+/**
+ * Finds the read and the write that decide a race. Two calls *conflict* on a table or key if both
+ * write it, and the one that finishes last had read it before the other's write took effect. For
+ * example, both find no row with an address, and both insert one.
+ *
+ * A large application has many harmless conflicts, such as on its sessions. So the evidence must
+ * single one out, or none is named. There are two kinds: the tables that the failed invariant
+ * names, and the writes that a second call leaves out when it runs after the first.
+ *
+ * An `Exchange` is a request with its reply, and its *shape* is its text without values.
+ */
+
+import {
+  doneAt,
+  effectOf,
+  lastingWrites,
+  targetOf,
+  touches,
+  writesCache,
+} from '../../history/call-effects.ts';
+import { isSqlWork, useOf } from '../../history/call-requests.ts';
+import type { Exchange } from '../../history/traffic.ts';
+import type { CallMistake } from './call-mistake.ts';
+import { type Interleaving, isUsual } from './interleaving.ts';
+
+export interface ConflictEvidence {
+  /** The text of the invariant that failed. */
+  readonly invariant: string;
+  /** The requests of a second call that ran after the first. Empty if there was none. */
+  readonly inTurn: readonly Exchange[];
+}
+
+interface Conflict {
+  readonly target: string | undefined;
+  /** The write that took effect last, and all requests of its call. */
+  readonly write: Exchange;
+  readonly call: readonly Exchange[];
+  /** The reads before it that could not see `otherWrite`. */
+  readonly staleReads: readonly Exchange[];
+  readonly otherWrite: Exchange;
+  readonly otherCall: readonly Exchange[];
+}
+
+const conflictsOf = (call: readonly Exchange[], otherCall: readonly Exchange[]): Conflict[] => {
+  const otherWrites = lastingWrites(otherCall);
+  return lastingWrites(call).flatMap((write) => {
+    const target = targetOf(write);
+    const otherWrite =
+      otherWrites.find(({ shape }) => shape === write.shape && isSqlWork(write)) ??
+      otherWrites.find((one) => target !== undefined && targetOf(one) === target);
+    if (!otherWrite || writesCache(write, call)) return [];
+    const visibleAt = doneAt(effectOf(otherWrite, otherCall));
+    const staleReads = call.filter(
+      (read) =>
+        useOf(read) === 'read' &&
+        read.node === write.node &&
+        touches(read, target) &&
+        read.line < write.line &&
+        doneAt(read) < visibleAt,
+    );
+    const isLast = doneAt(effectOf(write, call)) >= visibleAt;
+    return isLast && staleReads.length > 0
+      ? { target, write, call, staleReads, otherWrite, otherCall }
+      : [];
+  });
+};
+
+/** Whether the calls have a conflict in the requests that they usually send. */
+export const hasUsualConflict = (calls: Interleaving): boolean =>
+  [...conflictsOf(calls.first, calls.rival), ...conflictsOf(calls.rival, calls.first)].some(
+    ({ write, staleReads }) =>
+      isUsual(write, calls) && staleReads.some((read) => isUsual(read, calls)),
+  );
+
+/** Keeps the items that fit, unless none does. */
+const preferring = <Item>(
+  items: readonly Item[],
+  fits: (item: Item) => boolean,
+): readonly Item[] => (items.some(fits) ? items.filter(fits) : items);
+
+const decisiveConflict = (
+  { first, rival }: Interleaving,
+  { invariant, inTurn }: ConflictEvidence,
+): Conflict | undefined => {
+  const words = invariant.toLowerCase().split(/[^\w:.-]+|\./);
+  const isNamed = ({ target }: Conflict): boolean => words.includes(target?.toLowerCase() ?? ' ');
+  const writesInTurn = lastingWrites(inTurn);
+  const isLeftOutInTurn = ({ write }: Conflict): boolean =>
+    inTurn.length > 0 && !writesInTurn.some(({ shape }) => shape === write.shape);
+  const all = [...conflictsOf(first, rival), ...conflictsOf(rival, first)];
+  const candidates = preferring(all, isNamed);
+  // From its first missing write on, a second call takes another path, so that write decides.
+  const leftOut = candidates.find(isLeftOutInTurn);
+  if (leftOut) return leftOut;
+  const isOnlyTarget = new Set(candidates.map(({ target }) => target)).size === 1;
+  return isOnlyTarget ? candidates[0] : undefined;
+};
+
+/**
+ * The read on which the write depends. The best sign is that it gets another kind of reply when the
+ * calls run in turn, and the next that it counts or sums rows.
+ */
+const decisiveRead = (
+  { staleReads }: Conflict,
+  { inTurn }: ConflictEvidence,
+): Exchange | undefined => {
+  const repliesInTurn = (read: Exchange): (string | undefined)[] =>
+    inTurn.filter(({ shape }) => shape === read.shape).map(({ reply }) => reply?.text);
+  const sentInTurn = preferring(staleReads, (read) => repliesInTurn(read).length > 0);
+  const differing = preferring(
+    sentInTurn,
+    (read) => !repliesInTurn(read).includes(read.reply?.text),
+  );
+  return preferring(differing, ({ text }) => /\b(?:count|sum|exists|max) ?\(/i.test(text)).at(-1);
+};
+
+const adviceOn = (write: Exchange, read: Exchange): string | undefined => {
+  if (!isSqlWork(write)) {
+    return 'Read and write in one step: with an atomic command such as INCR or SET NX, with a Lua script, or between WATCH and EXEC.';
+  }
+  if (write.shape.startsWith('INSERT')) {
+    return 'Both calls checked before either row existed, and no lock on the rows that they found covers a new one. Add a unique index or another constraint, or first lock a row that both calls need, such as the parent row.';
+  }
+  return /\bfor update\b/i.test(read.text)
+    ? 'The read locks its rows, but that lock had ended before the write. Make both in one transaction.'
+    : 'Both calls read the row before either had changed it. Read it with SELECT … FOR UPDATE in the same transaction as the write. Or let the write depend on the value that was read, and check that it has changed a row.';
+};
+
+export const decidingRequests = (
+  calls: Interleaving,
+  evidence: ConflictEvidence,
+): CallMistake | undefined => {
+  const conflict = decisiveConflict(calls, evidence);
+  const read = conflict && decisiveRead(conflict, evidence);
+  if (!conflict || !read) return undefined;
+  const { write, call, otherWrite, otherCall } = conflict;
+  const otherRead = otherCall.findLast(
+    ({ shape, line }) => shape === read.shape && line < otherWrite.line,
+  );
+  const whose = calls.isOneInstance ? "the other call's" : `${otherWrite.by}'s`;
+  // The table may be in a join, which the recorded text of a long query leaves out.
+  const isTargetShown = targetOf(read) === conflict.target;
+  const shown = [otherRead, otherWrite, effectOf(otherWrite, otherCall), effectOf(write, call)];
+  const advice = adviceOn(write, read);
+  return {
+    ...(advice && { advice }),
+    remarks: [
+      ...shown.flatMap((request) => (request ? [[request, ''] as const] : [])),
+      [read, `does not see ${whose} write${isTargetShown ? '' : ` to ${conflict.target}`}`],
+      [write, 'the conflicting write'],
+    ],
+  };
+};

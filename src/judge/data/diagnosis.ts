@@ -1,0 +1,199 @@
+/**
+ * Names the bug that a trial has shown, such as `data:race`, and the mistake behind it where the
+ * recorded requests prove one. In a trial, two calls of the application overlap: the first, of
+ * which the test usually holds back one request (`held`), and the `rival`. A fault, such as a
+ * pause, may hit the first call meanwhile. The fault `race` means that there was none.
+ */
+
+import { isSqlWork, useOf } from '../../history/call-requests.ts';
+import type { RunState } from '../../history/run-state.ts';
+import type { Change, Exchange } from '../../history/traffic.ts';
+import type { CallProfile } from '../../model/data.ts';
+import { BREACHES, type BreachName } from '../../model/failures.ts';
+import type { CallMistake } from './call-mistake.ts';
+import { type ConflictEvidence, decidingRequests, hasUsualConflict } from './conflict.ts';
+import { bothCalls, type Interleaving, interleavingOf, type Race } from './interleaving.ts';
+import { ignoredRefusal, isSurelyData, lateWrite, mistakeOfLock } from './lock-mistakes.ts';
+import { requestInWords } from './proof-lines.ts';
+import {
+  announcedBeforeCommit,
+  checkInOneStatement,
+  overtakenByTimeout,
+  repeatedOutsideTransaction,
+  repeatedWrite,
+  sharedConnection,
+} from './transaction-mistakes.ts';
+
+/** The name of a bug in the handling of data. `BREACHES` has the usual advice for each name. */
+export type DataBreach = Extract<BreachName, `data:${string}`>;
+
+export interface Diagnosis extends Partial<CallMistake> {
+  readonly name: DataBreach;
+  /** What the test did, as a sentence. */
+  readonly happened: string;
+  /** The expiry of the first call's lock, if that came while its request was held back. */
+  readonly expiry?: Change | undefined;
+}
+
+const TOKEN_FROM_DATA =
+  " Count the tokens in the data's own database: a counter beside the lock can repeat after this fault.";
+const HEED_REFUSAL =
+  'The store refused a stale write. Check how many rows that write has changed, and roll the whole call back if it is none.';
+const OTHER_SERVICE =
+  'The lock does not reach the server that gets the late request. Let that server refuse it, by an idempotency key, a condition or a fencing token.';
+const ADVICE_WITHOUT_SQL =
+  'Let no other call come between a read and the write that depends on it. Use an atomic or conditional write of your store, a unique index, or a lock around both.';
+
+/** A key that the first call had created as one does a lock, by SET NX or a script, has expired. */
+const expiryOfLock = ({ releasedAt }: Race, { first }: Interleaving, run: RunState) => {
+  const changes = first
+    .filter((request) => /^SET ?NX/.test(request.shape) || useOf(request) === 'unknown')
+    .flatMap((request) => request.changes);
+  return run.entries.all.find(
+    ({ created, ended }) =>
+      changes.includes(created) && ended?.what === 'expired' && ended.at < releasedAt,
+  )?.ended;
+};
+
+/**
+ * The first call went on after its lock had ended. `late` is its first write after the held request
+ * was let through.
+ */
+const staleHolder = (
+  { fault, rival, barrier }: Race,
+  calls: Interleaving,
+  held: Exchange,
+  late: Exchange | undefined,
+): Diagnosis => {
+  // The late write may be only the release of a lock that is stored in a table.
+  const writesData = late !== undefined && isSurelyData(late, calls);
+  // A conditional write, such as one with a fencing token, that the database refused before `late`.
+  const refused = writesData ? ignoredRefusal(calls, held, late) : undefined;
+  return {
+    name: 'data:stale-holder',
+    happened: `${held.by} lost its lock at ${requestInWords(held)}, ${rival} made the same call, and ${held.by} went on.`,
+    remarks: [
+      ...(late ? [[late, 'its lock has ended'] as const] : []),
+      ...(refused ? [[refused, 'refused, but the call goes on'] as const] : []),
+    ],
+    ...(writesData && { title: 'It writes after its lock has ended' }),
+    ...(late?.topic === 'burst' && late.node !== barrier && { advice: OTHER_SERVICE }),
+    ...(refused && { advice: HEED_REFUSAL }),
+    ...((fault === 'restart' || fault === 'failover') && {
+      advice: BREACHES['data:stale-holder'].advice + TOKEN_FROM_DATA,
+    }),
+  };
+};
+
+/** The first call was killed, or lost a reply, and the rival's call was the client's retry. */
+const interruptedCall = (
+  { fault, rival }: Race,
+  calls: Interleaving,
+  held: Exchange,
+): Diagnosis => {
+  const request = requestInWords(held);
+  if (fault === 'kill') {
+    return {
+      name: 'data:half-done',
+      happened: `${held.by} was killed before ${request}, and ${rival} made the same call.`,
+      ...repeatedOutsideTransaction(calls),
+    };
+  }
+  const repeat = repeatedWrite(calls);
+  return {
+    name: repeat ? 'data:lost-reply' : 'data:half-done',
+    happened: `The reply to ${held.by}'s ${request} was lost, and ${rival} made the same call.`,
+    ...repeat,
+  };
+};
+
+/**
+ * The bugs that need a request to be held back for long, or a lock to end. Undefined if none shows.
+ */
+const delayedCall = (
+  race: Race,
+  calls: Interleaving,
+  held: Exchange,
+  run: RunState,
+): Diagnosis | undefined => {
+  const { fault, barrier, enteredAfter, isComplete: madeAllWrites } = race;
+  const expiry = expiryOfLock(race, calls, run);
+  // `barrier` is the server that refused the rival's first try. `enteredAfter` is set if a later
+  // try got in while the request was still held.
+  const lostLock =
+    enteredAfter !== undefined ||
+    (expiry !== undefined && (fault === 'race' || barrier !== undefined));
+  const late = lateWrite(calls, held);
+  if (lostLock && (late || madeAllWrites)) {
+    return { ...staleHolder(race, calls, held, late), expiry };
+  }
+  if (fault === 'race') return undefined;
+
+  const heldUp = `${held.by} was held up at ${requestInWords(held)}`;
+  const repeat = repeatedWrite(calls);
+  if (repeat) {
+    const title = 'A write is repeated when its reply is late';
+    return { name: 'data:lost-reply', happened: `${heldUp}, and sent it again.`, title, ...repeat };
+  }
+  const slowCall = { name: 'data:slow-call', happened: `${heldUp}, and then went on.` } as const;
+  const overtaken = overtakenByTimeout(calls);
+  if (overtaken) return { ...slowCall, ...overtaken };
+  if (!madeAllWrites) {
+    return { name: 'data:half-done', happened: `${heldUp}, and did not finish its call.`, expiry };
+  }
+  // The two calls may also have met in an ordinary race, which needs no delay.
+  const isRace = calls.usual.length === 0 || mistakeOfLock(calls) || hasUsualConflict(calls);
+  return isRace ? undefined : slowCall;
+};
+
+const raceInWords = ({ first, rival }: Race, { held, isOneInstance }: Interleaving): string => {
+  if (!held) {
+    return isOneInstance
+      ? `${rival} got two calls at once.`
+      : `${first} and ${rival} made the same call at once.`;
+  }
+  const request = requestInWords(held);
+  return isOneInstance
+    ? `${rival} got the same call again while its ${request} was under way.`
+    : `${rival} made the same call while ${held.by}'s ${request} was under way.`;
+};
+
+/** The most specific mistake that the requests of two overlapping calls prove. */
+const mistakeOfRace = (
+  race: Race,
+  calls: Interleaving,
+  run: RunState,
+  evidence: ConflictEvidence,
+): Partial<CallMistake> | undefined =>
+  sharedConnection(race, run) ??
+  // The rules on locks must know which call has sent each request.
+  (calls.isOneInstance ? undefined : mistakeOfLock(calls)) ??
+  announcedBeforeCommit(calls) ??
+  checkInOneStatement(calls) ??
+  decidingRequests(calls, evidence) ??
+  (bothCalls(calls).some(isSqlWork) ? undefined : { advice: ADVICE_WITHOUT_SQL });
+
+export const diagnosisOf = (
+  race: Race,
+  calls: Interleaving,
+  run: RunState,
+  evidence: ConflictEvidence,
+): Diagnosis => {
+  const { held } = calls;
+  if (held && (race.fault === 'kill' || race.fault === 'lost-reply')) {
+    return interruptedCall(race, calls, held);
+  }
+  const delayed = held && !calls.isOneInstance && delayedCall(race, calls, held, run);
+  if (delayed) return delayed;
+  return {
+    name: 'data:race',
+    happened: raceInWords(race, calls),
+    ...mistakeOfRace(race, calls, run, evidence),
+  };
+};
+
+/**
+ * The name that the judge will give to a failure in this trial. It is asked while the run goes on.
+ */
+export const bugOfTrial = (race: Race, run: RunState, profile: CallProfile): DataBreach =>
+  diagnosisOf(race, interleavingOf(race, run, profile), run, { invariant: '', inTurn: [] }).name;

@@ -1,0 +1,85 @@
+/**
+ * Picks the requests of one trial out of a run's history, and sorts them by the call that sent
+ * them. In a trial, two calls of the user's application overlap: the *first*, of which the test
+ * usually holds back one request, and the *rival*. An `Exchange` is a request with its reply, and
+ * `line` numbers the requests in the order in which they were sent.
+ */
+
+import { backgroundBeside, withoutBackground } from '../../history/background.ts';
+import { isWork } from '../../history/call-requests.ts';
+import type { RunState } from '../../history/run-state.ts';
+import type { Exchange } from '../../history/traffic.ts';
+import type { CallProfile, RaceLine } from '../../model/data.ts';
+import { grouped } from '../../model/grouped.ts';
+import type { Nanos } from '../../model/time.ts';
+
+/** The record of a trial, with the time `at` which both of its calls had ended. */
+export type Race = RaceLine & { readonly at: Nanos };
+
+export interface Interleaving {
+  readonly first: readonly Exchange[];
+  readonly rival: readonly Exchange[];
+  /** The request of `first` that was held back. Undefined if the calls simply began at once. */
+  readonly held: Exchange | undefined;
+  /** Both calls went to one instance, so which call sent which request is only a guess. */
+  readonly isOneInstance: boolean;
+  /** The signatures of a usual call's requests. Empty in the histories of older versions. */
+  readonly usual: readonly string[];
+}
+
+/**
+ * Nothing on the wire says which of two calls in one process has sent a request. Both do the same
+ * work, so the requests of each shape are dealt to them in turn.
+ */
+const dealInTurn = (requests: readonly Exchange[]): Pick<Interleaving, 'first' | 'rival'> => {
+  const shapes = [...grouped(requests, ({ node, shape }) => `${node} ${shape}`).values()];
+  const ofFirst = new Set(shapes.flatMap((alike) => alike.filter((_, index) => index % 2 === 0)));
+  return {
+    first: requests.filter((request) => ofFirst.has(request)),
+    rival: requests.filter((request) => !ofFirst.has(request)),
+  };
+};
+
+/**
+ * The requests with which the two calls may have read or changed data. Background traffic, such as
+ * polls, is left out, and so are the commits of empty transactions.
+ */
+export const interleavingOf = (
+  race: Race,
+  { traffic }: RunState,
+  profile: CallProfile | undefined,
+): Interleaving => {
+  const held = traffic.exchange(race.request);
+  const firstInstance = race.first ?? held?.by ?? '';
+  // A request is selected by the time of its reply. In an application that works in a loop, the
+  // first request of a call was already sent when the previous call ended.
+  const requestsOf = (instance: string, since: Nanos): Exchange[] => {
+    const isInTime = ({ reply }: Exchange): boolean =>
+      reply !== undefined && reply.at >= since && reply.at <= race.at;
+    const sent = traffic
+      .sentBy(instance, 0, race.at)
+      .filter((request) => request === held || (isWork(request) && isInTime(request)));
+    const kept = new Set(withoutBackground(sent, profile && backgroundBeside(profile)));
+    return sent.filter((request) => request === held || kept.has(request));
+  };
+  const ofFirst = requestsOf(firstInstance, race.from);
+  const facts = { held, usual: profile?.first ?? [] };
+  if (firstInstance === race.rival) {
+    return { ...facts, ...dealInTurn(ofFirst), isOneInstance: true };
+  }
+  return {
+    ...facts,
+    // If the instance was killed, its call ended with the held request.
+    first: ofFirst.filter(({ line }) => race.fault !== 'kill' || line <= (held?.line ?? 0)),
+    rival: requestsOf(race.rival, held?.at ?? race.from),
+    isOneInstance: false,
+  };
+};
+
+/** The requests of both calls, in the order in which they were sent. */
+export const bothCalls = ({ first, rival }: Interleaving): Exchange[] =>
+  [...first, ...rival].toSorted((one, other) => one.line - other.line);
+
+/** Whether a usual call sends a request of this shape. */
+export const isUsual = ({ shape }: Exchange, { usual }: Interleaving): boolean =>
+  usual.some((signature) => signature.includes(` ${shape}: `));

@@ -1,0 +1,170 @@
+/**
+ * Names the mistake in the use of a lock that is behind a broken invariant, where the recorded
+ * requests prove it.
+ *
+ * A call is one unit of the application's work, and an `Exchange` is one of its requests to a
+ * server, with the reply. In a trial, the test holds back one request of a call, while a second
+ * instance (the *rival*) makes the same call. From the order of their requests, this file
+ * recognises three mistakes: the instances lock different keys, release the lock before they
+ * commit, or read before they lock. It also finds the write of a holder that went on after its lock
+ * had ended.
+ *
+ * `line` numbers the requests in the order in which they were sent, and `at` is the time of
+ * sending.
+ */
+
+import { doneAt, effectOf } from '../../history/call-effects.ts';
+import { hasSucceeded, locksIn, subjectOf, useOf } from '../../history/call-requests.ts';
+import type { Exchange } from '../../history/traffic.ts';
+import type { CallMistake } from './call-mistake.ts';
+import type { Interleaving } from './interleaving.ts';
+
+/** Whether both requests are about the same table or key, on the same server. */
+const isSameSubject = (one: Exchange, other: Exchange): boolean =>
+  one.node === other.node && subjectOf(one) !== undefined && subjectOf(one) === subjectOf(other);
+
+/** The successful writes of a call, without those of its locks. */
+const dataWrites = (requests: readonly Exchange[]): Exchange[] => {
+  const locks = locksIn(requests);
+  return requests.filter(
+    (one) =>
+      useOf(one) === 'write' &&
+      hasSucceeded(one) &&
+      !locks.some(({ acquire }) => isSameSubject(acquire, one)),
+  );
+};
+
+/** The reads of the table or key that `write` changes. */
+const readsOf = (write: Exchange, requests: readonly Exchange[]): Exchange[] =>
+  requests.filter((one) => useOf(one) === 'read' && isSameSubject(one, write));
+
+/** Looks for one mistake in the requests of the call `own`. Each rule is tried both ways round. */
+type Rule = (own: readonly Exchange[], other: readonly Exchange[]) => CallMistake[];
+
+/** Both calls took a lock, but they have no key in common, so neither kept the other out. */
+const differentKeys: Rule = (own, other) => {
+  const locks = locksIn(own);
+  const otherLocks = locksIn(other);
+  const [lock] = locks;
+  const [otherLock] = otherLocks;
+  if (!lock || !otherLock || locks.some(({ key }) => otherLocks.some((one) => one.key === key))) {
+    return [];
+  }
+  return [
+    {
+      title: 'The copies lock different keys',
+      advice:
+        'Build the key only from the identity of the data that it guards. Leave out whatever names a process, a host or a request.',
+      remarks: [
+        [lock.acquire, 'one key'],
+        [otherLock.acquire, 'another key'],
+      ],
+    },
+  ];
+};
+
+/** `own` released its lock before its write took effect, and `other` read the old data between. */
+const releaseBeforeCommit: Rule = (own, other) =>
+  locksIn(own).flatMap(({ acquire, release }) =>
+    dataWrites(own).flatMap((write): CallMistake[] => {
+      const commit = effectOf(write, own);
+      // A lock without a release ends with its transaction, and so never before the commit.
+      const releasesTooEarly = release && write.line >= acquire.line && commit.line >= release.line;
+      if (!releasesTooEarly) return [];
+      const read = readsOf(write, other).find(
+        (one) => doneAt(one) > release.at && doneAt(one) < doneAt(commit),
+      );
+      if (!read) return [];
+      return [
+        {
+          title: `It releases its lock before it ${commit === write ? 'writes' : 'commits'}`,
+          advice:
+            commit === write
+              ? 'Keep the lock from the first read until after the last write.'
+              : 'Take the lock outside the transaction, and release it only after the commit.',
+          remarks: [
+            [release, 'releases the lock'],
+            [read, 'reads the old data'],
+            [commit, 'too late'],
+          ],
+        },
+      ];
+    }),
+  );
+
+/**
+ * `own` read the data, `other` changed it, and only then did `own` get the lock. It went on to
+ * write without reading the data again.
+ */
+const readBeforeLock: Rule = (own, other) =>
+  locksIn(own).flatMap(({ acquire }) =>
+    dataWrites(other).flatMap((write): CallMistake[] => {
+      const read = readsOf(write, own).find(
+        (one) => one.line < acquire.line && doneAt(one) < doneAt(effectOf(write, other)),
+      );
+      const nextWrite = dataWrites(own).find(({ line }) => line > acquire.line);
+      const readsAgain = readsOf(write, own).some(
+        ({ line }) => line > acquire.line && line < (nextWrite?.line ?? 0),
+      );
+      const wasChangedAfterGrant = write.at > doneAt(acquire);
+      if (!read || !nextWrite || readsAgain || wasChangedAfterGrant) return [];
+      return [
+        {
+          title: 'It reads before it locks',
+          advice:
+            'Read the data after the lock is granted. An ORM may need to be told to load the row again.',
+          remarks: [
+            [read, 'reads without the lock'],
+            [write, 'changes what was read'],
+            [acquire, 'locks only now'],
+          ],
+        },
+      ];
+    }),
+  );
+
+/** Undefined if the requests prove none of the known mistakes. */
+export const mistakeOfLock = ({ first, rival }: Interleaving): CallMistake | undefined =>
+  [differentKeys, releaseBeforeCommit, readBeforeLock].flatMap((rule) => [
+    ...rule(first, rival),
+    ...rule(rival, first),
+  ])[0];
+
+/**
+ * Whether this write certainly changes data, and not the lock. A table in which the rival's write
+ * was refused may hold the lock, so a write to it may be the release. So may a request of unknown
+ * use, such as a script.
+ */
+export const isSurelyData = (write: Exchange, { rival }: Interleaving): boolean =>
+  useOf(write) !== 'unknown' &&
+  !rival.some((one) => useOf(one) === 'write' && !hasSucceeded(one) && isSameSubject(one, write));
+
+/** The first write of the first call that took effect after the held request was let through. */
+export const lateWrite = ({ first }: Interleaving, held: Exchange): Exchange | undefined => {
+  // A write before the held request takes effect only with its commit, which may come after it.
+  const writes = dataWrites(first).map((one) =>
+    one.line < held.line ? effectOf(one, first) : one,
+  );
+  // A script or a stored function may write too, unless it is known to be the release of a lock.
+  const releases = locksIn(first).map(({ release }) => release);
+  const ofUnknownUse = first.filter((one) => useOf(one) === 'unknown' && !releases.includes(one));
+  return [...writes, ...ofUnknownUse].find((one) => one.line >= held.line && hasSucceeded(one));
+};
+
+/**
+ * A conditional write, such as one with a fencing token, that worked for the rival and changed
+ * nothing for the first call. That call ignored the refusal, and went on to the write `late`.
+ * The two writes are matched by their `shape`, which is the statement without its values.
+ */
+export const ignoredRefusal = (
+  { first, rival }: Interleaving,
+  held: Exchange,
+  late: Exchange,
+): Exchange | undefined =>
+  first.find(
+    ({ line, reply, shape }) =>
+      line >= held.line &&
+      line < late.line &&
+      reply?.refused &&
+      dataWrites(rival).some((one) => one.shape === shape),
+  );

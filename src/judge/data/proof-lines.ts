@@ -1,0 +1,146 @@
+/**
+ * Chooses and words the lines of a *proof*: the few requests and faults that show how an invariant
+ * came to fail. A call of a real application sends hundreds of requests, and a proof must fit one
+ * screen. The requests that have a remark, such as "the conflicting write", are always shown.
+ */
+
+import { doneAt, mayWrite, targetOf, touches, writesCache } from '../../history/call-effects.ts';
+import { hasSucceeded, isSqlWork, signatureOf, useOf } from '../../history/call-requests.ts';
+import type { RunState } from '../../history/run-state.ts';
+import type { Exchange } from '../../history/traffic.ts';
+import type { ProofLine } from '../../model/duty.ts';
+import { grouped } from '../../model/grouped.ts';
+import { plural } from '../../model/phrases.ts';
+import type { Nanos } from '../../model/time.ts';
+import { replyInWords } from '../duties/proof.ts';
+
+export const REQUESTS_SHOWN = 16;
+/** Which requests a proof keeps first. An unrelated read is one of data that no request writes. */
+const RANK = {
+  withRemark: 0,
+  lock: 1,
+  write: 2,
+  ordinary: 3,
+  repeat: 4,
+  unrelatedRead: 5,
+} as const;
+
+const SELECT_LIST = /^SELECT (?:DISTINCT )?(?!.{0,12}\b(?:count|sum|max|exists) ?\().{40,}? FROM /i;
+
+/** Removes quotes, table prefixes such as `"stock".`, and long lists of columns. */
+const withoutOrmNoise = (sql: string): string =>
+  sql.replaceAll(/"\w+"\.|"/g, '').replace(SELECT_LIST, 'SELECT … FROM ');
+
+/**
+ * Values are not recorded, so the text of a Redis command lacks its options. Its shape, such as
+ * `SET NX`, has them. A long query is recorded without its middle, which may have had its table.
+ */
+export const requestInWords = (request: Exchange): string => {
+  const { text, shape, keys = [] } = request;
+  if (keys.length > 0 && /^[A-Z]+ [A-Z]+$/.test(shape)) return `${shape} ${keys.join(' ')}`;
+  const sql = withoutOrmNoise(text);
+  const [, tail] = sql.split(' … ');
+  if (!shape.startsWith('SELECT ') || tail === undefined) return sql;
+  const aggregate = /^SELECT (count|sum|max) ?\(/i.exec(sql)?.[1];
+  const from = /\bFROM\b.*/i.exec(tail)?.[0] ?? `FROM ${targetOf(request)} … ${tail}`;
+  return `SELECT ${aggregate ? `${aggregate}(…)` : '…'} ${from}`;
+};
+
+/** A request that takes, tries or releases a lock, or a script, which may do so. */
+const concernsLock = ({ shape }: Exchange): boolean =>
+  /^SET ?NX|^script |advisory|_lock /.test(shape);
+
+/** Leaves out the reads and writes of keys that only cache what the database has. */
+const withoutCacheTraffic = (
+  requests: readonly Exchange[],
+  remarks: ReadonlyMap<Exchange, string>,
+): Exchange[] => {
+  const writesData = (request: Exchange): boolean =>
+    mayWrite(request) &&
+    !writesCache(request, requests) &&
+    !/^(?:DEL|UNLINK|P?EXPIRE)/.test(request.shape);
+  const keysThatMatter = requests
+    .filter((request) => remarks.has(request) || concernsLock(request) || writesData(request))
+    .flatMap(({ keys = [] }) => keys);
+  const isCacheTraffic = ({ keys = [] }: Exchange): boolean =>
+    keys.length > 0 && !keys.some((key) => keysThatMatter.includes(key));
+  return requests.some(isSqlWork)
+    ? requests.filter((request) => !isCacheTraffic(request))
+    : [...requests];
+};
+
+const rankerOf = (requests: readonly Exchange[], remarks: ReadonlyMap<Exchange, string>) => {
+  const written = [...new Set(requests.filter(mayWrite).map(targetOf))];
+  return (request: Exchange): number => {
+    if (remarks.has(request)) return RANK.withRemark;
+    if (concernsLock(request)) return RANK.lock;
+    if (useOf(request) === 'read' && !written.some((target) => touches(request, target))) {
+      return RANK.unrelatedRead;
+    }
+    const isRepeat = requests.some(
+      (other) =>
+        other.line < request.line &&
+        other.by === request.by &&
+        signatureOf(other) === signatureOf(request),
+    );
+    if (isRepeat) return RANK.repeat;
+    return useOf(request) === 'read' ? RANK.ordinary : RANK.write;
+  };
+};
+
+/**
+ * The lines for these requests. Repeated failed attempts are shown once, with their number. If the
+ * remarks explain the failure, unrelated reads are left out. If the requests are also too many,
+ * only those with a remark and the locks are shown.
+ */
+export const requestLines = (
+  all: readonly Exchange[],
+  remarks: ReadonlyMap<Exchange, string> = new Map(),
+): ProofLine[] => {
+  const requests = withoutCacheTraffic(all, remarks);
+  const rankOf = rankerOf(requests, remarks);
+  // A signature is equal for requests that do the same thing with the same outcome.
+  const groups = [
+    ...grouped(requests, (one) =>
+      hasSucceeded(one) || remarks.has(one) ? `${one.id}` : `${one.by} ${signatureOf(one)}`,
+    ).values(),
+  ].map((group) => ({ group, rank: rankOf(group[0]) }));
+  // One remark is that on the held request, which explains nothing.
+  const isExplained = remarks.size > 1;
+  const lowestRank = groups.length > REQUESTS_SHOWN ? RANK.lock : RANK.repeat;
+  const shown = groups
+    .filter(({ rank }) => !isExplained || rank <= lowestRank)
+    .toSorted((one, other) => one.rank - other.rank || one.group[0].line - other.group[0].line)
+    .slice(0, REQUESTS_SHOWN);
+  const lines = shown.map(({ group: [request, ...repeats] }) => {
+    const { line, by, node, reply } = request;
+    const outcome = [
+      replyInWords(reply),
+      repeats.length > 0 && `${repeats.length + 1} times`,
+      remarks.get(request),
+    ];
+    return {
+      at: doneAt(request),
+      line,
+      actor: by,
+      node,
+      text: requestInWords(request),
+      outcome: outcome.filter(Boolean).join(', '),
+    };
+  });
+  const last = lines.toSorted((one, other) => one.at - other.at).at(-1);
+  const omitted = all.length - shown.flatMap(({ group }) => group).length;
+  if (!last || omitted === 0) return lines;
+  const text = `(${plural(omitted, 'other request')} not shown)`;
+  return [...lines, { at: last.at, line: last.line, actor: 'test', text }];
+};
+
+export const faultLines = ({ faults }: RunState, from: Nanos, to: Nanos): ProofLine[] =>
+  faults.all
+    .filter(({ injectAt }) => injectAt >= from && injectAt <= to)
+    .map(({ injectAt, injectLine, words }) => ({
+      at: injectAt,
+      line: injectLine,
+      actor: 'test',
+      text: withoutOrmNoise(words),
+    }));

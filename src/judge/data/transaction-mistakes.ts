@@ -1,0 +1,198 @@
+/**
+ * Recognises mistakes in the use of transactions and retries from the recorded requests of a trial.
+ * In a trial, two calls of the application overlap: the `first`, of which the test may hold back
+ * one request (`held`), and the `rival`. Each function returns undefined unless the requests prove
+ * its mistake.
+ *
+ * An `Exchange` is a request with its reply, and `line` numbers the requests in the order of
+ * sending. A request's *shape* is its text without values. Its *signature* adds the kind of reply.
+ */
+
+import {
+  callsFunction,
+  commitAfter,
+  doneAt,
+  effectOf,
+  lastingWrites,
+  targetOf,
+  touches,
+  writesCache,
+} from '../../history/call-effects.ts';
+import { isSqlWork, signatureOf, useOf } from '../../history/call-requests.ts';
+import type { RunState } from '../../history/run-state.ts';
+import type { Exchange } from '../../history/traffic.ts';
+import type { CallMistake } from './call-mistake.ts';
+import { bothCalls, type Interleaving, isUsual, type Race } from './interleaving.ts';
+
+/** One connection got a second BEGIN while its transaction was still open. */
+export const sharedConnection = (race: Race, { traffic }: RunState): CallMistake | undefined => {
+  if (race.first !== race.rival) return undefined;
+  const open = new Map<number, Exchange>();
+  for (const request of traffic.sentBy(race.rival, race.from, race.at)) {
+    const { shape, connection, commits } = request;
+    if (commits || /^(?:ROLLBACK|ABORT)/.test(shape)) open.delete(connection);
+    if (!/^(?:BEGIN|START)/.test(shape)) continue;
+    const earlier = open.get(connection);
+    if (earlier) {
+      return {
+        title: 'Two calls share one database connection',
+        advice:
+          'Calls on one connection are in one transaction, so its locks do not keep them apart. Let each call take a connection of its own from a pool.',
+        remarks: [
+          [earlier, 'begins a transaction'],
+          [request, 'on the same connection, before that has ended'],
+        ],
+      };
+    }
+    open.set(connection, request);
+  }
+  return undefined;
+};
+
+/**
+ * Each call wrote with nothing but one statement that has its own check, and the two overlapped.
+ */
+export const checkInOneStatement = ({ first, rival }: Interleaving): CallMistake | undefined => {
+  const [write, ...more] = lastingWrites(first);
+  const otherWrite = lastingWrites(rival).find(({ shape }) => shape === write?.shape);
+  if (!write || !otherWrite || more.length > 0) return undefined;
+  const hasOwnCheck = callsFunction(write) || /\b(?:select|exists)\b/i.test(write.text);
+  const hasEarlierRead = first.some(
+    (read) => read.line < write.line && useOf(read) === 'read' && touches(read, targetOf(write)),
+  );
+  const overlap =
+    write.at < doneAt(effectOf(otherWrite, rival)) &&
+    otherWrite.at < doneAt(effectOf(write, first));
+  if (!hasOwnCheck || hasEarlierRead || !overlap) return undefined;
+  const [earlier, later] = write.line < otherWrite.line ? [write, otherWrite] : [otherWrite, write];
+  return {
+    title: 'The check inside a statement does not see the other call',
+    advice:
+      'One statement does not see what another has yet to commit. Enforce the condition with a unique index or another constraint, as in INSERT … ON CONFLICT, or take a lock before the statement.',
+    remarks: [
+      [earlier, ''],
+      [later, 'the conflicting write'],
+    ],
+  };
+};
+
+/**
+ * A call told another server of its work, such as by pushing a job, while its transaction was still
+ * open. Then a query that usually finds the new row came too early, and found nothing.
+ */
+export const announcedBeforeCommit = (calls: Interleaving): CallMistake | undefined => {
+  const requests = bothCalls(calls);
+  const writes = lastingWrites(requests);
+  const usuallyFinds = (read: Exchange): boolean =>
+    !calls.usual.includes(signatureOf(read)) &&
+    calls.usual.includes(signatureOf(read).replace(/empty$/, 'done'));
+  for (const write of writes.filter(isSqlWork)) {
+    const commit = commitAfter(write, requests);
+    if (!commit) continue;
+    const message = writes.find(
+      (one) =>
+        one.by === write.by &&
+        one.node !== write.node &&
+        write.line < one.line &&
+        one.line < commit.line &&
+        !writesCache(one, requests),
+    );
+    const read = requests.find(
+      (one) =>
+        message !== undefined &&
+        one.line > message.line &&
+        doneAt(one) < doneAt(commit) &&
+        useOf(one) === 'read' &&
+        touches(one, targetOf(write)) &&
+        usuallyFinds(one),
+    );
+    if (!message || !read) continue;
+    return {
+      title: 'It enqueues a job before its transaction has committed',
+      advice:
+        'Enqueue the job after the commit. To survive a crash between the two as well, write the job into an outbox table in the same transaction.',
+      remarks: [
+        [write, 'not committed yet'],
+        [message, 'enqueues too early'],
+        [read, 'does not find the row'],
+        [commit, 'too late'],
+      ],
+    };
+  }
+  return undefined;
+};
+
+/**
+ * The first call made its held write once more, although the server had carried it out, or was yet
+ * to do so.
+ */
+export const repeatedWrite = ({ first, held, usual }: Interleaving): CallMistake | undefined => {
+  const writes = lastingWrites(first, held?.reply ? undefined : held);
+  const write = writes.findLast((one) => effectOf(one, first) === held);
+  if (!held || !write) return undefined;
+  const alike = writes.filter(({ shape }) => shape === write.shape);
+  const usualCount = usual.filter((signature) => signature.includes(` ${write.shape}: `)).length;
+  const repeat = alike.find(({ line }) => line > held.line);
+  if (!repeat || usualCount === 0 || alike.length <= usualCount) return undefined;
+  return {
+    remarks: [
+      [write, ''],
+      [repeat, 'the same write again'],
+    ],
+  };
+};
+
+/**
+ * The first call died inside its transaction, so all that remained of it were its requests to a
+ * server whose protocol the test cannot read, such as an HTTP API. The retry sent those again.
+ */
+export const repeatedOutsideTransaction = (calls: Interleaving): CallMistake | undefined => {
+  const { first, rival, held } = calls;
+  const remains = lastingWrites(first);
+  const isOutside = ({ topic, node }: Exchange): boolean =>
+    topic === 'burst' && node !== held?.node;
+  const request = remains.at(-1);
+  const repeat = rival.findLast((one) => isOutside(one) && one.node === request?.node);
+  if (!request || !repeat || !remains.every(isOutside)) return undefined;
+  return {
+    title: 'After a crash, a retry repeats a request to another service',
+    advice:
+      'No rollback undoes what another service has done. Send an idempotency key that is the same in every retry, such as the id of the order.',
+    remarks: [
+      [request, 'no rollback undoes this'],
+      [repeat, 'the retry sends it again'],
+    ],
+  };
+};
+
+/**
+ * After a call had been held up, a write that no usual call makes changed a table, as a job does
+ * that cancels overdue orders. Then a call that was already under way wrote to that table.
+ */
+export const overtakenByTimeout = (calls: Interleaving): CallMistake | undefined => {
+  const { first, rival, held } = calls;
+  if (!held || calls.usual.length === 0) return undefined;
+  const unusual = lastingWrites(bothCalls(calls)).filter(
+    (write) => !isUsual(write, calls) && write.at > held.at,
+  );
+  // A rival that has waited behind the first call is late too.
+  const lateWrites = [first, rival]
+    .flatMap((call) => lastingWrites(call))
+    .filter((write) => isUsual(write, calls) && doneAt(write) >= doneAt(held));
+  for (const late of lateWrites) {
+    const takeover = unusual.findLast(
+      (write) => targetOf(write) === targetOf(late) && doneAt(write) < doneAt(late),
+    );
+    if (!takeover) continue;
+    return {
+      title: 'A slow call writes after the application has given it up',
+      advice:
+        "Make each later write depend on the state that the call expects, as in UPDATE … WHERE state = 'reserved', and stop if it changes no row.",
+      remarks: [
+        [takeover, 'no part of a usual call'],
+        [late, 'comes too late'],
+      ],
+    };
+  }
+  return undefined;
+};

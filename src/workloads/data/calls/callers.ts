@@ -1,0 +1,144 @@
+/**
+ * The two ways in which a test of the data makes an instance of the application do one unit of
+ * work, which is a *call*. `loadCaller` runs the user's `--load` command once, such as a `curl`.
+ * `loopCaller` is for an application that works by itself in a loop, and lets it do one round.
+ *
+ * In the names here, a *copy* is an instance, such as `c1`. The `bed` has the servers and the
+ * running instances of one run.
+ */
+
+import type { CallRequest } from '../../../model/data.ts';
+import { JOB } from '../../../model/delivery.ts';
+import { TooLateError } from '../../../model/errors.ts';
+import { openTogether } from '../../../model/open-together.ts';
+import { duration } from '../../../model/phrases.ts';
+import { LISTEN, startLimitOf } from '../../../model/service.ts';
+import type { Trap } from '../../../model/trap.ts';
+import { newJobNumber } from '../../../testbed/drivers/service-process.ts';
+import { lateStartError } from '../../../testbed/drivers/service-start.ts';
+import type { Shell } from '../../../testbed/shell.ts';
+import { COPIES, type DataBed } from './data-bed.ts';
+import { readExit } from './invariants.ts';
+import { endOfStart, isServing } from './readiness.ts';
+
+export interface Caller extends AsyncDisposable {
+  /**
+   * Resolves when the instance can make a call.
+   * @throws InfrastructureError if it does not get that far
+   */
+  ready(copy: string): Promise<void>;
+  /**
+   * Resolves when the call has returned, with its outcome in words. The signal abandons it.
+   * @param startsWhen is called when all is prepared, and the call begins when it resolves
+   */
+  call(copy: string, signal: AbortSignal, startsWhen?: () => Promise<void>): Promise<string>;
+  /**
+   * The id of the request at which the instance is held between two rounds of its loop. That
+   * request belongs to the next call. Undefined during a round, and always with `--load`.
+   */
+  restsAt(copy: string): number | undefined;
+  /** Drops what was held for an instance. Call it between its death and its next start. */
+  forget(copy: string): Promise<void>;
+}
+
+/**
+ * The command runs outside the instance, as a client does. If it talks to the servers itself, it
+ * uses the instance's addresses, so its requests are recorded as that instance's.
+ */
+export const loadCaller = (bed: DataBed, load: string): Promise<Caller> =>
+  openTogether(async (open, close) => {
+    const { testbed } = bed;
+    const shells = new Map<string, Shell>();
+    // `tapped`: the shell reaches the servers through the proxy that records the instance's
+    // requests.
+    for (const copy of COPIES) shells.set(copy, open(await testbed.shellOf(copy, 'tapped')));
+    const shellOf = (copy: string): Shell => shells.get(copy) as Shell;
+    const limit = startLimitOf(bed.options);
+    /** For each instance, which of its processes was last seen to have started. */
+    const readyLives = new Map<string, number>();
+    return {
+      async ready(copy) {
+        // `LISTEN` is the placeholder `{listen}`. This gives no port if the user has not used it.
+        const port = Number(shellOf(copy).fill(LISTEN));
+        // The history learns of a crash a moment later than the port does.
+        const isSameProcess = (): boolean => readyLives.get(copy) === bed.lifeOf(copy);
+        if (isSameProcess() && (!port || (await isServing(bed, copy, port))) && isSameProcess()) {
+          return;
+        }
+        using _ = bed.showStart(copy);
+        if (!(await bed.started(copy, () => isServing(bed, copy, port), limit))) {
+          throw lateStartError({ instance: copy, port, limit, output: bed.outputOf(copy) });
+        }
+        await endOfStart(bed, copy, limit);
+        readyLives.set(copy, bed.lifeOf(copy));
+      },
+      // Each call gets a new number in place of `{job}`. Its outcome is its exit code and last
+      // output.
+      async call(copy, signal, startsWhen) {
+        const command = load.replaceAll(JOB, newJobNumber());
+        return readExit(await shellOf(copy).run(command, signal, { startsWhen })).output;
+      },
+      restsAt: () => undefined,
+      async forget() {},
+      [Symbol.asyncDispose]: close,
+    };
+  });
+
+/** The place at which an instance waits for its next round. */
+interface LoopStop {
+  readonly trap: Trap;
+  /** The id of the request that the trap holds. Undefined until that has come. */
+  request?: number | undefined;
+}
+
+/**
+ * Each instance waits at `first`, the first request of its loop. A *trap*, which is a rule in the
+ * test's proxy, holds that request back. A call sets the next trap, and then lifts the current one.
+ * Open this before the instances start.
+ */
+export const loopCaller = async (
+  bed: DataBed,
+  first: CallRequest,
+  limit = startLimitOf(bed.options),
+): Promise<Caller> => {
+  const stops = new Map<string, LoopStop>();
+  /** Sets the trap for the next round, and returns the previous trap. */
+  const setStop = async (copy: string): Promise<Trap | undefined> => {
+    const earlier = stops.get(copy)?.trap;
+    const stop: LoopStop = { trap: await bed.setTrap(copy, first) };
+    stops.set(copy, stop);
+    // `sprung` resolves when the trap has caught its request.
+    void stop.trap.sprung.then((request) => Object.assign(stop, { request: request?.id }));
+    return earlier;
+  };
+  const restsAt = (copy: string): number | undefined => stops.get(copy)?.request;
+  await Promise.all(COPIES.map(setStop));
+  return {
+    async ready(copy) {
+      if (!(await bed.started(copy, () => restsAt(copy) !== undefined, limit))) {
+        throw new TooLateError(
+          `${copy} did not begin the next round of its loop within ${duration(limit)}`,
+        );
+      }
+    },
+    async call(copy, signal) {
+      const earlier = await setStop(copy);
+      await earlier?.lift();
+      await bed.until(
+        () => restsAt(copy) !== undefined || signal.aborted,
+        Number.POSITIVE_INFINITY,
+      );
+      return 'one round of its loop';
+    },
+    restsAt,
+    async forget(copy) {
+      const earlier = await setStop(copy);
+      // Closing drops the dead instance's request, which lifting alone would pass on to the server.
+      await earlier?.close();
+      await earlier?.lift();
+    },
+    async [Symbol.asyncDispose]() {
+      await Promise.all([...stops.values()].map(({ trap }) => trap.lift()));
+    },
+  };
+};

@@ -1,0 +1,231 @@
+/**
+ * Gives a test of the data what it needs from a run's *test bed*, that is, from its servers and the
+ * running instances of the application: the stores to save and restore, the user's invariants, the
+ * requests that each instance has sent, and a way to hold one of them back.
+ *
+ * A *copy* is an instance. The *tap* is the proxy that records the requests, and a *trap* is a rule
+ * that makes it hold one back.
+ */
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { isWork } from '../../../history/call-requests.ts';
+import type { RunState } from '../../../history/run-state.ts';
+import type { Exchange } from '../../../history/traffic.ts';
+import { TOPICS } from '../../../model/conversation.ts';
+import type { Source } from '../../../model/custom-lock.ts';
+import { serviceOptionsOf } from '../../../model/custom-lock.ts';
+import type { CallRequest, DataLine } from '../../../model/data.ts';
+import { pause } from '../../../model/deadline.ts';
+import { CrashError } from '../../../model/errors.ts';
+import { openTogether } from '../../../model/open-together.ts';
+import { type ServiceOptions, serviceOutputOf } from '../../../model/service.ts';
+import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
+import type { TopologyKind } from '../../../model/topology.ts';
+import type { Trap, TrapSpec } from '../../../model/trap.ts';
+import { RIVAL, VICTIM } from '../../../model/trial.ts';
+import { OutputTail } from '../../../testbed/drivers/output-tail.ts';
+import { showStart } from '../../../testbed/drivers/service-start.ts';
+import type { LiveHistory } from '../../../testbed/live-history.ts';
+import type { Shell } from '../../../testbed/shell.ts';
+import { Stores } from '../../../testbed/stores.ts';
+import type { Testbed } from '../../../testbed/testbed.ts';
+import { Invariants } from './invariants.ts';
+
+/** The two instances of a trial: the one whose request is held back, and the one that races it. */
+export const COPIES = [VICTIM, RIVAL] as const;
+
+/** How often a condition is polled. No event says that requests have stopped. */
+const POLL_INTERVAL: Millis = 10;
+/** One failed start is no error: two instances that migrate at their start may collide. */
+const MAX_FAILED_STARTS = 3;
+
+interface DataBedOptions {
+  /** The user's command, with its options. */
+  readonly source: Source;
+  /** The kind of servers, as in `--on sentinel`. */
+  readonly on: TopologyKind;
+  readonly bed: Testbed;
+  readonly history: LiveHistory;
+  /** The folder that has the output of the instances. */
+  readonly logs: string;
+  /** Shows a line of progress. */
+  readonly progress: (text: string) => void;
+  /** Gets a remark on an invariant that the user should read, perhaps more than once. */
+  readonly onWarning?: ((warning: string) => void) | undefined;
+  readonly signal: AbortSignal;
+}
+
+export class DataBed implements AsyncDisposable {
+  readonly options: ServiceOptions;
+  readonly testbed: Testbed;
+  readonly signal: AbortSignal;
+  readonly stores: Stores;
+  readonly invariants: Invariants;
+  /** Whether an instance has called the test's HTTP server, `WORK_URL`. */
+  hasCalledWork = false;
+  readonly #history: LiveHistory;
+  readonly #logs: string;
+  readonly #progress: (text: string) => void;
+  readonly #close: () => Promise<void>;
+  readonly #failedStarts = new Map<string, number>();
+  readonly #lives = new Map<string, number>();
+
+  private constructor(
+    { source, on, bed, history, logs, progress, onWarning, signal }: DataBedOptions,
+    shell: Shell,
+    close: () => Promise<void>,
+  ) {
+    this.options = serviceOptionsOf(source);
+    this.testbed = bed;
+    this.signal = signal;
+    this.#history = history;
+    this.#logs = logs;
+    this.#progress = progress;
+    this.#close = close;
+    this.stores = new Stores(shell, on);
+    this.invariants = new Invariants({
+      options: this.options,
+      shell,
+      database: this.stores.sql,
+      write: (line) => this.write(line),
+      onWarning,
+      signal,
+    });
+    history.watch.onEvent((event) => {
+      if (event.type === 'rerun' || event.type === 'death') {
+        const instance = event.type === 'death' ? event.contender : event.writer;
+        this.#lives.set(instance, this.lifeOf(instance) + 1);
+      }
+      // `rerun`: the program has ended, and the test starts it again. With `--load` it is a
+      // service, which should never end. Otherwise it may be a command that ends with 0 after each
+      // job.
+      const hasFailed =
+        event.type === 'rerun' && (event.code !== 0 || this.options.load !== undefined);
+      if (hasFailed) {
+        this.#failedStarts.set(event.writer, (this.#failedStarts.get(event.writer) ?? 0) + 1);
+      }
+    });
+  }
+
+  /** Call this when the instances have their assignments, which give them their addresses. */
+  static open(options: DataBedOptions): Promise<DataBed> {
+    // The shell is for the invariants and the stores. `direct` makes it bypass the tap and all
+    // faults.
+    return openTogether(
+      async (open, close) =>
+        new DataBed(options, open(await options.bed.shellOf(VICTIM, 'direct')), close),
+    );
+  }
+
+  get now(): Nanos {
+    return this.#history.clock.now();
+  }
+
+  /** What the run's history says so far. */
+  get run(): RunState {
+    return this.#history.watch.run;
+  }
+
+  since(at: Nanos): Millis {
+    return nanosToMillis(this.now - at);
+  }
+
+  /** A number that changes whenever the instance has ended, and so must start again. */
+  lifeOf(copy: string): number {
+    return this.#lives.get(copy) ?? 0;
+  }
+
+  /** The file that has everything that the instance prints. */
+  outputOf(copy: string): string {
+    return join(this.#logs, serviceOutputOf(copy));
+  }
+
+  /** Tells the user that the test waits for this instance, until the result is disposed of. */
+  showStart(copy: string): Disposable {
+    return showStart(this.#progress, this.#logs, () => copy);
+  }
+
+  /** Appends a line to the history. `look` reads new lines back, which brings `run` up to date. */
+  write(line: DataLine): void {
+    this.#history.writer.append(line, this.now);
+    this.#history.watch.look();
+  }
+
+  /**
+   * The requests that these instances have sent since `from` and that may read or change data, in
+   * order.
+   */
+  requestsOf(copies: readonly string[], from: Nanos): Exchange[] {
+    this.#history.watch.look();
+    const sent = copies.flatMap((copy) => this.run.traffic.sentBy(copy, from, this.now));
+    return sent.filter(isWork).toSorted((one, other) => one.line - other.line);
+  }
+
+  /**
+   * Polls a condition until it is met.
+   * @returns false if the limit came first
+   */
+  async until(
+    isMet: () => boolean | Promise<boolean>,
+    limit: Millis,
+    interval = POLL_INTERVAL,
+  ): Promise<boolean> {
+    for (const began = this.now; !(await isMet()); await pause(interval, this.signal)) {
+      if (this.since(began) > limit) return false;
+    }
+    return true;
+  }
+
+  /**
+   * Waits until an instance that is starting is ready.
+   * @returns false if the limit came first
+   * @throws CrashError if it keeps ending
+   */
+  async started(
+    copy: string,
+    isReady: () => boolean | Promise<boolean>,
+    limit: Millis,
+  ): Promise<boolean> {
+    this.#failedStarts.delete(copy);
+    const keepsEnding = (): boolean => (this.#failedStarts.get(copy) ?? 0) >= MAX_FAILED_STARTS;
+    const isInTime = await this.until(async () => keepsEnding() || (await isReady()), limit);
+    if (!keepsEnding()) return isInTime;
+    const tail = new OutputTail();
+    for (const line of readFileSync(this.outputOf(copy), 'utf8').split('\n')) {
+      tail.add(line);
+    }
+    throw new CrashError(
+      `${copy} ended ${MAX_FAILED_STARTS} times during startup; ${tail.summary ?? 'it printed nothing'}`,
+      tail.lines,
+    );
+  }
+
+  /**
+   * Holds back this request, its commit or its reply when the instance sends it next. `scope` says
+   * what else waits with it, such as the rest of its connection. The request is identified by its
+   * server (`node`), its text without values (`shape`), and its number among such requests
+   * (`count`).
+   */
+  setTrap(
+    copy: string,
+    { node, shape, count, followedBy, notOn }: CallRequest,
+    { holds, scope }: Pick<TrapSpec, 'holds' | 'scope'> = { holds: 'request', scope: 'connection' },
+  ): Promise<Trap> {
+    const spec = {
+      contender: copy,
+      nodes: [node],
+      // Every kind of request counts, and not only those about a lock.
+      topics: TOPICS,
+      shape,
+      count,
+      ...(followedBy && { followedBy }),
+      ...(notOn && { notOn }),
+    };
+    return this.testbed.tap.setTrap({ ...spec, holds, scope });
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#close();
+  }
+}

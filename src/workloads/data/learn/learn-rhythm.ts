@@ -1,0 +1,65 @@
+/**
+ * Learns the *rhythm* of an application's calls from what its instances send after the first reply:
+ * which requests are background, such as polls, whether work goes on after the reply, as with a
+ * queue, and how long the pauses in that work are. Later calls need this to tell when they are
+ * over.
+ */
+
+import { backgroundOf, withoutBackground } from '../../../history/background.ts';
+import type { Exchange } from '../../../history/traffic.ts';
+import { pause } from '../../../model/deadline.ts';
+import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
+import type { AppCall, Rhythm } from '../calls/calls.ts';
+import { COPIES, type DataBed } from '../calls/data-bed.ts';
+
+/**
+ * Requests after the reply may be the call's work or a poll. The idle instances are watched for up
+ * to this long to see whether they come again, which is enough for a poll every five seconds.
+ */
+const IDLE_WATCH: Millis = 5_500;
+/**
+ * A request that comes this soon after the reply needs no such watch. Waiting for it costs little.
+ */
+const PROMPT: Millis = 500;
+
+/** The longest time between two of these moments, which are in order. */
+export const longestGap = (moments: readonly Nanos[]): Millis =>
+  Math.ceil(
+    nanosToMillis(Math.max(0, ...moments.map((at, index) => at - (moments[index - 1] ?? at)))),
+  );
+
+/**
+ * The longest time from the reply to one poll until the next poll. Time in which a poll blocks in
+ * the server does not count.
+ */
+const longestSleep = (polls: readonly Exchange[]): Millis =>
+  Math.ceil(
+    nanosToMillis(
+      Math.max(0, ...polls.map(({ at }, index) => at - (polls[index - 1]?.reply?.at ?? at))),
+    ),
+  );
+
+/** Call it right after `first` has returned. Its work may begin until `--settle` is over. */
+export const learnRhythm = async (bed: DataBed, first: AppCall): Promise<Rhythm> => {
+  const returnedAt = first.returned()?.at ?? 0;
+  await pause(bed.invariants.settle, bed.signal);
+  const times = { from: first.from, returnedAt, settledAt: bed.now };
+  const backgroundSoFar = () => backgroundOf(bed.requestsOf(COPIES, 0), times);
+  // Work that the call has left behind: requests after its reply, or by the other instance.
+  const laterWork = (): Exchange[] =>
+    withoutBackground(bed.requestsOf(COPIES, first.from), backgroundSoFar()).filter(
+      ({ at, by }) => (at > returnedAt || by !== first.copy) && at <= times.settledAt,
+    );
+  const isPrompt = ({ at }: Exchange): boolean => nanosToMillis(at - returnedAt) < PROMPT;
+  await bed.until(() => laterWork().every(isPrompt), IDLE_WATCH);
+
+  const later = laterWork();
+  // The first of those requests may be a poll that found the work. This time it may have come soon,
+  // but next time it may take a whole period of polling, so the gap must cover that period.
+  const polls = bed
+    .requestsOf([later[0]?.by ?? first.copy], returnedAt)
+    .filter(({ shape }) => shape === later[0]?.shape);
+  const moments = [returnedAt, ...later.map(({ at }) => at).filter((at) => at > returnedAt)];
+  const gap = Math.max(longestGap(moments), longestSleep(polls));
+  return { ...backgroundSoFar(), isAsync: later.length > 0, gap };
+};

@@ -1,0 +1,166 @@
+/**
+ * Turns the recorded requests of one call into the *places* at which a trial can hold a later call
+ * back. A place is described so that the test's proxy can find it again, such as "the second `SET
+ * NX` to redis-1", and has a role, such as `commit`, that decides which trials it gets.
+ *
+ * A request's *shape* is its text without values, and `line` is its position in the run's history.
+ * Requests that idle instances send too, such as polls, are *background*.
+ */
+
+import { type Background, withoutBackground } from '../../../history/background.ts';
+import {
+  callsFunction,
+  commitAfter,
+  lockRequestsIn,
+  mayWrite,
+  targetOf,
+  touches,
+  writesCache,
+} from '../../../history/call-effects.ts';
+import { isSqlWork, locksIn, signatureOf, useOf } from '../../../history/call-requests.ts';
+import type { Exchange } from '../../../history/traffic.ts';
+import type { CallProfile, CallRequest, RequestRole } from '../../../model/data.ts';
+import { keyFamilyOf } from '../../../model/trap.ts';
+import type { FinishedCall } from '../calls/calls.ts';
+
+const LOCKING_READ = /\bfor (?:no key )?(?:update|share)\b|advisory_(?:xact_)?lock|\bget_lock\b/i;
+
+const roleOfWrite = (write: Exchange, requests: readonly Exchange[]): RequestRole => {
+  if (write.reply?.deferred || commitAfter(write, requests)) return 'write';
+  if (isSqlWork(write)) return 'statement';
+  return writesCache(write, requests) ? 'cache' : 'command';
+};
+
+/** Returns a function that tells the role of each of these requests. */
+const rolesIn = (requests: readonly Exchange[]): ((request: Exchange) => RequestRole) => {
+  const acquires = locksIn(requests).map(({ acquire }) => acquire);
+  const lockRequests = lockRequestsIn(requests);
+  const writes = requests.filter((write) => mayWrite(write) && !lockRequests.includes(write));
+  const commits = writes.map((write) => commitAfter(write, requests));
+  const written = [...new Set(writes.map(targetOf))];
+  // A function may write any table.
+  const mayWriteAnything = writes.some(callsFunction);
+  const roleOfRead = (read: Exchange): RequestRole => {
+    if (LOCKING_READ.test(read.text)) return 'lock';
+    return mayWriteAnything || written.some((target) => touches(read, target)) ? 'read' : 'other';
+  };
+  return (request) => {
+    if (acquires.includes(request)) return 'lock';
+    if (writes.includes(request)) return roleOfWrite(request, requests);
+    if (commits.includes(request)) return 'commit';
+    const isRead = useOf(request) === 'read' && !lockRequests.includes(request);
+    return isRead ? roleOfRead(request) : 'other';
+  };
+};
+
+/** Finds the request by its server, its shape, and its number among such requests of the call. */
+const countedPlaceOf = (
+  request: Exchange,
+  requests: readonly Exchange[],
+  idleKeys: readonly string[],
+): CallRequest => {
+  const { by, node, shape, line, keys = [] } = request;
+  // The proxy must not count what idle instances send on their own keys, such as heartbeats.
+  const notOn = keys.length > 0 ? idleKeys.filter((family) => family !== keyFamilyOf(request)) : [];
+  const alike = requests.filter(
+    (candidate) =>
+      candidate.by === by &&
+      candidate.node === node &&
+      candidate.shape === shape &&
+      candidate.line <= line &&
+      !notOn.includes(keyFamilyOf(candidate)),
+  );
+  return { node, shape, count: alike.length, ...(notOn.length > 0 && { notOn }) };
+};
+
+/**
+ * Background work commits too, and may send the same writes as a call. A transaction has its
+ * connection to itself, so such a request is found by an earlier statement on that connection.
+ * @param certain the requests that no background work sends
+ */
+const anchorOf = (
+  request: Exchange,
+  earlier: readonly Exchange[],
+  certain: ReadonlySet<Exchange>,
+): Exchange | undefined => {
+  const before = earlier.filter(({ connection }) => connection === request.connection);
+  const transaction = before.slice(before.findLastIndex(({ commits }) => commits) + 1);
+  const anchor = transaction.findLast((statement) => certain.has(statement));
+  return anchor ?? (request.commits ? transaction.at(-1) : undefined);
+};
+
+/**
+ * Describes each request of a call.
+ * @param requests may include requests that background work sends too
+ */
+const placesOf = (requests: readonly Exchange[], background: Background): CallRequest[] => {
+  const { idleKeys = [] } = background;
+  const certain = new Set(withoutBackground(requests, background));
+  const locks = locksIn(requests);
+  const roleOf = rolesIn(requests);
+  return requests.flatMap((request, index) => {
+    const role = roleOf(request);
+    const isCommit = useOf(request) === 'commit';
+    const isLocked = locks.some(
+      ({ acquire, release }) =>
+        acquire.line < request.line && request.line < (release?.line ?? Number.POSITIVE_INFINITY),
+    );
+    const traits = {
+      role,
+      ...(!['lock', 'read', 'other'].includes(role) && { writes: true as const }),
+      ...(!certain.has(request) && { isShared: true as const }),
+      ...(isLocked && { isLocked: true as const }),
+    };
+    const needsAnchor = isCommit || (role === 'write' && traits.isShared);
+    const anchor = needsAnchor ? anchorOf(request, requests.slice(0, index), certain) : undefined;
+    if (isCommit && !anchor) return [];
+    const place = countedPlaceOf(anchor ?? request, requests, idleKeys);
+    return { ...place, ...(anchor && { followedBy: request.shape }), ...traits };
+  });
+};
+
+/** The part of a profile that the requests of one call on the data of `--setup` show. */
+export const profileOfCall = (
+  requests: readonly Exchange[],
+  background: Background = { background: [] },
+): Pick<CallProfile, 'requests' | 'first' | 'locks' | 'lease'> => {
+  const certain = withoutBackground(requests, background);
+  const locks = locksIn(certain);
+  // It is 0 if no lock has a time to live.
+  const lease = Math.max(0, ...locks.map((lock) => lock.lease ?? 0));
+  return {
+    requests: placesOf(requests, background),
+    first: certain.map(signatureOf),
+    ...(locks.length > 0 && { locks: true }),
+    ...(lease > 0 && { lease }),
+  };
+};
+
+/**
+ * The requests that belong to every call. A request that comes only now and then, such as a
+ * renewal, cannot be awaited in a trial. One that background work sends too belongs to the call if
+ * it came before the reply each time, and may write or shares a connection with the call. If that
+ * is a coincidence, it costs only a needless trial.
+ */
+export const requestsOfEveryCall = (
+  call: FinishedCall,
+  earlier: FinishedCall,
+  background: Background,
+): Exchange[] => {
+  const certain = new Set(withoutBackground(call.sent, background));
+  const connections = new Set([...certain].map(({ connection }) => connection));
+  const certainEarlier = withoutBackground(earlier.sent, background).map(signatureOf);
+  const beforeReturnEarlier = earlier.sent
+    .filter(({ at }) => at < earlier.returnedAt)
+    .map(signatureOf);
+  const belongs = (request: Exchange): boolean => {
+    if (certain.has(request)) return certainEarlier.includes(signatureOf(request));
+    return (
+      request.at < call.returnedAt &&
+      beforeReturnEarlier.includes(signatureOf(request)) &&
+      (mayWrite(request) || useOf(request) === 'commit' || connections.has(request.connection))
+    );
+  };
+  // This drops the commits of transactions that have lost all their statements.
+  return withoutBackground(call.sent.filter(belongs));
+};

@@ -1,0 +1,90 @@
+/**
+ * Chooses the fault of the catalogue (src/faults) that a trial of the data injects while a request
+ * of a call is held back, or says why that fault cannot be tried on these servers. A fault of a
+ * server aims at the one that has kept a second call out, and never destroys the data itself.
+ */
+
+import { type CallProfile, DATA_NODE, type DataFault, isServerFault } from '../../../model/data.ts';
+import type { FaultSpec } from '../../../model/fault-kinds.ts';
+import type { Millis } from '../../../model/time.ts';
+import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
+import { VICTIM } from '../../../model/trial.ts';
+import type { DataService } from '../data-service.ts';
+
+/** How far a clock jump moves the servers' clocks at least. */
+const CLOCK_JUMP: Millis = 60_000;
+
+export const KILL_HOLDER: FaultSpec = { kind: 'kill-contender', contender: VICTIM };
+
+/** What a fault can hit. */
+export interface FaultTargets {
+  readonly service: DataService;
+  /** The servers on which every trial but a failover runs. */
+  readonly fewestServers: TopologyKind;
+  readonly calls: CallProfile;
+  /** The servers at which a second call was kept out, which are those of the lock. */
+  readonly barriers: readonly string[];
+}
+
+/**
+ * What a trial injects while its request is held back.
+ * @returns undefined if holding the request is the whole fault, and a string with the reason if the
+ *   fault cannot be tried on these servers
+ */
+export const faultFor = (
+  fault: DataFault,
+  targets: FaultTargets,
+): FaultSpec | string | undefined => {
+  if (fault === 'pause') return { kind: 'stop-contender', contender: VICTIM };
+  if (fault === 'kill') return KILL_HOLDER;
+  if (!isServerFault(fault)) return undefined;
+  // The remaining faults hit the lock's server. `DATA_NODE` is the database of `--data`.
+  const [lockServer] = targets.barriers.filter((node) => node !== DATA_NODE);
+  if (lockServer === undefined) {
+    return targets.barriers.length > 0
+      ? "only the data's own server keeps a second call out"
+      : 'nothing on a server keeps a second call out';
+  }
+  if (fault === 'clock-jump') return clockJumpFor(targets);
+  return fault === 'failover' ? failoverFor(lockServer, targets) : restartFor(lockServer, targets);
+};
+
+const WOULD_LOSE_DATA = "the data's own server would lose writes";
+
+/**
+ * Whether the data survives the loss of the lock's server: the user has given `--data`, or a call
+ * writes to another of the user's own servers (`other`).
+ */
+const hasDataElsewhere = (lockServer: string, { service, calls }: FaultTargets): boolean =>
+  service.source.data !== undefined ||
+  (service.on === 'other' &&
+    calls.requests.some(({ node, writes }) => writes && node !== lockServer));
+
+/**
+ * The jump must pass the end of the lease. `protocol` means that the test knows this kind of
+ * server.
+ */
+const clockJumpFor = ({ service: { on }, calls }: FaultTargets): FaultSpec | string =>
+  hasAbility(on, 'protocol') && on !== 'kubernetes'
+    ? { kind: 'step-clock', nodes: 'all', by: Math.max(CLOCK_JUMP, 2 * (calls.lease ?? 0)) }
+    : 'the test cannot move the clock of these servers';
+
+const failoverFor = (lockServer: string, targets: FaultTargets): FaultSpec | string => {
+  const hasStandby = hasAbility(targets.service.on, 'succession');
+  if (!hasStandby) return 'no server can take over';
+  return hasDataElsewhere(lockServer, targets)
+    ? { kind: 'kill', nodes: 'primary' }
+    : WOULD_LOSE_DATA;
+};
+
+const restartFor = (lockServer: string, targets: FaultTargets): FaultSpec | string => {
+  const { service, fewestServers } = targets;
+  const isDurable = service.on.startsWith('postgresql') || lockServer === 'mysql';
+  if (!isDurable && !hasDataElsewhere(lockServer, targets)) return WOULD_LOSE_DATA;
+  const isRedisWithFailover =
+    hasAbility(fewestServers, 'redis') && hasAbility(fewestServers, 'succession');
+  if (isRedisWithFailover) {
+    return 'a restart of the primary is a failover';
+  }
+  return { kind: 'kill', nodes: service.on === 'other' ? lockServer : 'all' };
+};

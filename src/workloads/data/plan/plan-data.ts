@@ -1,0 +1,136 @@
+/**
+ * What the planners of the data's trials share: the form of a planned trial, here called a *case*,
+ * the kinds of place at which trials aim, and the story that plays cases as the steps of a run.
+ *
+ * A *call* is one unit of the application's work, and a *place* is one of its requests, at which a
+ * trial can hold the call back. The *profile* lists the places of a call.
+ */
+
+import type { CallProfile, CallRequest, DataTrial } from '../../../model/data.ts';
+import { holds } from '../../../model/expectation.ts';
+import type { FaultSpec } from '../../../model/fault-kinds.ts';
+import type { Story } from '../../../model/scenario.ts';
+import { type TopologyKind, topologiesLike } from '../../../model/topology.ts';
+import type { PlannedTrial } from '../../../search/planned-trial.ts';
+import { COPIES } from '../calls/data-bed.ts';
+import type { DataService } from '../data-service.ts';
+import type { StoredTrial } from '../trials/script.ts';
+
+export interface DataCase extends PlannedTrial {
+  readonly trial: StoredTrial;
+}
+
+/** The step that makes calls one after the other, to learn their requests. */
+export const LEARNING: PlannedTrial = {
+  name: 'calls-in-turn',
+  trial: { phase: 'working', data: { fault: 'learn' } },
+};
+
+/**
+ * Only a failover needs all the servers of `--on`. Other trials run on a single server of that
+ * kind, if there is such a topology.
+ */
+export const topologyOfCases = (
+  cases: readonly PlannedTrial[],
+  { on }: DataService,
+): TopologyKind => {
+  const hasFailover = cases.some(({ trial }) => trial.data?.fault === 'failover');
+  // The list is, for example, `['etcd', 'etcd-single']`, or only `['sentinel']`.
+  return topologiesLike(on).at(hasFailover ? 0 : -1) as TopologyKind;
+};
+
+/** The trials make every call, so the times for holding, thinking and retrying are not used. */
+export const storyOfCases = (cases: readonly PlannedTrial[], { ttl }: DataService): Story => ({
+  workload: {
+    contenders: COPIES.length,
+    ttl,
+    hold: [0, 0],
+    think: [0, 0],
+    retry: [0, 0],
+    waiting: COPIES,
+    // A cold run makes no warm-up calls.
+    ...(cases.some(({ isCold }) => isCold) && { cold: true }),
+  },
+  steps: cases.map(({ name, trial }) => ({ name, when: { on: 'previous' }, trial })),
+  // Only the invariants count. No lock need be granted afterwards, or be held during a fault.
+  recovery: { grants: 0, within: 1_000 },
+  coverage: { faultsMeetLiveLock: false },
+  expect: holds('its invariants hold whatever happens to a call'),
+});
+
+/** Describes a request in a trial's name: the shape `UPDATE stock 0b0b0b` gives `update-stock`. */
+const slugOf = ({ shape, followedBy = shape }: CallRequest): string =>
+  followedBy
+    .replace(/ [\da-f]{6}$/, '')
+    .toLowerCase()
+    .replaceAll(/[^a-z\d]+/g, '-')
+    .slice(0, 30)
+    .replace(/-$/, '');
+
+/** A request's number in its call makes the name unique, as in `race-at-3-update-stock`. */
+const nameOf = (
+  { fault, at, beforeCommit, oneInstance }: DataTrial,
+  { requests }: CallProfile,
+): string =>
+  [
+    fault,
+    at ? `at-${requests.indexOf(at) + 1}-${slugOf(at)}` : 'plain',
+    beforeCommit && 'before-its-commit',
+    oneInstance && 'in-one-instance',
+  ]
+    .filter(Boolean)
+    .join('-');
+
+/** @param spec the fault that is injected while the request is held back */
+export const caseOf = (
+  data: StoredTrial['data'],
+  calls: CallProfile,
+  spec?: FaultSpec,
+): DataCase => {
+  // Without a restore, a warm-up would change the data before the trial.
+  const isCold = !calls.restores || data.at?.isFirstOnly;
+  return {
+    name: nameOf(data, calls),
+    trial: { phase: 'working', data, ...(spec && { fault: spec }) },
+    // `isAlone` gives a trial fresh servers, which a failover needs because it replaces the
+    // primary.
+    ...((isCold || data.fault === 'failover') && { isAlone: true }),
+    ...(isCold && { isCold: true }),
+    // Servers whose clock can be moved must have been started for that, so a run begins with these.
+    ...(data.fault === 'clock-jump' && { series: data.fault }),
+  };
+};
+
+/** The same fault between two calls, which shows whether it destroys data by itself. */
+export const faultControlOf = ({ name, trial, ...servers }: DataCase): DataCase => ({
+  ...servers,
+  name: `${name}-control`,
+  trial: { ...trial, data: { fault: trial.data.fault } },
+});
+
+/** The calls of a failed trial one after the other, by these instances and without any fault. */
+export const inTurnOf = ({ name, isCold }: DataCase, instances: readonly string[]): DataCase => ({
+  name: `${name}-in-turn`,
+  trial: { phase: 'working', data: { fault: 'race', inTurn: instances } },
+  ...(isCold && { isCold, isAlone: true }),
+});
+
+/** The places with which a write becomes visible to others, apart from writes to a cache. */
+export const effectsIn = (places: readonly CallRequest[]): CallRequest[] =>
+  places.filter(({ role }) => role === 'commit' || role === 'statement' || role === 'command');
+
+/**
+ * The places at which a call does most harm if it has lost its lock: its effects, and each write
+ * that follows a read. Of several writes in a row, the first stands for all.
+ */
+export const stalePlacesIn = ({ requests }: CallProfile): CallRequest[] => {
+  const effects = effectsIn(requests);
+  return requests.filter(
+    (at, index) =>
+      effects.includes(at) || (at.role === 'write' && requests[index - 1]?.role !== 'write'),
+  );
+};
+
+/** Those of `stalePlacesIn` at which the call has a lock that its requests show. */
+export const lockedPlacesIn = (calls: CallProfile): CallRequest[] =>
+  stalePlacesIn(calls).filter(({ isLocked }) => isLocked);

@@ -1,0 +1,168 @@
+/**
+ * Plans the trials of the data that inject a fault, from what the races have shown. A race holds
+ * back one request of a call for a moment, while a second call runs. Everything here is a pure
+ * function.
+ *
+ * - A kill and a lost reply are tried at each *effect*: a request with which a write becomes
+ *   visible, such as a commit.
+ * - Where something kept the second call out, the other faults hold the request until that lock
+ *   must have ended.
+ * - Where nothing did, they hold an effect until the application's own timeouts have passed.
+ */
+
+import {
+  type CallProfile,
+  type CallRequest,
+  DATA_FAULT_NAMES,
+  type DataFault,
+  isServerFault,
+  RACE_FIRST,
+  type RaceLine,
+} from '../../../model/data.ts';
+import type { Millis } from '../../../model/time.ts';
+import type { DataService } from '../data-service.ts';
+import { type FaultTargets, faultFor } from './fault-specs.ts';
+import { caseOf, type DataCase, effectsIn, stalePlacesIn } from './plan-data.ts';
+
+export const INJECTED_FAULTS = DATA_FAULT_NAMES.filter((fault) => fault !== 'race');
+
+/** The time that the second call is given to notice that a lock has ended. */
+export const RIVAL_DELAY: Millis = 1_500;
+
+/**
+ * How many requests of a call get each fault, at most. Pauses and kills find most bugs. The
+ * remaining faults rarely find more, so they get few requests.
+ */
+const MOST_REQUESTS: Readonly<Record<DataFault, number>> = {
+  race: 0,
+  pause: 24,
+  kill: 24,
+  'lost-reply': 12,
+  delay: 6,
+  cut: 4,
+  restart: 4,
+  'clock-jump': 4,
+  failover: 2,
+};
+
+/** What the second call met while the request `at` was held back, in a race that did no harm. */
+export interface SoundRequest extends Pick<RaceLine, 'barrier' | 'keptOut' | 'foundDone'> {
+  readonly at: CallRequest;
+}
+
+/** When a second call gets in after the first instance has died: usually after a `delay`. */
+export type Takeover = (
+  | { readonly kind: 'after'; readonly delay: Millis }
+  /** It stays out for longer than the test is willing to wait. */
+  | { readonly kind: 'never' }
+  /** The test's own run failed, so nothing is known. */
+  | { readonly kind: 'unmeasured'; readonly cause: string }
+) & {
+  /** Set if a dead instance's claim on the work, such as a row, still stood after this time. */
+  readonly claimKeptFor?: Millis;
+};
+
+export interface FaultPlan {
+  /** The trials that the fault needs for an answer. There are none if it does not apply. */
+  readonly cases: readonly DataCase[];
+  /** Why the fault is not tried. If it has cases, they count as left without an answer. */
+  readonly skipped?: string;
+  /** How many requests do not get the fault, because there are too many. */
+  readonly leftOut?: number;
+}
+
+export interface FaultPlanning extends FaultTargets {
+  readonly sound: readonly SoundRequest[];
+  /** A race breaks the data, and the user has not ignored that bug. */
+  readonly hasRace: boolean;
+  readonly takeover: Takeover;
+}
+
+const whyNoTakeover = ({ locks }: CallProfile): string =>
+  locks
+    ? 'its lock outlasts the wait for a takeover. Use a shorter lease, or state it with --ttl'
+    : 'a second call was still refused long after the first had died. If that ends after a time, state it with --ttl';
+
+/** Without a full stop, since reports put it into their own sentences. */
+export const failedMeasurementInWords = (cause: string): string =>
+  `the test's own measurement of a takeover failed (it times how soon another instance can do the work of a dead one): ${cause.replace(/\.$/, '')}`;
+
+/** A time with a margin, and with time for a second call. `gap` is the longest pause in a call. */
+const wellPast = (time: Millis, { gap }: CallProfile): Millis =>
+  Math.round(1.25 * time + RIVAL_DELAY + 2 * gap);
+
+/** How long a call is held to pass the application's own timeouts, which `--ttl` states. */
+export const timeoutsOf = (calls: CallProfile, { ttl }: DataService): Millis =>
+  wellPast(ttl, calls);
+
+/**
+ * The places at which a kill is tried. All statements of a transaction vanish together, so its
+ * commit stands for them. A write to a cache gets a kill only if it is the first after an effect,
+ * since it may mark that work as done.
+ */
+export const killPlacesIn = ({ requests }: CallProfile): CallRequest[] => {
+  const writes = requests.filter(({ writes, role }) => writes && role !== 'write');
+  const places = writes.filter(
+    ({ role }, index) => role !== 'cache' || (writes[index - 1]?.role ?? 'cache') !== 'cache',
+  );
+  return places.length > 0 ? places : requests.slice(-1);
+};
+
+/** A trial's place, and how long its request is held back. */
+type Aim = Pick<DataCase['trial']['data'], 'at' | 'patience' | 'holdsFor'>;
+
+const aimsOf = (fault: DataFault, planning: FaultPlanning): Aim[] => {
+  const { calls, service, sound, hasRace, takeover } = planning;
+  const patience = wellPast(takeover.kind === 'after' ? takeover.delay : 0, calls);
+  if (fault === 'kill') return killPlacesIn(calls).map((at) => ({ at, patience }));
+  if (fault === 'lost-reply') return effectsIn(calls.requests).map((at) => ({ at, patience }));
+
+  const timeouts = timeoutsOf(calls, service);
+  const stalePlaces = stalePlacesIn(calls);
+  const guarded = sound
+    .filter(({ at, keptOut }) => keptOut !== undefined && stalePlaces.includes(at))
+    .map(({ at }) => ({
+      at,
+      patience: fault === 'delay' ? Math.max(patience, timeouts) : patience,
+    }));
+  // With a known race, a fault at an unguarded request could just show that race again.
+  if (hasRace || isServerFault(fault)) return guarded;
+  const unguarded = effectsIn(calls.requests)
+    .filter((at) => sound.some((request) => request.at === at && request.keptOut === undefined))
+    .map((at) => ({ at, holdsFor: timeouts }))
+    .toReversed();
+  // A pause and a cut add to a delay only that they stop the call's heartbeats too.
+  return [...guarded, ...unguarded.slice(0, fault === 'delay' ? undefined : 1)];
+};
+
+/** These two faults need no second call at the same time, so they cannot just repeat a race. */
+const interruptsCall = (fault: DataFault): boolean => fault === 'kill' || fault === 'lost-reply';
+
+const whyNoAim = (fault: DataFault, hasRace: boolean): string => {
+  if (interruptsCall(fault)) return 'the test saw no request that writes';
+  if (hasRace) return RACE_FIRST;
+  return isServerFault(fault)
+    ? 'nothing on a server keeps a second call from writing'
+    : 'the test of two calls at once gave no answer';
+};
+
+export const planFault = (fault: DataFault, planning: FaultPlanning): FaultPlan => {
+  const { calls, hasRace, takeover } = planning;
+  const skip = (reason: string): FaultPlan => ({ cases: [], skipped: reason });
+  if (hasRace && fault !== 'pause' && !interruptsCall(fault)) return skip(RACE_FIRST);
+  const spec = faultFor(fault, planning);
+  // A string says why the fault cannot be tried on these servers.
+  if (typeof spec === 'string') return skip(spec);
+  const aims = aimsOf(fault, planning);
+  if (aims.length === 0) return skip(whyNoAim(fault, hasRace));
+
+  const cases = aims
+    .slice(0, MOST_REQUESTS[fault])
+    .map((aim) => caseOf({ fault, ...aim }, calls, spec));
+  const plan = { cases, leftOut: aims.length - cases.length };
+  // A fault of a server takes the lock away. The others show nothing unless they outlast the lock.
+  const mustOutlastLock = !interruptsCall(fault) && !isServerFault(fault);
+  if (!mustOutlastLock || takeover.kind === 'after') return plan;
+  if (takeover.kind === 'never') return skip(whyNoTakeover(calls));
+  return { ...plan, skipped: failedMeasurementInWords(takeover.cause) };
+};

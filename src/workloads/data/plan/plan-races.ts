@@ -1,0 +1,88 @@
+/**
+ * Plans the races: trials in which two calls to the user's service overlap, and no fault is
+ * injected. They are ordered so that a race shows early. Everything here is a pure function.
+ *
+ * A *place* is a request of a call at which a trial can hold that call back, while a second call
+ * runs. Holding a call before its commit keeps all its reads old and all its writes invisible, so
+ * that place shows most races. A *case* is a planned trial.
+ */
+
+import type { CallProfile, CallRequest, RequestRole } from '../../../model/data.ts';
+import type { Millis } from '../../../model/time.ts';
+import { caseOf, type DataCase, effectsIn, lockedPlacesIn } from './plan-data.ts';
+
+/** The most places of a call that get a race. */
+const MOST_RACES = 200;
+/** Each race at a request that only an instance's first call sends needs fresh instances. */
+const MOST_FRESH_RACES = 4;
+const MOST_COMMITS_IN_ONE_INSTANCE = 4;
+
+/** The plain rounds to one or two instances should take about this long. */
+const PLAIN_TIME: Millis = 1_500;
+/** What a round takes beside its calls, for the restore and the checks. */
+export const ROUND_OVERHEAD: Millis = 130;
+const PLAIN_ROUNDS = { least: 3, most: 10 };
+
+export interface RacePlan {
+  /** The races that are most likely to show a bug: plain calls at once, and then commits. */
+  readonly first: readonly DataCase[];
+  readonly later: readonly DataCase[];
+  /** How many places get no race, because there are too many. */
+  readonly leftOut: number;
+}
+
+/** Two calls begin at once and nothing is held back, as with two `curl` commands. */
+const plainRaces = (calls: CallProfile): DataCase[] => {
+  const fitting = Math.round(PLAIN_TIME / ((calls.duration ?? 0) + ROUND_OVERHEAD));
+  const rounds = Math.min(PLAIN_ROUNDS.most, Math.max(PLAIN_ROUNDS.least, fitting));
+  const twoInstances = caseOf({ fault: 'race', rounds }, calls);
+  // An instance that works in a loop makes one call at a time.
+  return calls.loop
+    ? [twoInstances]
+    : [twoInstances, caseOf({ fault: 'race', rounds, oneInstance: true }, calls)];
+};
+
+/**
+ * Calls in one instance can also meet in its memory, or on a connection that they share. That does
+ * not depend on each single request, so a few places are enough.
+ */
+const placesInOneInstance = (places: readonly CallRequest[]): CallRequest[] => {
+  const firstRead = places.find(({ role }) => role === 'read' || role === 'lock');
+  const firstWrite = places.find(({ writes, role }) => writes && role !== 'cache');
+  const lastEffects = effectsIn(places).slice(-MOST_COMMITS_IN_ONE_INSTANCE).toReversed();
+  return [...new Set([...lastEffects, firstWrite, firstRead])].filter((at) => at !== undefined);
+};
+
+export const planRaces = (calls: CallProfile): RacePlan => {
+  const usual = calls.requests.filter(({ isFirstOnly }) => !isFirstOnly);
+  // After its last write, nothing that a call reads can change the data any more.
+  const lastWrite = usual.findLastIndex(({ writes }) => writes);
+  const places = lastWrite === -1 ? usual : usual.slice(0, lastWrite + 1);
+  const withRole = (...roles: RequestRole[]): CallRequest[] =>
+    places.filter(({ role = 'other' }) => roles.includes(role));
+  // A lock whose lease runs out is a bug of its own, so those races tell later trials where to aim.
+  const essential = lockedPlacesIn(calls);
+  const raceAt = (at: CallRequest): DataCase => ({
+    ...caseOf({ fault: 'race', at }, calls),
+    ...(essential.includes(at) && { isEssential: true }),
+  });
+
+  const commits = [...withRole('commit').toReversed(), ...withRole('statement').toReversed()];
+  const all = [
+    ...commits.map(raceAt),
+    ...withRole('write', 'command', 'lock').map(raceAt),
+    ...withRole('statement').map((at) => caseOf({ fault: 'race', at, beforeCommit: true }, calls)),
+    ...(calls.loop ? [] : placesInOneInstance(places)).map((at) =>
+      caseOf({ fault: 'race', at, oneInstance: true }, calls),
+    ),
+    ...withRole('read').toReversed().map(raceAt),
+    ...withRole('cache').map(raceAt),
+  ];
+  const fresh = calls.requests.filter(({ isFirstOnly }) => isFirstOnly).toReversed();
+  const planned = [...all.slice(0, MOST_RACES), ...fresh.slice(0, MOST_FRESH_RACES).map(raceAt)];
+  return {
+    first: [...plainRaces(calls), ...planned.slice(0, commits.length)],
+    later: planned.slice(commits.length),
+    leftOut: all.length + fresh.length - planned.length,
+  };
+};

@@ -1,0 +1,112 @@
+/**
+ * Measures how long a dead instance keeps others from its work. The test of the data needs that
+ * time, since a pause shows a stale holder only if it outlasts the holder's lock.
+ *
+ * A call is one unit of the service's work, and it sends requests to Redis or a database. The
+ * measurement kills an instance at a request where a second call was kept out, and waits until that
+ * call gets in: the takeover. Two things can keep it out. One is a lock. The other is a claim, such
+ * as a row that marks a job as taken, which makes the second call think the work is done.
+ */
+
+import { WORK_LIMIT } from '../../../model/application.ts';
+import type { CallProfile, CallRequest, RaceLine } from '../../../model/data.ts';
+import type { Millis } from '../../../model/time.ts';
+import type { DataService } from '../data-service.ts';
+import { KILL_HOLDER } from './fault-specs.ts';
+import { caseOf, type DataCase, effectsIn } from './plan-data.ts';
+import { killPlacesIn, RIVAL_DELAY, type SoundRequest, type Takeover } from './plan-faults.ts';
+
+/** The longest wait for a takeover, unless a server shows the lease or `--ttl` states it. */
+const TAKEOVER_LIMIT: Millis = 35_000;
+
+/**
+ * What a trial that times a takeover has given: the record of its two calls, a string with the
+ * reason why it failed, or undefined if it failed for no known reason.
+ */
+export type TimingOutcome = RaceLine | string | undefined;
+
+/**
+ * Whether a server shows a lease that is too long to wait for. The test waits 65 s (`WORK_LIMIT`),
+ * or twice the lease that the user has stated with `--ttl`.
+ */
+export const isLeaseTooLong = ({ lease = 0 }: CallProfile, { ttl }: DataService): boolean =>
+  lease > Math.max(WORK_LIMIT, 2 * ttl);
+
+/** Where a lock and a claim are timed. Each is undefined if there is nothing to time. */
+const placesToTime = (
+  sound: readonly SoundRequest[],
+  calls: CallProfile,
+): { locked: CallRequest | undefined; claimed: CallRequest | undefined } => {
+  // A lock that the database has reported ends with the connection of its holder.
+  const guarded = sound.filter(({ keptOut }) => keptOut !== undefined && keptOut !== 'blocked');
+  // A kill is tried at these places anyway.
+  const killPlaces = killPlacesIn(calls);
+  const placeOf = (fitting: readonly SoundRequest[]) =>
+    (fitting.find(({ at }) => killPlaces.includes(at)) ?? fitting[0])?.at;
+  // The races end at their first bug. If the last effect is left without one, every claim that the
+  // call makes is in place there.
+  const effects = effectsIn(calls.requests).filter(({ isShared }) => !isShared);
+  const untried = effects.length > 1 && !sound.some(({ at }) => at === effects.at(-1));
+  return {
+    // A second call that was kept out, and did not find the work done, faces a lock. That needs
+    // timing only if no server shows its lease.
+    locked:
+      calls.lease === undefined
+        ? placeOf(guarded.filter(({ foundDone }) => !foundDone))
+        : undefined,
+    // A second call that finds the work done, although the first has yet to write, faces a claim.
+    claimed:
+      placeOf(guarded.filter(({ foundDone, at }) => foundDone && at.writes)) ??
+      (untried ? effects.at(-1) : undefined),
+  };
+};
+
+/**
+ * The trials that time a takeover are ordinary kills, in which the second call keeps trying for
+ * long.
+ * @param sound the requests at which a race did no harm
+ * @param tryAll runs these trials, and resolves to a function that looks up their outcomes
+ */
+export const measureTakeover = async (
+  sound: readonly SoundRequest[],
+  calls: CallProfile,
+  service: DataService,
+  tryAll: (cases: readonly DataCase[]) => Promise<(timing: DataCase) => TimingOutcome>,
+): Promise<Takeover> => {
+  // Defined if the requests of a call show a lock with a time to live.
+  const { lease } = calls;
+  if (isLeaseTooLong(calls, service)) {
+    const hasKeptOut = sound.some(({ keptOut }) => keptOut !== undefined);
+    return hasKeptOut ? { kind: 'never' } : after(WORK_LIMIT);
+  }
+
+  const patience = Math.max(TAKEOVER_LIMIT, 2 * service.ttl, 1.25 * (lease ?? 0));
+  const { locked, claimed } = placesToTime(sound, calls);
+  const [lockTiming, claimTiming] = [locked, claimed === locked ? undefined : claimed].map(
+    (at) => at && caseOf({ fault: 'kill', at, patience }, calls, KILL_HOLDER),
+  );
+  const outcomeOf = await tryAll([lockTiming, claimTiming].flatMap((timing) => timing ?? []));
+
+  const ofLock = lockTiming ? takeoverIn(outcomeOf(lockTiming)) : after(lease ?? 0);
+  const ofClaim = claimTiming ? takeoverIn(outcomeOf(claimTiming)) : after(0);
+  // A claim may rightly stay for good. Then only the lock decides how long a fault must last.
+  if (ofClaim.kind === 'never') return { ...ofLock, claimKeptFor: patience };
+  // Otherwise both must have ended, so the later one counts. If either was not seen to end, that is
+  // the result.
+  if (ofLock.kind !== 'after') return ofLock;
+  return ofClaim.kind === 'after' ? after(Math.max(ofLock.delay, ofClaim.delay)) : ofClaim;
+};
+
+const after = (delay: Millis): Takeover => ({ kind: 'after', delay });
+
+const takeoverIn = (outcome: TimingOutcome): Takeover => {
+  if (typeof outcome !== 'object') {
+    return { kind: 'unmeasured', cause: outcome ?? 'its run gave no answer' };
+  }
+  // `enteredAfter` is for how long the second call was kept out.
+  const { keptOut, enteredAfter } = outcome;
+  // The lock has ended with its holder, so nothing kept the second call out.
+  if (keptOut === undefined) return after(0);
+  // The margin is half of the 1.5 s that a second call gets to notice a free lock.
+  return enteredAfter === undefined ? { kind: 'never' } : after(enteredAfter + RIVAL_DELAY / 2);
+};

@@ -1,0 +1,237 @@
+/**
+ * Tells the search (src/search) how to play and confirm the trials of the data. The search deals
+ * the trials to runs, retries those without an answer, and has each suspected bug confirmed once.
+ *
+ * A trial, here called a case, lets two calls to the user's service overlap, and then checks the
+ * user's invariants. A failure is announced and saved at once. It is a bug if the trial fails
+ * again, while the same calls pass one after the other from the same data. Otherwise it was *seen
+ * once*.
+ */
+
+import { rmSync } from 'node:fs';
+import { type CallProfile, isServerFault } from '../../../model/data.ts';
+import type { SeenOnce } from '../../../model/test-facts.ts';
+import type { RunResult } from '../../../model/verdict.ts';
+import type { BatchHooks, BatchOutcome, SearchRules, Suspicion } from '../../../search/search.ts';
+import type { DataService } from '../data-service.ts';
+import { type DataCase, faultControlOf, inTurnOf } from '../plan/plan-data.ts';
+import type { TrialOutcome } from '../trials/trial-player.ts';
+import type { LiveRun, PlayedTrial } from './live-run.ts';
+import type { LiveRuns } from './live-runs.ts';
+
+/** A suspected bug must show again in one of this many repeats. */
+const REPEATS = 3;
+/** Plain calls at once collide only by chance, so their repeat has this many rounds. */
+const ROUNDS_OF_REPEAT = 20;
+
+type Failure = Extract<PlayedTrial, { readonly result: 'broken' }>;
+
+export interface DataSuspicion extends Suspicion<DataCase> {
+  /** The trial after which an invariant was false. */
+  readonly blamed: DataCase;
+  readonly failure: Failure;
+}
+
+/** What a batch of trials leaves behind. */
+export interface PlayedBatch {
+  /**
+   * The run that has played it, and any later run of its repeats. Only the last can still be up.
+   */
+  readonly runs: [LiveRun, ...LiveRun[]];
+  readonly outcomes: ReadonlyMap<DataCase, PlayedTrial>;
+}
+
+export interface DataSearchOptions {
+  readonly service: DataService;
+  /** The requests that one call sends. */
+  readonly calls: CallProfile;
+  readonly runs: Pick<LiveRuns, 'admit' | 'take' | 'giveBack' | 'startTime'>;
+  readonly signal: AbortSignal;
+  /** An invariant has failed in this trial, and printed `output`. */
+  readonly onSighting: (trialName: string, output: string) => void;
+  /** Gets the run that proves a bug, and the name of its trial. */
+  readonly onFind: (result: RunResult, trialName: string) => void;
+}
+
+/** A trial as it was played for a confirmation. */
+type Replayed = PlayedTrial & { readonly run: LiveRun };
+
+export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, PlayedBatch> {
+  readonly keepsRunsUp = true;
+  /** The latest outcome of each trial, by its name. Repeats and controls are not among them. */
+  readonly outcomes = new Map<string, TrialOutcome>();
+  readonly #options: DataSearchOptions;
+  /** The first unconfirmed failure of each kind, by the name of the bug. */
+  readonly #sightings = new Map<string, SeenOnce>();
+
+  constructor(options: DataSearchOptions) {
+    this.#options = options;
+  }
+
+  get seenOnce(): SeenOnce[] {
+    return [...this.#sightings.values()];
+  }
+
+  /**
+   * The search drops the rest of a group after its first bug. One bug shows that the data does not
+   * survive a fault.
+   */
+  groupOf({ trial }: DataCase): string {
+    return trial.data.fault;
+  }
+
+  /** Stops at the first failure, so that its repeat comes next. */
+  async run(cases: readonly DataCase[], { isWanted, onStep }: BatchHooks): Promise<PlayedBatch> {
+    const run = await this.#options.runs.take(cases[0] as DataCase);
+    const outcomes = new Map<DataCase, PlayedTrial>();
+    for (const dataCase of cases) {
+      // Another run may have taken the trial meanwhile.
+      if ((await isWanted?.(dataCase.name, '')) === false) continue;
+      onStep?.(dataCase.name);
+      const outcome = await run.play(dataCase);
+      outcomes.set(dataCase, outcome);
+      this.outcomes.set(dataCase.name, outcome);
+      if (outcome.result === 'broken' || !run.isReusable) break;
+    }
+    return { runs: [run], outcomes };
+  }
+
+  async outcomeOf({ outcomes }: PlayedBatch): Promise<BatchOutcome<DataCase, DataSuspicion>> {
+    const casesWith = (...results: TrialOutcome['result'][]): DataCase[] =>
+      [...outcomes].flatMap(([dataCase, { result }]) => (results.includes(result) ? dataCase : []));
+    return {
+      judged: casesWith('holds', 'broken'),
+      absent: casesWith('absent'),
+      failed: casesWith('open'),
+      unreached: [],
+      whyNoAnswer: [...outcomes.values()].findLast((outcome) => outcome.result === 'open')?.why,
+      suspicions: [...outcomes].flatMap(([blamed, failure]) =>
+        failure.result === 'broken' && failure.bug ? { bug: failure.bug, blamed, failure } : [],
+      ),
+    };
+  }
+
+  /** Plays a trial on the servers of the batch, or on fresh ones if those cannot be used again. */
+  async #playAgain(dataCase: DataCase, { runs }: PlayedBatch): Promise<Replayed> {
+    let run = runs.at(-1) as LiveRun;
+    if (!run.canPlay(dataCase)) {
+      await run.close();
+      run = await this.#options.runs.take(dataCase);
+      runs.push(run);
+    }
+    return { ...(await run.play(dataCase)), run };
+  }
+
+  /**
+   * Saves the evidence of a failure before anything else is tried, so that not even the time limit
+   * can erase it. One sighting of each bug is enough.
+   */
+  async #keepSighting(
+    { bug, blamed, failure }: DataSuspicion,
+    { runs: [run] }: PlayedBatch,
+  ): Promise<void> {
+    if (this.#sightings.has(bug)) return;
+    const { step, output } = failure;
+    this.#options.onSighting(blamed.name, output);
+    const { folder } = await run.snapshot(blamed, { about: [step], isUnconfirmed: true });
+    const why = 'the test ended before that could be confirmed';
+    this.#sightings.set(bug, { trial: blamed.name, output, why, folder });
+  }
+
+  #explainSighting({ bug, blamed }: DataSuspicion, why: string): void {
+    const sighting = this.#sightings.get(bug);
+    if (sighting?.trial !== blamed.name || this.#options.signal.aborted) return;
+    this.#sightings.set(bug, { ...sighting, why });
+  }
+
+  #dropSighting(bug: string): void {
+    const folder = this.#sightings.get(bug)?.folder;
+    if (folder) rmSync(folder, { recursive: true, force: true });
+    this.#sightings.delete(bug);
+  }
+
+  /**
+   * A fault of a server may destroy data by itself, and no lock is to blame for that. So the same
+   * fault is also injected between two calls. Undefined if that gives no answer.
+   */
+  async control(
+    suspicion: DataSuspicion,
+    batch: PlayedBatch,
+  ): Promise<'passes' | 'fails' | undefined> {
+    const { blamed, bug } = suspicion;
+    if (!isServerFault(blamed.trial.data.fault)) return 'passes';
+    const { result } = await this.#playAgain(faultControlOf(blamed), batch);
+    if (result === 'holds') return 'passes';
+    if (result === 'broken') return 'fails';
+    await this.#keepSighting(suspicion, batch);
+    this.#explainSighting(
+      suspicion,
+      `the same fault between two calls gave no answer, so ${bug} is not proved`,
+    );
+    return undefined;
+  }
+
+  async confirm(suspicion: DataSuspicion, batch: PlayedBatch): Promise<boolean> {
+    const { bug, blamed, failure } = suspicion;
+    await this.#keepSighting(suspicion, batch);
+    const { rounds, ...data } = blamed.trial.data;
+    const repeated = rounds
+      ? { ...blamed, trial: { ...blamed.trial, data: { ...data, rounds: ROUNDS_OF_REPEAT } } }
+      : blamed;
+    const repeat = await this.#failAgain(repeated, bug, batch);
+    if (!repeat) {
+      this.#explainSighting(suspicion, 'not again when the trial was repeated');
+      return false;
+    }
+    const controls = await this.#passInTurn(blamed, repeat.callers, batch);
+    if (typeof controls === 'string') {
+      this.#explainSighting(suspicion, controls);
+      return false;
+    }
+    const played = [{ ...failure, run: batch.runs[0] }, repeat, ...controls];
+    const about = played.filter(({ run }) => run === repeat.run).map(({ step }) => step);
+    const proof = await repeat.run.snapshot(repeated, { about });
+    this.#dropSighting(bug);
+    this.#options.onFind(proof, blamed.name);
+    return true;
+  }
+
+  async #failAgain(
+    dataCase: DataCase,
+    bug: string,
+    batch: PlayedBatch,
+  ): Promise<(Failure & Replayed) | undefined> {
+    const repeats = dataCase.trial.data.rounds ? 1 : REPEATS;
+    for (let made = 0; made < repeats && !this.#options.signal.aborted; made += 1) {
+      const repeat = await this.#playAgain(dataCase, batch);
+      if (repeat.result === 'broken' && repeat.bug === bug) return repeat;
+    }
+    return undefined;
+  }
+
+  /**
+   * Makes the calls of a failed trial one after the other. Calls of the two instances may differ,
+   * so both orders are tried.
+   * @returns the controls, or else why they did not pass
+   */
+  async #passInTurn(
+    blamed: DataCase,
+    callers: readonly string[],
+    batch: PlayedBatch,
+  ): Promise<Replayed[] | string> {
+    const reversed = callers.toReversed();
+    const orders = reversed.join() === callers.join() ? [callers] : [callers, reversed];
+    const controls: Replayed[] = [];
+    for (const order of orders) {
+      const control = await this.#playAgain(inTurnOf(blamed, order), batch);
+      if (control.result === 'broken') {
+        return `it also fails when the same ${order.length} calls run one after the other (${order.join(', ')}), so no race is to blame`;
+      }
+      if (control.result !== 'holds') {
+        return `the same calls gave no answer one after the other: ${control.why}`;
+      }
+      controls.push(control);
+    }
+    return controls;
+  }
+}

@@ -1,0 +1,146 @@
+/**
+ * Keeps count of the trials of the data: which were planned for each fault, and what the search
+ * decided about their failures. The report of `test` is made from the resulting `DataFacts`.
+ *
+ * A trial (or case) holds back one request while a second instance makes the same call, and then
+ * checks the user's invariants. The fault `race` does only that. Other faults add a pause, a kill
+ * and so on.
+ */
+
+import { DATA_FAULT_NAMES, type DataFault, RACE_FIRST } from '../../../model/data.ts';
+import type { DataFacts, DataFaultFacts } from '../../../model/test-facts.ts';
+import { isInShard, type ShardPart } from '../../../search/planned-trial.ts';
+import type { Decision } from '../../../search/search.ts';
+import type { DataCase } from '../plan/plan-data.ts';
+import type { FaultPlan } from '../plan/plan-faults.ts';
+import type { TrialOutcome } from '../trials/trial-player.ts';
+import type { DataSuspicion } from './data-search.ts';
+
+/** The name of the bug that two calls at once break the data. */
+const RACE = 'data:race';
+
+export class DataTally {
+  /** Why the latest trial without an answer has none. */
+  doubt: string | undefined;
+  readonly #outcomes: ReadonlyMap<string, TrialOutcome>;
+  readonly #shard: ShardPart | undefined;
+  readonly #plans = new Map<DataFault, FaultPlan>();
+  /** The faults that break the data with a bug that is not ignored. They need no more trials. */
+  readonly #faultsWithBug = new Set<DataFault>();
+  readonly #faultsWithIgnoredBug = new Set<DataFault>();
+  /** The bugs that are both confirmed and ignored. */
+  readonly #ignoredBugs = new Set<string>();
+  /** The bug that each trial has shown, by the name of the trial, whether or not it repeated. */
+  readonly #bugsOfTrials = new Map<string, string>();
+  #hasRace = false;
+
+  /** `outcomes` has the latest outcome of each trial by its name, and grows during the search. */
+  constructor(outcomes: ReadonlyMap<string, TrialOutcome>, shard: ShardPart | undefined) {
+    this.#outcomes = outcomes;
+    this.#shard = shard;
+  }
+
+  /** Two calls at once break the data, and the user has not ignored that bug. */
+  get hasRace(): boolean {
+    return this.#hasRace;
+  }
+
+  get faults(): DataFacts['faults'] {
+    return Object.fromEntries(DATA_FAULT_NAMES.map((fault) => [fault, this.#factsOf(fault)]));
+  }
+
+  setPlan(fault: DataFault, plan: FaultPlan): void {
+    this.#plans.set(fault, plan);
+  }
+
+  /** How many trials were not planned, because a call has too many requests. */
+  get leftOut(): number {
+    return [...this.#plans]
+      .filter(([fault, { skipped }]) => skipped === undefined && !this.#faultsWithBug.has(fault))
+      .reduce((sum, [, { leftOut = 0 }]) => sum + leftOut, 0);
+  }
+
+  /** The trials of a fault that this machine has yet to run. */
+  casesToRun(fault: DataFault): DataCase[] {
+    const plan = this.#plans.get(fault);
+    const cases = plan && plan.skipped === undefined ? this.#ownCasesOf(plan) : [];
+    // The kills that have timed a takeover have been run already.
+    return cases.filter(({ name }) => !this.#outcomes.has(name));
+  }
+
+  /**
+   * Records what the search has decided about a suspected `bug`, which showed in the trial
+   * `blamed`.
+   */
+  addDecision({ bug, blamed }: DataSuspicion, decision: Decision): void {
+    const fault = blamed.trial.data.fault as DataFault;
+    // A race may show in any trial, and says nothing about that trial's fault.
+    const culprit = bug === RACE ? 'race' : fault;
+    this.#bugsOfTrials.set(blamed.name, bug);
+    if (decision === 'bug') {
+      this.#faultsWithBug.add(culprit);
+      this.#hasRace ||= bug === RACE;
+      // The race would hide what this trial's fault does, so that fault is skipped.
+      if (culprit !== fault) this.setPlan(fault, { cases: [], skipped: RACE_FIRST });
+    } else if (decision === 'ignored-bug') {
+      this.#faultsWithIgnoredBug.add(culprit);
+      this.#ignoredBugs.add(bug);
+    } else if (decision === 'control-failed') {
+      // The control injects the same fault between two calls, and the data broke even then.
+      const skipped = 'this fault destroys data on its server, whatever the lock does';
+      this.setPlan(fault, { cases: [], skipped });
+    }
+  }
+
+  /**
+   * `held` counts the trials after which every invariant was true, and `left` those without an
+   * answer. `left` is stated only after an ignored bug. Otherwise the report derives it from the
+   * other fields.
+   */
+  #factsOf(fault: DataFault): DataFaultFacts {
+    const plan = this.#plans.get(fault);
+    // The test has ended before this fault was planned. We report one trial without an answer, so
+    // that the fault does not count as passed.
+    if (!plan) return { trials: 1, held: 0 };
+    const names = this.#countedCasesOf(fault, plan)
+      .map(({ name }) => name)
+      .filter((name) => this.#outcomes.get(name)?.result !== 'absent');
+    const trials = names.length;
+    if (plan.skipped !== undefined) return { trials, held: 0, skipped: plan.skipped };
+
+    const held = names.filter((name) => this.#hasHeld(name)).length;
+    if (this.#faultsWithBug.has(fault)) return { trials, held, isBroken: true };
+    const ignored = names.filter((name) => this.#showedIgnoredBug(name)).length;
+    const left = trials - held - ignored;
+    if (this.#faultsWithIgnoredBug.has(fault)) return { trials, held, isBroken: true, left };
+    return ignored > 0 ? { trials, held, left } : { trials, held };
+  }
+
+  #hasHeld(trial: string): boolean {
+    return this.#outcomes.get(trial)?.result === 'holds';
+  }
+
+  /** Such a trial has its answer, even if it was another trial that confirmed the bug. */
+  #showedIgnoredBug(trial: string): boolean {
+    const bug = this.#bugsOfTrials.get(trial);
+    return bug !== undefined && this.#ignoredBugs.has(bug);
+  }
+
+  /**
+   * Each machine of `--shard` runs every race, and plans faults only at requests whose race has
+   * passed. So a race without an answer counts here even if it belongs to another machine: this one
+   * has left out its faults at that request.
+   */
+  #countedCasesOf(fault: DataFault, plan: FaultPlan): DataCase[] {
+    const own = this.#ownCasesOf(plan);
+    if (fault !== 'race') return own;
+    const isOpen = ({ name }: DataCase): boolean =>
+      !this.#hasHeld(name) && !this.#showedIgnoredBug(name);
+    return plan.cases.filter((race) => own.includes(race) || isOpen(race));
+  }
+
+  /** With `--shard`, several machines share the trials. These are the ones of this machine. */
+  #ownCasesOf({ cases }: FaultPlan): DataCase[] {
+    return cases.filter(({ name }) => isInShard(name, this.#shard));
+  }
+}

@@ -1,0 +1,185 @@
+/**
+ * A run of the data whose servers and instances stay up, while the test decides which trial it
+ * plays next. A real application takes long to start, so one run learns its calls, plays its
+ * trials, and repeats those that fail.
+ *
+ * The run's own folder is only a workspace, and is removed with it. What the user should see is
+ * saved as a *snapshot*: a run folder of its own, with the history so far (see
+ * run/conductor/snapshot.ts). A *case* is a planned trial.
+ */
+
+import { askedBy } from '../../../model/asked-by.ts';
+import { CALLS_IN_TURN, type CallProfile } from '../../../model/data.ts';
+import type { Millis } from '../../../model/time.ts';
+import type { RunResult } from '../../../model/verdict.ts';
+import type { SnapshotSubject, TakeSnapshot } from '../../../run/conductor/snapshot.ts';
+import type { PlannedTrial } from '../../../search/planned-trial.ts';
+import { planStory, type StoryRunner } from '../../../search/story-runner.ts';
+import type { DataService } from '../data-service.ts';
+import type { DirectedRun, Director } from '../data-stage.ts';
+import { dataWorkload } from '../data-workload.ts';
+import { type DataCase, LEARNING, storyOfCases, topologyOfCases } from '../plan/plan-data.ts';
+import type { TrialOutcome } from '../trials/trial-player.ts';
+
+const SCENARIO = 'data';
+
+interface LiveRunOptions extends Pick<Director, 'onWarning'> {
+  /** The first trial, which decides the servers. The first run of a test has none. */
+  readonly dataCase?: DataCase;
+  readonly seed: string;
+  readonly signal: AbortSignal;
+  /** Gets what the run does until it is ready for its first trial. */
+  readonly onDoing?: (text: string) => void;
+}
+
+/** The outcome of a trial, with its name in the history of the run that has played it. */
+export type PlayedTrial = TrialOutcome & { readonly step: string };
+
+export class LiveRun {
+  readonly #runner: StoryRunner;
+  readonly #service: DataService;
+  readonly #options: LiveRunOptions;
+  /** Resolves when the run has ended and its servers are gone. */
+  #ended: Promise<RunResult | undefined> = Promise.resolve(undefined);
+  /** Undefined if the run has ended before it could take a trial. */
+  #directed: DirectedRun | undefined;
+  /** Ends the run. An error becomes its failure. Undefined unless the run waits for trials. */
+  #end: ((error?: unknown) => void) | undefined;
+  #takeSnapshot: TakeSnapshot | undefined;
+  /** How often each trial has been played here. */
+  readonly #tries = new Map<string, number>();
+
+  private constructor(runner: StoryRunner, service: DataService, options: LiveRunOptions) {
+    this.#runner = runner;
+    this.#service = service;
+    this.#options = options;
+  }
+
+  /** Resolves when the run can take a trial, or has failed before that. */
+  static async start(
+    runner: StoryRunner,
+    service: DataService,
+    options: LiveRunOptions,
+  ): Promise<LiveRun> {
+    const run = new LiveRun(runner, service, options);
+    await new Promise<void>((resolve, reject) => {
+      run.#ended = run.#execute(resolve);
+      run.#ended.then(() => resolve(), reject);
+    });
+    return run;
+  }
+
+  #execute(onReady: () => void): Promise<RunResult | undefined> {
+    const { dataCase, seed, signal, onDoing, onWarning } = this.#options;
+    const direct = (directed: DirectedRun, runSignal: AbortSignal) =>
+      new Promise<void>((resolve, reject) => {
+        this.#directed = directed;
+        this.#end = (error) => {
+          this.#end = undefined;
+          if (error === undefined) resolve();
+          else reject(error);
+        };
+        runSignal.throwIfAborted();
+        runSignal.addEventListener('abort', () => this.#end?.(runSignal.reason));
+        onReady();
+      });
+    return this.#runner.run({
+      name: SCENARIO,
+      // All trials are played within the first step. The second only tells the run which servers
+      // its trials need.
+      story: storyOfCases([LEARNING, ...(dataCase ? [dataCase] : [])], this.#service),
+      isWanted: async (step) => step === LEARNING.name,
+      workload: dataWorkload(this.#service, { direct, onWarning }),
+      topology: topologyOfCases(dataCase ? [dataCase] : [], this.#service),
+      seed,
+      signal,
+      onDoing,
+      mayBePartial: true,
+      onBegin: (takeSnapshot) => {
+        this.#takeSnapshot = takeSnapshot;
+      },
+    });
+  }
+
+  get profile(): CallProfile | undefined {
+    return this.#directed?.profile;
+  }
+
+  /** How long its servers and instances took to start. It is 0 until they have. */
+  get startTime(): Millis {
+    return this.#directed?.startTime ?? 0;
+  }
+
+  /** Whether it is still up, and can play further trials. */
+  get isReusable(): boolean {
+    return this.#end !== undefined && !this.#options.dataCase?.isAlone;
+  }
+
+  canPlay({ isAlone, series }: DataCase): boolean {
+    const hasItsServers = series === undefined || series === this.#options.dataCase?.series;
+    return this.isReusable && !isAlone && hasItsServers;
+  }
+
+  /** A trial that spoils the run ends it. */
+  async play({ name, trial }: DataCase): Promise<PlayedTrial> {
+    const tries = (this.#tries.get(name) ?? 0) + 1;
+    this.#tries.set(name, tries);
+    const step = tries === 1 ? name : `${name}-try${tries}`;
+    const outcome =
+      this.#end &&
+      (await this.#directed?.play(step, trial).catch((error: unknown) => this.#end?.(error)));
+    if (outcome && !('spoilsRun' in outcome)) return { ...outcome, step };
+    const result = await this.close();
+    return { result: 'open', why: result?.failure ?? 'its run has ended', ...outcome, step };
+  }
+
+  async #snapshot(
+    replayed: PlannedTrial,
+    name: string,
+    subject: SnapshotSubject,
+  ): Promise<RunResult> {
+    if (!this.#takeSnapshot) throw new Error('the run has not begun');
+    // A replay of the learning must learn again.
+    const calls = replayed === LEARNING ? undefined : this.profile;
+    const service = { ...this.#service, calls };
+    const story = storyOfCases([replayed], service);
+    const topology = topologyOfCases([replayed], service);
+    const plan = planStory(
+      story,
+      { workload: dataWorkload(service), topology },
+      this.#options.seed,
+      name,
+    );
+    // The situation under which a report lists the run, such as a paused holder.
+    const asked = askedBy(story, topology);
+    return { ...(await this.#takeSnapshot(plan, subject)), ...(asked && { asked }) };
+  }
+
+  /** Saves the evidence of a trial. It works until the run is discarded. */
+  snapshot(dataCase: DataCase, subject: SnapshotSubject): Promise<RunResult> {
+    return this.#snapshot(dataCase, SCENARIO, subject);
+  }
+
+  snapshotOfLearning(): Promise<RunResult> {
+    return this.#snapshot(LEARNING, CALLS_IN_TURN, { about: [LEARNING.name] });
+  }
+
+  /** Ends the run, and removes its servers. Its folder stays for snapshots. */
+  close(): Promise<RunResult | undefined> {
+    this.#end?.();
+    return this.#ended;
+  }
+
+  /** Ends the run, and lets its folder outlive the test. */
+  async keep(): Promise<RunResult> {
+    const result = await this.close();
+    if (!result) throw new Error('the run has not begun');
+    this.#runner.keep(result);
+    return result;
+  }
+
+  async discard(): Promise<void> {
+    const result = await this.close();
+    if (result) this.#runner.discard(result);
+  }
+}

@@ -1,0 +1,90 @@
+/**
+ * Keeps the runs of the data up between two batches of trials, so that the next batch need not
+ * start servers and instances again.
+ *
+ * A *place* is the scheduler's permission for one run, and `--jobs` sets their number. A batch
+ * holds one while it works. An idle run needs one too, so it keeps the place of its last batch, and
+ * hands it to the next.
+ */
+
+import type { Millis } from '../../../model/time.ts';
+import type { Admit } from '../../../search/run-batches.ts';
+import type { DataCase } from '../plan/plan-data.ts';
+import type { LiveRun } from './live-run.ts';
+
+interface LiveRunsOptions {
+  /** The run that has learned the calls. It began before the scheduler had any other run. */
+  readonly first: LiveRun;
+  /** Waits for a place of the command's scheduler. */
+  readonly admit: Admit;
+  /** Starts a run for this trial. `number` counts the runs. */
+  readonly start: (dataCase: DataCase, number: number) => Promise<LiveRun>;
+}
+
+export class LiveRuns implements AsyncDisposable {
+  readonly #options: LiveRunsOptions;
+  readonly #idle: LiveRun[];
+  /** The places that idle runs keep. */
+  readonly #keptPlaces: Disposable[] = [];
+  /** The batches that wait for a place. */
+  readonly #waiting: ((place: Disposable) => void)[] = [];
+  readonly #all: LiveRun[];
+
+  constructor(options: LiveRunsOptions) {
+    this.#options = options;
+    this.#all = [options.first];
+    this.#idle = options.first.isReusable ? [options.first] : [];
+  }
+
+  /** The quickest start so far. The first run may have made a slow setup that later runs skip. */
+  get startTime(): Millis {
+    const times = this.#all.map(({ startTime }) => startTime).filter((time) => time > 0);
+    return times.length > 0 ? Math.min(...times) : 0;
+  }
+
+  /** Waits for a place for a batch: that of an idle run, or else a new one. */
+  readonly admit: Admit = async () => {
+    const place =
+      this.#keptPlaces.pop() ??
+      (await new Promise<Disposable>((resolve) => {
+        this.#waiting.push(resolve);
+        void this.#options.admit().then((granted) => this.#handOn(granted));
+      }));
+    return { [Symbol.dispose]: () => this.#handOn(place) };
+  };
+
+  #handOn(place: Disposable): void {
+    const isNeededByIdleRun = this.#keptPlaces.length < this.#idle.length;
+    const next = this.#waiting.shift();
+    if (next) next(place);
+    else if (isNeededByIdleRun) this.#keptPlaces.push(place);
+    else place[Symbol.dispose]();
+  }
+
+  /** A run for this trial. The caller must hold a place, and have no other run up. */
+  async take(dataCase: DataCase): Promise<LiveRun> {
+    const index = this.#idle.findIndex((run) => run.canPlay(dataCase));
+    const [idle] = index === -1 ? [] : this.#idle.splice(index, 1);
+    if (this.#keptPlaces.length > this.#idle.length) this.#keptPlaces.pop()?.[Symbol.dispose]();
+    if (idle) return idle;
+    // The caller's place may be that of an idle run, which must then make room.
+    if (this.#idle.length > this.#keptPlaces.length) await this.#idle.pop()?.discard();
+    const run = await this.#options.start(dataCase, this.#all.length);
+    this.#all.push(run);
+    return run;
+  }
+
+  /** @param isWanted whether more trials may follow, for which a run is worth keeping */
+  async giveBack(runs: readonly LiveRun[], isWanted: boolean): Promise<void> {
+    for (const run of runs) {
+      if (isWanted && run.isReusable) this.#idle.push(run);
+      else await run.discard();
+    }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#idle.length = 0;
+    await Promise.all(this.#all.map((run) => run.discard()));
+    for (const place of this.#keptPlaces.splice(0)) place[Symbol.dispose]();
+  }
+}

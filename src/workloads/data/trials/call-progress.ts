@@ -1,0 +1,128 @@
+/**
+ * Observes whether a call is getting on, or is kept out by something such as a lock. A trial holds
+ * back one call while a second one runs, and must release the first as soon as the second waits for
+ * it, but no sooner. A second call that is merely slow would otherwise never overlap the first.
+ *
+ * The evidence is, in this order:
+ * - The database says that the call's statement waits for a lock.
+ * - The call repeats a request, or subscribes to a change, and sends nothing new.
+ * - It sends nothing for much longer than a usual call ever does, and uses no processor.
+ *
+ * The *profile* describes a usual call. A request's *signature* is its text without values, with
+ * its kind of reply.
+ */
+
+import { doneAt } from '../../../history/call-effects.ts';
+import { hasSucceeded, isSqlWork, signatureOf } from '../../../history/call-requests.ts';
+import type { Exchange } from '../../../history/traffic.ts';
+import type { CallProfile, KeptOut } from '../../../model/data.ts';
+import type { Millis } from '../../../model/time.ts';
+import type { AppCall } from '../calls/calls.ts';
+import type { DataBed } from '../calls/data-bed.ts';
+import { isIdle } from '../calls/readiness.ts';
+
+/** The database is asked about a statement once it has been without a reply for this long. */
+const ASK_AFTER: Millis = 20;
+/** What is allowed on top of a multiple of the longest usual pause, for the machine's jitter. */
+const POLLING_MARGIN: Millis = 100;
+const SILENCE_MARGIN: Millis = 500;
+/** How long the instance is watched to see whether it computes. */
+const IDLE_SAMPLE: Millis = 150;
+/** A call that gets nowhere for this much longer counts as kept out, however busy it looks. */
+const BUSY_LIMIT: Millis = 10_000;
+
+/** How a call is kept out, and at which server. The server is unknown if it has sent nothing. */
+export interface Obstacle {
+  readonly how: KeptOut;
+  readonly node: string | undefined;
+}
+
+/** Splits the requests of a call into those that a usual call has too, and the others. */
+export const compareWithUsual = (
+  requests: readonly Exchange[],
+  { first }: Pick<CallProfile, 'first'>,
+): { usual: Exchange[]; unusual: Exchange[] } => {
+  const unmatched = [...first];
+  const usual: Exchange[] = [];
+  const unusual: Exchange[] = [];
+  for (const request of requests) {
+    const index = unmatched.indexOf(signatureOf(request));
+    if (index === -1) unusual.push(request);
+    else usual.push(request);
+    if (index !== -1) unmatched.splice(index, 1);
+  }
+  return { usual, unusual };
+};
+
+/**
+ * Finds the call's last step forward: a request that a usual call has too, or one that this call
+ * has not sent before. `repeats` are the requests since then.
+ */
+export const lastProgressIn = (
+  requests: readonly Exchange[],
+  profile: Pick<CallProfile, 'first'>,
+): { last: Exchange | undefined; repeats: Exchange[]; isUnusual: boolean } => {
+  const usual = new Set(compareWithUsual(requests, profile).usual);
+  const seen = new Set<string>();
+  let lastIndex = -1;
+  for (const [index, request] of requests.entries()) {
+    // The reply is left out, since the latest attempt may still lack one.
+    const kind = `${request.node} ${request.shape} ${request.keys}`;
+    if (usual.has(request) || !seen.has(kind)) lastIndex = index;
+    seen.add(kind);
+  }
+  const last = requests[lastIndex];
+  const isUnusual = last?.reply !== undefined && !usual.has(last);
+  return { last, repeats: requests.slice(lastIndex + 1), isUnusual };
+};
+
+/** A long statement is recorded with `…` in its middle, and the database may cut its end. */
+const isSameStatement = ({ text }: Exchange, statement: string): boolean =>
+  statement.startsWith(text.split('…')[0]?.trimEnd() ?? text);
+
+/**
+ * Asks the database about the statements of the call that have no reply yet.
+ * @returns `running` if it is working on them, and undefined if there are none or it cannot tell
+ */
+const askDatabase = async (
+  bed: DataBed,
+  call: AppCall,
+): Promise<Obstacle | 'running' | undefined> => {
+  const pending = call
+    .possibleRequests()
+    .filter((request) => !request.reply && (isSqlWork(request) || request.commits));
+  if (pending.length === 0) return undefined;
+  if (pending.every(({ at }) => bed.since(at) < ASK_AFTER)) return 'running';
+  const statements = await bed.stores.blockedStatements();
+  if (!statements) return undefined;
+  const blocked = pending.find((request) =>
+    statements.some((statement) => isSameStatement(request, statement)),
+  );
+  return blocked ? { how: 'blocked', node: blocked.node } : 'running';
+};
+
+/** What keeps a call out that is not over yet. Undefined if it is getting on. */
+export const obstacleOf = async (
+  bed: DataBed,
+  call: AppCall,
+  profile: CallProfile,
+): Promise<Obstacle | undefined> => {
+  const answer = await askDatabase(bed, call);
+  if (typeof answer === 'object') return answer;
+
+  const { last, repeats, isUnusual } = lastProgressIn(call.requests(), profile);
+  const stalledFor = bed.since(last ? doneAt(last) : call.from);
+  const node = (repeats.findLast((request) => !hasSucceeded(request)) ?? repeats.at(-1) ?? last)
+    ?.node;
+  const isWaiting = repeats.length >= 2 || (isUnusual && last?.listens);
+  if (isWaiting && stalledFor > 2 * profile.gap + POLLING_MARGIN) return { how: 'refused', node };
+
+  const silence = 3 * profile.gap + SILENCE_MARGIN;
+  if (stalledFor < silence) return undefined;
+  const isStuck =
+    stalledFor > silence + BUSY_LIMIT ||
+    (answer !== 'running' && (await isIdle(bed, call.copy, IDLE_SAMPLE)));
+  const hasMovedOn = call.isOver() || lastProgressIn(call.requests(), profile).last !== last;
+  if (!isStuck || hasMovedOn) return undefined;
+  return { how: isUnusual || repeats.length > 0 ? 'refused' : 'silent', node };
+};

@@ -1,0 +1,84 @@
+/**
+ * Plays the script of one trial (see script.ts), step by step. It knows no kind of trial, and only
+ * keeps track of the calls that have begun and the request that is held back. `Actions` does the
+ * real work on the servers and instances.
+ */
+
+import type { FaultSpec } from '../../../model/fault-kinds.ts';
+import type { Millis } from '../../../model/time.ts';
+import { RIVAL, VICTIM } from '../../../model/trial.ts';
+import type { Hold, InstanceName, Script, ScriptStep } from './script.ts';
+
+/** What a script can do. A *call* is one unit of the application's work. */
+export interface Actions {
+  /** Begins a call, which becomes the latest one. */
+  start(instance: string): Promise<void>;
+  startTogether(instances: readonly string[]): Promise<void>;
+  /**
+   * Begins a call, and waits until one of its requests is held back.
+   * @returns the instance that has sent it, or undefined if the call ended without it
+   */
+  startHeld(instance: string, hold: Hold): Promise<string | undefined>;
+  /** Resolves when the latest call is done, or is seen to be kept out. */
+  awaitLatest(): Promise<void>;
+  retryLatest(patience: Millis): Promise<void>;
+  wait(time: Millis): Promise<void>;
+  inject(name: string, fault: FaultSpec): Promise<void>;
+  heal(name: string): Promise<void>;
+  disconnect(): Promise<void>;
+  drop(): Promise<void>;
+  release(): Promise<void>;
+  finish(): Promise<void>;
+  check(after: 'trial' | 'control'): Promise<void>;
+}
+
+/** The steps that do not depend on which instance is held. */
+const act = (
+  step: Exclude<ScriptStep, { do: 'start' | 'inject' }>,
+  actions: Actions,
+): Promise<void> => {
+  switch (step.do) {
+    case 'start-together':
+      return actions.startTogether(step.on);
+    case 'await':
+      return actions.awaitLatest();
+    case 'retry':
+      return actions.retryLatest(step.for);
+    case 'wait':
+      return actions.wait(step.for);
+    case 'heal':
+      return actions.heal(step.name);
+    case 'check':
+      return actions.check(step.after);
+    default:
+      return actions[step.do]();
+  }
+};
+
+const instanceOf = (name: InstanceName, held: string): string => {
+  if (name === 'held') return held;
+  if (name !== 'other') return name;
+  return held === VICTIM ? RIVAL : VICTIM;
+};
+
+const aimedAt = (instance: string, fault: FaultSpec): FaultSpec =>
+  'contender' in fault ? { ...fault, contender: instance } : fault;
+
+/** @returns false if the request to hold back did not come, which ends the script there */
+export const playScript = async (script: Script, actions: Actions): Promise<boolean> => {
+  let held: string = VICTIM;
+  for (const step of script) {
+    if (step.do === 'inject') {
+      await actions.inject(step.name, aimedAt(held, step.fault));
+    } else if (step.do !== 'start') {
+      await act(step, actions);
+    } else if (step.hold) {
+      const sender = await actions.startHeld(instanceOf(step.on, held), step.hold);
+      if (sender === undefined) return false;
+      held = sender;
+    } else {
+      await actions.start(instanceOf(step.on, held));
+    }
+  }
+  return true;
+};

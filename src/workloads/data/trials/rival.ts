@@ -1,0 +1,154 @@
+/**
+ * The *rival* in a trial of the data. While the test holds back one request of a call, the rival
+ * makes the same call. Something may keep it out, such as a Redis lock or a locked row. The server
+ * at which that happens is the *barrier*. The rival can then try again, until it gets past the
+ * barrier, for example because the lock has expired.
+ *
+ * Its progress is measured by comparing its requests with those of a usual call. The *profile*
+ * lists those: `first` for a call on fresh data, and `second` for the call after it. Requests are
+ * compared by *signature*, which is their text without values, and their kind of reply.
+ */
+
+import { doesWorkOf, hasSucceeded, missingFrom } from '../../../history/call-requests.ts';
+import type { CallProfile, RaceLine } from '../../../model/data.ts';
+import { pause } from '../../../model/deadline.ts';
+import { TooLateError } from '../../../model/errors.ts';
+import { duration } from '../../../model/phrases.ts';
+import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
+import { type AppCall, CALL_LIMIT } from '../calls/calls.ts';
+import type { DataBed } from '../calls/data-bed.ts';
+import { compareWithUsual, type Obstacle, obstacleOf } from './call-progress.ts';
+
+/**
+ * The `patience` of `keepTrying` is planned so that the lease ends at least this long before it
+ * does.
+ */
+const LAST_CHANCE: Millis = 1_000;
+/** Each look at a call compares all its requests, and may ask the database. */
+const LOOK_INTERVAL: Millis = 30;
+/** How long to wait beyond the patience for a rival that sleeps between its attempts. */
+const BACK_OFF_LIMIT: Millis = 30_000;
+/**
+ * The pause between two calls is the time spent so far, divided by this, but at least the minimum.
+ */
+const RETRY_PAUSE_DIVISOR = 12;
+const MIN_RETRY_PAUSE: Millis = 250;
+
+/** These go into the run's history, and model/data.ts explains them. */
+type RivalFacts = Pick<RaceLine, 'barrier' | 'keptOut' | 'foundDone' | 'enteredAfter'>;
+
+export class Rival {
+  facts: RivalFacts = {};
+  readonly #bed: DataBed;
+  readonly #profile: CallProfile;
+  /** The signatures of the writes that the held call had made for good before it was held. */
+  readonly #doneByFirst: readonly string[];
+  /** How many requests of a usual call the first try made before it was kept out. */
+  #firstProgress = 0;
+
+  constructor(bed: DataBed, profile: CallProfile, doneByFirst: readonly string[]) {
+    this.#bed = bed;
+    this.#profile = profile;
+    this.#doneByFirst = doneByFirst;
+  }
+
+  /**
+   * Whether the call has made the usual writes. It may skip what the held call has done already,
+   * such as noting when a token was last used. If a second call changes data too (`repeats`), its
+   * writes also count.
+   */
+  #hasDoneWork(call: AppCall): boolean {
+    const { first, second, repeats } = this.#profile;
+    const signatures = call.signatures();
+    return (
+      call.isOver() &&
+      (doesWorkOf(first, [...signatures, ...this.#doneByFirst]) ||
+        (repeats && doesWorkOf(second, signatures)))
+    );
+  }
+
+  /**
+   * Where a call that is over has given up: at a request that did not succeed, or else at its last.
+   */
+  #refusalOf(call: AppCall): Obstacle {
+    const { usual, unusual } = compareWithUsual(call.requests(), this.#profile);
+    const refused = unusual.findLast((request) => !hasSucceeded(request));
+    return { how: 'refused', node: (refused ?? unusual.at(-1) ?? usual.at(-1))?.node };
+  }
+
+  /**
+   * Resolves when the call is over or is kept out. The first such call sets `facts`.
+   * @throws TooLateError
+   */
+  async await(call: AppCall, isFirstTry: boolean): Promise<void> {
+    let obstacle: Obstacle | undefined;
+    const hasStopped = async (): Promise<boolean> => {
+      obstacle = call.isOver() ? undefined : await obstacleOf(this.#bed, call, this.#profile);
+      return call.isOver() || obstacle !== undefined;
+    };
+    if (!(await this.#bed.until(hasStopped, CALL_LIMIT, LOOK_INTERVAL))) {
+      throw new TooLateError(`the call of ${call.copy} did not end within ${duration(CALL_LIMIT)}`);
+    }
+    if (!isFirstTry || this.#hasDoneWork(call)) return;
+    const { how, node } = obstacle ?? this.#refusalOf(call);
+    const foundDone =
+      call.isOver() && missingFrom(this.#profile.second, call.signatures()).length === 0;
+    this.#firstProgress = compareWithUsual(call.requests(), this.#profile).usual.length;
+    this.facts = {
+      keptOut: how,
+      ...(node !== undefined && { barrier: node }),
+      ...(foundDone && { foundDone }),
+    };
+  }
+
+  /**
+   * Whether the call is still kept out after the lease has ended, which it has by the time `since`.
+   * A rival may sleep through that moment. So its last request must have been answered after
+   * `since`, or still be waiting inside a server.
+   */
+  async #hasHadItsChance(call: AppCall, since: Nanos): Promise<boolean> {
+    const hasAskedSince = (call.requests().at(-1)?.reply?.at ?? since) >= since;
+    return hasAskedSince && (await obstacleOf(this.#bed, call, this.#profile)) !== undefined;
+  }
+
+  /**
+   * Repeats the call of a rival that was kept out. Resolves when it has got in, or after
+   * `patience`.
+   */
+  async keepTrying(
+    firstTry: AppCall,
+    patience: Millis,
+    callAgain: () => Promise<AppCall>,
+  ): Promise<void> {
+    const bed = this.#bed;
+    const began = bed.now;
+    const left = (): Millis => patience - bed.since(began);
+    const leaseEnd = began + millisToNanos(patience - LAST_CHANCE);
+    for (let call = firstTry; this.facts.keptOut !== undefined; call = await callAgain()) {
+      await bed.until(call.isOver, left());
+      await bed.until(
+        async () => call.isOver() || (await this.#hasHadItsChance(call, leaseEnd)),
+        BACK_OFF_LIMIT,
+        LOOK_INTERVAL,
+      );
+      // The first usual request beyond those of the first try shows that the rival has got in.
+      const entry = compareWithUsual(call.requests(), this.#profile).usual[this.#firstProgress];
+      const enteredAt = entry?.reply?.at ?? (this.#hasDoneWork(call) ? bed.now : undefined);
+      if (enteredAt !== undefined) {
+        // The spread comes last, so that the time of an earlier entry stays.
+        this.facts = {
+          enteredAfter: Math.ceil(nanosToMillis(Math.max(0, enteredAt - began))),
+          ...this.facts,
+        };
+      }
+      // A rival that has got in may find the work done, and write nothing. It needs another call
+      // only if a request of this one gave an error.
+      const hasGotThrough = entry && call.requests().every(({ reply }) => !reply?.error);
+      if (this.#hasDoneWork(call) || hasGotThrough || left() <= 0) return;
+      await pause(
+        Math.min(left(), Math.max(MIN_RETRY_PAUSE, bed.since(began) / RETRY_PAUSE_DIVISOR)),
+        bed.signal,
+      );
+    }
+  }
+}

@@ -1,0 +1,195 @@
+/**
+ * A trial of the data is a *script*: a list of steps, which interpreter.ts plays. This file has the
+ * steps, and turns the stored description of a trial into its script. It is pure.
+ *
+ * A *call* is one unit of the application's work, such as one run of `--load`, and its *requests*
+ * are the queries that it sends. A race at an UPDATE is this script:
+ *
+ *     start a call on c1, and hold back its UPDATE
+ *     start a call on the other instance
+ *     await that call, until it is done or kept out
+ *     release the UPDATE
+ *     finish both calls
+ *     check the invariants
+ */
+
+import type { CallProfile, CallRequest, DataFault, DataTrial } from '../../../model/data.ts';
+import type { FaultSpec } from '../../../model/fault-kinds.ts';
+import type { Millis } from '../../../model/time.ts';
+import type { TrapSpec } from '../../../model/trap.ts';
+import { RIVAL, type Trial, VICTIM } from '../../../model/trial.ts';
+
+/**
+ * Where a call is held back. `holds` says whether that is before the request, its commit or its
+ * reply.
+ */
+export interface Hold extends Pick<TrapSpec, 'holds' | 'scope'> {
+  readonly at: CallRequest;
+}
+
+/**
+ * An instance by its name, or by its part in the trial. If work goes on after the reply, as with a
+ * queue, either instance may send the request that is held. So `held` is the instance that has sent
+ * it, and `other` is the one that has not.
+ */
+export type InstanceName = 'held' | 'other' | (string & {});
+
+export type ScriptStep =
+  /** Begins a call. With `hold`, it waits until the request has come, or else ends the script. */
+  | { readonly do: 'start'; readonly on: InstanceName; readonly hold?: Hold }
+  /** Begins a call in each of these instances at the same moment. */
+  | { readonly do: 'start-together'; readonly on: readonly string[] }
+  /** Waits until the latest call is done, or is seen to be kept out. */
+  | { readonly do: 'await' }
+  /** Repeats the latest call for as long as it is kept out, but no longer than `for`. */
+  | { readonly do: 'retry'; readonly for: Millis }
+  | { readonly do: 'wait'; readonly for: Millis }
+  /** A fault that names an instance hits the held one. */
+  | { readonly do: 'inject'; readonly name: string; readonly fault: FaultSpec }
+  | { readonly do: 'heal'; readonly name: string }
+  /** Closes the held instance's other connections to the server that kept the latest call out. */
+  | { readonly do: 'disconnect' }
+  /** Closes the connection of the held request, so that it or its reply never arrives. */
+  | { readonly do: 'drop' }
+  /** Lets the held request go on. */
+  | { readonly do: 'release' }
+  /** Waits until all calls are over. */
+  | { readonly do: 'finish' }
+  | { readonly do: 'check'; readonly after: 'trial' | 'control' };
+
+export type Script = readonly ScriptStep[];
+
+/** What a script depends on, apart from the trial. */
+export interface ScriptContext extends Pick<CallProfile, 'lease'> {
+  /** The servers copy their data to replicas, which the test can prevent. */
+  readonly hasReplication: boolean;
+}
+
+type TrialWithSpec = DataTrial & { readonly spec: FaultSpec | undefined };
+
+const FINISH = { do: 'finish' } as const;
+const RELEASE = { do: 'release' } as const;
+const CHECK = { do: 'check', after: 'trial' } as const;
+const CHECK_CONTROL = { do: 'check', after: 'control' } as const;
+
+const callsInTurn = (instances: readonly string[]): Script =>
+  instances.flatMap((on) => [{ do: 'start', on }, FINISH]);
+
+/** The steps that inject and heal the trial's fault. They are empty if it has none. */
+const faultSteps = ({ fault: name, spec }: TrialWithSpec): { inject: Script; heal: Script } => {
+  if (!spec) return { inject: [], heal: [] };
+  const inject = { do: 'inject', name, fault: spec } as const;
+  const heal = { do: 'heal', name } as const;
+  // A restart is a kill of the servers that is healed at once.
+  return name === 'restart'
+    ? { inject: [inject, heal], heal: [] }
+    : { inject: [inject], heal: [heal] };
+};
+
+/** Two calls begin at once, and nothing is held back. */
+const plainRace = ({ oneInstance }: DataTrial): Script => [
+  { do: 'start-together', on: [VICTIM, oneInstance ? VICTIM : RIVAL] },
+  FINISH,
+  CHECK,
+];
+
+/** A control: the fault comes between calls, which shows whether it destroys data by itself. */
+const faultBetweenCalls = (trial: TrialWithSpec): Script => {
+  const { inject, heal } = faultSteps(trial);
+  return [
+    ...callsInTurn([VICTIM]),
+    ...inject,
+    ...callsInTurn([RIVAL, RIVAL]),
+    ...heal,
+    CHECK_CONTROL,
+  ];
+};
+
+const retrySteps = ({ patience }: DataTrial): Script =>
+  patience === undefined ? [] : [{ do: 'retry', for: patience }];
+
+/** The client repeats a call that has failed, and reaches the other instance. */
+const clientRetry = (trial: DataTrial): Script => [
+  { do: 'start', on: 'other' },
+  { do: 'await' },
+  ...retrySteps(trial),
+];
+
+/** The instance dies before its request arrives, and starts again as under a supervisor. */
+const kill = (trial: TrialWithSpec, at: CallRequest): Script => {
+  const { inject, heal } = faultSteps(trial);
+  return [
+    { do: 'start', on: VICTIM, hold: { at, holds: 'request', scope: 'connection' } },
+    ...inject,
+    { do: 'drop' },
+    ...heal,
+    ...clientRetry(trial),
+    RELEASE,
+    FINISH,
+    CHECK,
+  ];
+};
+
+/** The server carries the request out, and the connection breaks before the reply arrives. */
+const lostReply = (trial: DataTrial, at: CallRequest): Script => [
+  { do: 'start', on: VICTIM, hold: { at, holds: 'reply', scope: 'connection' } },
+  { do: 'drop' },
+  RELEASE,
+  FINISH,
+  ...clientRetry(trial),
+  FINISH,
+  CHECK,
+];
+
+/**
+ * A second call runs while the request is held back. Its first try shows whether anything keeps it
+ * out, and the fault comes after that. A plain race has no fault.
+ */
+const overlap = (trial: TrialWithSpec, at: CallRequest, { lease }: ScriptContext): Script => {
+  const { fault, beforeCommit, oneInstance, holdsFor } = trial;
+  const { inject, heal } = faultSteps(trial);
+  // A `cut` holds back all traffic of the instance.
+  const scope = fault === 'cut' ? 'machine' : 'connection';
+  const secondCall: Script = [{ do: 'start', on: oneInstance ? 'held' : 'other' }, { do: 'await' }];
+  // A lock without a lease ends only when its server gives up the connection.
+  const disconnect: Script = fault === 'cut' && lease === undefined ? [{ do: 'disconnect' }] : [];
+  // Some applications look for overdue work only when another call comes.
+  const longHold: Script =
+    holdsFor === undefined ? [] : [{ do: 'wait', for: holdsFor }, ...secondCall];
+  return [
+    { do: 'start', on: VICTIM, hold: { at, holds: beforeCommit ? 'commit' : 'request', scope } },
+    ...secondCall,
+    ...inject,
+    ...disconnect,
+    ...retrySteps(trial),
+    ...longHold,
+    RELEASE,
+    // A paused instance must run again to finish its call. Other faults last until the calls are
+    // over.
+    ...(fault === 'pause' ? [...heal, FINISH] : [FINISH, ...heal]),
+    CHECK,
+  ];
+};
+
+const mainSteps = (trial: TrialWithSpec, context: ScriptContext): Script => {
+  const { fault, at, inTurn } = trial;
+  if (inTurn) return [...callsInTurn(inTurn), CHECK_CONTROL];
+  if (!at) return fault === 'race' ? plainRace(trial) : faultBetweenCalls(trial);
+  if (fault === 'kill') return kill(trial, at);
+  return fault === 'lost-reply' ? lostReply(trial, at) : overlap(trial, at, context);
+};
+
+/** A trial as a run stores it: `data` describes it, and `fault` is what it injects, if anything. */
+export type StoredTrial = Trial & { readonly data: DataTrial & { readonly fault: DataFault } };
+
+export const scriptOf = ({ data, fault }: StoredTrial, context: ScriptContext): Script => {
+  const steps = mainSteps(
+    { ...data, spec: typeof fault === 'object' ? fault : undefined },
+    context,
+  );
+  // A failover loses the lock only if the replicas have not received it.
+  const losesLock = data.fault === 'failover' && context.hasReplication;
+  return losesLock
+    ? [{ do: 'inject', name: 'cut', fault: { kind: 'cut-replication' } }, ...steps]
+    : steps;
+};
