@@ -1,0 +1,104 @@
+import { describe, expect, it } from 'vitest';
+import {
+  doneAt,
+  effectOf,
+  lastingWrites,
+  mayWrite,
+  targetOf,
+  touches,
+  writesCache,
+} from './call-effects.ts';
+import {
+  commit,
+  EMPTY,
+  expiring,
+  inTransaction,
+  recorded,
+  redis,
+  type Sent,
+  sql,
+  textsOf,
+} from './exchanges.fixture.ts';
+import type { Exchange } from './traffic.ts';
+
+const only = (request: Sent): Exchange => recorded(request)[0] as Exchange;
+
+it('names a table without its schema and quotes, and a key as it is', () => {
+  const requests = recorded(sql('UPDATE public."Order"'), redis('GET', 'Shop.Stock'));
+  expect(requests.map(targetOf)).toEqual(['order', 'Shop.Stock']);
+});
+
+it('sees that a query touches the tables of its joins', () => {
+  const join = only(sql('SELECT carts', { tables: ['carts', 'coupons'] }));
+  const names = ['carts', 'coupons', 'orders', undefined];
+  expect(names.filter((name) => touches(join, name))).toEqual(['carts', 'coupons']);
+});
+
+it('dates a request by its reply, if it has one', () => {
+  const requests = recorded(sql('UPDATE stock'), sql('UPDATE stock', { reply: null }));
+  expect(requests.map((request) => doneAt(request) > request.at)).toEqual([true, false]);
+});
+
+it.each([
+  ['transfer', 'SELECT "transfer" ($1, $2)', true],
+  ['stock', 'SELECT count(*) FROM stock', false],
+  ['nextval', "SELECT nextval('ids')", false],
+  ['pg_advisory_xact_lock', 'SELECT pg_advisory_xact_lock(1)', false],
+])('tells whether a SELECT of %s may write', (subject, text, writes) => {
+  expect(mayWrite(only(sql(`SELECT ${subject}`, { text })))).toBe(writes);
+});
+
+it('lets a write take effect with the next commit of its connection, or else at once', () => {
+  const requests = recorded(
+    commit(),
+    sql('INSERT audit'),
+    inTransaction('UPDATE stock'),
+    commit({ connection: 2 }),
+    commit(),
+  );
+  const effects = requests.slice(1, 3).map((write) => effectOf(write, requests).line);
+  expect(effects).toEqual([2, 5]);
+});
+
+it.each<[string, Sent[], boolean]>([
+  ['an expiring value after a miss', [redis('GET', 'a', EMPTY), expiring('SET', 'a', 60)], true],
+  ['its removal', [redis('GET', 'a', EMPTY), redis('SETEX', 'a'), redis('DEL', 'a')], true],
+  ['a value that stays', [redis('GET', 'a', EMPTY), redis('SET', 'a')], false],
+  ['a key that was not read', [redis('GET', 'b', EMPTY), redis('SETEX', 'a')], false],
+  ['the removal of data', [redis('GET', 'a'), redis('DEL', 'a')], false],
+])('tells a cache from data: %s', (_, sent, isCache) => {
+  const requests = recorded(...sent);
+  expect(writesCache(requests.at(-1) as Exchange, requests)).toBe(isCache);
+});
+
+describe('the lasting writes of a call', () => {
+  const UPDATE = inTransaction('UPDATE stock');
+
+  it('are its committed and its single writes, without its lock', () => {
+    const requests = recorded(
+      redis('SET NX', 'lock'),
+      sql('SELECT stock'),
+      UPDATE,
+      commit(),
+      redis('INCR', 'sold'),
+      redis('DEL', 'lock'),
+    );
+    expect(textsOf(lastingWrites(requests))).toEqual(['UPDATE stock', 'INCR sold']);
+  });
+
+  it.each<[string, Sent[]]>([
+    ['changes no row', [sql('UPDATE stock', EMPTY)]],
+    ['fails', [sql('UPDATE stock', { reply: { error: true } })]],
+    ['is never committed', [UPDATE]],
+    ['has a commit that fails', [UPDATE, commit({ reply: { error: true } })]],
+    ['has a commit that rolls back', [UPDATE, commit({ reply: { text: 'ROLLBACK' } })]],
+  ])('lack a write that %s', (_, sent) => {
+    expect(lastingWrites(recorded(...sent))).toEqual([]);
+  });
+
+  it('include a transaction without a reply only if the test has dropped that reply', () => {
+    const requests = recorded(UPDATE, commit({ reply: null }));
+    expect(lastingWrites(requests)).toEqual([]);
+    expect(textsOf(lastingWrites(requests, requests[1]))).toEqual(['UPDATE stock']);
+  });
+});

@@ -1,0 +1,123 @@
+import { describe, expect, it } from 'vitest';
+import { signatureOf } from '../../history/call-requests.ts';
+import {
+  commit,
+  EMPTY,
+  inTransaction,
+  recorded,
+  redis,
+  type Sent,
+  sql,
+} from '../../history/exchanges.fixture.ts';
+import { decidingRequests, hasUsualConflict } from './conflict.ts';
+import type { Interleaving } from './interleaving.ts';
+
+const byRival = (requests: readonly Sent[]): Sent[] =>
+  requests.map((request) => ({ ...request, by: 'c2', connection: 2 }));
+
+const interleaving = (...sent: Sent[]): Interleaving => {
+  const requests = recorded(...sent);
+  const first = requests.filter(({ by }) => by === 'c1');
+  const rival = requests.filter(({ by }) => by === 'c2');
+  return { first, rival, held: undefined, isOneInstance: false, usual: first.map(signatureOf) };
+};
+
+/** c1 reads, c2 makes the whole call, and then c1 writes. */
+const overtaken = (reads: Sent[], writes: Sent[]): Interleaving =>
+  interleaving(...reads, ...byRival([...reads, ...writes]), ...writes);
+
+/** The stale read and the conflicting write that the proof marks. */
+const marked = (calls: Interleaving, invariant = './check.sh', inTurn: Sent[] = []) =>
+  decidingRequests(calls, { invariant, inTurn: recorded(...inTurn) })
+    ?.remarks.filter(([, remark]) => remark !== '')
+    .map(([{ by, text }]) => `${by} ${text}`);
+
+const READ = sql('SELECT stock');
+const WRITE = sql('UPDATE stock');
+
+it('marks the read and the write of the call that finishes last', () => {
+  expect(marked(overtaken([READ], [WRITE]))).toEqual(['c1 SELECT stock', 'c1 UPDATE stock']);
+});
+
+it('counts a read as stale until the other write is committed', () => {
+  const write = inTransaction('UPDATE stock');
+  const calls = interleaving(
+    READ,
+    write,
+    ...byRival([READ]),
+    commit(),
+    ...byRival([write, commit()]),
+  );
+  expect(marked(calls)).toEqual(['c2 SELECT stock', 'c2 UPDATE stock']);
+});
+
+it.each<[string, Interleaving]>([
+  ['the calls ran in turn', interleaving(READ, WRITE, ...byRival([READ, WRITE]))],
+  ['the write follows no read of its table', overtaken([sql('SELECT users')], [WRITE])],
+  [
+    'the other write changed nothing',
+    interleaving(READ, ...byRival([READ, { ...WRITE, ...EMPTY }]), WRITE),
+  ],
+  ['both only fill a cache', overtaken([redis('GET', 'page', EMPTY)], [redis('SETEX', 'page')])],
+])('finds no conflict if %s', (_, calls) => {
+  expect([marked(calls), hasUsualConflict(calls)]).toEqual([undefined, false]);
+});
+
+describe('of two conflicts', () => {
+  const reads = [sql('SELECT sessions'), sql('SELECT orders')];
+  const touchSession = sql('UPDATE sessions');
+  const writes = [touchSession, sql('INSERT orders')];
+  const calls = overtaken(reads, writes);
+  const ON_ORDERS = ['c1 SELECT orders', 'c1 INSERT orders'];
+
+  it('the one on the table of the invariant is named', () => {
+    expect(marked(calls, 'SELECT count(*) <= 1 FROM public.Orders')).toEqual(ON_ORDERS);
+  });
+
+  it('the one whose write a second call leaves out is named', () => {
+    expect(marked(calls, './check.sh', [...reads, touchSession])).toEqual(ON_ORDERS);
+  });
+
+  it.each<[string, string, Sent[]]>([
+    ['there is no evidence', './check.sh', []],
+    ['the invariant names both tables', 'SELECT true FROM orders, sessions', []],
+    ['the invariant names only a similar table', 'SELECT true FROM orders_archive', []],
+    ['a second call makes both writes', './check.sh', [...reads, ...writes]],
+  ])('none is named if %s', (_, invariant, inTurn) => {
+    expect(marked(calls, invariant, inTurn)).toBeUndefined();
+  });
+});
+
+describe('of several stale reads', () => {
+  const read = (digest: string, text: string): Sent =>
+    sql('SELECT stock', { shape: `SELECT stock ${digest}`, text });
+  const check = read('111111', 'SELECT id FROM stock');
+  const sum = read('222222', 'SELECT sum(n) FROM stock');
+  const label = read('333333', 'SELECT name FROM stock');
+  const calls = overtaken([check, sum, label], [WRITE]);
+
+  it('the one that gets another reply in turn is marked', () => {
+    const inTurn = [{ ...check, ...EMPTY }, sum, label];
+    expect(marked(calls, '', inTurn)?.[0]).toBe(`c1 ${check.text}`);
+  });
+
+  it('one that adds up rows is marked otherwise', () => {
+    expect(marked(calls)?.[0]).toBe(`c1 ${sum.text}`);
+  });
+});
+
+it.each<[string, Sent, Sent]>([
+  ['FOR UPDATE in the same transaction', READ, WRITE],
+  ['unique index', READ, sql('INSERT stock')],
+  ['had ended before the write', { ...READ, text: 'SELECT n FROM stock FOR UPDATE' }, WRITE],
+  ['atomic command', redis('GET', 'stock'), redis('SET', 'stock')],
+])('fits its advice to the requests: %s', (advice, read, write) => {
+  const mistake = decidingRequests(overtaken([read], [write]), { invariant: '', inTurn: [] });
+  expect(mistake?.advice).toContain(advice);
+});
+
+it('calls a conflict usual only if a usual call sends its requests', () => {
+  const calls = overtaken([READ], [WRITE]);
+  const withoutWrite = { ...calls, usual: calls.usual.slice(0, 1) };
+  expect([calls, withoutWrite].map(hasUsualConflict)).toEqual([true, false]);
+});

@@ -1,0 +1,37 @@
+import { expect, it } from 'vitest';
+import type { DataService } from '../data-service.ts';
+import { place, profileOf, SERVICE } from '../service.fixture.ts';
+import { type FaultTargets, faultFor } from './fault-specs.ts';
+
+const LOSES_DATA = "the data's own server would lose writes";
+const TARGETS: FaultTargets = {
+  service: SERVICE,
+  fewestServers: 'single',
+  calls: profileOf([place('statement', { node: 'db' })]),
+  barriers: ['redis-1'],
+};
+
+it.each([
+  ['restart', 'single', 'postgresql', 'redis-1', { kind: 'kill', nodes: 'all' }],
+  ['restart', 'single', 'postgresql', 'data', "only the data's own server keeps a second call out"],
+  ['restart', 'single', undefined, 'redis-1', LOSES_DATA],
+  ['restart', 'sentinel', 'postgresql', 'redis-1', 'a restart of the primary is a failover'],
+  ['restart', 'other', undefined, 'cache', { kind: 'kill', nodes: 'cache' }],
+  ['restart', 'other', undefined, 'db', LOSES_DATA],
+  ['failover', 'single', 'postgresql', 'redis-1', 'no server can take over'],
+  ['failover', 'sentinel', 'postgresql', 'redis-1', { kind: 'kill', nodes: 'primary' }],
+  ['failover', 'sentinel', undefined, 'redis-1', LOSES_DATA],
+] as const)(
+  'spares the data in a %s on %s, with the data in %s and the lock in %s',
+  (fault, on, data, barrier, spec) => {
+    const service = { on, source: { data } } as DataService;
+    expect(
+      faultFor(fault, { ...TARGETS, service, fewestServers: on, barriers: [barrier] }),
+    ).toEqual(spec);
+  },
+);
+
+it('moves the clock past the end of a long lease', () => {
+  const calls = { ...TARGETS.calls, lease: 90_000 };
+  expect(faultFor('clock-jump', { ...TARGETS, calls })).toMatchObject({ by: 180_000 });
+});

@@ -1,0 +1,60 @@
+import { expect, it } from 'vitest';
+import type { DataFault } from '../../../model/data.ts';
+import { namesOf, place, profileOf, SERVICE } from '../service.fixture.ts';
+import { KILL_HOLDER } from './fault-specs.ts';
+import {
+  caseOf,
+  faultControlOf,
+  inTurnOf,
+  stalePlacesIn,
+  storyOfCases,
+  topologyOfCases,
+} from './plan-data.ts';
+
+const UPDATE = place('write', { shape: 'UPDATE "Stock" 0b0b0b' });
+const COMMIT = place('commit', { shape: UPDATE.shape, followedBy: 'COMMIT' });
+const CALLS = profileOf([UPDATE, COMMIT]);
+const caseWith = (fault: DataFault, calls = CALLS) => caseOf({ fault, at: UPDATE }, calls);
+
+it('names a trial after the request that it holds back', () => {
+  const cases = CALLS.requests.map((at) => caseOf({ fault: 'race', at }, CALLS));
+  expect(namesOf(cases)).toEqual(['race-at-1-update-stock', 'race-at-2-commit']);
+});
+
+it.each([
+  ['pause', {}],
+  ['failover', { isAlone: true }],
+  ['clock-jump', { series: 'clock-jump' }],
+] as const)('asks for the servers that a %s needs, also for its control', (fault, servers) => {
+  const planned = caseWith(fault);
+  for (const { isAlone, isCold, series } of [planned, faultControlOf(planned)]) {
+    expect({ isAlone, isCold, series }).toEqual(servers);
+  }
+});
+
+it('gives a trial and its control a cold run each where the data cannot be restored', () => {
+  const planned = caseWith('race', { ...CALLS, restores: false });
+  const cold = { isAlone: true, isCold: true };
+  expect([planned, inTurnOf(planned, ['c1', 'c2'])]).toMatchObject([cold, cold]);
+  expect(storyOfCases([planned], SERVICE).workload.cold).toBe(true);
+  expect(storyOfCases([caseWith('race')], SERVICE).workload.cold).toBeUndefined();
+});
+
+it('keeps the fault in the control between calls, and drops it from the one in turn', () => {
+  const planned = caseOf({ fault: 'kill', at: UPDATE, patience: 1 }, CALLS, KILL_HOLDER);
+  expect([faultControlOf(planned).trial, inTurnOf(planned, ['c2', 'c1']).trial]).toEqual([
+    { phase: 'working', data: { fault: 'kill' }, fault: KILL_HOLDER },
+    { phase: 'working', data: { fault: 'race', inTurn: ['c2', 'c1'] } },
+  ]);
+});
+
+it('starts a whole cluster only for a failover', () => {
+  const onEtcd = (fault: DataFault) =>
+    topologyOfCases([caseWith(fault)], { ...SERVICE, on: 'etcd' });
+  expect([onEtcd('restart'), onEtcd('failover')]).toEqual(['etcd-single', 'etcd']);
+});
+
+it('lets the first of several writes in a row stand for all', () => {
+  const calls = profileOf(['read', 'write', 'write', 'read', 'write', 'commit', 'cache']);
+  expect(stalePlacesIn(calls).map((at) => calls.requests.indexOf(at))).toEqual([1, 4, 5]);
+});

@@ -1,0 +1,101 @@
+import { describe, expect, it } from 'vitest';
+import { type CallProfile, type DataFault, RACE_FIRST } from '../../../model/data.ts';
+import { namesOf, profileOf, SERVICE } from '../service.fixture.ts';
+import { type FaultPlanning, INJECTED_FAULTS, planFault } from './plan-faults.ts';
+
+const CALLS = profileOf(['read', 'write', 'write', 'commit', 'cache', 'cache', 'command']);
+
+/** A lock in Redis has kept the second call out at every request, and lasts for 4 s. */
+const locked = (calls: CallProfile = CALLS): FaultPlanning => ({
+  service: SERVICE,
+  fewestServers: 'single',
+  calls,
+  barriers: ['redis-1'],
+  sound: calls.requests.map((at) => ({ at, barrier: 'redis-1', keptOut: 'refused' })),
+  hasRace: false,
+  takeover: { kind: 'after', delay: 4_000 },
+});
+const UNLOCKED: FaultPlanning = {
+  ...locked(),
+  barriers: [],
+  sound: CALLS.requests.map((at) => ({ at })),
+  takeover: { kind: 'after', delay: 0 },
+};
+
+const namesFor = (fault: DataFault, planning: FaultPlanning): string[] =>
+  namesOf(planFault(fault, planning).cases);
+const firstTrialOf = (fault: DataFault, planning: FaultPlanning) =>
+  planFault(fault, planning).cases[0]?.trial.data;
+const faultsTriedWith = (planning: FaultPlanning): DataFault[] =>
+  INJECTED_FAULTS.filter((fault) => planFault(fault, planning).skipped === undefined);
+
+it('kills a call before each effect, and before the first write to a cache after one', () => {
+  expect(namesFor('kill', UNLOCKED)).toEqual([
+    'kill-at-4-commit',
+    'kill-at-5-cache',
+    'kill-at-7-command',
+  ]);
+});
+
+it('loses the reply to each effect', () => {
+  expect(namesFor('lost-reply', UNLOCKED)).toEqual([
+    'lost-reply-at-4-commit',
+    'lost-reply-at-7-command',
+  ]);
+});
+
+it('counts the requests that are too many for a fault', () => {
+  const { cases, leftOut } = planFault('cut', locked(profileOf(Array(10).fill('command'))));
+  expect([cases.length, leftOut]).toEqual([4, 6]);
+});
+
+describe('under a lock', () => {
+  it('pauses a call at its first write and its effects, for longer than the lock lasts', () => {
+    expect(namesFor('pause', locked())).toEqual([
+      'pause-at-2-write',
+      'pause-at-4-commit',
+      'pause-at-7-command',
+    ]);
+    expect(firstTrialOf('pause', locked())?.patience).toBeGreaterThan(4_000);
+  });
+
+  it('delays a request past --ttl too', () => {
+    const planning = { ...locked(), service: { ...SERVICE, ttl: 30_000 } };
+    expect(firstTrialOf('delay', planning)?.patience).toBeGreaterThan(30_000);
+  });
+
+  it('leaves out the faults that could only repeat a known race', () => {
+    const planning = { ...locked(), hasRace: true };
+    expect(faultsTriedWith(planning)).toEqual(['pause', 'kill', 'lost-reply']);
+  });
+
+  it('needs no answer from the faults that cannot outlast the lock', () => {
+    const planning: FaultPlanning = { ...locked(), takeover: { kind: 'never' } };
+    expect(faultsTriedWith(planning)).toEqual(['kill', 'lost-reply', 'restart', 'clock-jump']);
+    expect(namesFor('pause', planning)).toEqual([]);
+  });
+
+  it('still owes those answers if its own measurement has failed', () => {
+    const takeover = { kind: 'unmeasured', cause: 'redis-1 did not start.' } as const;
+    const { cases, skipped } = planFault('pause', { ...locked(), takeover });
+    expect(cases).toHaveLength(3);
+    expect(skipped).toMatch(/own measurement.*redis-1 did not start$/);
+  });
+});
+
+describe('without a lock', () => {
+  it("holds each effect past the application's timeouts, and pauses only at the last", () => {
+    expect(namesFor('delay', UNLOCKED)).toEqual(['delay-at-7-command', 'delay-at-4-commit']);
+    expect(firstTrialOf('delay', UNLOCKED)?.holdsFor).toBeGreaterThan(SERVICE.ttl);
+    expect(namesFor('pause', UNLOCKED)).toEqual(['pause-at-7-command']);
+  });
+
+  it('hits no server', () => {
+    expect(faultsTriedWith(UNLOCKED)).toEqual(['pause', 'kill', 'lost-reply', 'delay', 'cut']);
+  });
+
+  it('pauses nothing after a race, or where the race gave no answer', () => {
+    expect(planFault('pause', { ...UNLOCKED, hasRace: true }).skipped).toBe(RACE_FIRST);
+    expect(planFault('pause', { ...UNLOCKED, sound: [] }).skipped).toContain('gave no answer');
+  });
+});

@@ -1,0 +1,66 @@
+import { describe, expect, it } from 'vitest';
+import type { CallProfile, RaceLine } from '../../../model/data.ts';
+import { namesOf, profileOf, SERVICE } from '../service.fixture.ts';
+import type { SoundRequest } from './plan-faults.ts';
+import { measureTakeover, type TimingOutcome } from './takeover.ts';
+
+type Met = Omit<SoundRequest, 'at'>;
+
+const LOCK: Met = { keptOut: 'refused' };
+const CLAIM: Met = { keptOut: 'refused', foundDone: true };
+const STAYS_OUT = LOCK as RaceLine;
+const entersAfter = (enteredAfter: number) => ({ ...LOCK, enteredAfter }) as RaceLine;
+
+/**
+ * @param met what the second call met in the races at a call's two writes
+ * @param outcomes of the kills, in their order
+ */
+const measure = async (met: Met[], outcomes: TimingOutcome[], details?: Partial<CallProfile>) => {
+  const calls = profileOf(['command', 'command'], details);
+  const sound = calls.requests.slice(0, met.length).map((at, index) => ({ at, ...met[index] }));
+  const kills: string[] = [];
+  const takeover = await measureTakeover(sound, calls, SERVICE, async (cases) => {
+    kills.push(...namesOf(cases));
+    return ({ name }) => outcomes[kills.indexOf(name)];
+  });
+  return { ...takeover, kills };
+};
+
+describe('no instance is killed', () => {
+  it.each<[string, Met]>([
+    ['nothing kept the second call out', {}],
+    ['the database did, whose locks end with their connection', { keptOut: 'blocked' }],
+  ])('if %s', async (_, met) => {
+    expect(await measure([met, met], [])).toEqual({ kind: 'after', delay: 0, kills: [] });
+  });
+
+  it.each([
+    [5_000, { kind: 'after', delay: 5_000 }],
+    [600_000, { kind: 'never' }],
+  ])('if a server shows a lease of %i ms', async (lease, takeover) => {
+    expect(await measure([LOCK, LOCK], [], { lease })).toEqual({ ...takeover, kills: [] });
+  });
+});
+
+it.each<[string, TimingOutcome, object]>([
+  ['gets in later', entersAfter(1_000), { kind: 'after', delay: 1_750 }],
+  ['gets in at once', {} as RaceLine, { kind: 'after', delay: 0 }],
+  ['stays out', STAYS_OUT, { kind: 'never' }],
+  ['is never made', 'no server', { kind: 'unmeasured', cause: 'no server' }],
+])('times a lock with one kill, after which the second call %s', async (_, outcome, takeover) => {
+  const kills = ['kill-at-1-command'];
+  expect(await measure([LOCK, LOCK], [outcome])).toEqual({ ...takeover, kills });
+});
+
+it.each<[string, TimingOutcome, object]>([
+  ['ends later', entersAfter(9_000), { kind: 'after', delay: 9_750 }],
+  ['ends sooner', entersAfter(10), { kind: 'after', delay: 1_750 }],
+  ['stays for good', STAYS_OUT, { kind: 'after', delay: 1_750, claimKeptFor: 35_000 }],
+  ['gets no answer', undefined, { kind: 'unmeasured' }],
+])('times a lock, and a claim that %s', async (_, ofClaim, takeover) => {
+  expect(await measure([LOCK, CLAIM], [entersAfter(1_000), ofClaim])).toMatchObject(takeover);
+});
+
+it('looks for a claim at the last effect if that has had no race', async () => {
+  expect((await measure([{}], [STAYS_OUT])).kills).toEqual(['kill-at-2-command']);
+});

@@ -1,0 +1,381 @@
+/** What the sweep of the data makes of the outcomes of fake runs, and what `test` then answers. */
+
+import { existsSync } from 'node:fs';
+import { basename } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { type DataTrial, RACE_FIRST, type RaceLine } from '../../../model/data.ts';
+import type { DataFacts } from '../../../model/test-facts.ts';
+import { mergeParts } from '../../../report/outcome/merge-parts.ts';
+import { scorecardOf } from '../../../report/scorecard/scorecard.ts';
+import { isInShard } from '../../../search/planned-trial.ts';
+import { Slots } from '../../../testbed/slots.ts';
+import { namesOf, place, profileOf, SERVICE } from '../service.fixture.ts';
+import type { TrialOutcome } from '../trials/trial-player.ts';
+import { DataSweep, type DataSweepOptions } from './data-sweep.ts';
+import {
+  breaking,
+  CALLS,
+  FakeRuns,
+  HOLDS,
+  type Play,
+  PREFLIGHT,
+  RUN_FAILS,
+} from './fake-runs.fixture.ts';
+import { LiveRuns } from './live-runs.ts';
+
+/** Makes the whole sweep with one place, and checks that it never has a second run up. */
+const sweepWith = async (play: Play, options: Partial<DataSweepOptions> = {}) => {
+  const fakes = new FakeRuns(play);
+  const places = new Slots(1);
+  const first = await fakes.start();
+  await using runs = new LiveRuns({ first, admit: () => places.take(), start: fakes.start });
+  const finds: string[] = [];
+  const sweep = new DataSweep({
+    service: SERVICE,
+    calls: CALLS,
+    runs,
+    ignored: [],
+    signal: new AbortController().signal,
+    doing() {},
+    onInternalError: (error) => expect.unreachable(error.message),
+    onSighting() {},
+    onFind: (_, trial) => finds.push(trial),
+    ...options,
+  });
+  await sweep.race();
+  if (!options.signal?.aborted) {
+    await sweep.planFaults();
+    await sweep.injectFaults();
+  }
+  expect(fakes.mostUp).toBe(1);
+  const { played, snapshots } = fakes;
+  const trialsOf = (fault: string): string[] =>
+    namesOf(played.filter(({ trial }) => trial.fault === fault && !trial.inTurn));
+  const kept = snapshots.filter(({ folder }) => existsSync(folder));
+  return { sweep, facts: sweep.facts, finds, played, trialsOf, kept };
+};
+
+/** Merges the parts as `merge` does, after a trip through JSON. */
+const verdictOf = (...parts: DataFacts[]) => {
+  const reports = parts.map((data, index) => ({
+    version: '0',
+    file: 'part.json',
+    runs: ['calls-in-turn', 'data/another-run'].map((scenario) => ({
+      ...PREFLIGHT,
+      scenario,
+      lock: 'python shop.py',
+    })),
+    skipped: [],
+    shard: { index: index + 1, total: parts.length, options: {}, runs: [] },
+    test: {
+      required: [],
+      ignored: [],
+      occasional: [],
+      unfinished: [],
+      isOutOfTime: false,
+      sweep: { requests: 0, trials: 0, tried: 0, skipped: 'no lock' },
+      data: { ...data, withoutLock: 'no lock' },
+    },
+  }));
+  const { test, answers } = scorecardOf(mergeParts(JSON.parse(JSON.stringify(reports))));
+  return {
+    exitCode: test?.exitCode,
+    headline: test?.headline.parts.join(),
+    objections: test?.objections.map(({ text }) => text).join('\n'),
+    whenPaused: answers.find(({ question }) => question === 'the holder is paused'),
+  };
+};
+
+const RACE = breaking('data:race');
+const SUSPECT = 'race-at-2-second';
+
+/** The trial `name` has these outcomes in turn, and then passes like all others. */
+const withOutcomes =
+  (name: string, ...outcomes: TrialOutcome[]): Play =>
+  (_, played) =>
+    (played === name && outcomes.shift()) || HOLDS;
+const racy: Play = (_, name) => (name === SUSPECT ? RACE : HOLDS);
+
+describe('a correct service', () => {
+  it('passes after each trial was played once, and all races on the first run', async () => {
+    const { facts, played, kept } = await sweepWith(() => HOLDS);
+    expect(verdictOf(facts).exitCode).toBe(0);
+    expect(new Set(namesOf(played)).size).toBe(played.length);
+    expect(played.filter(({ trial, run }) => trial.fault === 'race' && run > 1)).toEqual([]);
+    expect(kept).toEqual([]);
+  });
+
+  it('passes without a trial whose request belongs to background work', async () => {
+    const { facts } = await sweepWith(withOutcomes(SUSPECT, { result: 'absent', why: '' }));
+    expect(verdictOf(facts).exitCode).toBe(0);
+  });
+
+  it('does not pass if a trial gets no answer in three tries', async () => {
+    const { facts, played } = await sweepWith((_, name) => (name === SUSPECT ? RUN_FAILS : HOLDS));
+    expect(played.filter(({ name }) => name === SUSPECT)).toHaveLength(3);
+    expect(verdictOf(facts)).toMatchObject({
+      exitCode: 3,
+      objections: 'No answer for 1 check of the data. redis-1 did not start',
+    });
+  });
+
+  it.each<[Partial<RaceLine>, boolean]>([
+    [{ keptOut: 'refused' }, true],
+    [{ keptOut: 'refused', foundDone: true }, false],
+    [{ keptOut: 'blocked' }, false],
+    [{}, false],
+  ])('shows a lock if the second call meets %j: %s', async (race, showsLock) => {
+    const { sweep } = await sweepWith(() => ({ result: 'holds', race: race as RaceLine }));
+    expect(sweep.showsLock).toBe(showsLock);
+  });
+});
+
+describe('a failure', () => {
+  it('is announced at once, then repeated on the same run, and then made in turn', async () => {
+    const events: string[] = [];
+    const { played } = await sweepWith(
+      (trial, name) => {
+        events.push(trial.inTurn?.join(' then ') ?? name);
+        return racy(trial, name);
+      },
+      { onSighting: () => events.push('seen'), onFind: () => events.push('proved') },
+    );
+    expect(events.slice(events.indexOf(SUSPECT), events.indexOf('proved'))).toEqual([
+      SUSPECT,
+      'seen',
+      SUSPECT,
+      'c1 then c2',
+      'c2 then c1',
+    ]);
+    expect(played.filter(({ name, run }) => name.startsWith(SUSPECT) && run > 1)).toEqual([]);
+  });
+
+  it('leaves only its proof once it is confirmed', async () => {
+    const { finds, kept, facts } = await sweepWith(racy);
+    const about = ['', '-try2', '-in-turn', '-in-turn-try2'].map((suffix) => SUSPECT + suffix);
+    expect(kept).toEqual([{ about, folder: expect.any(String) }]);
+    expect([finds, facts.seenOnce]).toEqual([[SUSPECT], undefined]);
+  });
+
+  it('gets fresh servers for its repeat and each control if there is no restore', async () => {
+    const { played, finds } = await sweepWith(racy, { calls: { ...CALLS, restores: false } });
+    const runs = played.filter(({ name }) => name.startsWith(SUSPECT)).map(({ run }) => run);
+    expect([finds, new Set(runs).size]).toEqual([[SUSPECT], 4]);
+  });
+
+  it('is a bug even if only a later repeat shows it', async () => {
+    const { finds } = await sweepWith(withOutcomes(SUSPECT, RACE, RUN_FAILS, HOLDS, RACE));
+    expect(finds).toEqual([SUSPECT]);
+  });
+
+  it('of plain calls is repeated for more rounds, since they collide by chance', async () => {
+    const { finds, played } = await sweepWith(withOutcomes('race-plain', RACE, RACE));
+    const [first = 0, repeat] = played.map(({ trial }) => trial.rounds);
+    expect(repeat).toBeGreaterThan(first);
+    expect(finds).toEqual(['race-plain']);
+  });
+});
+
+describe('a failure is seen once', () => {
+  const expectSeenOnce = async (play: Play, why: string, options?: Partial<DataSweepOptions>) => {
+    const { facts, finds, kept } = await sweepWith(play, options);
+    expect(finds).toEqual([]);
+    expect(kept).toMatchObject([{ about: [facts.seenOnce?.[0]?.trial], isUnconfirmed: true }]);
+    const evidence = basename(kept[0]?.folder ?? '');
+    const { facts: clean } = await sweepWith(() => HOLDS);
+    // The last has no open trials, so the sighting alone must keep it from passing.
+    const merges = [[facts], [clean, facts], [facts, clean], [{ ...facts, faults: clean.faults }]];
+    for (const parts of merges) {
+      expect(verdictOf(...parts)).toMatchObject({
+        exitCode: 3,
+        headline: expect.stringContaining('an invariant failed'),
+        objections: expect.stringMatching(`Seen once: .*orders = 2.*${why}.*${evidence}`),
+      });
+    }
+  };
+
+  it('if it does not repeat', () => expectSeenOnce(withOutcomes(SUSPECT, RACE), 'not again'));
+
+  it.each(['c1', 'c2'])('if its calls also fail in turn, beginning with %s', (instance) =>
+    expectSeenOnce(
+      (trial, name) => (trial.inTurn?.[0] === instance ? breaking(undefined) : racy(trial, name)),
+      'also fails when the same 2 calls run one after the other',
+    ),
+  );
+
+  it('if its calls give no answer in turn', () =>
+    expectSeenOnce(
+      (trial, name) => (trial.inTurn ? RUN_FAILS : racy(trial, name)),
+      'gave no answer one after the other',
+    ));
+
+  it('if the fault of a server gives no answer between two calls', () =>
+    expectSeenOnce(({ fault, at }) => {
+      if (fault !== 'restart') return HOLDS;
+      return at ? breaking('data:stale-holder') : RUN_FAILS;
+    }, 'between two calls gave no answer'));
+
+  it.each([
+    ['the trial', 1],
+    ['its repeat', 2],
+    ['its control', 3],
+  ])('if the time runs out with %s', (_, lastPlay) => {
+    const limit = new AbortController();
+    let plays = 0;
+    const play: Play = (_trial, name) => {
+      if (!name.startsWith(SUSPECT)) return HOLDS;
+      plays += 1;
+      if (plays === lastPlay) limit.abort();
+      return limit.signal.aborted && plays > 1 ? RUN_FAILS : RACE;
+    };
+    return expectSeenOnce(play, 'the test ended before', { signal: limit.signal });
+  });
+});
+
+describe('a proved race', () => {
+  const everyRace: Play = ({ fault, inTurn }) => (fault === 'race' && !inTurn ? RACE : HOLDS);
+
+  it('drops the other races, and the faults that could only repeat it', async () => {
+    const { sweep, facts, trialsOf } = await sweepWith(everyRace);
+    expect(trialsOf('race')).toEqual(['race-plain', 'race-plain']);
+    expect([sweep.hasRace, facts.faults['delay']?.skipped]).toEqual([true, RACE_FIRST]);
+    expect(facts.faults['kill']).toEqual({ trials: 3, held: 3 });
+  });
+
+  it('leaves the races under a lock, so that a stale holder is still found', async () => {
+    const calls = profileOf(['command', place('command', { isLocked: true })]);
+    const play: Play = (trial, name) => {
+      if (trial.fault === 'pause') return breaking('data:stale-holder');
+      return trial.at ? HOLDS : everyRace(trial, name);
+    };
+    const { finds } = await sweepWith(play, { calls });
+    expect(finds).toEqual(['race-plain', 'pause-at-2-command']);
+  });
+});
+
+describe('the timing of a takeover', () => {
+  const isTiming = ({ patience = 0 }: DataTrial): boolean => patience > 30_000;
+
+  it('is tried again if its run fails', async () => {
+    const { facts } = await sweepWith(withOutcomes('kill-at-1-first', RUN_FAILS, RUN_FAILS));
+    expect(facts.faults['pause']).toEqual({ trials: 3, held: 3 });
+    expect(verdictOf(facts).exitCode).toBe(0);
+  });
+
+  it('does not blame the lock or end green if it never gets an answer', async () => {
+    const { facts, trialsOf } = await sweepWith((trial) => (isTiming(trial) ? RUN_FAILS : HOLDS));
+    const reason = /the test's own measurement of a takeover failed.*redis-1 did not start/i;
+    expect(verdictOf(facts)).toMatchObject({
+      exitCode: 3,
+      objections: expect.stringMatching(reason),
+      whenPaused: { outcome: 'not-tested', effect: expect.stringMatching(reason) },
+    });
+    expect(trialsOf('pause')).toEqual([]);
+
+    const { facts: complete } = await sweepWith(() => HOLDS);
+    expect(verdictOf(facts, complete).exitCode).toBe(3);
+    expect(verdictOf(complete, facts).exitCode).toBe(3);
+  });
+
+  it('says that the lock outlasts the wait if the second call stays out', async () => {
+    const race = { barrier: 'redis-1', keptOut: 'refused' } as RaceLine;
+    const calls = { ...CALLS, locks: true } as const;
+    const { facts } = await sweepWith(() => ({ result: 'holds', race }), { calls });
+    expect(facts.faults['pause']?.skipped).toContain('its lock outlasts the wait');
+    expect(verdictOf(facts).exitCode).toBe(0);
+  });
+});
+
+describe('a bug', () => {
+  const HALF_DONE = breaking('data:half-done');
+  const IGNORING = { ignored: ['data:half-done'] };
+  const twoBugs: Play = ({ fault, at }) => {
+    if (fault !== 'pause') return HOLDS;
+    return at?.shape === 'third' ? breaking('data:stale-holder') : HALF_DONE;
+  };
+
+  it('makes the other trials of its fault needless', async () => {
+    const { finds, trialsOf, facts } = await sweepWith(twoBugs);
+    expect([finds, trialsOf('pause').length]).toEqual([['pause-at-1-first'], 2]);
+    expect(facts.faults['pause']).toEqual({ trials: 3, held: 0, isBroken: true });
+  });
+
+  it('hides no other if it is ignored, and is confirmed only once', async () => {
+    const { finds, trialsOf } = await sweepWith(twoBugs, IGNORING);
+    expect(finds).toEqual(['pause-at-1-first', 'pause-at-3-third']);
+    expect(trialsOf('pause')).toHaveLength(5);
+  });
+
+  it('does not count trials without an answer as done if it is ignored', async () => {
+    const withThird = async (outcome: TrialOutcome) => {
+      const play: Play = (trial, name) =>
+        name === 'pause-at-3-third' ? outcome : twoBugs(trial, name);
+      return (await sweepWith(play, IGNORING)).facts;
+    };
+    const open = await withThird(RUN_FAILS);
+    const complete = await withThird(HOLDS);
+    expect(verdictOf(open).objections).toContain('No answer for 1 check of the data');
+    expect(verdictOf(complete).exitCode).toBe(0);
+    expect(verdictOf(open, complete).objections).toContain('No answer for 1 check of the data');
+  });
+
+  it('is accepted in a trial where it did not repeat, once it is confirmed and ignored', async () => {
+    const onlyOnce = withOutcomes('pause-at-1-first', HALF_DONE);
+    const play: Play = (trial, name) =>
+      name === 'pause-at-2-second' ? HALF_DONE : onlyOnce(trial, name);
+    const { facts, finds } = await sweepWith(play, IGNORING);
+    expect(finds).toEqual(['pause-at-2-second']);
+    expect(verdictOf(facts).exitCode).toBe(0);
+  });
+
+  it('does not end the trials of another fault if it is an ignored race', async () => {
+    const { facts, finds } = await sweepWith(withOutcomes('pause-at-1-first', RACE, RACE), {
+      ignored: ['data:race'],
+    });
+    expect(finds).toEqual(['pause-at-1-first']);
+    expect(facts.faults['pause']).toMatchObject({ trials: 3, held: 2 });
+    expect(verdictOf(facts)).toMatchObject({ exitCode: 0, whenPaused: { effect: RACE_FIRST } });
+  });
+
+  it('is none if the fault of a server also breaks the data between two calls', async () => {
+    const { facts, finds, kept } = await sweepWith(({ fault }) =>
+      fault === 'restart' ? breaking('data:stale-holder') : HOLDS,
+    );
+    expect([finds, kept]).toEqual([[], []]);
+    expect(facts.faults['restart']?.skipped).toContain('destroys data on its server');
+    expect(verdictOf(facts).exitCode).toBe(0);
+  });
+
+  it('is one if that fault does no harm between two calls', async () => {
+    const { finds } = await sweepWith(({ fault, at }) =>
+      fault === 'restart' && at ? breaking('data:stale-holder') : HOLDS,
+    );
+    expect(finds).toEqual(['restart-at-1-first']);
+  });
+});
+
+describe('the parts of --shard', () => {
+  const PARTS = [1, 2].map((index) => ({ index, total: 2 }));
+
+  it('share the faults, and add up to the whole test', async () => {
+    const whole = await sweepWith(() => HOLDS);
+    const parts = await Promise.all(PARTS.map((shard) => sweepWith(() => HOLDS, { shard })));
+    for (const fault of ['pause', 'lost-reply', 'restart']) {
+      const shared = parts.flatMap(({ trialsOf }) => trialsOf(fault));
+      expect(shared.toSorted()).toEqual(whole.trialsOf(fault).toSorted());
+    }
+    expect(verdictOf(...parts.map(({ facts }) => facts)).exitCode).toBe(0);
+  });
+
+  it('do not pass if one could not plan its faults for a race of another', async () => {
+    const parts = await Promise.all(
+      PARTS.map((shard) => {
+        const isForeign = !isInShard(SUSPECT, shard);
+        return sweepWith((_, name) => (isForeign && name === SUSPECT ? RUN_FAILS : HOLDS), {
+          shard,
+        });
+      }),
+    );
+    expect(verdictOf(...parts.map(({ facts }) => facts)).exitCode).toBe(3);
+  });
+});

@@ -1,0 +1,112 @@
+/**
+ * Stands in for the runs of the data (`LiveRun`), so that the sweep can be tested without servers.
+ * A test decides what each trial shows. The fakes record which run has played it, and how many runs
+ * were up at once.
+ */
+
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
+import { onTestFinished } from 'vitest';
+import type { DataTrial, RaceLine } from '../../../model/data.ts';
+import { result } from '../../../report/result.fixture.ts';
+import type { SnapshotSubject } from '../../../run/conductor/snapshot.ts';
+import type { DataCase } from '../plan/plan-data.ts';
+import { place, profileOf } from '../service.fixture.ts';
+import type { TrialOutcome } from '../trials/trial-player.ts';
+import type { LiveRun } from './live-run.ts';
+
+/** A call with three writes. No server shows a lease. */
+export const CALLS = profileOf(
+  ['first', 'second', 'third'].map((shape) => place('command', { shape })),
+);
+
+export const PREFLIGHT = result({ verdict: 'holds', checks: [], folder: 'preflight' });
+
+/** A lock keeps the second call out at first, and lets it in after a second. */
+export const KEPT_OUT = { barrier: 'redis-1', keptOut: 'refused', enteredAfter: 1_000 } as RaceLine;
+export const HOLDS: TrialOutcome = { result: 'holds', race: KEPT_OUT };
+export const RUN_FAILS: TrialOutcome = {
+  result: 'open',
+  why: 'redis-1 did not start',
+  spoilsRun: true,
+};
+
+export const breaking = (bug: string | undefined): TrialOutcome => ({
+  result: 'broken',
+  race: KEPT_OUT,
+  bug,
+  output: 'false, orders = 2',
+  callers: ['c1', 'c2'],
+});
+
+export type Play = (trial: DataTrial, name: string) => TrialOutcome;
+
+export class FakeRuns {
+  /** `run` numbers the runs from 1, in the order of their starts. */
+  readonly played: { readonly run: number; readonly name: string; readonly trial: DataTrial }[] =
+    [];
+  /** Each has a real folder, which the sweep may remove. */
+  readonly snapshots: (SnapshotSubject & { readonly folder: string })[] = [];
+  started = 0;
+  up = 0;
+  mostUp = 0;
+  readonly #play: Play;
+  readonly #delay: () => Promise<unknown>;
+
+  /** @param delay passes while a run starts, plays a trial, or ends */
+  constructor(play: Play = () => HOLDS, delay: () => Promise<unknown> = () => setImmediate()) {
+    this.#play = play;
+    this.#delay = delay;
+  }
+
+  /** @param first the trial for which the run starts. The run that learns the calls has none. */
+  readonly start = async (first?: DataCase): Promise<LiveRun> => {
+    this.started += 1;
+    this.up += 1;
+    this.mostUp = Math.max(this.mostUp, this.up);
+    const run = this.#runOf(this.started, first);
+    await this.#delay();
+    return run as LiveRun;
+  };
+
+  #runOf(number: number, first: DataCase | undefined): Partial<LiveRun> {
+    let ended: Promise<undefined> | undefined;
+    const close = (): Promise<undefined> => {
+      ended ??= this.#delay().then(() => {
+        this.up -= 1;
+        return undefined;
+      });
+      return ended;
+    };
+    const isReusable = (): boolean => !ended && !first?.isAlone;
+    return {
+      startTime: 10,
+      get isReusable() {
+        return isReusable();
+      },
+      canPlay: ({ isAlone, series }) =>
+        isReusable() && !isAlone && [undefined, first?.series].includes(series),
+      play: async ({ name, trial: { data } }) => {
+        if (ended) throw new Error(`${name} is played on a run that has ended`);
+        this.played.push({ run: number, name, trial: data });
+        const tries = this.played.filter((one) => one.run === number && one.name === name).length;
+        await this.#delay();
+        const outcome = this.#play(data, name);
+        if ('spoilsRun' in outcome) await close();
+        return { ...outcome, step: tries === 1 ? name : `${name}-try${tries}` };
+      },
+      snapshot: async (_, subject) => ({ ...PREFLIGHT, folder: this.#save(subject) }),
+      close,
+      discard: close,
+    };
+  }
+
+  #save(subject: SnapshotSubject): string {
+    const folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
+    onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+    this.snapshots.push({ ...subject, folder });
+    return folder;
+  }
+}

@@ -1,0 +1,74 @@
+import { setImmediate } from 'node:timers/promises';
+import { expect, it } from 'vitest';
+import { place } from '../service.fixture.ts';
+import { type Actions, playScript } from './interpreter.ts';
+import type { Hold, Script } from './script.ts';
+
+const hold: Hold = { at: place('statement'), holds: 'request', scope: 'connection' };
+const HOLD = { do: 'start', on: 'c1', hold } as const;
+
+/** Records each action with its arguments. `sender` is the instance whose request gets held. */
+const play = async (script: Script, sender: string | undefined) => {
+  const done: unknown[][] = [];
+  let isBusy = false;
+  const recorderOf =
+    (action: string | symbol) =>
+    async (...parameters: unknown[]) => {
+      expect(isBusy, 'the previous step is still under way').toBe(false);
+      isBusy = true;
+      await setImmediate();
+      isBusy = false;
+      done.push([action, ...parameters]);
+      return sender;
+    };
+  const actions = new Proxy({} as Actions, { get: (_, action) => recorderOf(action) });
+  return { isComplete: await playScript(script, actions), done };
+};
+
+it('plays one step after the other', async () => {
+  const restart = { kind: 'kill', nodes: 'all' } as const;
+  const steps: [Script[number], unknown[]][] = [
+    [{ do: 'start-together', on: ['c1', 'c2'] }, ['startTogether', ['c1', 'c2']]],
+    [HOLD, ['startHeld', 'c1', hold]],
+    [{ do: 'start', on: 'other' }, ['start', 'c2']],
+    [{ do: 'await' }, ['awaitLatest']],
+    [{ do: 'inject', name: 'restart', fault: restart }, ['inject', 'restart', restart]],
+    [{ do: 'heal', name: 'restart' }, ['heal', 'restart']],
+    [{ do: 'retry', for: 900 }, ['retryLatest', 900]],
+    [{ do: 'wait', for: 50 }, ['wait', 50]],
+    [{ do: 'disconnect' }, ['disconnect']],
+    [{ do: 'drop' }, ['drop']],
+    [{ do: 'release' }, ['release']],
+    [{ do: 'finish' }, ['finish']],
+    [{ do: 'check', after: 'control' }, ['check', 'control']],
+  ];
+  const script = steps.map(([step]) => step);
+  const done = steps.map(([, action]) => action);
+  expect(await play(script, 'c1')).toEqual({ isComplete: true, done });
+});
+
+it('swaps the parts if the other instance has sent the held request, as a worker may', async () => {
+  const { done } = await play(
+    [
+      HOLD,
+      { do: 'inject', name: 'kill', fault: { kind: 'kill-contender', contender: 'c1' } },
+      { do: 'start', on: 'other' },
+      { do: 'start', on: 'held' },
+      { do: 'start', on: 'c1' },
+    ],
+    'c2',
+  );
+  expect(done.slice(1)).toEqual([
+    ['inject', 'kill', { kind: 'kill-contender', contender: 'c2' }],
+    ['start', 'c1'],
+    ['start', 'c2'],
+    ['start', 'c1'],
+  ]);
+});
+
+it('checks nothing if the request to hold back never comes', async () => {
+  expect(await play([HOLD, { do: 'check', after: 'trial' }], undefined)).toEqual({
+    isComplete: false,
+    done: [['startHeld', 'c1', hold]],
+  });
+});
