@@ -1,0 +1,94 @@
+import { afterEach, expect, it, vi } from 'vitest';
+import type { RunPlan } from '../../../run/planning/plan-run.ts';
+import type { StoryRun, StoryRunner } from '../../../search/story-runner.ts';
+import * as workloads from '../data-workload.ts';
+import { caseOf, type DataCase, LEARNING } from '../plan/plan-data.ts';
+import { SERVICE } from '../service.fixture.ts';
+import { CALLS, HOLDS, type Play, PREFLIGHT, RUN_FAILS } from './fake-runs.fixture.ts';
+import { LiveRun } from './live-run.ts';
+
+afterEach(() => {
+  vi.restoreAllMocks();
+});
+
+const PLAIN = caseOf({ fault: 'race' }, CALLS);
+const ALONE = caseOf({ fault: 'failover' }, CALLS);
+const SERIES = caseOf({ fault: 'clock-jump' }, CALLS);
+
+/** Starts a real `LiveRun` on a runner without servers, which hands over to it at once. */
+const start = async (play: Play, dataCase?: DataCase) => {
+  const limit = new AbortController();
+  const dataWorkload = vi.spyOn(workloads, 'dataWorkload');
+  const replays: RunPlan[] = [];
+  const run = async ({ signal, onBegin }: StoryRun) => {
+    onBegin?.(async (plan) => {
+      replays.push(plan);
+      return PREFLIGHT;
+    });
+    const director = dataWorkload.mock.lastCall?.[1];
+    const failure = await director
+      ?.direct(
+        { profile: CALLS, startTime: 1, play: async (step, { data }) => play(data, step) },
+        signal,
+      )
+      .catch(({ message }: Error) => message);
+    return { ...PREFLIGHT, ...(failure && { failure }) };
+  };
+  const runner = { run } as StoryRunner;
+  const options = {
+    seed: 'a',
+    signal: limit.signal,
+    onWarning() {},
+    ...(dataCase && { dataCase }),
+  };
+  return { run: await LiveRun.start(runner, SERVICE, options), limit, replays };
+};
+
+it('gives each try of a trial a name of its own', async () => {
+  const { run } = await start(() => HOLDS);
+  expect([await run.play(PLAIN), await run.play(PLAIN)]).toEqual([
+    { ...HOLDS, step: 'race-plain' },
+    { ...HOLDS, step: 'race-plain-try2' },
+  ]);
+});
+
+it.each([
+  ['no trial', undefined, [PLAIN]],
+  ['a series', SERIES, [PLAIN, SERIES]],
+  ['a trial that runs alone', ALONE, []],
+])('offers only the servers that it has, if it was started for %s', async (_, first, playable) => {
+  const { run } = await start(() => HOLDS, first);
+  expect([PLAIN, SERIES, ALONE].filter((dataCase) => run.canPlay(dataCase))).toEqual(playable);
+});
+
+it.each<[string, Play]>([
+  ['spoils it', () => RUN_FAILS],
+  [
+    'throws',
+    () => {
+      throw new Error('redis-1 did not start');
+    },
+  ],
+])('ends without an answer if a trial %s', async (_, play) => {
+  const { run } = await start(play);
+  expect(await run.play(PLAIN)).toMatchObject({ result: 'open', why: 'redis-1 did not start' });
+  expect(run.isReusable).toBe(false);
+});
+
+it('plays nothing after the time limit, but can still save its evidence', async () => {
+  const { run, limit } = await start(() => HOLDS);
+  limit.abort(new Error('the time ran out'));
+  expect(await run.play(PLAIN)).toMatchObject({ result: 'open', why: 'the time ran out' });
+  expect(await run.snapshot(PLAIN, {})).toMatchObject({ folder: PREFLIGHT.folder });
+});
+
+it('stores the calls for the replay of a trial, and lets that of the learning learn again', async () => {
+  const { run, replays } = await start(() => HOLDS);
+  await run.snapshot(PLAIN, {});
+  await run.snapshotOfLearning();
+  expect(replays).toMatchObject([
+    { story: { steps: [{ name: PLAIN.name }] } },
+    { story: { steps: [{ name: LEARNING.name }] } },
+  ]);
+  expect(replays.map(({ workload }) => workload.program?.traits.calls)).toEqual([CALLS, undefined]);
+});
