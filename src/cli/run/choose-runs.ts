@@ -87,6 +87,7 @@ export const chooseRuns = async (
     // folder.
     const data = await preflightOfData(source, context, signal);
     await data?.[Symbol.asyncDispose]();
+    for (const warning of data?.warnings ?? []) context.say(`Warning: ${warning}`);
     if (data) rmSync(data.result.folder, { recursive: true, force: true });
     const lock = customLockDefinition(await preflightOf(source, chosen, context, signal));
     // With `calls`, each scenario ends by checking the invariants.

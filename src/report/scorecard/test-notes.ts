@@ -122,7 +122,7 @@ export const untestedInWords = (
     data?.requests === 0 && 'two calls at once (add --load)',
     data?.heldFor !== undefined &&
       data.showsNoLock &&
-      `calls that are held up for more than ${duration(data.heldFor)} (state a longer timeout with --ttl)`,
+      `calls that are held up for more than ${duration(data.heldFor)} (state a longer timeout with --ttl, in milliseconds)`,
     data?.leftOut !== undefined &&
       `${plural(data.leftOut, 'more trial')}, since a call has too many requests`,
     // For this long, no other instance took over the work that a killed one had claimed.

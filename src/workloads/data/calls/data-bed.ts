@@ -152,13 +152,18 @@ export class DataBed implements AsyncDisposable {
     this.#history.watch.look();
   }
 
+  /** Everything that the instance has sent to the servers since `from`. */
+  sentBy(copy: string, from: Nanos): Exchange[] {
+    this.#history.watch.look();
+    return this.run.traffic.sentBy(copy, from, this.now);
+  }
+
   /**
    * The requests that these instances have sent since `from` and that may read or change data, in
    * order.
    */
   requestsOf(copies: readonly string[], from: Nanos): Exchange[] {
-    this.#history.watch.look();
-    const sent = copies.flatMap((copy) => this.run.traffic.sentBy(copy, from, this.now));
+    const sent = copies.flatMap((copy) => this.sentBy(copy, from));
     return sent.filter(isWork).toSorted((one, other) => one.line - other.line);
   }
 

@@ -7,12 +7,17 @@
 
 import { once } from 'node:events';
 import { connect } from 'node:net';
+import { doneAt } from '../../../history/call-effects.ts';
 import { abortedAfter, pause } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { DataBed } from './data-bed.ts';
 
 /** An instance is idle if it has used almost no processor time for this long. */
 const IDLE_TIME: Millis = 300;
+/** The shares of one processor below which an instance is idle, and from which it is loading. */
+const IDLE_SHARE = 0.1;
+const LOADING_SHARE = 0.3;
+const MIGRATION = /^(?:CREATE|ALTER|DROP)\b/;
 /** The traffic of a start has ended when no new kind of request has come for this long. */
 const END_OF_START: Millis = 200;
 const HANG_UP_LIMIT: Millis = 1_000;
@@ -39,16 +44,25 @@ const knock = async (host: string, port: number): Promise<'closed' | 'open' | 's
   }
 };
 
-/** Whether the instance uses almost no processor during the next moment, and waits for none. */
-export const isIdle = async (
+/** Measures how much of one processor the instance uses during the next moment, from 0. */
+const processorShareOf = async (
   { testbed: { contenders }, signal }: DataBed,
   instance: string,
-  moment = IDLE_TIME,
-): Promise<boolean> => {
+  moment: Millis,
+): Promise<number> => {
   const before = contenders.cpu(instance);
   await pause(moment, signal);
-  return contenders.cpu(instance) - before < moment / 10 && !contenders.isRunnable(instance);
+  return (contenders.cpu(instance) - before) / moment;
 };
+
+/** Whether the instance uses almost no processor during the next moment, and waits for none. */
+export const isIdle = async (
+  bed: DataBed,
+  instance: string,
+  moment = IDLE_TIME,
+): Promise<boolean> =>
+  (await processorShareOf(bed, instance, moment)) < IDLE_SHARE &&
+  !bed.testbed.contenders.isRunnable(instance);
 
 /** @param port 0 if the instance has none */
 export const isServing = async (bed: DataBed, instance: string, port: number): Promise<boolean> => {
@@ -58,14 +72,38 @@ export const isServing = async (bed: DataBed, instance: string, port: number): P
   return answers.includes('served') || (answers.includes('open') && isIdle(bed, instance));
 };
 
-/** Resolves when the instance only repeats requests that it has sent before, such as polls. */
+/**
+ * Resolves when the instance only repeats requests that it has sent before, such as polls. A
+ * statement that changes the schema is always new.
+ */
 export const endOfStart = async (bed: DataBed, instance: string, limit: Millis): Promise<void> => {
   await bed.until(() => {
     const seen = new Set<string>();
     const lastNew = bed
-      .requestsOf([instance], 0)
-      .filter(({ shape }) => !seen.has(shape) && seen.add(shape))
+      .sentBy(instance, 0)
+      .filter(({ shape }) => MIGRATION.test(shape) || (!seen.has(shape) && seen.add(shape)))
       .at(-1);
-    return lastNew === undefined || bed.since(lastNew.reply?.at ?? lastNew.at) > END_OF_START;
+    if (!lastNew) return true;
+    const isMigrating = MIGRATION.test(lastNew.shape) && !lastNew.reply;
+    return !isMigrating && bed.since(doneAt(lastNew)) > END_OF_START;
   }, limit);
+};
+
+/**
+ * Some servers answer every request with an error until they have loaded the application. Call this
+ * if an instance does not behave as it should, to wait for as long as it is computing.
+ * @returns whether it was computing
+ */
+export const endOfLoading = async (
+  bed: DataBed,
+  instance: string,
+  limit: Millis,
+): Promise<boolean> => {
+  const isCalm = async (): Promise<boolean> =>
+    (await processorShareOf(bed, instance, IDLE_TIME)) < LOADING_SHARE;
+  if (await isCalm()) return false;
+  using _ = bed.showStart(instance);
+  await bed.until(isCalm, limit);
+  await endOfStart(bed, instance, limit);
+  return true;
 };

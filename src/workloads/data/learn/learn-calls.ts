@@ -10,19 +10,29 @@
  */
 
 import { withoutBackground } from '../../../history/background.ts';
+import { lastingWrites } from '../../../history/call-effects.ts';
 import { signatureOf } from '../../../history/call-requests.ts';
 import type { CallProfile, CallRequest } from '../../../model/data.ts';
 import { UsageError } from '../../../model/errors.ts';
-import { nanosToMillis } from '../../../model/time.ts';
+import { startLimitOf } from '../../../model/service.ts';
+import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import { RIVAL, VICTIM } from '../../../model/trial.ts';
 import { asStoreError, type SavedData, StoreError } from '../../../testbed/stores.ts';
 import type { Caller } from '../calls/callers.ts';
 import { Calls, type FinishedCall, type Rhythm } from '../calls/calls.ts';
 import { COPIES, type DataBed } from '../calls/data-bed.ts';
+import { failureAmong } from '../calls/invariants.ts';
+import { endOfLoading } from '../calls/readiness.ts';
 import { DataChanges } from './data-changes.ts';
 import { learnRestore, NoRestoreError, type WarmCalls } from './learn-restore.ts';
 import { learnRhythm, longestGap } from './learn-rhythm.ts';
 import { profileOfCall, requestsOfEveryCall } from './places.ts';
+
+/** The instances that make the first calls on fresh data. The invariants are checked after each. */
+export const FIRST_CALLERS = [VICTIM, RIVAL, VICTIM] as const;
+
+/** An instance that computes for longer than this after it has begun to answer is just busy. */
+const LONGEST_LOADING: Millis = 60_000;
 
 /** What the trials of the same run can go on with. */
 export interface Learned {
@@ -102,7 +112,34 @@ const whyNoRestoreIn = (error: unknown): string => {
   throw error;
 };
 
+/** @returns whether any instance was still loading */
+const endOfLoadingAll = async (bed: DataBed): Promise<boolean> => {
+  const limit = Math.min(startLimitOf(bed.options), LONGEST_LOADING);
+  return (await Promise.all(COPIES.map((copy) => endOfLoading(bed, copy, limit)))).includes(true);
+};
+
 /**
+ * Saves the data, and makes the first call. If that writes nothing while the instances are still
+ * loading, both are done again.
+ * @throws UsageError if an invariant fails after `--setup`
+ */
+const makeFirstCall = async (bed: DataBed, calls: Calls, changes: DataChanges, step: string) => {
+  // An application may make its tables when it starts.
+  if (failureAmong(await bed.invariants.ask())) await endOfLoadingAll(bed);
+  await checkSetup(bed, step);
+  const attempt = async () => ({
+    saved: await bed.stores.save().catch(asStoreError),
+    // `watch` remembers the data, and returns a function that tells whether it has changed since.
+    hasChangedData: await changes.watch(),
+    call: await calls.make(step, VICTIM),
+  });
+  const first = await attempt();
+  const hasWritten = lastingWrites(first.call.sent()).length > 0;
+  return !hasWritten && (await endOfLoadingAll(bed)) ? attempt() : first;
+};
+
+/**
+ * Call this when both instances are ready.
  * @returns undefined if an invariant fails although the calls were made one after the other
  * @throws UsageError if an invariant fails after `--setup`, or the first call does nothing
  */
@@ -112,18 +149,13 @@ export const learnCalls = async (
   step: string,
 ): Promise<Learned | undefined> => {
   const { stores, invariants } = bed;
-  await Promise.all(COPIES.map((instance) => caller.ready(instance)));
-  await checkSetup(bed, step);
-  const saved = await stores.save().catch(asStoreError);
   using calls = new Calls(bed, caller, { background: [], gap: 0, isAsync: false });
   const changes = new DataChanges(stores);
 
-  // `watch` remembers the data, and returns a function that tells whether it has changed since.
-  const hasFirstCallChangedData = await changes.watch();
-  const firstCall = await calls.make(step, VICTIM);
-  calls.rhythm = await learnRhythm(bed, firstCall);
-  const first = await calls.summaryOf(firstCall);
-  checkEffect(first, await hasFirstCallChangedData());
+  const { saved, hasChangedData, call } = await makeFirstCall(bed, calls, changes, step);
+  calls.rhythm = await learnRhythm(bed, call);
+  const first = await calls.summaryOf(call);
+  checkEffect(first, await hasChangedData());
   // `turns` labels a check that follows calls made one after the other.
   if (await invariants.verify(step, 'turns')) return undefined;
 
@@ -131,6 +163,7 @@ export const learnCalls = async (
   const second = await calls.observe(step, RIVAL);
   // Some work can be done only once, such as redeeming a voucher.
   const repeats = (await hasSecondCallChangedData()) === true;
+  if (await invariants.verify(step, 'turns')) return undefined;
   const third = await calls.observe(step, VICTIM);
   if (await invariants.verify(step, 'turns')) return undefined;
 

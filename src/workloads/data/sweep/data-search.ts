@@ -14,6 +14,7 @@ import type { SeenOnce } from '../../../model/test-facts.ts';
 import type { RunResult } from '../../../model/verdict.ts';
 import type { BatchHooks, BatchOutcome, SearchRules, Suspicion } from '../../../search/search.ts';
 import type { DataService } from '../data-service.ts';
+import { FIRST_CALLERS } from '../learn/learn-calls.ts';
 import { type DataCase, faultControlOf, inTurnOf } from '../plan/plan-data.ts';
 import type { TrialOutcome } from '../trials/trial-player.ts';
 import type { LiveRun, PlayedTrial } from './live-run.ts';
@@ -91,7 +92,7 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
       const outcome = await run.play(dataCase);
       outcomes.set(dataCase, outcome);
       this.outcomes.set(dataCase.name, outcome);
-      if (outcome.result === 'broken' || !run.isReusable) break;
+      if (outcome.result === 'broken' || !run.isReusable || this.#options.signal.aborted) break;
     }
     return { runs: [run], outcomes };
   }
@@ -222,7 +223,10 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
     const reversed = callers.toReversed();
     const orders = reversed.join() === callers.join() ? [callers] : [callers, reversed];
     const controls: Replayed[] = [];
-    for (const order of orders) {
+    // The first run has made these calls one after the other on fresh servers already.
+    const hasPassed = (order: readonly string[]): boolean =>
+      blamed.isCold === true && order.every((instance, index) => instance === FIRST_CALLERS[index]);
+    for (const order of orders.filter((instances) => !hasPassed(instances))) {
       const control = await this.#playAgain(inTurnOf(blamed, order), batch);
       if (control.result === 'broken') {
         return `it also fails when the same ${order.length} calls run one after the other (${order.join(', ')}), so no race is to blame`;

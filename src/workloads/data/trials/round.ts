@@ -266,7 +266,6 @@ export class Round implements Actions {
    */
   get whyVacuous(): string | undefined {
     const [first, second] = this.made;
-    if (!this.race || !first || !second) return undefined;
     const { bed } = this.#context;
     const lostReply = this.#held?.hold.holds === 'reply' ? this.#held.request.id : undefined;
     const unanswered = bed.run.traffic.exchange(lostReply);
@@ -276,7 +275,8 @@ export class Round implements Actions {
       return 'no call has written any data';
     }
     // One instance may refuse a second call by itself, without asking any server.
-    const isLost = second.copy !== first.copy && second.possibleRequests().length === 0;
+    const isLost =
+      this.race && second && second.copy !== first?.copy && second.possibleRequests().length === 0;
     return isLost
       ? `the call of ${second.copy} sent no request (${second.returned()?.outcome})`
       : undefined;

@@ -42,7 +42,7 @@ export type TrialOutcome = {
       /** The instances that have made calls since the data was fresh, in order. */
       readonly callers: readonly string[];
     }
-  /** The request belongs to background work, so there is nothing to try. */
+  /** The request is not one that every call sends, so there is nothing to try. */
   | { readonly result: 'absent'; readonly why: string }
   /** There is no answer. With `spoilsRun`, later trials need fresh servers and instances. */
   | { readonly result: 'open'; readonly why: string; readonly spoilsRun?: true }
@@ -115,7 +115,8 @@ export class TrialPlayer {
       this.#callers.push(...round.made.map(({ copy }) => copy));
       if (hasCome) return this.#outcomeOf(round);
       const why = `the call sent no ${at?.followedBy ?? at?.shape}`;
-      return { result: at?.isShared ? 'absent' : 'open', why };
+      // A cache may have saved a read, and the trial at the next write covers that place too.
+      return { result: at?.isShared || at?.role === 'read' ? 'absent' : 'open', why };
     } catch (error) {
       if (!(error instanceof TooLateError || error instanceof UnprovedError)) throw error;
       return { result: 'open', why: error.message, spoilsRun: true, race: round.race };
