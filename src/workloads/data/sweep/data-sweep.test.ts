@@ -119,6 +119,16 @@ describe('a correct service', () => {
     });
   });
 
+  it('gets no further trial after the time limit, and does not pass', async () => {
+    const limit = new AbortController();
+    const play: Play = (_, name) => {
+      if (name === SUSPECT) limit.abort();
+      return HOLDS;
+    };
+    const { facts, played } = await sweepWith(play, { signal: limit.signal });
+    expect([played.at(-1)?.name, verdictOf(facts).exitCode]).toEqual([SUSPECT, 3]);
+  });
+
   it.each<[Partial<RaceLine>, boolean]>([
     [{ keptOut: 'refused' }, true],
     [{ keptOut: 'refused', foundDone: true }, false],
@@ -157,10 +167,11 @@ describe('a failure', () => {
     expect([finds, facts.seenOnce]).toEqual([[SUSPECT], undefined]);
   });
 
-  it('gets fresh servers for its repeat and each control if there is no restore', async () => {
+  it('gets fresh servers without a restore, and no control that the first run has made', async () => {
     const { played, finds } = await sweepWith(racy, { calls: { ...CALLS, restores: false } });
-    const runs = played.filter(({ name }) => name.startsWith(SUSPECT)).map(({ run }) => run);
-    expect([finds, new Set(runs).size]).toEqual([[SUSPECT], 4]);
+    const tries = played.filter(({ name }) => name.startsWith(SUSPECT));
+    expect(tries.map(({ trial }) => trial.inTurn)).toEqual([undefined, undefined, ['c2', 'c1']]);
+    expect([finds, new Set(tries.map(({ run }) => run)).size]).toEqual([[SUSPECT], 3]);
   });
 
   it('is a bug even if only a later repeat shows it', async () => {
@@ -365,6 +376,13 @@ describe('the parts of --shard', () => {
       expect(shared.toSorted()).toEqual(whole.trialsOf(fault).toSorted());
     }
     expect(verdictOf(...parts.map(({ facts }) => facts)).exitCode).toBe(0);
+  });
+
+  it('each keep the failure that they have seen once', async () => {
+    const trials = ['race-at-1-first', SUSPECT];
+    const parts = await Promise.all(trials.map((name) => sweepWith(withOutcomes(name, RACE))));
+    const { objections } = verdictOf(...parts.map(({ facts }) => facts));
+    expect(objections?.match(/race-at-[\w-]+/g)).toEqual(trials);
   });
 
   it('do not pass if one could not plan its faults for a race of another', async () => {

@@ -38,6 +38,15 @@ it('keeps the place of an idle run from others, until that run is needed no more
   expect(await upAtAdmission).toBe(0);
 });
 
+it('frees that place if a batch with a place of its own takes the idle run', async () => {
+  const { slots, runs, batch } = await open(2);
+  using _ = await runs.admit();
+  await batch(PLAIN);
+  await runs.take(PLAIN);
+  void slots.take();
+  expect(slots.hasQueue).toBe(false);
+});
+
 it.each([1, 2, 3])('never exceeds %i places, never hangs, and frees them all', async (places) => {
   for (let seed = 0; seed < 100; seed += 1) {
     const random = randomFrom(seed);
