@@ -19,7 +19,7 @@ const firstRun = async (program: string, service: ServiceOptions, denied?: strin
   await using context = new CommandContext({ infra: 'local', on: 'single' } as RunFlags);
   const say = vi.spyOn(context, 'say').mockImplementation(() => {});
   const setup = `${SALE}; ${denied ? `${REDIS} acl setuser default -${denied}` : ''}`;
-  const learned = await preflightOfData(
+  await using learned = await preflightOfData(
     { kind: 'program', command: ['sh', '-c', program], setup, service },
     context,
     context.signal,
@@ -31,7 +31,12 @@ const firstRun = async (program: string, service: ServiceOptions, denied?: strin
     .trimEnd()
     .split('\n')
     .map((line) => JSON.parse(line));
-  return { ...learned, lines, said: say.mock.calls.flat().join('\n') };
+  return {
+    calls: learned.calls,
+    result: learned.result,
+    lines,
+    said: say.mock.calls.flat().join('\n'),
+  };
 };
 
 it('says why the data cannot be restored', async () => {

@@ -1,0 +1,53 @@
+/** Services and invariants that could mislead the test of the data. */
+import { basename } from 'node:path';
+import { afterAll, expect, it } from 'vitest';
+import { leftBehind, RunningCommand, redlockChaos } from '../../../src/cli/command.fixture.ts';
+import { answerOf, ROOMS_ADD_UP, testOf } from './hotel.fixture.ts';
+
+afterAll(async () => expect(await leftBehind()).toEqual([]));
+
+it.concurrent('neither passes nor fails a failure that was seen once, and keeps it', async () => {
+  using command = new RunningCommand(testOf('one-off'));
+  const { code, bugs, said } = await answerOf(command);
+  expect({ code, bugs }, said).toEqual({ code: 3, bugs: [] });
+
+  const name = /Seen once: .*? report \.redlock-chaos\/([\w-]+)/.exec(said)?.[1];
+  const folder = command.runs.find((run) => basename(run) === name);
+  expect(folder, said).toBeDefined();
+  expect((await redlockChaos('report', folder ?? '')).stdout).toContain('Seen once');
+});
+
+it.concurrent('only warns of a further column that is false, on MySQL', async () => {
+  const invariant = ROOMS_ADD_UP.replace(' from hotels', ', vacant = 0 as is_full from hotels');
+  const instead = ['--on', 'mysql', '--verify-sql', invariant];
+  using command = new RunningCommand(testOf('lost-update', { isMended: true, instead }));
+  const { code, stdout, stderr } = await command.finished;
+  expect(code, stderr + stdout).toBe(0);
+  expect(stdout).toMatch(/is_full\\" of --verify-sql was false, but only the first column decides/);
+});
+
+it.concurrent('passes instances that reserve their ids in blocks from a table', async () => {
+  using command = new RunningCommand(testOf('id-blocks', { isMended: true }));
+  const { code, bugs, said } = await answerOf(command);
+  expect({ code, bugs }, said).toEqual({ code: 0, bugs: [] });
+});
+
+it.concurrent.each(['id-blocks', 'slow-start'] as const)(
+  'proves a race in spite of %s, by the requests of the two calls alone',
+  async (form) => {
+    using command = new RunningCommand(testOf(form));
+    const { code, bugs, proof, said } = await answerOf(command);
+    expect({ code, bugs }, said).toEqual({ code: 1, bugs: ['data:race'] });
+    expect(proof).toContainEqual(expect.stringMatching(/^UPDATE hotels .*the conflicting write$/));
+    expect(proof.join('\n')).not.toContain('INSERT INTO starts');
+  },
+);
+
+it.concurrent('names the port, the output and the option if an instance never listens', async () => {
+  using command = new RunningCommand(testOf('never-listens', { more: ['--start-timeout', '2s'] }));
+  const { code, stderr } = await command.finished;
+  expect(code, stderr).toBe(4);
+  expect(stderr).toMatch(/c\d did not listen on port \d+ within 2.0 s/);
+  expect(stderr).toContain('waiting for the licence server');
+  expect(stderr).toContain('raise --start-timeout');
+});
