@@ -1,0 +1,164 @@
+/**
+ * What a user is told about each recorded mistake in the handling of data. The pins hold only the
+ * verdict and the name of the bug, so this checks the title, the advice and the marks in the proof.
+ */
+import { expect, it } from 'vitest';
+import { BREACHES } from '../../src/model/failures.ts';
+import { historyNames, judgeHistory } from './histories.ts';
+
+const PREFIX = 'mended/data-';
+const RACE = 'Two calls at once break the data';
+const STALE = 'It writes after its lock has ended';
+
+interface Mistake {
+  readonly title: string;
+  /** A part of the advice. */
+  readonly advice: string;
+  /** The start of a request and the end of its outcome. The proof may have them in any order. */
+  readonly marks: readonly (readonly [string, string])[];
+}
+
+const MISTAKES: Readonly<Record<string, Mistake>> = {
+  'lost-update': {
+    title: RACE,
+    advice: 'Read it with SELECT … FOR UPDATE',
+    marks: [
+      ['SELECT vacant FROM hotels', "does not see c1's write"],
+      ['UPDATE hotels', 'the conflicting write'],
+    ],
+  },
+  'check-then-insert': {
+    title: RACE,
+    advice: 'Add a unique index',
+    marks: [
+      ['SELECT count(*) FROM upgrades', "does not see c2's write"],
+      ['INSERT INTO upgrades', 'the conflicting write'],
+    ],
+  },
+  'check-in-statement': {
+    title: 'The check inside a statement does not see the other call',
+    advice: 'Enforce the condition with a unique index',
+    marks: [
+      ['INSERT INTO upgrades', 'the conflicting write'],
+      ['INSERT INTO upgrades', 'its commit held back for 154 ms'],
+    ],
+  },
+  'shared-connection': {
+    title: 'Two calls share one database connection',
+    advice: 'a connection of its own',
+    marks: [
+      ['BEGIN', 'begins a transaction'],
+      ['BEGIN', 'on the same connection, before that has ended'],
+    ],
+  },
+  'early-job': {
+    title: 'It enqueues a job before its transaction has committed',
+    advice: 'Enqueue the job after the commit',
+    marks: [
+      ['INSERT INTO bookings', 'not committed yet'],
+      ['RPUSH confirmations', 'enqueues too early'],
+      ['SELECT id FROM bookings', 'does not find the row'],
+      ['COMMIT', 'too late'],
+    ],
+  },
+  'repeated-write': {
+    title: 'A write is repeated when its reply is lost',
+    advice: 'Store an id of the request',
+    marks: [
+      ['INSERT INTO tips', 'the server has carried it out'],
+      ['INSERT INTO tips', 'the same write again'],
+    ],
+  },
+  'revived-booking': {
+    title: 'A slow call writes after the application has given it up',
+    advice: 'depend on the state that the call expects',
+    marks: [
+      ['UPDATE bookings SET state = ? WHERE state', 'no part of a usual call'],
+      ['UPDATE bookings SET state = ? WHERE id', 'comes too late'],
+    ],
+  },
+  'repeated-charge': {
+    title: 'After a crash, a retry repeats a request to another service',
+    advice: 'Send an idempotency key',
+    marks: [
+      ['194 bytes', 'no rollback undoes this'],
+      ['COMMIT', 'never arrives'],
+      ['194 bytes', 'the retry sends it again'],
+    ],
+  },
+  'different-keys': {
+    title: 'The copies lock different keys',
+    advice: 'Build the key only from the identity of the data',
+    marks: [
+      ['SET NX hotel:', 'one key'],
+      ['SET NX hotel:', 'another key'],
+    ],
+  },
+  'read-before-lock': {
+    title: 'It reads before it locks',
+    advice: 'Read the data after the lock is granted',
+    marks: [
+      ['SELECT units FROM stock', 'reads without the lock'],
+      ['UPDATE stock', 'changes what was read'],
+      ['SET NX stock:1', 'locks only now'],
+    ],
+  },
+  'release-before-commit': {
+    title: 'It releases its lock before it commits',
+    advice: 'release it only after the commit',
+    marks: [
+      ['SELECT pg_advisory_unlock', 'releases the lock'],
+      ['select credit from wallets', 'reads the old data'],
+      ['COMMIT', 'too late'],
+    ],
+  },
+  'stale-holder-on-mysql': {
+    title: STALE,
+    advice: 'Let the database refuse a stale write',
+    marks: [['UPDATE shows', 'its lock has ended']],
+  },
+  'ignored-row-count': {
+    title: STALE,
+    advice: 'Check how many rows that write has changed',
+    marks: [
+      ['update wallet', 'refused, but the call goes on'],
+      ['insert into payouts', 'its lock has ended'],
+    ],
+  },
+  'half-done': {
+    title: 'A call that is cut short leaves its work half done',
+    advice: 'Make its writes in one transaction',
+    marks: [['INSERT INTO tickets', 'never arrives']],
+  },
+  'in-turn': {
+    title: 'The invariant fails even when calls run one after the other',
+    advice: 'No lock can prevent that',
+    marks: [['select count(*) < 2', 'false, tickets = 3']],
+  },
+};
+
+const findingsIn = async (name: string) =>
+  (await judgeHistory(PREFIX + name)).checks.find((check) => check.name === 'data')?.findings ?? [];
+
+it.each(Object.entries(MISTAKES))('%s is named and marked', async (name, expected) => {
+  const breach = (await findingsIn(name))[0]?.breach;
+  if (!breach) throw new Error('the history proves no bug');
+  expect(breach.title ?? BREACHES[breach.name].title).toBe(expected.title);
+  expect(breach.advice).toContain(expected.advice);
+  for (const [request, mark] of expected.marks) {
+    const marked = breach.proof.filter(({ outcome }) => outcome?.endsWith(mark));
+    const starts = marked.map(({ text }) => text.slice(0, request.length));
+    expect(starts, mark).toEqual([request]);
+  }
+});
+
+it('a failure that was seen once names no bug', async () => {
+  const findings = await findingsIn('seen-once');
+  expect(findings).toMatchObject([{ counts: false, text: expect.stringMatching(/^Seen once: /) }]);
+  expect(findings[0]?.breach).toBeUndefined();
+});
+
+it('every recorded history of the data is checked here', () => {
+  const checked = [...Object.keys(MISTAKES), 'seen-once'].map((name) => PREFIX + name);
+  expect(historyNames().filter((name) => name.startsWith(PREFIX))).toEqual(checked.sort());
+});
