@@ -102,3 +102,22 @@ describe('the lasting writes of a call', () => {
     expect(textsOf(lastingWrites(requests, requests[1]))).toEqual(['UPDATE stock']);
   });
 });
+
+it('gives a commit only the writes of its own transaction', () => {
+  const control = (shape: string): Sent => ({ ...sql(shape), shape, text: shape });
+  const requests = recorded(
+    sql('SELECT buy', { text: 'SELECT buy($1)' }),
+    control('BEGIN'),
+    inTransaction('INSERT orders'),
+    control('ROLLBACK'),
+    control('BEGIN'),
+    inTransaction('INSERT audit'),
+    commit(),
+  );
+  const writes = lastingWrites(requests);
+  expect(textsOf(writes)).toEqual(['SELECT buy($1)', 'INSERT audit']);
+  expect(textsOf(writes.map((write) => effectOf(write, requests)))).toEqual([
+    'SELECT buy($1)',
+    'COMMIT',
+  ]);
+});

@@ -51,7 +51,7 @@ export const mayWrite = (request: Exchange): boolean =>
 
 /**
  * The commit of the transaction that this request was part of. Undefined if the request was outside
- * a transaction, or if `requests` has no later commit on its connection.
+ * a transaction, if that was rolled back, or if `requests` lacks its commit.
  */
 export const commitAfter = (
   request: Exchange,
@@ -62,8 +62,11 @@ export const commitAfter = (
     request.reply?.deferred || !hasSucceeded(request) || callsFunction(request);
   if (!mayBeInTransaction) return undefined;
   return requests.find(
-    ({ commits, connection, line }) =>
-      commits && connection === request.connection && line > request.line,
+    ({ commits, connection, segment, line }) =>
+      commits &&
+      connection === request.connection &&
+      segment === request.segment &&
+      line > request.line,
   );
 };
 

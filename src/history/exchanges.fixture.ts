@@ -5,7 +5,7 @@
 
 import type { ReplyLine } from '../model/conversation.ts';
 import type { Millis } from '../model/time.ts';
-import type { Exchange } from './traffic.ts';
+import { type Exchange, Traffic } from './traffic.ts';
 
 /** A request that has no position in a history yet. */
 export type Sent = Partial<Omit<Exchange, 'reply'>> & {
@@ -50,14 +50,18 @@ export const expiring = (command: string, key: string, ttl: Millis): Sent =>
 export const EMPTY = { reply: { refused: true, text: '0' } } as const;
 
 /** The requests in this order. Each is answered before the next is sent. */
-export const recorded = (...requests: readonly Sent[]): Exchange[] =>
-  requests.map(({ reply = {}, ...request }, index) => {
+export const recorded = (...requests: readonly Sent[]): Exchange[] => {
+  const traffic = new Traffic();
+  return requests.map(({ reply = {}, ...request }, index) => {
     const line = index + 1;
     const at = 10 * line;
     const defaults = { type: 'request', by: 'c1', connection: 1, topic: 'lock', changes: [] };
     const answer = reply && { reply: { text: '1', at: at + 1, ...reply } };
-    return { ...defaults, id: line, line, at, ...request, ...answer } as Exchange;
+    const exchange = { ...defaults, id: line, line, at, ...request, ...answer } as Exchange;
+    traffic.see(exchange, line);
+    return { ...traffic.exchange(exchange.id), ...exchange };
   });
+};
 
 export const textsOf = (requests: readonly Exchange[]): string[] =>
   requests.map(({ text }) => text);

@@ -13,6 +13,11 @@ import type { TimeSpan } from './time-span.ts';
 /** A request, with its reply and its effects. Its span is the moment when it was sent. */
 export interface Exchange extends EventOf<'request'>, TimeSpan {
   readonly line: number;
+  /**
+   * Numbers the parts of its connection between two starts or ends of a transaction. So a write and
+   * the commit that makes it last have the same number.
+   */
+  readonly segment?: number;
   reply?: EventOf<'reply'>;
   readonly changes: Change[];
 }
@@ -40,19 +45,32 @@ export const shapesOf = (
       .filter((shape) => !except.includes(shape)),
   );
 
+const BOUNDARY = /^(?:BEGIN|START|ROLLBACK|ABORT|MULTI|DISCARD)$/;
+const TO_SAVEPOINT = /\bto\b/i;
+
 type Connection = EventOf<'connection'> & TimeSpan;
 
 export class Traffic {
   readonly #byId = new Map<number | undefined, Exchange>();
   readonly #exchanges = new SpanIndex<Exchange>();
   readonly #connections = new SpanIndex<Connection>();
+  /** The current segment of each connection that has had a transaction. */
+  readonly #segments = new Map<number, number>();
+
+  #segmentOf({ connection, shape, text, commits }: EventOf<'request'>): number {
+    const segment = this.#segments.get(connection) ?? 0;
+    const isBoundary = commits || (BOUNDARY.test(shape) && !TO_SAVEPOINT.test(text));
+    if (isBoundary) this.#segments.set(connection, segment + 1);
+    return segment;
+  }
 
   see(event: HistoryEvent, line: number): void {
     const { at } = event;
     if (event.type === 'connection') {
       this.#connections.add(event.by, { ...event, from: at, to: at });
     } else if (event.type === 'request') {
-      const exchange: Exchange = { ...event, line, from: at, to: at, changes: [] };
+      const segment = this.#segmentOf(event);
+      const exchange: Exchange = { ...event, line, segment, from: at, to: at, changes: [] };
       this.#byId.set(event.id, exchange);
       this.#exchanges.add(event.by, exchange);
     } else if (event.type === 'reply') {

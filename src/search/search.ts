@@ -227,6 +227,7 @@ export class Search<
     });
     if (!this.#rules.keepsRunsUp) batch.close();
     if (!result) return 'done';
+    await using _ = { [Symbol.asyncDispose]: async () => discard(result) };
 
     const { judged, absent, failed, unreached, suspicions, whyNoAnswer, isOverloaded } =
       await this.#rules.outcomeOf(result, batch.taken);
@@ -243,7 +244,6 @@ export class Search<
       dropNeedlessTrials();
     }
     onDone?.({ tried: judged.filter((trial) => !undecided.has(trial)), absent });
-    await discard(result);
     return isOverloaded ? 'overloaded' : 'done';
   }
 

@@ -121,3 +121,8 @@ it('calls a conflict usual only if a usual call sends its requests', () => {
   const withoutWrite = { ...calls, usual: calls.usual.slice(0, 1) };
   expect([calls, withoutWrite].map(hasUsualConflict)).toEqual([true, false]);
 });
+
+it('does not blame the only conflict if the invariant is about another write', () => {
+  const calls = overtaken([sql('SELECT sessions')], [sql('UPDATE sessions'), sql('INSERT orders')]);
+  expect(marked(calls, 'select count(*) <= 1 from orders')).toBeUndefined();
+});

@@ -83,7 +83,8 @@ const decisiveConflict = (
   { invariant, inTurn }: ConflictEvidence,
 ): Conflict | undefined => {
   const words = invariant.toLowerCase().split(/[^\w:.-]+|\./);
-  const isNamed = ({ target }: Conflict): boolean => words.includes(target?.toLowerCase() ?? ' ');
+  const isNamed = ({ target }: Pick<Conflict, 'target'>): boolean =>
+    words.includes(target?.toLowerCase() ?? ' ');
   const writesInTurn = lastingWrites(inTurn);
   const isLeftOutInTurn = ({ write }: Conflict): boolean =>
     inTurn.length > 0 && !writesInTurn.some(({ shape }) => shape === write.shape);
@@ -93,7 +94,11 @@ const decisiveConflict = (
   const leftOut = candidates.find(isLeftOutInTurn);
   if (leftOut) return leftOut;
   const isOnlyTarget = new Set(candidates.map(({ target }) => target)).size === 1;
-  return isOnlyTarget ? candidates[0] : undefined;
+  // The invariant is about other writes, and nothing connects the conflict with those.
+  const isBesideThePoint =
+    !all.some(isNamed) &&
+    lastingWrites(first).some((write) => isNamed({ target: targetOf(write) }));
+  return isOnlyTarget && !isBesideThePoint ? candidates[0] : undefined;
 };
 
 /**

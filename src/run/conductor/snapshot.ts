@@ -24,6 +24,15 @@ export type TakeSnapshot = (replayPlan: RunPlan, subject: SnapshotSubject) => Pr
 
 const CONDUCTOR = 'conductor';
 
+/** Undefined for a damaged line, which the judge will report. */
+const eventIn = (line: string): HistoryEvent | undefined => {
+  try {
+    return JSON.parse(line) as HistoryEvent;
+  } catch {
+    return undefined;
+  }
+};
+
 /** Ends the text of a history after its last complete line. */
 export const endedHistory = (history: string, subject: SnapshotSubject): string => {
   const counts: Record<string, number> = {};
@@ -31,9 +40,10 @@ export const endedHistory = (history: string, subject: SnapshotSubject): string 
   let at = 0;
   // The part after the last line break is empty, or a line that is still being written.
   for (const line of history.split('\n').slice(0, -1)) {
-    const event = JSON.parse(line) as HistoryEvent;
-    if (event.type === 'end') break;
+    const event = eventIn(line);
+    if (event?.type === 'end') break;
     lines.push(line);
+    if (!event) continue;
     counts[incarnationName(event.writer, event.incarnation)] = event.seq;
     at = Math.max(at, event.at);
   }

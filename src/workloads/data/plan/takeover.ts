@@ -38,7 +38,10 @@ const placesToTime = (
   calls: CallProfile,
 ): { locked: CallRequest | undefined; claimed: CallRequest | undefined } => {
   // A lock that the database has reported ends with the connection of its holder.
-  const guarded = sound.filter(({ keptOut }) => keptOut !== undefined && keptOut !== 'blocked');
+  const guarded = sound
+    .filter(({ keptOut }) => keptOut !== undefined && keptOut !== 'blocked')
+    // The next call may leave such a request out.
+    .filter(({ at }) => at.role !== 'read' && !at.isShared);
   // A kill is tried at these places anyway.
   const killPlaces = killPlacesIn(calls);
   const placeOf = (fitting: readonly SoundRequest[]) =>

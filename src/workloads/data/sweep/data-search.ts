@@ -8,7 +8,6 @@
  * once*.
  */
 
-import { rmSync } from 'node:fs';
 import { type CallProfile, isServerFault } from '../../../model/data.ts';
 import type { SeenOnce } from '../../../model/test-facts.ts';
 import type { RunResult } from '../../../model/verdict.ts';
@@ -19,6 +18,7 @@ import { type DataCase, faultControlOf, inTurnOf } from '../plan/plan-data.ts';
 import type { TrialOutcome } from '../trials/trial-player.ts';
 import type { LiveRun, PlayedTrial } from './live-run.ts';
 import type { LiveRuns } from './live-runs.ts';
+import { Sightings } from './sightings.ts';
 
 /** A suspected bug must show again in one of this many repeats. */
 const REPEATS = 3;
@@ -62,15 +62,14 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
   /** The latest outcome of each trial, by its name. Repeats and controls are not among them. */
   readonly outcomes = new Map<string, TrialOutcome>();
   readonly #options: DataSearchOptions;
-  /** The first unconfirmed failure of each kind, by the name of the bug. */
-  readonly #sightings = new Map<string, SeenOnce>();
+  readonly #sightings = new Sightings();
 
   constructor(options: DataSearchOptions) {
     this.#options = options;
   }
 
   get seenOnce(): SeenOnce[] {
-    return [...this.#sightings.values()];
+    return this.#sightings.all;
   }
 
   /**
@@ -123,32 +122,20 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
     return { ...(await run.play(dataCase)), run };
   }
 
-  /**
-   * Saves the evidence of a failure before anything else is tried, so that not even the time limit
-   * can erase it. One sighting of each bug is enough.
-   */
-  async #keepSighting(
+  #keepSighting(
     { bug, blamed, failure }: DataSuspicion,
     { runs: [run] }: PlayedBatch,
   ): Promise<void> {
-    if (this.#sightings.has(bug)) return;
     const { step, output } = failure;
-    this.#options.onSighting(blamed.name, output);
-    const { folder } = await run.snapshot(blamed, { about: [step], isUnconfirmed: true });
-    const why = 'the test ended before that could be confirmed';
-    this.#sightings.set(bug, { trial: blamed.name, output, why, folder });
+    return this.#sightings.add(bug, blamed.name, output, async () => {
+      this.#options.onSighting(blamed.name, output);
+      return (await run.snapshot(blamed, { about: [step], isUnconfirmed: true })).folder;
+    });
   }
 
-  #explainSighting({ bug, blamed }: DataSuspicion, why: string): void {
-    const sighting = this.#sightings.get(bug);
-    if (sighting?.trial !== blamed.name || this.#options.signal.aborted) return;
-    this.#sightings.set(bug, { ...sighting, why });
-  }
-
-  #dropSighting(bug: string): void {
-    const folder = this.#sightings.get(bug)?.folder;
-    if (folder) rmSync(folder, { recursive: true, force: true });
-    this.#sightings.delete(bug);
+  /** After the time limit no trial gets an answer, and the sighting says that already. */
+  #explainSighting({ blamed }: DataSuspicion, why: string): void {
+    if (!this.#options.signal.aborted) this.#sightings.explain(blamed.name, why);
   }
 
   /**
@@ -179,9 +166,9 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
     const repeated = rounds
       ? { ...blamed, trial: { ...blamed.trial, data: { ...data, rounds: ROUNDS_OF_REPEAT } } }
       : blamed;
-    const repeat = await this.#failAgain(repeated, bug, batch);
-    if (!repeat) {
-      this.#explainSighting(suspicion, 'not again when the trial was repeated');
+    const repeat = await this.#failAgain(repeated, batch);
+    if (typeof repeat === 'string') {
+      this.#explainSighting(suspicion, repeat);
       return false;
     }
     const controls = await this.#passInTurn(blamed, repeat.callers, batch);
@@ -189,25 +176,32 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
       this.#explainSighting(suspicion, controls);
       return false;
     }
-    const played = [{ ...failure, run: batch.runs[0] }, repeat, ...controls];
-    const about = played.filter(({ run }) => run === repeat.run).map(({ step }) => step);
-    const proof = await repeat.run.snapshot(repeated, { about });
-    this.#dropSighting(bug);
+    // A repeat may break the data in another way. The proof is then that of the first failure.
+    const failures = [{ ...failure, run: batch.runs[0] }, ...(repeat.bug === bug ? [repeat] : [])];
+    const { run } = failures.at(-1) as Replayed;
+    const about = [...failures, ...controls]
+      .filter((played) => played.run === run)
+      .map(({ step }) => step);
+    const proof = await run.snapshot(repeated, { about });
+    this.#sightings.drop(bug);
     this.#options.onFind(proof, blamed.name);
     return true;
   }
 
-  async #failAgain(
-    dataCase: DataCase,
-    bug: string,
-    batch: PlayedBatch,
-  ): Promise<(Failure & Replayed) | undefined> {
+  /** @returns the repeat that has failed, or else why there is none */
+  async #failAgain(dataCase: DataCase, batch: PlayedBatch): Promise<(Failure & Replayed) | string> {
     const repeats = dataCase.trial.data.rounds ? 1 : REPEATS;
+    let whyNoAnswer: string | undefined;
+    let hasPassed = false;
     for (let made = 0; made < repeats && !this.#options.signal.aborted; made += 1) {
       const repeat = await this.#playAgain(dataCase, batch);
-      if (repeat.result === 'broken' && repeat.bug === bug) return repeat;
+      if (repeat.result === 'broken') return repeat;
+      if (repeat.result === 'holds') hasPassed = true;
+      else whyNoAnswer = repeat.why;
     }
-    return undefined;
+    return hasPassed
+      ? 'not again when the trial was repeated'
+      : `its repeats gave no answer: ${whyNoAnswer}`;
   }
 
   /**

@@ -105,6 +105,11 @@ describe('a correct service', () => {
     expect(kept).toEqual([]);
   });
 
+  it('does not pass if no request could be held back', async () => {
+    const { facts } = await sweepWith(({ at }) => (at ? { result: 'absent', why: '' } : HOLDS));
+    expect(verdictOf(facts).exitCode).toBe(3);
+  });
+
   it('passes without a trial whose request belongs to background work', async () => {
     const { facts } = await sweepWith(withOutcomes(SUSPECT, { result: 'absent', why: '' }));
     expect(verdictOf(facts).exitCode).toBe(0);
@@ -191,7 +196,9 @@ describe('a failure is seen once', () => {
   const expectSeenOnce = async (play: Play, why: string, options?: Partial<DataSweepOptions>) => {
     const { facts, finds, kept } = await sweepWith(play, options);
     expect(finds).toEqual([]);
-    expect(kept).toMatchObject([{ about: [facts.seenOnce?.[0]?.trial], isUnconfirmed: true }]);
+    expect(kept).toMatchObject(
+      (facts.seenOnce ?? []).map(({ trial }) => ({ about: [trial], isUnconfirmed: true })),
+    );
     const evidence = basename(kept[0]?.folder ?? '');
     const { facts: clean } = await sweepWith(() => HOLDS);
     // The last has no open trials, so the sighting alone must keep it from passing.
@@ -206,6 +213,19 @@ describe('a failure is seen once', () => {
   };
 
   it('if it does not repeat', () => expectSeenOnce(withOutcomes(SUSPECT, RACE), 'not again'));
+
+  it('if its repeats give no answer', () =>
+    expectSeenOnce(
+      withOutcomes(SUSPECT, RACE, RUN_FAILS, RUN_FAILS, RUN_FAILS),
+      'repeats gave no answer',
+    ));
+
+  it('but not if its repeat breaks the data in another way', async () => {
+    const { facts, finds } = await sweepWith(
+      withOutcomes(SUSPECT, RACE, breaking('data:stale-holder')),
+    );
+    expect({ finds, seenOnce: facts.seenOnce }).toEqual({ finds: [SUSPECT], seenOnce: undefined });
+  });
 
   it.each(['c1', 'c2'])('if its calls also fail in turn, beginning with %s', (instance) =>
     expectSeenOnce(

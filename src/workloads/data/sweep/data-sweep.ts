@@ -145,7 +145,7 @@ export class DataSweep {
     const sound = this.#soundRequests();
     // The measurement chooses its trials, and this function runs them through the search.
     const takeover = await measureTakeover(sound, calls, service, async (timingTrials) => {
-      if (timingTrials.length > 0) doing("timing the takeover of a dead copy's work");
+      if (timingTrials.length > 0) doing("timing the takeover of a dead instance's work");
       await this.#tryAll(timingTrials, { onProgress() {} });
       // For each timing trial: the record of its two calls, or else why it has none.
       return ({ name }) => this.#rules.outcomes.get(name)?.race ?? this.#doubts.get(name);

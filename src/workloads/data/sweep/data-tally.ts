@@ -102,9 +102,13 @@ export class DataTally {
     // The test has ended before this fault was planned. We report one trial without an answer, so
     // that the fault does not count as passed.
     if (!plan) return { trials: 1, held: 0 };
-    const names = this.#countedCasesOf(fault, plan)
+    const cases = this.#countedCasesOf(fault, plan);
+    // A request that turned out not to be the call's needs no trial. But some request must have
+    // been held back, or the fault was not tested at all.
+    const isTested = cases.some(({ name, trial }) => trial.data.at && this.#hasHeld(name));
+    const names = cases
       .map(({ name }) => name)
-      .filter((name) => this.#outcomes.get(name)?.result !== 'absent');
+      .filter((name) => !isTested || this.#outcomes.get(name)?.result !== 'absent');
     const trials = names.length;
     if (plan.skipped !== undefined) return { trials, held: 0, skipped: plan.skipped };
 

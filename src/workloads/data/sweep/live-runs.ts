@@ -84,7 +84,8 @@ export class LiveRuns implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#idle.length = 0;
-    await Promise.all(this.#all.map((run) => run.discard()));
+    // A run that has ended with an error has given that to its batch.
+    await Promise.allSettled(this.#all.map((run) => run.discard()));
     for (const place of this.#keptPlaces.splice(0)) place[Symbol.dispose]();
   }
 }

@@ -56,6 +56,8 @@ export class Round implements Actions {
   /** The name under which the held request is a fault, and with which other faults' names begin. */
   readonly #name: string;
   readonly #fault: DataFault;
+  /** When the first call began. */
+  #began: Nanos = 0;
   #held: HeldRequest | undefined;
   #rival: Rival | undefined;
   #releasedAt: Nanos | undefined;
@@ -73,10 +75,12 @@ export class Round implements Actions {
   }
 
   async start(instance: string): Promise<void> {
+    this.#began ||= this.#context.bed.now;
     this.made.push(await this.#context.calls.begin(this.#step, instance, this.#held?.copy));
   }
 
   async startTogether(instances: readonly string[]): Promise<void> {
+    this.#began ||= this.#context.bed.now;
     this.made.push(...(await this.#context.calls.beginTogether(this.#step, instances)));
   }
 
@@ -237,8 +241,8 @@ export class Round implements Actions {
       ...(held?.request.hasRun && { beforeCommit: true }),
       first: held?.copy ?? first.copy,
       rival: second.copy,
-      from: first.from,
-      releasedAt: this.#releasedAt ?? first.from,
+      from: this.#began,
+      releasedAt: this.#releasedAt ?? this.#began,
       ...this.#rival?.facts,
       isComplete: !this.#isKilled && doesWorkOf(profile.first, first.signatures()),
     };

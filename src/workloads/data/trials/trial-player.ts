@@ -44,8 +44,16 @@ export type TrialOutcome = {
     }
   /** The request is not one that every call sends, so there is nothing to try. */
   | { readonly result: 'absent'; readonly why: string }
-  /** There is no answer. With `spoilsRun`, later trials need fresh servers and instances. */
-  | { readonly result: 'open'; readonly why: string; readonly spoilsRun?: true }
+  /**
+   * There is no answer. With `isVacuous`, the invariants held, but the calls have not tested them.
+   * With `spoilsRun`, later trials need fresh servers and instances.
+   */
+  | {
+      readonly result: 'open';
+      readonly why: string;
+      readonly isVacuous?: true;
+      readonly spoilsRun?: true;
+    }
 );
 
 export class TrialPlayer {
@@ -82,8 +90,8 @@ export class TrialPlayer {
     let passed: TrialOutcome | undefined;
     for (let round = 1; ; round += 1) {
       const outcome = await this.#playOnCall(step, script, trial);
-      if (outcome.result === 'broken' || 'spoilsRun' in outcome) return outcome;
       // Without a restore, only the first rounds may have anything to write.
+      if (outcome.result !== 'holds' && !('isVacuous' in outcome)) return outcome;
       if (outcome.result === 'holds') passed = outcome;
       if (round >= (trial.data.rounds ?? 1)) return passed ?? outcome;
     }
@@ -97,7 +105,7 @@ export class TrialPlayer {
       this.#rounds += 1;
       const round = new Round(this.#context, step, `${step}-${this.#rounds}`, trial.data.fault);
       const outcome = await this.#playRound(step, round, script, trial);
-      const isWasted = round.hasCaughtBackground && outcome.result === 'open' && !outcome.spoilsRun;
+      const isWasted = round.hasCaughtBackground && 'isVacuous' in outcome;
       if (!isWasted || this.#isCold) return outcome;
     }
     return { result: 'absent', why: 'only background work sends this request' };
@@ -129,10 +137,16 @@ export class TrialPlayer {
       const bug = race && bugOfTrial({ ...race, at: bed.now }, bed.run, profile);
       return { result: 'broken', race, bug, output: failure.output, callers: this.#callers };
     }
-    const why =
-      (failure && `the invariant "${failure.invariant}" could not run: ${failure.output}`) ??
-      (hasCaughtBackground ? 'the test held back a request of background work' : whyVacuous);
-    return why === undefined ? { result: 'holds', race } : { result: 'open', race, why };
+    if (failure) {
+      const why = `the invariant "${failure.invariant}" could not run: ${failure.output}`;
+      return { result: 'open', race, why };
+    }
+    const why = hasCaughtBackground
+      ? 'the test held back a request of background work'
+      : whyVacuous;
+    return why === undefined
+      ? { result: 'holds', race }
+      : { result: 'open', race, why, isVacuous: true };
   }
 
   async #prepare(step: string): Promise<void> {

@@ -1,0 +1,50 @@
+/**
+ * Keeps the failures of an invariant that were seen, and are not confirmed as a bug. Each is saved
+ * as a run folder before anything else is tried, so that not even the time limit can erase it. A
+ * sighting that remains at the end is reported as *seen once*, and keeps the test from passing.
+ */
+
+import { rmSync } from 'node:fs';
+import type { SeenOnce } from '../../../model/test-facts.ts';
+
+/** An invariant that fails at random could otherwise leave a folder for every trial. */
+const MOST_OF_ONE_BUG = 3;
+
+export class Sightings {
+  /** By the name of the trial. `bug` is the name that the failure would have as a bug. */
+  readonly #sightings = new Map<string, SeenOnce & { readonly bug: string }>();
+
+  get all(): SeenOnce[] {
+    return [...this.#sightings.values()].map(({ bug: _, ...sighting }) => sighting);
+  }
+
+  #of(bug: string): SeenOnce[] {
+    return [...this.#sightings.values()].filter((sighting) => sighting.bug === bug);
+  }
+
+  /** @param save saves the evidence, and resolves to its folder */
+  async add(
+    bug: string,
+    trial: string,
+    output: string,
+    save: () => Promise<string>,
+  ): Promise<void> {
+    if (this.#sightings.has(trial) || this.#of(bug).length >= MOST_OF_ONE_BUG) return;
+    const why = 'the test ended before that could be confirmed';
+    this.#sightings.set(trial, { bug, trial, output, why, folder: await save() });
+  }
+
+  /** Says why the failure in this trial could not be confirmed. */
+  explain(trial: string, why: string): void {
+    const sighting = this.#sightings.get(trial);
+    if (sighting) this.#sightings.set(trial, { ...sighting, why });
+  }
+
+  /** The bug has a proof now, which replaces its sightings. */
+  drop(bug: string): void {
+    for (const { trial, folder } of this.#of(bug)) {
+      rmSync(folder, { recursive: true, force: true });
+      this.#sightings.delete(trial);
+    }
+  }
+}
