@@ -2,7 +2,7 @@
 import { basename } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { leftBehind, RunningCommand, redlockChaos } from '../../../src/cli/command.fixture.ts';
-import { answerOf, ROOMS_ADD_UP, testOf } from './hotel.fixture.ts';
+import { answerOf, proofOf, ROOMS_ADD_UP, testOf } from './hotel.fixture.ts';
 
 afterAll(async () => expect(await leftBehind()).toEqual([]));
 
@@ -36,10 +36,11 @@ it.concurrent.each(['id-blocks', 'slow-start'] as const)(
   'proves a race in spite of %s, by the requests of the two calls alone',
   async (form) => {
     using command = new RunningCommand(testOf(form));
-    const { code, bugs, proof, said } = await answerOf(command);
+    const { code, bugs, said } = await answerOf(command);
     expect({ code, bugs }, said).toEqual({ code: 1, bugs: ['data:race'] });
-    expect(proof).toContainEqual(expect.stringMatching(/^UPDATE hotels .*the conflicting write$/));
-    expect(proof.join('\n')).not.toContain('INSERT INTO starts');
+    const { lines } = await proofOf(command);
+    expect(lines).toContainEqual(expect.stringMatching(/^UPDATE hotels .*the conflicting write$/));
+    expect(lines.join('\n')).not.toContain('INSERT INTO starts');
   },
 );
 

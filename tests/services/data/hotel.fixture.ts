@@ -2,6 +2,8 @@
  * The command lines that test the forms of the hotel's service (forms.mjs), each with the servers
  * and the invariant that it needs, and a reader of their answers.
  */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { RunningCommand } from '../../../src/cli/command.fixture.ts';
 import type { RunResult } from '../../../src/model/verdict.ts';
 import { pathOf } from '../service.fixture.ts';
@@ -73,42 +75,48 @@ export const testOf = (form: Form, { isMended, instead, more = [] }: Variant = {
   ...['--', 'node', HOTEL, form, ...(isMended ? ['mended'] : [])],
 ];
 
+interface Proof {
+  /** Such as `data:race`. */
+  readonly bug: string | undefined;
+  /** Each as `request: outcome`. */
+  readonly lines: readonly string[];
+  readonly folder: string;
+}
+
 interface Answer {
   readonly code: number | null;
-  /** Their names, such as `data:race`. */
+  /** The names of the bugs in the report. */
   readonly bugs: readonly string[];
-  /** The run that proves the first bug in the data. */
-  readonly folder: string | undefined;
-  readonly title: string | undefined;
-  /** The lines of its proof, each as `request: outcome`. */
-  readonly proof: readonly string[];
-  /** All output, for the message of a failed assertion. */
+  /** The progress and the conclusion, for the message of a failed assertion. */
   readonly said: string;
 }
 
 export const answerOf = async (command: RunningCommand): Promise<Answer> => {
   const { code, stdout, stderr } = await command.finished;
   if (stdout === '') throw new Error(stderr);
-  const report: { runs: RunResult[]; groups?: { bugs: { name: string }[] }; answer?: unknown } =
-    JSON.parse(stdout);
-  const [found] = report.runs.flatMap(({ checks, folder }) =>
-    checks
-      .flatMap(({ findings }) => findings)
-      .flatMap(({ check, breach }) => (check === 'data' && breach ? { folder, breach } : [])),
-  );
+  const report: { groups?: { bugs: { name: string }[] }; answer?: unknown } = JSON.parse(stdout);
   return {
     code,
     bugs: report.groups?.bugs.map(({ name }) => name) ?? [],
-    folder: found?.folder,
-    title: found?.breach.title,
-    proof: found?.breach.proof.map(({ text, outcome }) => `${text}: ${outcome ?? ''}`) ?? [],
     said: `${stderr}${JSON.stringify(report.answer)}`,
   };
 };
 
+/** Reads the folder of the first bug that the command has announced, once it has ended. */
+export const proofOf = async (command: RunningCommand): Promise<Proof> => {
+  const { stderr } = await command.finished;
+  const path = /Its proof: npx redlock-chaos report (\S+)/.exec(stderr)?.[1];
+  if (path === undefined) throw new Error(`it announced no bug: ${stderr}`);
+  const folder = join(command.folder, path);
+  const { checks }: RunResult = JSON.parse(readFileSync(join(folder, 'result.json'), 'utf8'));
+  const [breach] = checks.flatMap(({ findings }) => findings.flatMap((one) => one.breach ?? []));
+  const lines = breach?.proof.map(({ text, outcome }) => `${text}: ${outcome ?? ''}`) ?? [];
+  return { bug: breach?.name, lines, folder };
+};
+
 /** Presses Ctrl-C when the first bug is announced, which saves the time of the remaining trials. */
-export const answerAtFirstBug = async (command: RunningCommand): Promise<Answer> => {
+export const stopAtProof = async (command: RunningCommand): Promise<Proof> => {
   await command.says('Its proof:');
   command.child.kill('SIGINT');
-  return await answerOf(command);
+  return await proofOf(command);
 };

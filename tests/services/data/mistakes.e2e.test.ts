@@ -2,7 +2,7 @@
 /** Each mistake of the hotel's service is found and named, and its remedy passes. */
 import { afterAll, expect, it } from 'vitest';
 import { leftBehind, RunningCommand } from '../../../src/cli/command.fixture.ts';
-import { answerAtFirstBug, answerOf, type Form, testOf } from './hotel.fixture.ts';
+import { answerOf, stopAtProof, type Form, testOf } from './hotel.fixture.ts';
 
 afterAll(async () => expect(await leftBehind()).toEqual([]));
 
@@ -13,7 +13,8 @@ it.concurrent('fails a stale holder, and finds no other bug in its lock', async 
 });
 
 it.concurrent.each<[Form, string, RegExp]>([
-  ['check-then-insert', 'data:race', /^INSERT INTO upgrades .*the conflicting write$/],
+  // No write is marked if the background job happens to send its INSERT during the trial.
+  ['check-then-insert', 'data:race', /^INSERT INTO upgrades /],
   ['check-in-statement', 'data:race', /^INSERT INTO upgrades .*its commit held back/],
   ['shared-connection', 'data:race', /^BEGIN: .*on the same connection/],
   ['different-keys', 'data:race', /^SET NX hotel:.*another key$/],
@@ -22,9 +23,9 @@ it.concurrent.each<[Form, string, RegExp]>([
   ['revived-booking', 'data:slow-call', /^UPDATE bookings .*comes too late$/],
 ])('finds the mistake %s as %s', async (form, bug, markedLine) => {
   using command = new RunningCommand(testOf(form));
-  const { bugs, proof, said } = await answerAtFirstBug(command);
-  expect(bugs, said).toEqual([bug]);
-  expect(proof).toContainEqual(expect.stringMatching(markedLine));
+  const proof = await stopAtProof(command);
+  expect(proof.bug).toBe(bug);
+  expect(proof.lines).toContainEqual(expect.stringMatching(markedLine));
 });
 
 // Neither a repeat after a lost reply nor a background writer may cause a false alarm.

@@ -2,16 +2,17 @@
 /** The test of the data, from the command line: a racy, a stale and a correct service. */
 import { afterAll, expect, it } from 'vitest';
 import { leftBehind, RunningCommand, redlockChaos } from '../../../src/cli/command.fixture.ts';
-import { answerAtFirstBug, answerOf, testOf } from './hotel.fixture.ts';
+import { answerOf, proofOf, stopAtProof, testOf } from './hotel.fixture.ts';
 
 // The commands run side by side, so their leftovers can be told only when all have ended.
 afterAll(async () => expect(await leftBehind()).toEqual([]));
 
 it.concurrent('proves a lost update, and its proof replays', async () => {
   using command = new RunningCommand(testOf('lost-update'));
-  const { code, bugs, proof, folder = '', said } = await answerOf(command);
+  const { code, bugs, said } = await answerOf(command);
   expect({ code, bugs }, said).toEqual({ code: 1, bugs: ['data:race'] });
-  expect(proof).toContainEqual(expect.stringMatching(/^UPDATE hotels .*the conflicting write$/));
+  const { lines, folder } = await proofOf(command);
+  expect(lines).toContainEqual(expect.stringMatching(/^UPDATE hotels .*the conflicting write$/));
 
   const replay = await redlockChaos('run', '--replay', folder, '--env', 'PORT={listen}');
   expect(replay.code, replay.stderr + replay.stdout).toBe(1);
@@ -21,9 +22,10 @@ it.concurrent('proves a lost update, and its proof replays', async () => {
 it.concurrent('proves the write of a stale holder, and keeps it after Ctrl-C', async () => {
   using command = new RunningCommand(testOf('stale-holder'));
   // The scenarios of the lock would go on for a minute. mistakes.e2e.test.ts waits for them.
-  const { code, bugs, proof, folder = '', said } = await answerAtFirstBug(command);
-  expect({ code, bugs }, said).toEqual({ code: 130, bugs: ['data:stale-holder'] });
-  expect(proof).toContainEqual(expect.stringMatching(/^UPDATE hotels .*its lock has ended$/));
+  const { bug, lines, folder } = await stopAtProof(command);
+  expect(bug).toBe('data:stale-holder');
+  expect(lines).toContainEqual(expect.stringMatching(/^UPDATE hotels .*its lock has ended$/));
+  expect((await command.finished).code).toBe(130);
   expect((await redlockChaos('check', folder)).code).toBe(1);
 });
 
