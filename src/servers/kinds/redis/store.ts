@@ -63,7 +63,11 @@ const restore = async (
     if (dump) transaction.restore(keyOf(part), dump.ttl, dump.value, 'REPLACE');
     else transaction.del(keyOf(part));
   }
-  const failure = (await transaction.exec())?.find(([error]) => error)?.[0];
+  // If Redis refuses to queue a command, its reply to EXEC does not say why.
+  const replies = await transaction.exec().catch((error: Error & { previousErrors?: Error[] }) => {
+    throw error.previousErrors?.[0] ?? error;
+  });
+  const failure = replies?.find(([error]) => error)?.[0];
   if (failure) throw failure;
 };
 
