@@ -30,6 +30,7 @@ export const dataTrialSchema = z.strictObject({
   beforeCommit: flag,
   oneInstance: flag,
   patience: time.optional(),
+  repairTime: time.optional(),
   holdsFor: time.optional(),
   rounds: z.number().int().min(1).optional(),
   inTurn: z.array(z.string()).optional(),
@@ -37,6 +38,7 @@ export const dataTrialSchema = z.strictObject({
 
 export const callProfileSchema = z.object({
   requests: z.array(request),
+  begin: request.optional(),
   first: signatures,
   second: signatures,
   repeats: z.boolean(),

@@ -117,6 +117,11 @@ export interface DataTrial {
   readonly oneInstance?: true;
   /** How long a rival that is kept out goes on trying. */
   readonly patience?: Millis;
+  /**
+   * After that, it tries for this long while an invariant is false, since a late retry may mend the
+   * data.
+   */
+  readonly repairTime?: Millis;
   /** The request is held back for this long, even if nothing keeps the rival out. */
   readonly holdsFor?: Millis;
   /** The trial is played this often, or until an invariant fails. Default: once. */
@@ -132,6 +137,8 @@ export interface DataTrial {
 export interface CallProfile {
   /** The requests of one call. The list is empty if the test cannot tell one call from the next. */
   readonly requests: readonly CallRequest[];
+  /** The start of the call's first SQL transaction, if it has one. */
+  readonly begin?: CallRequest;
   /** The signatures of a call on the data of `--setup`. */
   readonly first: readonly string[];
   /** The signatures of the call after it. */

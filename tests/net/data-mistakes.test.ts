@@ -38,10 +38,7 @@ const MISTAKES: Readonly<Record<string, Mistake>> = {
   'check-in-statement': {
     title: 'The check inside a statement does not see the other call',
     advice: 'Enforce the condition with a unique index',
-    marks: [
-      ['INSERT INTO upgrades', 'the conflicting write'],
-      ['INSERT INTO upgrades', 'its commit held back for 154 ms'],
-    ],
+    marks: [['INSERT INTO upgrades', 'its commit held back for 154 ms, the conflicting write']],
   },
   'shared-connection': {
     title: 'Two calls share one database connection',
@@ -73,7 +70,7 @@ const MISTAKES: Readonly<Record<string, Mistake>> = {
     title: 'A slow call writes after the application has given it up',
     advice: 'depend on the state that the call expects',
     marks: [
-      ['UPDATE bookings SET state = ? WHERE state', 'no part of a usual call'],
+      ['UPDATE bookings SET state = ? WHERE state', 'sent by a background job or a timeout'],
       ['UPDATE bookings SET state = ? WHERE id', 'comes too late'],
     ],
   },

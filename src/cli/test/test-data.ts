@@ -103,6 +103,7 @@ export const testData = async (
   await sweep.race();
   // The situations that the planned faults cover, such as a paused holder.
   const asked = await sweep.planFaults();
+  if (signal.aborted) return;
 
   const skipLock = (reason: string, lockError?: string): void => {
     record.skipLock(reason, lockError);

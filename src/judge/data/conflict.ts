@@ -41,27 +41,35 @@ interface Conflict {
   readonly otherCall: readonly Exchange[];
 }
 
+/** Keeps the items that fit, unless none does. */
+const preferring = <Item>(
+  items: readonly Item[],
+  fits: (item: Item) => boolean,
+): readonly Item[] => (items.some(fits) ? items.filter(fits) : items);
+
 const conflictsOf = (call: readonly Exchange[], otherCall: readonly Exchange[]): Conflict[] => {
   const otherWrites = lastingWrites(otherCall);
-  return lastingWrites(call).flatMap((write) => {
+  const writes = lastingWrites(call).filter((write) => !writesCache(write, call));
+  return writes.flatMap((write) => {
     const target = targetOf(write);
-    const otherWrite =
-      otherWrites.find(({ shape }) => shape === write.shape && isSqlWork(write)) ??
-      otherWrites.find((one) => target !== undefined && targetOf(one) === target);
-    if (!otherWrite || writesCache(write, call)) return [];
-    const visibleAt = doneAt(effectOf(otherWrite, otherCall));
-    const staleReads = call.filter(
+    const reads = call.filter(
       (read) =>
         useOf(read) === 'read' &&
         read.node === write.node &&
         touches(read, target) &&
-        read.line < write.line &&
-        doneAt(read) < visibleAt,
+        read.line < write.line,
     );
-    const isLast = doneAt(effectOf(write, call)) >= visibleAt;
-    return isLast && staleReads.length > 0
-      ? { target, write, call, staleReads, otherWrite, otherCall }
-      : [];
+    const conflicts = otherWrites
+      .filter((otherWrite) => target !== undefined && targetOf(otherWrite) === target)
+      .flatMap((otherWrite) => {
+        const visibleAt = doneAt(effectOf(otherWrite, otherCall));
+        const staleReads = reads.filter((read) => doneAt(read) < visibleAt);
+        const isLast = doneAt(effectOf(write, call)) >= visibleAt;
+        return isLast && staleReads.length > 0
+          ? { target, write, call, staleReads, otherWrite, otherCall }
+          : [];
+      });
+    return preferring(conflicts, ({ otherWrite }) => otherWrite.shape === write.shape).slice(0, 1);
   });
 };
 
@@ -71,12 +79,6 @@ export const hasUsualConflict = (calls: Interleaving): boolean =>
     ({ write, staleReads }) =>
       isUsual(write, calls) && staleReads.some((read) => isUsual(read, calls)),
   );
-
-/** Keeps the items that fit, unless none does. */
-const preferring = <Item>(
-  items: readonly Item[],
-  fits: (item: Item) => boolean,
-): readonly Item[] => (items.some(fits) ? items.filter(fits) : items);
 
 const decisiveConflict = (
   { first, rival }: Interleaving,

@@ -64,7 +64,8 @@ export const checkInOneStatement = ({ first, rival }: Interleaving): CallMistake
     write.at < doneAt(effectOf(otherWrite, rival)) &&
     otherWrite.at < doneAt(effectOf(write, first));
   if (!hasOwnCheck || hasEarlierRead || !overlap) return undefined;
-  const [earlier, later] = write.line < otherWrite.line ? [write, otherWrite] : [otherWrite, write];
+  const [earlier, later] =
+    doneAt(write) < doneAt(otherWrite) ? [write, otherWrite] : [otherWrite, write];
   return {
     title: 'The check inside a statement does not see the other call',
     advice:
@@ -189,7 +190,7 @@ export const overtakenByTimeout = (calls: Interleaving): CallMistake | undefined
       advice:
         "Make each later write depend on the state that the call expects, as in UPDATE … WHERE state = 'reserved', and stop if it changes no row.",
       remarks: [
-        [takeover, 'no part of a usual call'],
+        [takeover, 'sent by a background job or a timeout'],
         [late, 'comes too late'],
       ],
     };

@@ -217,7 +217,9 @@ const answerTo = (
   index: EvidenceIndex,
 ): Answer & { readonly id: QuestionId } => {
   const evidence = index.evidenceOf(id);
-  const hasNoLock = data?.showsNoLock && data.withoutLock !== undefined;
+  const hasNoLock =
+    data?.showsNoLock &&
+    runs.every(({ result }) => result.checks.every(({ name }) => name === 'data'));
   const row = { id, question: (hasNoLock ? QUESTIONS_WITHOUT_LOCK : QUESTIONS)[id], ...evidence };
   // A run that failed before its fault began says nothing about this question. Its failure is
   // shown in the row "other scenarios".

@@ -75,10 +75,14 @@ export const dataWorkload = (service: DataService, director?: Director): Workloa
     },
     open: async (context) => runOf(service, context, director),
     // A director decides when its run ends, and each wait in a trial has a limit of its own.
-    timeLimitOf: ({ data: { rounds = 1, patience = 0, holdsFor = 0 } = {} }) =>
+    timeLimitOf: ({ data: { rounds = 1, patience = 0, repairTime = 0, holdsFor = 0 } = {} }) =>
       director
         ? LONGEST_TIMER
-        : rounds * TRIAL_LIMIT + patience + holdsFor + startLimitOf(source.service ?? {}),
+        : rounds * TRIAL_LIMIT +
+          patience +
+          repairTime +
+          holdsFor +
+          startLimitOf(source.service ?? {}),
   };
 };
 

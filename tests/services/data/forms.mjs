@@ -22,9 +22,8 @@ const repeat = async (pause, job) => {
 };
 
 /** Reads the number of vacant rooms, and writes it back less one. */
-const bookRoom = (locksRow, work) => async (inside) => {
+const bookRoom = (locksRow) => async (inside) => {
   const vacant = await inside(`SELECT vacant FROM hotels${locksRow ? ' FOR UPDATE' : ''}`);
-  await work?.();
   await inside(`UPDATE hotels SET vacant = ${vacant - 1}`);
   await inside("INSERT INTO bookings (state) VALUES ('paid')");
 };
@@ -50,8 +49,7 @@ export const FORMS = {
 
   'shared-connection': async (isMended) => {
     const shared = await connect();
-    // Some work lies between the read and the write, during which the connection is free.
-    const book = bookRoom(true, () => sleep(30));
+    const book = bookRoom(true);
     return { handle: () => (isMended ? transaction(book) : transactionOn(shared, book)) };
   },
 

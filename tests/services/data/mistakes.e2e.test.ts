@@ -13,13 +13,11 @@ it.concurrent('fails a stale holder, and finds no other bug in its lock', async 
 });
 
 it.concurrent.each<[Form, string, RegExp]>([
-  // No write is marked if the background job happens to send its INSERT during the trial.
-  ['check-then-insert', 'data:race', /^INSERT INTO upgrades /],
+  ['check-then-insert', 'data:race', /^INSERT INTO upgrades .*the conflicting write$/],
   ['check-in-statement', 'data:race', /^INSERT INTO upgrades .*its commit held back/],
   ['shared-connection', 'data:race', /^BEGIN: .*on the same connection/],
   ['different-keys', 'data:race', /^SET NX hotel:.*another key$/],
-  // The proof does not always name this mistake, but it shows the worker's read.
-  ['early-job', 'data:race', /^SELECT id FROM bookings .*: SELECT 0/],
+  ['early-job', 'data:race', /^RPUSH confirmations.*enqueues too early$/],
   ['repeated-write', 'data:lost-reply', /^INSERT INTO tips .*the same write again$/],
   ['revived-booking', 'data:slow-call', /^UPDATE bookings .*comes too late$/],
 ])('finds the mistake %s as %s', async (form, bug, markedLine) => {

@@ -65,6 +65,8 @@ export interface FinishedCall {
   readonly outcome: string;
   /** Everything from its start until it was over, with the background. */
   readonly sent: readonly Exchange[];
+  /** The first request with which its own instance began a transaction, if any. */
+  readonly begin: Exchange | undefined;
   /** `sent` without the background. */
   readonly requests: readonly Exchange[];
 }
@@ -194,7 +196,17 @@ export class Calls implements Disposable {
     // Waits until the proxy has recorded what the requests have changed on the servers.
     await this.#bed.testbed.tap.catchUp();
     const { at: returnedAt = 0, outcome = '' } = call.returned() ?? {};
-    return { from: call.from, returnedAt, outcome, sent: call.sent(), requests: call.requests() };
+    const begin = this.#bed
+      .sentBy(call.copy, call.from)
+      .find(({ shape, at }) => /^(?:BEGIN|START)$/.test(shape) && at < returnedAt);
+    return {
+      from: call.from,
+      returnedAt,
+      outcome,
+      begin,
+      sent: call.sent(),
+      requests: call.requests(),
+    };
   }
 
   /**

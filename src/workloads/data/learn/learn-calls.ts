@@ -26,7 +26,7 @@ import { endOfLoading } from '../calls/readiness.ts';
 import { DataChanges } from './data-changes.ts';
 import { learnRestore, NoRestoreError, type WarmCalls } from './learn-restore.ts';
 import { learnRhythm, longestGap } from './learn-rhythm.ts';
-import { profileOfCall, requestsOfEveryCall } from './places.ts';
+import { beginOf, profileOfCall, requestsOfEveryCall } from './places.ts';
 
 /** The instances that make the first calls on fresh data. The invariants are checked after each. */
 export const FIRST_CALLERS = [VICTIM, RIVAL, VICTIM] as const;
@@ -99,6 +99,7 @@ const profileOfWarmCalls = (first: FinishedCall, warm: WarmCalls, rhythm: Rhythm
     ...warmRhythm,
     ...usual,
     ...timesOf(latest, warmRhythm),
+    ...(earlier.begin && beginOf(latest, rhythm)),
     requests: [...usual.requests, ...firstOnlyPlaces(first, warm, rhythm)],
     second: warm.second.requests.map(signatureOf),
     restores: true,
@@ -176,6 +177,7 @@ export const learnCalls = async (
       ...rhythm,
       ...profileOfCall(requestsOfEveryCall(first, first, rhythm), rhythm),
       ...timesOf(first, rhythm),
+      ...beginOf(first, rhythm),
       ...facts,
       second: second.requests.map(signatureOf),
       restores: false,

@@ -21,6 +21,8 @@ const IDLE_WATCH: Millis = 5_500;
  * A request that comes this soon after the reply needs no such watch. Waiting for it costs little.
  */
 const PROMPT: Millis = 500;
+/** A frequent poll shows within this time, even if `--settle` is shorter. */
+const SHORTEST_WATCH: Millis = 1_200;
 
 /** The longest time between two of these moments, which are in order. */
 export const longestGap = (moments: readonly Nanos[]): Millis =>
@@ -45,15 +47,19 @@ export const learnRhythm = async (bed: DataBed, first: AppCall): Promise<Rhythm>
   await pause(bed.invariants.settle, bed.signal);
   const times = { from: first.from, returnedAt, settledAt: bed.now };
   const backgroundSoFar = () => backgroundOf(bed.requestsOf(COPIES, 0), times);
-  // Work that the call has left behind: requests after its reply, or by the other instance.
-  const laterWork = (): Exchange[] =>
+  // What is not known to be background: requests after the reply, or by the other instance.
+  const unexplained = (): Exchange[] =>
     withoutBackground(bed.requestsOf(COPIES, first.from), backgroundSoFar()).filter(
-      ({ at, by }) => (at > returnedAt || by !== first.copy) && at <= times.settledAt,
+      ({ at, by }) => at > returnedAt || by !== first.copy,
     );
   const isPrompt = ({ at }: Exchange): boolean => nanosToMillis(at - returnedAt) < PROMPT;
-  await bed.until(() => laterWork().every(isPrompt), IDLE_WATCH);
+  await bed.until(
+    () => bed.since(returnedAt) > SHORTEST_WATCH && unexplained().every(isPrompt),
+    IDLE_WATCH,
+  );
 
-  const later = laterWork();
+  // The work that the call has left behind.
+  const later = unexplained().filter(({ at }) => at <= times.settledAt);
   // The first of those requests may be a poll that found the work. This time it may have come soon,
   // but next time it may take a whole period of polling, so the gap must cover that period.
   const polls = bed

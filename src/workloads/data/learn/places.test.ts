@@ -96,7 +96,7 @@ describe('the requests of every call', () => {
   const callWith = (beforeReply: Sent[], afterReply: Sent[] = []): FinishedCall => {
     const sent = recorded(...beforeReply, ...afterReply);
     const returnedAt = sent[beforeReply.length]?.at ?? Number.POSITIVE_INFINITY;
-    return { from: 0, outcome: '', requests: sent, sent, returnedAt };
+    return { from: 0, outcome: '', begin: undefined, requests: sent, sent, returnedAt };
   };
   const commonTo = (call: FinishedCall, earlier: FinishedCall, ...idle: Sent[]): string[] =>
     textsOf(requestsOfEveryCall(call, earlier, backgroundWith(...idle)));

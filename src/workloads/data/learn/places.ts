@@ -136,6 +136,24 @@ export const profileOfCall = (
   };
 };
 
+/** The place at which the call begins its first transaction. Background work may begin one too. */
+export const beginOf = (
+  { begin }: FinishedCall,
+  { background }: Background,
+): Pick<CallProfile, 'begin'> => {
+  if (!begin) return {};
+  const { node, shape } = begin;
+  return {
+    begin: {
+      node,
+      shape,
+      count: 1,
+      role: 'other',
+      ...(background.length > 0 && { isShared: true }),
+    },
+  };
+};
+
 /**
  * The requests that belong to every call. A request that comes only now and then, such as a
  * renewal, cannot be awaited in a trial. One that background work sends too belongs to the call if

@@ -45,6 +45,12 @@ const MOST_REQUESTS: Readonly<Record<DataFault, number>> = {
   failover: 2,
 };
 
+const TAKEOVER_LIMIT: Millis = 35_000;
+
+/** The longest wait for a second call to get in, unless a server shows the lease. */
+export const longestTakeoverOf = ({ ttl }: DataService): Millis =>
+  Math.max(TAKEOVER_LIMIT, 2 * ttl);
+
 /** What the second call met while the request `at` was held back, in a race that did no harm. */
 export interface SoundRequest extends Pick<RaceLine, 'barrier' | 'keptOut' | 'foundDone'> {
   readonly at: CallRequest;
@@ -75,6 +81,8 @@ export interface FaultPlanning extends FaultTargets {
   readonly sound: readonly SoundRequest[];
   /** A race breaks the data, and the user has not ignored that bug. */
   readonly hasRace: boolean;
+  /** Some races broke the data, or were dropped after that, so `sound` is incomplete. */
+  readonly areRacesCutShort?: boolean;
   readonly takeover: Takeover;
 }
 
@@ -109,13 +117,18 @@ export const killPlacesIn = ({ requests }: CallProfile): CallRequest[] => {
 };
 
 /** A trial's place, and how long its request is held back. */
-type Aim = Pick<DataCase['trial']['data'], 'at' | 'patience' | 'holdsFor'>;
+type Aim = Pick<DataCase['trial']['data'], 'at' | 'patience' | 'repairTime' | 'holdsFor'>;
 
 const aimsOf = (fault: DataFault, planning: FaultPlanning): Aim[] => {
   const { calls, service, sound, hasRace, takeover } = planning;
   const patience = wellPast(takeover.kind === 'after' ? takeover.delay : 0, calls);
-  if (fault === 'kill') return killPlacesIn(calls).map((at) => ({ at, patience }));
-  if (fault === 'lost-reply') return effectsIn(calls.requests).map((at) => ({ at, patience }));
+  // A lock or a claim that no race has shown was not timed, and a retry may have to outlast it.
+  const retry = {
+    patience,
+    ...(planning.areRacesCutShort && { repairTime: longestTakeoverOf(service) }),
+  };
+  if (fault === 'kill') return killPlacesIn(calls).map((at) => ({ at, ...retry }));
+  if (fault === 'lost-reply') return effectsIn(calls.requests).map((at) => ({ at, ...retry }));
 
   const timeouts = timeoutsOf(calls, service);
   const stalePlaces = stalePlacesIn(calls);

@@ -44,13 +44,19 @@ const plainRaces = (calls: CallProfile): DataCase[] => {
 
 /**
  * Calls in one instance can also meet in its memory, or on a connection that they share. That does
- * not depend on each single request, so a few places are enough.
+ * not depend on each single request, so a few places are enough. On a shared connection, a held
+ * `begin` makes the two calls send their statements in turn.
  */
-const placesInOneInstance = (places: readonly CallRequest[]): CallRequest[] => {
+const placesInOneInstance = (
+  places: readonly CallRequest[],
+  { begin }: CallProfile,
+): CallRequest[] => {
   const firstRead = places.find(({ role }) => role === 'read' || role === 'lock');
   const firstWrite = places.find(({ writes, role }) => writes && role !== 'cache');
   const lastEffects = effectsIn(places).slice(-MOST_COMMITS_IN_ONE_INSTANCE).toReversed();
-  return [...new Set([...lastEffects, firstWrite, firstRead])].filter((at) => at !== undefined);
+  return [...new Set([...lastEffects, firstWrite, firstRead, begin])].filter(
+    (at) => at !== undefined,
+  );
 };
 
 export const planRaces = (calls: CallProfile): RacePlan => {
@@ -72,7 +78,7 @@ export const planRaces = (calls: CallProfile): RacePlan => {
     ...commits.map(raceAt),
     ...withRole('write', 'command', 'lock').map(raceAt),
     ...withRole('statement').map((at) => caseOf({ fault: 'race', at, beforeCommit: true }, calls)),
-    ...(calls.loop ? [] : placesInOneInstance(places)).map((at) =>
+    ...(calls.loop ? [] : placesInOneInstance(places, calls)).map((at) =>
       caseOf({ fault: 'race', at, oneInstance: true }, calls),
     ),
     ...withRole('read').toReversed().map(raceAt),

@@ -60,7 +60,3 @@ it.each<[string, TimingOutcome, object]>([
 ])('times a lock, and a claim that %s', async (_, ofClaim, takeover) => {
   expect(await measure([LOCK, CLAIM], [entersAfter(1_000), ofClaim])).toMatchObject(takeover);
 });
-
-it('looks for a claim at the last effect if that has had no race', async () => {
-  expect((await measure([{}], [STAYS_OUT])).kills).toEqual(['kill-at-2-command']);
-});

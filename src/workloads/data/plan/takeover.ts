@@ -13,11 +13,14 @@ import type { CallProfile, CallRequest, RaceLine } from '../../../model/data.ts'
 import type { Millis } from '../../../model/time.ts';
 import type { DataService } from '../data-service.ts';
 import { KILL_HOLDER } from './fault-specs.ts';
-import { caseOf, type DataCase, effectsIn } from './plan-data.ts';
-import { killPlacesIn, RIVAL_DELAY, type SoundRequest, type Takeover } from './plan-faults.ts';
-
-/** The longest wait for a takeover, unless a server shows the lease or `--ttl` states it. */
-const TAKEOVER_LIMIT: Millis = 35_000;
+import { caseOf, type DataCase } from './plan-data.ts';
+import {
+  killPlacesIn,
+  longestTakeoverOf,
+  RIVAL_DELAY,
+  type SoundRequest,
+  type Takeover,
+} from './plan-faults.ts';
 
 /**
  * What a trial that times a takeover has given: the record of its two calls, a string with the
@@ -46,10 +49,6 @@ const placesToTime = (
   const killPlaces = killPlacesIn(calls);
   const placeOf = (fitting: readonly SoundRequest[]) =>
     (fitting.find(({ at }) => killPlaces.includes(at)) ?? fitting[0])?.at;
-  // The races end at their first bug. If the last effect is left without one, every claim that the
-  // call makes is in place there.
-  const effects = effectsIn(calls.requests).filter(({ isShared }) => !isShared);
-  const untried = effects.length > 1 && !sound.some(({ at }) => at === effects.at(-1));
   return {
     // A second call that was kept out, and did not find the work done, faces a lock. That needs
     // timing only if no server shows its lease.
@@ -58,9 +57,7 @@ const placesToTime = (
         ? placeOf(guarded.filter(({ foundDone }) => !foundDone))
         : undefined,
     // A second call that finds the work done, although the first has yet to write, faces a claim.
-    claimed:
-      placeOf(guarded.filter(({ foundDone, at }) => foundDone && at.writes)) ??
-      (untried ? effects.at(-1) : undefined),
+    claimed: placeOf(guarded.filter(({ foundDone, at }) => foundDone && at.writes)),
   };
 };
 
@@ -83,7 +80,7 @@ export const measureTakeover = async (
     return hasKeptOut ? { kind: 'never' } : after(WORK_LIMIT);
   }
 
-  const patience = Math.max(TAKEOVER_LIMIT, 2 * service.ttl, 1.25 * (lease ?? 0));
+  const patience = Math.max(longestTakeoverOf(service), 1.25 * (lease ?? 0));
   const { locked, claimed } = placesToTime(sound, calls);
   const [lockTiming, claimTiming] = [locked, claimed === locked ? undefined : claimed].map(
     (at) => at && caseOf({ fault: 'kill', at, patience }, calls, KILL_HOLDER),

@@ -120,7 +120,8 @@ describe('a correct service', () => {
     expect(played.filter(({ name }) => name === SUSPECT)).toHaveLength(3);
     expect(verdictOf(facts)).toMatchObject({
       exitCode: 3,
-      objections: 'No answer for 1 check of the data. redis-1 did not start',
+      objections:
+        'No answer for 1 check of the data. In the trial race-at-2-second, redis-1 did not start.',
     });
   });
 
@@ -190,6 +191,14 @@ describe('a failure', () => {
     expect(repeat).toBeGreaterThan(first);
     expect(finds).toEqual(['race-plain']);
   });
+});
+
+it('lets a retry mend the data for long only if the races could not show every claim', async () => {
+  const repairTimeAfter = async (play: Play) =>
+    (await sweepWith(play)).played.findLast(({ trial }) => trial.fault === 'kill')?.trial
+      .repairTime;
+  expect(await repairTimeAfter(racy)).toBe(35_000);
+  expect(await repairTimeAfter(() => HOLDS)).toBeUndefined();
 });
 
 describe('a failure is seen once', () => {

@@ -77,7 +77,7 @@ export class DataSweep {
       onDecision: (suspicion, decision) => this.#tally.addDecision(suspicion, decision),
       onNoAnswer: ({ name }, reason) => {
         this.#doubts.set(name, reason);
-        this.#tally.doubt = reason;
+        this.#tally.doubt = reason && `In the trial ${name}, ${reason.replace(/\.$/, '')}.`;
       },
     });
   }
@@ -141,16 +141,11 @@ export class DataSweep {
    * @returns the questions of the report that the planned trials answer, such as `holder-paused`
    */
   async planFaults(): Promise<QuestionId[]> {
-    const { calls, service, signal, doing } = this.#options;
+    const { calls, service, signal } = this.#options;
     const sound = this.#soundRequests();
-    // The measurement chooses its trials, and this function runs them through the search.
-    const takeover = await measureTakeover(sound, calls, service, async (timingTrials) => {
-      if (timingTrials.length > 0) doing("timing the takeover of a dead instance's work");
-      await this.#tryAll(timingTrials, { onProgress() {} });
-      // For each timing trial: the record of its two calls, or else why it has none.
-      return ({ name }) => this.#rules.outcomes.get(name)?.race ?? this.#doubts.get(name);
-    });
-    signal.throwIfAborted();
+    const takeover = await this.#measureTakeover(sound);
+    // The faults stay unplanned, so that the report counts them as not tested.
+    if (signal.aborted) return [];
     this.#takeover = takeover;
 
     const planning = {
@@ -161,6 +156,7 @@ export class DataSweep {
       barriers: sound.flatMap(({ barrier }) => barrier ?? []),
       sound,
       hasRace: this.hasRace,
+      areRacesCutShort: this.#tally.faults['race']?.isBroken === true,
       takeover,
     };
     const questions: QuestionId[] = [];
@@ -174,6 +170,17 @@ export class DataSweep {
       if (plan.skipped === undefined && answersQuestions) questions.push(...DATA_FAULTS[fault]);
     }
     return questions;
+  }
+
+  /** The measurement chooses its trials, and this method runs them through the search. */
+  #measureTakeover(sound: readonly SoundRequest[]): Promise<Takeover> {
+    const { calls, service, doing } = this.#options;
+    return measureTakeover(sound, calls, service, async (timingTrials) => {
+      if (timingTrials.length > 0) doing("timing the takeover of a dead instance's work");
+      await this.#tryAll(timingTrials, { onProgress() {} });
+      // For each timing trial: the record of its two calls, or else why it has none.
+      return ({ name }) => this.#rules.outcomes.get(name)?.race ?? this.#doubts.get(name);
+    });
   }
 
   /** Call it after `planFaults`. */

@@ -22,6 +22,7 @@ export interface Actions {
   /** Resolves when the latest call is done, or is seen to be kept out. */
   awaitLatest(): Promise<void>;
   retryLatest(patience: Millis): Promise<void>;
+  repairWithLatest(limit: Millis): Promise<void>;
   wait(time: Millis): Promise<void>;
   inject(name: string, fault: FaultSpec): Promise<void>;
   heal(name: string): Promise<void>;
@@ -44,6 +45,8 @@ const act = (
       return actions.awaitLatest();
     case 'retry':
       return actions.retryLatest(step.for);
+    case 'repair':
+      return actions.repairWithLatest(step.for);
     case 'wait':
       return actions.wait(step.for);
     case 'heal':

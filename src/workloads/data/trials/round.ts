@@ -25,6 +25,8 @@ import type { Actions } from './interpreter.ts';
 import { Rival } from './rival.ts';
 import type { Hold } from './script.ts';
 
+const REPAIR_INTERVAL: Millis = 2_000;
+
 /** The nemesis could not confirm that a fault took effect, or that it was healed. */
 export class UnprovedError extends Error {}
 
@@ -138,6 +140,18 @@ export class Round implements Actions {
       await this.start(this.#latest.copy);
       return this.#latest;
     });
+  }
+
+  async repairWithLatest(limit: Millis): Promise<void> {
+    const { bed } = this.#context;
+    const { keptOut, enteredAfter } = this.#rival?.facts ?? {};
+    if (keptOut === undefined || enteredAfter !== undefined) return;
+    const isMended = async (): Promise<boolean> => {
+      if (!failureAmong(await bed.invariants.ask())) return true;
+      if (this.#latest.isOver()) await this.start(this.#latest.copy);
+      return false;
+    };
+    await bed.until(isMended, limit, REPAIR_INTERVAL);
   }
 
   wait(time: Millis): Promise<void> {

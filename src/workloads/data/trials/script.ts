@@ -43,6 +43,8 @@ export type ScriptStep =
   | { readonly do: 'await' }
   /** Repeats the latest call for as long as it is kept out, but no longer than `for`. */
   | { readonly do: 'retry'; readonly for: Millis }
+  /** The same, but only for as long as an invariant is false. */
+  | { readonly do: 'repair'; readonly for: Millis }
   | { readonly do: 'wait'; readonly for: Millis }
   /** A fault that names an instance hits the held one. */
   | { readonly do: 'inject'; readonly name: string; readonly fault: FaultSpec }
@@ -113,6 +115,7 @@ const clientRetry = (trial: DataTrial): Script => [
   { do: 'start', on: 'other' },
   { do: 'await' },
   ...retrySteps(trial),
+  ...(trial.repairTime === undefined ? [] : [{ do: 'repair', for: trial.repairTime } as const]),
 ];
 
 /** The instance dies before its request arrives, and starts again as under a supervisor. */

@@ -67,7 +67,9 @@ export const fixedLeaseInWords = (
   const { ownTtl, askedTtl } = plan.workload.program?.traits ?? {};
   // `askedTtl` is set if the test could only measure the lease, and is the LOCK_TTL_MS of that
   // measurement. Such a lease may well follow from `--ttl`.
-  if (typeof ownTtl !== 'number' || askedTtl !== undefined) return undefined;
+  if (typeof ownTtl !== 'number' || askedTtl !== undefined || ownTtl === requested) {
+    return undefined;
+  }
   return `--ttl ${requested} changes nothing: ${plan.workload.name} ignores LOCK_TTL_MS, and its lease lasts ${duration(ownTtl)}.`;
 };
 
