@@ -91,7 +91,7 @@ export interface DataFacts {
   /** The milliseconds for which calls were held back, to pass the application's own timeouts. */
   readonly heldFor?: number;
   readonly seenOnce?: readonly SeenOnce[];
-  /** Remarks on the invariants, which fail nothing. */
+  /** Remarks on the invariants or the application, which fail nothing. */
   readonly warnings?: readonly string[];
   /** Why trials have no answer. */
   readonly doubt?: string;

@@ -41,7 +41,7 @@ export interface LearnedData extends AsyncDisposable {
   /** Makes further runs of the data. */
   readonly runner: StoryRunner;
   readonly deployment: Deployment;
-  /** Remarks on the invariants. Later runs add theirs. */
+  /** Remarks for the user, which fail nothing. Later runs add theirs. */
   readonly warnings: Set<string>;
 }
 

@@ -20,6 +20,8 @@ import { partWithoutRuns } from '../selection/part-of-cells.ts';
 import type { DataShare } from './choose-test-runs.ts';
 import type { TestContext } from './test-context.ts';
 
+const MOST_WARNINGS = 3;
+
 interface DataTestSettings {
   /** Also aborts at the time limit. */
   readonly signal: AbortSignal;
@@ -98,7 +100,10 @@ export const testData = async (
   // The report needs what was tried, also after an error or at the time limit.
   using _ = {
     [Symbol.dispose]: () =>
-      record.setData({ ...sweep.facts, ...(warnings.size > 0 && { warnings: [...warnings] }) }),
+      record.setData({
+        ...sweep.facts,
+        ...(warnings.size > 0 && { warnings: [...warnings].slice(0, MOST_WARNINGS) }),
+      }),
   };
   await sweep.race();
   // The situations that the planned faults cover, such as a paused holder.

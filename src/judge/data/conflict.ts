@@ -30,6 +30,8 @@ export interface ConflictEvidence {
   readonly inTurn: readonly Exchange[];
 }
 
+const AGGREGATE = /\b(?:count|sum|exists|max) ?\(/i;
+
 interface Conflict {
   readonly target: string | undefined;
   /** The write that took effect last, and all requests of its call. */
@@ -118,7 +120,7 @@ const decisiveRead = (
     sentInTurn,
     (read) => !repliesInTurn(read).includes(read.reply?.text),
   );
-  return preferring(differing, ({ text }) => /\b(?:count|sum|exists|max) ?\(/i.test(text)).at(-1);
+  return preferring(differing, ({ text }) => AGGREGATE.test(text)).at(-1);
 };
 
 const adviceOn = (write: Exchange, read: Exchange): string | undefined => {
@@ -127,6 +129,9 @@ const adviceOn = (write: Exchange, read: Exchange): string | undefined => {
   }
   if (write.shape.startsWith('INSERT')) {
     return 'Both calls checked before either row existed, and no lock on the rows that they found covers a new one. Add a unique index or another constraint, or first lock a row that both calls need, such as the parent row.';
+  }
+  if (AGGREGATE.test(read.text)) {
+    return 'Both calls counted or summed rows before either had written, and such a query cannot lock its result. First lock a row that both calls need, such as the parent row, or add a constraint.';
   }
   return /\bfor update\b/i.test(read.text)
     ? 'The read locks its rows, but that lock had ended before the write. Make both in one transaction.'

@@ -21,15 +21,25 @@ export interface Interleaving {
   readonly rival: readonly Exchange[];
   /** The request of `first` that was held back. Undefined if the calls simply began at once. */
   readonly held: Exchange | undefined;
-  /** Both calls went to one instance, so which call sent which request is only a guess. */
+  /** Both calls went to one instance, so which call sent which request may be a guess. */
   readonly isOneInstance: boolean;
   /** The signatures of a usual call's requests. Empty in the histories of older versions. */
   readonly usual: readonly string[];
 }
 
+/** Both calls went to one instance, and the rival came and went while the first was held back. */
+const splitByTime = (
+  requests: readonly Exchange[],
+  held: Exchange,
+  releasedAt: Nanos,
+): Pick<Interleaving, 'first' | 'rival'> => {
+  const isOfRival = ({ line, at }: Exchange): boolean => line > held.line && at < releasedAt;
+  return { first: requests.filter((one) => !isOfRival(one)), rival: requests.filter(isOfRival) };
+};
+
 /**
- * Nothing on the wire says which of two calls in one process has sent a request. Both do the same
- * work, so the requests of each shape are dealt to them in turn.
+ * Otherwise nothing on the wire says which of two calls in one process has sent a request. Both do
+ * the same work, so the requests of each shape are dealt to them in turn.
  */
 const dealInTurn = (requests: readonly Exchange[]): Pick<Interleaving, 'first' | 'rival'> => {
   const shapes = [...grouped(requests, ({ node, shape }) => `${node} ${shape}`).values()];
@@ -65,7 +75,11 @@ export const interleavingOf = (
   const ofFirst = requestsOf(firstInstance, race.from);
   const facts = { held, usual: profile?.first ?? [] };
   if (firstInstance === race.rival) {
-    return { ...facts, ...dealInTurn(ofFirst), isOneInstance: true };
+    const hasRivalFinished = held && race.keptOut === undefined;
+    const calls = hasRivalFinished
+      ? splitByTime(ofFirst, held, race.releasedAt)
+      : dealInTurn(ofFirst);
+    return { ...facts, ...calls, isOneInstance: true };
   }
   return {
     ...facts,

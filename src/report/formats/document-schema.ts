@@ -93,7 +93,9 @@ export const testFactsSchema = z.object({
               'failures of an invariant that no repeat has confirmed, each with the run folder of its evidence',
             ),
         ),
-        warnings: z.exactOptional(names('remarks on the invariants, which fail nothing')),
+        warnings: z.exactOptional(
+          names('remarks on the invariants or the application, which fail nothing'),
+        ),
         doubt: z.exactOptional(
           z.string().describe('why the last trial without an answer has none'),
         ),

@@ -276,7 +276,7 @@ const answerFromData = (
   }
   // `withoutLock` says why the lock itself was not tested. No run can answer the question then.
   if (data.withoutLock === undefined) return undefined;
-  return { ...NOT_TESTED, ...saying(trials ? whyDataIsOpen(trials) : data.withoutLock) };
+  return { ...NOT_TESTED, ...saying(trials ? whyDataIsOpen(data, id) : data.withoutLock) };
 };
 
 /**
@@ -323,7 +323,7 @@ const raceAnswer = (runs: readonly ScoredRun[], data: DataFacts | undefined): An
   const trials = dataTrialsOf(data, undefined);
   if (trials?.isBroken) return { ...row, ...(failureIn(runs) ?? dataBugIn(runs)) };
   if (!dataSurvives(data, undefined)) {
-    return { ...row, ...NOT_TESTED, ...saying(whyDataIsOpen(trials)) };
+    return { ...row, ...NOT_TESTED, ...saying(whyDataIsOpen(data, undefined)) };
   }
   return { ...row, ...DATA_SURVIVES, ...saying(checkedInWords(trials)) };
 };

@@ -68,7 +68,16 @@ export const dataSurvives = (
  * Explains why a fault has no answer: its trials did not break the data, and yet `dataSurvives` is
  * false. `RACE_FIRST` is the text "a race already breaks the data".
  */
-export const whyDataIsOpen = (trials: DataFaultFacts | undefined): string => {
+export const whyDataIsOpen = (
+  data: DataFacts | undefined,
+  question: QuestionId | undefined,
+): string => {
+  const trials = dataTrialsOf(data, question);
+  // The name of a trial begins with its fault.
+  const isSeenOnce = data?.seenOnce?.some(({ trial }) =>
+    faultsOf(question).some((fault) => trial.startsWith(`${fault}-`)),
+  );
+  if (isSeenOnce) return 'an invariant failed, and that is not confirmed';
   if (trials?.skipped !== undefined) return trials.skipped;
   // Every trial passed, so only the requests that were left out because of a race are missing.
   if (hasHeld(trials)) return RACE_FIRST;

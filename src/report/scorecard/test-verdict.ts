@@ -74,6 +74,7 @@ const EXIT_CODE_PRIORITY = [
   EXIT.inconclusive,
 ];
 const MORE_TIME = 'Use a shorter lease, more time (--for), or more machines (--shard).';
+const MORE_TIME_WITHOUT_LOCK = 'Use more time (--for), or more machines (--shard).';
 
 const exitCodeOfFailures = (runs: readonly ScoredRun[]): number =>
   runs.some(({ failureClass, result }) => failureClass && result.verdict === 'violated')
@@ -144,7 +145,7 @@ const workLeft = ({
   }
   return objection(
     isOutOfTime
-      ? `The time ran out. Still to do: ${list(left)}. ${MORE_TIME}`
+      ? `The time ran out. Still to do: ${list(left)}. ${data?.showsNoLock ? MORE_TIME_WITHOUT_LOCK : MORE_TIME}`
       : `No answer for ${list(left)}. ${(dataLeft.length > 0 ? data?.doubt : doubt) ?? ''}`.trim(),
   );
 };

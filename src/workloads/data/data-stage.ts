@@ -38,7 +38,7 @@ export interface Director {
    * if the application fails while it is learned.
    */
   direct(run: DirectedRun, signal: AbortSignal): Promise<void>;
-  /** Gets a remark on an invariant that the user should read, perhaps more than once. */
+  /** Gets a remark that the user should read, perhaps more than once. */
   readonly onWarning: (warning: string) => void;
 }
 

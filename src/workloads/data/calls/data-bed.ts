@@ -51,7 +51,7 @@ interface DataBedOptions {
   readonly logs: string;
   /** Shows a line of progress. */
   readonly progress: (text: string) => void;
-  /** Gets a remark on an invariant that the user should read, perhaps more than once. */
+  /** Gets a remark that the user should read, perhaps more than once. */
   readonly onWarning?: ((warning: string) => void) | undefined;
   readonly signal: AbortSignal;
 }
@@ -62,6 +62,8 @@ export class DataBed implements AsyncDisposable {
   readonly signal: AbortSignal;
   readonly stores: Stores;
   readonly invariants: Invariants;
+  /** Passes a remark on to the user. It fails nothing. */
+  readonly warn: (warning: string) => void;
   /** Whether an instance has called the test's HTTP server, `WORK_URL`. */
   hasCalledWork = false;
   readonly #history: LiveHistory;
@@ -82,6 +84,7 @@ export class DataBed implements AsyncDisposable {
     this.#history = history;
     this.#logs = logs;
     this.#progress = progress;
+    this.warn = onWarning ?? (() => {});
     this.#close = close;
     this.stores = new Stores(shell, on);
     this.invariants = new Invariants({

@@ -16,6 +16,7 @@ import type { Shell, ShellResult } from '../../../testbed/shell.ts';
 /** How long a command of `--verify` may take. */
 const VERIFIER_LIMIT: Millis = 60_000;
 const RETRY_INTERVAL: Millis = 200;
+const LONGEST_NAME = 80;
 const LINES_KEPT = 3;
 const LONGEST_OUTPUT = 400;
 /**
@@ -109,6 +110,13 @@ export class Invariants {
         hint: "Add --data postgresql, or name your server, as in --env 'DATABASE_URL=postgresql://user@{db}/shop'. For other stores, use --verify.",
       });
     }
+  }
+
+  /** What the invariant printed. If there are several, it also says which one that was. */
+  inWords({ invariant, output }: InvariantAnswer): string {
+    const { verify = [], verifySql = [] } = this.#options.options;
+    const start = invariant.replaceAll(/\s+/g, ' ').slice(0, LONGEST_NAME);
+    return verify.length + verifySql.length > 1 ? `${start}: ${output}` : output;
   }
 
   /** Checks each invariant once, and records nothing. */

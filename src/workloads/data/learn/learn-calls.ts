@@ -65,7 +65,7 @@ const checkEffect = (
   if (sent.length > 0 && hasChangedData !== false) return;
   const what = sent.length === 0 ? "sent no request to the test's servers" : 'changed no data';
   throw new UsageError(`the first call ${what}, so no invariant could fail (--load: ${outcome})`, {
-    hint: 'Check the route of --load, the rows that --setup leaves for it, and that the application uses the addresses of the test.',
+    hint: 'Check the route of --load, the rows that --setup leaves for it, and that the application uses the addresses of the test. If it answers with errors while it starts, let --load retry, as with curl -sf --retry 10.',
   });
 };
 

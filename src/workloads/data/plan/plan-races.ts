@@ -74,6 +74,14 @@ export const planRaces = (calls: CallProfile): RacePlan => {
   });
 
   const commits = [...withRole('commit').toReversed(), ...withRole('statement').toReversed()];
+  // A view or a trigger can hide that a read depends on the call's writes. It matters most right
+  // after a commit, so a read there gets a race in any case.
+  const effects = effectsIn(places);
+  const reads = places.filter(
+    ({ role }, index) =>
+      role === 'read' ||
+      (role === 'other' && effects.some((effect) => effect === places[index - 1])),
+  );
   const all = [
     ...commits.map(raceAt),
     ...withRole('write', 'command', 'lock').map(raceAt),
@@ -81,7 +89,7 @@ export const planRaces = (calls: CallProfile): RacePlan => {
     ...(calls.loop ? [] : placesInOneInstance(places, calls)).map((at) =>
       caseOf({ fault: 'race', at, oneInstance: true }, calls),
     ),
-    ...withRole('read').toReversed().map(raceAt),
+    ...reads.toReversed().map(raceAt),
     ...withRole('cache').map(raceAt),
   ];
   const fresh = calls.requests.filter(({ isFirstOnly }) => isFirstOnly).toReversed();

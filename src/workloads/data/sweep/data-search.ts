@@ -160,7 +160,10 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
   }
 
   async confirm(suspicion: DataSuspicion, batch: PlayedBatch): Promise<boolean> {
-    const { bug, blamed, failure } = suspicion;
+    const { bug, failure } = suspicion;
+    const blamed: DataCase = failure.isRestoreInDoubt
+      ? { ...suspicion.blamed, isAlone: true, isCold: true }
+      : suspicion.blamed;
     await this.#keepSighting(suspicion, batch);
     const { rounds, ...data } = blamed.trial.data;
     const repeated = rounds

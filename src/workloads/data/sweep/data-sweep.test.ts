@@ -201,6 +201,14 @@ it('lets a retry mend the data for long only if the races could not show every c
   expect(await repairTimeAfter(() => HOLDS)).toBeUndefined();
 });
 
+it('repeats a failure on fresh servers if late work may have spoiled the restore', async () => {
+  const doubtful = { ...RACE, isRestoreInDoubt: true };
+  const { played, finds } = await sweepWith(withOutcomes(SUSPECT, doubtful, RACE));
+  const [first, repeat] = played.filter(({ name }) => name === SUSPECT);
+  expect(repeat?.run).not.toBe(first?.run);
+  expect(finds).toEqual([SUSPECT]);
+});
+
 describe('a failure is seen once', () => {
   const expectSeenOnce = async (play: Play, why: string, options?: Partial<DataSweepOptions>) => {
     const { facts, finds, kept } = await sweepWith(play, options);

@@ -23,6 +23,7 @@ export interface Actions {
   awaitLatest(): Promise<void>;
   retryLatest(patience: Millis): Promise<void>;
   repairWithLatest(limit: Millis): Promise<void>;
+  insist(): Promise<void>;
   wait(time: Millis): Promise<void>;
   inject(name: string, fault: FaultSpec): Promise<void>;
   heal(name: string): Promise<void>;

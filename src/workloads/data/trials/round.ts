@@ -26,6 +26,9 @@ import { Rival } from './rival.ts';
 import type { Hold } from './script.ts';
 
 const REPAIR_INTERVAL: Millis = 2_000;
+const MOST_INSISTING_CALLS = 6;
+/** The pause before each of those calls grows by this much. */
+const INSISTING_PAUSE: Millis = 300;
 
 /** The nemesis could not confirm that a fault took effect, or that it was healed. */
 export class UnprovedError extends Error {}
@@ -47,6 +50,8 @@ export class Round implements Actions {
   readonly made: AppCall[] = [];
   /** What the calls did. Undefined until they have ended, and in a control. */
   race: RaceLine | undefined;
+  /** When its calls had ended. */
+  endedAt: Nanos | undefined;
   /** The invariant that did not hold at the end, if any. */
   failure: InvariantAnswer | undefined;
   /** The trap has caught a request of background work, and the call was not held back. */
@@ -152,6 +157,14 @@ export class Round implements Actions {
       return false;
     };
     await bed.until(isMended, limit, REPAIR_INTERVAL);
+  }
+
+  async insist(): Promise<void> {
+    for (let tries = 0; tries < MOST_INSISTING_CALLS && !this.#hasWritten; tries += 1) {
+      await this.wait(tries * INSISTING_PAUSE);
+      await this.start(this.#latest.copy);
+      await this.finish();
+    }
   }
 
   wait(time: Millis): Promise<void> {
@@ -268,6 +281,7 @@ export class Round implements Actions {
     const { invariants } = bed;
     // An instance that was killed may repair the data when it starts.
     await Promise.all(COPIES.map((copy) => calls.caller.ready(copy)));
+    this.endedAt = bed.now;
     if (after === 'trial') this.#recordRace();
     // An application that works in a loop stands still between calls. It can mend its data only if
     // we let it do more rounds.
@@ -278,20 +292,19 @@ export class Round implements Actions {
     this.failure = await invariants.verify(this.#step, after, profile.loop ? 0 : invariants.settle);
   }
 
+  get #hasWritten(): boolean {
+    const lostReply = this.#held?.hold.holds === 'reply' ? this.#held.request.id : undefined;
+    const unanswered = this.#context.bed.run.traffic.exchange(lostReply);
+    return this.made.some((call) => lastingWrites(call.possibleRequests(), unanswered).length > 0);
+  }
+
   /**
    * Why correct data would prove nothing after this round. Undefined if a call has written, and
    * the rival has reached the application.
    */
   get whyVacuous(): string | undefined {
     const [first, second] = this.made;
-    const { bed } = this.#context;
-    const lostReply = this.#held?.hold.holds === 'reply' ? this.#held.request.id : undefined;
-    const unanswered = bed.run.traffic.exchange(lostReply);
-    if (
-      this.made.every((call) => lastingWrites(call.possibleRequests(), unanswered).length === 0)
-    ) {
-      return 'no call has written any data';
-    }
+    if (!this.#hasWritten) return 'no call has written any data';
     // One instance may refuse a second call by itself, without asking any server.
     const isLost =
       this.race && second && second.copy !== first?.copy && second.possibleRequests().length === 0;

@@ -34,12 +34,12 @@ describe('a trial with only the fields that the first versions stored', () => {
     [
       'restart',
       KILL_SERVER,
-      `${SECOND_CALL}; inject restart; heal restart; retry 900; release; finish`,
+      `${SECOND_CALL}; inject restart; heal restart; retry 900; release; finish; insist`,
     ],
     [
       'failover',
       KILL_SERVER,
-      `${SECOND_CALL}; inject failover; retry 900; release; finish; heal failover`,
+      `${SECOND_CALL}; inject failover; retry 900; release; finish; heal failover; insist`,
     ],
     [
       'cut',

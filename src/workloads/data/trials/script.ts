@@ -13,7 +13,13 @@
  *     check the invariants
  */
 
-import type { CallProfile, CallRequest, DataFault, DataTrial } from '../../../model/data.ts';
+import {
+  type CallProfile,
+  type CallRequest,
+  type DataFault,
+  type DataTrial,
+  isServerFault,
+} from '../../../model/data.ts';
 import type { FaultSpec } from '../../../model/fault-kinds.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { TrapSpec } from '../../../model/trap.ts';
@@ -45,6 +51,8 @@ export type ScriptStep =
   | { readonly do: 'retry'; readonly for: Millis }
   /** The same, but only for as long as an invariant is false. */
   | { readonly do: 'repair'; readonly for: Millis }
+  /** Repeats the latest call a few times, if no call has written anything yet. */
+  | { readonly do: 'insist' }
   | { readonly do: 'wait'; readonly for: Millis }
   /** A fault that names an instance hits the held one. */
   | { readonly do: 'inject'; readonly name: string; readonly fault: FaultSpec }
@@ -170,6 +178,8 @@ const overlap = (trial: TrialWithSpec, at: CallRequest, { lease }: ScriptContext
     // A paused instance must run again to finish its call. Other faults last until the calls are
     // over.
     ...(fault === 'pause' ? [...heal, FINISH] : [FINISH, ...heal]),
+    // A fault of a server can fail both calls, and leave dead connections for the next ones.
+    ...(isServerFault(fault) ? [{ do: 'insist' } as const] : []),
     CHECK,
   ];
 };

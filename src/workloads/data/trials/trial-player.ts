@@ -7,11 +7,15 @@
  * connections. A cold call is slow and sends other requests, so a trial warms its instances first.
  */
 
-import { doesWorkOf } from '../../../history/call-requests.ts';
+import { withoutBackground } from '../../../history/background.ts';
+import { targetOf } from '../../../history/call-effects.ts';
+import { doesWorkOf, hasSucceeded, useOf } from '../../../history/call-requests.ts';
 import { bugOfTrial } from '../../../judge/data/diagnosis.ts';
 import type { RaceLine } from '../../../model/data.ts';
 import { InfrastructureError, TooLateError } from '../../../model/errors.ts';
+import type { Nanos } from '../../../model/time.ts';
 import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
+import { keyFamilyOf } from '../../../model/trap.ts';
 import type { TrialsOptions } from '../../../run/nemesis/trial-runner.ts';
 import type { SavedData } from '../../../testbed/stores.ts';
 import type { Calls } from '../calls/calls.ts';
@@ -39,6 +43,8 @@ export type TrialOutcome = {
       readonly output: string;
       /** The judge's name for the failure, such as `data:race`. Undefined in a control. */
       readonly bug: string | undefined;
+      /** Work of earlier calls may have reached the invariant's tables after the restore. */
+      readonly isRestoreInDoubt?: boolean;
       /** The instances that have made calls since the data was fresh, in order. */
       readonly callers: readonly string[];
     }
@@ -66,6 +72,10 @@ export class TrialPlayer {
   #saved: SavedData | undefined;
   /** The instances that have made calls since the data was fresh. */
   #callers: string[] = [];
+  /** Since when no call has been under way. Undefined if writes would be no surprise. */
+  #idleSince: Nanos | undefined;
+  /** The tables and keys that were written in such a time. */
+  readonly #writtenLate = new Set<string>();
   /** Counts the rounds of all trials, to give their faults unique names. */
   #rounds = 0;
 
@@ -115,16 +125,22 @@ export class TrialPlayer {
     step: string,
     round: Round,
     script: Script,
-    { data: { at } }: StoredTrial,
+    { data: { at, fault } }: StoredTrial,
   ): Promise<TrialOutcome> {
     try {
       await this.#prepare(step);
+      this.#noticeLateWrites();
       const hasCome = await playScript(script, round);
+      // After a fault, the application may rightly go on to repair its data.
+      this.#idleSince = fault === 'race' ? round.endedAt : undefined;
       this.#callers.push(...round.made.map(({ copy }) => copy));
       if (hasCome) return this.#outcomeOf(round);
       const why = `the call sent no ${at?.followedBy ?? at?.shape}`;
       // A cache may have saved a read, and the trial at the next write covers that place too.
-      return { result: at?.isShared || at?.role === 'read' ? 'absent' : 'open', why };
+      return {
+        result: at?.isShared || at?.role === 'read' || at?.role === 'other' ? 'absent' : 'open',
+        why,
+      };
     } catch (error) {
       if (!(error instanceof TooLateError || error instanceof UnprovedError)) throw error;
       return { result: 'open', why: error.message, spoilsRun: true, race: round.race };
@@ -135,7 +151,16 @@ export class TrialPlayer {
     const { bed, profile } = this.#context;
     if (failure?.result === 'broken') {
       const bug = race && bugOfTrial({ ...race, at: bed.now }, bed.run, profile);
-      return { result: 'broken', race, bug, output: failure.output, callers: this.#callers };
+      const words = failure.invariant.toLowerCase().split(/\W+/);
+      const isRestoreInDoubt = words.some((word) => this.#writtenLate.has(word));
+      return {
+        result: 'broken',
+        isRestoreInDoubt,
+        race,
+        bug,
+        output: bed.invariants.inWords(failure),
+        callers: this.#callers,
+      };
     }
     if (failure) {
       const why = `the invariant "${failure.invariant}" could not run: ${failure.output}`;
@@ -156,6 +181,7 @@ export class TrialPlayer {
     this.#saved ??= await bed.stores.save();
     for (const copy of COPIES.filter((name) => this.#warm.get(name) !== bed.lifeOf(name))) {
       await this.#restore();
+      this.#idleSince = undefined;
       const warmUp = await calls.make(step, copy);
       // The first call after a restart of a server may meet a dead connection.
       if (!doesWorkOf(profile.first, warmUp.signatures())) await calls.make(step, copy);
@@ -163,6 +189,25 @@ export class TrialPlayer {
       this.#warm.set(copy, bed.lifeOf(copy));
     }
     await this.#restore();
+  }
+
+  /**
+   * Work that begins after `--settle` is taken for no part of its call, so no trial holds it back.
+   */
+  #noticeLateWrites(): void {
+    const { bed, profile } = this.#context;
+    if (this.#idleSince === undefined || profile.loop) return;
+    const requests = withoutBackground(bed.requestsOf(COPIES, this.#idleSince), profile);
+    const writes = requests.filter(
+      (request) => useOf(request) === 'write' && hasSucceeded(request),
+    );
+    for (const write of writes) {
+      const target = keyFamilyOf(write) || (targetOf(write) ?? 'its data');
+      this.#writtenLate.add(target);
+      bed.warn(
+        `The application wrote to ${target} while no call was under way. If that is late work of a call, it was not tested, and it can disturb later trials: raise --settle until it covers that work.`,
+      );
+    }
   }
 
   async #restore(): Promise<void> {
