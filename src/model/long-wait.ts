@@ -6,7 +6,7 @@
 
 import { stripVTControlCharacters } from 'node:util';
 import { duration } from './phrases.ts';
-import type { Millis } from './time.ts';
+import { clockFrom, type Millis, nanosToMillis, newOrigin } from './time.ts';
 
 /** The most that `--setup-timeout` and `--start-timeout` accept. */
 export const LONGEST_TIMEOUT: Millis = 24 * 3_600_000;
@@ -49,10 +49,11 @@ export const showWait = (
   what: () => string,
   readOutput: () => string | Promise<string>,
 ): Disposable => {
-  const began = performance.now();
+  const clock = clockFrom(newOrigin()); // counts from this moment
+  const timeWaited = (): Millis => nanosToMillis(clock.now());
   let isOver = false;
   const refresh = async (): Promise<void> => {
-    const waited = performance.now() - began;
+    const waited = timeWaited();
     if (waited < LONG_WAIT) return;
     const lastLine = lastLineInWords(await readOutput());
     if (!isOver) doing?.(`${STILL_WAITING} ${what()} after ${duration(waited)}; ${lastLine}`);
@@ -66,7 +67,7 @@ export const showWait = (
       isOver = true;
       clearInterval(timer);
       // Otherwise the details would stay on the screen, as if the wait went on.
-      if (performance.now() - began >= LONG_WAIT) doing?.('continuing');
+      if (timeWaited() >= LONG_WAIT) doing?.('continuing');
     },
   };
 };

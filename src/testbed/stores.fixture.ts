@@ -1,10 +1,10 @@
 /** Starts a Redis and an SQL database for the tests of the stores, and connects clients to them. */
 
-import mysql from 'mysql2/promise';
 import type { Database } from '../model/data.ts';
 import { openTogether } from '../model/open-together.ts';
 import type { Address } from '../model/topology.ts';
 import { databaseVariables, withDataServer } from '../servers/data-server.ts';
+import { connectToMysql } from '../servers/kinds/mysql/client.fixture.ts';
 import { newClient } from '../servers/kinds/postgresql/client.ts';
 import type { RedisServer } from '../servers/kinds/redis/server.ts';
 import { readComposeFile } from '../servers/runtime/compose/file.ts';
@@ -30,12 +30,7 @@ const connectTo = async (
       [Symbol.asyncDispose]: () => client.end(),
     };
   }
-  const options = { user: 'app', database: 'app', multipleStatements: true, rowsAsArray: true };
-  const connection = await mysql.createConnection({ host, port, ...options });
-  return {
-    query: async (sql) => (await connection.query(sql))[0] as unknown[][],
-    [Symbol.asyncDispose]: async () => connection.destroy(),
-  };
+  return connectToMysql({ host, port });
 };
 
 export const startStores = (database: Database, signal: AbortSignal) =>
