@@ -148,9 +148,11 @@ export class Round implements Actions {
   }
 
   async repairWithLatest(limit: Millis): Promise<void> {
-    const { bed } = this.#context;
+    const { bed, profile } = this.#context;
     const { keptOut, enteredAfter } = this.#rival?.facts ?? {};
-    if (keptOut === undefined || enteredAfter !== undefined) return;
+    // A call only looks unfinished if the worker of the other instance has taken its job.
+    const hasHandedOver = profile.isAsync && lastingWrites(this.#latest.requests()).length > 0;
+    if (keptOut === undefined || enteredAfter !== undefined || hasHandedOver) return;
     const isMended = async (): Promise<boolean> => {
       if (!failureAmong(await bed.invariants.ask())) return true;
       if (this.#latest.isOver()) await this.start(this.#latest.copy);
