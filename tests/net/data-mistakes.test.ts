@@ -1,6 +1,6 @@
 /**
- * What a user is told about each recorded mistake in the handling of data. The pins hold only the
- * verdict and the name of the bug, so this checks the title, the advice and the marks in the proof.
+ * Checks the title, the advice and the marks in the proof that the report prints for each recorded
+ * data bug. The pins hold only the verdict and the name of the bug.
  */
 import { expect, it } from 'vitest';
 import { BREACHES } from '../../src/model/failures.ts';

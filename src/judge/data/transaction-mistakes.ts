@@ -78,8 +78,9 @@ export const checkInOneStatement = ({ first, rival }: Interleaving): CallMistake
 };
 
 /**
- * A call told another server of its work, such as by pushing a job, while its transaction was still
- * open. Then a query that usually finds the new row came too early, and found nothing.
+ * A call wrote to another server, for example by pushing a job to Redis, while its database
+ * transaction was still open. A query that usually finds the new row then ran before the COMMIT,
+ * and found nothing.
  */
 export const announcedBeforeCommit = (calls: Interleaving): CallMistake | undefined => {
   const requests = bothCalls(calls);

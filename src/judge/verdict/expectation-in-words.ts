@@ -13,9 +13,11 @@ export const violationInWords = ({ check, class: name }: Violation): string =>
   name === undefined ? check : `${check}:${name}`;
 
 /**
- * An expectation of the kind `violations` lists the violations that must appear (`required`), those
- * that may appear (`allowed`), and those that the user has accepted, as with `--accept`
- * (`accepted`). The flag `anyOf` demands some violation, no matter which. The flag `orUnavailable`
+ * An expectation of the kind `violations` has three lists: the violations that must appear
+ * (`required`), the violations that may appear (`allowed`), and the violations that the user has
+ * accepted, as with `--accept` (`accepted`).
+ *
+ * The flag `anyOf` demands some violation, no matter which. The flag `orUnavailable`
  * also allows the lock to stop granting. If none is demanded, the text lists the alternatives:
  * `holds, or unavailable, or violated:fencing`.
  */

@@ -1,7 +1,7 @@
 /**
  * Saves and restores the rows of a MySQL database while the application stays connected. A test of
  * the application's data uses it to start each trial (one race or fault) from the same state. It
- * compares a checksum of each table, and rewrites only those that changed.
+ * compares a checksum of each table, and rewrites only the tables that changed.
  */
 
 import type { FieldPacket, RowDataPacket } from 'mysql2/promise';

@@ -20,8 +20,8 @@ export const OTHER_DATABASES =
   "select from pg_database where not datistemplate and datname not in ('postgres', current_database())";
 
 /**
- * `columns` are those that an INSERT may set. A view is usually newer than the views that it reads,
- * so the order of creation is the one in which to refresh them.
+ * `columns` lists the columns that an INSERT may set. A view is usually newer than the views that
+ * it reads, so views are refreshed in the order of their creation.
  */
 const RELATIONS = `select format('%I.%I', nspname, relname) as id,
     lower(coalesce((select relname from pg_class where oid = pg_partition_root(c.oid)), relname)) as name,
@@ -53,7 +53,7 @@ export interface Part {
   readonly isView: boolean;
   /** A SELECT that gives each row as one text. */
   readonly read: string;
-  /** Replaces its rows by those that `read` gave earlier. */
+  /** Replaces the current rows with the rows that the query `read` returned earlier. */
   write(client: Client, rows: readonly string[]): Promise<unknown>;
 }
 

@@ -61,7 +61,7 @@ const lockTables = async (
   if (tables.length > 0) await client.query(`lock table ${tables.join(', ')} in exclusive mode`);
 };
 
-/** @throws UnrestorableData if a refresh has not brought back the saved rows of a view */
+/** @throws UnrestorableData if the rows of a refreshed view differ from its saved rows */
 const checkViews = async (
   client: Client,
   refreshed: readonly Part[],

@@ -1,7 +1,7 @@
 /**
  * Saves and restores the rows of a PostgreSQL database while the application stays connected. A
  * test of the application's data uses it to start each trial (one race or fault) from the same
- * state. It compares a checksum of each table, and rewrites only those that changed.
+ * state. It compares a checksum of each table, and rewrites only the tables that changed.
  */
 
 import type { Client } from 'pg';

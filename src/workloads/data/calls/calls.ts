@@ -49,7 +49,7 @@ export interface AppCall {
   readonly sent: () => Exchange[];
   /** Its requests so far, without those that idle instances send too. */
   readonly requests: () => Exchange[];
-  /** `requests`, and those that are either the call's own or background work. */
+  /** `requests`, plus the requests that could belong to either this call or a background job. */
   readonly possibleRequests: () => Exchange[];
   /** For each request, a text that stands for its form and its kind of reply. */
   readonly signatures: () => string[];

@@ -25,7 +25,7 @@ const backgroundWith = (...sent: Sent[]): Background => ({
 const placesOf = (sent: Sent[], background?: Background) =>
   profileOfCall(recorded(...sent), background).requests;
 
-it('gives each request its role, and marks those that write', () => {
+it('gives each request its role, and marks the requests that write', () => {
   const roles: [Sent, string][] = [
     [redis('GET', 'page', EMPTY), 'read'],
     [redis('SETEX', 'page'), 'cache, writes'],

@@ -1,7 +1,7 @@
 /**
  * A run of the data whose servers and instances stay up, while the test decides which trial it
  * plays next. A real application takes long to start, so one run learns its calls, plays its
- * trials, and repeats those that fail.
+ * trials, and repeats the trials that fail.
  *
  * The run's own folder is only a workspace, and is removed with it. What the user should see is
  * saved as a *snapshot*: a run folder of its own, with the history so far (see

@@ -37,7 +37,7 @@ export interface Obstacle {
   readonly node: string | undefined;
 }
 
-/** Splits the requests of a call into those that a usual call has too, and the others. */
+/** Separates the requests that a usual call also sends from the requests that it does not. */
 export const compareWithUsual = (
   requests: readonly Exchange[],
   { first }: Pick<CallProfile, 'first'>,

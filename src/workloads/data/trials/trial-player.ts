@@ -1,7 +1,7 @@
 /**
  * Plays the *trials* of a test of the data, one after the other on the same servers and instances.
  * For each, it restores the data of `--setup`, has the trial's script played (see script.ts), and
- * says what came of it. A trial may be played for several rounds, each from the restored data.
+ * returns the outcome. A trial may be played for several rounds, each from the restored data.
  *
  * An instance is *cold* until it has made a call, with which it loads its code and opens its
  * connections. A cold call is slow and sends other requests, so a trial warms its instances first.
