@@ -28,6 +28,24 @@ export interface ProofLine {
   readonly answeredAt?: Nanos;
 }
 
+/** One line of the table in which two ways to send the same requests are compared. */
+export interface DifferenceRow {
+  /** Such as `replies`, `orders.state` or `payments`. */
+  readonly what: string;
+  /** Such as `200, 409` or `1 new row`. It has a row's value only with `--show-values`. */
+  readonly inTurn: string;
+  readonly atOnce: string;
+}
+
+/** How requests at once have ended, beside the most similar order of one after the other. */
+export interface Difference {
+  readonly rows: readonly DifferenceRow[];
+  /** The names of the requests in that order. */
+  readonly order: readonly string[];
+  /** The values of `--ignore` that would accept it, such as `column:orders.views`. May be empty. */
+  readonly ignorable: readonly string[];
+}
+
 /** A broken duty, as it is stored in a finding. */
 export interface Breach {
   readonly name: BreachName;
@@ -35,6 +53,8 @@ export interface Breach {
   readonly title?: string;
   /** What to change. It follows from the proof, and fits the servers. */
   readonly advice: string;
+  /** Set if the serial check has found it. Reports show this before the proof. */
+  readonly difference?: Difference;
   /** Sorted by time, and short enough to be shown in full. */
   readonly proof: readonly ProofLine[];
   /** The start of the workload, from which reports count the proof's times. */

@@ -8,6 +8,7 @@
  * finds out.
  */
 
+import type { AppRequest } from './app-request.ts';
 import type { ApplicationTraits } from './application.ts';
 import type { Delivery } from './delivery.ts';
 import { UsageError } from './errors.ts';
@@ -55,7 +56,28 @@ export interface ServiceOptions {
   readonly settle?: Millis;
   /** How long an instance may take to start, in milliseconds. Default: 5 minutes. */
   readonly startTimeout?: Millis;
+  /**
+   * What a test of the data sends: each `--request`, and then each `--load`. Absent if there is
+   * only one `--load`. Read it through `appRequestsOf`.
+   */
+  readonly requests?: readonly AppRequest[];
+  /** A shell command that runs once before each experiment. Both sides get its values. */
+  readonly prepare?: string;
+  /** Stands for the `refusedIf` of each request that has none. */
+  readonly refusedIf?: string;
+  /** The serial check is on: requests at once must end as they do one after the other. */
+  readonly verifySerial?: true;
+  /** A shell command that prints data for the serial check as JSON. */
+  readonly state?: string;
+  /** What the serial check leaves out, such as `column:orders.views` or `table:audit_log`. */
+  readonly ignoredData?: readonly string[];
+  /** Reports and run folders may contain the values of rows. */
+  readonly showValues?: true;
 }
+
+/** Empty for an application that works by itself. */
+export const appRequestsOf = ({ requests, load }: ServiceOptions): readonly AppRequest[] =>
+  requests ?? (load === undefined ? [] : [{ name: '--load', command: load }]);
 
 /** How long an instance may take until it listens, or asks for its lock. */
 export const startLimitOf = ({ startTimeout }: ServiceOptions): Millis =>
@@ -80,6 +102,9 @@ export const SERVICE_OPTIONS = [
 
 export const hasInvariant = ({ verify, verifySql }: ServiceOptions): boolean =>
   verify !== undefined || verifySql !== undefined;
+
+export const checksData = (options: ServiceOptions): boolean =>
+  hasInvariant(options) || options.verifySerial === true;
 
 /**
  * What shows the holds of a service.

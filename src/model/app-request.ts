@@ -1,0 +1,45 @@
+/**
+ * The requests that a test of the data sends to the user's service, such as `POST /orders/7/pay`.
+ * The test either sends one itself over HTTP, or runs a shell command that does.
+ *
+ * Two requests meet in each experiment, and each comes from its own client, which is called a
+ * *side*. So a request that races with itself can come from two different users.
+ */
+
+/** Every request is raced against every other, so 20 requests make 210 pairs. */
+export const MOST_APP_REQUESTS = 20;
+
+export type Side = 1 | 2;
+export const SIDES = [1, 2] as const;
+
+/** The positions of two requests in the list of all requests: first side 1's, and then side 2's. */
+export type Pair = readonly [number, number];
+/** The only pair of a test with one request. */
+export const ONLY_PAIR: Pair = [0, 0];
+
+/** Its texts may contain `${NAME}`, for a value from a preparation or from the environment. */
+export interface HttpRequest {
+  /** In upper case. */
+  readonly method: string;
+  /** With its query, such as `/orders?page=2`. */
+  readonly path: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: string;
+}
+
+export type AppRequest = {
+  /** What reports call it. It is unique among the requests of a test. */
+  readonly name: string;
+  /** A shell command that runs before the request, once for each side, and is not raced. */
+  readonly prepare?: string;
+  /** A regular expression. A reply whose body matches it is a refusal, whatever its status. */
+  readonly refusedIf?: string;
+} & ({ readonly http: HttpRequest } | { readonly command: string });
+
+/**
+ * How a request has ended for its client.
+ * - `accepted`: with a status below 400.
+ * - `refused`: with a status of 400 to 499, or with a body that the user calls a refusal.
+ * - `unknown`: with a server error or a broken connection. It may or may not have had its effect.
+ */
+export type RequestOutcome = 'accepted' | 'refused' | 'unknown';

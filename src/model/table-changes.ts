@@ -1,0 +1,21 @@
+/**
+ * The rows by which a table differs between two moments. The serial check compares these changes
+ * after two requests at once with the changes after the same requests one after the other. They
+ * contain the user's values, so they stay in memory and never enter a run's history.
+ */
+
+/** The value of each column as text, by the column's name. Equal values have equal texts. */
+export type TableRow = Readonly<Record<string, string | null>>;
+
+export interface TableChanges {
+  /** Its name in lower case and without quotes. Its schema is in front only if it is needed. */
+  readonly table: string;
+  /** The columns of its primary key. Empty if it has none. */
+  readonly key: readonly string[];
+  /** An updated row is in both lists: its new form is `added`, and its old form is `removed`. */
+  readonly added: readonly TableRow[];
+  readonly removed: readonly TableRow[];
+}
+
+/** Lists the tables whose rows differ from those at the moment when this function was made. */
+export type ReadChanges = () => Promise<TableChanges[]>;
