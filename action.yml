@@ -5,6 +5,7 @@ inputs:
   test:
     description: >-
       The arguments of `redlock-chaos test`, such as: --on sentinel -- python worker.py.
+      Repeat --request or --load to race several requests, and put each in single quotes.
       Quotes, variables and file patterns work as in a shell. No shell runs the text.
   run:
     description: The arguments of `redlock-chaos run`, in place of `test`.

@@ -53,6 +53,7 @@ export {
   type TestOptions,
   testLock,
 } from './cli/api/test-lock.ts';
+export type { WrittenRequest as RequestToRace } from './cli/requests/written-requests.ts';
 export type { Ability, NodeRole, TopologyKind } from './model/topology.ts';
 export type { RunResult } from './model/verdict.ts';
 export type { Report, Reported } from './report/report.ts';

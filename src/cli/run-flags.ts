@@ -7,7 +7,6 @@
 import { availableParallelism } from 'node:os';
 import type { ContractFlags } from '../model/contract.ts';
 import { UsageError } from '../model/errors.ts';
-import { hasInvariant, type ServiceOptions } from '../model/service.ts';
 import type { Shard } from '../model/shard.ts';
 import type { Millis } from '../model/time.ts';
 import type { TopologyKind } from '../model/topology.ts';
@@ -16,12 +15,13 @@ import { isServerCommand } from '../servers/kinds/other/server-command.ts';
 import { INFRA_CHOICES } from '../testbed/choose-mode.ts';
 import type { Deployment } from '../testbed/deployment.ts';
 import { MYSQL, withImpliedServers } from './data-options.ts';
+import { asksForDataCheck, type ServiceFlags } from './requests/service-flags.ts';
 
 /** Where the servers run. `external` means servers that the user already runs. */
 export const INFRA = [...INFRA_CHOICES, 'external'] as const;
 export type Infra = (typeof INFRA)[number];
 
-export interface RunFlags extends ServiceOptions, ContractFlags {
+export interface RunFlags extends ServiceFlags, ContractFlags {
   readonly scenario?: readonly string[];
   readonly skip?: readonly string[];
   readonly replay?: string;
@@ -131,13 +131,13 @@ export const withDefaults = (flags: Partial<RunFlags>): RunFlags =>
 /**
  * Whether `--setup` runs with the environment of the user's program. Otherwise it runs as part of
  * starting the servers of `--server`. It needs the program's variables whenever it must reach the
- * application's data: with `--data`, `--on mysql`, or an invariant (`--verify`, `--verify-sql`).
+ * application's data: with `--data`, `--on mysql`, an invariant, or the serial check.
  */
 export const setsUpAsProgram = (flags: Partial<RunFlags>): boolean =>
   !anyServerOption(flags) ||
   flags.data !== undefined ||
   flags.server?.join() === MYSQL ||
-  hasInvariant(flags);
+  asksForDataCheck(flags);
 
 /** The scenario name that stands for all built-in scenarios. */
 export const ALL = 'all';

@@ -83,8 +83,8 @@ export const appRequestsOf = ({ requests, load }: ServiceOptions): readonly AppR
 export const startLimitOf = ({ startTimeout }: ServiceOptions): Millis =>
   startTimeout ?? SERVICE_START_LIMIT;
 
+/** The options that have the value of the command-line option of the same name. */
 export const SERVICE_OPTIONS = [
-  'load',
   'key',
   'enter',
   'exit',
@@ -98,9 +98,17 @@ export const SERVICE_OPTIONS = [
   'verify',
   'settle',
   'startTimeout',
+  'prepare',
+  'refusedIf',
+  'verifySerial',
+  'state',
+  'showValues',
 ] as const satisfies readonly (keyof ServiceOptions)[];
 
-export const hasInvariant = ({ verify, verifySql }: ServiceOptions): boolean =>
+export const hasInvariant = ({
+  verify,
+  verifySql,
+}: Pick<ServiceOptions, 'verify' | 'verifySql'>): boolean =>
   verify !== undefined || verifySql !== undefined;
 
 export const checksData = (options: ServiceOptions): boolean =>

@@ -19,10 +19,10 @@ import {
   isFreePort,
   placeholderNamesIn,
   scriptsOf,
-  templatesOf,
   templateTextsOf,
 } from './drivers/placeholders.ts';
 import { checkFreePorts } from './placeholder-checks.ts';
+import { templatesWithPort } from './request-port.ts';
 
 /**
  * The ports lie below those that the system hands out, so that no outgoing connection takes one
@@ -90,7 +90,11 @@ export class CopyResources implements Disposable {
     const databaseDefaults =
       database && databaseVariables(database, `{${DATA_NODE}.host}`, `{${DATA_NODE}.port}`);
     const hasUsersServers = on === 'other';
-    this.#templates = templatesOf({ ...databaseDefaults, ...environment }, hasUsersServers);
+    this.#templates = templatesWithPort(
+      source,
+      { ...databaseDefaults, ...environment },
+      hasUsersServers,
+    );
     // The program must get each port that `--load` uses. A replay may lack one, since `--env` is
     // not stored with a run.
     checkFreePorts(source, this.#templates);

@@ -6,13 +6,20 @@
  */
 
 import { distance } from 'fastest-levenshtein';
-import type { CustomLock, Source, Templates } from '../model/custom-lock.ts';
+import {
+  type CustomLock,
+  type Source,
+  serviceOptionsOf,
+  type Templates,
+} from '../model/custom-lock.ts';
 import { DATA_NODE } from '../model/data.ts';
 import { UsageError } from '../model/errors.ts';
 import { list } from '../model/phrases.ts';
+import { appRequestsOf, type ServiceOptions } from '../model/service.ts';
 import {
   isFreePort,
   placeholderNamesIn,
+  requestScriptsOf,
   scriptsOf,
   serverPlaceholders,
   templatesOf,
@@ -49,20 +56,35 @@ export const checkNamesServer = (
   });
 };
 
+/** What an error calls the option that has this shell command. */
+const ownerOf = (script: string, options: ServiceOptions): string => {
+  if (script === options.load) return '--load';
+  if (script === options.prepare) return '--prepare';
+  if (script === options.state) return '--state';
+  const request = appRequestsOf(options).find(
+    (one) => one.prepare === script || ('command' in one && one.command === script),
+  );
+  return `the request "${request?.name}"`;
+};
+
 /**
- * @throws UsageError if `--load` uses a free port, such as `{listen2}`, that the program does not
- *   get
+ * @throws UsageError if a request, a preparation or `--state` uses a free port, such as
+ *   `{listen2}`, that the program does not get
  */
 export const checkFreePorts = (source: Source, templates: Templates): void => {
   const passed = placeholderNamesIn(templateTextsOf(source, templates));
-  const load = source.kind === 'program' ? (source.service?.load ?? '') : '';
-  const missing = placeholderNamesIn([load]).find(
-    (name) => isFreePort(name) && !passed.includes(name),
-  );
-  if (missing !== undefined) {
-    throw new UsageError(`--load uses {${missing}}, and the service does not get that port`, {
-      hint: `Pass it as an argument (--port {${missing}}), or as a variable (--env PORT={${missing}}).`,
-    });
+  const options = serviceOptionsOf(source);
+  for (const script of requestScriptsOf(options)) {
+    const missing = placeholderNamesIn([script]).find(
+      (name) => isFreePort(name) && !passed.includes(name),
+    );
+    if (missing === undefined) continue;
+    throw new UsageError(
+      `${ownerOf(script, options)} uses {${missing}}, and the service does not get that port`,
+      {
+        hint: `Pass it as an argument (--port {${missing}}), or as a variable (--env PORT={${missing}}).`,
+      },
+    );
   }
 };
 

@@ -16,7 +16,7 @@ import {
   serviceOptionsOf,
   setupLimitOf,
 } from '../model/custom-lock.ts';
-import { hasInvariant } from '../model/service.ts';
+import { checksData } from '../model/service.ts';
 import type { Millis, Origin } from '../model/time.ts';
 import type { LockServers } from '../model/topology.ts';
 import type { Cluster } from '../servers/cluster.ts';
@@ -142,9 +142,9 @@ export class Testbed implements AsyncDisposable {
         doing?.('waiting for the end of --setup');
         const copy = await resources.create('setup');
         const log = join(options.logs, 'setup.log');
-        // With an invariant (`--verify` or `--verify-sql`), the test needs only the data that
+        // With an invariant or the serial check, the test needs only the data that
         // `--setup` leaves. A dump from an earlier run may then replace the command.
-        const dump = hasInvariant(serviceOptionsOf(program.source))
+        const dump = checksData(serviceOptionsOf(program.source))
           ? options.pool?.setupDump
           : undefined;
         const context = {

@@ -127,6 +127,11 @@ it.each([
     `--env 'A={a},{b} $TWO' "it's \\"ü\\" \\n" a\\ b ''`,
     ['--env', 'A={a},{b} $TWO', 'it\'s "ü" \\n', 'a b', ''],
   ],
+  [
+    'repeated requests',
+    `--request 'PUT /a/\${id}?b {"n": [1]}' --load 'x {listen}' --load y`,
+    ['--request', `PUT /a/\${id}?b {"n": [1]}`, '--load', 'x {listen}', '--load', 'y'],
+  ],
   ['continued lines', '--on \\\n  etcd\n', ['--on', 'etcd']],
   [
     'several lines',

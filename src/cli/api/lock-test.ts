@@ -4,12 +4,12 @@
  */
 
 import type { ContractFlags } from '../../model/contract.ts';
-import type { ServiceOptions } from '../../model/service.ts';
 import type { Millis } from '../../model/time.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 import type { RunResult } from '../../model/verdict.ts';
+import type { ServiceFlags } from '../requests/service-flags.ts';
 
-export interface LockTestRequest extends ServiceOptions, ContractFlags {
+export interface LockTestRequest extends ServiceFlags, ContractFlags {
   /** A module's path, or a program with its arguments. */
   readonly lock: string | readonly string[];
   /** The scenarios to run. If absent, everything that `redlock-chaos test` does is run. */

@@ -9,10 +9,12 @@ import { DELIVERIES } from '../../model/delivery.ts';
 import { UsageError } from '../../model/errors.ts';
 import { LONGEST_TIMEOUT } from '../../model/long-wait.ts';
 import type { QuestionId } from '../../model/question.ts';
-import type { ServiceOptions } from '../../model/service.ts';
+import { hasInvariant } from '../../model/service.ts';
 import type { Millis } from '../../model/time.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 import type { RunResult } from '../../model/verdict.ts';
+import { asksForSerialCheck, type ServiceFlags } from '../requests/service-flags.ts';
+import type { WrittenHeaders, WrittenRequests } from '../requests/written-requests.ts';
 import {
   checkNoMore,
   checkOptions,
@@ -32,7 +34,15 @@ import type { CatalogueName, ScenarioName } from './scenario-name.ts';
  * The inherited options describe a service, which is an application that is tested as it is (such
  * as `load`, `key` and `call`), and what the lock promises (such as `permits`).
  */
-interface LockOptions extends ServiceOptions, ContractFlags {
+interface LockOptions extends Omit<ServiceFlags, 'verifySerial' | 'showValues'>, ContractFlags {
+  /** Another name for `request`. */
+  readonly requests?: WrittenRequests;
+  /** Another name for `header`. */
+  readonly headers?: WrittenHeaders;
+  /** Requests at once must end as they do one after the other. Always on with `request`. */
+  readonly verifySerial?: boolean;
+  /** Reports and run folders may contain the values of rows. */
+  readonly showValues?: boolean;
   /** The lease to ask for, in milliseconds. Default: the scenario's. */
   readonly ttl?: Millis;
   /** Environment variables for the lock, besides those with the addresses of its servers. */
@@ -96,7 +106,10 @@ export interface TestOptions extends Pick<SurvivesOptions, 'signal' | 'retries'>
    * calls them questions.
    */
   readonly require?: readonly QuestionId[];
-  /** Known bugs that do not fail the test, such as `['release:foreign-delete']`. */
+  /**
+   * Known bugs that do not fail the test, such as `['release:foreign-delete']`, and data that the
+   * serial check leaves out, such as `['column:orders.views']`.
+   */
   readonly ignore?: readonly string[];
   /** The time limit in milliseconds. Default: 10 minutes. */
   readonly for?: Millis;
@@ -132,6 +145,20 @@ const TIMEOUT = [
   (value: unknown) => typeof value === 'number' && value >= 1_000 && value <= LONGEST_TIMEOUT,
 ] as const;
 
+const isTextOrStructure = (value: unknown): boolean =>
+  typeof value === 'string' || (typeof value === 'object' && value !== null);
+
+// The child process checks the details of these two, with the code that reads the configuration
+// file.
+const REQUESTS = [
+  "a request such as 'POST /orders/7/pay', or a list or an object of requests",
+  isTextOrStructure,
+] as const;
+const HEADERS = [
+  "an object such as { Accept: 'text/html' }, or a list of headers",
+  isTextOrStructure,
+] as const;
+
 /** For each option: what an error message says that it must be, and the check of its value. */
 const LOCK_OPTIONS: OptionRules<LockToTest> = {
   module: ['a path or a URL', (value) => typeof value === 'string' || value instanceof URL],
@@ -147,7 +174,16 @@ const LOCK_OPTIONS: OptionRules<LockToTest> = {
   setup: ['a shell command', (value) => typeof value === 'string'],
   setupTimeout: TIMEOUT,
   infra: INFRA_RULE,
-  load: ['a shell command', (value) => typeof value === 'string'],
+  load: ['a shell command, or a list of them', (value) => isNames([value].flat())],
+  request: REQUESTS,
+  requests: REQUESTS,
+  header: HEADERS,
+  headers: HEADERS,
+  prepare: ['a shell command', (value) => typeof value === 'string'],
+  refusedIf: ['the text of a regular expression', (value) => typeof value === 'string'],
+  verifySerial: BOOLEAN,
+  state: ['a shell command', (value) => typeof value === 'string'],
+  showValues: BOOLEAN,
   key: ["a pattern, such as 'order:*'", (value) => typeof value === 'string'],
   enter: ["a list of messages, such as ['BEGIN job {key}']", isNames],
   exit: ["a list of messages, such as ['END job {key}']", isNames],
@@ -203,6 +239,40 @@ const checkScenarios = (scenarios: unknown, options: unknown): void => {
   }
 };
 
+/** The options for `test`, with the names and the switches that the command line has. */
+const flagsOfTest = ({ requests, headers, verifySerial, showValues, ...options }: LockOptions) => {
+  if (requests !== undefined && options.request !== undefined) {
+    throw new UsageError('testLock: give request or requests, not both');
+  }
+  if (headers !== undefined && options.header !== undefined) {
+    throw new UsageError('testLock: give header or headers, not both');
+  }
+  return {
+    ...options,
+    ...(requests !== undefined && { request: requests }),
+    ...(headers !== undefined && { header: headers }),
+    ...(verifySerial && { verifySerial }),
+    ...(showValues && { showValues }),
+  };
+};
+
+/** `survives` does what `run` does, and so it ignores the options that only `test` has. */
+const flagsOfScenarios = (flags: ReturnType<typeof flagsOfTest>) => {
+  const {
+    request: _request,
+    header: _header,
+    prepare: _prepare,
+    refusedIf: _refusedIf,
+    verifySerial: _verifySerial,
+    state: _state,
+    showValues: _showValues,
+    settle,
+    ...shared
+  } = flags;
+  const isOnlyForSerialCheck = asksForSerialCheck(flags) && !hasInvariant(flags);
+  return { ...shared, ...(settle !== undefined && !isOnlyForSerialCheck && { settle }) };
+};
+
 /**
  * A lock of your own, to be tested on real servers: `await testLock({ module: './lock.mjs', on:
  * 'sentinel' }).survives('failover', { signal })`.
@@ -214,7 +284,8 @@ export const testLock = (lockToTest: LockToTest, ...extra: readonly never[]): Lo
     "Pass one object: { command: ['python', 'worker.py'], on: 'sentinel' }.",
   );
   checkOptions('testLock', lockToTest, LOCK_OPTIONS);
-  const { module, command, ...options } = lockToTest;
+  const { module, command, on, ...options } = lockToTest;
+  const flags = { ...flagsOfTest(options), ...(on !== undefined && { on }) };
   if (module !== undefined && command !== undefined) {
     throw new UsageError('testLock: name a module or a command, not both');
   }
@@ -230,7 +301,7 @@ export const testLock = (lockToTest: LockToTest, ...extra: readonly never[]): Lo
       checkNoMore('test', extra, "Pass one object: { require: ['long-work'] }.");
       checkOptions('test', testOptions, TEST_OPTIONS);
       const { signal, ...settings } = testOptions;
-      return runsOrThrow(await makeRuns({ lock, ...options, ...settings }, signal));
+      return runsOrThrow(await makeRuns({ lock, ...flags, ...settings }, signal));
     },
     async survives(scenarios, survivesOptions = {}, ...extra: readonly never[]) {
       checkScenarios(scenarios, survivesOptions);
@@ -238,7 +309,10 @@ export const testLock = (lockToTest: LockToTest, ...extra: readonly never[]): Lo
       checkOptions('survives', survivesOptions, SURVIVES_OPTIONS);
       const { signal, ...settings } = survivesOptions;
       return runsOrThrow(
-        await makeRuns({ lock, scenarios: [scenarios].flat(), ...options, ...settings }, signal),
+        await makeRuns(
+          { lock, scenarios: [scenarios].flat(), ...flagsOfScenarios(flags), ...settings },
+          signal,
+        ),
       );
     },
   };

@@ -12,6 +12,7 @@ import { isScenarioFile } from '../../run/planning/scenario-file/load-scenario.t
 import { readConfiguration } from '../configuration/read-configuration.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
 import { names, offering } from '../options.ts';
+import { withUnsentRequests } from '../requests/unused-requests.ts';
 import { runAll } from '../run/run-all.ts';
 import { ALL, type RunFlags, withDefaults } from '../run-flags.ts';
 import { repeatFailed, serverOptionOfLast } from '../selection/last-failed.ts';
@@ -88,9 +89,10 @@ export const addRunCommand = (
         flags.replay === undefined
           ? serverOptionOfLast(flags.infra)
           : serverOptionOf(flags.replay, flags.infra);
+      const configuration = readConfiguration(run.options, scenarios);
       const configured = withConfiguration(
         { flags, command },
-        readConfiguration(run.options, scenarios),
+        configuration,
         isRepeat ? neededServerOption : undefined,
       );
       if (watch) {
@@ -112,7 +114,10 @@ export const addRunCommand = (
       const effective = lastFailed
         ? repeatFailed(configured.flags, configured.command)
         : configured;
-      await runAll(withDefaults(effective.flags), scenarios, effective.command);
+      await runAll(withDefaults(effective.flags), scenarios, effective.command).catch((error) => {
+        const hasOnlyRequests = configuration.ofTest?.request && !effective.flags.load;
+        throw hasOnlyRequests && !isRepeat ? withUnsentRequests(error) : error;
+      });
     },
   );
 };

@@ -110,6 +110,7 @@ export const addServiceOptions = (command: Command): Command =>
     .option(
       '--load <command>',
       "a shell command that makes a copy take its lock: 'curl -X POST http://127.0.0.1:{listen}/orders/7/ship'",
+      repeated,
     )
     .option(
       '--key <pattern>',

@@ -29,7 +29,7 @@ const SHORT_HELP: Readonly<Record<string, string>> = {
   '--lock': 'a module (./lock.mjs), in place of a program',
   '--env': 'a variable for your lock',
   '--setup': 'prepares the servers, such as a migration',
-  '--load': 'makes a service take its lock',
+  '--load': 'makes a service take its lock; may be repeated',
   '--data': 'a database beside --on: postgresql, mysql',
   '--verify-sql': 'a query that is true while the data is right',
   '--verify': 'the same as a command that exits with 0',

@@ -18,11 +18,15 @@ import { parseThreshold } from '../../model/threshold.ts';
 import { findByName, similarName } from '../../run/planning/find-by-name.ts';
 import { isScenarioFile } from '../../run/planning/scenario-file/load-scenario.ts';
 import { isModule } from '../options.ts';
+import { readHeaders } from '../requests/read-headers.ts';
+import { checkedPattern, readRequests } from '../requests/read-requests.ts';
+import { withNames } from '../requests/request-names.ts';
 import { ALL, type RunFlags } from '../run-flags.ts';
 import { readJson } from '../stored-runs/read-document.ts';
 import { readSaved } from '../stored-runs/read-saved.ts';
 import { type TestFlags, testOptions } from '../test-options.ts';
 import { logSourcesIn } from './log-sources.ts';
+import { convertBodies } from './request-bodies.ts';
 import { restoreTexts } from './written-values.ts';
 
 export const CONFIGURATION_FILES = ['redlock-chaos.yaml', 'redlock-chaos.yml'];
@@ -36,6 +40,12 @@ const SOURCES = 'sources';
  * Options that the file may not set, because they refer to an earlier command or need a terminal.
  */
 const COMMAND_LINE_ONLY = ['replay', 'last-failed', 'watch'];
+
+/** Keys that read better in the plural, each with the option that it stands for. */
+const PLURALS = new Map([
+  ['requests', 'request'],
+  ['headers', 'header'],
+]);
 
 export interface Configuration {
   readonly flags: Partial<RunFlags>;
@@ -82,6 +92,7 @@ const entriesOfFile = (file: string): Entry[] => {
       hint: 'Write one on each line, such as `on: sentinel`.',
     });
   }
+  convertBodies(document, source, file);
   // YAML reads a value such as `{port}` as a map. This turns it back into text, in the document.
   restoreTexts(document, source);
   const values = document.toJS() as Readonly<Record<string, unknown>>;
@@ -158,6 +169,13 @@ const textsOf = (name: string, value: unknown): string[] => {
  * @throws UsageError if the option does not take the value
  */
 const parsedValue = (option: Option, { name, value }: Entry): unknown => {
+  // These two have forms that the command line lacks. They are checked here, where an error can
+  // name the place in the file.
+  if (option.long === '--header') return readHeaders(name, value);
+  if (option.long === '--request') {
+    withNames(readRequests(value));
+    return value;
+  }
   const texts = textsOf(name, value).map((item) =>
     name === 'env' ? withoutSelfReference(item) : item,
   );
@@ -182,11 +200,12 @@ const parsedValue = (option: Option, { name, value }: Entry): unknown => {
 };
 
 /**
- * Checks the names of scenarios and locks, and the syntax of `expect` and `threshold`. They are
- * checked again later, but only here can the error name the place in the file.
+ * Checks the names of scenarios and locks, and the syntax of `expect`, `threshold` and
+ * `refused-if`. They are checked again later, but only here can the error name the place in the
+ * file.
  */
 const checkNames = (
-  { scenario = [], lock = [], expect, threshold = [] }: Partial<RunFlags>,
+  { scenario = [], lock = [], expect, threshold = [], refusedIf }: Partial<RunFlags>,
   scenarios: readonly Scenario[],
 ): void => {
   for (const name of scenario) {
@@ -195,6 +214,7 @@ const checkNames = (
   for (const name of lock) {
     if (!isModule(name)) findByName('lock', name, LOCKS);
   }
+  if (refusedIf !== undefined) checkedPattern('--refused-if', refusedIf);
   if (expect !== undefined) parseExpect(expect);
   for (const limit of threshold) parseThreshold(limit);
 };
@@ -248,7 +268,13 @@ export const readConfiguration = (
         configuration = { ...configuration, command: commandOf(entry.value) };
         continue;
       }
-      const option = known.find(({ long }) => long === `--${entry.name}`);
+      const singular = PLURALS.get(entry.name);
+      if (entries.some(({ name }) => name === singular)) {
+        throw new UsageError(`${singular} and ${entry.name} are the same option`, {
+          hint: 'Put all values under one of them.',
+        });
+      }
+      const option = known.find(({ long }) => long === `--${singular ?? entry.name}`);
       if (!option) throw unknownOption(entry.name, known);
       const value = parsedValue(option, entry);
       if (value === undefined) continue;
@@ -292,6 +318,7 @@ const unknownOption = (name: string, known: readonly Option[]): UsageError => {
   const suggestion = similarName(name, [
     COMMAND,
     SOURCES,
+    ...PLURALS.keys(),
     ...known.filter(({ hidden }) => !hidden).map(({ long = '' }) => long.slice(2)),
   ]);
   return new UsageError(`\`run\` has no option "${name}"`, {

@@ -3,8 +3,9 @@
  * win, and they also remove the configured options that no longer make sense. For example,
  * `--lock redlock` drops the configured program together with its `on` and `load`.
  */
-import { SERVICE_OPTIONS } from '../../model/service.ts';
+import { hasInvariant } from '../../model/service.ts';
 import { isModule } from '../options.ts';
+import { asksForSerialCheck, namesData, SERVICE_FLAGS } from '../requests/service-flags.ts';
 import {
   ALL,
   anyServerOption,
@@ -12,10 +13,11 @@ import {
   SERVER_OPTIONS,
   type ServerOption,
 } from '../run-flags.ts';
+import type { TestFlags } from '../test-options.ts';
 import type { Configuration } from './read-configuration.ts';
 
 type Flags = Partial<RunFlags>;
-type MutableFlags = { -readonly [Name in keyof RunFlags]?: RunFlags[Name] };
+type MutableFlags = { -readonly [Name in keyof TestFlags]?: TestFlags[Name] };
 
 /**
  * Whether the user's own servers are named. The keys are `nodes` for `--own-redis`, `server` for
@@ -52,9 +54,17 @@ const dropContradictedScenarios = (remaining: MutableFlags, typed: Flags): void 
 /** If another lock or program is typed, drops the options that describe the configured one. */
 const dropReplacedLock = (remaining: MutableFlags, typed: Configuration): void => {
   if (typed.flags.lock) {
-    for (const option of ['on', 'data', ...SERVICE_OPTIONS] as const) delete remaining[option];
+    for (const option of ['on', 'data', ...SERVICE_FLAGS] as const) delete remaining[option];
+    if (remaining.ignore) remaining.ignore = remaining.ignore.filter((name) => !namesData(name));
   }
   if (typed.command.length > 0) delete remaining.lock;
+};
+
+/** Requests and loads form one list, so typing either replaces both. */
+const dropReplacedRequests = (remaining: MutableFlags, typed: Flags): void => {
+  if (typed.request === undefined && typed.load === undefined) return;
+  delete remaining.request;
+  delete remaining.load;
 };
 
 /** Drops the configured servers if the typed options imply other ones. */
@@ -94,7 +104,7 @@ const isSetupObsolete = (typed: Flags, configured: Flags, remaining: Flags): boo
  */
 export const withConfiguration = (
   typed: Configuration,
-  { flags, command }: Configuration,
+  { flags, ofTest = {}, command }: Configuration,
   neededServerOption?: () => ServerOption | undefined,
 ): Configuration => {
   if (neededServerOption) {
@@ -104,7 +114,12 @@ export const withConfiguration = (
   const remaining: MutableFlags = { ...flags };
   dropContradictedScenarios(remaining, typed.flags);
   dropReplacedLock(remaining, typed);
+  dropReplacedRequests(remaining, typed.flags);
   dropReplacedServers(remaining, typed.flags);
+  // A command that ignores the options of `test` also ignores the time for their serial check.
+  if (asksForSerialCheck(ofTest) && !hasInvariant({ ...remaining, ...typed.flags })) {
+    delete remaining.settle;
+  }
   if (isSetupObsolete(typed.flags, flags, remaining)) delete remaining.setup;
   const hasLock = typed.command.length > 0 || typed.flags.lock !== undefined;
   return { flags: { ...remaining, ...typed.flags }, command: hasLock ? typed.command : command };

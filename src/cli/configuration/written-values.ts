@@ -3,9 +3,25 @@
  * meant. To YAML, the placeholder `{listen}` and the JSON body `{"status": "paid"}` are maps, but
  * the options that take them want text.
  */
-import { type Document, isCollection, isMap, isPair, isScalar, Scalar, visit } from 'yaml';
+import {
+  type Document,
+  isCollection,
+  isMap,
+  isPair,
+  isScalar,
+  type Node,
+  Scalar,
+  visit,
+} from 'yaml';
 
-const PLACEHOLDER = /^\{[\w.-]+\}$/;
+export const REQUEST_KEYS = ['request', 'requests'];
+export const HEADER_KEYS = ['header', 'headers'];
+
+export const isPlaceholder = (text: string): boolean => /^\{[\w.-]+\}$/.test(text);
+
+/** The value as it is written in the file. */
+export const sourceOf = ({ range }: Node, source: string): string =>
+  range ? source.slice(range[0], range[1]) : '';
 
 /** An inline map or list, with its position in the configuration. */
 interface InlineValue {
@@ -18,13 +34,15 @@ interface InlineValue {
 }
 
 const isMeantAsText = ({ option, isNested, isInlineMap, text }: InlineValue): boolean => {
-  // `env` itself is a real map, but the value of each variable is text.
-  if (option === 'env') return isNested;
+  // `env` and `headers` are real maps, but each of their values is text.
+  if (option === 'env' || HEADER_KEYS.includes(option)) return isNested;
+  // A request and its headers are real maps.
+  if (REQUEST_KEYS.includes(option)) return isPlaceholder(text);
   // This option is the body of an HTTP response, which is often JSON.
   if (option === 'call-answer') return true;
   // Elsewhere a list is a real list. A map is text where no map is allowed (in `command`, or below
   // a key), and if it looks like a placeholder.
-  return isInlineMap && (option === 'command' || isNested || PLACEHOLDER.test(text));
+  return isInlineMap && (option === 'command' || isNested || isPlaceholder(text));
 };
 
 /**
@@ -39,8 +57,8 @@ export const restoreTexts = (document: Document, source: string): void =>
     if (option === 'env' && isScalar(node) && node.type === Scalar.PLAIN && node.value === '') {
       return new Scalar(null);
     }
-    if (!isCollection(node) || !node.flow || !node.range) return;
-    const text = source.slice(node.range[0], node.range[1]);
+    if (!isCollection(node) || !node.flow) return;
+    const text = sourceOf(node, source);
     const value = { option, isNested: nestedKey !== undefined, isInlineMap: isMap(node), text };
     return isMeantAsText(value) ? new Scalar(text) : undefined;
   });

@@ -7,10 +7,11 @@
 
 import { existsSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
-import type { CustomLock, Source } from '../../model/custom-lock.ts';
+import { type CustomLock, type Source, serviceOptionsOf } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import type { Scenario } from '../../model/scenario.ts';
+import { checksData } from '../../model/service.ts';
 import {
   ARRANGEMENTS,
   KEY_STORING_ROLES,
@@ -42,6 +43,7 @@ import { describeStack, withImages } from '../external-servers/compose-servers.t
 import { checkAnswers, usersServersIn } from '../external-servers/external-servers.ts';
 import { isModule } from '../options.ts';
 import { flagOf } from '../renamed-options.ts';
+import { unusedLoadsNotice } from '../requests/unused-requests.ts';
 import { anyServerOption, type RunFlags, setsUpAsProgram } from '../run-flags.ts';
 import { serviceOptionsIn } from './service-options.ts';
 
@@ -172,6 +174,10 @@ export const observeCustomLock = async (
   const { pool, onForecast, say, doing, signal } = context;
   const { infra, publishAddress, env: environment = {} } = flags;
   if (source.kind === 'program') checkProgram(source.command[0] ?? '');
+  // If the data is checked, it depends on the command whether the loads are raced.
+  const service = serviceOptionsOf(source);
+  const notice = checksData(service) ? undefined : unusedLoadsNotice(service);
+  if (notice !== undefined) say(notice);
   const usersServers = usersServersIn(flags, source);
   // The watchdog removes the preflight's servers and processes if this process is killed.
   using _ = startWatchdog();

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { DEFAULTS, type RunFlags } from '../run-flags.ts';
-import { serviceOptionsIn, wordsOfService } from './service-options.ts';
+import { serviceOptionsIn } from './service-options.ts';
+import { wordsOfService } from './service-words.ts';
 
 const optionsOf = (flags: Partial<RunFlags>, ...command: string[]) =>
   serviceOptionsIn({ ...DEFAULTS, ...flags }, command);

@@ -7,30 +7,15 @@
 import { WORK_URL } from '../../model/application.ts';
 import { JOB } from '../../model/delivery.ts';
 import { UsageError } from '../../model/errors.ts';
-import {
-  hasInvariant,
-  LISTEN,
-  SERVICE_OPTIONS,
-  type ServiceOptions,
-  timeIn,
-} from '../../model/service.ts';
-import {
-  placeholderNamesIn,
-  templatesOf,
-  templateTextsOf,
-} from '../../testbed/drivers/placeholders.ts';
+import { LISTEN, SERVICE_OPTIONS, type ServiceOptions, timeIn } from '../../model/service.ts';
+import { placeholderNamesIn, templateTextsOf } from '../../testbed/drivers/placeholders.ts';
 import { checkFreePorts } from '../../testbed/placeholder-checks.ts';
+import { templatesWithPort } from '../../testbed/request-port.ts';
 import { routeOf } from '../../testbed/work-address/call-route.ts';
 import { flagOf } from '../renamed-options.ts';
+import { requestOptionsIn } from '../requests/request-options.ts';
+import { asksForDataCheck, loadsOf, SERVICE_FLAGS } from '../requests/service-flags.ts';
 import { anyServerOption, type RunFlags } from '../run-flags.ts';
-
-/** Turns the options back into arguments of a command line. A number is a time in milliseconds. */
-export const wordsOfService = (options: ServiceOptions): string[] =>
-  SERVICE_OPTIONS.flatMap((name) =>
-    [options[name] ?? []]
-      .flat()
-      .flatMap((value) => [flagOf(name), typeof value === 'number' ? `${value / 1_000}s` : value]),
-  );
 
 const checkInvariants = (flags: RunFlags): void => {
   for (const name of ['verify', 'verifySql'] as const) {
@@ -38,33 +23,28 @@ const checkInvariants = (flags: RunFlags): void => {
       throw new UsageError(`${flagOf(name)}: it is empty`);
     }
   }
-  if (flags.settle !== undefined && !hasInvariant(flags)) {
-    throw new UsageError('--settle is the time for an invariant, and none is given', {
-      hint: 'Add --verify-sql or --verify.',
-    });
-  }
-  if (hasInvariant(flags) && flags.infra === 'external') {
+  if (flags.settle !== undefined && !asksForDataCheck(flags)) {
     throw new UsageError(
-      'each trial of an invariant needs fresh data, and your servers run already',
+      '--settle is the time for an invariant or the serial check, and none is given',
       {
-        hint: "Let the test start them: --on, --data, --server 'COMMAND' or --stack.",
+        hint: 'Add --verify-sql, --verify, --request or --verify-serial.',
       },
     );
   }
+  if (asksForDataCheck(flags) && flags.infra === 'external') {
+    throw new UsageError('each trial needs fresh data, and your servers run already', {
+      hint: "Let the test start them: --on, --data, --server 'COMMAND' or --stack.",
+    });
+  }
 };
 
+const UNPIPED_CURL = /^\s*curl\s[^|]*$/;
 /** Matches `--fail`, or `-f` alone or among other short flags, as in `-sf`. */
 const CURL_FAILS = /\s(?:--fail|-[a-zA-Z]*f)/;
 
 /** @throws UsageError if the options about jobs cannot be read, or contradict others */
-const checkJobOptions = ({
-  delivery,
-  jobDeadline,
-  grace,
-  oncePer,
-  leader,
-  load = '',
-}: RunFlags): void => {
+const checkJobOptions = (flags: RunFlags): void => {
+  const { delivery, jobDeadline, grace, oncePer, leader } = flags;
   // These two calls only check that the times can be parsed.
   timeIn('--job-deadline', jobDeadline);
   timeIn('--grace', grace);
@@ -78,8 +58,9 @@ const checkJobOptions = ({
     );
   }
   // A load with `{job}` submits a job, and its exit code must tell whether the job was accepted.
-  const isUnpipedCurl = /^\s*curl\s[^|]*$/.test(load);
-  if (load.includes(JOB) && isUnpipedCurl && !CURL_FAILS.test(load)) {
+  const hidesRejection = (load: string): boolean =>
+    load.includes(JOB) && UNPIPED_CURL.test(load) && !CURL_FAILS.test(load);
+  if (loadsOf(flags).some(hidesRejection)) {
     throw new UsageError(
       `--load submits ${JOB}, and its curl ends with code 0 even if the job is rejected`,
       {
@@ -98,32 +79,31 @@ export const serviceOptionsIn = (
   flags: RunFlags,
   command: readonly string[],
 ): ServiceOptions | undefined => {
-  const { load, key, env = {} } = flags;
-  const namedOptions = SERVICE_OPTIONS.filter((name) => flags[name] !== undefined);
-  const source = {
-    kind: 'program',
-    command,
-    service: Object.fromEntries(namedOptions.map((name) => [name, flags[name]])),
-  } as const;
+  const { key, env = {} } = flags;
+  const firstOption = SERVICE_FLAGS.find((name) => flags[name] !== undefined);
+  if (command.length === 0 && firstOption !== undefined) {
+    throw new UsageError(`${flagOf(firstOption)} is for a service`, {
+      hint: `Name its command behind --, such as -- uvicorn shop:app --port ${LISTEN}.`,
+    });
+  }
+  const plainOptions = SERVICE_OPTIONS.filter((name) => flags[name] !== undefined);
+  const service: ServiceOptions = {
+    ...Object.fromEntries(plainOptions.map((name) => [name, flags[name]])),
+    ...requestOptionsIn(flags),
+  };
+  const source = { kind: 'program', command, service } as const;
   const hasOwnServers = anyServerOption(flags) !== undefined;
   // The values of `--env`, and the files that they name. Both may contain placeholders.
-  const templates = templatesOf(env, hasOwnServers);
+  const templates = templatesWithPort(source, env, hasOwnServers);
   // Only a service needs a port to listen on (`{listen}`), or the address of the test's HTTP
   // endpoint that stands for its protected work (`{work}` or WORK_URL).
   const hasServicePlaceholder =
     placeholderNamesIn(templateTextsOf(source, templates)).some(
       (name) => name === 'listen' || name === 'work',
     ) || command.some((word) => word.includes(WORK_URL));
-  const [firstOption] = namedOptions;
-  if (command.length === 0 && firstOption !== undefined) {
-    throw new UsageError(`${flagOf(firstOption)} is for a service`, {
-      hint: `Name its command behind --, such as -- uvicorn shop:app --port ${LISTEN}.`,
-    });
-  }
   if (command.length === 0 || (firstOption === undefined && !hasServicePlaceholder)) {
     return undefined;
   }
-  if (load?.trim() === '') throw new UsageError('--load: it names no command');
   checkInvariants(flags);
   // This throws if `--load` uses a port, such as `{listen}`, that the program is never given.
   checkFreePorts(source, templates);
@@ -139,6 +119,6 @@ export const serviceOptionsIn = (
   }
   checkJobOptions(flags);
   // This throws if the route of `--call` cannot be parsed.
-  routeOf(source.service);
-  return source.service;
+  routeOf(service);
+  return service;
 };

@@ -13,7 +13,7 @@ import { createInterface } from 'node:readline';
 import { type Source, serviceOptionsOf } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import { list, plural } from '../../model/phrases.ts';
-import { hasInvariant } from '../../model/service.ts';
+import { checksData } from '../../model/service.ts';
 import { clockFrom, type Millis, newOrigin } from '../../model/time.ts';
 import { acceptsConnections } from '../../servers/kinds/other/knock.ts';
 import { readRunningServers } from '../../servers/kinds/other/running-server.ts';
@@ -66,7 +66,7 @@ const startsServersForSetup = (
   if (source?.setup === undefined) return server?.some(isServerCommand) ?? false;
   if (infra === 'external') return false;
   // A compose file prepares its own services, unless the setup is for the application's data.
-  return !servers || source.data !== undefined || hasInvariant(serviceOptionsOf(source));
+  return !servers || source.data !== undefined || checksData(serviceOptionsOf(source));
 };
 
 /** @throws UsageError if `--setup` has nothing to prepare, or two options name the servers */

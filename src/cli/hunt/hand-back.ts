@@ -16,7 +16,7 @@ import { placeholderNamesIn } from '../../testbed/drivers/placeholders.ts';
 import { idOf } from '../../workloads/lock/hunt/cause.ts';
 import type { Find } from '../../workloads/lock/hunt/investigate.ts';
 import { writeScenario } from '../../workloads/lock/hunt/write-scenario.ts';
-import { wordsOfService } from '../custom-lock/service-options.ts';
+import { wordsOfService } from '../custom-lock/service-words.ts';
 import { reportOf, terminalOptions } from '../output/terminal.ts';
 import type { RunFlags } from '../run-flags.ts';
 import type { HuntBed } from './hunt-bed.ts';

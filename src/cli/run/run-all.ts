@@ -7,8 +7,10 @@
 
 import { rmSync } from 'node:fs';
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
+import { serviceOptionsOf } from '../../model/custom-lock.ts';
 import { EXIT, RedlockChaosError } from '../../model/errors.ts';
 import type { Scenario } from '../../model/scenario.ts';
+import { checksData } from '../../model/service.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { testStatusOf } from '../../report/outcome/test-status.ts';
 import { StoppedWorkError } from '../../workloads/application/preflight/stopped-preflight.ts';
@@ -16,6 +18,7 @@ import { waitsForLongLease } from '../../workloads/lock/planning/lease-time.ts';
 import { type Baseline, openBaseline } from '../baseline/known-outcomes.ts';
 import { sourcesOf } from '../custom-lock/load-lock.ts';
 import { type CommandRuns, outputOf, type RunOutput } from '../output/run-output.ts';
+import { unusedLoadsNotice } from '../requests/unused-requests.ts';
 import { concurrencyOf, type RunFlags, retriesOf, trialsOf } from '../run-flags.ts';
 import { fatalError, pairOf } from '../selection/unfit-pairs.ts';
 import { earlierRuns } from '../selection/within-budget.ts';
@@ -48,6 +51,11 @@ export const runAll = async (
   const earlier = await earlierRuns(flags);
   await using context = new CommandContext(flags);
   const { clock, progress, say, signal, record } = context;
+  // For a service whose data is not checked, the preflight of its lock prints this notice.
+  for (const service of sources.map(serviceOptionsOf).filter(checksData)) {
+    const notice = unusedLoadsNotice(service);
+    if (notice !== undefined) say(notice);
+  }
   const baseline = openBaseline(flags, scenarios, clock);
   const output = await options.outputOf(flags, {
     trials,

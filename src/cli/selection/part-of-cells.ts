@@ -4,12 +4,17 @@
  * combines their reports. A cell is one scenario on one lock, and `--trials n` runs each cell n
  * times.
  */
+import { createHash } from 'node:crypto';
 import { UsageError } from '../../model/errors.ts';
 import type { Shard, SharedRun } from '../../model/shard.ts';
+import { readHeaders } from '../requests/read-headers.ts';
+import { readRequests } from '../requests/read-requests.ts';
+import { loadsOf, namesData } from '../requests/service-flags.ts';
 import type { RunFlags } from '../run-flags.ts';
 import { type Load, shareOut } from '../scheduling/share-out.ts';
 import { dependsOnTiming } from '../scheduling/timed.ts';
 import { usualTimeOf } from '../scheduling/usual-time.ts';
+import type { TestFlags } from '../test-options.ts';
 import type { Cell } from './selection.ts';
 
 /**
@@ -33,16 +38,45 @@ const DECIDING_OPTIONS = [
   'data',
   'verifySql',
   'verify',
+  'verifySerial',
+  'refusedIf',
+  'showValues',
 ] as const satisfies readonly (keyof RunFlags)[];
 
 const textOf = (value: unknown): string =>
   typeof value === 'string' ? value : JSON.stringify(value);
 
+const digestOf = (value: unknown): string | undefined =>
+  value === undefined
+    ? undefined
+    : `sha256:${createHash('sha256').update(textOf(value)).digest('hex').slice(0, 12)}`;
+
+/**
+ * The options that decide which pairs of requests are raced, and how. They may contain credentials,
+ * so reports get only their digests. The values of `--header` are left out, because each machine
+ * may have a token of its own.
+ */
+const requestOptions = (flags: TestFlags): Record<string, string | undefined> => {
+  const loads = loadsOf(flags);
+  const hasSeveralRequests = loads.length > 1 || flags.request !== undefined;
+  return {
+    request: digestOf(flags.request && readRequests(flags.request)),
+    load: digestOf(hasSeveralRequests && loads.length > 0 ? loads : undefined),
+    header: flags.header && Object.keys(readHeaders('--header', flags.header)).sort().join(),
+    prepare: digestOf(flags.prepare),
+    state: digestOf(flags.state),
+    ignore: flags.ignore?.filter(namesData).toSorted().join(),
+  };
+};
+
 const decidingOptions = (flags: RunFlags): Record<string, string> =>
   Object.fromEntries(
-    DECIDING_OPTIONS.map(
-      (name) => [name, flags[name] === undefined ? '' : textOf(flags[name])] as const,
-    ).filter(([, text]) => text !== '' && text !== '{}'),
+    [
+      ...DECIDING_OPTIONS.map((name) => [name, flags[name]] as const),
+      ...Object.entries(requestOptions(flags)),
+    ]
+      .map(([name, value]) => [name, textOf(value ?? '')] as const)
+      .filter(([, text]) => text !== '' && text !== '{}'),
   );
 
 /**

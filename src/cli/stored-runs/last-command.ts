@@ -54,6 +54,7 @@ export interface LastCommand extends Omit<z.output<typeof schema>, 'options'> {
 /**
  * The options to store. Left out are:
  * - `nodes` (server addresses) and `env`, which may contain passwords
+ * - `request`, `header` and `prepare`, which may contain tokens, and only `test` has
  * - `yes`, the consent to write to the user's servers
  * - `shard`, `budget`, `earlier` and `lastFailed`, which chose a subset of the runs
  * - `updateBaseline` and `reason`, which accepted their failures
@@ -61,6 +62,9 @@ export interface LastCommand extends Omit<z.output<typeof schema>, 'options'> {
 const storableOptions = ({
   nodes: _nodes,
   env: _env,
+  request: _request,
+  header: _header,
+  prepare: _prepare,
   yes: _yes,
   shard: _shard,
   budget: _budget,

@@ -36,8 +36,24 @@ const COMPOSE_FILE = 'docker-compose.yml';
 
 const texts = z.array(z.string());
 const timeout = z.number().positive().max(LONGEST_TIMEOUT);
+const flag = z.literal(true).optional();
 // The schemas below only validate what is stored. model/service.ts and model/custom-lock.ts explain
 // the fields.
+const requestDetails = z.object({
+  name: z.string(),
+  prepare: z.string().optional(),
+  refusedIf: z.string().optional(),
+});
+const httpRequest = z.object({
+  method: z.string(),
+  path: z.string().startsWith('/'),
+  headers: z.record(z.string(), z.string()).optional(),
+  body: z.string().optional(),
+});
+const request = z.union([
+  requestDetails.extend({ http: httpRequest }),
+  requestDetails.extend({ command: z.string() }),
+]);
 const serviceOptions = z
   .object({
     load: z.string(),
@@ -54,9 +70,15 @@ const serviceOptions = z
     verify: texts,
     settle: z.number(),
     startTimeout: timeout,
+    requests: z.array(request).min(1),
+    prepare: z.string(),
+    refusedIf: z.string(),
+    verifySerial: flag,
+    state: z.string(),
+    ignoredData: texts,
+    showValues: flag,
   })
   .partial();
-const flag = z.literal(true).optional();
 const service = z.object({
   hasOwnWork: z.boolean(),
   busiestKey: z.string().optional(),

@@ -313,6 +313,7 @@ export const startService = (
       await ServiceProcess.start(host.family, {
         command: source.command.map(fill),
         load: source.service?.load && fill(source.service.load),
+        getsRequests: source.service?.requests !== undefined,
         port: copy.values['listen'],
         startLimit: startLimitOf(source.service ?? {}),
         environment: {

@@ -18,7 +18,7 @@ import {
 } from '../../model/custom-lock.ts';
 import { DATA_NODE } from '../../model/data.ts';
 import { UsageError } from '../../model/errors.ts';
-import { LISTEN } from '../../model/service.ts';
+import { appRequestsOf, LISTEN, type ServiceOptions } from '../../model/service.ts';
 import type { LockServers, TopologyKind } from '../../model/topology.ts';
 import { writeClientFiles } from '../../servers/client-files.ts';
 import type { ClientAddresses } from '../../servers/kind.ts';
@@ -102,11 +102,24 @@ export const templateTextsOf = (
   ...Object.values(files).map(({ text }) => text),
 ];
 
+/**
+ * The shell commands that send or prepare requests, and the one that prints the data after them.
+ */
+export const requestScriptsOf = (options: ServiceOptions): string[] =>
+  [
+    options.prepare,
+    ...appRequestsOf(options).flatMap((request) => [
+      request.prepare,
+      'command' in request ? request.command : undefined,
+    ]),
+    options.state,
+  ].filter((script) => script !== undefined);
+
 /** The shell commands that run beside the program. */
 export const scriptsOf = (source: Source): string[] =>
   [
     source.setup ?? [],
-    serviceOptionsOf(source).load ?? [],
+    requestScriptsOf(serviceOptionsOf(source)),
     serviceOptionsOf(source).verify ?? [],
   ].flat();
 

@@ -24,6 +24,8 @@ const QUOTED_BYTES = 2_000;
 export interface ServiceProcessOptions {
   readonly command: readonly string[];
   readonly load: string | undefined;
+  /** The test sends it requests, so it must listen even without `load`. */
+  readonly getsRequests?: boolean;
   /** The value of `{listen}`, if it has one. */
   readonly port: string | undefined;
   /** How long it may take until it listens on that port. */
@@ -98,12 +100,12 @@ export class ServiceProcess implements AsyncDisposable {
   }
 
   /**
-   * Resolves when the service accepts connections on its port, or at once if it has none or gets no
-   * load.
+   * Resolves when the service accepts connections on its port, or at once if it has none or gets
+   * neither a load nor requests.
    */
   async listening(signal: AbortSignal): Promise<void> {
-    const { port, load, startLimit: limit, output } = this.#options;
-    if (port === undefined || load === undefined) return;
+    const { port, load, getsRequests, startLimit: limit, output } = this.#options;
+    if (port === undefined || (load === undefined && !getsRequests)) return;
     const deadline = AbortSignal.timeout(limit);
     while (!(await accepts(port, '127.0.0.1')) && !(await accepts(port, '::1'))) {
       if (deadline.aborted) {

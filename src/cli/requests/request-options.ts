@@ -1,0 +1,94 @@
+/**
+ * Turns the options about requests and the serial check into their part of `ServiceOptions`, and
+ * refuses the combinations in which one of them could have no effect.
+ */
+
+import { type AppRequest, MOST_APP_REQUESTS } from '../../model/app-request.ts';
+import { UsageError } from '../../model/errors.ts';
+import type { ServiceOptions } from '../../model/service.ts';
+import { flagOf } from '../renamed-options.ts';
+import { mergeHeaders, readHeaders } from './read-headers.ts';
+import { checkedPattern, readRequests } from './read-requests.ts';
+import { withNames } from './request-names.ts';
+import {
+  asksForDataCheck,
+  asksForSerialCheck,
+  loadsOf,
+  namesData,
+  type ServiceFlags,
+} from './service-flags.ts';
+
+type Flags = ServiceFlags & { readonly ignore?: readonly string[] };
+
+const NEED_A_REQUEST = ['verifySerial', 'state', 'prepare', 'header', 'refusedIf'] as const;
+const NEED_A_DATA_CHECK = ['prepare', 'refusedIf', 'showValues'] as const;
+
+const checkTexts = (flags: Flags): void => {
+  for (const name of ['load', 'prepare', 'state'] as const) {
+    if ([flags[name] ?? []].flat().some((command) => command.trim() === '')) {
+      throw new UsageError(`${flagOf(name)}: it names no command`);
+    }
+  }
+  if (flags.refusedIf !== undefined) checkedPattern('--refused-if', flags.refusedIf);
+};
+
+const checkHasRequest = (flags: Flags): void => {
+  const needing = NEED_A_REQUEST.find((name) => flags[name] !== undefined);
+  if (needing === undefined || flags.request !== undefined || flags.load !== undefined) return;
+  throw new UsageError(`${flagOf(needing)} needs a request, and none is given`, {
+    hint: "Add one, such as --request 'POST /orders/7/pay', or a command with --load.",
+  });
+};
+
+const checkHasDataCheck = (flags: Flags): void => {
+  const [needing] = [
+    ...NEED_A_DATA_CHECK.filter((name) => flags[name] !== undefined).map(flagOf),
+    ...(flags.ignore ?? []).filter(namesData).map((name) => `--ignore ${name}`),
+  ];
+  if (needing === undefined || asksForDataCheck(flags)) return;
+  throw new UsageError(`${needing} is for a test of the data, and nothing checks the data`, {
+    hint: 'Add --request, or --verify-serial with --load, or an invariant with --verify-sql or --verify.',
+  });
+};
+
+const requestsIn = (flags: Flags): AppRequest[] => {
+  const requests = [
+    ...(flags.request === undefined ? [] : readRequests(flags.request)),
+    ...loadsOf(flags).map((command) => ({ command })),
+  ];
+  if (requests.length > MOST_APP_REQUESTS) {
+    throw new UsageError(
+      `${requests.length} requests are given, and a test takes at most ${MOST_APP_REQUESTS}`,
+      {
+        hint: 'Every pair is raced, so split them into several tests by the data that they change.',
+      },
+    );
+  }
+  const sharedHeaders = readHeaders('--header', flags.header ?? []);
+  return withNames(
+    requests.map((request) => {
+      if (!('http' in request)) return request;
+      const headers = mergeHeaders(sharedHeaders, request.http.headers);
+      const hasHeaders = Object.keys(headers).length > 0;
+      return { ...request, http: { ...request.http, ...(hasHeaders && { headers }) } };
+    }),
+  );
+};
+
+/** @throws UsageError */
+export const requestOptionsIn = (
+  flags: Flags,
+): Pick<ServiceOptions, 'load' | 'requests' | 'verifySerial' | 'ignoredData'> => {
+  checkTexts(flags);
+  checkHasRequest(flags);
+  checkHasDataCheck(flags);
+  const load = loadsOf(flags).at(-1);
+  const requests = requestsIn(flags);
+  const ignoredData = [...new Set(flags.ignore?.filter(namesData))];
+  return {
+    ...(load !== undefined && { load }),
+    ...((flags.request !== undefined || requests.length > 1) && { requests }),
+    ...(asksForSerialCheck(flags) && { verifySerial: true }),
+    ...(ignoredData.length > 0 && { ignoredData }),
+  };
+};

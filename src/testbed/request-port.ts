@@ -1,0 +1,48 @@
+/**
+ * Gives each instance of a service the variable PORT if the test sends it requests, so that the
+ * user need not write `--env 'PORT={listen}'`. It follows from the stored requests, and so it also
+ * holds in a replay, which has no `--env`.
+ */
+
+import { type Source, serviceOptionsOf, type Templates } from '../model/custom-lock.ts';
+import { UsageError } from '../model/errors.ts';
+import { LISTEN, type ServiceOptions } from '../model/service.ts';
+import {
+  placeholderNamesIn,
+  requestScriptsOf,
+  templatesOf,
+  templateTextsOf,
+} from './drivers/placeholders.ts';
+
+/**
+ * A command that names no port may reach the service through a queue. Such a service never listens,
+ * so it gets no port for which the test would wait. `--load` never implies a port.
+ */
+const needsPort = (options: ServiceOptions): boolean => {
+  const { requests = [], load } = options;
+  if (requests.some((request) => 'http' in request)) return true;
+  const namesPort = (script: string): boolean =>
+    script.includes(LISTEN) || /\$\{?PORT\b/.test(script);
+  return load === undefined && requestScriptsOf(options).some(namesPort);
+};
+
+/**
+ * The templates of the variables of `--env`, with `PORT={listen}` if the requests need a port and
+ * the program does not get `{listen}` in another way.
+ * @throws UsageError if the user has set PORT to something else, or a file of `--env` is missing
+ */
+export const templatesWithPort = (
+  source: Source,
+  environment: Templates['variables'],
+  hasOwnServers: boolean,
+): Templates => {
+  const templates = templatesOf(environment, hasOwnServers);
+  const hasPort = placeholderNamesIn(templateTextsOf(source, templates)).includes('listen');
+  if (hasPort || !needsPort(serviceOptionsOf(source))) return templates;
+  if (environment['PORT'] !== undefined) {
+    throw new UsageError('--env PORT gives every instance the same port, and each needs its own', {
+      hint: `Leave it out, and the test sets PORT itself. If the service takes its HTTP port from elsewhere, put ${LISTEN} there, such as --port ${LISTEN}.`,
+    });
+  }
+  return { ...templates, variables: { ...templates.variables, PORT: LISTEN } };
+};
