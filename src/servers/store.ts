@@ -9,6 +9,7 @@
  * the same block, and their duplicate keys would hide the races that the test looks for.
  */
 
+import type { ReadChanges } from '../model/table-changes.ts';
 import type { Millis } from '../model/time.ts';
 
 /** Saved data is kept in memory. A store with more rows than this is set up anew for each trial. */
@@ -58,6 +59,18 @@ export interface SqlStore extends Store {
    * may be cut at its end. If the server will not tell, this throws or gives undefined.
    */
   blockedStatements(): Promise<readonly string[] | undefined>;
+  /**
+   * Remembers the committed rows as they are now. Each read of the changes sees one snapshot, and
+   * waits for no transaction unless that has locked a whole table against readers. Materialized
+   * views, large objects and id generators are left out. The database need not be restorable.
+   * @throws UnrestorableData if there are too many rows, as does a read of the changes
+   */
+  watchRows(): Promise<ReadChanges>;
+  /**
+   * The lower-case names on which a statement may touch other tables than it names: views, tables
+   * with a trigger or a rule, and tables to which a foreign key with a cascading action refers.
+   */
+  indirectNames(): Promise<readonly string[]>;
   /** Whether it has no table and no sequence. */
   isEmpty(): Promise<boolean>;
   /**

@@ -11,6 +11,7 @@ import { unescape as unescapeText } from 'node:querystring';
 import { DATA_NODE } from '../model/data.ts';
 import { within } from '../model/deadline.ts';
 import { firstLineOf, InfrastructureError } from '../model/errors.ts';
+import type { ReadChanges } from '../model/table-changes.ts';
 import type { Millis } from '../model/time.ts';
 import { type Address, type Endpoint, hasAbility, type TopologyKind } from '../model/topology.ts';
 import { mysqlStore } from '../servers/kinds/mysql/store.ts';
@@ -35,6 +36,14 @@ interface DataServer {
   /** Undefined if the test has no client for this server. */
   readonly store: Store | SqlStore | undefined;
 }
+
+interface SqlServer extends DataServer {
+  readonly store: SqlStore;
+}
+
+/** Only SQL stores have `read`. */
+const isSql = (server: DataServer): server is SqlServer =>
+  server.store !== undefined && 'read' in server.store;
 
 /** Captures the kind and the rest of a URL such as `mysql+pymysql://app@host:3306/shop`. */
 const URL_OF_STORE = /^(?:jdbc:)?(postgres|mysql|mariadb|redis)[\w+]*(:\/\/.+)/;
@@ -96,7 +105,7 @@ const dataServersOf = (
 /** Runs an action on a server's store, and names the action and the server if it fails. */
 const withStore = async <T>(
   { name, store }: DataServer,
-  action: 'reading' | 'saving' | 'restoring',
+  action: 'reading' | 'saving' | 'restoring' | 'comparing',
   use: (store: Store) => Promise<T>,
 ): Promise<T> => {
   if (!store) {
@@ -108,7 +117,8 @@ const withStore = async <T>(
     return await use(store);
   } catch (cause) {
     if (cause instanceof UnrestorableData) {
-      const reason = `the server "${name}" has ${cause.message}, which the test cannot restore`;
+      const verb = action === 'comparing' ? 'compare' : 'restore';
+      const reason = `the server "${name}" has ${cause.message}, which the test cannot ${verb}`;
       throw new StoreError(reason, { cause });
     }
     throw new StoreError(`${action} the data on "${name}" failed (${firstLineOf(cause)})`, {
@@ -133,6 +143,11 @@ const saveServer = async (server: DataServer): Promise<SavedData> => {
   };
 };
 
+const watchServer = async (server: SqlServer): Promise<ReadChanges> => {
+  const readChanges = await withStore(server, 'comparing', () => server.store.watchRows());
+  return () => withStore(server, 'comparing', readChanges);
+};
+
 export class Stores {
   readonly #servers: readonly DataServer[];
 
@@ -141,11 +156,13 @@ export class Stores {
     this.#servers = dataServersOf(shell, on);
   }
 
-  /** Only SQL stores have `read`. */
   get #databases(): SqlStore[] {
-    return this.#servers
-      .map(({ store }) => store)
-      .filter((store): store is SqlStore => store !== undefined && 'read' in store);
+    return this.#servers.filter(isSql).map(({ store }) => store);
+  }
+
+  /** The names of the data servers that are no SQL database, and that `watchRows` does not see. */
+  get serversWithoutRows(): string[] {
+    return this.#servers.filter((server) => !isSql(server)).map(({ name }) => name);
   }
 
   /** The first SQL database, in which `--verify-sql` runs. */
@@ -176,6 +193,29 @@ export class Stores {
       servers.map((server) => withStore(server, 'reading', (store) => store.fingerprints())),
     );
     return JSON.stringify(fingerprints.map((ofServer) => [...ofServer].sort()));
+  }
+
+  /**
+   * Remembers the committed rows of all SQL databases, so that their changes can be listed.
+   * @throws StoreError, as does a read of the changes
+   */
+  async watchRows(): Promise<ReadChanges> {
+    const watches = await Promise.all(this.#servers.filter(isSql).map(watchServer));
+    return async () => (await Promise.all(watches.map((readChanges) => readChanges()))).flat();
+  }
+
+  /**
+   * The lower-case names of the views and tables, in all SQL databases, on which a statement may
+   * touch other tables than it names.
+   * @throws StoreError
+   */
+  async indirectNames(): Promise<readonly string[]> {
+    const lists = await Promise.all(
+      this.#servers
+        .filter(isSql)
+        .map((server) => withStore(server, 'reading', () => server.store.indirectNames())),
+    );
+    return [...new Set(lists.flat())].sort();
   }
 
   /** @throws StoreError if the test cannot save all of the data */

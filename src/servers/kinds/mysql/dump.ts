@@ -5,7 +5,8 @@
  */
 
 import type { Session } from './session.ts';
-import { checkRowCount, EXACT_ROWS, insertsOf, quotedName, tablesOf } from './tables.ts';
+import { quotedName } from './table-rows.ts';
+import { checkRowCount, EXACT_ROWS, insertsOf, tablesOf } from './tables.ts';
 
 /** Finds what a dump would miss: triggers, routines, events, views and other databases. */
 const BEYOND_A_DUMP = `select 1 from information_schema.triggers where trigger_schema = database()

@@ -11,12 +11,13 @@ import { type SqlStore, STATEMENT_LIMIT, UnrestorableData } from '../../store.ts
 import { blockedStatements } from './blocked-statements.ts';
 import { dropTables, dumpDatabase, loadDump } from './dump.ts';
 import { type Session, withSession } from './session.ts';
+import { changesBetween, type DatabaseRows, quotedName, readTables } from './table-rows.ts';
 import {
   checkRowCount,
   checksumsOf,
   EXACT_ROWS,
+  indirectNames,
   insertsOf,
-  quotedName,
   type Table,
   tablesOf,
   withoutIdGenerators,
@@ -62,6 +63,18 @@ const beginSnapshot = async (session: Session): Promise<Table[]> => {
   await session.query(REPEATABLE_READ);
   await session.query('start transaction with consistent snapshot');
   return tables;
+};
+
+const readRows = async (
+  session: Session,
+  known: readonly DatabaseRows[],
+): Promise<DatabaseRows> => {
+  const tables = await withoutIdGenerators(session, await tablesOf(session));
+  await checkRowCount(session);
+  await session.query(EXACT_ROWS);
+  await session.query(REPEATABLE_READ);
+  await session.query('start transaction with consistent snapshot');
+  return readTables(session, await checksumsOf(session, tables), known);
 };
 
 const takeSnapshot = async (session: Session): Promise<Snapshot> => {
@@ -142,6 +155,12 @@ export const mysqlStore = (endpoint: Endpoint, database: string): SqlStore => {
       const saved = await connected(takeSnapshot);
       return (includes) => connected((session) => restoreSnapshot(session, saved, includes));
     },
+    async watchRows() {
+      const before = await connected((session) => readRows(session, []));
+      return async () =>
+        changesBetween(before, await connected((session) => readRows(session, [before])));
+    },
+    indirectNames: () => connected(indirectNames),
     blockedStatements: () => connected(blockedStatements),
     isEmpty: async () => (await connected(tablesOf)).length === 0,
     dump: () => connected(dumpDatabase),

@@ -5,6 +5,7 @@
 
 import { checkSize, ID_TABLE } from '../../store.ts';
 import type { Session } from './session.ts';
+import { quotedName, readTable } from './table-rows.ts';
 
 /**
  * Settings under which rows are read and written back exactly: in any order of tables, with an id
@@ -18,22 +19,17 @@ const TABLES = `select table_name, table_type from information_schema.tables
   where table_schema = database() and table_type <> 'VIEW' order by table_type <> 'SEQUENCE'`;
 const ID_TABLES = `select table_name from information_schema.columns
   where table_schema = database() and lower(table_name) regexp '${ID_TABLE.name}' and column_name = '${ID_TABLE.column}'`;
-const COLUMNS = `select table_name, column_name, data_type from information_schema.columns
-  where table_schema = database() and coalesce(generation_expression, '') = '' order by ordinal_position`;
 const ROW_ESTIMATE =
   'select sum(table_rows) from information_schema.tables where table_schema = database()';
 
 /** In characters. The server closes the connection on a statement of over 16 MB, or 4 MB if old. */
 const LONGEST_INSERT = 500_000;
-const GEOMETRY = /^(?:geom|(?:multi)?(?:point|linestring|polygon))/;
 
 export interface Table {
   readonly name: string;
   /** `BASE TABLE`, or one of MariaDB's `SEQUENCE` and `SYSTEM VERSIONED`. */
   readonly type: string;
 }
-
-export const quotedName = (name: string): string => `\`${name.replaceAll('`', '``')}\``;
 
 export const tablesOf = async ({ query }: Session): Promise<Table[]> =>
   (await query(TABLES)).map(([name, type]) => ({ name: String(name), type: String(type) }));
@@ -60,15 +56,6 @@ export const checksumsOf = async (
   return new Map(tables.map(({ name }, index) => [name, String(sums[index]?.[1])]));
 };
 
-/**
- * Selects a column in a form that can be inserted again without loss. The server prints a FLOAT
- * with only six digits, and the client would turn a geometry into an object.
- */
-const exactValue = (column: string, type: string): string => {
-  if (type === 'float' || type === 'double') return `concat(${column} + 0e0)`;
-  return GEOMETRY.test(type) ? `cast(${column} as binary)` : column;
-};
-
 /** Joins the rows into lists that each fit into one statement. */
 const inPieces = (rows: readonly string[]): string[] => {
   const pieces: string[] = [];
@@ -85,19 +72,14 @@ const inPieces = (rows: readonly string[]): string[] => {
 
 /** The statements that fill each table with its present rows, by its name. */
 export const insertsOf = async (
-  { query, connection }: Session,
+  session: Session,
   tables: readonly Table[],
 ): Promise<Map<string, string[]>> => {
-  const allColumns = await query(COLUMNS);
   const inserts = new Map<string, string[]>();
   for (const { name } of tables) {
-    const columns = allColumns
-      .filter(([table]) => table === name)
-      .map(([, column, type]) => ({ column: quotedName(String(column)), type: String(type) }));
-    const values = columns.map(({ column, type }) => exactValue(column, type));
-    const rows = await query(`select ${values.join()} from ${quotedName(name)}`);
-    const head = `insert into ${quotedName(name)} (${columns.map(({ column }) => column).join()})`;
-    const pieces = inPieces(rows.map((row) => `(${connection.escape(row)})`));
+    const { columns, rows } = await readTable(session, name);
+    const head = `insert into ${quotedName(name)} (${columns.map(quotedName).join()})`;
+    const pieces = inPieces(rows.map(({ literal }) => literal));
     inserts.set(
       name,
       pieces.map((piece) => `${head} values ${piece}`),
@@ -105,3 +87,12 @@ export const insertsOf = async (
   }
   return inserts;
 };
+
+const INDIRECT_NAMES = `select table_name from information_schema.views where table_schema = database()
+  union all select event_object_table from information_schema.triggers where trigger_schema = database()
+  union all select referenced_table_name from information_schema.referential_constraints
+    where constraint_schema = database()
+    and (update_rule not in ('RESTRICT', 'NO ACTION') or delete_rule not in ('RESTRICT', 'NO ACTION'))`;
+
+export const indirectNames = async ({ query }: Session): Promise<string[]> =>
+  (await query(INDIRECT_NAMES)).map(([name]) => String(name).toLowerCase());

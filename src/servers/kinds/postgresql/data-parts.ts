@@ -5,7 +5,8 @@
  */
 
 import type { Client, QueryResult } from 'pg';
-import { ID_TABLE, STATEMENT_LIMIT, UnrestorableData } from '../../store.ts';
+import { STATEMENT_LIMIT, UnrestorableData } from '../../store.ts';
+import { type Relation, relationsOf } from './relations.ts';
 
 /**
  * With `row_security` off, a query fails if a policy would hide rows from it. Otherwise such a
@@ -13,34 +14,8 @@ import { ID_TABLE, STATEMENT_LIMIT, UnrestorableData } from '../../store.ts';
  */
 export const TRANSACTION_SETTINGS = `set local statement_timeout = ${STATEMENT_LIMIT}; set local row_security = off`;
 
-/** Leaves out the schemas of the server and of the built-in locks. */
-export const USERS_RELATIONS = `pg_class c join pg_namespace n
-  on n.oid = relnamespace and nspname !~ '^(pg_|information_schema$|redlock_chaos$)'`;
 export const OTHER_DATABASES =
   "select from pg_database where not datistemplate and datname not in ('postgres', current_database())";
-
-/**
- * `columns` lists the columns that an INSERT may set. A view is usually newer than the views that
- * it reads, so views are refreshed in the order of their creation.
- */
-const RELATIONS = `select format('%I.%I', nspname, relname) as id,
-    lower(coalesce((select relname from pg_class where oid = pg_partition_root(c.oid)), relname)) as name,
-    relkind = 'm' as "isView", relispopulated as "isPopulated",
-    has_table_privilege(c.oid, 'update, delete, truncate') as "mayLock",
-    (select string_agg(quote_ident(attname), ', ') from pg_attribute where attrelid = c.oid and attnum > 0 and not attisdropped and attgenerated = '') as columns
-  from ${USERS_RELATIONS}
-  where relkind in ('r', 'm') and not (relname ~* '${ID_TABLE.name}'
-    and exists (select from pg_attribute where attrelid = c.oid and attname = '${ID_TABLE.column}'))
-  order by c.oid`;
-
-interface Relation {
-  readonly id: string;
-  readonly name: string;
-  readonly isView: boolean;
-  readonly isPopulated: boolean;
-  readonly mayLock: boolean;
-  readonly columns: string;
-}
 
 export interface Part {
   /** The name with its schema, as SQL. */
@@ -57,13 +32,17 @@ export interface Part {
   write(client: Client, rows: readonly string[]): Promise<unknown>;
 }
 
-const tablePart = ({ id, name, mayLock, columns }: Relation): Part => ({
+const tablePart = ({ id, name, mayLock, columns: all }: Relation): Part => ({
   id,
   name,
   isLockable: mayLock,
   isView: false,
   read: `select (t.*)::text from only ${id} t`,
   async write(client, rows) {
+    const columns = all
+      .filter(({ isGenerated }) => !isGenerated)
+      .map((column) => client.escapeIdentifier(column.name))
+      .join();
     await client.query(`delete from only ${id}`);
     await client.query(
       `insert into ${id} (${columns}) overriding system value select ${columns} from unnest($1::text[]::${id}[])`,
@@ -111,7 +90,7 @@ export const partsOf = async (client: Client): Promise<Part[]> => {
   if ((await client.query(OTHER_DATABASES)).rows.length > 0) {
     throw new UnrestorableData('a second PostgreSQL database');
   }
-  const { rows } = await client.query<Relation>(RELATIONS);
+  const rows = await relationsOf(client);
   return [
     ...rows.filter(({ isView }) => !isView).map(tablePart),
     LARGE_OBJECTS,

@@ -8,13 +8,8 @@ import type { Client } from 'pg';
 import type { Millis } from '../../../model/time.ts';
 import { type Attempt, betweenTransactions } from '../../between-transactions.ts';
 import { UnrestorableData } from '../../store.ts';
-import {
-  checksumsOf,
-  type Part,
-  partsOf,
-  TRANSACTION_SETTINGS,
-  USERS_RELATIONS,
-} from './data-parts.ts';
+import { checksumsOf, type Part, partsOf, TRANSACTION_SETTINGS } from './data-parts.ts';
+import { USERS_RELATIONS } from './relations.ts';
 
 export interface Snapshot {
   /** Both maps are by the id of the part. */

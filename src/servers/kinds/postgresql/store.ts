@@ -5,7 +5,9 @@
  */
 
 import type { Client } from 'pg';
+import type { TableChanges } from '../../../model/table-changes.ts';
 import type { Endpoint } from '../../../model/topology.ts';
+import { netChanges } from '../../row-changes.ts';
 import { checkSize, type SqlStore, STATEMENT_LIMIT } from '../../store.ts';
 import { blockedStatements } from './blocked-statements.ts';
 import { newClient } from './client.ts';
@@ -15,10 +17,11 @@ import {
   partsOf,
   queryEach,
   TRANSACTION_SETTINGS,
-  USERS_RELATIONS,
 } from './data-parts.ts';
 import { dumpDatabase } from './dump.ts';
+import { indirectNames, relationsOf, USERS_RELATIONS } from './relations.ts';
 import { restoreSnapshot, type Snapshot } from './restore.ts';
+import { parseRow } from './row-text.ts';
 
 const TABLES_AND_SEQUENCES = `select from ${USERS_RELATIONS} where relkind in ('r', 'S')`;
 /** Finds what a dump of this database would miss: other databases, and stored settings. */
@@ -36,6 +39,31 @@ const takeSnapshot = async (client: Client): Promise<Snapshot> => {
     checksums: byPart,
     rows: new Map(parts.map(({ id }, index) => [id, rows[index]?.flat() ?? []])),
   };
+};
+
+/** Lists all rows as added. */
+const allRows = async (client: Client): Promise<TableChanges[]> => {
+  const tables = (await relationsOf(client)).filter(({ isView }) => !isView);
+  const counts = await queryEach(
+    client,
+    tables.map(({ id }) => `select count(*) from only ${id}`),
+  );
+  checkSize(
+    counts.flat(2).reduce((sum, count) => sum + Number(count), 0),
+    'rows',
+  );
+  const texts = await queryEach(
+    client,
+    tables.map(({ id }) => `select (t.*)::text from only ${id} t`),
+  );
+  return tables.map(({ name, schema, key, columns }, index) => ({
+    table: tables.some((other) => other.name === name && other.schema !== schema)
+      ? `${schema}.${name}`
+      : name,
+    key,
+    added: texts[index]?.flat().map((text) => parseRow(text, columns)) ?? [],
+    removed: [],
+  }));
 };
 
 export const postgresStore = (endpoint: Endpoint, database: string): SqlStore => {
@@ -69,6 +97,15 @@ export const postgresStore = (endpoint: Endpoint, database: string): SqlStore =>
       const saved = await inTransaction(takeSnapshot);
       return (includes) => withClient((client) => restoreSnapshot(client, saved, includes));
     },
+    async watchRows() {
+      const before = (await inTransaction(allRows)).map((table) => ({
+        ...table,
+        added: [],
+        removed: table.added,
+      }));
+      return async () => netChanges([...before, ...(await inTransaction(allRows))]);
+    },
+    indirectNames: () => inTransaction(indirectNames),
     blockedStatements: () => inTransaction(blockedStatements),
     isEmpty: () =>
       inTransaction(async (client) => (await client.query(TABLES_AND_SEQUENCES)).rows.length === 0),

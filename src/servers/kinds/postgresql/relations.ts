@@ -1,0 +1,62 @@
+/** Lists the tables and materialized views that hold an application's data in PostgreSQL. */
+
+import type { Client } from 'pg';
+import { ID_TABLE } from '../../store.ts';
+
+/** Leaves out the schemas of the server and of the built-in locks. */
+export const USERS_RELATIONS = `pg_class c join pg_namespace n
+  on n.oid = relnamespace and nspname !~ '^(pg_|information_schema$|redlock_chaos$)'`;
+
+export interface Column {
+  readonly name: string;
+  /** Such as `json`, `numeric` or `numeric(8,2)`. */
+  readonly type: string;
+  readonly isGenerated: boolean;
+}
+
+export interface Relation {
+  /** The name with its schema, as SQL. */
+  readonly id: string;
+  /** The name that the application's statements use, in lower case. A partition has its root's. */
+  readonly name: string;
+  /** The schema that belongs to `name`, in lower case. */
+  readonly schema: string;
+  readonly isView: boolean;
+  readonly isPopulated: boolean;
+  readonly mayLock: boolean;
+  readonly columns: readonly Column[];
+  /** The columns of the primary key. A partition has its root's. */
+  readonly key: readonly string[];
+}
+
+const RELATIONS = `select format('%I.%I', n.nspname, c.relname) as id,
+    lower(root.name) as name, lower(root.schema) as schema,
+    relkind = 'm' as "isView", relispopulated as "isPopulated",
+    has_table_privilege(c.oid, 'update, delete, truncate') as "mayLock",
+    (select coalesce(json_agg(json_build_object('name', attname, 'type', format_type(atttypid, atttypmod), 'isGenerated', attgenerated <> '') order by attnum), '[]')
+      from pg_attribute where attrelid = c.oid and attnum > 0 and not attisdropped) as columns,
+    array(select attname::text from pg_constraint join pg_attribute on attrelid = conrelid and attnum = any (conkey)
+      where conrelid = root.oid and contype = 'p' order by array_position(conkey, attnum)) as key
+  from ${USERS_RELATIONS},
+    lateral (select r.oid, r.relname, s.nspname from pg_class r join pg_namespace s on s.oid = r.relnamespace
+      where r.oid = coalesce(pg_partition_root(c.oid), c.oid)) root (oid, name, schema)
+  where relkind in ('r', 'm') and not (relname ~* '${ID_TABLE.name}'
+    and exists (select from pg_attribute where attrelid = c.oid and attname = '${ID_TABLE.column}'))
+  order by c.oid`;
+
+/** In the order of their creation. Hibernate's id tables are left out. */
+export const relationsOf = async (client: Client): Promise<Relation[]> =>
+  (await client.query<Relation>(RELATIONS)).rows;
+
+/** A statement on a partitioned table also runs the triggers and actions of its partitions. */
+const INDIRECT_NAMES = `with indirect (oid) as (
+    select oid from pg_class where relkind in ('v', 'm')
+    union select tgrelid from pg_trigger where not tgisinternal
+    union select ev_class from pg_rewrite
+    union select confrelid from pg_constraint
+      where contype = 'f' and (confdeltype in ('c', 'n', 'd') or confupdtype in ('c', 'n', 'd')))
+  select distinct lower(relname) as name from ${USERS_RELATIONS}
+  where c.oid in (select oid from indirect union select pg_partition_ancestors(oid)::oid from indirect)`;
+
+export const indirectNames = async (client: Client): Promise<string[]> =>
+  (await client.query<{ name: string }>(INDIRECT_NAMES)).rows.map(({ name }) => name);

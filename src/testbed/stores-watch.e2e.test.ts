@@ -1,0 +1,113 @@
+import { describe, expect, it } from 'vitest';
+import { startStores } from './stores.fixture.ts';
+
+describe.for(['postgresql', 'mysql'] as const)('on %s', (database) => {
+  it('lists the committed rows that differ, as multisets', async ({ signal }) => {
+    await using bed = await startStores(database, signal);
+    const { stores, query, connect } = bed;
+    await query(`create table orders (id int primary key, state text);
+      insert into orders values (1, 'new'), (2, 'new'), (3, 'new');
+      create table log (line text); insert into log values ('a'), ('a');
+      create table orders_seq (next_val bigint); insert into orders_seq values (1)`);
+    const slow = await connect();
+    await slow('begin; delete from orders where id = 3');
+    const readChanges = await stores.watchRows();
+    await query(`update orders set state = 'paid' where id = 1;
+      update orders set state = 'new' where id = 1; update orders_seq set next_val = 2`);
+    expect(await readChanges()).toEqual([]);
+
+    await query(`update orders set state = null where id = 2; insert into log values ('a');
+      create table later (n int); insert into later values (7)`);
+    await slow('commit');
+
+    expect(await readChanges()).toEqual([
+      { table: 'later', key: [], added: [{ n: '7' }], removed: [] },
+      { table: 'log', key: [], added: [{ line: 'a' }], removed: [] },
+      {
+        table: 'orders',
+        key: ['id'],
+        added: [{ id: '2', state: null }],
+        removed: [
+          { id: '2', state: 'new' },
+          { id: '3', state: 'new' },
+        ],
+      },
+    ]);
+    expect(stores.serversWithoutRows).toEqual(['redis-1']);
+  });
+
+  it('takes a JSON document in another spelling for the same value', async ({ signal }) => {
+    await using bed = await startStores(database, signal);
+    const { stores, query } = bed;
+    await query(
+      `create table t (doc json); insert into t values ('{"b":9007199254740992,"a":["1"]}')`,
+    );
+    const readChanges = await stores.watchRows();
+    await query(`update t set doc = '{ "a": [ "1" ], "b": 9007199254740992 }'`);
+    expect(await readChanges()).toEqual([]);
+    await query(`update t set doc = '{"b":9007199254740993,"a":["1"]}'`);
+    expect((await readChanges())[0]?.added).toEqual([
+      { doc: '{"a": ["1"], "b": 9007199254740993}' },
+    ]);
+  });
+
+  it('names the views and tables whose statements may touch other tables', async ({ signal }) => {
+    await using bed = await startStores(database, signal);
+    const trigger =
+      database === 'mysql'
+        ? 'set new.n = 1'
+        : 'execute function suppress_redundant_updates_trigger()';
+    await bed.query(`create table Carts (id int primary key); create table users (id int primary key);
+      create table items (cart int, owner int, foreign key (owner) references users (id),
+        foreign key (cart) references Carts (id) on delete set null);
+      create view all_users as select * from users; create table audited (n int);
+      create trigger audit before update on audited for each row ${trigger}`);
+    expect(await bed.stores.indirectNames()).toEqual(['all_users', 'audited', 'carts']);
+  });
+
+  it('refuses to watch too many rows', async ({ signal }) => {
+    await using bed = await startStores(database, signal);
+    const numbers = database === 'mysql' ? 'seq_1_to_250000' : 'generate_series(1, 250000)';
+    await bed.query(`create table t as select * from ${numbers}`);
+    await expect(bed.stores.watchRows()).rejects.toThrow(
+      'over 200,000 rows, which the test cannot compare',
+    );
+  });
+});
+
+it('reads the values, partitions and schemas of PostgreSQL', async ({ signal }) => {
+  await using bed = await startStores('postgresql', signal);
+  const { stores, query } = bed;
+  await query(`create table "Items" (id int primary key, note text, empty text, raw bytea, tags text[], price numeric)
+      partition by list (id);
+    create table other_items partition of "Items" default;
+    create schema shop; create table shop.log (n int); create table log (n int)`);
+  const readChanges = await stores.watchRows();
+  await query(`insert into "Items" values (1, 'a "b", \\c)', '', '\\x00ff', '{x,NULL}', 10.00);
+    insert into shop.log values (1); select lo_create(0);
+    create materialized view total as select count(*) from log`);
+  const item = {
+    id: '1',
+    note: 'a "b", \\c)',
+    empty: '',
+    raw: '\\x00ff',
+    tags: '{x,NULL}',
+    price: '10',
+  };
+  expect(await readChanges()).toEqual([
+    { table: 'items', key: ['id'], added: [item], removed: [] },
+    { table: 'shop.log', key: [], added: [{ n: '1' }], removed: [] },
+  ]);
+});
+
+it('watches a MariaDB that cannot be restored', async ({ signal }) => {
+  await using bed = await startStores('mysql', signal);
+  const { stores, query } = bed;
+  await query(`create table t (id int primary key, f float, raw blob) with system versioning;
+    create trigger doubling before insert on t for each row set new.id = 2 * new.id`);
+  const readChanges = await stores.watchRows();
+  await query("insert into t values (1, 0.5, x'00ff')");
+  expect(await readChanges()).toEqual([
+    { table: 't', key: ['id'], added: [{ id: '2', f: '0.5', raw: '0x00ff' }], removed: [] },
+  ]);
+});
