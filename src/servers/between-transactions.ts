@@ -1,7 +1,8 @@
 /**
- * Repeats the restore of an SQL database until it fits between the transactions of the application,
- * whose background jobs keep running. An attempt gives up as soon as a lock is in its way. If it
- * waited while it held other locks, the server might end the deadlock by failing the application.
+ * Repeats a read or a restore of an SQL database until it fits between the transactions of the
+ * application, whose background jobs keep running. An attempt gives up as soon as a lock is in its
+ * way. If it waited while it held other locks, the server might end the deadlock by failing the
+ * application.
  */
 
 import { abortedAfter, pause } from '../model/deadline.ts';
@@ -23,19 +24,19 @@ export interface Attempt {
 }
 
 /**
- * `restore` must roll back when it fails. `isConflict` recognises the errors that a lock of the
+ * `work` must roll back when it fails. `isConflict` recognises the errors that a lock of the
  * application causes.
  * @throws any other error at once, and a conflict after `STATEMENT_LIMIT`
  */
-export const betweenTransactions = async (
-  restore: (attempt: Attempt) => Promise<void>,
+export const betweenTransactions = async <T>(
+  work: (attempt: Attempt) => Promise<T>,
   isConflict: (error: unknown) => boolean,
-): Promise<void> => {
+): Promise<T> => {
   const overdue = abortedAfter(PATIENCE);
   const late = abortedAfter(STATEMENT_LIMIT);
   for (let failures = 0; ; failures += 1) {
     try {
-      return await restore({ failures, isOverdue: overdue.aborted });
+      return await work({ failures, isOverdue: overdue.aborted });
     } catch (error) {
       if (!isConflict(error) || late.aborted) throw error;
     }

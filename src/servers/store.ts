@@ -53,7 +53,8 @@ export interface Store {
   save(): Promise<Restore>;
 }
 
-export interface SqlStore extends Store {
+/** It keeps a connection open until it is disposed of. */
+export interface SqlStore extends Store, Disposable {
   /**
    * The statements that are waiting for a lock of another session, without their values. A long one
    * may be cut at its end. If the server will not tell, this throws or gives undefined.

@@ -79,7 +79,8 @@ export const setupOf = (script: string, program: UsersProgram, context: SetupCon
       withoutLinks(cluster, servers, open),
     );
     const command = (): Promise<void> => runCommand(script, shell, context);
+    await using stores = new Stores(shell, program.on);
     // `fill` loads an earlier dump through these database clients, or else runs the command.
-    await (dump ? dump.fill(new Stores(shell, program.on), command) : command());
+    await (dump ? dump.fill(stores, command) : command());
   },
 });

@@ -45,7 +45,7 @@ export const startStores = (database: Database, signal: AbortSignal) =>
     const redis = cluster.node('redis-1').server as RedisServer;
     const data = servers.data as Address;
     const variables = databaseVariables(database, data.host, String(data.port));
-    const stores = new Stores({ servers, variables }, 'single');
+    const stores = open(new Stores({ servers, variables }, 'single'));
     const connect = async (): Promise<Query> => open(await connectTo(database, data)).query;
     return { stores, redis, connect, query: await connect(), [Symbol.asyncDispose]: close };
   });

@@ -70,7 +70,9 @@ const storeAt = (address: Address, variables: readonly string[]): DataServer['st
     const endpoint = endpointOf(address, url);
     if (kind === 'redis') return redisStore(endpoint);
     const database = unescapeText(url.pathname.slice(1)) || (endpoint.username ?? '');
-    return kind === 'postgres' ? postgresStore(endpoint, database) : mysqlStore(endpoint, database);
+    return kind === 'postgres'
+      ? postgresStore({ endpoint, database, hasStandby: false })
+      : mysqlStore(endpoint, database);
   }
   return undefined;
 };
@@ -89,7 +91,12 @@ const dataServersOf = (
   if (on.startsWith('postgresql')) {
     // A primary and its standby have one address.
     const address = { host: variables['PGHOST'] ?? '', port: Number(variables['PGPORT']) };
-    return [{ name: 'postgresql', store: postgresStore(address, 'postgres') }, ...ofDataOption];
+    const store = postgresStore({
+      endpoint: address,
+      database: 'postgres',
+      hasStandby: hasAbility(on, 'succession'),
+    });
+    return [{ name: 'postgresql', store }, ...ofDataOption];
   }
   // With `--data`, a server such as our etcd is taken to hold only locks. Redis and the user's own
   // servers may still have data.
@@ -148,7 +155,7 @@ const watchServer = async (server: SqlServer): Promise<ReadChanges> => {
   return () => withStore(server, 'comparing', readChanges);
 };
 
-export class Stores {
+export class Stores implements AsyncDisposable {
   readonly #servers: readonly DataServer[];
 
   /** `shell` must reach the servers directly, so that no fault affects the stores. */
@@ -226,6 +233,11 @@ export class Stores {
         await Promise.all(saved.map((ofServer) => ofServer.restore(includes)));
       },
     };
+  }
+
+  /** Closes the connections to the SQL databases. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    for (const store of this.#databases) store[Symbol.dispose]();
   }
 }
 

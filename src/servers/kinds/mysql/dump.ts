@@ -5,7 +5,7 @@
  */
 
 import type { Session } from './session.ts';
-import { quotedName } from './table-rows.ts';
+import { quotedName, readTable } from './table-rows.ts';
 import { checkRowCount, EXACT_ROWS, insertsOf, tablesOf } from './tables.ts';
 
 /** Finds what a dump would miss: triggers, routines, events, views and other databases. */
@@ -30,7 +30,9 @@ export const dumpDatabase = async (session: Session): Promise<string[] | undefin
   for (const { name } of tables) {
     definitions.push(String((await query(`show create table ${quotedName(name)}`))[0]?.[1]));
   }
-  return [...definitions, ...[...(await insertsOf(session, tables)).values()].flat()];
+  const inserts: string[] = [];
+  for (const { name } of tables) inserts.push(...insertsOf(name, await readTable(session, name)));
+  return [...definitions, ...inserts];
 };
 
 export const loadDump = async (

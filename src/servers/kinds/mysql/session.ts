@@ -5,6 +5,7 @@
 
 import type { Connection } from 'mysql2/promise';
 import type { Endpoint } from '../../../model/topology.ts';
+import { KeptConnection } from '../../kept-connection.ts';
 import { STATEMENT_LIMIT } from '../../store.ts';
 
 export interface Session {
@@ -13,12 +14,10 @@ export interface Session {
   query(sql: string): Promise<unknown[][]>;
 }
 
-/** Runs `work` on a new connection. None is kept, as a fault may restart the server. */
-export const withSession = async <T>(
+const openSession = async (
   { host, port, username: user = '', password = '' }: Endpoint,
   database: string,
-  work: (session: Session) => Promise<T>,
-): Promise<T> => {
+): Promise<Session> => {
   // The package is loaded only when a run needs it.
   const { default: mysql } = await import('mysql2/promise');
   const connection = await mysql.createConnection({
@@ -35,9 +34,26 @@ export const withSession = async <T>(
   connection.on('error', () => {}); // every query reports its own failure
   const query = async (sql: string): Promise<unknown[][]> =>
     (await connection.query({ sql, timeout: STATEMENT_LIMIT }))[0] as unknown[][];
+  return { connection, query };
+};
+
+/** Runs `work` on a new connection. */
+export const withSession = async <T>(
+  endpoint: Endpoint,
+  database: string,
+  work: (session: Session) => Promise<T>,
+): Promise<T> => {
+  const session = await openSession(endpoint, database);
   try {
-    return await work({ connection, query });
+    return await work(session);
   } finally {
-    connection.destroy();
+    session.connection.destroy();
   }
 };
+
+export const keptSession = (endpoint: Endpoint, database: string): KeptConnection<Session> =>
+  new KeptConnection({
+    open: () => openSession(endpoint, database),
+    check: ({ connection }) => connection.ping(),
+    close: ({ connection }) => connection.destroy(),
+  });

@@ -1,134 +1,33 @@
 /**
  * Saves and restores the rows of a MySQL database while the application stays connected. A test of
  * the application's data uses it to start each trial (one race or fault) from the same state. It
- * compares a checksum of each table, and rewrites only the tables that changed.
+ * compares a checksum of each table, and writes back only the rows that differ.
  */
 
 import type { FieldPacket, RowDataPacket } from 'mysql2/promise';
 import type { Endpoint } from '../../../model/topology.ts';
-import { type Attempt, betweenTransactions } from '../../between-transactions.ts';
-import { type SqlStore, STATEMENT_LIMIT, UnrestorableData } from '../../store.ts';
+import { betweenTransactions } from '../../between-transactions.ts';
+import { type SqlStore, STATEMENT_LIMIT } from '../../store.ts';
 import { blockedStatements } from './blocked-statements.ts';
 import { dropTables, dumpDatabase, loadDump } from './dump.ts';
-import { type Session, withSession } from './session.ts';
-import { changesBetween, type DatabaseRows, quotedName, readTables } from './table-rows.ts';
+import { restorableTablesOf, restoreRows } from './restore.ts';
+import { keptSession, type Session, withSession } from './session.ts';
+import { changesBetween, type DatabaseRows, RowCache } from './table-rows.ts';
 import {
   checkRowCount,
   checksumsOf,
-  EXACT_ROWS,
   indirectNames,
-  insertsOf,
   type Table,
   tablesOf,
   withoutIdGenerators,
 } from './tables.ts';
+import { inShortTransaction, isConflict } from './transaction.ts';
 
-const TRIGGERS =
-  'select trigger_name from information_schema.triggers where trigger_schema = database()';
-/** At this level a transaction reads one snapshot, and its DELETE keeps new rows out of a table. */
-const REPEATABLE_READ = 'set session transaction isolation level repeatable read';
-/** The numbers of a lock timeout, a refused NOWAIT, a deadlock, and MariaDB's changed record. */
-const CONFLICTS = [1205, 3572, 1213, 1020];
 /** The protocol's number for the column type BIT. */
 const BIT = 16;
 
-/** Both maps are by the name of the table. */
-interface Snapshot {
-  readonly checksums: ReadonlyMap<string, string>;
-  readonly inserts: ReadonlyMap<string, readonly string[]>;
-}
-
-/**
- * The tables that hold the application's data.
- * @throws UnrestorableData if rewriting them would have side effects, or the data is elsewhere
- */
-const dataTablesOf = async (session: Session): Promise<Table[]> => {
-  const allTables = await tablesOf(session);
-  if (allTables.length === 0) throw new UnrestorableData('a database without tables');
-  const [trigger] = (await session.query(TRIGGERS)).flat();
-  if (trigger !== undefined) throw new UnrestorableData(`the trigger ${trigger}`);
-  const tables = await withoutIdGenerators(session, allTables);
-  const special = tables.find(({ type }) => type !== 'BASE TABLE');
-  if (special) {
-    throw new UnrestorableData(`the ${special.type.toLowerCase()} table ${special.name}`);
-  }
-  return tables;
-};
-
-/** Begins a transaction in which all reads see the same data, and lists the tables. */
-const beginSnapshot = async (session: Session): Promise<Table[]> => {
-  const tables = await dataTablesOf(session);
-  await checkRowCount(session);
-  await session.query(EXACT_ROWS);
-  await session.query(REPEATABLE_READ);
-  await session.query('start transaction with consistent snapshot');
-  return tables;
-};
-
-const readRows = async (
-  session: Session,
-  known: readonly DatabaseRows[],
-): Promise<DatabaseRows> => {
-  const tables = await withoutIdGenerators(session, await tablesOf(session));
-  await checkRowCount(session);
-  await session.query(EXACT_ROWS);
-  await session.query(REPEATABLE_READ);
-  await session.query('start transaction with consistent snapshot');
-  return readTables(session, await checksumsOf(session, tables), known);
-};
-
-const takeSnapshot = async (session: Session): Promise<Snapshot> => {
-  const tables = await beginSnapshot(session);
-  return {
-    checksums: await checksumsOf(session, tables),
-    inserts: await insertsOf(session, tables),
-  };
-};
-
-/**
- * Locks all rows of a table, and the gaps between them. Only MySQL 8 and later run what is in the
- * comment, which older versions would refuse. With `count(*)`, MySQL would lock nothing.
- */
-const lockWithoutWaiting = (table: string): string =>
-  `select sum(1) from ${quotedName(table)} use index () for update /*!80001 nowait */`;
-
-/**
- * Restores the changed tables whose name `includes` accepts, in one transaction. It uses neither
- * LOCK TABLES nor DDL, which would wait for every client that has read a table with autocommit off.
- */
-const restoreSnapshot = async (
-  session: Session,
-  saved: Snapshot,
-  includes: (name: string) => boolean,
-): Promise<void> => {
-  const { query } = session;
-  const tables = (await dataTablesOf(session)).filter(({ name }) => includes(name.toLowerCase()));
-  await query(EXACT_ROWS);
-  await query(REPEATABLE_READ);
-  const restore = async ({ isOverdue }: Attempt): Promise<void> => {
-    // With 0, MariaDB does not wait for a row at all. MySQL takes it for a second, and needs
-    // NOWAIT.
-    await query(`set lock_wait_timeout = 1, innodb_lock_wait_timeout = ${isOverdue ? 1 : 0}`);
-    const changed = [...(await checksumsOf(session, tables))]
-      .filter(([name, checksum]) => checksum !== saved.checksums.get(name))
-      .map(([name]) => name);
-    await query('start transaction');
-    try {
-      if (!isOverdue) {
-        for (const name of changed) await query(lockWithoutWaiting(name));
-      }
-      for (const name of changed) await query(`delete from ${quotedName(name)}`);
-      for (const sql of changed.flatMap((name) => saved.inserts.get(name) ?? [])) await query(sql);
-      await query('commit');
-    } catch (error) {
-      await query('rollback').catch(() => {}); // the first error has the reason
-      throw error;
-    }
-  };
-  await betweenTransactions(restore, (error) =>
-    CONFLICTS.includes((error as { errno?: number }).errno ?? 0),
-  );
-};
+const watchedTablesOf = async (session: Session): Promise<Table[]> =>
+  withoutIdGenerators(session, await tablesOf(session));
 
 /**
  * MySQL has 1 and 0 for true and false. They become booleans in a column of length 1, such as a
@@ -146,21 +45,46 @@ const withTruth = (
 };
 
 export const mysqlStore = (endpoint: Endpoint, database: string): SqlStore => {
+  const kept = keptSession(endpoint, database);
+  const cache = new RowCache();
+  // This has a connection of its own, so it need not wait for a restore, and the user's SQL leaves
+  // no settings or locks in the kept session.
   const connected = <T>(work: (session: Session) => Promise<T>): Promise<T> =>
     withSession(endpoint, database, work);
+  // All reads of `work` see the same snapshot of the tables.
+  const inSnapshot = <T>(
+    listTables: (session: Session) => Promise<Table[]>,
+    work: (session: Session, tables: readonly Table[]) => Promise<T>,
+  ): Promise<T> =>
+    kept.use(async (session) => {
+      const tables = await listTables(session);
+      await checkRowCount(session);
+      return betweenTransactions(
+        () => inShortTransaction(session, 0, () => work(session, tables)),
+        isConflict,
+      );
+    });
+  const readRows = async (session: Session, tables: readonly Table[]): Promise<DatabaseRows> =>
+    cache.read(session, await checksumsOf(session, tables));
   return {
-    fingerprints: () =>
-      connected(async (session) => checksumsOf(session, await beginSnapshot(session))),
+    fingerprints: () => inSnapshot(restorableTablesOf, checksumsOf),
     async save() {
-      const saved = await connected(takeSnapshot);
-      return (includes) => connected((session) => restoreSnapshot(session, saved, includes));
+      // A checksum does not show a renamed column, so a save reads all tables anew.
+      const saved = await inSnapshot(restorableTablesOf, async (session, tables) =>
+        new RowCache().read(session, await checksumsOf(session, tables)),
+      );
+      cache.expect(saved);
+      return (includes) =>
+        kept.use(async (session) => {
+          await restoreRows(session, saved, includes, (tables) => readRows(session, tables));
+          cache.expect(saved);
+        });
     },
     async watchRows() {
-      const before = await connected((session) => readRows(session, []));
-      return async () =>
-        changesBetween(before, await connected((session) => readRows(session, [before])));
+      const before = await inSnapshot(watchedTablesOf, readRows);
+      return async () => changesBetween(before, await inSnapshot(watchedTablesOf, readRows));
     },
-    indirectNames: () => connected(indirectNames),
+    indirectNames: () => kept.use(indirectNames),
     blockedStatements: () => connected(blockedStatements),
     isEmpty: async () => (await connected(tablesOf)).length === 0,
     dump: () => connected(dumpDatabase),
@@ -184,5 +108,6 @@ export const mysqlStore = (endpoint: Endpoint, database: string): SqlStore => {
           fields.map((field, index) => [field.name, withTruth(row[index], field, index)] as const),
         );
       }),
+    [Symbol.dispose]: () => kept[Symbol.dispose](),
   };
 };

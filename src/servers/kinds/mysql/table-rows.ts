@@ -11,6 +11,8 @@ import { STATEMENT_LIMIT } from '../../store.ts';
 import type { Session } from './session.ts';
 
 const GEOMETRY = /^(?:geom|(?:multi)?(?:point|linestring|polygon))/;
+/** How many adjacent new rows a comparison skips, before it falls back on a slower way. */
+const LOOK_AHEAD = 8;
 
 export interface Row {
   readonly values: readonly unknown[];
@@ -27,8 +29,12 @@ export interface TableRows {
   readonly rows: readonly Row[];
 }
 
+interface CheckedRows extends TableRows {
+  readonly checksum: string;
+}
+
 /** The rows of each table, by its name. */
-export type DatabaseRows = ReadonlyMap<string, TableRows & { readonly checksum: string }>;
+export type DatabaseRows = ReadonlyMap<string, CheckedRows>;
 
 export const quotedName = (name: string): string => `\`${name.replaceAll('`', '``')}\``;
 
@@ -66,27 +72,52 @@ export const readTable = async (
   };
 };
 
-/** Reads the tables that have these checksums, unless one of the `known` states has their rows. */
-export const readTables = async (
-  session: Session,
-  checksums: ReadonlyMap<string, string>,
-  known: readonly DatabaseRows[],
-): Promise<DatabaseRows> => {
-  const tables = new Map<string, TableRows & { checksum: string }>();
-  for (const [name, checksum] of checksums) {
-    const same = known.map((state) => state.get(name)).find((rows) => rows?.checksum === checksum);
-    tables.set(name, same ?? { ...(await readTable(session, name)), checksum });
+/** Remembers the latest rows of each table, and reads a table only if it has another checksum. */
+export class RowCache {
+  readonly #latest = new Map<string, CheckedRows>();
+
+  /** `checksums` must come from the snapshot of the current transaction. */
+  async read(session: Session, checksums: ReadonlyMap<string, string>): Promise<DatabaseRows> {
+    const tables = new Map<string, CheckedRows>();
+    for (const [name, checksum] of checksums) {
+      const latest = this.#latest.get(name);
+      const rows =
+        latest?.checksum === checksum ? latest : { ...(await readTable(session, name)), checksum };
+      this.#latest.set(name, rows);
+      tables.set(name, rows);
+    }
+    return tables;
   }
-  return tables;
-};
+
+  /** Says that the tables probably have these rows now, as after a restore. */
+  expect(tables: DatabaseRows): void {
+    for (const [name, rows] of tables) this.#latest.set(name, rows);
+  }
+}
 
 export const changedRows = (
   before: TableRows | undefined,
   after: TableRows | undefined,
-): RowDifference<Row> =>
-  before === after
-    ? { added: [], removed: [] }
-    : differenceOf(before?.rows ?? [], after?.rows ?? [], ({ literal }) => literal);
+): RowDifference<Row> => {
+  if (before === after) return { added: [], removed: [] };
+  const oldRows = before?.rows ?? [];
+  const newRows = after?.rows ?? [];
+  // The rows come in the order of their key, so most equal rows are found by walking both lists.
+  const removed: Row[] = [];
+  const added: Row[] = [];
+  let next = 0;
+  for (const row of oldRows) {
+    const ahead = newRows.slice(next, next + LOOK_AHEAD);
+    const skipped = ahead.findIndex(({ literal }) => literal === row.literal);
+    if (skipped === -1) {
+      removed.push(row);
+    } else {
+      added.push(...ahead.slice(0, skipped));
+      next += skipped + 1;
+    }
+  }
+  return differenceOf(removed, added.concat(newRows.slice(next)), ({ literal }) => literal);
+};
 
 const textOf = (value: unknown, isJson: boolean): string | null => {
   if (value === null) return null;

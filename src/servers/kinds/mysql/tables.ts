@@ -5,7 +5,7 @@
 
 import { checkSize, ID_TABLE } from '../../store.ts';
 import type { Session } from './session.ts';
-import { quotedName, readTable } from './table-rows.ts';
+import { quotedName, type TableRows } from './table-rows.ts';
 
 /**
  * Settings under which rows are read and written back exactly: in any order of tables, with an id
@@ -17,8 +17,9 @@ export const EXACT_ROWS =
 /** MariaDB's sequences come first, because a column's default may use one. */
 const TABLES = `select table_name, table_type from information_schema.tables
   where table_schema = database() and table_type <> 'VIEW' order by table_type <> 'SEQUENCE'`;
-const ID_TABLES = `select table_name from information_schema.columns
-  where table_schema = database() and lower(table_name) regexp '${ID_TABLE.name}' and column_name = '${ID_TABLE.column}'`;
+const ID_TABLE_NAME = new RegExp(ID_TABLE.name, 'i');
+const WITH_ID_COLUMN = `select table_name from information_schema.columns
+  where table_schema = database() and column_name = '${ID_TABLE.column}'`;
 const ROW_ESTIMATE =
   'select sum(table_rows) from information_schema.tables where table_schema = database()';
 
@@ -39,25 +40,38 @@ export const checkRowCount = async ({ query }: Session): Promise<void> =>
   checkSize(Number((await query(ROW_ESTIMATE))[0]?.[0]), 'rows');
 
 export const withoutIdGenerators = async (
-  { query }: Session,
+  { query, connection }: Session,
   tables: readonly Table[],
 ): Promise<Table[]> => {
-  const idTables = (await query(ID_TABLES)).flat();
+  const candidates = tables.map(({ name }) => name).filter((name) => ID_TABLE_NAME.test(name));
+  const idTables =
+    candidates.length === 0
+      ? []
+      : (
+          await query(`${WITH_ID_COLUMN} and table_name in (${connection.escape(candidates)})`)
+        ).flat();
   return tables.filter(({ name, type }) => type !== 'SEQUENCE' && !idTables.includes(name));
 };
 
-/** A checksum of each table's rows, by its name. */
+/**
+ * A checksum of each table's rows, by its name.
+ * @throws if a table cannot be read, which the server reports only in a row of its warnings
+ */
 export const checksumsOf = async (
   { query }: Session,
   tables: readonly Table[],
 ): Promise<Map<string, string>> => {
   if (tables.length === 0) return new Map();
   const sums = await query(`checksum table ${tables.map(({ name }) => quotedName(name)).join()}`);
+  if (sums.some(([, sum]) => sum === null)) {
+    const [, errno, message] = (await query('show warnings'))[0] ?? [];
+    throw Object.assign(new Error(String(message)), { errno });
+  }
   return new Map(tables.map(({ name }, index) => [name, String(sums[index]?.[1])]));
 };
 
 /** Joins the rows into lists that each fit into one statement. */
-const inPieces = (rows: readonly string[]): string[] => {
+export const inPieces = (rows: readonly string[]): string[] => {
   const pieces: string[] = [];
   let piece = '';
   for (const row of rows) {
@@ -70,22 +84,13 @@ const inPieces = (rows: readonly string[]): string[] => {
   return piece ? [...pieces, piece] : pieces;
 };
 
-/** The statements that fill each table with its present rows, by its name. */
-export const insertsOf = async (
-  session: Session,
-  tables: readonly Table[],
-): Promise<Map<string, string[]>> => {
-  const inserts = new Map<string, string[]>();
-  for (const { name } of tables) {
-    const { columns, rows } = await readTable(session, name);
-    const head = `insert into ${quotedName(name)} (${columns.map(quotedName).join()})`;
-    const pieces = inPieces(rows.map(({ literal }) => literal));
-    inserts.set(
-      name,
-      pieces.map((piece) => `${head} values ${piece}`),
-    );
-  }
-  return inserts;
+/** The statements that insert these rows. */
+export const insertsOf = (
+  table: string,
+  { columns, rows }: Pick<TableRows, 'columns' | 'rows'>,
+): string[] => {
+  const head = `insert into ${quotedName(table)} (${columns.map(quotedName).join()})`;
+  return inPieces(rows.map(({ literal }) => literal)).map((piece) => `${head} values ${piece}`);
 };
 
 const INDIRECT_NAMES = `select table_name from information_schema.views where table_schema = database()

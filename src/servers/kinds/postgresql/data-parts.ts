@@ -1,29 +1,17 @@
 /**
- * Lists the parts of a PostgreSQL database that the test saves and restores, and computes their
- * checksums. A *part* is a table, a materialized view, or all large objects together. Each kind is
- * described by the SQL that reads and writes its rows, so that the store can treat them alike.
+ * The data of a PostgreSQL database that is not in its tables. A *part* is a materialized view, or
+ * all large objects together. Each kind is described by the SQL that reads and writes its rows, so
+ * that the store can treat them alike. A part is compared by a checksum, and written whole.
  */
 
 import type { Client, QueryResult } from 'pg';
-import { STATEMENT_LIMIT, UnrestorableData } from '../../store.ts';
-import { type Relation, relationsOf } from './relations.ts';
-
-/**
- * With `row_security` off, a query fails if a policy would hide rows from it. Otherwise such a
- * table would look empty, and most invariants would hold.
- */
-export const TRANSACTION_SETTINGS = `set local statement_timeout = ${STATEMENT_LIMIT}; set local row_security = off`;
-
-export const OTHER_DATABASES =
-  "select from pg_database where not datistemplate and datname not in ('postgres', current_database())";
+import type { Relation } from './relations.ts';
 
 export interface Part {
   /** The name with its schema, as SQL. */
   readonly id: string;
-  /** The name that the application's statements use, in lower case. A partition has its root's. */
+  /** The name that the application's statements use, in lower case. */
   readonly name: string;
-  /** Whether the server can lock it against writers. */
-  readonly isLockable: boolean;
   /** Whether its rows are computed, so that writing them may give others than the saved ones. */
   readonly isView: boolean;
   /** A SELECT that gives each row as one text. */
@@ -32,25 +20,6 @@ export interface Part {
   write(client: Client, rows: readonly string[]): Promise<unknown>;
 }
 
-const tablePart = ({ id, name, mayLock, columns: all }: Relation): Part => ({
-  id,
-  name,
-  isLockable: mayLock,
-  isView: false,
-  read: `select (t.*)::text from only ${id} t`,
-  async write(client, rows) {
-    const columns = all
-      .filter(({ isGenerated }) => !isGenerated)
-      .map((column) => client.escapeIdentifier(column.name))
-      .join();
-    await client.query(`delete from only ${id}`);
-    await client.query(
-      `insert into ${id} (${columns}) overriding system value select ${columns} from unnest($1::text[]::${id}[])`,
-      [rows],
-    );
-  },
-});
-
 /** Stands for the rows of a view that was never filled. A real row is in parentheses. */
 const NO_DATA = 'no data';
 
@@ -58,7 +27,6 @@ const NO_DATA = 'no data';
 const viewPart = ({ id, name, isPopulated }: Relation): Part => ({
   id,
   name,
-  isLockable: false,
   isView: true,
   read: isPopulated ? `select (t.*)::text from ${id} t` : `select '${NO_DATA}'::text`,
   write: (client, rows) =>
@@ -70,7 +38,6 @@ const viewPart = ({ id, name, isPopulated }: Relation): Part => ({
 const LARGE_OBJECTS: Part = {
   id: 'pg_largeobject',
   name: 'pg_largeobject',
-  isLockable: false,
   isView: false,
   read: "select oid || ' ' || encode(lo_get(oid), 'hex') from pg_largeobject_metadata",
   async write(client, rows) {
@@ -83,25 +50,15 @@ const LARGE_OBJECTS: Part = {
 };
 
 /**
- * The views come last, as they are computed from the other parts.
- * @throws UnrestorableData if some of the data may be in another database
+ * The views come last, as they are computed from the other data. A view is usually newer than the
+ * views that it reads, so they are refreshed in the order of their creation.
  */
-export const partsOf = async (client: Client): Promise<Part[]> => {
-  if ((await client.query(OTHER_DATABASES)).rows.length > 0) {
-    throw new UnrestorableData('a second PostgreSQL database');
-  }
-  const rows = await relationsOf(client);
-  return [
-    ...rows.filter(({ isView }) => !isView).map(tablePart),
-    LARGE_OBJECTS,
-    ...rows.filter(({ isView }) => isView).map(viewPart),
-  ];
-};
+export const partsOf = (relations: readonly Relation[]): Part[] => [
+  LARGE_OBJECTS,
+  ...relations.filter(({ isView }) => isView).map(viewPart),
+];
 
-/**
- * Runs several queries in one round trip, and returns the rows of each. For hundreds of tables,
- * this takes half as long as one UNION, which is slow to plan.
- */
+/** Runs several queries in one round trip, and returns the rows of each. */
 export const queryEach = async (
   client: Client,
   queries: readonly string[],

@@ -1,11 +1,21 @@
 /** Lists the tables and materialized views that hold an application's data in PostgreSQL. */
 
 import type { Client } from 'pg';
-import { ID_TABLE } from '../../store.ts';
+import { ID_TABLE, UnrestorableData } from '../../store.ts';
 
 /** Leaves out the schemas of the server and of the built-in locks. */
 export const USERS_RELATIONS = `pg_class c join pg_namespace n
   on n.oid = relnamespace and nspname !~ '^(pg_|information_schema$|redlock_chaos$)'`;
+
+export const OTHER_DATABASES =
+  "select from pg_database where not datistemplate and datname not in ('postgres', current_database())";
+
+/** @throws UnrestorableData if some of the data may be in another database */
+export const checkOnlyDatabase = async (client: Client): Promise<void> => {
+  if ((await client.query(OTHER_DATABASES)).rows.length > 0) {
+    throw new UnrestorableData('a second PostgreSQL database');
+  }
+};
 
 export interface Column {
   readonly name: string;
@@ -25,6 +35,8 @@ export interface Relation {
   readonly isPopulated: boolean;
   readonly mayLock: boolean;
   readonly columns: readonly Column[];
+  /** Changes whenever a column is added, altered or dropped. */
+  readonly columnsVersion: string;
   /** The columns of the primary key. A partition has its root's. */
   readonly key: readonly string[];
 }
@@ -35,6 +47,7 @@ const RELATIONS = `select format('%I.%I', n.nspname, c.relname) as id,
     has_table_privilege(c.oid, 'update, delete, truncate') as "mayLock",
     (select coalesce(json_agg(json_build_object('name', attname, 'type', format_type(atttypid, atttypmod), 'isGenerated', attgenerated <> '') order by attnum), '[]')
       from pg_attribute where attrelid = c.oid and attnum > 0 and not attisdropped) as columns,
+    (select string_agg(xmin::text, ' ' order by attnum) from pg_attribute where attrelid = c.oid and attnum > 0) as "columnsVersion",
     array(select attname::text from pg_constraint join pg_attribute on attrelid = conrelid and attnum = any (conkey)
       where conrelid = root.oid and contype = 'p' order by array_position(conkey, attnum)) as key
   from ${USERS_RELATIONS},

@@ -5,25 +5,32 @@
  */
 
 import type { Client } from 'pg';
-import type { Millis } from '../../../model/time.ts';
 import { type Attempt, betweenTransactions } from '../../between-transactions.ts';
 import { UnrestorableData } from '../../store.ts';
-import { checksumsOf, type Part, partsOf, TRANSACTION_SETTINGS } from './data-parts.ts';
-import { USERS_RELATIONS } from './relations.ts';
+import { checksumsOf, type Part, partsOf } from './data-parts.ts';
+import type { Mirror } from './mirror.ts';
+import { checkOnlyDatabase, type Relation, relationsOf, USERS_RELATIONS } from './relations.ts';
+import {
+  changedRows,
+  type DatabaseState,
+  rowCountOf,
+  rowsOf,
+  type TableState,
+} from './table-state.ts';
+import { inShortTransaction, isConflict } from './transaction.ts';
 
 export interface Snapshot {
+  readonly tables: DatabaseState;
   /** Both maps are by the id of the part. */
   readonly checksums: ReadonlyMap<string, string>;
   readonly rows: ReadonlyMap<string, readonly string[]>;
 }
 
 /**
- * A session looks for a deadlock after it has waited for a second, and fails if it finds one. We
- * give up much sooner, so the application never finds one with us.
+ * A changed table with at most this many saved rows is rewritten whole. That costs little, and a
+ * query without ORDER BY then finds the rows in their saved order.
  */
-const LOCK_TIMEOUT: Millis = 50;
-/** The codes of a lock timeout and of a deadlock. */
-const CONFLICTS = ['55P03', '40P01'];
+const SMALL_TABLE = 100;
 
 /**
  * Turns off foreign keys and triggers for the transaction. On our own server the user lacks the
@@ -41,19 +48,19 @@ const LONG_HELD = `select format('%I.%I', nspname, relname) as id
   from ${USERS_RELATIONS} join pg_locks on relation = c.oid join pg_stat_activity using (pid)
   where granted and mode <> 'AccessShareLock' and xact_start < clock_timestamp() - interval '1 second'`;
 
-/** Keeps writers and `FOR UPDATE` out of the tables. Plain readers go on. */
-const lockTables = async (
+const tablesToLock = async (
   client: Client,
-  parts: readonly Part[],
+  relations: readonly Relation[],
   { failures }: Attempt,
-): Promise<void> => {
+): Promise<string[]> => {
   const longHeld = failures === 0 ? [] : (await client.query<{ id: string }>(LONG_HELD)).rows;
-  const tables = parts
-    .filter(({ id, isLockable }) => isLockable && !longHeld.some((table) => table.id === id))
+  const tables = relations
+    .filter(
+      ({ id, isView, mayLock }) => !isView && mayLock && !longHeld.some((table) => table.id === id),
+    )
     .map(({ id }) => `only ${id}`);
   // A job that never rests lets us in only if we take its tables in the order in which it does.
-  if (failures % 2 === 1) tables.reverse();
-  if (tables.length > 0) await client.query(`lock table ${tables.join(', ')} in exclusive mode`);
+  return failures % 2 === 1 ? tables.toReversed() : tables;
 };
 
 /** @throws UnrestorableData if the rows of a refreshed view differ from its saved rows */
@@ -65,7 +72,7 @@ const checkViews = async (
   const ids = refreshed.map(({ id }) => id).filter((id) => checksums.has(id));
   if (ids.length === 0) return;
   // A refresh may have filled or emptied a view, which is then read in another way.
-  const views = (await partsOf(client)).filter(({ id }) => ids.includes(id));
+  const views = partsOf(await relationsOf(client)).filter(({ id }) => ids.includes(id));
   const { byPart } = await checksumsOf(client, views);
   const different = ids.find((id) => byPart.get(id) !== checksums.get(id));
   if (different === undefined) return;
@@ -74,7 +81,7 @@ const checkViews = async (
   );
 };
 
-const writeChanged = async (
+const restoreParts = async (
   client: Client,
   parts: readonly Part[],
   saved: Snapshot,
@@ -89,27 +96,66 @@ const writeChanged = async (
   );
 };
 
-/** Restores the changed parts whose name `includes` accepts, in one transaction. */
+const restoreTable = async (
+  client: Client,
+  current: TableState,
+  saved: TableState | undefined,
+  { isOverdue }: Attempt,
+): Promise<void> => {
+  const { added, removed } = changedRows(saved, current);
+  if (added.length === 0 && removed.length === 0) return;
+  const { id, columns } = current.relation;
+  // An overdue attempt has no locks, so the rows may have changed again since they were read.
+  const isWhole = isOverdue || !saved || rowCountOf(saved) <= SMALL_TABLE;
+  if (isWhole) {
+    await client.query(`delete from only ${id}`);
+  } else {
+    const places = added.map(({ ctid }) => ctid);
+    await client.query(`delete from only ${id} where ctid = any ($1::tid[])`, [places]);
+  }
+  const missing = isWhole && saved ? rowsOf(saved) : removed;
+  if (missing.length === 0) return;
+  const names = columns
+    .filter(({ isGenerated }) => !isGenerated)
+    .map(({ name }) => client.escapeIdentifier(name))
+    .join();
+  await client.query(
+    `insert into ${id} (${names}) overriding system value select ${names} from unnest($1::text[]::${id}[])`,
+    [missing.map(({ text }) => text)],
+  );
+};
+
+/** Restores the changed tables and parts whose name `includes` accepts, in one transaction. */
 export const restoreSnapshot = async (
   client: Client,
+  mirror: Mirror,
   saved: Snapshot,
   includes: (name: string) => boolean,
 ): Promise<void> => {
-  const parts = (await partsOf(client)).filter(({ name }) => includes(name));
-  const restore = async (attempt: Attempt): Promise<void> => {
-    try {
-      // At this level, each statement sees what was committed before we got the locks.
-      await client.query(`begin isolation level read committed; ${TRANSACTION_SETTINGS};
-        set local lock_timeout = ${LOCK_TIMEOUT}; ${WITHOUT_TRIGGERS}`);
-      if (!attempt.isOverdue) await lockTables(client, parts, attempt);
-      await writeChanged(client, parts, saved);
-      await client.query('commit');
-    } catch (error) {
-      await client.query('rollback').catch(() => {}); // the first error has the reason
-      throw error;
+  await checkOnlyDatabase(client);
+  const relations = (await mirror.relations(client)).filter(({ name }) => includes(name));
+  const parts = partsOf(relations).filter(({ name }) => includes(name));
+  const read = (): Promise<DatabaseState> => mirror.read(client, { anySize: true });
+  const write = async (tables: DatabaseState, attempt: Attempt): Promise<void> => {
+    await client.query(WITHOUT_TRIGGERS);
+    for (const [id, table] of tables) {
+      if (includes(table.relation.name)) {
+        await restoreTable(client, table, saved.tables.get(id), attempt);
+      }
     }
+    await restoreParts(client, parts, saved);
   };
-  await betweenTransactions(restore, (error) =>
-    CONFLICTS.includes((error as { code?: string }).code ?? ''),
-  );
+  await betweenTransactions(async (attempt) => {
+    if (attempt.isOverdue) {
+      const tables = await inShortTransaction(client, 'repeatable read', read);
+      // At this level, a DELETE also removes the rows that a job has changed in the meantime.
+      return inShortTransaction(client, 'read committed', () => write(tables, attempt));
+    }
+    const locked = await tablesToLock(client, relations, attempt);
+    return inShortTransaction(client, 'repeatable read', async () => {
+      // This keeps writers and `FOR UPDATE` out of the tables. Plain readers go on.
+      if (locked.length > 0) await client.query(`lock table ${locked.join()} in exclusive mode`);
+      await write(await read(), attempt);
+    });
+  }, isConflict);
 };

@@ -1,111 +1,87 @@
 /**
  * Saves and restores the rows of a PostgreSQL database while the application stays connected. A
  * test of the application's data uses it to start each trial (one race or fault) from the same
- * state. It compares a checksum of each table, and rewrites only the tables that changed.
+ * state. It finds the changed rows through a mirror of the tables, and writes back only those.
  */
 
 import type { Client } from 'pg';
-import type { TableChanges } from '../../../model/table-changes.ts';
-import type { Endpoint } from '../../../model/topology.ts';
-import { netChanges } from '../../row-changes.ts';
-import { checkSize, type SqlStore, STATEMENT_LIMIT } from '../../store.ts';
+import { betweenTransactions } from '../../between-transactions.ts';
+import { checkSize, type SqlStore } from '../../store.ts';
 import { blockedStatements } from './blocked-statements.ts';
-import { newClient } from './client.ts';
-import {
-  checksumsOf,
-  OTHER_DATABASES,
-  partsOf,
-  queryEach,
-  TRANSACTION_SETTINGS,
-} from './data-parts.ts';
+import { checksumsOf, partsOf, queryEach } from './data-parts.ts';
 import { dumpDatabase } from './dump.ts';
-import { indirectNames, relationsOf, USERS_RELATIONS } from './relations.ts';
+import { Mirror } from './mirror.ts';
+import { checkOnlyDatabase, indirectNames, OTHER_DATABASES, USERS_RELATIONS } from './relations.ts';
 import { restoreSnapshot, type Snapshot } from './restore.ts';
-import { parseRow } from './row-text.ts';
+import { keptClient, type StoreTarget, withNewClient } from './store-connection.ts';
+import { changesBetween, checksumOf, rowCountOf } from './table-state.ts';
+import { inShortTransaction, isConflict, TRANSACTION_SETTINGS } from './transaction.ts';
 
 const TABLES_AND_SEQUENCES = `select from ${USERS_RELATIONS} where relkind in ('r', 'S')`;
 /** Finds what a dump of this database would miss: other databases, and stored settings. */
 const BEYOND_A_DUMP = `${OTHER_DATABASES} union all select from pg_db_role_setting`;
 
-const takeSnapshot = async (client: Client): Promise<Snapshot> => {
-  const parts = await partsOf(client);
+/** @throws UnrestorableData */
+const readData = async (client: Client, mirror: Mirror) => {
+  await checkOnlyDatabase(client);
+  const tables = await mirror.read(client);
+  const parts = partsOf(await mirror.relations(client));
   const { byPart, rowCount } = await checksumsOf(client, parts);
-  checkSize(rowCount, 'rows');
+  checkSize(
+    [...tables.values()].reduce((sum, table) => sum + rowCountOf(table), rowCount),
+    'rows',
+  );
+  return { tables, parts, checksums: byPart };
+};
+
+const takeSnapshot = async (client: Client, mirror: Mirror): Promise<Snapshot> => {
+  const { tables, parts, checksums } = await readData(client, mirror);
   const rows = await queryEach(
     client,
     parts.map(({ read }) => read),
   );
   return {
-    checksums: byPart,
+    tables,
+    checksums,
     rows: new Map(parts.map(({ id }, index) => [id, rows[index]?.flat() ?? []])),
   };
 };
 
-/** Lists all rows as added. */
-const allRows = async (client: Client): Promise<TableChanges[]> => {
-  const tables = (await relationsOf(client)).filter(({ isView }) => !isView);
-  const counts = await queryEach(
-    client,
-    tables.map(({ id }) => `select count(*) from only ${id}`),
-  );
-  checkSize(
-    counts.flat(2).reduce((sum, count) => sum + Number(count), 0),
-    'rows',
-  );
-  const texts = await queryEach(
-    client,
-    tables.map(({ id }) => `select (t.*)::text from only ${id} t`),
-  );
-  return tables.map(({ name, schema, key, columns }, index) => ({
-    table: tables.some((other) => other.name === name && other.schema !== schema)
-      ? `${schema}.${name}`
-      : name,
-    key,
-    added: texts[index]?.flat().map((text) => parseRow(text, columns)) ?? [],
-    removed: [],
-  }));
-};
-
-export const postgresStore = (endpoint: Endpoint, database: string): SqlStore => {
-  // Runs `work` on a new connection. None is kept, as a fault may restart the server.
-  const withClient = async <T>(work: (client: Client) => Promise<T>): Promise<T> => {
-    const client = await newClient(endpoint, 'redlock-chaos', {
-      database,
-      connectionTimeoutMillis: STATEMENT_LIMIT,
-    });
-    await client.connect();
-    try {
-      return await work(client);
-    } finally {
-      await client.end();
-    }
-  };
+export const postgresStore = (target: StoreTarget): SqlStore => {
+  const connection = keptClient(target);
+  const mirror = new Mirror();
   // All statements of `work` see the same snapshot of the data.
+  const inSnapshot = <T>(work: (client: Client) => Promise<T>): Promise<T> =>
+    connection.use((client) =>
+      betweenTransactions(
+        () => inShortTransaction(client, 'repeatable read', () => work(client)),
+        isConflict,
+      ),
+    );
+  // This has a connection of its own, so it need not wait for a restore, and the user's SQL leaves
+  // no settings or locks in the kept session.
   const inTransaction = <T>(work: (client: Client) => Promise<T>): Promise<T> =>
-    withClient(async (client) => {
+    withNewClient(target, async (client) => {
       await client.query(`begin isolation level repeatable read; ${TRANSACTION_SETTINGS}`);
       return work(client);
     });
+  const readTables = () => inSnapshot((client) => mirror.read(client));
   return {
-    fingerprints: () =>
-      inTransaction(async (client) => {
-        const { byPart, rowCount } = await checksumsOf(client, await partsOf(client));
-        checkSize(rowCount, 'rows');
-        return byPart;
-      }),
+    async fingerprints() {
+      const { tables, checksums } = await inSnapshot((client) => readData(client, mirror));
+      const ofTables = [...tables].map(([id, table]) => [id, checksumOf(table)] as const);
+      return new Map([...ofTables, ...checksums]);
+    },
     async save() {
-      const saved = await inTransaction(takeSnapshot);
-      return (includes) => withClient((client) => restoreSnapshot(client, saved, includes));
+      const saved = await inSnapshot((client) => takeSnapshot(client, mirror));
+      return (includes) =>
+        connection.use((client) => restoreSnapshot(client, mirror, saved, includes));
     },
     async watchRows() {
-      const before = (await inTransaction(allRows)).map((table) => ({
-        ...table,
-        added: [],
-        removed: table.added,
-      }));
-      return async () => netChanges([...before, ...(await inTransaction(allRows))]);
+      const before = await readTables();
+      return async () => changesBetween(before, await readTables());
     },
-    indirectNames: () => inTransaction(indirectNames),
+    indirectNames: () => inSnapshot(indirectNames),
     blockedStatements: () => inTransaction(blockedStatements),
     isEmpty: () =>
       inTransaction(async (client) => (await client.query(TABLES_AND_SEQUENCES)).rows.length === 0),
@@ -113,7 +89,7 @@ export const postgresStore = (endpoint: Endpoint, database: string): SqlStore =>
       inTransaction(async (client) =>
         (await client.query(BEYOND_A_DUMP)).rows.length > 0
           ? undefined
-          : [await dumpDatabase(endpoint, database)],
+          : [await dumpDatabase(target.endpoint, target.database)],
       ),
     load: (statements) =>
       inTransaction(async (client) => {
@@ -126,5 +102,6 @@ export const postgresStore = (endpoint: Endpoint, database: string): SqlStore =>
         const { rows, fields } = await client.query({ name: 'invariant', text, rowMode: 'array' });
         return rows.map((row) => fields.map(({ name }, index) => [name, row[index]] as const));
       }),
+    [Symbol.dispose]: () => connection[Symbol.dispose](),
   };
 };

@@ -233,7 +233,8 @@ export class DataBed implements AsyncDisposable {
     return this.testbed.tap.setTrap({ ...spec, holds, scope });
   }
 
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.#close();
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.stores[Symbol.asyncDispose]();
+    await this.#close();
   }
 }

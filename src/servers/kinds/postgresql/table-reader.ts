@@ -1,0 +1,112 @@
+/** Brings the state of one PostgreSQL table up to date, and fetches as few rows as it can. */
+
+import type { Client } from 'pg';
+import { type Chunk, pageOf, type RowVersion, rowCountOf } from './table-state.ts';
+
+type Chunks = ReadonlyMap<number, Chunk>;
+
+/** What a scan of the table has found, in the snapshot of the current transaction. */
+export interface Scan {
+  readonly rowCount: number;
+  /** Includes every version that is newer than the earlier state. */
+  readonly recent: readonly Pick<RowVersion, 'ctid' | 'xmin'>[];
+}
+
+/** Since this version, the server reads a range of pages without scanning the whole table. */
+const HAS_RANGE_SCANS = 140_000;
+const PAGES_PER_CHUNK = 8;
+const MOST_PAGES = 2 ** 32 - 1;
+
+/** The hash has 53 bits, so that it fits a JavaScript number. */
+const versionsSql = (id: string, condition: string): string =>
+  `select ctid, xmin, text, (hashtextextended(text, 0) >> 11)::float8 as hash
+  from (select ctid, xmin, (t.*)::text from only ${id} t where ${condition} offset 0) versions (ctid, xmin, text)`;
+
+/** Lists the remaining places of each chunk that has fewer rows than expected. */
+const shrunkChunksSql = (id: string): string => {
+  const rowsOfChunk = `from only ${id} t where t.ctid >= chunk.first and t.ctid < chunk.next`;
+  return `select chunk.index, (select string_agg(ctid::text, ' ') ${rowsOfChunk}) as places
+    from unnest($1::int[], $2::tid[], $3::tid[], $4::int[]) chunk (index, first, next, size)
+    where (select count(*) ${rowsOfChunk}) <> chunk.size`;
+};
+
+const hasSameVersions = (one: Chunk, other: Chunk): boolean =>
+  one.size === other.size &&
+  [...one.values()].every(({ ctid, xmin, text }) => {
+    const version = other.get(ctid);
+    return version?.xmin === xmin && version.text === text;
+  });
+
+export class TableReader {
+  readonly #client: Client;
+  readonly #pagesPerChunk: number;
+
+  /** `serverVersion` is the setting `server_version_num`. */
+  constructor(client: Client, serverVersion: number) {
+    this.#client = client;
+    this.#pagesPerChunk = serverVersion >= HAS_RANGE_SCANS ? PAGES_PER_CHUNK : MOST_PAGES;
+  }
+
+  /** Fetches every row. The result shares the chunks of `earlier` that turn out to be the same. */
+  async readAll(id: string, earlier: Chunks | undefined): Promise<Chunks> {
+    const { rows } = await this.#client.query<RowVersion>(versionsSql(id, 'true'));
+    const chunks = this.#withVersions(new Map(), rows);
+    for (const [index, chunk] of earlier ?? []) {
+      if (hasSameVersions(chunk, chunks.get(index) ?? new Map())) chunks.set(index, chunk);
+    }
+    return chunks;
+  }
+
+  /**
+   * Fetches the new versions. Together with the earlier ones they include every current row, so
+   * equal counts prove that no version has gone.
+   */
+  async readChanges(id: string, earlier: Chunks, { rowCount, recent }: Scan): Promise<Chunks> {
+    const places = recent
+      .filter(({ ctid, xmin }) => earlier.get(this.#chunkOf(ctid))?.get(ctid)?.xmin !== xmin)
+      .map(({ ctid }) => ctid);
+    let chunks = earlier;
+    if (places.length > 0) {
+      const sql = versionsSql(id, 'ctid = any ($1::tid[])');
+      const { rows } = await this.#client.query<RowVersion>(sql, [places]);
+      chunks = this.#withVersions(earlier, rows);
+    }
+    return rowCountOf({ chunks }) === rowCount ? chunks : this.#withoutDeleted(id, chunks);
+  }
+
+  #chunkOf(ctid: string): number {
+    return Math.floor(pageOf(ctid) / this.#pagesPerChunk);
+  }
+
+  #withVersions(chunks: Chunks, versions: readonly RowVersion[]): Map<number, Chunk> {
+    const changed = new Map<number, Map<string, RowVersion>>();
+    for (const version of versions) {
+      const index = this.#chunkOf(version.ctid);
+      const chunk = changed.get(index) ?? new Map(chunks.get(index));
+      changed.set(index, chunk.set(version.ctid, version));
+    }
+    return new Map([...chunks, ...changed]);
+  }
+
+  async #withoutDeleted(id: string, chunks: Chunks): Promise<Chunks> {
+    const indexes = [...chunks.keys()];
+    const startOf = (index: number): string => `(${index * this.#pagesPerChunk},0)`;
+    const { rows } = await this.#client.query<{ index: number; places: string | null }>(
+      shrunkChunksSql(id),
+      [
+        indexes,
+        indexes.map(startOf),
+        indexes.map((index) => startOf(index + 1)),
+        [...chunks.values()].map(({ size }) => size),
+      ],
+    );
+    const remaining = new Map(chunks);
+    for (const { index, places } of rows) {
+      const current = new Set(places?.split(' '));
+      const versions = [...(chunks.get(index) ?? [])].filter(([ctid]) => current.has(ctid));
+      if (versions.length > 0) remaining.set(index, new Map(versions));
+      else remaining.delete(index);
+    }
+    return remaining;
+  }
+}

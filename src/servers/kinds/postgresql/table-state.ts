@@ -1,0 +1,91 @@
+/**
+ * The rows of a PostgreSQL table at one moment, in memory. They are grouped into *chunks* by the
+ * pages on which the server stores them. A state never changes, and a later state shares every
+ * chunk that has stayed the same. So keeping a state is free, and comparing two of them takes only
+ * as long as there are changed chunks.
+ */
+
+import type { TableChanges } from '../../../model/table-changes.ts';
+import { differenceOf, netChanges, type RowDifference } from '../../row-changes.ts';
+import type { Relation } from './relations.ts';
+import { parseRow } from './row-text.ts';
+
+/** An UPDATE never changes a version, but makes a new one. */
+export interface RowVersion {
+  /** Its page and its slot there, such as `(0,7)`. A later version may get the same place. */
+  readonly ctid: string;
+  /** The transaction that wrote it. */
+  readonly xmin: string;
+  readonly text: string;
+  readonly hash: number;
+}
+
+/** By `ctid`. */
+export type Chunk = ReadonlyMap<string, RowVersion>;
+
+export interface TableState {
+  readonly relation: Relation;
+  readonly chunks: ReadonlyMap<number, Chunk>;
+}
+
+/** By the id of the table. */
+export type DatabaseState = ReadonlyMap<string, TableState>;
+
+export const pageOf = (ctid: string): number => Number.parseInt(ctid.slice(1), 10);
+const slotOf = (ctid: string): number => Number.parseInt(ctid.slice(ctid.indexOf(',') + 1), 10);
+
+export const rowCountOf = ({ chunks }: Pick<TableState, 'chunks'>): number =>
+  [...chunks.values()].reduce((sum, { size }) => sum + size, 0);
+
+/** All rows, in the order in which a scan of the table finds them. */
+export const rowsOf = ({ chunks }: TableState): RowVersion[] =>
+  [...chunks.values()]
+    .flatMap((chunk) => [...chunk.values()])
+    .sort((a, b) => pageOf(a.ctid) - pageOf(b.ctid) || slotOf(a.ctid) - slotOf(b.ctid));
+
+/** A checksum of the values, which ignores the order of the rows. */
+export const checksumOf = (table: TableState): string => {
+  let sum = 0n;
+  for (const chunk of table.chunks.values()) {
+    for (const { hash } of chunk.values()) sum += BigInt(hash);
+  }
+  return `${rowCountOf(table)},${sum}`;
+};
+
+/** The rows of `table` for which `other` has no equal row in the same place. */
+const displacedRows = (
+  table: TableState | undefined,
+  other: TableState | undefined,
+): RowVersion[] =>
+  [...(table?.chunks ?? [])].flatMap(([index, chunk]) => {
+    const otherChunk = other?.chunks.get(index);
+    if (chunk === otherChunk) return [];
+    return [...chunk.values()].filter(({ ctid, text }) => otherChunk?.get(ctid)?.text !== text);
+  });
+
+/** A table without a state counts as empty. */
+export const changedRows = (
+  before: TableState | undefined,
+  after: TableState | undefined,
+): RowDifference<RowVersion> =>
+  differenceOf(displacedRows(before, after), displacedRows(after, before), ({ text }) => text);
+
+const namedValues = (rows: readonly RowVersion[], table: TableState | undefined) =>
+  rows.map(({ text }) => parseRow(text, table?.relation.columns ?? []));
+
+export const changesBetween = (before: DatabaseState, after: DatabaseState): TableChanges[] => {
+  const relations = [...new Map([...before, ...after]).values()].map(({ relation }) => relation);
+  return netChanges(
+    relations.flatMap(({ id, name, schema, key }) => {
+      const { added, removed } = changedRows(before.get(id), after.get(id));
+      if (added.length === 0 && removed.length === 0) return [];
+      const isAmbiguous = relations.some((other) => other.name === name && other.schema !== schema);
+      return {
+        table: isAmbiguous ? `${schema}.${name}` : name,
+        key,
+        added: namedValues(added, after.get(id)),
+        removed: namedValues(removed, before.get(id)),
+      };
+    }),
+  );
+};
