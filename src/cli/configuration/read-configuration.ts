@@ -7,7 +7,7 @@
 
 import { existsSync } from 'node:fs';
 import type { Option } from 'commander';
-import { isMap, isScalar, LineCounter, parseDocument } from 'yaml';
+import { isMap, isScalar, LineCounter, parseDocument, type YAMLError } from 'yaml';
 import { LOCKS } from '../../locks/built-in/catalogue.ts';
 import type { LogSource } from '../../logs/sources/log-source.ts';
 import { UsageError, unreadable } from '../../model/errors.ts';
@@ -26,6 +26,7 @@ import { readJson } from '../stored-runs/read-document.ts';
 import { readSaved } from '../stored-runs/read-saved.ts';
 import { type TestFlags, testOptions } from '../test-options.ts';
 import { logSourcesIn } from './log-sources.ts';
+import { CODE_OPTIONS, checkNotMisread, endsInCode } from './misread-values.ts';
 import { convertBodies } from './request-bodies.ts';
 import { restoreTexts } from './written-values.ts';
 
@@ -67,6 +68,17 @@ interface Entry {
 /** Matches a line with a placeholder such as `{port}` that no quote precedes. */
 const UNQUOTED_PLACEHOLDER = /(?<!["'].*)\{[\w.-]+\}/;
 
+/** `lines` end with the line of the problem. Undefined if quotes are unlikely to help. */
+const quotingHintFor = (lines: readonly string[], { code }: YAMLError): string | undefined => {
+  if (code === 'DUPLICATE_KEY' || code === 'TAB_AS_INDENT') return undefined;
+  if (UNQUOTED_PLACEHOLDER.test(lines.at(-1) ?? '')) {
+    return 'Put a value with a placeholder in quotes.';
+  }
+  return endsInCode(lines)
+    ? 'If the value contains ": ", or begins with a sign such as ! or [, put it in quotes.'
+    : undefined;
+};
+
 const entriesOfFile = (file: string): Entry[] => {
   const source = readSaved(file);
   const lines = new LineCounter();
@@ -78,12 +90,12 @@ const entriesOfFile = (file: string): Entry[] => {
   });
   const [problem] = [...document.errors, ...document.warnings];
   if (problem) {
-    const problemLine = source.split('\n')[lines.linePos(problem.pos[0]).line - 1] ?? '';
-    if (!UNQUOTED_PLACEHOLDER.test(problemLine)) throw unreadable(file, problem);
-    throw new UsageError(unreadable(file, problem).message, {
-      hint: 'Put a value with a placeholder in quotes.',
-      cause: problem,
-    });
+    const hint = quotingHintFor(
+      source.split('\n').slice(0, lines.linePos(problem.pos[0]).line),
+      problem,
+    );
+    if (hint === undefined) throw unreadable(file, problem);
+    throw new UsageError(unreadable(file, problem).message, { hint, cause: problem });
   }
   const { contents } = document;
   if (contents === null) return [];
@@ -92,6 +104,7 @@ const entriesOfFile = (file: string): Entry[] => {
       hint: 'Write one on each line, such as `on: sentinel`.',
     });
   }
+  checkNotMisread(document, { file, source, lines });
   convertBodies(document, source, file);
   // YAML reads a value such as `{port}` as a map. This turns it back into text, in the document.
   restoreTexts(document, source);
@@ -154,8 +167,9 @@ const withoutSelfReference = (text: string): string =>
  */
 const textsOf = (name: string, value: unknown): string[] => {
   if (Array.isArray(value)) return value.flatMap((item) => textsOf(name, item));
-  // `call-answer` is the body of an HTTP response, so it is never split into names and values.
-  if (!isRecord(value) || name === 'call-answer') return [textOf(`--${name}`, value)];
+  // A command, a query and the body of an HTTP response are never split into names and values.
+  const takesNoMap = name === 'call-answer' || CODE_OPTIONS.includes(name);
+  if (!isRecord(value) || takesNoMap) return [textOf(`--${name}`, value)];
   // `--accept` is written `scenario: reason`. A key without a value stands alone, as in
   // `--env NAME`.
   const separator = name === 'accept' ? ': ' : '=';

@@ -1,0 +1,94 @@
+/**
+ * Refuses the values of the configuration file that YAML would silently change. In a shell command
+ * or in SQL, `: `, a leading `!` and brackets are ordinary text. To YAML they make a map, a tag and
+ * a list, and an invariant that has lost one of them may always hold.
+ */
+import {
+  type Document,
+  isAlias,
+  isMap,
+  isNode,
+  isPair,
+  isScalar,
+  isSeq,
+  type LineCounter,
+  type Node,
+  Scalar,
+  visit,
+} from 'yaml';
+import { UsageError } from '../../model/errors.ts';
+import { HEADER_KEYS, isPlaceholder, REQUEST_KEYS, sourceOf } from './written-values.ts';
+
+/** The options that take a shell command, SQL or a regular expression, and never a map. */
+export const CODE_OPTIONS = [
+  'load',
+  'setup',
+  'verify',
+  'verify-sql',
+  'prepare',
+  'state',
+  'refused-if',
+  'data',
+];
+
+/** These options take maps too, whose values may be commands or other code. */
+const OPTIONS_WITH_CODE = [...CODE_OPTIONS, 'server', 'command', ...REQUEST_KEYS, ...HEADER_KEYS];
+
+const PUT_IN_QUOTES = 'Put it in quotes.';
+
+/** Whether the last of these lines belongs to an option whose text may need quotes. */
+export const endsInCode = (lines: readonly string[]): boolean => {
+  const option = lines.flatMap((line) => /^([\w-]+)\s*:/.exec(line)?.[1] ?? []).at(-1);
+  return OPTIONS_WITH_CODE.includes(option ?? '');
+};
+
+/** Matches a condition of the shell's `[ … ]`, such as `-e file` or `$STOCK -ge 0`. */
+const SHELL_TEST = /^-[a-zA-Z] |^\S+ (?:==?|!=|-eq|-ne|-[lg][te]) \S+(?: -[ao] .*)?$/;
+
+const isShellTest = (node: Node): boolean => {
+  const [item, ...others] = isSeq(node) && node.flow ? node.items : [];
+  const isOneText = isScalar(item) && item.type === Scalar.PLAIN && others.length === 0;
+  return isOneText && SHELL_TEST.test(String(item.value));
+};
+
+/** `server` takes a map from names to commands, and a name has no spaces. */
+const isSplitText = (option: string, node: Node): boolean =>
+  isMap(node) &&
+  (CODE_OPTIONS.includes(option) ||
+    (option === 'server' && node.items.some(({ key }) => /\s/.test(String(key)))));
+
+/** What YAML has made of the text. Undefined if it has read the value as it was meant. */
+const misreadingOf = (option: string, node: Node, document: Document): string | undefined => {
+  if (isAlias(node)) {
+    return node.resolve(document) ? undefined : 'YAML reads the * at its start as an alias';
+  }
+  if (node.tag?.startsWith('!')) return 'YAML reads the ! at its start as a tag, and drops it';
+  if (isSplitText(option, node)) return 'YAML reads it as a map, because of its ": " or its braces';
+  if (option === 'refused-if' && isSeq(node)) return 'YAML reads it as a list';
+  return isShellTest(node) ? 'YAML reads its brackets as a list, and drops them' : undefined;
+};
+
+interface ConfigurationFile {
+  readonly file: string;
+  readonly source: string;
+  readonly lines: LineCounter;
+}
+
+/** @throws UsageError naming the file, the line and the option */
+export const checkNotMisread = (
+  document: Document,
+  { file, source, lines }: ConfigurationFile,
+): void =>
+  visit(document, (_, node, path) => {
+    const pair = path.find(isPair);
+    const option = String(pair?.key);
+    if (!isNode(node) || node === pair?.key || !OPTIONS_WITH_CODE.includes(option)) return;
+    // `restoreTexts` turns a lone placeholder back into text.
+    if (node.tag === undefined && isPlaceholder(sourceOf(node, source))) return;
+    const misreading = misreadingOf(option, node, document);
+    if (misreading === undefined) return;
+    const { line } = lines.linePos(node.range?.[0] ?? 0);
+    throw new UsageError(`${file}, line ${line}: ${option}: ${misreading}`, {
+      hint: PUT_IN_QUOTES,
+    });
+  });
