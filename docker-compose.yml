@@ -50,6 +50,8 @@ x-etcd-pod: &etcd-pod
 #
 # No password is asked, and a superuser may run programs and read files. So the superuser cannot log in. `postgres` is an ordinary role that owns
 # its database. It lacks CREATEROLE, with which it could grant itself those rights before PostgreSQL 16.
+#
+# The log is kept in the run's folder. It leaves out failed statements and their errors, because both contain the values of rows.
 x-postgresql: &postgresql
   <<: *process
   image: ${POSTGRES_IMAGE:-postgres:15.18-bookworm}
@@ -79,7 +81,7 @@ x-postgresql: &postgresql
         fi
         cp -r "$$made" data
       fi
-      exec $$as postgres -D data -c timezone=GMT -c unix_socket_directories= -c dynamic_shared_memory_type=mmap -c shared_buffers=16MB -c jit=off -c autovacuum=off -c fsync=off -c full_page_writes=off "$$@"
+      exec $$as postgres -D data -c timezone=GMT -c unix_socket_directories= -c dynamic_shared_memory_type=mmap -c shared_buffers=16MB -c jit=off -c autovacuum=off -c fsync=off -c full_page_writes=off -c log_min_messages=log -c log_min_error_statement=panic -c log_error_verbosity=terse "$$@"
 
 # Servers tell each other their real addresses and call back there, so native/preload.c leads what they connect to through their links. A session
 # may last from a second to an hour. The public image has its jars in a folder of its own, and logs every request unless logback.xml says
@@ -503,7 +505,8 @@ services:
   # MariaDB, for `--data mysql` and `--on mysql`. A run puts it into a pod that it has anyway, and appends the port. The user `app` has no password,
   # and so its only global privilege is PROCESS, which shows who waits for a lock. The system tables are made once, and copied, so the name of their
   # folder must change whenever they do. Newer versions are set to behave as 10.11 does. Their snapshot isolation refuses a lost update that MySQL
-  # allows, and the test cannot read queries through their TLS.
+  # allows, and the test cannot read queries through their TLS. With more warnings, the log would quote a query whose sort was aborted, and the
+  # log is kept in the run's folder.
   mysql:
     <<: *process
     image: ${MARIADB_IMAGE:-mariadb:10.11.14}
@@ -518,7 +521,7 @@ services:
         set -e
         set -- mariadbd --no-defaults --user="$$(id -u)" --socket= --skip-name-resolve --character-set-server=utf8mb4 --innodb-buffer-pool-size=32M \
           --innodb-log-file-size=4M --innodb-use-native-aio=0 --innodb-flush-method=fsync --debug-no-sync --innodb-flush-log-at-trx-commit=2 \
-          --loose-innodb-snapshot-isolation=0 --skip-ssl "$$@"
+          --loose-innodb-snapshot-isolation=0 --skip-ssl --log-warnings=1 "$$@"
         if [ ! -s kept ]; then
           made="${REDLOCK_CHAOS_CACHE:-/tmp}/$$(mariadbd --version | tr -cd '[:alnum:].')-process"
           if [ ! -d "$$made" ]; then
