@@ -1,10 +1,11 @@
 import { expect, it } from 'vitest';
+import { InfrastructureError } from '../../model/errors.ts';
 import { serviceOptionsIn } from '../custom-lock/service-options.ts';
 import { wordsOfService } from '../custom-lock/service-words.ts';
 import { DEFAULTS } from '../run-flags.ts';
 import { partWithoutRuns } from '../selection/part-of-cells.ts';
 import { bugNamed, type TestFlags } from '../test-options.ts';
-import { unusedLoadsNotice } from './unused-requests.ts';
+import { unusedLoadsNotice, withUnsentRequests } from './unused-requests.ts';
 
 const optionsOf = (flags: Partial<TestFlags>) =>
   serviceOptionsIn({ ...DEFAULTS, ...flags }, ['shop']) ?? {};
@@ -76,6 +77,17 @@ it('says that only the last load is used, unless the serial check races them', (
   );
   expect(unusedLoadsNotice(optionsOf({ load, verifySerial: true }))).toBeUndefined();
   expect(unusedLoadsNotice(optionsOf({ load: './a' }))).toBeUndefined();
+});
+
+it('explains why `run` asks for a load although requests are configured', () => {
+  expect(
+    withUnsentRequests(new InfrastructureError('no lock', { hint: 'Add --load.' })),
+  ).toMatchObject({
+    exitCode: 4,
+    hint: expect.stringMatching(/^Add --load\. .* only by `redlock-chaos test`/),
+  });
+  const unrelated = new InfrastructureError('no Redis', { hint: 'Install it.' });
+  expect(withUnsentRequests(unrelated)).toBe(unrelated);
 });
 
 it('passes on the ignored columns and tables, and not the ignored bugs', () => {
