@@ -65,3 +65,42 @@ export const breachedRun = (scenario: string, ...breaches: readonly Breach[]): R
     mistakes: breaches.map(({ name }) => name),
   });
 };
+
+/** A race that the serial check has found: an order is both paid and cancelled. */
+export const CANCEL_RACE = {
+  name: 'data:race',
+  title: 'POST /cancel races with POST /pay',
+  advice: 'Lock the row when you read it.',
+  difference: {
+    rows: [
+      { what: 'replies', inTurn: '200, 409', atOnce: '200, 200' },
+      { what: 'orders.state', inTurn: 'paid', atOnce: 'cancelled' },
+      { what: 'payments', inTurn: '1 new row', atOnce: '1 new row' },
+    ],
+    order: ['POST /pay', 'POST /cancel'],
+    ignorable: ['column:orders.state', 'table:payments'],
+  },
+  proof: [
+    { at: 1e9, line: 7, actor: 'c1', node: 'data', text: 'SELECT orders', outcome: '1 row' },
+    { at: 2e9, line: 9, actor: 'c2', node: 'data', text: 'UPDATE orders', outcome: '1 row' },
+  ],
+} satisfies Breach;
+
+/** A run of the data's test that shows this race. */
+export const racedRun = (breach: Breach): RunResult => {
+  const text = 'Two requests at once ended as no order of them does.';
+  const finding = {
+    check: 'data',
+    text,
+    contenders: ['c1', 'c2'],
+    lines: [9],
+    counts: true,
+    breach,
+  } as const;
+  return failedRun({
+    scenario: 'data/race',
+    checks: [check('data', 'fail', 'races', '1', [finding])],
+    outcome: [text],
+    mistakes: [breach.name],
+  });
+};

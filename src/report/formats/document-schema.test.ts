@@ -9,7 +9,13 @@ import { expect, it } from 'vitest';
 import { bytesOf, HistoryBuilder } from '../../history/history-builder.fixture.ts';
 import { checkHistory } from '../../judge/check-history.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import { breachedRun, FOREIGN_DELETE, failedRun } from '../breach.fixture.ts';
+import {
+  breachedRun,
+  CANCEL_RACE,
+  FOREIGN_DELETE,
+  failedRun,
+  racedRun,
+} from '../breach.fixture.ts';
 import { RECORDED } from '../recorded.fixture.ts';
 import { reported } from '../reported.fixture.ts';
 import { result } from '../result.fixture.ts';
@@ -51,6 +57,7 @@ it('fits documents of now and of earlier runs, field by field', async () => {
     ...reported().runs,
     stored,
     breachedRun('late-release', FOREIGN_DELETE),
+    racedRun(CANCEL_RACE),
     failedRun({
       mistakes: ['mutual-exclusion:overrun'],
       precaution: 'no-renewal',

@@ -135,12 +135,29 @@ const proofLine = z.looseObject({
   answeredAt: z.exactOptional(nanos),
 });
 
+const difference = z
+  .looseObject({
+    rows: z.array(
+      z.looseObject({
+        what: z.string().describe('such as replies, orders.state or payments'),
+        inTurn: z.string().describe('one after the other; values of rows only with --show-values'),
+        atOnce: z.string().describe('at once; values of rows only with --show-values'),
+      }),
+    ),
+    order: z
+      .array(z.string())
+      .describe('the names of the requests, in the order that inTurn shows'),
+    ignorable: z.array(z.string()).describe('the values of --ignore that would accept it'),
+  })
+  .describe('from the serial check: how requests at once ended, beside the most similar order');
+
 const breach = z.looseObject({
   title: z.exactOptional(
     z.string().describe('the mistake, where the proof names it more closely than `name`'),
   ),
   name: nameOf<BreachName>('such as release:foreign-delete'),
   advice: z.string().describe('what to change'),
+  difference: z.exactOptional(difference),
   proof: z.array(proofLine).describe('in the order of time'),
   zero: z.exactOptional(
     z
@@ -350,6 +367,7 @@ const entries = z.array(
     name: z.exactOptional(z.string().describe('of a breach, a precaution, or else a violation')),
     title: z.exactOptional(z.string()),
     advice: z.exactOptional(sentences.describe('empty if the cause is not known')),
+    difference: z.exactOptional(difference),
     causeUnknown: z.exactOptional(
       z.literal(true).describe('among bugs: these runs failed, and nothing proves a bug'),
     ),

@@ -5,6 +5,7 @@
  * is public, and `document-schema.ts` has its schema.
  */
 
+import type { Difference } from '../../model/duty.ts';
 import { grouped } from '../../model/grouped.ts';
 import type { QuestionId } from '../../model/question.ts';
 import { hasEndedEarly } from '../../model/test-facts.ts';
@@ -35,6 +36,8 @@ export interface GroupEntry {
   readonly name?: string;
   readonly title?: string;
   readonly advice?: readonly string[];
+  /** Set if the serial check has found the bug. */
+  readonly difference?: Difference;
   /** Marks an entry of `bugs` whose runs failed although nothing proves a bug. */
   readonly causeUnknown?: true;
   readonly scenarios: readonly string[];
@@ -55,6 +58,7 @@ const groupsOf = ({ groups }: Scorecard): Groups => {
           name: mistake.name,
           title: mistake.title,
           advice: mistake.advice,
+          ...(mistake.breach?.difference && { difference: mistake.breach.difference }),
         };
         const causeFields = wanted === 'cause-unknown' && ({ causeUnknown: true } as const);
         return {

@@ -6,6 +6,12 @@
  */
 
 import { duration, plural } from '../../model/phrases.ts';
+import {
+  differenceTable,
+  IGNORE_OFFER,
+  ignoreOptionOf,
+  orderInWords,
+} from '../outcome/difference-in-words.ts';
 import { remedyLabelOf } from '../outcome/mistake-in-words.ts';
 import { proofInWords } from '../outcome/proof-in-words.ts';
 import { narrativeOf, runNameOf, shortTitleOf } from '../outcome/run-in-words.ts';
@@ -165,16 +171,24 @@ const prose = (text: string): string =>
  * A bug or a missing safeguard: its title, the requests that prove it (`breach`), and the advice.
  * `shownBy` are the runs in which it appeared.
  */
-const mistakeBlocks = ({ kind, title, breach, advice, shownBy }: SharedMistake): string[] => [
-  `#### ${prose(title)}`,
-  ...(breach
-    ? [
-        `In ${[...new Set(shownBy.map(nameOf))].slice(0, MAX_DETAILED_RUNS).join(', ')}:`,
-        codeBlock(proofInWords(breach)),
-      ]
-    : []),
-  ...advice.map((text) => `**${remedyLabelOf({ kind })}:** ${prose(text)}`),
-];
+const mistakeBlocks = ({ kind, title, breach, advice, shownBy }: SharedMistake): string[] => {
+  const difference = breach?.difference;
+  const ignoreOption = ignoreOptionOf(difference);
+  return [
+    `#### ${prose(title)}`,
+    ...(difference
+      ? [codeBlock(differenceTable(difference)), ...orderInWords(difference).map(prose)]
+      : []),
+    ...(breach
+      ? [
+          `In ${[...new Set(shownBy.map(nameOf))].slice(0, MAX_DETAILED_RUNS).join(', ')}:`,
+          codeBlock(proofInWords(breach)),
+        ]
+      : []),
+    ...advice.map((text) => `**${remedyLabelOf({ kind })}:** ${prose(text)}`),
+    ...(ignoreOption === undefined ? [] : [`${IGNORE_OFFER}:`, codeBlock([ignoreOption])]),
+  ];
+};
 
 export const renderMarkdown = (reported: Reported): string => {
   const card = scorecardOf(reported);

@@ -6,9 +6,11 @@
 
 import type { Mistake } from '../../judge/verdict/mistakes.ts';
 import type { Breach } from '../../model/duty.ts';
+import { IGNORE_OFFER, ignoreOptionOf } from '../outcome/difference-in-words.ts';
 import { remedyLabelOf } from '../outcome/mistake-in-words.ts';
 import { runNameOf } from '../outcome/run-in-words.ts';
 import type { ScoredRun } from '../scorecard/scored-run.ts';
+import { differenceHtml } from './difference.ts';
 import { sequenceDiagram } from './sequence-diagram.ts';
 import { html, prose } from './text.ts';
 
@@ -30,12 +32,15 @@ export const mistakeOf = (
   const links = elsewhere.map(
     ({ index, result }) => `<a href="#run-${index}">${html(runNameOf(result))}</a>`,
   );
+  const ignoreOption = ignoreOptionOf(breach?.difference);
   return [
     `<div class="mistake ${kind}"><h3>${html(title)}</h3>`,
+    breach?.difference ? differenceHtml(breach.difference) : '',
     breach ? sequenceDiagram(breach) : '',
     ...advice.map(
       (text) => `<p class="change"><b>${remedyLabelOf({ kind })}:</b> ${prose(text)}</p>`,
     ),
+    ignoreOption === undefined ? '' : `<p>${IGNORE_OFFER} <code>${html(ignoreOption)}</code></p>`,
     links.length === 0
       ? ''
       : `<p><small>Seen beside another bug in ${links.join(', ')}.</small></p>`,

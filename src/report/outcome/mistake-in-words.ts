@@ -6,6 +6,12 @@
 
 import type { Mistake } from '../../judge/verdict/mistakes.ts';
 import { checkOf } from '../../model/failures.ts';
+import {
+  differenceTable,
+  IGNORE_OFFER,
+  ignoreOptionOf,
+  orderInWords,
+} from './difference-in-words.ts';
 import { proofInWords } from './proof-in-words.ts';
 
 const MISTAKE_LABELS = {
@@ -21,9 +27,16 @@ export const remedyLabelOf = ({ kind }: Pick<Mistake, 'kind'>): string =>
 export const mistakeInWords = ({ kind, title, breach, advice }: Mistake): string[] => {
   // `breach` is the rule that was broken. The rules of the check `data` are about the application.
   const isInApplication = breach && checkOf(breach.name) === 'data';
+  const difference = breach?.difference;
+  const evidence = [
+    ...(difference ? [...differenceTable(difference), ...orderInWords(difference)] : []),
+    ...(breach ? proofInWords(breach) : []),
+  ];
+  const ignoreOption = ignoreOptionOf(difference);
   return [
     `${isInApplication ? 'Bug in the application' : MISTAKE_LABELS[kind]}: ${title}`,
-    ...(breach ? proofInWords(breach).map((line) => `  ${line}`) : []),
+    ...evidence.map((line) => `  ${line}`),
     ...(advice === undefined ? [] : [`${remedyLabelOf({ kind })}: ${advice}`]),
+    ...(ignoreOption === undefined ? [] : [`${IGNORE_OFFER} ${ignoreOption}`]),
   ];
 };

@@ -1,15 +1,18 @@
 /**
  * Draws a mistake in the terminal. A mistake is a bug in the lock or a missing precaution (an
  * optional safeguard, such as renewal). It is shown with its title, the scenarios that revealed it,
- * the requests that prove it, and advice.
+ * the difference that the serial check has found, the requests that prove it, and advice.
  */
 
 import type { Mistake } from '../../judge/verdict/mistakes.ts';
 import type { Breach } from '../../model/duty.ts';
+import { IGNORE_OFFER, ignoreOptionOf } from '../outcome/difference-in-words.ts';
 import { remedyLabelOf } from '../outcome/mistake-in-words.ts';
 import { widthOf } from '../text/columns.ts';
 import type { Style } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
+import { drawDifference } from './difference.ts';
+import { offerLines } from './offer.ts';
 import { drawProof } from './proof.ts';
 
 export interface DrawnMistake extends Pick<Mistake, 'kind' | 'title'> {
@@ -36,11 +39,18 @@ const heading = ({ kind, title, scenarios = [] }: DrawnMistake, style: Style): s
   ];
 };
 
-export const drawMistake = (mistake: DrawnMistake, style: Style): string[] => [
-  ...heading(mistake, style),
-  ...(mistake.breach ? drawProof(mistake.breach, style) : []),
-  ...(mistake.seen ?? []),
-  ...mistake.advice.flatMap((sentence) =>
-    wrap(`${remedyLabelOf(mistake)}: ${style.text(sentence)}`, style.width, '   '),
-  ),
-];
+export const drawMistake = (mistake: DrawnMistake, style: Style): string[] => {
+  const { breach, seen = [], advice } = mistake;
+  const ignoreOption = ignoreOptionOf(breach?.difference);
+  return [
+    ...heading(mistake, style),
+    // The empty line keeps the columns of the difference apart from those of the proof.
+    ...(breach?.difference ? [...drawDifference(breach.difference, style), ''] : []),
+    ...(breach ? drawProof(breach, style) : []),
+    ...seen,
+    ...advice.flatMap((sentence) =>
+      wrap(`${remedyLabelOf(mistake)}: ${style.text(sentence)}`, style.width, '   '),
+    ),
+    ...(ignoreOption === undefined ? [] : offerLines(IGNORE_OFFER, ignoreOption, style, '   ')),
+  ];
+};

@@ -16,7 +16,8 @@ import { type Style, styleOf, type TerminalOptions } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
 import { drawAnswers } from './answers.ts';
 import { drawGroup, isByChance } from './group.ts';
-import { offerLines, offersOnBugs } from './test-answer.ts';
+import { offerLines } from './offer.ts';
+import { offersOnBugs } from './test-answer.ts';
 
 export interface ScorecardOptions {
   /** Also explains the runs that need no action. */

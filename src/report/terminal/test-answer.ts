@@ -9,24 +9,13 @@ import { processOf } from '../../model/life.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
 import type { Group, Scorecard } from '../scorecard/scorecard.ts';
 import type { TestVerdict } from '../scorecard/test-verdict.ts';
-import { widthOf } from '../text/columns.ts';
 import type { Style } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
 import { type AnswerRow, drawAnswers } from './answers.ts';
 import { drawGroup } from './group.ts';
+import { offerLines } from './offer.ts';
 
 const DETAILS = 'Details: npx redlock-chaos report --open (a page), or report --verbose';
-
-/**
- * A suggestion, followed by the command or option to type. That is never wrapped, so that it can be
- * copied.
- */
-export const offerLines = (text: string, toType: string, style: Style): string[] => {
-  const shown = style.bold(style.text(toType));
-  return widthOf(` ${text} ${toType}`) <= style.width
-    ? [` ${text} ${shown}`]
-    : [...wrap(text, style.width, ' '), `   ${shown}`];
-};
 
 /** If there are bugs, suggests how to check a fix, and how to ignore them until then. */
 export const offersOnBugs = (

@@ -1,0 +1,144 @@
+import { describe, expect, it } from 'vitest';
+import type { Breach } from '../model/duty.ts';
+import { CANCEL_RACE, racedRun } from './breach.fixture.ts';
+import { renderGithub } from './formats/github.ts';
+import { renderJson } from './formats/json.ts';
+import { renderJunit } from './formats/junit.ts';
+import { renderMarkdown } from './formats/markdown.ts';
+import { renderHtml } from './html/html.ts';
+import type { Reported } from './report.ts';
+import { HOSTILE, reported } from './reported.fixture.ts';
+import { renderConclusion } from './terminal/conclusion.ts';
+import { drawDifference } from './terminal/difference.ts';
+import { renderTerminalReports } from './terminal/terminal.ts';
+import { widthOf } from './text/columns.ts';
+import { styleOf } from './text/style.ts';
+
+const VIEW_RACE: Breach = {
+  name: 'data:race',
+  title: 'GET /view races with itself',
+  advice: 'Increment the counter in one query.',
+  difference: {
+    rows: [{ what: 'pages.views', inTurn: 'up by 2', atOnce: 'up by 1' }],
+    order: ['GET /view', 'GET /view'],
+    ignorable: [],
+  },
+  proof: [{ at: 1e9, line: 3, actor: 'c1', node: 'data', text: 'UPDATE pages' }],
+};
+
+const testWith = (...breaches: Breach[]): Reported =>
+  reported({
+    runs: breaches.map(racedRun),
+    skipped: [],
+    test: {
+      required: [],
+      ignored: [],
+      occasional: [],
+      unfinished: [],
+      isOutOfTime: false,
+      sweep: { requests: 0, trials: 0, tried: 0 },
+    },
+  });
+
+const joined = async (parts: AsyncIterable<string>): Promise<string> => {
+  let text = '';
+  for await (const part of parts) text += part;
+  return text;
+};
+
+const FORMATS: Readonly<Record<string, (all: Reported) => string | Promise<string>>> = {
+  answer: (all) => renderConclusion(all, {}, all.display),
+  verbose: (all) => renderConclusion(all, { verbose: true }, all.display),
+  replay: ({ test: _, ...all }) => joined(renderTerminalReports(all)),
+  html: (all) => joined(renderHtml(all)),
+  markdown: renderMarkdown,
+  junit: renderJunit,
+  github: renderGithub,
+};
+
+const inOrder = (...texts: string[]): RegExp => new RegExp(texts.join('[^]*'));
+
+describe.each(Object.entries(FORMATS))('%s', (format, render) => {
+  it('shows each racing pair with its difference, its queries and its remedy', async () => {
+    const text = await render(testWith(CANCEL_RACE, VIEW_RACE));
+    expect(text).toMatch(
+      inOrder(
+        'POST /cancel races with POST /pay',
+        'one after the other',
+        'at once',
+        'orders.state',
+        'paid',
+        'cancelled',
+        'shows POST /pay, then POST /cancel',
+        'UPDATE orders',
+        'Lock the row',
+        'If that difference is harmless, add',
+        '--ignore column:orders.state,table:payments',
+      ),
+    );
+    expect(text).toMatch(
+      inOrder('GET /view races with itself', 'up by 2', 'up by 1', 'UPDATE pages', 'Increment the'),
+    );
+  });
+
+  it('names no order for one request, and offers no option if none would help', async () => {
+    expect(await render(testWith(VIEW_RACE))).not.toMatch(/No other order|is harmless/);
+  });
+
+  it("keeps the user's names and values as text", async () => {
+    const rows = [{ what: HOSTILE, inTurn: HOSTILE, atOnce: HOSTILE }];
+    const difference = { rows, order: [HOSTILE, 'b'], ignorable: [HOSTILE] };
+    const text = await render(testWith({ ...CANCEL_RACE, difference }));
+    for (const control of ['\u001b', '\u0000', '\u202e']) expect(text).not.toContain(control);
+    expect(text).not.toMatch(/^\s*::error::x/m);
+    if (['html', 'junit', 'markdown'].includes(format)) {
+      const outsideCodeBlocks =
+        format === 'markdown' ? text.replace(/^(`{3,})text\n.*?\n\1$/gms, '') : text;
+      expect(outsideCodeBlocks).not.toContain('<script>alert');
+    }
+  });
+});
+
+it('lists each pair as a bug of its own in JSON, and counts both', () => {
+  const all = testWith(CANCEL_RACE, VIEW_RACE);
+  expect(JSON.parse(renderJson(all)).groups.bugs).toMatchObject([
+    { title: CANCEL_RACE.title, difference: CANCEL_RACE.difference, runs: [0] },
+    { title: VIEW_RACE.title, difference: VIEW_RACE.difference, runs: [1] },
+  ]);
+  expect(renderConclusion(all, {}, all.display)).toContain('has 2 bugs');
+});
+
+it('quotes an option that the shell would split', () => {
+  const difference = { rows: [], order: [], ignorable: ['table:order items'] };
+  expect(renderGithub(testWith({ ...CANCEL_RACE, difference }))).toContain(
+    "add --ignore 'table:order items'",
+  );
+});
+
+describe('the table in the terminal', () => {
+  const draw = (width: number, rows = CANCEL_RACE.difference.rows) =>
+    drawDifference(
+      { rows, order: [], ignorable: [] },
+      styleOf({ width, color: false, unicode: true }),
+    );
+
+  it('has a column for each way to send the requests', () => {
+    expect(draw(80)).toEqual([
+      '                    one after the other   at once',
+      '     replies        200, 409              200, 200',
+      '     orders.state   paid                  cancelled',
+      '     payments       1 new row             1 new row',
+    ]);
+  });
+
+  it.each([60, 80, 120])('fits into %i columns, and loses no word', (width) => {
+    const row = {
+      what: 'public.order_items.state',
+      inTurn: 'one '.repeat(12),
+      atOnce: '注文 '.repeat(15),
+    };
+    const lines = draw(width, [row]);
+    expect(Math.max(...lines.map(widthOf))).toBeLessThanOrEqual(width);
+    expect(lines.join().match(/注文/g)).toHaveLength(15);
+  });
+});
