@@ -37,6 +37,15 @@ const hasSameVersions = (one: Chunk, other: Chunk): boolean =>
     return version?.xmin === xmin && version.text === text;
   });
 
+/** The chunks in which rows have come or gone. Trials mostly change the same rows again. */
+const busyChunks = new WeakSet<Chunk>();
+
+const markChanged = (earlier: Chunks, chunks: Chunks): void => {
+  for (const [index, chunk] of chunks) {
+    if (chunk !== earlier.get(index)) busyChunks.add(chunk);
+  }
+};
+
 export class TableReader {
   readonly #client: Client;
   readonly #pagesPerChunk: number;
@@ -71,7 +80,15 @@ export class TableReader {
       const { rows } = await this.#client.query<RowVersion>(sql, [places]);
       chunks = this.#withVersions(earlier, rows);
     }
-    return rowCountOf({ chunks }) === rowCount ? chunks : this.#withoutDeleted(id, chunks);
+    markChanged(earlier, chunks);
+    // The busy chunks are searched first, which usually saves a second scan of the whole table.
+    for (const isBusy of [true, false]) {
+      if (rowCountOf({ chunks }) === rowCount) break;
+      const suspects = new Map([...chunks].filter(([, chunk]) => busyChunks.has(chunk) === isBusy));
+      if (suspects.size > 0) chunks = await this.#withoutDeleted(id, chunks, suspects);
+    }
+    markChanged(earlier, chunks);
+    return chunks;
   }
 
   #chunkOf(ctid: string): number {
@@ -88,8 +105,8 @@ export class TableReader {
     return new Map([...chunks, ...changed]);
   }
 
-  async #withoutDeleted(id: string, chunks: Chunks): Promise<Chunks> {
-    const indexes = [...chunks.keys()];
+  async #withoutDeleted(id: string, chunks: Chunks, suspects: Chunks): Promise<Chunks> {
+    const indexes = [...suspects.keys()];
     const startOf = (index: number): string => `(${index * this.#pagesPerChunk},0)`;
     const { rows } = await this.#client.query<{ index: number; places: string | null }>(
       shrunkChunksSql(id),
@@ -97,7 +114,7 @@ export class TableReader {
         indexes,
         indexes.map(startOf),
         indexes.map((index) => startOf(index + 1)),
-        [...chunks.values()].map(({ size }) => size),
+        [...suspects.values()].map(({ size }) => size),
       ],
     );
     const remaining = new Map(chunks);
