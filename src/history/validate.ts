@@ -290,7 +290,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
   watch: fields({ node: optional(text), state: oneOf('on', 'off') }),
   unreadable: fields(onConnection),
   'tap-overloaded': fields({ from: number, rate: number }),
-  call: fields({ step: text, copy: text, state: oneOf('begins', 'ends') }),
+  call: fields({ step: text, copy: text, state: oneOf('begins', 'ends'), request: optional(text) }),
   race: fields({
     step: text,
     fault: oneOf(...DATA_FAULT_NAMES),
@@ -302,6 +302,8 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     barrier: optional(text),
     keptOut: optional(oneOf(...KEPT_OUT)),
     enteredAfter: optional(number),
+    pair: optional(list(count)),
+    names: optional(list(text)),
   }),
   verify: fields({
     step: text,
@@ -311,6 +313,13 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     output: text,
     betweenRounds: optional(list(fields({ result: oneOf(...VERIFY_RESULTS), output: text }))),
     atWork: optional(list(text)),
+    difference: optional(
+      fields({
+        rows: list(fields({ what: text, inTurn: text, atOnce: text })),
+        order: list(text),
+        ignorable: list(text),
+      }),
+    ),
   }),
   'call-profile': fields({ profile: (value) => callProfileSchema.safeParse(value).success }),
   'tap-full': () => true,

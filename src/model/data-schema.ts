@@ -10,6 +10,9 @@ import { DATA_FAULT_NAMES, REQUEST_ROLES } from './data.ts';
 const flag = z.literal(true).optional();
 const signatures = z.array(z.string());
 const time = z.number().nonnegative();
+const names = z.array(z.string());
+const position = z.number().int().nonnegative();
+const side = z.literal([1, 2]);
 
 const request = z.strictObject({
   node: z.string(),
@@ -22,6 +25,7 @@ const request = z.strictObject({
   isShared: flag,
   isLocked: flag,
   isFirstOnly: flag,
+  touches: names.optional(),
 });
 
 export const dataTrialSchema = z.strictObject({
@@ -34,9 +38,12 @@ export const dataTrialSchema = z.strictObject({
   holdsFor: time.optional(),
   rounds: z.number().int().min(1).optional(),
   inTurn: z.array(z.string()).optional(),
+  sides: z.array(side).optional(),
+  pair: z.tuple([position, position]).optional(),
+  heldSide: side.optional(),
 });
 
-export const callProfileSchema = z.object({
+const profileOfOneRequest = z.object({
   requests: z.array(request),
   begin: request.optional(),
   first: signatures,
@@ -57,4 +64,11 @@ export const callProfileSchema = z.object({
   whyNoRestore: z.string().optional(),
   whyNoLoop: z.string().optional(),
   whyNoComparison: z.string().optional(),
+  writesEvery: time.optional(),
+  steps: position.optional(),
+  access: z.object({ reads: names, writes: names, isOpen: flag }).optional(),
+});
+
+export const callProfileSchema = profileOfOneRequest.extend({
+  others: z.array(profileOfOneRequest).optional(),
 });

@@ -1,14 +1,17 @@
 /**
  * The types of the test of an application's data, and the lines that it writes into a history.
  *
- * A *call* is one unit of the application's work, such as one run of `--load`. It sends *requests*
- * to the servers, such as SQL statements. In a *trial*, the test holds back one request of a call,
- * while a second instance (the *rival*) makes the same call. Then it checks the user's
- * *invariants*: conditions that the data must always meet, such as "the stock is not negative". A
- * *copy* is an instance of the application. A *self-driven* application needs no `--load`, because
- * it works in a loop of its own.
+ * A *call* is one unit of the application's work, such as the handling of one `--request`. It sends
+ * *requests* to the servers, such as SQL statements. In a *trial*, the test holds back one request
+ * of a call, while a second instance (the *rival*) makes another call. Then it checks the user's
+ * *invariants*: conditions that the data must always meet, such as "the stock is not negative". The
+ * *serial check* needs no such condition, and asks whether the calls have ended as they do one
+ * after the other. A *copy* is an instance of the application. A *self-driven* application needs no
+ * `--request` or `--load`, because it works in a loop of its own.
  */
 
+import type { Pair, Side } from './app-request.ts';
+import type { Difference } from './duty.ts';
 import type { QuestionId } from './question.ts';
 import type { Millis, Nanos } from './time.ts';
 
@@ -100,6 +103,8 @@ export interface CallRequest {
   readonly isLocked?: true;
   /** Only the very first call of an instance sends it, so its trials need fresh instances. */
   readonly isFirstOnly?: true;
+  /** The tables and key patterns that it names. Absent if it names none. */
+  readonly touches?: readonly string[];
 }
 
 /** The part of a trial that is about the data. */
@@ -128,6 +133,20 @@ export interface DataTrial {
   readonly rounds?: number;
   /** The trial is a control: these instances each make a call, one after the other. */
   readonly inTurn?: readonly string[];
+  /** The side of each call in `inTurn`. Default: 1 for `c1`, and 2 for `c2`. */
+  readonly sides?: readonly Side[];
+  /** The two `--request`s that meet. Default: the first one meets itself. */
+  readonly pair?: Pair;
+  /** The side whose call begins, and is held back. Default: 1. */
+  readonly heldSide?: Side;
+}
+
+/** The tables and key patterns, such as `cart:*`, that a call uses. */
+export interface DataAccess {
+  readonly reads: readonly string[];
+  readonly writes: readonly string[];
+  /** It may use any others too, through a function, a view, a trigger or an unknown protocol. */
+  readonly isOpen?: true;
 }
 
 /**
@@ -183,7 +202,33 @@ export interface CallProfile {
   readonly whyNoLoop?: string;
   /** Why the test could not check whether a call changes the data, as a clause. */
   readonly whyNoComparison?: string;
+  /** The longest time between two writes of background jobs. Absent if they write nothing. */
+  readonly writesEvery?: Millis;
+  /** How many HTTP requests its command sends. Absent unless that is more than one. */
+  readonly steps?: number;
+  /** Only a test of several `--request`s has it. */
+  readonly access?: DataAccess;
+  /** This is the profile of the first `--request`, and these are the profiles of the others. */
+  readonly others?: readonly CallProfile[];
 }
+
+/** The profile of each `--request`, in their order. */
+export const profilesIn = (profile: CallProfile): CallProfile[] => {
+  const { others = [], ...first } = profile;
+  return [first, ...others];
+};
+
+/** The profiles of the call that a trial holds back, and of its rival. */
+export const profilesOfTrial = (
+  profile: CallProfile,
+  { pair = [0, 0], heldSide = 1 }: Pick<DataTrial, 'pair' | 'heldSide'>,
+): { held: CallProfile; rival: CallProfile } => {
+  const profiles = profilesIn(profile);
+  const [held = profile, rival = profile] = (heldSide === 1 ? pair : pair.toReversed()).map(
+    (index) => profiles[index],
+  );
+  return { held, rival };
+};
 
 /** A copy begins or ends a call. */
 export interface CallLine {
@@ -191,6 +236,8 @@ export interface CallLine {
   readonly step: string;
   readonly copy: string;
   readonly state: 'begins' | 'ends';
+  /** The name of its `--request`. Absent if there is only one `--load`. */
+  readonly request?: string;
 }
 
 /**
@@ -203,7 +250,7 @@ export const KEPT_OUT = ['blocked', 'refused', 'silent'] as const;
 export type KeptOut = (typeof KEPT_OUT)[number];
 
 /** Written when both calls of a trial have ended. */
-export interface RaceLine {
+export interface RaceLine extends Pick<DataTrial, 'pair' | 'heldSide'> {
   readonly type: 'race';
   readonly step: string;
   readonly fault: DataFault;
@@ -225,6 +272,8 @@ export interface RaceLine {
   readonly foundDone?: true;
   /** The rival got past the barrier while the request was held, after this time. */
   readonly enteredAfter?: Millis;
+  /** The names of the first call's `--request` and of the rival's. Absent with one `--load`. */
+  readonly names?: readonly [string, string];
   /** The first call has made all its writes. */
   readonly isComplete: boolean;
 }
@@ -262,7 +311,12 @@ export interface VerifyLine extends InvariantReading {
   readonly betweenRounds?: readonly InvariantReading[];
   /** These instances were at work during the check, and did not come to rest within `--settle`. */
   readonly atWork?: readonly string[];
+  /** What the serial check has found. Its `invariant` is `SERIAL_CHECK`. */
+  readonly difference?: Difference;
 }
+
+/** The serial check records its answers like those of an invariant with this text. */
+export const SERIAL_CHECK = 'serial check';
 
 /** What the first run has learned. Later runs repeat it, so that each can be judged alone. */
 export interface ProfileLine {

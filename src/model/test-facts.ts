@@ -9,6 +9,8 @@
  * the data must always meet.
  */
 
+import { list } from './phrases.ts';
+
 /**
  * `testFactsSchema` must have the same fields. The type is not derived from it, since the package's
  * declarations must not import zod.
@@ -25,7 +27,7 @@ export interface TestFacts {
   readonly isOutOfTime: boolean;
   /** The scenario that showed a bug without a fault, which ended the test. */
   readonly endedBy?: string;
-  /** Present if the command has an invariant. */
+  /** Present if the command has an invariant or the serial check. */
   readonly data?: DataFacts;
   readonly sweep: {
     /** How many requests of the lock get faults. */
@@ -47,12 +49,14 @@ export interface DataFaultFacts {
   readonly trials: number;
   /** The trials after which every invariant held. */
   readonly held: number;
+  /** How many of those showed a difference from the serial orders that proves no bug. */
+  readonly warned?: number;
   /** A trial has broken an invariant, and did so again when it was repeated. */
   readonly isBroken?: true;
   /**
-   * The number of trials without an answer. It is stored only if a trial found a bug that
-   * `--ignore` names. The trials then go on, and the other fields do not say how many found that
-   * bug. Read it through `trialsLeftIn`.
+   * The number of trials without an answer. It is stored only if the trials went on after a bug,
+   * because `--ignore` names it or other pairs of requests remained. The other fields then do not
+   * say how many are left. Read it through `trialsLeftIn`.
    */
   readonly left?: number;
   /**
@@ -68,22 +72,101 @@ export interface DataFaultFacts {
 export const trialsLeftIn = ({ trials, held, isBroken, left }: DataFaultFacts): number =>
   left ?? (isBroken ? 0 : trials - held);
 
-/** A failure of an invariant that was seen, but not confirmed. It keeps the test from passing. */
+/** Adds up two shares of a fault's trials. It counts as skipped only if neither has tried it. */
+const joinedFault = (first: DataFaultFacts, second: DataFaultFacts): DataFaultFacts => {
+  const { skipped, ...counts } = { ...second, ...first };
+  const isTried = [first, second].some((share) => share.skipped === undefined && share.trials > 0);
+  const warned = (first.warned ?? 0) + (second.warned ?? 0);
+  const left = trialsLeftIn(first) + trialsLeftIn(second);
+  const joined = {
+    ...counts,
+    trials: first.trials + second.trials,
+    held: first.held + second.held,
+    ...(warned > 0 && { warned }),
+    ...(skipped !== undefined && !isTried && { skipped }),
+  };
+  return 'left' in counts || left !== trialsLeftIn(joined) ? { ...joined, left } : joined;
+};
+
+/** Adds up the trials of two pairs of requests, or of two parts of `--shard`. */
+export const joinedFaults = (
+  first: DataFacts['faults'],
+  second: DataFacts['faults'],
+): DataFacts['faults'] =>
+  Object.fromEntries(
+    Object.entries({ ...second, ...first }).map(([fault, facts]) => {
+      const other = first[fault] && second[fault];
+      return [fault, other ? joinedFault(facts, other) : facts];
+    }),
+  );
+
+/** What the serial check has left out, or could not judge. */
+export interface SerialFacts {
+  /** Their values differ even between equal serial orders, such as `orders.id`. */
+  readonly columns: readonly string[];
+  /** The rows that background jobs write to these tables were left out. */
+  readonly tablesOfJobs: readonly string[];
+  /** Their data was not compared at all, such as `redis-1`. */
+  readonly servers: readonly string[];
+  /**
+   * A sentence for each pair of requests that could not be judged. It keeps the test from passing.
+   */
+  readonly unjudged: readonly string[];
+}
+
+export const NO_SERIAL_FACTS: SerialFacts = {
+  columns: [],
+  tablesOfJobs: [],
+  servers: [],
+  unjudged: [],
+};
+
+export const joinedSerialFacts = (first: SerialFacts, second = NO_SERIAL_FACTS): SerialFacts => {
+  const unionOf = (field: keyof SerialFacts) => [...new Set([...first[field], ...second[field]])];
+  return {
+    columns: unionOf('columns'),
+    tablesOfJobs: unionOf('tablesOfJobs'),
+    servers: unionOf('servers'),
+    unjudged: unionOf('unjudged'),
+  };
+};
+
+/** A failure of a check that was seen, but not confirmed. It keeps the test from passing. */
 export interface SeenOnce {
   readonly trial: string;
   /** What the invariant printed, such as `false, orders = 2`. */
   readonly output: string;
+  /** No invariant has failed, but only the serial check. */
+  readonly isSerial?: true;
+  /** The names of the trial's requests. Absent with a single `--load`. */
+  readonly requests?: readonly string[];
   /** Why it is not confirmed, as a clause. */
   readonly why: string;
   /** The run folder with its evidence. */
   readonly folder: string;
 }
 
+/** What has failed, as a clause. */
+export const failureInWords = (
+  { output, isSerial, requests }: Omit<SeenOnce, 'why' | 'folder'>,
+  where = '',
+): string => {
+  const subject = requests ? ` for ${list(requests.map((name) => `"${name}"`))}` : '';
+  return `${isSerial ? 'the serial check' : 'an invariant'} failed${subject}${where} (${output})`;
+};
+
 export interface DataFacts {
-  /** The requests of one call. It is 0 if the invariants were only checked after each scenario. */
+  /**
+   * The requests of one call, or of one call of each `--request`. It is 0 if the invariants were
+   * only checked after each scenario.
+   */
   readonly requests: number;
   /** By the name of the fault, such as `race` or `pause`. */
   readonly faults: Readonly<Record<string, DataFaultFacts>>;
+  /** Present with several `--request`s: how many pairs can conflict, and how many cannot. */
+  readonly pairs?: { readonly requests: number; readonly raced: number; readonly skipped: number };
+  /** Present if the serial check is on. */
+  readonly serial?: SerialFacts;
   /** Set if the calls show neither a lock nor jobs, so that a report should not speak of any. */
   readonly showsNoLock?: true;
   /** How many trials were not planned, because a call has too many requests. */

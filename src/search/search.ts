@@ -22,6 +22,8 @@ import { claimUntilFind, type RunFindings } from './until-find.ts';
 export interface Suspicion<Trial> {
   /** The name of the bug, such as `data:race`. */
   readonly bug: string;
+  /** The same bug in another subject, such as another pair of requests, is another finding. */
+  readonly subject?: string;
   /** The trial that caused it. Undefined if the bug showed before the first trial. */
   readonly blamed: Trial | undefined;
 }
@@ -142,6 +144,9 @@ export interface RoundOptions<Trial> extends TimeEstimates<Trial> {
   }) => void;
 }
 
+const findingOf = ({ bug, subject }: Suspicion<unknown>): string =>
+  subject === undefined ? bug : `${bug} of ${subject}`;
+
 export class Search<
   Trial extends PlannedTrial,
   Suspected extends Suspicion<Trial>,
@@ -195,7 +200,7 @@ export class Search<
    * second sighting of a bug waits for the first, and gets its own chance if that does not repeat.
    */
   decide(suspicion: Suspected, firstRun: Run): Promise<Decision> {
-    const earlier = this.#latestDecisions.get(suspicion.bug);
+    const earlier = this.#latestDecisions.get(findingOf(suspicion));
     const decided = Promise.resolve(earlier).then(async () => {
       const decision = await this.#examine(suspicion, firstRun);
       const group = this.#groupOf(suspicion.blamed);
@@ -206,7 +211,7 @@ export class Search<
       return decision;
     });
     this.#latestDecisions.set(
-      suspicion.bug,
+      findingOf(suspicion),
       decided.catch(() => {}),
     );
     return decided;
@@ -267,10 +272,11 @@ export class Search<
     if (control === undefined) return 'undecided';
     if (control === 'fails') return 'control-failed';
 
-    if (this.#isNew(bug)) {
-      this.#knownBugs.add(bug);
+    const finding = findingOf(suspicion);
+    if (this.#isNew(finding)) {
+      this.#knownBugs.add(finding);
       if (!(await this.#rules.confirm(suspicion, firstRun))) {
-        this.#knownBugs.delete(bug);
+        this.#knownBugs.delete(finding);
         return this.#options.signal.aborted ? 'undecided' : 'not-repeated';
       }
     }

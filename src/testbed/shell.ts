@@ -43,6 +43,10 @@ interface ScriptOptions {
    * moment.
    */
   readonly startsWhen?: (() => Promise<void>) | undefined;
+  /** How many characters are kept from the end of its output. Default: 65,536. */
+  readonly keptOutput?: number;
+  /** They are added to the instance's variables, or replace some of them. */
+  readonly variables?: Readonly<Record<string, string>> | undefined;
 }
 
 export interface Shell extends AsyncDisposable {
@@ -61,7 +65,7 @@ const runScript = async (
   script: string,
   variables: NodeJS.ProcessEnv,
   signal: AbortSignal,
-  { onOutput, startsWhen }: ScriptOptions = {},
+  { onOutput, startsWhen, keptOutput = KEPT_OUTPUT }: ScriptOptions = {},
 ): Promise<ShellResult> => {
   signal.throwIfAborted();
   // All descendants inherit this mark, so that even a daemon can be found and ended. It is passed
@@ -84,7 +88,7 @@ const runScript = async (
   const startedAt = Number(procStat(child.pid ?? 0)?.startedAt ?? 0);
   let output = '';
   child.stdout.setEncoding('utf8').on('data', (text: string) => {
-    output = (output + text).slice(-KEPT_OUTPUT);
+    output = (output + text).slice(-keptOutput);
     onOutput?.(output);
   });
   const ended = once(child, 'exit', { signal }).finally(() =>
@@ -146,7 +150,8 @@ export const openShell = (
       variables,
       servers,
       fill,
-      run: (script, signal, options) => runScript(fill(script), variables, signal, options),
+      run: (script, signal, options) =>
+        runScript(fill(script), { ...variables, ...options?.variables }, signal, options),
       [Symbol.asyncDispose]: close,
     };
   });

@@ -17,7 +17,7 @@ import { onlyRuns } from '../selection/last-failed.ts';
 import { partOf } from '../selection/part-of-cells.ts';
 import { selectReplay } from '../selection/replay.ts';
 import type { Selection } from '../selection/selection.ts';
-import { preflightOfData, verifiedAfterRuns } from './data-preflight.ts';
+import { executionOf, preflightOfData, verifiedAfterRuns } from './data-preflight.ts';
 import type { CommandContext } from './run-context.ts';
 
 /**
@@ -73,6 +73,13 @@ export const recordSelection = (
   return { ...selection, cells };
 };
 
+/** A scenario sends only the last `--load`, so there is no need to learn the others. */
+const withOneLoad = (source: Source): Source => {
+  if (source.kind !== 'program' || !source.service) return source;
+  const { requests: _, ...service } = source.service;
+  return { ...source, service };
+};
+
 export const chooseRuns = async (
   scenarios: readonly Scenario[],
   sources: readonly Source[],
@@ -85,7 +92,7 @@ export const chooseRuns = async (
     // With an invariant (`--verify`, `--verify-sql`), another run comes first, and learns which
     // queries a request to the service sends. Only that knowledge is kept, and not the run's
     // folder.
-    const data = await preflightOfData(source, context, signal);
+    const data = await preflightOfData(withOneLoad(source), context, signal);
     await data?.[Symbol.asyncDispose]();
     for (const warning of data?.warnings ?? []) context.say(`Warning: ${warning}`);
     if (data) rmSync(data.result.folder, { recursive: true, force: true });
@@ -96,7 +103,7 @@ export const chooseRuns = async (
   const requested =
     flags.replay === undefined
       ? await cellsOf(flags, scenarios, preflights)
-      : selectReplay(flags.replay, flags);
+      : selectReplay(flags.replay, flags, (selection) => executionOf(selection, context));
   return recordSelection(
     flags.lastFailed ? onlyRuns(requested, flags.lastFailed) : requested,
     context,

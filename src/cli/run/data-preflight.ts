@@ -1,18 +1,18 @@
 /**
- * The first run of a command with an invariant, a condition that the user's data must always meet.
+ * The first run of a command that checks the user's data, by an invariant or by the serial check.
  * It calls the user's service a few times, one call after the other and without faults. That shows
- * which queries a call sends to the servers (the `CallProfile`), and that the invariant holds when
+ * which queries a call sends to the servers (the `CallProfile`), and that the data is right when
  * nothing goes wrong. Nothing needs to be known of the service's lock for this.
  */
 
 import { join, relative } from 'node:path';
 import { type Source, serviceOptionsOf } from '../../model/custom-lock.ts';
-import { CALLS_IN_TURN, type CallProfile } from '../../model/data.ts';
+import { CALLS_IN_TURN, type CallProfile, profilesIn } from '../../model/data.ts';
 import { CrashError, EXIT, UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
-import { hasInvariant } from '../../model/service.ts';
+import { appRequestsOf, checksData } from '../../model/service.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import { writeResult } from '../../run/conductor/execute.ts';
+import { type ExecuteOptions, writeResult } from '../../run/conductor/execute.ts';
 import { StoryRunner } from '../../search/story-runner.ts';
 import { readComposeFile } from '../../servers/runtime/compose/file.ts';
 import { composePath } from '../../servers/runtime/package-root.ts';
@@ -20,12 +20,16 @@ import type { Deployment } from '../../testbed/deployment.ts';
 import { StoppedWorkError } from '../../workloads/application/preflight/stopped-preflight.ts';
 import { type DataService, DEFAULT_TTL } from '../../workloads/data/data-service.ts';
 import { dataWorkload } from '../../workloads/data/data-workload.ts';
+import { joinedProfiles } from '../../workloads/data/learn/learn-calls.ts';
 import { limitsInWords } from '../../workloads/data/learn/limits-in-words.ts';
 import { topologyOfCases } from '../../workloads/data/plan/plan-data.ts';
+import type { SerialChecks } from '../../workloads/data/serial/serial-checks.ts';
+import { serialChecksOf } from '../../workloads/data/sweep/fresh-orders.ts';
 import { LiveRun } from '../../workloads/data/sweep/live-run.ts';
 import { CUSTOM_LOCK_SERVERS, checkProgram, serversFor } from '../custom-lock/load-lock.ts';
 import { usersServersIn } from '../external-servers/external-servers.ts';
 import { seedIn } from '../selection/cells.ts';
+import type { Selection } from '../selection/selection.ts';
 import { deploymentOf } from './prepare-runs.ts';
 import type { CommandContext } from './run-context.ts';
 
@@ -40,13 +44,30 @@ export interface LearnedData extends AsyncDisposable {
   readonly firstRun: LiveRun;
   /** Makes further runs of the data. */
   readonly runner: StoryRunner;
+  /** Undefined if the serial check is off. */
+  readonly serialChecks: SerialChecks | undefined;
   readonly deployment: Deployment;
   /** Remarks for the user, which fail nothing. Later runs add theirs. */
   readonly warnings: Set<string>;
 }
 
+/** How to start runs of the data on these servers. */
+export const executionOf = async (
+  servers: Pick<Selection, 'infra' | 'usersServers' | 'composeFile'>,
+  context: CommandContext,
+): Promise<Omit<ExecuteOptions, 'signal'> & { readonly deployment: Deployment }> => {
+  const { flags, pool, onInternalError } = context;
+  return {
+    compose: readComposeFile(servers.composeFile ?? composePath()),
+    deployment: await deploymentOf(servers, context),
+    environment: flags.env ?? {},
+    pool,
+    onInternalError,
+  };
+};
+
 /**
- * Undefined without an invariant.
+ * Undefined if the command checks no data.
  * @throws UsageError, InfrastructureError, and StoppedWorkError if calls in turn break the
  *   invariant
  */
@@ -55,8 +76,8 @@ export const preflightOfData = async (
   context: CommandContext,
   signal: AbortSignal,
 ): Promise<LearnedData | undefined> => {
-  if (!hasInvariant(serviceOptionsOf(source)) || source.kind !== 'program') return undefined;
-  const { flags, progress, pool, onInternalError } = context;
+  if (!checksData(serviceOptionsOf(source)) || source.kind !== 'program') return undefined;
+  const { flags, progress } = context;
   const { infra, composeFile, ttl, env: environment = {} } = flags;
   checkProgram(source.command[0] ?? '');
   const usersServers = usersServersIn(flags, source);
@@ -66,37 +87,56 @@ export const preflightOfData = async (
     : await serversFor(source, environment, CUSTOM_LOCK_SERVERS, flags.on);
   using line = progress.ofRun('data');
   line.doing('making calls in turn');
-  const deployment = await deploymentOf({ infra, usersServers, composeFile }, context);
-  const execution = {
-    compose: readComposeFile(composeFile ?? composePath()),
-    deployment,
-    environment,
-    pool,
-    onInternalError,
-  };
+  const execution = await executionOf({ infra, usersServers, composeFile }, context);
+  const { deployment } = execution;
   const service: DataService = { source, on, ttl: ttl ?? DEFAULT_TTL };
   // Without faults to inject (the empty list), the smallest arrangement of these servers will do.
   const subject = { workload: dataWorkload(service), topology: topologyOfCases([], service) };
   const runner = new StoryRunner(subject, execution);
   const warnings = new Set<string>();
-  const firstRun = await LiveRun.start(runner, service, {
-    seed: seedIn(flags),
-    signal,
-    onDoing: line.doing,
-    onWarning: (warning) => warnings.add(warning),
-  });
+  const seed = seedIn(flags);
+  let calls: CallProfile | undefined;
+  const serialChecks = serialChecksOf(service, () => ({
+    service: { ...service, calls },
+    runner,
+    seed,
+  }));
+  const startRun = (learns: number): Promise<LiveRun> =>
+    LiveRun.start(runner, service, {
+      seed,
+      signal,
+      learns,
+      serialChecks,
+      onDoing: line.doing,
+      onWarning: (warning) => warnings.add(warning),
+    });
+  const profileOf = async (run: LiveRun): Promise<CallProfile> => {
+    signal.throwIfAborted();
+    return run.profile ?? throwFailureOf(await run.keep(), context);
+  };
+  const firstRun = await startRun(0);
   const close = async (): Promise<void> => {
     using _ = runner;
     await firstRun.discard();
   };
   try {
-    signal.throwIfAborted();
-    const calls = firstRun.profile ?? throwFailureOf(await firstRun.keep(), context);
+    const profiles = profilesIn(await profileOf(firstRun));
+    // Without a restore, each request must be learned on fresh servers.
+    while (profiles.length < appRequestsOf(serviceOptionsOf(source)).length) {
+      await firstRun.close();
+      const run = await startRun(profiles.length);
+      try {
+        profiles.push(await profileOf(run));
+      } finally {
+        await run.discard();
+      }
+    }
+    calls = firstRun.profile?.others ? firstRun.profile : joinedProfiles(profiles);
     // Tell the user what the test cannot do with this service, such as restore its data.
     for (const sentence of limitsInWords(calls)) context.say(sentence);
     const result = await firstRun.snapshotOfLearning();
     const learned = { service: { ...service, calls }, calls, result, deployment, warnings };
-    return { ...learned, firstRun, runner, [Symbol.asyncDispose]: close };
+    return { ...learned, firstRun, runner, serialChecks, [Symbol.asyncDispose]: close };
   } catch (error) {
     await close();
     throw error;

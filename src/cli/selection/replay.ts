@@ -7,6 +7,7 @@
 import { existsSync } from 'node:fs';
 import type { Source } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
+import type { ExecuteOptions } from '../../run/conductor/execute.ts';
 import { type Recipe, readRecipe } from '../../run/conductor/recipe.ts';
 import { planRun } from '../../run/planning/plan-run.ts';
 import { workloadOfRecipe } from '../../workloads/catalogue.ts';
@@ -101,11 +102,24 @@ const withTimeouts = (source: Source, { setupTimeout, startTimeout }: RunFlags):
     source.service && { service: { ...source.service, startTimeout } }),
 });
 
+type ExecutionOf = (selection: Selection) => Promise<Omit<ExecuteOptions, 'signal'>>;
+
+const withoutFurtherRuns: ExecutionOf = () => {
+  throw new UsageError('this run needs further servers for its serial orders', {
+    hint: 'Repeat it with `run --replay`.',
+  });
+};
+
 /**
  * Repeats a run with its scenario, lock, options and seed. `--infra` may run the servers elsewhere.
- * `run`: its folder, or `last`.
+ * `run`: its folder, or `last`. `executionOf` says how to start the further runs that the serial
+ * check may need.
  */
-export const selectReplay = (run: string, flags: RunFlags): Selection => {
+export const selectReplay = (
+  run: string,
+  flags: RunFlags,
+  executionOf: ExecutionOf = withoutFurtherRuns,
+): Selection => {
   const folder = storedRunFolder(run);
   const recipe = readRecipe(folder);
   checkAgrees(folder, recipe, flags);
@@ -117,15 +131,18 @@ export const selectReplay = (run: string, flags: RunFlags): Selection => {
   // and no stored setup, it prepares those servers instead, and is not given to the lock.
   const setup = flags.setup !== undefined &&
     (!anyServerOption(flags) || customLock?.source.setup !== undefined) && { setup: flags.setup };
-  const workload = workloadOfRecipe({
-    ...recipe,
-    ...(customLock && {
-      customLock: {
-        ...customLock,
-        source: withTimeouts({ ...customLock.source, ...setup }, flags),
-      },
-    }),
-  });
+  const workload = workloadOfRecipe(
+    {
+      ...recipe,
+      ...(customLock && {
+        customLock: {
+          ...customLock,
+          source: withTimeouts({ ...customLock.source, ...setup }, flags),
+        },
+      }),
+    },
+    () => executionOf(selection),
+  );
   const infra = flags.infra === 'auto' ? recorded.infra : flags.infra;
   // `usersServersIn` tells a module from a program by `--lock`, so that option is rebuilt.
   const modules = customLock?.source.kind === 'module' ? [customLock.source.file] : [];
@@ -139,5 +156,13 @@ export const selectReplay = (run: string, flags: RunFlags): Selection => {
   const plan = planRun(scenario, workload, overrides, seedOf(seed, 1, trialsOf(flags)));
   const composeFile = flags.composeFile ?? recorded.composeFile;
   const cells = [{ plan, overrides, seed }];
-  return { cells, skipped: [], maySkip: () => true, infra, usersServers, composeFile };
+  const selection: Selection = {
+    cells,
+    skipped: [],
+    maySkip: () => true,
+    infra,
+    usersServers,
+    composeFile,
+  };
+  return selection;
 };

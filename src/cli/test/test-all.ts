@@ -1,6 +1,6 @@
 /**
- * `redlock-chaos test`, step by step. It tests the user's lock. If the command has an invariant (a
- * condition that the user's data must always meet), it tests the data first. All runs share one
+ * `redlock-chaos test`, step by step. It tests the user's lock. If the command checks the
+ * user's data, by an invariant or by the serial check, it tests the data first. All runs share one
  * scheduler and one time limit, and end in one report.
  */
 
@@ -74,7 +74,7 @@ export const testAll = async (
   const testTheLock = (lockSignal: AbortSignal, data: DataShare = {}): Promise<void> =>
     testLock({ source, scenarios, retries, data, signal: lockSignal }, test);
   try {
-    // The preflight is a first run without faults. It gives undefined if there is no invariant.
+    // The preflight is a first run without faults. It gives undefined if no data is checked.
     // Nothing else has begun, so it bypasses the scheduler.
     await using data = await preflightOfData(source, context, deadline.signal);
     // `testData` decides whether the lock is worth testing too.

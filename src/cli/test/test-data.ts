@@ -1,11 +1,11 @@
 /**
- * The part of `test` for a command with an invariant, a condition that the user's data must always
- * meet. It first tries races, in which two calls to the service overlap. Their outcome decides
+ * The part of `test` for a command that checks the user's data, by an invariant or by the serial
+ * check. It first tries races, in which two calls to the service overlap. Their outcome decides
  * whether the service's lock is worth testing too. Then it injects faults into calls and checks the
- * invariant after each, side by side with that test of the lock.
+ * data after each, side by side with that test of the lock.
  */
 
-import { RACE_FIRST } from '../../model/data.ts';
+import { profilesIn, RACE_FIRST } from '../../model/data.ts';
 import { BypassError, UsageError } from '../../model/errors.ts';
 import { duration } from '../../model/phrases.ts';
 import { databaseVariables } from '../../servers/data-server.ts';
@@ -20,7 +20,15 @@ import { partWithoutRuns } from '../selection/part-of-cells.ts';
 import type { DataShare } from './choose-test-runs.ts';
 import type { TestContext } from './test-context.ts';
 
-const MOST_WARNINGS = 3;
+const MOST_WARNINGS = 8;
+
+const firstOf = (warnings: readonly string[]): string[] =>
+  warnings.length > MOST_WARNINGS + 1
+    ? [
+        ...warnings.slice(0, MOST_WARNINGS),
+        `${warnings.length - MOST_WARNINGS} more warnings are not shown. Test fewer requests to see them.`,
+      ]
+    : [...warnings];
 
 interface DataTestSettings {
   /** Also aborts at the time limit. */
@@ -55,7 +63,7 @@ const replayOptions = ({ env = {}, server = [], servers = [] }: RunFlags): strin
  * @throws the first error, once both parts have cleaned up
  */
 export const testData = async (
-  { service, calls, result, deployment, firstRun, runner, warnings }: LearnedData,
+  { service, calls, result, deployment, firstRun, runner, serialChecks, warnings }: LearnedData,
   { testLock, ...settings }: DataTestSettings,
   { context, scheduler, record }: TestContext,
 ): Promise<void> => {
@@ -66,9 +74,10 @@ export const testData = async (
   record.beginData(result, replayOptions(flags));
   // Races and faults aim at the requests of one call. If those are unknown, the invariant is only
   // checked after each scenario of the lock.
-  const canTellCallsApart = calls.requests.length > 0;
+  const canTellCallsApart = profilesIn(calls).some(({ requests }) => requests.length > 0);
   // The first run goes on with the trials, unless they need fresh servers.
-  if (!canTellCallsApart || !calls.restores) await firstRun.discard();
+  const restores = profilesIn(calls).some((profile) => profile.restores);
+  if (!canTellCallsApart || !restores) await firstRun.discard();
   if (!canTellCallsApart) return await testLock(signal, { calls });
 
   const trialSignal = AbortSignal.any([signal, record.signal]);
@@ -80,6 +89,7 @@ export const testData = async (
         dataCase,
         seed: `${result.seed}-d${number}`,
         signal: trialSignal,
+        serialChecks,
         onWarning: (warning) => warnings.add(warning),
       }),
   });
@@ -94,7 +104,7 @@ export const testData = async (
     signal: trialSignal,
     shard: flags.shard,
     doing: line.doing,
-    onSighting: (trial, output) => record.announceSighting(trial, output),
+    onSighting: (sighting) => record.announceSighting(sighting),
     onFind: (found, name) => record.addDataFind(found, name),
   });
   // The report needs what was tried, also after an error or at the time limit.
@@ -102,7 +112,7 @@ export const testData = async (
     [Symbol.dispose]: () =>
       record.setData({
         ...sweep.facts,
-        ...(warnings.size > 0 && { warnings: [...warnings].slice(0, MOST_WARNINGS) }),
+        ...(warnings.size > 0 && { warnings: firstOf([...warnings]) }),
       }),
   };
   await sweep.race();
@@ -120,8 +130,8 @@ export const testData = async (
     if (sweep.hasRace) return skipLock(RACE_FIRST);
     // `--delivery` asks whether each job of a queue is done, and only scenarios check that.
     if (flags.delivery) return await testLock(signal, {});
-    if (sweep.isLeaseTooLong) {
-      return skipLock(`its lease of ${duration(calls.lease ?? 0)} is too long to wait for`);
+    if (sweep.tooLongLease !== undefined) {
+      return skipLock(`its lease of ${duration(sweep.tooLongLease)} is too long to wait for`);
     }
     const isRequired = record.rules.required.some(
       (id) => !asked.some((question) => question === id),
@@ -129,6 +139,9 @@ export const testData = async (
     if (!sweep.showsLock && !isRequired) {
       return skipLock('the service has no lease to lose and no jobs');
     }
+    // The scenarios of a lock run a command again and again, and cannot send a `--request`.
+    const { load, requests } = service.source.service ?? {};
+    if (requests && load === undefined) return skipLock('the test of a lock needs --load');
     // For a service that works in a loop of its own, each scenario checks the invariant too. For
     // any other, the scenarios of the situations in `asked` can be left out.
     const share: DataShare = calls.loop ? { calls } : { asked };

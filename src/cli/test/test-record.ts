@@ -19,6 +19,7 @@ import {
   ALL_SCENARIOS,
   DATA_PREFIX,
   type DataFacts,
+  failureInWords,
   SWEEP_PREFIX,
   type TestFacts,
 } from '../../model/test-facts.ts';
@@ -28,6 +29,7 @@ import { isOnlyOverlap } from '../../report/scorecard/data-answers.ts';
 import { labelInTest, scoredRun, statusInTest } from '../../report/scorecard/scored-run.ts';
 import type { RunOutcome } from '../../report/terminal/batch-progress.ts';
 import { writeResult } from '../../run/conductor/execute.ts';
+import type { Sighting } from '../../workloads/data/sweep/sightings.ts';
 import type { Find } from '../../workloads/lock/hunt/investigate.ts';
 import type { HuntTally } from '../../workloads/lock/hunt/tally.ts';
 import type { CommandRuns } from '../output/run-output.ts';
@@ -65,6 +67,7 @@ export class TestRecord {
   readonly #finds = new Map<string, RunResult>();
   /** The names of the bugs so far. */
   readonly bugs = new Set<string>();
+  readonly #titles = new Set<string>();
   /**
    * The number of finds that the end of the command has cut short. Their trials count as not tried.
    */
@@ -152,11 +155,11 @@ export class TestRecord {
     this.#data = { requests: 0, faults: {}, replayOptions };
   }
 
-  /** Tells the user of a failed invariant at once, although it has yet to be confirmed. */
-  announceSighting(trial: string, output: string): void {
+  /** Tells the user of a failed check at once, although it has yet to be confirmed. */
+  announceSighting(sighting: Sighting): void {
     const { clock, say } = this.#context;
     const time = duration(nanosToMillis(clock.now()));
-    say(`Seen after ${time}: an invariant failed (${output}). Repeating the trial ${trial}.`);
+    say(`Seen after ${time}: ${failureInWords(sighting)}. Repeating the trial ${sighting.trial}.`);
   }
 
   addDataFind(result: RunResult, trial: string): void {
@@ -229,11 +232,16 @@ export class TestRecord {
   #announce(result: RunResult): void {
     const { clock, say } = this.#context;
     for (const { name, title, breach } of bugsOf(result)) {
-      if (this.bugs.has(name)) continue;
+      // Each pair of requests that races is a finding of its own, under the same name.
+      const isKnown = result.scenario.startsWith(DATA_PREFIX)
+        ? this.#titles.has(title)
+        : this.bugs.has(name);
+      if (isKnown) continue;
       // A `breach` is a broken rule that the run proves. After an early end, a failure without one
       // may only be a symptom of the bug that ended the test.
       if (this.#endingRun && !breach) continue;
       this.bugs.add(name);
+      this.#titles.add(title);
       if (this.rules.ignored.includes(name)) continue;
       say(`Bug after ${duration(nanosToMillis(clock.now()))}: ${title} (${name}).`);
       say(`  Its proof: npx redlock-chaos report ${relative('.', result.folder)}`);

@@ -24,7 +24,9 @@ import type { CallMistake } from './call-mistake.ts';
 import { type Interleaving, isUsual } from './interleaving.ts';
 
 export interface ConflictEvidence {
-  /** The text of the invariant that failed. */
+  /**
+   * The text of the invariant that failed, and the names of what the serial check found different.
+   */
   readonly invariant: string;
   /** The requests of a second call that ran after the first. Empty if there was none. */
   readonly inTurn: readonly Exchange[];

@@ -1,6 +1,7 @@
 /**
  * The check `data` of the judge. It reads the recorded answers of the user's invariants, such as
- * "the stock is not negative", and decides which failures are bugs of the application.
+ * "the stock is not negative", and decides which failures are bugs of the application. The
+ * serial check records its answers like those of an invariant.
  *
  * Each answer is a `verify` event, whose field `after` says when the invariant was checked:
  * - `setup`: after the data was prepared.
@@ -17,7 +18,7 @@ import { hasSucceeded, isSqlWork, subjectOf, useOf } from '../../history/call-re
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
 import type { Exchange } from '../../history/traffic.ts';
-import type { CallProfile } from '../../model/data.ts';
+import { type CallProfile, SERIAL_CHECK } from '../../model/data.ts';
 import type { Body, EventOf } from '../../model/event.ts';
 import { list, plural } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
@@ -121,6 +122,19 @@ const discountedFinding = (failure: Numbered<'verify'>): Finding => {
 export const discountedFailuresIn = (checks: readonly CheckResult[]): Finding[] =>
   checks.flatMap(({ findings }) => findings.filter(({ why }) => why === MID_WORK));
 
+/** If an invariant and the serial check have both failed in a trial, they make one finding. */
+const withDifferences = (failures: readonly Numbered<'verify'>[]): Numbered<'verify'>[] =>
+  failures.flatMap((failure) => {
+    const broken = failures.filter(
+      ({ step, result }) => step === failure.step && result === 'broken',
+    );
+    if (failure.invariant === SERIAL_CHECK) {
+      return broken.every(({ invariant }) => invariant === SERIAL_CHECK) ? failure : [];
+    }
+    const difference = broken.find((other) => other.difference)?.difference;
+    return { ...failure, ...(difference && { difference }) };
+  });
+
 export class DataCheck implements Checker {
   readonly name = 'data';
   readonly #run: RunState;
@@ -129,7 +143,7 @@ export class DataCheck implements Checker {
    * The record of each trial, by the name of its step. The trial's answers have the same `step`.
    */
   readonly #races = new Map<string, Numbered<'race'>>();
-  readonly #calls: EventOf<'call'>[] = [];
+  readonly #calls: Numbered<'call'>[] = [];
   #profile: CallProfile | undefined;
   /** The history is a snapshot that was taken before its failure had been repeated. */
   #isUnconfirmed = false;
@@ -141,7 +155,7 @@ export class DataCheck implements Checker {
   readonly on: Handlers = {
     verify: (event, line) => this.#answers.push({ ...event, line }),
     race: (event, line) => this.#races.set(event.step, { ...event, line }),
-    call: (event) => this.#calls.push(event),
+    call: (event, line) => this.#calls.push({ ...event, line }),
     'call-profile': ({ profile }) => {
       this.#profile = profile;
     },
@@ -157,7 +171,7 @@ export class DataCheck implements Checker {
     const failures = this.#answers.filter(({ result }) => result !== 'holds');
     const discounted = failures.filter(isDiscounted);
     const remaining = failures.filter((failure) => !isDiscounted(failure));
-    const findings = remaining.map((answer) => this.#findingOf(answer, before));
+    const findings = withDifferences(remaining).map((answer) => this.#findingOf(answer, before));
     const asked = this.#answers.filter(
       (answer) => answer.after !== 'setup' && !wasAskedDuringWork(answer),
     ).length;
@@ -201,6 +215,9 @@ export class DataCheck implements Checker {
 
   #findingOf(answer: Numbered<'verify'>, before: readonly CheckResult[]): Finding {
     const { step, after, result, invariant, output } = answer;
+    if (result === 'error' && invariant === SERIAL_CHECK) {
+      return doubt(`The serial check gave no answer: ${output.replace(/\.$/, '')}.`, answer);
+    }
     if (result === 'error') {
       return doubt(`The invariant "${invariant}" could not run: ${output}.`, answer);
     }
@@ -219,7 +236,10 @@ export class DataCheck implements Checker {
     if (!race || failsControl) {
       return doubt(`The invariant "${invariant}" is false even without a race: ${output}.`, answer);
     }
-    const evidence = { profile: this.#profile, inTurn: this.#secondCallInTurn() };
+    const starts = this.#calls.filter(
+      (call) => call.step === step && call.state === 'begins' && call.at >= race.from,
+    );
+    const evidence = { profile: this.#profile, inTurn: this.#secondCallInTurn(), starts };
     const finding = raceFinding(answer, race, this.#run, evidence);
     if (!finding) {
       return doubt('The invariant is false, but the held request is not in the history.', answer);

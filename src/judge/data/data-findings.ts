@@ -1,5 +1,5 @@
 /**
- * Turns a failure of a user's invariant, such as "the stock is not negative", into a finding: the
+ * Turns a failure of a user's invariant or of the serial check into a finding: the
  * name of the bug, such as `data:race`, the advice, and a *proof*, which is a list of requests and
  * faults that fits one screen. data-check.ts decides which failures get one.
  *
@@ -7,14 +7,14 @@
  * servers. There is one exported function for each situation that can precede the failure:
  * - `inTurnFinding`: calls ran one after the other.
  * - `raceFinding`: a *trial*. The test held back one request of a first call (`held`), while
- *   another instance (the `rival`) made the same call.
+ *   another instance (the `rival`) made a call too.
  * - `scenarioFinding`: several instances worked while the test injected faults into their lock.
  */
 
 import { isWork } from '../../history/call-requests.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
-import type { CallProfile } from '../../model/data.ts';
+import { type CallProfile, SERIAL_CHECK } from '../../model/data.ts';
 import type { Breach, ProofLine } from '../../model/duty.ts';
 import type { EventOf } from '../../model/event.ts';
 import { BREACHES, breachClassOf } from '../../model/failures.ts';
@@ -24,7 +24,7 @@ import { isContenderName } from '../../model/scenario.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { CheckResult, Finding } from '../../model/verdict.ts';
 import { changeLine } from '../duties/proof.ts';
-import { type DataBreach, diagnosisOf } from './diagnosis.ts';
+import { type DataBreach, diagnosisOf, titleOf } from './diagnosis.ts';
 import { bothCalls, interleavingOf, type Race } from './interleaving.ts';
 import { faultLines, REQUESTS_SHOWN, requestLines } from './proof-lines.ts';
 
@@ -43,26 +43,41 @@ const findingFor = (
   lines: readonly ProofLine[],
   wording: Wording = {},
 ): Finding => {
-  const { at, line, output } = answer;
+  const { at, line, output, difference } = answer;
   const whole = answer.invariant.replaceAll(/\s+/g, ' ');
   const invariant =
     whole.length > LONGEST_INVARIANT ? `${whole.slice(0, LONGEST_INVARIANT - 1)}…` : whole;
   const proof = [
     ...lines.toSorted((one, other) => one.at - other.at),
-    { at, line, actor: 'test', text: invariant, outcome: output },
+    // The table of differences says all that the serial check has found.
+    ...(invariant === SERIAL_CHECK
+      ? []
+      : [{ at, line, actor: 'test', text: invariant, outcome: output }]),
   ];
   const from = proof[0]?.at ?? at;
   return {
     check: 'data',
     class: breachClassOf(name),
-    text: `${happened} Then the invariant failed: ${invariant} (${output}).`,
+    text:
+      invariant === SERIAL_CHECK
+        ? `${happened} Then the serial check failed: ${output}.`
+        : `${happened} Then the invariant failed: ${invariant} (${output}).`,
     contenders: [...new Set(proof.map(({ actor }) => actor).filter(isContenderName))],
     from,
     to: at,
-    lines: [...new Set(proof.map((one) => one.line))].toSorted((one, other) => one - other),
+    lines: [...new Set([...proof.map((one) => one.line), line])].toSorted(
+      (one, other) => one - other,
+    ),
     counts: true,
     // The report counts the times of the proof from `zero`.
-    breach: { name, advice: BREACHES[name].advice, ...wording, proof, zero: from },
+    breach: {
+      name,
+      advice: BREACHES[name].advice,
+      ...wording,
+      ...(difference && { difference }),
+      proof,
+      zero: from,
+    },
   };
 };
 
@@ -94,7 +109,17 @@ export interface TrialEvidence {
   readonly profile: CallProfile | undefined;
   /** The requests of a second call that ran after the first, in a control. Empty without one. */
   readonly inTurn: readonly Exchange[];
+  /** The starts of the trial's calls. */
+  readonly starts: readonly (EventOf<'call'> & { readonly line: number })[];
 }
+
+/** With two different requests, the reader must know which instance has which. */
+const startLines = ({ names }: Race, starts: TrialEvidence['starts']): ProofLine[] =>
+  names?.[0] === names?.[1]
+    ? []
+    : starts
+        .slice(0, 2)
+        .map(({ at, line, copy, request }) => ({ at, line, actor: copy, text: `gets ${request}` }));
 
 const holdInWords = ({ fault, beforeCommit, releasedAt }: Race, held: Exchange): string => {
   if (fault === 'kill') return 'never arrives';
@@ -107,24 +132,31 @@ export const raceFinding = (
   answer: Answer,
   race: Race,
   run: RunState,
-  { profile, inTurn }: TrialEvidence,
+  { profile, inTurn, starts }: TrialEvidence,
 ): Finding | undefined => {
   const calls = interleavingOf(race, run, profile);
   const { held } = calls;
   if (race.request !== undefined && !held) return undefined;
-  const diagnosis = diagnosisOf(race, calls, run, { invariant: answer.invariant, inTurn });
-  const { name, happened, expiry, remarks: found, ...wording } = diagnosis;
+  const differing = answer.difference?.rows.filter((row) => row.inTurn !== row.atOnce) ?? [];
+  const invariant = [answer.invariant, ...differing.map(({ what }) => what)].join(' ');
+  const diagnosis = diagnosisOf(race, calls, run, { invariant, inTurn });
+  const { name, happened, expiry, remarks: found, advice } = diagnosis;
+  const title = titleOf(race, diagnosis);
   const remarks = new Map(found);
   if (held) {
     remarks.set(held, [holdInWords(race, held), remarks.get(held)].filter(Boolean).join(', '));
   }
   const requests = [...new Set([...bothCalls(calls), ...remarks.keys()])];
   const lines = [
+    ...startLines(race, starts),
     ...requestLines(requests, remarks),
     ...faultLines(run, race.from, race.at),
     ...(expiry ? [changeLine(expiry)] : []),
   ];
-  return findingFor(name, answer, happened, lines, wording);
+  return findingFor(name, answer, happened, lines, {
+    ...(title && { title }),
+    ...(advice && { advice }),
+  });
 };
 
 /**

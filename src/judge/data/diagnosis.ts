@@ -44,6 +44,13 @@ const OTHER_SERVICE =
 const ADVICE_WITHOUT_SQL =
   'Let no other call come between a read and the write that depends on it. Use an atomic or conditional write of your store, a unique index, or a lock around both.';
 
+const haveSameRequest = ({ names }: Race): boolean => names?.[0] === names?.[1];
+
+const rivalCallInWords = (race: Race): string =>
+  haveSameRequest(race)
+    ? `${race.rival} made the same call`
+    : `${race.rival} got "${race.names?.[1]}"`;
+
 /** A key that the first call had created as one does a lock, by SET NX or a script, has expired. */
 const expiryOfLock = ({ releasedAt }: Race, { first }: Interleaving, run: RunState) => {
   const changes = first
@@ -60,18 +67,19 @@ const expiryOfLock = ({ releasedAt }: Race, { first }: Interleaving, run: RunSta
  * was let through.
  */
 const staleHolder = (
-  { fault, rival, barrier }: Race,
+  race: Race,
   calls: Interleaving,
   held: Exchange,
   late: Exchange | undefined,
 ): Diagnosis => {
+  const { fault, barrier } = race;
   // The late write may be only the release of a lock that is stored in a table.
   const writesData = late !== undefined && isSurelyData(late, calls);
   // A conditional write, such as one with a fencing token, that the database refused before `late`.
   const refused = writesData ? ignoredRefusal(calls, held, late) : undefined;
   return {
     name: 'data:stale-holder',
-    happened: `${held.by} lost its lock at ${requestInWords(held)}, ${rival} made the same call, and ${held.by} went on.`,
+    happened: `${held.by} lost its lock at ${requestInWords(held)}, ${rivalCallInWords(race)}, and ${held.by} went on.`,
     remarks: [
       ...(late ? [[late, 'its lock has ended'] as const] : []),
       ...(refused ? [[refused, 'refused, but the call goes on'] as const] : []),
@@ -146,7 +154,13 @@ const delayedCall = (
   return isRace ? undefined : slowCall;
 };
 
-const raceInWords = ({ first, rival }: Race, { held, isOneInstance }: Interleaving): string => {
+const raceInWords = (race: Race, { held, isOneInstance }: Interleaving): string => {
+  const { first, rival, names: [name, rivalName] = [] } = race;
+  if (!haveSameRequest(race)) {
+    return held
+      ? `${rival} got "${rivalName}" while ${held.by} was at ${requestInWords(held)} in "${name}".`
+      : `${first} got "${name}", and ${rival} got "${rivalName}" at the same moment.`;
+  }
   if (!held) {
     return isOneInstance
       ? `${rival} got two calls at once.`
@@ -190,6 +204,21 @@ export const diagnosisOf = (
     happened: raceInWords(race, calls),
     ...mistakeOfRace(race, calls, run, evidence),
   };
+};
+
+/**
+ * Puts the names of the trial's requests in front of a bug's title, so that each pair of requests
+ * is a finding of its own. Undefined if the test has a single `--load`, and the usual title will
+ * do.
+ */
+export const titleOf = (race: Race, { name, title }: Diagnosis): string | undefined => {
+  if (!race.names) return title;
+  const [held, rival] = race.names;
+  const isSelf = haveSameRequest(race);
+  const mistake = (title ?? BREACHES[name].title).replace(/^./, (letter) => letter.toLowerCase());
+  if (name !== 'data:race') return `${isSelf ? held : `${held} beside ${rival}`}: ${mistake}`;
+  const pair = `${rival} races with ${isSelf ? 'itself' : held}`;
+  return title === undefined ? pair : `${pair}: ${mistake}`;
 };
 
 /**

@@ -6,10 +6,10 @@
  */
 
 import { backgroundBeside, withoutBackground } from '../../history/background.ts';
-import { isWork } from '../../history/call-requests.ts';
+import { isWork, missingFrom } from '../../history/call-requests.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
-import type { CallProfile, RaceLine } from '../../model/data.ts';
+import { type CallProfile, profilesOfTrial, type RaceLine } from '../../model/data.ts';
 import { grouped } from '../../model/grouped.ts';
 import type { Nanos } from '../../model/time.ts';
 
@@ -23,7 +23,10 @@ export interface Interleaving {
   readonly held: Exchange | undefined;
   /** Both calls went to one instance, so which call sent which request may be a guess. */
   readonly isOneInstance: boolean;
-  /** The signatures of a usual call's requests. Empty in the histories of older versions. */
+  /**
+   * The signatures of the requests that the two calls usually send. Empty in the histories of older
+   * versions.
+   */
   readonly usual: readonly string[];
 }
 
@@ -37,13 +40,25 @@ const splitByTime = (
   return { first: requests.filter((one) => !isOfRival(one)), rival: requests.filter(isOfRival) };
 };
 
+const hasShapeOf = (signatures: readonly string[], { shape }: Exchange): boolean =>
+  signatures.some((signature) => signature.includes(` ${shape}: `));
+
 /**
- * Otherwise nothing on the wire says which of two calls in one process has sent a request. Both do
- * the same work, so the requests of each shape are dealt to them in turn.
+ * Otherwise nothing on the wire says which of two calls in one process has sent a request. A shape
+ * that only one of them usually sends is that call's. The requests of any other are dealt in turn.
  */
-const dealInTurn = (requests: readonly Exchange[]): Pick<Interleaving, 'first' | 'rival'> => {
+const dealInTurn = (
+  requests: readonly Exchange[],
+  usual: Readonly<Record<'first' | 'rival', readonly string[]>>,
+): Pick<Interleaving, 'first' | 'rival'> => {
   const shapes = [...grouped(requests, ({ node, shape }) => `${node} ${shape}`).values()];
-  const ofFirst = new Set(shapes.flatMap((alike) => alike.filter((_, index) => index % 2 === 0)));
+  const ofFirst = new Set(
+    shapes.flatMap((alike) => {
+      const isUsualInFirst = hasShapeOf(usual.first, alike[0]);
+      const isUnique = isUsualInFirst !== hasShapeOf(usual.rival, alike[0]);
+      return alike.filter((_, index) => (isUnique ? isUsualInFirst : index % 2 === 0));
+    }),
+  );
   return {
     first: requests.filter((request) => ofFirst.has(request)),
     rival: requests.filter((request) => !ofFirst.has(request)),
@@ -59,6 +74,14 @@ export const interleavingOf = (
   { traffic }: RunState,
   profile: CallProfile | undefined,
 ): Interleaving => {
+  const profiles = profile && profilesOfTrial(profile, race);
+  const usual = { first: profiles?.held.first ?? [], rival: profiles?.rival.first ?? [] };
+  const background =
+    profiles &&
+    backgroundBeside({
+      ...profiles.held,
+      requests: [...profiles.held.requests, ...profiles.rival.requests],
+    });
   const held = traffic.exchange(race.request);
   const firstInstance = race.first ?? held?.by ?? '';
   // A request is selected by the time of its reply. In an application that works in a loop, the
@@ -69,16 +92,16 @@ export const interleavingOf = (
     const sent = traffic
       .sentBy(instance, 0, race.at)
       .filter((request) => request === held || (isWork(request) && isInTime(request)));
-    const kept = new Set(withoutBackground(sent, profile && backgroundBeside(profile)));
+    const kept = new Set(withoutBackground(sent, background));
     return sent.filter((request) => request === held || kept.has(request));
   };
   const ofFirst = requestsOf(firstInstance, race.from);
-  const facts = { held, usual: profile?.first ?? [] };
+  const facts = { held, usual: [...usual.first, ...missingFrom(usual.first, usual.rival)] };
   if (firstInstance === race.rival) {
     const hasRivalFinished = held && race.keptOut === undefined;
     const calls = hasRivalFinished
       ? splitByTime(ofFirst, held, race.releasedAt)
-      : dealInTurn(ofFirst);
+      : dealInTurn(ofFirst, usual);
     return { ...facts, ...calls, isOneInstance: true };
   }
   return {
@@ -95,5 +118,5 @@ export const bothCalls = ({ first, rival }: Interleaving): Exchange[] =>
   [...first, ...rival].toSorted((one, other) => one.line - other.line);
 
 /** Whether a usual call sends a request of this shape. */
-export const isUsual = ({ shape }: Exchange, { usual }: Interleaving): boolean =>
-  usual.some((signature) => signature.includes(` ${shape}: `));
+export const isUsual = (request: Exchange, { usual }: Interleaving): boolean =>
+  hasShapeOf(usual, request);

@@ -29,8 +29,10 @@ export const sharedConnection = (race: Race, { traffic }: RunState): CallMistake
   if (race.first !== race.rival) return undefined;
   const open = new Map<number, Exchange>();
   for (const request of traffic.sentBy(race.rival, race.from, race.at)) {
-    const { shape, connection, commits } = request;
-    if (commits || /^(?:ROLLBACK|ABORT)/.test(shape)) open.delete(connection);
+    const { shape, text, connection, commits } = request;
+    // A rollback to a savepoint leaves the transaction open.
+    const rollsBack = /^(?:ROLLBACK|ABORT)/.test(shape) && !/\bto\b/i.test(text);
+    if (commits || rollsBack) open.delete(connection);
     if (!/^(?:BEGIN|START)/.test(shape)) continue;
     const earlier = open.get(connection);
     if (earlier) {

@@ -59,14 +59,38 @@ export const testFactsSchema = z.object({
           z.object({
             trials: count,
             held: count.describe('the trials after which every invariant held'),
+            warned: z.exactOptional(
+              count.describe('those of them in which the serial check gave a warning'),
+            ),
             isBroken: z.exactOptional(
               z.literal(true).describe('a trial has broken an invariant, and again in its repeat'),
             ),
             left: z.exactOptional(
-              count.describe('the trials without an answer; present only after an ignored bug'),
+              count.describe(
+                'the trials without an answer; present only if trials went on after a bug',
+              ),
             ),
             skipped: z.exactOptional(z.string().describe('why this fault was not tried')),
           }),
+        ),
+        pairs: z.exactOptional(
+          z
+            .object({
+              requests: count,
+              raced: count,
+              skipped: count.describe('pairs that share no table or key that one of them writes'),
+            })
+            .describe('present with several requests'),
+        ),
+        serial: z.exactOptional(
+          z
+            .object({
+              columns: names('their values differ even between equal serial orders'),
+              tablesOfJobs: names('the rows that background jobs write to them were left out'),
+              servers: names('their data was not compared'),
+              unjudged: names('a sentence for each pair of requests that could not be judged'),
+            })
+            .describe('present if the serial check is on'),
         ),
         showsNoLock: z.exactOptional(
           z.literal(true).describe('the calls show neither a lock nor jobs'),
@@ -85,6 +109,8 @@ export const testFactsSchema = z.object({
               z.object({
                 trial: z.string(),
                 output: z.string(),
+                isSerial: z.exactOptional(z.literal(true)),
+                requests: z.exactOptional(z.array(z.string())),
                 why: z.string(),
                 folder: z.string(),
               }),
@@ -106,7 +132,7 @@ export const testFactsSchema = z.object({
         withoutLock: z.exactOptional(z.string().describe('why no scenario ran')),
         lockError: z.exactOptional(z.string().describe('why the test could not follow the lock')),
       })
-      .describe('present with --verify or --verify-sql'),
+      .describe('present with an invariant or the serial check'),
   ),
   sweep: z.object({
     requests: count,

@@ -12,9 +12,10 @@ import type { Shard, SharedRun } from '../../model/shard.ts';
 import {
   DATA_PREFIX,
   type DataFacts,
+  joinedFaults,
+  joinedSerialFacts,
   SWEEP_PREFIX,
   type TestFacts,
-  trialsLeftIn,
 } from '../../model/test-facts.ts';
 import type { Runs } from '../report.ts';
 import { titleOf, titlesOf } from './run-in-words.ts';
@@ -146,32 +147,16 @@ const joinSweeps = (first: TestFacts['sweep'], second: TestFacts['sweep']): Test
   };
 };
 
-/**
- * Adds up two shares of the trials that check an application's data. For each fault, `held` counts
- * the trials after which the data was correct, and `left` those without an answer. `left` is
- * optional: `trialsLeftIn` derives it from the other counts if it is absent.
- */
+/** Adds up two shares of the trials that check an application's data. */
 const joinData = (first: DataFacts, second: DataFacts): DataFacts => {
-  const faults = Object.entries(first.faults).map(([fault, counts]) => {
-    const otherCounts = second.faults[fault] ?? { trials: 0, held: 0 };
-    return [
-      fault,
-      {
-        ...counts,
-        ...otherCounts,
-        trials: counts.trials + otherCounts.trials,
-        held: counts.held + otherCounts.held,
-        ...((counts.left ?? otherCounts.left) !== undefined && {
-          left: trialsLeftIn(counts) + trialsLeftIn(otherCounts),
-        }),
-      },
-    ];
-  });
+  const warnings = [...new Set([...(first.warnings ?? []), ...(second.warnings ?? [])])];
   const seenOnce = [...(first.seenOnce ?? []), ...(second.seenOnce ?? [])];
   return {
     ...second,
     ...first,
-    faults: Object.fromEntries(faults),
+    faults: joinedFaults(first.faults, second.faults),
+    ...(first.serial && { serial: joinedSerialFacts(first.serial, second.serial) }),
+    ...(warnings.length > 0 && { warnings }),
     ...(seenOnce.length > 0 && { seenOnce }),
   };
 };

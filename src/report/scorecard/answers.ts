@@ -172,9 +172,23 @@ const dataBugIn = (runs: readonly ScoredRun[]) => {
     ? ({ ...bug, colour: 'yellow', label: `${bug.label}, ignored` } as const)
     : bug;
 };
-const checkedInWords = (trials: DataFaultFacts | undefined): string =>
-  `checked in ${plural(trials?.held ?? 0, 'trial')}`;
 const DATA_SURVIVES = { ...SURVIVES, label: PASS_LABELS['DATA SAFE'], isOfData: true } as const;
+
+/**
+ * The answer if no trial has proved a bug. A difference that is only a warning is no clean pass.
+ */
+const passOfData = (trials: DataFaultFacts | undefined): Conclusion => {
+  const { held = 0, warned = 0 } = trials ?? {};
+  if (warned === 0) return { ...DATA_SURVIVES, ...saying(`checked in ${plural(held, 'trial')}`) };
+  return {
+    ...DATA_SURVIVES,
+    outcome: 'limit',
+    hasOnlyCaveats: true,
+    colour: 'yellow',
+    label: 'warning',
+    ...saying(`the data differs in ${warned} of ${plural(held, 'trial')}`),
+  };
+};
 const NOT_TESTED = {
   outcome: 'not-tested',
   isAccepted: false,
@@ -271,8 +285,10 @@ const answerFromData = (
   // The verdict DATA SAFE means that two holders overlapped, and the data stayed correct.
   const overlapsHarmlessly = evidence.runs.some(({ word }) => word === 'DATA SAFE');
   if (dataSurvives(data, id) || (overlapsHarmlessly && survives(evidence, index))) {
-    const effect = overlapsHarmlessly ? 'work overlaps, but does no harm' : checkedInWords(trials);
-    return { ...DATA_SURVIVES, ...saying(effect) };
+    const isHarmless = overlapsHarmlessly && trials?.warned === undefined;
+    return isHarmless
+      ? { ...DATA_SURVIVES, ...saying('work overlaps, but does no harm') }
+      : passOfData(trials);
   }
   // `withoutLock` says why the lock itself was not tested. No run can answer the question then.
   if (data.withoutLock === undefined) return undefined;
@@ -325,7 +341,7 @@ const raceAnswer = (runs: readonly ScoredRun[], data: DataFacts | undefined): An
   if (!dataSurvives(data, undefined)) {
     return { ...row, ...NOT_TESTED, ...saying(whyDataIsOpen(data, undefined)) };
   }
-  return { ...row, ...DATA_SURVIVES, ...saying(checkedInWords(trials)) };
+  return { ...row, ...passOfData(trials) };
 };
 
 /** The row for scenarios that ask no question. Undefined if there are none. */

@@ -12,7 +12,12 @@ import { DATA_FAULT_NAMES, DATA_FAULTS, type DataFault, RACE_FIRST } from '../..
 import { checkOf } from '../../model/failures.ts';
 import { plural } from '../../model/phrases.ts';
 import type { QuestionId } from '../../model/question.ts';
-import { type DataFacts, type DataFaultFacts, trialsLeftIn } from '../../model/test-facts.ts';
+import {
+  type DataFacts,
+  type DataFaultFacts,
+  type SeenOnce,
+  trialsLeftIn,
+} from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 
 const faultsOf = (question: QuestionId | undefined): DataFault[] =>
@@ -30,6 +35,7 @@ const joinFaults = (first: DataFaultFacts, second: DataFaultFacts): DataFaultFac
     ...first,
     trials: first.trials + second.trials,
     held: first.held + second.held,
+    ...((first.warned ?? second.warned) && { warned: (first.warned ?? 0) + (second.warned ?? 0) }),
     ...(hasLeft && { left: trialsLeftIn(first) + trialsLeftIn(second) }),
   };
 };
@@ -51,12 +57,18 @@ export const dataTrialsOf = (
   return first && more.reduce(joinFaults, first);
 };
 
+const hasUnjudged = (data: DataFacts | undefined): boolean =>
+  Number(data?.serial?.unjudged.length) > 0;
+
+export const unconfirmedInWords = (seenOnce: readonly SeenOnce[]): string =>
+  `${seenOnce.every(({ isSerial }) => isSerial) ? 'the serial check' : 'an invariant'} failed, and that is not confirmed`;
+
 /** Whether the trials show that the data stays correct in the question's situation. */
 export const dataSurvives = (
   data: DataFacts | undefined,
   question: QuestionId | undefined,
 ): boolean => {
-  if (!hasHeld(dataTrialsOf(data, question))) return false;
+  if (!hasHeld(dataTrialsOf(data, question)) || hasUnjudged(data)) return false;
   // The fault of this question, a kill, needs no second call at the same time.
   if (question === 'holder-dies') return true;
   // Other faults are not tried at a request where a race already breaks the data. Their trials are
@@ -74,11 +86,12 @@ export const whyDataIsOpen = (
 ): string => {
   const trials = dataTrialsOf(data, question);
   // The name of a trial begins with its fault.
-  const isSeenOnce = data?.seenOnce?.some(({ trial }) =>
+  const seenOnce = data?.seenOnce?.filter(({ trial }) =>
     faultsOf(question).some((fault) => trial.startsWith(`${fault}-`)),
   );
-  if (isSeenOnce) return 'an invariant failed, and that is not confirmed';
+  if (seenOnce?.length) return unconfirmedInWords(seenOnce);
   if (trials?.skipped !== undefined) return trials.skipped;
+  if (hasUnjudged(data)) return 'the serial check could not judge every request';
   // Every trial passed, so only the requests that were left out because of a race are missing.
   if (hasHeld(trials)) return RACE_FIRST;
   // `left` counts the trials without a result. If there are none, then the trials that did not pass
@@ -151,8 +164,11 @@ export const dataInWords = (data: DataFacts): string[] => {
   const held = faults.reduce((sum, facts) => sum + facts.held, 0);
   const failures = faults.some(({ isBroken }) => isBroken) ? ', and failed in others' : '';
   const detail = data.lockError === undefined ? '' : ` (${data.lockError})`;
+  const subject = data.pairs
+    ? plural(data.pairs.requests, 'request')
+    : `a call with ${plural(data.requests, 'request')}`;
   return [
-    `The invariant held in ${plural(held, 'trial')} of a call with ${plural(data.requests, 'request')}${failures}.`,
+    `${data.serial ? 'The checks of the data passed' : 'The invariant held'} in ${plural(held, 'trial')} of ${subject}${failures}.`,
     ...(data.withoutLock === undefined
       ? []
       : [`Only the data was judged, since ${data.withoutLock}${detail}.`]),

@@ -6,8 +6,8 @@
  */
 
 import { PRECAUTIONS } from '../../model/failures.ts';
-import { duration, plural } from '../../model/phrases.ts';
-import type { TestFacts } from '../../model/test-facts.ts';
+import { duration, list, plural } from '../../model/phrases.ts';
+import type { DataFacts, TestFacts } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { LIMIT_IN_WORDS } from '../outcome/limits.ts';
 import type { Answer } from './answers.ts';
@@ -99,9 +99,48 @@ const missesUnbegunJobs = (runs: readonly RunResult[]): boolean => {
 };
 
 const SITUATIONS_NAMED = 2;
+const COLUMNS_NAMED = 8;
+
+const firstNames = (names: readonly string[]): string =>
+  list(
+    names.length > COLUMNS_NAMED + 1
+      ? [...names.slice(0, COLUMNS_NAMED), `${names.length - COLUMNS_NAMED} more (see --json)`]
+      : names,
+  );
+
+/** Which pairs of requests were raced, and what the serial check could not compare. */
+const scopeInWords = ({ pairs, serial }: Partial<DataFacts> = {}): string[] => {
+  const { columns = [], tablesOfJobs = [], servers = [] } = serial ?? {};
+  const uncompared = [
+    columns.length > 0 && `the values of ${firstNames(columns)}, which differ every time`,
+    tablesOfJobs.length > 0 && `the rows that background jobs write to ${firstNames(tablesOfJobs)}`,
+    servers.length > 0 && `the data on ${list(servers)} (add --state)`,
+  ].filter(Boolean);
+  const skipped = pairs?.skipped
+    ? ` and skipped ${pairs.skipped}, in which neither request writes a table or key that the other uses`
+    : '';
+  return [
+    ...(pairs ? [`The test raced ${plural(pairs.raced, 'pair')} of requests${skipped}.`] : []),
+    ...(uncompared.length > 0 ? [`Not compared: ${uncompared.join('; ')}.`] : []),
+  ];
+};
+
+/** What the trials of the data have left out. An entry is false if it does not apply. */
+const gapsOfTrials = (data: DataFacts): (string | false | undefined)[] => [
+  data.serial && 'bugs that also occur one request at a time (add an invariant with --verify-sql)',
+  data.requests === 0 && 'two calls at once (add --load)',
+  data.heldFor !== undefined &&
+    data.showsNoLock &&
+    `calls that are held up for more than ${duration(data.heldFor)} (state a longer timeout with --ttl, in milliseconds)`,
+  data.leftOut !== undefined &&
+    `${plural(data.leftOut, 'more trial')}, since ${data.pairs ? 'the requests share a limit for each fault' : 'a call has too many requests'}`,
+  // For this long, no other instance took over the work that a killed one had claimed.
+  data.claimKeptFor !== undefined &&
+    `a retry of a dead worker's call after more than ${duration(data.claimKeptFor)} (state its timeout with --ttl)`,
+];
 
 /**
- * One sentence that lists what was not tested, each with a way to include it. Empty if the table
+ * The sentences that list what was not tested, each with a way to include it. Empty if the table
  * says it all.
  */
 export const untestedInWords = (
@@ -116,18 +155,10 @@ export const untestedInWords = (
   const gaps = [
     unverified.length > 0 &&
       `your data ${unverified.length > SITUATIONS_NAMED ? `in ${unverified.length} of these situations` : `when ${unverified.join(' or ')}`}`,
-    !data && hasUncheckedData(runs) && 'your data (add --verify-sql or --verify)',
+    !data && hasUncheckedData(runs) && 'your data (add --verify-serial, --verify-sql or --verify)',
     missesUnbegunJobs(runs) &&
       'jobs that are lost before they begin (submit them with {job} in --load)',
-    data?.requests === 0 && 'two calls at once (add --load)',
-    data?.heldFor !== undefined &&
-      data.showsNoLock &&
-      `calls that are held up for more than ${duration(data.heldFor)} (state a longer timeout with --ttl, in milliseconds)`,
-    data?.leftOut !== undefined &&
-      `${plural(data.leftOut, 'more trial')}, since a call has too many requests`,
-    // For this long, no other instance took over the work that a killed one had claimed.
-    data?.claimKeptFor !== undefined &&
-      `a retry of a dead worker's call after more than ${duration(data.claimKeptFor)} (state its timeout with --ttl)`,
+    ...(data ? gapsOfTrials(data) : []),
     !data?.requests && sawOnlyLockTraffic && 'the work itself (let it call $WORK_URL/KEY)',
     runs.some(({ lockNotFound }) => lockNotFound) &&
       'releases and renewals (the lock was not found on the servers)',
@@ -139,5 +170,5 @@ export const untestedInWords = (
         : 'the lock itself'),
     leftOut > 0 && `delays and errors in ${leftOut} of the lock's requests (use \`hunt\`)`,
   ].filter(Boolean);
-  return gaps.length > 0 ? [`Not tested: ${gaps.join('; ')}.`] : [];
+  return [...scopeInWords(data), ...(gaps.length > 0 ? [`Not tested: ${gaps.join('; ')}.`] : [])];
 };

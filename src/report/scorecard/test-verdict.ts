@@ -17,10 +17,15 @@ import { RISKS } from '../../model/failures.ts';
 import { list, plural } from '../../model/phrases.ts';
 import type { QuestionId } from '../../model/question.ts';
 import { shellWords } from '../../model/shell-words.ts';
-import { ALL_SCENARIOS, DATA_PREFIX, type TestFacts } from '../../model/test-facts.ts';
+import {
+  ALL_SCENARIOS,
+  DATA_PREFIX,
+  failureInWords,
+  type TestFacts,
+} from '../../model/test-facts.ts';
 import { addedToReplay } from '../outcome/run-in-words.ts';
 import type { Answer } from './answers.ts';
-import { dataTrialsLeft, isDataBug, isJobBug } from './data-answers.ts';
+import { dataTrialsLeft, isDataBug, isJobBug, unconfirmedInWords } from './data-answers.ts';
 import { risksOf } from './effects.ts';
 import type { Headline } from './headline.ts';
 import type { ScoredRun } from './scored-run.ts';
@@ -152,9 +157,19 @@ const workLeft = ({
 
 /** A failure that was seen keeps the test from passing, even if it could not be repeated. */
 const failuresSeenOnce = ({ data }: TestFacts): TestObjection[] =>
-  (data?.seenOnce ?? []).map(({ trial, output, why, folder }) => ({
-    title: 'no invariant has failed',
-    text: `Seen once: an invariant failed in the trial ${trial} (${output}), but ${why}. Its evidence: npx redlock-chaos report .redlock-chaos/${basename(folder)}`,
+  (data?.seenOnce ?? []).map(({ why, folder, ...sighting }) => {
+    const failure = failureInWords(sighting, ` in the trial ${sighting.trial}`);
+    return {
+      title: sighting.isSerial ? 'the serial check has not failed' : 'no invariant has failed',
+      text: `Seen once: ${failure}, but ${why}. Its evidence: npx redlock-chaos report .redlock-chaos/${basename(folder)}`,
+      exitCode: EXIT.inconclusive,
+    };
+  });
+
+const unjudgedRequests = ({ data }: TestFacts): TestObjection[] =>
+  (data?.serial?.unjudged ?? []).map((text) => ({
+    title: 'the serial check can judge the requests',
+    text,
     exitCode: EXIT.inconclusive,
   }));
 
@@ -228,6 +243,10 @@ const risksInWords = ({ answers, race, runs, facts }: TestResults): string[] => 
   const situations = plural(tested.length, 'tested situation');
   const risks = risksOf(harmed.length > 0 ? harmed.flatMap((row) => row.runs) : runs);
   const canHappen = `Work can ${RISKS.filter((risk) => risks.includes(risk)).join(' or ') || 'go wrong'}`;
+  // The serial check has seen differences that prove no bug.
+  if (harmed.length > 0 && harmed.every(({ isOfData }) => isOfData)) {
+    return [`There are warnings for ${harmed.length} of ${situations}`];
+  }
   if (harmed.length > 0) return [`${canHappen} in ${harmed.length} of ${situations}`];
   const survives = survivalInWords(tested, tested.length === rows.length, facts);
   return [
@@ -291,7 +310,7 @@ const headlineOf = (results: TestResults, exitCode: number): Headline => {
   if (facts.data?.seenOnce) {
     return {
       colour: 'yellow',
-      parts: ['No full answer: an invariant failed, and that is not confirmed'],
+      parts: [`No full answer: ${unconfirmedInWords(facts.data.seenOnce)}`],
     };
   }
   const gap = isIncomplete
@@ -307,6 +326,7 @@ export const testVerdictOf = (results: TestResults): TestVerdict => {
   const { facts, runs, isIncomplete } = results;
   const objections = [
     ...failuresSeenOnce(facts),
+    ...unjudgedRequests(facts),
     ...unmetRequirements(results),
     ...(isIncomplete ? [] : workLeft(facts)),
   ];

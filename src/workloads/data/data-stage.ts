@@ -8,20 +8,23 @@
  * chooses each trial when it knows how the previous ones came out.
  */
 
-import type { CallProfile, CallRequest } from '../../model/data.ts';
+import { type CallProfile, type CallRequest, profilesIn } from '../../model/data.ts';
 import { openTogether } from '../../model/open-together.ts';
 import type { Millis } from '../../model/time.ts';
 import type { TrialRunner, TrialsOptions } from '../../run/nemesis/trial-runner.ts';
 import type { Stage } from '../../run/stage.ts';
 import type { WorkloadContext } from '../../run/workload.ts';
-import { type Caller, loadCaller, loopCaller } from './calls/callers.ts';
+import { type Caller, loopCaller, requestCaller } from './calls/callers.ts';
 import { Calls } from './calls/calls.ts';
 import { COPIES, DataBed } from './calls/data-bed.ts';
 import type { DataService } from './data-service.ts';
 import { type Learned, learnCalls } from './learn/learn-calls.ts';
 import { learnLoop } from './learn/learn-loop.ts';
+import type { Observation, SerialOrder } from './serial/observation.ts';
+import type { SerialChecks } from './serial/serial-checks.ts';
 import type { StoredTrial } from './trials/script.ts';
-import { type TrialOutcome, TrialPlayer } from './trials/trial-player.ts';
+import type { TrialOutcome } from './trials/trial-outcome.ts';
+import { TrialPlayer } from './trials/trial-player.ts';
 
 /** What a run offers to its director. */
 export interface DirectedRun {
@@ -30,6 +33,7 @@ export interface DirectedRun {
   readonly startTime: Millis;
   /** @param step the trial's name in the run's history, which must be unique in the run */
   play(step: string, trial: StoredTrial): Promise<TrialOutcome>;
+  observe(step: string, order: SerialOrder): Promise<Observation[]>;
 }
 
 export interface Director {
@@ -40,6 +44,16 @@ export interface Director {
   direct(run: DirectedRun, signal: AbortSignal): Promise<void>;
   /** Gets a remark that the user should read, perhaps more than once. */
   readonly onWarning: (warning: string) => void;
+  /** The position of the `--request` to learn first, if the calls are not known. Default: 0. */
+  readonly learns?: number | undefined;
+}
+
+/** What connects a run with the other runs of its command. */
+export interface RunCompany {
+  /** With it, a run plays the trials that it is given one by one, and not its own steps. */
+  readonly director?: Director | undefined;
+  /** Undefined if the serial check is off. */
+  readonly serialChecks?: SerialChecks | undefined;
 }
 
 /** A replayed trial without an answer must not count as a pass, so its milestone says why. */
@@ -63,13 +77,13 @@ class Instances implements AsyncDisposable {
   }
 
   /**
-   * A caller makes an instance do one call: one run of `--load`, or else one round of the service's
-   * own loop, which begins with the request `loop`.
+   * A caller makes an instance do one call: it sends a request, or else allows one round of the
+   * service's own loop, which begins with the request `loop`.
    */
   async #start(loop?: CallRequest): Promise<Caller> {
     if (this.#caller) return this.#caller;
     const bed = this.#bed;
-    const caller = await (loop ? loopCaller(bed, loop) : loadCaller(bed, bed.options.load ?? ''));
+    const caller = await (loop ? loopCaller(bed, loop) : requestCaller(bed));
     this.#caller = caller;
     // Opening its gate starts an instance.
     await Promise.all(COPIES.map((copy) => bed.testbed.contenders.gate(copy, 'acquire', 'open')));
@@ -79,20 +93,24 @@ class Instances implements AsyncDisposable {
   }
 
   /** Undefined if the invariants fail even for calls that are made one after the other. */
-  async learn(step: string): Promise<Learned | undefined> {
+  async learn(step: string, index?: number): Promise<Learned | undefined> {
     const bed = this.#bed;
     // `learnLoop` starts one instance alone.
-    const learned = await (bed.options.load === undefined
+    const learned = await (bed.isSelfDriven
       ? learnLoop(bed, step)
-      : learnCalls(bed, await this.#start(), step));
+      : learnCalls(bed, await this.#start(), step, index));
     if (!learned || !bed.hasCalledWork) return learned;
     return { ...learned, profile: { ...learned.profile, callsWork: true } };
   }
 
-  async playerFor(learned: Learned, nemesis: TrialsOptions): Promise<TrialPlayer> {
+  async playerFor(
+    learned: Learned,
+    nemesis: TrialsOptions,
+    serialChecks: SerialChecks | undefined,
+  ): Promise<TrialPlayer> {
     const { profile } = learned;
-    this.#calls = new Calls(this.#bed, await this.#start(profile.loop), profile);
-    return new TrialPlayer(this.#bed, this.#calls, learned, nemesis);
+    this.#calls = new Calls(this.#bed, await this.#start(profile.loop), profilesIn(profile));
+    return new TrialPlayer({ bed: this.#bed, calls: this.#calls }, learned, nemesis, serialChecks);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -101,26 +119,27 @@ class Instances implements AsyncDisposable {
   }
 }
 
-interface RunParts {
+interface RunParts extends RunCompany {
   readonly bed: DataBed;
   readonly instances: Instances;
   /** Undefined in the first run of a test. */
   readonly known: CallProfile | undefined;
-  readonly director: Director | undefined;
 }
 
 /** The nemesis injects the faults, and passes each step of the run to this runner. */
 const runnerOf = (
-  { bed, instances, known, director }: RunParts,
+  { bed, instances, known, director, serialChecks }: RunParts,
   nemesis: TrialsOptions,
 ): TrialRunner => {
   let learned: Learned | undefined = known && { profile: known, saved: undefined };
   let player: TrialPlayer | undefined;
-  const play = async (step: string, trial: StoredTrial): Promise<TrialOutcome> => {
+  const playerFor = async (step: string): Promise<TrialPlayer> => {
     if (!learned) throw new Error(`${step} comes before the calls are known`);
-    player ??= await instances.playerFor(learned, nemesis);
-    return player.play(step, trial);
+    player ??= await instances.playerFor(learned, nemesis, serialChecks);
+    return player;
   };
+  const play: DirectedRun['play'] = async (step, trial) =>
+    (await playerFor(step)).play(step, trial);
   if (known) bed.write({ type: 'call-profile', profile: known });
   return {
     async run(step, trial) {
@@ -131,7 +150,7 @@ const runnerOf = (
         return !('spoilsRun' in outcome);
       }
       if (!known || !director) {
-        learned = await instances.learn(step);
+        learned = await instances.learn(step, director?.learns);
         if (learned) bed.write({ type: 'call-profile', profile: learned.profile });
       }
       if (learned) {
@@ -142,6 +161,7 @@ const runnerOf = (
               return instances.startTime;
             },
             play,
+            observe: async (name, order) => (await playerFor(name)).observe(name, order),
           },
           bed.signal,
         );
@@ -158,12 +178,12 @@ const runnerOf = (
 export const openDataStage = (
   { source, on, calls: known }: DataService,
   context: WorkloadContext,
-  director: Director | undefined,
+  company: RunCompany,
 ): Promise<Stage & AsyncDisposable> =>
   openTogether(async (open, close) => {
     // The bed gives access to the servers' data, the user's invariants and the recorded requests.
     const bed = open(
-      await DataBed.open({ ...context, source, on, onWarning: director?.onWarning }),
+      await DataBed.open({ ...context, source, on, onWarning: company.director?.onWarning }),
     );
     const instances = open(new Instances(bed));
     // The service's own calls to the test's HTTP server, `WORK_URL`, are answered at once.
@@ -172,7 +192,7 @@ export const openDataStage = (
       call.answer(bed.options.callAnswer ?? '{}');
     };
     return {
-      trialsOf: (nemesis) => runnerOf({ bed, instances, known, director }, nemesis),
+      trialsOf: (nemesis) => runnerOf({ bed, instances, known, ...company }, nemesis),
       [Symbol.asyncDispose]: close,
     };
   });

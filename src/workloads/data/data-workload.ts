@@ -1,6 +1,6 @@
 /**
  * The test of the data as a *workload*, the interface by which a run knows what it tests (see
- * run/workload.ts). The test calls a service, and checks the user's invariants on the data that
+ * run/workload.ts). The test calls a service, and checks the data that
  * those calls leave. README.md in this folder describes the whole flow.
  *
  * The *tap* is the proxy that records the service's requests. A *story* is the list of steps that a
@@ -26,7 +26,7 @@ import type {
 import { clientsOf } from '../../servers/kinds.ts';
 import { assignCustomLock } from '../../testbed/environment.ts';
 import type { DataService } from './data-service.ts';
-import { type Director, openDataStage } from './data-stage.ts';
+import { openDataStage, type RunCompany } from './data-stage.ts';
 
 /**
  * A trial may start instances and make several calls. After each call, it may wait up to
@@ -45,8 +45,7 @@ const KEYS: WorkloadKeys = {
   watchesQueue: false,
 };
 
-/** With a `director`, a run plays the trials that it is given one by one, and not its own steps. */
-export const dataWorkload = (service: DataService, director?: Director): Workload => {
+export const dataWorkload = (service: DataService, company: RunCompany = {}): Workload => {
   const { source, on, ttl, calls } = service;
   const name = sourceInWords(source);
   return {
@@ -73,10 +72,11 @@ export const dataWorkload = (service: DataService, director?: Director): Workloa
         ...(!hasKnownProtocol && { unseen: true }),
       };
     },
-    open: async (context) => runOf(service, context, director),
-    // A director decides when its run ends, and each wait in a trial has a limit of its own.
+    open: async (context) => runOf(service, context, company),
+    // A director decides when its run ends, the serial check adds rounds as it needs them, and each
+    // wait in a trial has a limit of its own.
     timeLimitOf: ({ data: { rounds = 1, patience = 0, repairTime = 0, holdsFor = 0 } = {} }) =>
-      director
+      company.director || company.serialChecks
         ? LONGEST_TIMER
         : rounds * TRIAL_LIMIT +
           patience +
@@ -99,13 +99,13 @@ const planOf = (scenario: Scenario, { on }: DataService, name: string): StoryPla
 const runOf = (
   service: DataService,
   context: WorkloadContext,
-  director?: Director,
+  company: RunCompany,
 ): WorkloadRun => {
   const onTopology = { ...service, on: context.plan.topology };
   let stage: (Stage & AsyncDisposable) | undefined;
   // The assignment tells the test's supervising processes how to run the service. They only keep it
-  // running. The stage, which plays the trials, runs `--load` itself. So those processes get none
-  // of the service's options.
+  // running. The stage, which plays the trials, sends the requests itself. So those processes get
+  // none of the service's options.
   const source = { ...service.source, service: {} };
   return {
     assignment: {
@@ -113,7 +113,7 @@ const runOf = (
       onlyKeepsRunning: true,
     },
     async stage() {
-      stage = await openDataStage(onTopology, context, director);
+      stage = await openDataStage(onTopology, context, company);
       return stage;
     },
     async [Symbol.asyncDispose]() {

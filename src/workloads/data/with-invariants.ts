@@ -83,7 +83,7 @@ const checkInvariants = async (
 ): Promise<void> => {
   await using bed = await DataBed.open({ ...context, source, on: context.plan.topology });
   const { invariants } = bed;
-  const hasLoad = bed.options.load !== undefined;
+  const hasLoad = !bed.isSelfDriven;
   if (hasLoad) {
     const { contenders } = bed.testbed;
     const instances = bed.run.begin.contenders;

@@ -1,25 +1,27 @@
 /**
  * The two ways in which a test of the data makes an instance of the application do one unit of
- * work, which is a *call*. `loadCaller` runs the user's `--load` command once, such as a `curl`.
+ * work, which is a *call*. `requestCaller` sends a `--request`, or runs a `--load` command once.
  * `loopCaller` is for an application that works by itself in a loop, and lets it do one round.
  *
  * In the names here, a *copy* is an instance, such as `c1`. The `bed` has the servers and the
  * running instances of one run.
  */
 
+import type { Pair } from '../../../model/app-request.ts';
 import type { CallRequest } from '../../../model/data.ts';
-import { JOB } from '../../../model/delivery.ts';
 import { TooLateError } from '../../../model/errors.ts';
 import { openTogether } from '../../../model/open-together.ts';
 import { duration } from '../../../model/phrases.ts';
-import { LISTEN, startLimitOf } from '../../../model/service.ts';
+import { startLimitOf } from '../../../model/service.ts';
 import type { Trap } from '../../../model/trap.ts';
-import { newJobNumber } from '../../../testbed/drivers/service-process.ts';
 import { lateStartError } from '../../../testbed/drivers/service-start.ts';
 import type { Shell } from '../../../testbed/shell.ts';
+import { Clients, type Homes, portOf, type SendOptions } from '../clients/clients.ts';
+import type { CallReply } from '../clients/reply.ts';
 import { COPIES, type DataBed } from './data-bed.ts';
-import { readExit } from './invariants.ts';
 import { endOfStart, isServing } from './readiness.ts';
+
+const ROUND = 'one round of its loop';
 
 export interface Caller extends AsyncDisposable {
   /**
@@ -28,13 +30,19 @@ export interface Caller extends AsyncDisposable {
    */
   ready(copy: string): Promise<void>;
   /**
-   * Resolves when the call has returned, with its outcome in words. The signal abandons it.
-   * @param startsWhen is called when all is prepared, and the call begins when it resolves
+   * Says which request each side is to send from now on, and runs their preparations.
+   * @returns whether there was any preparation
+   * @throws PreparationError
    */
-  call(copy: string, signal: AbortSignal, startsWhen?: () => Promise<void>): Promise<string>;
+  prepare(pair: Pair, homes: Homes): Promise<boolean>;
+  /**
+   * Resolves when the call has returned.
+   * @throws PreparationError
+   */
+  call(copy: string, options: SendOptions): Promise<CallReply>;
   /**
    * The id of the request at which the instance is held between two rounds of its loop. That
-   * request belongs to the next call. Undefined during a round, and always with `--load`.
+   * request belongs to the next call. Undefined during a round, and always for a service.
    */
   restsAt(copy: string): number | undefined;
   /** Drops what was held for an instance. Call it between its death and its next start. */
@@ -42,10 +50,10 @@ export interface Caller extends AsyncDisposable {
 }
 
 /**
- * The command runs outside the instance, as a client does. If it talks to the servers itself, it
+ * A command runs outside the instance, as a client does. If it talks to the servers itself, it
  * uses the instance's addresses, so its requests are recorded as that instance's.
  */
-export const loadCaller = (bed: DataBed, load: string): Promise<Caller> =>
+export const requestCaller = (bed: DataBed): Promise<Caller> =>
   openTogether(async (open, close) => {
     const { testbed } = bed;
     const shells = new Map<string, Shell>();
@@ -53,13 +61,15 @@ export const loadCaller = (bed: DataBed, load: string): Promise<Caller> =>
     // requests.
     for (const copy of COPIES) shells.set(copy, open(await testbed.shellOf(copy, 'tapped')));
     const shellOf = (copy: string): Shell => shells.get(copy) as Shell;
-    const limit = startLimitOf(bed.options);
+    const { options, signal } = bed;
+    const clients = new Clients({ options, shellOf, now: () => bed.now, signal });
+    const limit = startLimitOf(options);
     /** For each instance, which of its processes was last seen to have started. */
     const readyLives = new Map<string, number>();
     return {
       async ready(copy) {
-        // `LISTEN` is the placeholder `{listen}`. This gives no port if the user has not used it.
-        const port = Number(shellOf(copy).fill(LISTEN));
+        // There is no port if the user has not used `{listen}`.
+        const port = portOf(shellOf(copy));
         // The history learns of a crash a moment later than the port does.
         const isSameProcess = (): boolean => readyLives.get(copy) === bed.lifeOf(copy);
         if (isSameProcess() && (!port || (await isServing(bed, copy, port))) && isSameProcess()) {
@@ -72,12 +82,8 @@ export const loadCaller = (bed: DataBed, load: string): Promise<Caller> =>
         await endOfStart(bed, copy, limit);
         readyLives.set(copy, bed.lifeOf(copy));
       },
-      // Each call gets a new number in place of `{job}`. Its outcome is its exit code and last
-      // output.
-      async call(copy, signal, startsWhen) {
-        const command = load.replaceAll(JOB, newJobNumber());
-        return readExit(await shellOf(copy).run(command, signal, { startsWhen })).output;
-      },
+      prepare: (pair, homes) => clients.prepare(pair, homes),
+      call: (copy, sending) => clients.send(copy, sending),
       restsAt: () => undefined,
       async forget() {},
       [Symbol.asyncDispose]: close,
@@ -121,14 +127,15 @@ export const loopCaller = async (
         );
       }
     },
-    async call(copy, signal) {
+    prepare: async () => false,
+    async call(copy, { signal }) {
       const earlier = await setStop(copy);
       await earlier?.lift();
       await bed.until(
         () => restsAt(copy) !== undefined || signal.aborted,
         Number.POSITIVE_INFINITY,
       );
-      return 'one round of its loop';
+      return { outcome: 'accepted', inShort: ROUND, inFull: ROUND, steps: [] };
     },
     restsAt,
     async forget(copy) {

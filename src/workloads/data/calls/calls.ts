@@ -1,7 +1,7 @@
 /**
- * Makes *calls* of the user's application, such as one run of `--load`, and follows each by the
- * requests that it sends to the servers. A test of the data needs to know which requests belong to
- * a call, and when the call is over.
+ * Makes *calls* of the user's application, such as the handling of one `--request`, and follows
+ * each by the requests that it sends to the servers. A test of the data needs to know which
+ * requests belong to a call, and when the call is over.
  *
  * A call is over when it has returned and its work has come to rest. For example, a web process may
  * reply at once, while a worker does the job a second later. A *copy* is an instance of the
@@ -11,11 +11,17 @@
 import { backgroundBeside, withoutBackground } from '../../../history/background.ts';
 import { signatureOf } from '../../../history/call-requests.ts';
 import type { Exchange } from '../../../history/traffic.ts';
+import { ONLY_PAIR, type Pair, type Side } from '../../../model/app-request.ts';
 import { WORK_LIMIT } from '../../../model/application.ts';
 import type { CallProfile } from '../../../model/data.ts';
 import { messageOf, TooLateError } from '../../../model/errors.ts';
 import { duration } from '../../../model/phrases.ts';
 import type { Millis, Nanos } from '../../../model/time.ts';
+import { HOMES, type Homes, type SendOptions } from '../clients/clients.ts';
+import { PreparationError } from '../clients/preparation.ts';
+import { type CallReply, noReply } from '../clients/reply.ts';
+import { Turns } from '../clients/turns.ts';
+import type { PlannedCall } from '../serial/observation.ts';
 import type { Caller } from './callers.ts';
 import { COPIES, type DataBed } from './data-bed.ts';
 
@@ -31,21 +37,26 @@ const QUIET_LIMIT: Millis = 5_000;
 
 /**
  * What tells the requests of a call from background traffic, and its pauses from its end.
- * - `background` and `idleKeys` describe the requests that idle instances send, such as polls.
+ * - `background` and `idleKeys` describe the requests that idle instances send, such as polls,
+ *   and `writesEvery` says how often those write.
  * - `gap` is the longest usual time between two requests of a call.
  * - `isAsync`: the work goes on after the call has returned, perhaps in another instance.
  * - `requests` says which of the background's requests a call sends too, once that is known.
  */
-export type Rhythm = Pick<CallProfile, 'background' | 'idleKeys' | 'gap' | 'isAsync'> &
+export type Rhythm = Pick<
+  CallProfile,
+  'background' | 'idleKeys' | 'writesEvery' | 'gap' | 'isAsync'
+> &
   Partial<Pick<CallProfile, 'requests'>>;
 
 /** A call that has begun. Its functions report the current state. */
 export interface AppCall {
   readonly copy: string;
+  readonly side: Side;
   readonly from: Nanos;
   /** When it returned, and how. Undefined until then. */
-  readonly returned: () => { readonly at: Nanos; readonly outcome: string } | undefined;
-  /** Everything that its instances have sent since it began. */
+  readonly returned: () => { readonly at: Nanos; readonly reply: CallReply } | undefined;
+  /** Everything that its instances have sent since it began, until the next preparation. */
   readonly sent: () => Exchange[];
   /** Its requests so far, without those that idle instances send too. */
   readonly requests: () => Exchange[];
@@ -54,6 +65,8 @@ export interface AppCall {
   /** For each request, a text that stands for its form and its kind of reply. */
   readonly signatures: () => string[];
   readonly isOver: () => boolean;
+  /** It counts as over only because its work after the reply has gone on for too long. */
+  readonly isRestless: () => boolean;
   readonly abandon: () => void;
 }
 
@@ -61,8 +74,7 @@ export interface AppCall {
 export interface FinishedCall {
   readonly from: Nanos;
   readonly returnedAt: Nanos;
-  /** How it returned, in words. */
-  readonly outcome: string;
+  readonly reply: CallReply;
   /** Everything from its start until it was over, with the background. */
   readonly sent: readonly Exchange[];
   /** The first request with which its own instance began a transaction, if any. */
@@ -71,10 +83,18 @@ export interface FinishedCall {
   readonly requests: readonly Exchange[];
 }
 
-interface LaunchOptions {
+interface LaunchOptions extends Pick<SendOptions, 'startsWhen' | 'takeTurn'> {
   readonly ignored?: string | undefined;
-  readonly startsWhen?: () => Promise<void>;
+  readonly onReturn?: () => void;
 }
+
+/** The call of the side to which this instance usually belongs. */
+export const callOn = (instance: string): PlannedCall => ({
+  instance,
+  side: instance === HOMES[2] ? 2 : 1,
+});
+
+export const quietTimeOf = ({ gap }: Rhythm): Millis => QUIET + 1.5 * gap;
 
 /** Returns a function that resolves for all its callers once it has been called `count` times. */
 const meetingOf = (count: number): (() => Promise<void>) => {
@@ -87,40 +107,115 @@ const meetingOf = (count: number): (() => Promise<void>) => {
 };
 
 export class Calls implements Disposable {
-  rhythm: Rhythm;
+  /**
+   * The rhythm of each `--request`. While those are learned, the first stands for a missing one.
+   */
+  readonly rhythms: Rhythm[];
   readonly caller: Caller;
   readonly #bed: DataBed;
   /** The calls that have not returned, each with its instance. */
   readonly #underWay = new Map<AbortController, string>();
+  /** The times in which a client was waiting for a reply or was preparing. */
+  readonly #busyTimes: { readonly from: Nanos; readonly to: Nanos }[] = [];
+  #pair = ONLY_PAIR;
+  /** When the calls since the latest preparation were followed by another one. */
+  #round: { endedAt?: Nanos } = {};
+  /** A call could not be sent, since it lacks a value from its preparation. */
+  #unprepared: PreparationError | undefined;
 
-  constructor(bed: DataBed, caller: Caller, rhythm: Rhythm) {
+  constructor(bed: DataBed, caller: Caller, rhythms: readonly Rhythm[]) {
     this.#bed = bed;
     this.caller = caller;
-    this.rhythm = rhythm;
+    this.rhythms = [...rhythms];
+  }
+
+  #rhythmOf(side: Side): Rhythm {
+    return this.rhythms[this.#pair[side - 1] as number] ?? (this.rhythms[0] as Rhythm);
+  }
+
+  /** The name of the request that this side sends. Undefined with a single `--load`. */
+  nameOf(side: Side): string | undefined {
+    return this.#bed.options.requests?.[this.#pair[side - 1] as number]?.name;
   }
 
   /**
-   * Begins a call in `copy`. If work goes on after the reply, any instance may do it, so the
-   * requests of all count, except those of the instance `ignored`. `step` labels the call's lines
-   * in the run's history.
+   * Says which request each side sends in later calls, and lets them prepare. Call it whenever the
+   * data has been restored, since that undoes a login.
+   * @throws PreparationError
    */
-  async begin(step: string, copy: string, ignored?: string): Promise<AppCall> {
+  async prepare(pair: Pair, homes: Homes = HOMES): Promise<void> {
+    const bed = this.#bed;
+    const from = bed.now;
+    this.#pair = pair;
+    this.#round.endedAt = from;
+    this.#round = {};
+    this.#unprepared = undefined;
+    const rhythm = [this.#rhythmOf(1), this.#rhythmOf(2)].find(({ isAsync }) => isAsync);
+    const hasPrepared = await this.caller.prepare(pair, homes);
+    const endedAt = bed.now;
+    this.#busyTimes.push({ from, to: endedAt });
+    if (!hasPrepared || !rhythm) return;
+    // A preparation may leave work behind too, which must not be taken for that of a call.
+    const last = () => withoutBackground(bed.requestsOf(COPIES, from), rhythm).at(-1);
+    await bed.until(() => this.#isQuiet(last(), endedAt, rhythm), QUIET_LIMIT);
+  }
+
+  /** When a client first turned to the application. */
+  get busySince(): Nanos {
+    return this.#busyTimes[0]?.from ?? this.#bed.now;
+  }
+
+  /** Whether a client was waiting for the application at this moment. */
+  wasBusyAt(at: Nanos): boolean {
+    return this.#busyTimes.some(({ from, to }) => from <= at && at <= to);
+  }
+
+  /**
+   * Begins a call. If work goes on after the reply, any instance may do it, so the requests of all
+   * count, except those of the instance `ignored`. `step` labels the call's lines in the run's
+   * history.
+   */
+  async begin(step: string, call: PlannedCall, ignored?: string): Promise<AppCall> {
+    const { instance } = call;
     // An instance that is busy with a call has started, and may not answer a test of that.
-    if (![...this.#underWay.values()].includes(copy)) await this.caller.ready(copy);
-    return this.#launch(step, copy, { ignored });
+    if (![...this.#underWay.values()].includes(instance)) await this.caller.ready(instance);
+    return this.#launch(step, call, { ignored });
   }
 
-  /** Begins a call in each of these instances, as nearly at the same moment as possible. */
-  async beginTogether(step: string, copies: readonly string[]): Promise<AppCall[]> {
-    for (const copy of copies) await this.caller.ready(copy);
-    const startsWhen = meetingOf(copies.length);
-    return copies.map((copy) => this.#launch(step, copy, { startsWhen }));
+  /**
+   * Begins these calls as nearly at the same moment as possible.
+   * @param turns makes their HTTP requests go one at a time, in this order (see turns.ts)
+   */
+  async beginTogether(
+    step: string,
+    calls: readonly PlannedCall[],
+    turns?: readonly number[],
+  ): Promise<AppCall[]> {
+    for (const { instance } of calls) await this.caller.ready(instance);
+    const startsWhen = meetingOf(calls.length);
+    const order = turns && new Turns(turns);
+    return calls.map((call, index) =>
+      this.#launch(
+        step,
+        call,
+        order
+          ? { takeTurn: () => order.take(index), onReturn: () => order.end(index) }
+          : { startsWhen },
+      ),
+    );
   }
 
-  #launch(step: string, copy: string, { ignored, startsWhen }: LaunchOptions): AppCall {
+  #launch(
+    step: string,
+    { instance: copy, side }: PlannedCall,
+    { ignored, onReturn, ...sending }: LaunchOptions,
+  ): AppCall {
     const bed = this.#bed;
     const { caller } = this;
     const from = bed.now;
+    // A rhythm that is learned while the call goes on applies to it too.
+    const index = this.#pair[side - 1] as number;
+    const rhythm = (): Rhythm => this.rhythms[index] ?? (this.rhythms[0] as Rhythm);
     // For an application that works in a loop, a call is one round. Between rounds, the test holds
     // back the first request of the next one, and `restsAt` is its id. The call begins with that
     // request.
@@ -128,50 +223,60 @@ export class Calls implements Disposable {
     const abandoned = new AbortController();
     let returned: ReturnType<AppCall['returned']>;
     this.#underWay.set(abandoned, copy);
-    bed.write({ type: 'call', step, copy, state: 'begins' });
+    const round = this.#round;
+    const request = this.nameOf(side);
+    bed.write({ type: 'call', step, copy, state: 'begins', ...(request && { request }) });
     void caller
-      .call(copy, AbortSignal.any([abandoned.signal, bed.signal]), startsWhen)
-      .catch(messageOf)
-      .then((outcome) => {
-        returned = { at: bed.now, outcome };
+      .call(copy, { ...sending, side, signal: AbortSignal.any([abandoned.signal, bed.signal]) })
+      .catch((error: unknown) => {
+        if (error instanceof PreparationError) this.#unprepared = error;
+        return noReply(messageOf(error));
+      })
+      .then((reply) => {
+        returned = { at: bed.now, reply };
+        this.#busyTimes.push({ from, to: returned.at });
+        onReturn?.();
         // After disposal the set is empty, and nothing more is written.
         if (this.#underWay.delete(abandoned)) {
           bed.write({ type: 'call', step, copy, state: 'ends' });
         }
       });
     const sent = (): Exchange[] => {
-      const helpers = this.rhythm.isAsync ? COPIES.filter((other) => other !== ignored) : [];
+      const helpers = rhythm().isAsync ? COPIES.filter((other) => other !== ignored) : [];
       // A request that is held back by now belongs to the next round.
       return bed
         .requestsOf([...new Set([copy, ...helpers])], heldRequest?.at ?? from)
-        .filter(({ id }) => id !== caller.restsAt(copy));
+        .filter(({ id, at }) => id !== caller.restsAt(copy) && at <= (round.endedAt ?? at));
     };
-    const requests = (): Exchange[] => withoutBackground(sent(), this.rhythm);
+    const requests = (): Exchange[] => withoutBackground(sent(), rhythm());
+    const isAtRest = (returnedAt: Nanos): boolean =>
+      !rhythm().isAsync || this.#isQuiet(requests().at(-1), returnedAt, rhythm());
+    const isOverdue = (returnedAt: Nanos): boolean =>
+      bed.since(returnedAt) > QUIET_LIMIT + quietTimeOf(rhythm());
     return {
       copy,
+      side,
       from: heldRequest?.at ?? from,
       returned: () => returned,
       sent,
       requests,
-      possibleRequests: () => withoutBackground(sent(), backgroundBeside(this.rhythm)),
+      possibleRequests: () => withoutBackground(sent(), backgroundBeside(rhythm())),
       signatures: () => requests().map(signatureOf),
-      isOver: () =>
-        returned !== undefined &&
-        (!this.rhythm.isAsync || this.#isAtRest(requests().at(-1), returned.at)),
+      isOver: () => returned !== undefined && (isAtRest(returned.at) || isOverdue(returned.at)),
+      isRestless: () => returned !== undefined && isOverdue(returned.at) && !isAtRest(returned.at),
       abandon: () => abandoned.abort(),
     };
   }
 
-  #isAtRest(last: Exchange | undefined, returnedAt: Nanos): boolean {
-    const quiet = QUIET + 1.5 * this.rhythm.gap;
+  #isQuiet(last: Exchange | undefined, returnedAt: Nanos, rhythm: Rhythm): boolean {
     // A request that still waits for its reply counts as activity right now.
     const lastAt = Math.max(returnedAt, last ? (last.reply?.at ?? this.#bed.now) : 0);
-    return this.#bed.since(lastAt) > quiet || this.#bed.since(returnedAt) > QUIET_LIMIT + quiet;
+    return this.#bed.since(lastAt) > quietTimeOf(rhythm);
   }
 
   /**
    * Waits until these calls are over.
-   * @throws TooLateError
+   * @throws TooLateError, PreparationError
    */
   async finish(...calls: readonly AppCall[]): Promise<void> {
     for (const { copy, isOver } of calls) {
@@ -179,14 +284,15 @@ export class Calls implements Disposable {
         throw new TooLateError(`the call of ${copy} did not end within ${duration(CALL_LIMIT)}`);
       }
     }
+    if (this.#unprepared) throw this.#unprepared;
   }
 
   /**
-   * Begins a call, and waits until it is over.
+   * Lets the side of this instance make a call, and waits until it is over.
    * @throws TooLateError
    */
   async make(step: string, copy: string): Promise<AppCall> {
-    const call = await this.begin(step, copy);
+    const call = await this.begin(step, callOn(copy));
     await this.finish(call);
     return call;
   }
@@ -195,14 +301,14 @@ export class Calls implements Disposable {
   async summaryOf(call: AppCall): Promise<FinishedCall> {
     // Waits until the proxy has recorded what the requests have changed on the servers.
     await this.#bed.testbed.tap.catchUp();
-    const { at: returnedAt = 0, outcome = '' } = call.returned() ?? {};
+    const { at: returnedAt = 0, reply = noReply('') } = call.returned() ?? {};
     const begin = this.#bed
       .sentBy(call.copy, call.from)
       .find(({ shape, at }) => /^(?:BEGIN|START)$/.test(shape) && at < returnedAt);
     return {
       from: call.from,
       returnedAt,
-      outcome,
+      reply,
       begin,
       sent: call.sent(),
       requests: call.requests(),

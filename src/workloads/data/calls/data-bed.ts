@@ -19,7 +19,7 @@ import type { CallRequest, DataLine } from '../../../model/data.ts';
 import { pause } from '../../../model/deadline.ts';
 import { CrashError } from '../../../model/errors.ts';
 import { openTogether } from '../../../model/open-together.ts';
-import { type ServiceOptions, serviceOutputOf } from '../../../model/service.ts';
+import { appRequestsOf, type ServiceOptions, serviceOutputOf } from '../../../model/service.ts';
 import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import type { Trap, TrapSpec } from '../../../model/trap.ts';
@@ -30,6 +30,7 @@ import type { LiveHistory } from '../../../testbed/live-history.ts';
 import type { Shell } from '../../../testbed/shell.ts';
 import { Stores } from '../../../testbed/stores.ts';
 import type { Testbed } from '../../../testbed/testbed.ts';
+import { ComparedData } from '../serial/compared-data.ts';
 import { Invariants } from './invariants.ts';
 
 /** The two instances of a trial: the one whose request is held back, and the one that races it. */
@@ -62,6 +63,7 @@ export class DataBed implements AsyncDisposable {
   readonly signal: AbortSignal;
   readonly stores: Stores;
   readonly invariants: Invariants;
+  readonly comparedData: ComparedData;
   /** Passes a remark on to the user. It fails nothing. */
   readonly warn: (warning: string) => void;
   /** Whether an instance has called the test's HTTP server, `WORK_URL`. */
@@ -95,16 +97,21 @@ export class DataBed implements AsyncDisposable {
       onWarning,
       signal,
     });
+    this.comparedData = new ComparedData({
+      options: this.options,
+      stores: this.stores,
+      shell,
+      signal,
+    });
     history.watch.onEvent((event) => {
       if (event.type === 'rerun' || event.type === 'death') {
         const instance = event.type === 'death' ? event.contender : event.writer;
         this.#lives.set(instance, this.lifeOf(instance) + 1);
       }
-      // `rerun`: the program has ended, and the test starts it again. With `--load` it is a
+      // `rerun`: the program has ended, and the test starts it again. If it gets requests, it is a
       // service, which should never end. Otherwise it may be a command that ends with 0 after each
       // job.
-      const hasFailed =
-        event.type === 'rerun' && (event.code !== 0 || this.options.load !== undefined);
+      const hasFailed = event.type === 'rerun' && (event.code !== 0 || !this.isSelfDriven);
       if (hasFailed) {
         this.#failedStarts.set(event.writer, (this.#failedStarts.get(event.writer) ?? 0) + 1);
       }
@@ -119,6 +126,16 @@ export class DataBed implements AsyncDisposable {
       async (open, close) =>
         new DataBed(options, open(await options.bed.shellOf(VICTIM, 'direct')), close),
     );
+  }
+
+  /** Whether the application works by itself, and gets no `--request` or `--load`. */
+  get isSelfDriven(): boolean {
+    return appRequestsOf(this.options).length === 0;
+  }
+
+  /** Gives the milliseconds since 1970. */
+  get wallClock(): () => number {
+    return this.#history.clock.wall;
   }
 
   get now(): Nanos {

@@ -1,40 +1,46 @@
 /**
  * Tells whether the application has changed the data on the servers, by comparing fingerprints. The
- * first run uses this to refuse a `--load` that changes nothing, since no invariant could then
- * fail.
+ * first run uses this to refuse a request that changes nothing, since no check could then fail.
  *
- * Not all data can be read, for example on a MongoDB. The answer is then "unknown", and the reason
- * is kept for the user.
+ * Not all data can be read, for example on a MongoDB. Then `--state` must show the change. Without
+ * it, the answer is "unknown", and the reason is kept for the user.
  */
 
-import { asStoreError, StoreError, type Stores } from '../../../testbed/stores.ts';
+import { asStoreError, StoreError } from '../../../testbed/stores.ts';
+import type { DataBed } from '../calls/data-bed.ts';
+
+type HasChanged = () => Promise<boolean | undefined>;
 
 export class DataChanges {
   /** Why the first comparison that had no answer failed. */
   whyNoComparison: string | undefined;
-  readonly #stores: Stores;
+  readonly #bed: Pick<DataBed, 'stores' | 'comparedData' | 'options'>;
 
-  constructor(stores: Stores) {
-    this.#stores = stores;
+  constructor(bed: Pick<DataBed, 'stores' | 'comparedData' | 'options'>) {
+    this.#bed = bed;
   }
 
   /**
    * Remembers the data as it is now.
    * @returns a function that tells whether it has changed since, or undefined if that is unknown
+   * @throws StateError
    */
-  async watch(): Promise<() => Promise<boolean | undefined>> {
-    const before = await this.#fingerprint();
+  async watch(): Promise<HasChanged> {
+    const { stores, comparedData, options } = this.#bed;
+    // A mistake in `--state` shows best before any trial, so it runs even if it is not needed.
+    const readChanges = options.state === undefined ? undefined : await comparedData.watch();
+    const before = await stores.fingerprint().catch(asStoreError);
+    if (before instanceof StoreError && readChanges) {
+      return async () => (await readChanges()).length > 0;
+    }
+    if (before instanceof StoreError) return async () => this.#unknown(before);
     return async () => {
-      if (before === undefined) return undefined;
-      const after = await this.#fingerprint();
-      return after === undefined ? undefined : after !== before;
+      const after = await stores.fingerprint().catch(asStoreError);
+      return after instanceof StoreError ? this.#unknown(after) : after !== before;
     };
   }
 
-  async #fingerprint(): Promise<string | undefined> {
-    const fingerprint = await this.#stores.fingerprint().catch(asStoreError);
-    if (!(fingerprint instanceof StoreError)) return fingerprint;
-    this.whyNoComparison ??= fingerprint.message;
-    return undefined;
+  #unknown({ message }: StoreError): undefined {
+    this.whyNoComparison ??= message;
   }
 }

@@ -1,38 +1,31 @@
 /**
- * Learns what a *call* does, which is one run of `--load`. Two instances, `VICTIM` and `RIVAL`,
- * make calls one after the other and without any fault.
- *
- * That shows whether the user's invariants hold without a race, which requests a call sends to the
- * servers, and whether the data can be restored under the running instances. The result is a
- * `CallProfile`, from which the experiments (trials) are planned.
- *
- * A request's *signature* is its server, its text without values, and its kind of reply.
+ * Learns what the *calls* of a service do, one `--request` or `--load` after the other
+ * (learn-request.ts), and joins the results into the profile from which the trials are planned.
  */
 
 import { withoutBackground } from '../../../history/background.ts';
-import { lastingWrites } from '../../../history/call-effects.ts';
-import { signatureOf } from '../../../history/call-requests.ts';
-import type { CallProfile, CallRequest } from '../../../model/data.ts';
+import { type CallProfile, SERIAL_CHECK } from '../../../model/data.ts';
+import { pause } from '../../../model/deadline.ts';
 import { UsageError } from '../../../model/errors.ts';
-import { startLimitOf } from '../../../model/service.ts';
-import { type Millis, nanosToMillis } from '../../../model/time.ts';
-import { RIVAL, VICTIM } from '../../../model/trial.ts';
-import { asStoreError, type SavedData, StoreError } from '../../../testbed/stores.ts';
+import { appRequestsOf } from '../../../model/service.ts';
+import type { Millis, Nanos } from '../../../model/time.ts';
+import { type SavedData, StoreError } from '../../../testbed/stores.ts';
 import type { Caller } from '../calls/callers.ts';
-import { Calls, type FinishedCall, type Rhythm } from '../calls/calls.ts';
+import { Calls } from '../calls/calls.ts';
 import { COPIES, type DataBed } from '../calls/data-bed.ts';
-import { failureAmong } from '../calls/invariants.ts';
-import { endOfLoading } from '../calls/readiness.ts';
+import { AS_IN_TURN } from '../serial/serial-words.ts';
+import { checkEffects } from './check-effects.ts';
+import { accessOf } from './data-access.ts';
 import { DataChanges } from './data-changes.ts';
-import { learnRestore, NoRestoreError, type WarmCalls } from './learn-restore.ts';
-import { learnRhythm, longestGap } from './learn-rhythm.ts';
-import { beginOf, profileOfCall, requestsOfEveryCall } from './places.ts';
+import {
+  type LearnedRequest,
+  type Learning,
+  learnFirstRequest,
+  learnFurtherRequest,
+} from './learn-request.ts';
 
-/** The instances that make the first calls on fresh data. The invariants are checked after each. */
-export const FIRST_CALLERS = [VICTIM, RIVAL, VICTIM] as const;
-
-/** An instance that computes for longer than this after it has begun to answer is just busy. */
-const LONGEST_LOADING: Millis = 60_000;
+/** Beside calls that take longer than this, waiting for `--settle` after each costs little. */
+const QUICK_CALL: Millis = 100;
 
 /** What the trials of the same run can go on with. */
 export interface Learned {
@@ -54,140 +47,89 @@ export const checkSetup = async ({ invariants }: DataBed, step: string): Promise
   );
 };
 
-/**
- * @param hasChangedData undefined if the data could not be compared
- * @throws UsageError if the first call has certainly done nothing
- */
-const checkEffect = (
-  { sent, outcome }: FinishedCall,
-  hasChangedData: boolean | undefined,
-): void => {
-  if (sent.length > 0 && hasChangedData !== false) return;
-  const what = sent.length === 0 ? "sent no request to the test's servers" : 'changed no data';
-  throw new UsageError(`the first call ${what}, so no invariant could fail (--load: ${outcome})`, {
-    hint: 'Check the route of --load, the rows that --setup leaves for it, and that the application uses the addresses of the test. If it answers with errors while it starts, let --load retry, as with curl -sf --retry 10.',
-  });
-};
-
-/** How long a call takes, and the longest time in it without a request. */
-const timesOf = ({ from, returnedAt, requests }: FinishedCall, rhythm: Rhythm) => {
-  const moments = [from, returnedAt, ...requests.map(({ at }) => at)];
-  return {
-    gap: Math.max(rhythm.gap, longestGap(moments.toSorted((one, other) => one - other))),
-    duration: Math.ceil(nanosToMillis(returnedAt - from)),
+/** All requests meet the same background jobs, and the same restore. */
+export const joinedProfiles = (profiles: readonly CallProfile[]): CallProfile => {
+  const [first, ...others] = profiles as [CallProfile, ...CallProfile[]];
+  if (others.length === 0) return first;
+  const unionOf = (listOf: (profile: CallProfile) => readonly string[] | undefined): string[] => [
+    ...new Set(profiles.flatMap((profile) => listOf(profile) ?? [])),
+  ];
+  const periods = profiles.flatMap(({ writesEvery }) => writesEvery ?? []);
+  const shared = {
+    background: unionOf(({ background }) => background),
+    idleKeys: unionOf(({ idleKeys }) => idleKeys),
+    remembered: unionOf(({ remembered }) => remembered),
+    ...(periods.length > 0 && { writesEvery: Math.max(...periods) }),
   };
+  return { ...first, ...shared, others: others.map((profile) => ({ ...profile, ...shared })) };
 };
 
-/** The places in the very first call at which it makes writes that later calls leave out. */
-const firstOnlyPlaces = (first: FinishedCall, warm: WarmCalls, rhythm: Rhythm): CallRequest[] =>
-  profileOfCall(first.requests, rhythm)
-    .requests.filter(
-      ({ writes, shape }) => writes && warm.firstOnly.some((write) => write.shape === shape),
-    )
-    .map((place) => ({ ...place, isFirstOnly: true }));
-
-const profileOfWarmCalls = (first: FinishedCall, warm: WarmCalls, rhythm: Rhythm) => {
-  const [earlier, latest] = warm.first;
-  const requests = requestsOfEveryCall(latest, earlier, rhythm);
-  const usual = profileOfCall(requests, rhythm);
-  // What followed the first reply may have been the end of an instance's start.
-  const isAsync = withoutBackground(requests, rhythm).some(
-    ({ at, by }) => at > latest.returnedAt || by !== VICTIM,
+/** Whether the instances have sent any query since `from` while no client was waiting for them. */
+const hasWorkBetweenCalls = ({ bed, calls }: Learning, from: Nanos): boolean =>
+  withoutBackground(bed.requestsOf(COPIES, from), calls.rhythms[0]).some(
+    ({ at }) => !calls.wasBusyAt(at),
   );
-  const warmRhythm = { ...rhythm, isAsync, gap: isAsync ? rhythm.gap : 0 };
-  return {
-    ...warmRhythm,
-    ...usual,
-    ...timesOf(latest, warmRhythm),
-    ...(earlier.begin && beginOf(latest, rhythm)),
-    requests: [...usual.requests, ...firstOnlyPlaces(first, warm, rhythm)],
-    second: warm.second.requests.map(signatureOf),
-    restores: true,
-    ...(warm.remembered.length > 0 && { remembered: warm.remembered }),
-  };
-};
-
-/** For `catch`: the reason why the data cannot be restored. */
-const whyNoRestoreIn = (error: unknown): string => {
-  if (error instanceof StoreError || error instanceof NoRestoreError) return error.message;
-  throw error;
-};
-
-/** @returns whether any instance was still loading */
-const endOfLoadingAll = async (bed: DataBed): Promise<boolean> => {
-  const limit = Math.min(startLimitOf(bed.options), LONGEST_LOADING);
-  return (await Promise.all(COPIES.map((copy) => endOfLoading(bed, copy, limit)))).includes(true);
-};
 
 /**
- * Saves the data, and makes the first call. If that writes nothing while the instances are still
- * loading, both are done again.
- * @throws UsageError if an invariant fails after `--setup`
+ * Work after a reply may begin until `--settle` is over, and waiting that long after each of many
+ * requests would be slow. So in a quick service without background jobs, one wait at the end must
+ * show that there is no such work. If there is any, each request is learned again, with its own
+ * wait.
  */
-const makeFirstCall = async (bed: DataBed, calls: Calls, changes: DataChanges, step: string) => {
-  // An application may make its tables when it starts.
-  if (failureAmong(await bed.invariants.ask())) await endOfLoadingAll(bed);
-  await checkSetup(bed, step);
-  const attempt = async () => ({
-    saved: await bed.stores.save().catch(asStoreError),
-    // `watch` remembers the data, and returns a function that tells whether it has changed since.
-    hasChangedData: await changes.watch(),
-    call: await calls.make(step, VICTIM),
-  });
-  const first = await attempt();
-  const hasWritten = lastingWrites(first.call.sent()).length > 0;
-  return !hasWritten && (await endOfLoadingAll(bed)) ? attempt() : first;
+const learnFurtherRequests = async (
+  learning: Learning,
+  saved: SavedData,
+  first: LearnedRequest,
+): Promise<LearnedRequest[] | undefined> => {
+  const { bed } = learning;
+  const learnAll = async (isWatched: boolean): Promise<LearnedRequest[] | undefined> => {
+    const learned = [first];
+    for (let index = 1; index < appRequestsOf(bed.options).length; index += 1) {
+      const remembered = learned.flatMap(({ profile }) => profile.remembered ?? []);
+      const request = await learnFurtherRequest(learning, { index, saved, remembered, isWatched });
+      if (!request) return undefined;
+      learned.push(request);
+    }
+    return learned;
+  };
+  const { background, isAsync, duration = 0 } = first.profile;
+  if (background.length > 0 || isAsync || duration > QUICK_CALL) return learnAll(true);
+  const from = bed.now;
+  const learned = await learnAll(false);
+  if (!learned) return undefined;
+  await pause(bed.invariants.settle, bed.signal);
+  return hasWorkBetweenCalls(learning, from) ? learnAll(true) : learned;
 };
 
 /**
- * Call this when both instances are ready.
+ * Call this when both instances are ready. If the data cannot be restored, it learns only the
+ * request at `index`, and each of the others needs a run of its own.
  * @returns undefined if an invariant fails although the calls were made one after the other
- * @throws UsageError if an invariant fails after `--setup`, or the first call does nothing
+ * @throws UsageError if an invariant fails after `--setup`, or a request does nothing
  */
 export const learnCalls = async (
   bed: DataBed,
   caller: Caller,
   step: string,
+  index = 0,
 ): Promise<Learned | undefined> => {
-  const { stores, invariants } = bed;
-  using calls = new Calls(bed, caller, { background: [], gap: 0, isAsync: false });
-  const changes = new DataChanges(stores);
-
-  const { saved, hasChangedData, call } = await makeFirstCall(bed, calls, changes, step);
-  calls.rhythm = await learnRhythm(bed, call);
-  const first = await calls.summaryOf(call);
-  checkEffect(first, await hasChangedData());
-  // `turns` labels a check that follows calls made one after the other.
-  if (await invariants.verify(step, 'turns')) return undefined;
-
-  const hasSecondCallChangedData = await changes.watch();
-  const second = await calls.observe(step, RIVAL);
-  // Some work can be done only once, such as redeeming a voucher.
-  const repeats = (await hasSecondCallChangedData()) === true;
-  if (await invariants.verify(step, 'turns')) return undefined;
-  const third = await calls.observe(step, VICTIM);
-  if (await invariants.verify(step, 'turns')) return undefined;
-
-  const { rhythm } = calls;
-  const { whyNoComparison } = changes;
-  const facts = { repeats, ...(whyNoComparison && { whyNoComparison }) };
-  const withoutRestore = (whyNoRestore: string): Learned => ({
-    // Every trial will be the very first call on fresh servers, as this one was.
-    profile: {
-      ...rhythm,
-      ...profileOfCall(requestsOfEveryCall(first, first, rhythm), rhythm),
-      ...timesOf(first, rhythm),
-      ...beginOf(first, rhythm),
-      ...facts,
-      second: second.requests.map(signatureOf),
-      restores: false,
-      whyNoRestore,
-    },
-    saved: undefined,
-  });
-  if (saved instanceof StoreError) return withoutRestore(saved.message);
-  const fresh = [first, second, third] as const;
-  const warm = await learnRestore({ bed, calls, step, saved, fresh }).catch(whyNoRestoreIn);
-  if (typeof warm === 'string') return withoutRestore(warm);
-  return { profile: { ...profileOfWarmCalls(first, warm, rhythm), ...facts }, saved };
+  using calls = new Calls(bed, caller, [{ background: [], gap: 0, isAsync: false }]);
+  const learning = { bed, calls, step, changes: new DataChanges(bed) };
+  const { first, saved } = await learnFirstRequest(learning, index, () => checkSetup(bed, step));
+  if (!first) return undefined;
+  const hasSeveral = appRequestsOf(bed.options).length > 1;
+  const restorable = saved instanceof StoreError ? undefined : saved;
+  const learned =
+    hasSeveral && restorable ? await learnFurtherRequests(learning, restorable, first) : [first];
+  if (!learned) return undefined;
+  const checked = await checkEffects(learning, learned, restorable);
+  if (bed.options.verifySerial) {
+    const answer = { invariant: SERIAL_CHECK, result: 'holds', output: AS_IN_TURN } as const;
+    bed.invariants.record(step, 'turns', [answer]);
+  }
+  const indirectNames = hasSeveral ? await bed.stores.indirectNames() : [];
+  const profiles = checked.map(({ profile, sent }) =>
+    hasSeveral ? { ...profile, access: accessOf(sent, indirectNames) } : profile,
+  );
+  return { profile: joinedProfiles(profiles), saved: restorable };
 };

@@ -20,7 +20,7 @@ import type { Millis } from '../../../model/time.ts';
 import { VICTIM } from '../../../model/trial.ts';
 import { asStoreError, type SavedData, StoreError } from '../../../testbed/stores.ts';
 import { loopCaller } from '../calls/callers.ts';
-import { Calls } from '../calls/calls.ts';
+import { Calls, callOn } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { failureAmong, type InvariantAnswer } from '../calls/invariants.ts';
 import { DataChanges } from './data-changes.ts';
@@ -94,7 +94,7 @@ export const whyNoLoopIn = (error: unknown): string => {
 const playRound = async (bed: DataBed, calls: Calls, step: string) => {
   const before = await bed.stores.fingerprint();
   const began = bed.now;
-  const call = await calls.begin(step, VICTIM);
+  const call = await calls.begin(step, callOn(VICTIM));
   if (!(await bed.until(call.isOver, ROUND_LIMIT))) {
     throw new NoLoopError(`a round did not end within ${duration(ROUND_LIMIT)}`);
   }
@@ -122,7 +122,7 @@ const tryLoop = async (
   saved: SavedData,
 ): Promise<Loop> => {
   await using caller = await loopCaller(bed, loop, ROUND_LIMIT);
-  using calls = new Calls(bed, caller, NO_LOOP);
+  using calls = new Calls(bed, caller, [NO_LOOP]);
   // This waits until the instance has sent the request `loop`, which the caller holds back.
   await caller.ready(VICTIM);
   const heldAt = bed.now;
@@ -228,7 +228,7 @@ export const learnLoop = async (bed: DataBed, step: string): Promise<Learned | u
   const { stores, invariants } = bed;
   await checkSetup(bed, step);
   const saved = await stores.save().catch(asStoreError);
-  const changes = new DataChanges(stores);
+  const changes = new DataChanges(bed);
   await startWork(bed, changes);
   const isSteady = await invariantsHoldDuringWork(bed);
   const answers = await invariants.settled();

@@ -26,7 +26,13 @@ interface RestoreTest {
   readonly calls: Calls;
   /** The name under which the calls go into the run's history. */
   readonly step: string;
+  /** The position of the `--request` that is learned. */
+  readonly index: number;
+  /** Whether it changes the data of `--setup`. */
+  readonly writes: boolean;
   readonly saved: SavedData;
+  /** The tables and keys that a restore must leave alone, for the sake of other requests. */
+  readonly remembered: readonly string[];
   /** The calls that were made one after the other on fresh data, beginning with the first. */
   readonly fresh: readonly [FinishedCall, ...FinishedCall[]];
 }
@@ -67,12 +73,13 @@ const callOnRestoredData = async (
   instance: string,
   remembered: readonly string[],
 ): Promise<FinishedCall> => {
-  const { bed, saved } = test;
-  await restoreData(bed, saved, remembered);
+  const { bed, calls, saved, index } = test;
+  await restoreData(bed, saved, [...test.remembered, ...remembered]);
+  await calls.prepare([index, index]);
   const before = await bed.stores.fingerprint();
   const call = await checkedCall(test, instance);
   const hasWritten = lastingWrites(call.sent).length > 0;
-  if (!hasWritten || before === (await bed.stores.fingerprint())) {
+  if (test.writes && (!hasWritten || before === (await bed.stores.fingerprint()))) {
     throw new NoRestoreError(
       `${instance} did not repeat its writes on restored data, perhaps because it has a cache`,
     );

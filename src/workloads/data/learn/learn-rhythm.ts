@@ -5,11 +5,14 @@
  * over.
  */
 
-import { backgroundOf, withoutBackground } from '../../../history/background.ts';
+import { type Background, backgroundOf, withoutBackground } from '../../../history/background.ts';
+import { lastingWrites } from '../../../history/call-effects.ts';
+import { isSqlWork } from '../../../history/call-requests.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { pause } from '../../../model/deadline.ts';
+import { grouped } from '../../../model/grouped.ts';
 import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
-import type { AppCall, Rhythm } from '../calls/calls.ts';
+import type { AppCall, Calls, Rhythm } from '../calls/calls.ts';
 import { COPIES, type DataBed } from '../calls/data-bed.ts';
 
 /**
@@ -41,12 +44,41 @@ const longestSleep = (polls: readonly Exchange[]): Millis =>
     ),
   );
 
+/** How often the background jobs write data that the serial check compares. */
+const writingRhythmOf = (
+  bed: DataBed,
+  since: Nanos,
+  background: Background,
+): Pick<Rhythm, 'writesEvery'> => {
+  const requests = bed.requestsOf(COPIES, since);
+  const ofCalls = new Set(withoutBackground(requests, background));
+  const writes = lastingWrites(requests).filter(
+    (write) => !ofCalls.has(write) && (isSqlWork(write) || bed.options.state !== undefined),
+  );
+  if (!bed.options.verifySerial || writes.length === 0) return {};
+  const periods = [...grouped(writes, ({ shape }) => shape).values()].map((alike) =>
+    longestGap([since, ...alike.map(({ at }) => at), bed.now]),
+  );
+  return { writesEvery: Math.max(...periods) };
+};
+
 /** Call it right after `first` has returned. Its work may begin until `--settle` is over. */
-export const learnRhythm = async (bed: DataBed, first: AppCall): Promise<Rhythm> => {
+export const learnRhythm = async (bed: DataBed, calls: Calls, first: AppCall): Promise<Rhythm> => {
+  // The background that an earlier `--request` has shown.
+  const known = calls.rhythms[0] as Rhythm;
   const returnedAt = first.returned()?.at ?? 0;
   await pause(bed.invariants.settle, bed.signal);
   const times = { from: first.from, returnedAt, settledAt: bed.now };
-  const backgroundSoFar = () => backgroundOf(bed.requestsOf(COPIES, 0), times);
+  // Earlier calls, and their work after the reply, say nothing about the background.
+  const idleRequests = (): Exchange[] =>
+    bed.requestsOf(COPIES, 0).filter(({ at }) => at >= first.from || at < calls.busySince);
+  const backgroundSoFar = (): Background => {
+    const { background, idleKeys = [] } = backgroundOf(idleRequests(), times);
+    return {
+      background: [...new Set([...known.background, ...background])],
+      idleKeys: [...new Set([...(known.idleKeys ?? []), ...idleKeys])],
+    };
+  };
   // What is not known to be background: requests after the reply, or by the other instance.
   const unexplained = (): Exchange[] =>
     withoutBackground(bed.requestsOf(COPIES, first.from), backgroundSoFar()).filter(
@@ -67,5 +99,7 @@ export const learnRhythm = async (bed: DataBed, first: AppCall): Promise<Rhythm>
     .filter(({ shape }) => shape === later[0]?.shape);
   const moments = [returnedAt, ...later.map(({ at }) => at).filter((at) => at > returnedAt)];
   const gap = Math.max(longestGap(moments), longestSleep(polls));
-  return { ...backgroundSoFar(), isAsync: later.length > 0, gap };
+  const background = backgroundSoFar();
+  const writing = writingRhythmOf(bed, returnedAt, background);
+  return { ...background, ...writing, isAsync: later.length > 0, gap };
 };

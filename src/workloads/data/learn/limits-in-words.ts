@@ -4,13 +4,9 @@
  * which makes the test slower. The command prints these sentences right after that run.
  */
 
-import type { CallProfile } from '../../../model/data.ts';
+import { type CallProfile, profilesIn } from '../../../model/data.ts';
 
-export const limitsInWords = ({
-  whyNoComparison,
-  whyNoRestore,
-  whyNoLoop,
-}: CallProfile): string[] =>
+const limitsOfRequest = ({ whyNoComparison, whyNoRestore, whyNoLoop }: CallProfile): string[] =>
   [
     whyNoComparison &&
       `The test could not check that the application changes any data: ${whyNoComparison}.`,
@@ -19,3 +15,7 @@ export const limitsInWords = ({
     whyNoLoop &&
       `The test cannot repeat single rounds of the application's work, so it checks the data only after each scenario: ${whyNoLoop}.`,
   ].filter((sentence): sentence is string => Boolean(sentence));
+
+export const limitsInWords = (profile: CallProfile): string[] => [
+  ...new Set(profilesIn(profile).flatMap(limitsOfRequest)),
+];

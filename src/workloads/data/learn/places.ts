@@ -22,6 +22,7 @@ import type { Exchange } from '../../../history/traffic.ts';
 import type { CallProfile, CallRequest, RequestRole } from '../../../model/data.ts';
 import { keyFamilyOf } from '../../../model/trap.ts';
 import type { FinishedCall } from '../calls/calls.ts';
+import { namesIn } from './data-access.ts';
 
 const LOCKING_READ = /\bfor (?:no key )?(?:update|share)\b|advisory_(?:xact_)?lock|\bget_lock\b/i;
 
@@ -105,11 +106,13 @@ const placesOf = (requests: readonly Exchange[], background: Background): CallRe
       ({ acquire, release }) =>
         acquire.line < request.line && request.line < (release?.line ?? Number.POSITIVE_INFINITY),
     );
+    const names = namesIn(request);
     const traits = {
       role,
       ...(!['lock', 'read', 'other'].includes(role) && { writes: true as const }),
       ...(!certain.has(request) && { isShared: true as const }),
       ...(isLocked && { isLocked: true as const }),
+      ...(names.length > 0 && { touches: names }),
     };
     const needsAnchor = isCommit || (role === 'write' && traits.isShared);
     const anchor = needsAnchor ? anchorOf(request, requests.slice(0, index), certain) : undefined;

@@ -14,6 +14,7 @@ import { type TopologyKind, topologiesLike } from '../../../model/topology.ts';
 import type { PlannedTrial } from '../../../search/planned-trial.ts';
 import { COPIES } from '../calls/data-bed.ts';
 import type { DataService } from '../data-service.ts';
+import type { PlannedCall } from '../serial/observation.ts';
 import type { StoredTrial } from '../trials/script.ts';
 
 export interface DataCase extends PlannedTrial {
@@ -101,17 +102,45 @@ export const caseOf = (
   };
 };
 
-/** The same fault between two calls, which shows whether it destroys data by itself. */
-export const faultControlOf = ({ name, trial, ...servers }: DataCase): DataCase => ({
-  ...servers,
-  name: `${name}-control`,
-  trial: { ...trial, data: { fault: trial.data.fault } },
-});
+/** Asks for a run without a restore or a warm-up, whose director says what it is to play. */
+export const ON_FRESH_SERVERS: DataCase = {
+  name: 'on-fresh-servers',
+  trial: { phase: 'working', data: { fault: 'race' } },
+  isCold: true,
+  isAlone: true,
+};
 
-/** The calls of a failed trial one after the other, by these instances and without any fault. */
-export const inTurnOf = ({ name, isCold }: DataCase, instances: readonly string[]): DataCase => ({
+/** The same fault between two calls, which shows whether it destroys data by itself. */
+export const faultControlOf = ({ name, trial, ...servers }: DataCase): DataCase => {
+  const { fault, pair } = trial.data;
+  return {
+    ...servers,
+    name: `${name}-control`,
+    trial: { ...trial, data: { fault, ...(pair && { pair }) } },
+  };
+};
+
+/** The calls of a failed trial one after the other, without any fault. */
+export const inTurnOf = (
+  {
+    name,
+    isCold,
+    trial: {
+      data: { pair },
+    },
+  }: DataCase,
+  calls: readonly PlannedCall[],
+): DataCase => ({
   name: `${name}-in-turn`,
-  trial: { phase: 'working', data: { fault: 'race', inTurn: instances } },
+  trial: {
+    phase: 'working',
+    data: {
+      fault: 'race',
+      inTurn: calls.map(({ instance }) => instance),
+      sides: calls.map(({ side }) => side),
+      ...(pair && { pair }),
+    },
+  },
   ...(isCold && { isCold, isAlone: true }),
 });
 

@@ -56,6 +56,12 @@ export interface SoundRequest extends Pick<RaceLine, 'barrier' | 'keptOut' | 'fo
   readonly at: CallRequest;
 }
 
+/**
+ * A row lock of the database is no lease, and neither is a second call that finds the work done.
+ */
+export const isLeased = ({ keptOut, foundDone }: SoundRequest): boolean =>
+  keptOut !== undefined && keptOut !== 'blocked' && !foundDone;
+
 /** When a second call gets in after the first instance has died: usually after a `delay`. */
 export type Takeover = (
   | { readonly kind: 'after'; readonly delay: Millis }
@@ -178,4 +184,25 @@ export const planFault = (fault: DataFault, planning: FaultPlanning): FaultPlan 
   if (!mustOutlastLock || takeover.kind === 'after') return plan;
   if (takeover.kind === 'never') return skip(whyNoTakeover(calls));
   return { ...plan, skipped: failedMeasurementInWords(takeover.cause) };
+};
+
+/**
+ * Limits the trials of a fault when several pairs of requests have plans for it. Each gets an equal
+ * share of what a single request would get. The faults that mainly take a lease away are slow, so
+ * of the pairs that show none (`isLeased`), only the first gets them.
+ */
+export const sharedAmong = (
+  fault: DataFault,
+  plans: readonly (FaultPlan & { readonly isLeased: boolean })[],
+): FaultPlan[] => {
+  const active = plans.filter(({ cases, skipped }) => cases.length > 0 && skipped === undefined);
+  const share = Math.ceil(MOST_REQUESTS[fault] / active.length);
+  const isForLeases = !interruptsCall(fault) && fault !== 'delay';
+  const firstWithoutLease = active.find((plan) => !plan.isLeased);
+  return plans.map((plan) => {
+    if (active.length === 1 || !active.includes(plan)) return plan;
+    const mostWithoutLease = plan === firstWithoutLease ? 1 : 0;
+    const cases = plan.cases.slice(0, isForLeases && !plan.isLeased ? mostWithoutLease : share);
+    return { cases, leftOut: (plan.leftOut ?? 0) + plan.cases.length - cases.length };
+  });
 };

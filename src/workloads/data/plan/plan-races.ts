@@ -7,8 +7,11 @@
  * that place shows most races. A *case* is a planned trial.
  */
 
+import type { Side } from '../../../model/app-request.ts';
 import type { CallProfile, CallRequest, RequestRole } from '../../../model/data.ts';
 import type { Millis } from '../../../model/time.ts';
+import { quietTimeOf } from '../calls/calls.ts';
+import { concerns } from './pairs.ts';
 import { caseOf, type DataCase, effectsIn, lockedPlacesIn } from './plan-data.ts';
 
 /** The most places of a call that get a race. */
@@ -22,6 +25,8 @@ const PLAIN_TIME: Millis = 1_500;
 /** What a round takes beside its calls, for the restore and the checks. */
 export const ROUND_OVERHEAD: Millis = 130;
 const PLAIN_ROUNDS = { least: 3, most: 10 };
+/** Several `--request`s make many pairs, and their held trials find more than plain rounds do. */
+const PLAIN_ROUNDS_OF_PAIR = 2;
 
 export interface RacePlan {
   /** The races that are most likely to show a bug: plain calls at once, and then commits. */
@@ -32,9 +37,13 @@ export interface RacePlan {
 }
 
 /** Two calls begin at once and nothing is held back, as with two `curl` commands. */
-const plainRaces = (calls: CallProfile): DataCase[] => {
-  const fitting = Math.round(PLAIN_TIME / ((calls.duration ?? 0) + ROUND_OVERHEAD));
-  const rounds = Math.min(PLAIN_ROUNDS.most, Math.max(PLAIN_ROUNDS.least, fitting));
+const plainRaces = (calls: CallProfile, requestCount: number): DataCase[] => {
+  const callTime = (calls.duration ?? 0) + (calls.isAsync ? quietTimeOf(calls) : 0);
+  const fitting = Math.round(PLAIN_TIME / (callTime + ROUND_OVERHEAD));
+  const rounds =
+    requestCount > 1
+      ? PLAIN_ROUNDS_OF_PAIR
+      : Math.min(PLAIN_ROUNDS.most, Math.max(PLAIN_ROUNDS.least, fitting));
   const twoInstances = caseOf({ fault: 'race', rounds }, calls);
   // An instance that works in a loop makes one call at a time.
   return calls.loop
@@ -59,11 +68,19 @@ const placesInOneInstance = (
   );
 };
 
-export const planRaces = (calls: CallProfile): RacePlan => {
-  const usual = calls.requests.filter(({ isFirstOnly }) => !isFirstOnly);
-  // After its last write, nothing that a call reads can change the data any more.
+/** After its last write, nothing that a call reads can change the data any more. */
+const placesUpToLastWrite = ({ requests }: CallProfile): CallRequest[] => {
+  const usual = requests.filter(({ isFirstOnly }) => !isFirstOnly);
   const lastWrite = usual.findLastIndex(({ writes }) => writes);
-  const places = lastWrite === -1 ? usual : usual.slice(0, lastWrite + 1);
+  return lastWrite === -1 ? usual : usual.slice(0, lastWrite + 1);
+};
+
+/**
+ * The races of a request with itself.
+ * @param requestCount how many `--request`s the test has
+ */
+export const planRaces = (calls: CallProfile, requestCount = 1): RacePlan => {
+  const places = placesUpToLastWrite(calls);
   const withRole = (...roles: RequestRole[]): CallRequest[] =>
     places.filter(({ role = 'other' }) => roles.includes(role));
   // A lock whose lease runs out is a bug of its own, so those races tell later trials where to aim.
@@ -95,8 +112,45 @@ export const planRaces = (calls: CallProfile): RacePlan => {
   const fresh = calls.requests.filter(({ isFirstOnly }) => isFirstOnly).toReversed();
   const planned = [...all.slice(0, MOST_RACES), ...fresh.slice(0, MOST_FRESH_RACES).map(raceAt)];
   return {
-    first: [...plainRaces(calls), ...planned.slice(0, commits.length)],
+    first: [...plainRaces(calls, requestCount), ...planned.slice(0, commits.length)],
     later: planned.slice(commits.length),
     leftOut: all.length + fresh.length - planned.length,
+  };
+};
+
+/**
+ * The races in which the call of one request is held back, while that of another runs. Apart from
+ * its effects, a query gets a race only if it shares a table or key with the other call. The first
+ * query gets none, because nothing has happened before it, so the calls would simply run in turn.
+ * @param heldSide side 1 also has the races that hold nothing back
+ */
+export const planRacesWith = (held: CallProfile, rival: CallProfile, heldSide: Side): RacePlan => {
+  const places = placesUpToLastWrite(held);
+  const effects = effectsIn(places);
+  const isShared = (at: CallRequest): boolean => held.access?.isOpen || concerns(at, rival);
+  const essential = rival.locks ? lockedPlacesIn(held) : [];
+  const raceAt = (at: CallRequest): DataCase => ({
+    ...caseOf({ fault: 'race', at }, held),
+    ...(essential.includes(at) && { isEssential: true }),
+  });
+  const others = places.slice(1).filter((at) => !effects.includes(at) && isShared(at));
+  const all = [
+    ...effects.toReversed().map(raceAt),
+    ...others.filter(({ writes, role }) => writes || role === 'lock').map(raceAt),
+    ...effects
+      .filter((at) => at.role === 'statement' && isShared(at))
+      .map((at) => caseOf({ fault: 'race', at, beforeCommit: true }, held)),
+    ...effects.slice(-1).map((at) => caseOf({ fault: 'race', at, oneInstance: true }, held)),
+    ...others
+      .filter(({ writes, role }) => !writes && role !== 'lock')
+      .toReversed()
+      .map(raceAt),
+  ];
+  const planned = all.slice(0, MOST_RACES);
+  const plain = caseOf({ fault: 'race', rounds: PLAIN_ROUNDS_OF_PAIR }, held);
+  return {
+    first: [...(heldSide === 1 ? [plain] : []), ...planned.slice(0, effects.length)],
+    later: planned.slice(effects.length),
+    leftOut: all.length - planned.length,
   };
 };

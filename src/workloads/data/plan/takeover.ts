@@ -20,6 +20,7 @@ import {
   RIVAL_DELAY,
   type SoundRequest,
   type Takeover,
+  timeoutsOf,
 } from './plan-faults.ts';
 
 /**
@@ -61,40 +62,54 @@ const placesToTime = (
   };
 };
 
+export interface TakeoverPlan {
+  readonly cases: readonly DataCase[];
+  /** Call it when those trials have been run, with a function that looks up their outcomes. */
+  takeoverFrom(outcomeOf: (timing: DataCase) => TimingOutcome): Takeover;
+}
+
+/** Both a lock and a claim must have ended, so the later one counts. */
+const laterOf = (ofLock: Takeover, ofClaim: Takeover, claimPatience: Millis): Takeover => {
+  // A claim may rightly stay for good. Then only the lock decides how long a fault must last.
+  if (ofClaim.kind === 'never') return { ...ofLock, claimKeptFor: claimPatience };
+  if (ofLock.kind !== 'after') return ofLock;
+  return ofClaim.kind === 'after' ? after(Math.max(ofLock.delay, ofClaim.delay)) : ofClaim;
+};
+
 /**
  * The trials that time a takeover are ordinary kills, in which the second call keeps trying for
  * long.
  * @param sound the requests at which a race did no harm
- * @param tryAll runs these trials, and resolves to a function that looks up their outcomes
  */
-export const measureTakeover = async (
+export const planTakeover = (
   sound: readonly SoundRequest[],
   calls: CallProfile,
   service: DataService,
-  tryAll: (cases: readonly DataCase[]) => Promise<(timing: DataCase) => TimingOutcome>,
-): Promise<Takeover> => {
+): TakeoverPlan => {
   // Defined if the requests of a call show a lock with a time to live.
   const { lease } = calls;
   if (isLeaseTooLong(calls, service)) {
     const hasKeptOut = sound.some(({ keptOut }) => keptOut !== undefined);
-    return hasKeptOut ? { kind: 'never' } : after(WORK_LIMIT);
+    return { cases: [], takeoverFrom: () => (hasKeptOut ? { kind: 'never' } : after(WORK_LIMIT)) };
   }
 
   const patience = Math.max(longestTakeoverOf(service), 1.25 * (lease ?? 0));
+  // Most claims stay for good. Among several `--request`s, each is watched only for `--ttl`.
+  const claimPatience = calls.access ? timeoutsOf(calls, service) : patience;
   const { locked, claimed } = placesToTime(sound, calls);
-  const [lockTiming, claimTiming] = [locked, claimed === locked ? undefined : claimed].map(
-    (at) => at && caseOf({ fault: 'kill', at, patience }, calls, KILL_HOLDER),
-  );
-  const outcomeOf = await tryAll([lockTiming, claimTiming].flatMap((timing) => timing ?? []));
-
-  const ofLock = lockTiming ? takeoverIn(outcomeOf(lockTiming)) : after(lease ?? 0);
-  const ofClaim = claimTiming ? takeoverIn(outcomeOf(claimTiming)) : after(0);
-  // A claim may rightly stay for good. Then only the lock decides how long a fault must last.
-  if (ofClaim.kind === 'never') return { ...ofLock, claimKeptFor: patience };
-  // Otherwise both must have ended, so the later one counts. If either was not seen to end, that is
-  // the result.
-  if (ofLock.kind !== 'after') return ofLock;
-  return ofClaim.kind === 'after' ? after(Math.max(ofLock.delay, ofClaim.delay)) : ofClaim;
+  const timing = (at: CallRequest | undefined, limit: Millis): DataCase | undefined =>
+    at && caseOf({ fault: 'kill', at, patience: limit }, calls, KILL_HOLDER);
+  const ofLock = timing(locked, patience);
+  const ofClaim = claimed === locked ? undefined : timing(claimed, claimPatience);
+  return {
+    cases: [ofLock, ofClaim].flatMap((dataCase) => dataCase ?? []),
+    takeoverFrom: (outcomeOf) =>
+      laterOf(
+        ofLock ? takeoverIn(outcomeOf(ofLock)) : after(lease ?? 0),
+        ofClaim ? takeoverIn(outcomeOf(ofClaim)) : after(0),
+        claimPatience,
+      ),
+  };
 };
 
 const after = (delay: Millis): Takeover => ({ kind: 'after', delay });

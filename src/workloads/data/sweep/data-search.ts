@@ -3,22 +3,26 @@
  * the trials to runs, retries those without an answer, and has each suspected bug confirmed once.
  *
  * A trial, here called a case, lets two calls to the user's service overlap, and then checks the
- * user's invariants. A failure is announced and saved at once. It is a bug if the trial fails
+ * data. A failure is announced and saved at once. It is a bug if the trial fails
  * again, while the same calls pass one after the other from the same data. Otherwise it was *seen
  * once*.
  */
 
+import { isDeepStrictEqual } from 'node:util';
 import { type CallProfile, isServerFault } from '../../../model/data.ts';
-import type { SeenOnce } from '../../../model/test-facts.ts';
+import { joinedSerialFacts, NO_SERIAL_FACTS, type SeenOnce } from '../../../model/test-facts.ts';
 import type { RunResult } from '../../../model/verdict.ts';
 import type { BatchHooks, BatchOutcome, SearchRules, Suspicion } from '../../../search/search.ts';
+import { callOn } from '../calls/calls.ts';
 import type { DataService } from '../data-service.ts';
-import { FIRST_CALLERS } from '../learn/learn-calls.ts';
+import { FIRST_CALLERS } from '../learn/learn-request.ts';
+import { pairNameOf } from '../plan/pairs.ts';
 import { type DataCase, faultControlOf, inTurnOf } from '../plan/plan-data.ts';
-import type { TrialOutcome } from '../trials/trial-player.ts';
+import type { PlannedCall } from '../serial/observation.ts';
+import type { TrialOutcome } from '../trials/trial-outcome.ts';
 import type { LiveRun, PlayedTrial } from './live-run.ts';
 import type { LiveRuns } from './live-runs.ts';
-import { Sightings } from './sightings.ts';
+import { type Sighting, Sightings } from './sightings.ts';
 
 /** A suspected bug must show again in one of this many repeats. */
 const REPEATS = 3;
@@ -28,8 +32,10 @@ const ROUNDS_OF_REPEAT = 20;
 type Failure = Extract<PlayedTrial, { readonly result: 'broken' }>;
 
 export interface DataSuspicion extends Suspicion<DataCase> {
-  /** The trial after which an invariant was false. */
+  /** The trial after which a check has failed. */
   readonly blamed: DataCase;
+  /** The name of its pair of requests. Each pair that races is a finding of its own. */
+  readonly subject: string;
   readonly failure: Failure;
 }
 
@@ -48,8 +54,8 @@ export interface DataSearchOptions {
   readonly calls: CallProfile;
   readonly runs: Pick<LiveRuns, 'admit' | 'take' | 'giveBack' | 'startTime'>;
   readonly signal: AbortSignal;
-  /** An invariant has failed in this trial, and printed `output`. */
-  readonly onSighting: (trialName: string, output: string) => void;
+  /** A check has failed, and that is yet to be confirmed. */
+  readonly onSighting: (sighting: Sighting) => void;
   /** Gets the run that proves a bug, and the name of its trial. */
   readonly onFind: (result: RunResult, trialName: string) => void;
 }
@@ -61,6 +67,8 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
   readonly keepsRunsUp = true;
   /** The latest outcome of each trial, by its name. Repeats and controls are not among them. */
   readonly outcomes = new Map<string, TrialOutcome>();
+  /** What the serial check has left out, or could not judge. */
+  serialFacts = NO_SERIAL_FACTS;
   readonly #options: DataSearchOptions;
   readonly #sightings = new Sightings();
 
@@ -73,11 +81,11 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
   }
 
   /**
-   * The search drops the rest of a group after its first bug. One bug shows that the data does not
-   * survive a fault.
+   * The search drops the rest of a group after its first bug. One bug shows that the data of a pair
+   * of requests does not survive a fault.
    */
   groupOf({ trial }: DataCase): string {
-    return trial.data.fault;
+    return `${trial.data.fault} ${pairNameOf(trial.data.pair)}`;
   }
 
   /** Stops at the first failure, so that its repeat comes next. */
@@ -91,6 +99,7 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
       const outcome = await run.play(dataCase);
       outcomes.set(dataCase, outcome);
       this.outcomes.set(dataCase.name, outcome);
+      this.serialFacts = joinedSerialFacts(this.serialFacts, outcome.serial);
       if (outcome.result === 'broken' || !run.isReusable || this.#options.signal.aborted) break;
     }
     return { runs: [run], outcomes };
@@ -106,7 +115,9 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
       unreached: [],
       whyNoAnswer: [...outcomes.values()].findLast((outcome) => outcome.result === 'open')?.why,
       suspicions: [...outcomes].flatMap(([blamed, failure]) =>
-        failure.result === 'broken' && failure.bug ? { bug: failure.bug, blamed, failure } : [],
+        failure.result === 'broken' && failure.bug
+          ? { bug: failure.bug, subject: pairNameOf(blamed.trial.data.pair), blamed, failure }
+          : [],
       ),
     };
   }
@@ -123,12 +134,18 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
   }
 
   #keepSighting(
-    { bug, blamed, failure }: DataSuspicion,
+    { bug, subject, blamed, failure }: DataSuspicion,
     { runs: [run] }: PlayedBatch,
   ): Promise<void> {
-    const { step, output } = failure;
-    return this.#sightings.add(bug, blamed.name, output, async () => {
-      this.#options.onSighting(blamed.name, output);
+    const { step, output, isSerial, race } = failure;
+    const sighting = {
+      trial: blamed.name,
+      output,
+      ...(isSerial && { isSerial }),
+      ...(race?.names && { requests: [...new Set(race.names)] }),
+    };
+    return this.#sightings.add(`${bug} ${subject}`, sighting, async () => {
+      this.#options.onSighting(sighting);
       return (await run.snapshot(blamed, { about: [step], isUnconfirmed: true })).folder;
     });
   }
@@ -160,7 +177,7 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
   }
 
   async confirm(suspicion: DataSuspicion, batch: PlayedBatch): Promise<boolean> {
-    const { bug, failure } = suspicion;
+    const { bug, subject, failure } = suspicion;
     const blamed: DataCase = failure.isRestoreInDoubt
       ? { ...suspicion.blamed, isAlone: true, isCold: true }
       : suspicion.blamed;
@@ -174,7 +191,9 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
       this.#explainSighting(suspicion, repeat);
       return false;
     }
-    const controls = await this.#passInTurn(blamed, repeat.callers, batch);
+    // The serial check has played the calls in turn already, which is slow on fresh servers.
+    const needsControl = !(repeat.isSerial && blamed.isCold);
+    const controls = needsControl ? await this.#passInTurn(blamed, repeat.calls, batch) : [];
     if (typeof controls === 'string') {
       this.#explainSighting(suspicion, controls);
       return false;
@@ -186,7 +205,7 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
       .filter((played) => played.run === run)
       .map(({ step }) => step);
     const proof = await run.snapshot(repeated, { about });
-    this.#sightings.drop(bug);
+    this.#sightings.drop(`${bug} ${subject}`);
     this.#options.onFind(proof, blamed.name);
     return true;
   }
@@ -214,19 +233,23 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
    */
   async #passInTurn(
     blamed: DataCase,
-    callers: readonly string[],
+    calls: readonly PlannedCall[],
     batch: PlayedBatch,
   ): Promise<Replayed[] | string> {
-    const reversed = callers.toReversed();
-    const orders = reversed.join() === callers.join() ? [callers] : [callers, reversed];
+    const reversed = calls.toReversed();
+    const orders = isDeepStrictEqual(reversed, calls) ? [calls] : [calls, reversed];
     const controls: Replayed[] = [];
+    const [first, second = first] = blamed.trial.data.pair ?? [];
     // The first run has made these calls one after the other on fresh servers already.
-    const hasPassed = (order: readonly string[]): boolean =>
-      blamed.isCold === true && order.every((instance, index) => instance === FIRST_CALLERS[index]);
-    for (const order of orders.filter((instances) => !hasPassed(instances))) {
+    const hasPassed = (order: readonly PlannedCall[]): boolean =>
+      blamed.isCold === true &&
+      first === second &&
+      order.every((call, index) => isDeepStrictEqual(call, FIRST_CALLERS.map(callOn)[index]));
+    for (const order of orders.filter((candidate) => !hasPassed(candidate))) {
       const control = await this.#playAgain(inTurnOf(blamed, order), batch);
       if (control.result === 'broken') {
-        return `it also fails when the same ${order.length} calls run one after the other (${order.join(', ')}), so no race is to blame`;
+        const instances = order.map(({ instance }) => instance).join(', ');
+        return `it also fails when the same ${order.length} calls run one after the other (${instances}), so no race is to blame`;
       }
       if (control.result !== 'holds') {
         return `the same calls gave no answer one after the other: ${control.why}`;

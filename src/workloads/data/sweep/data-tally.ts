@@ -1,9 +1,10 @@
 /**
- * Keeps count of the trials of the data: which were planned for each fault, and what the search
- * decided about their failures. The report of `test` is made from the resulting `DataFacts`.
+ * Keeps count of the trials of one pair of requests: which were planned for each fault, and what
+ * the search decided about their failures. The report of `test` is made from the resulting
+ * `DataFacts`.
  *
- * A trial (or case) holds back one request while a second instance makes the same call, and then
- * checks the user's invariants. The fault `race` does only that. Other faults add a pause, a kill
+ * A trial (or case) holds back one request while a second instance makes a call too, and then
+ * checks the data. The fault `race` does only that. Other faults add a pause, a kill
  * and so on.
  */
 
@@ -13,15 +14,13 @@ import { isInShard, type ShardPart } from '../../../search/planned-trial.ts';
 import type { Decision } from '../../../search/search.ts';
 import type { DataCase } from '../plan/plan-data.ts';
 import type { FaultPlan } from '../plan/plan-faults.ts';
-import type { TrialOutcome } from '../trials/trial-player.ts';
+import type { TrialOutcome } from '../trials/trial-outcome.ts';
 import type { DataSuspicion } from './data-search.ts';
 
 /** The name of the bug that two calls at once break the data. */
 const RACE = 'data:race';
 
 export class DataTally {
-  /** Why the latest trial without an answer has none. */
-  doubt: string | undefined;
   readonly #outcomes: ReadonlyMap<string, TrialOutcome>;
   readonly #shard: ShardPart | undefined;
   readonly #plans = new Map<DataFault, FaultPlan>();
@@ -113,11 +112,13 @@ export class DataTally {
     if (plan.skipped !== undefined) return { trials, held: 0, skipped: plan.skipped };
 
     const held = names.filter((name) => this.#hasHeld(name)).length;
-    if (this.#faultsWithBug.has(fault)) return { trials, held, isBroken: true };
+    const warned = names.filter((name) => 'hasWarning' in (this.#outcomes.get(name) ?? {})).length;
+    const counts = { trials, held, ...(warned > 0 && { warned }) };
+    if (this.#faultsWithBug.has(fault)) return { ...counts, isBroken: true };
     const ignored = names.filter((name) => this.#showedIgnoredBug(name)).length;
     const left = trials - held - ignored;
-    if (this.#faultsWithIgnoredBug.has(fault)) return { trials, held, isBroken: true, left };
-    return ignored > 0 ? { trials, held, left } : { trials, held };
+    if (this.#faultsWithIgnoredBug.has(fault)) return { ...counts, isBroken: true, left };
+    return ignored > 0 ? { ...counts, left } : counts;
   }
 
   #hasHeld(trial: string): boolean {

@@ -14,7 +14,7 @@ import { result } from '../../../report/result.fixture.ts';
 import type { SnapshotSubject } from '../../../run/conductor/snapshot.ts';
 import type { DataCase } from '../plan/plan-data.ts';
 import { place, profileOf } from '../service.fixture.ts';
-import type { TrialOutcome } from '../trials/trial-player.ts';
+import type { TrialOutcome } from '../trials/trial-outcome.ts';
 import type { LiveRun } from './live-run.ts';
 
 /** A call with three writes. No server shows a lease. */
@@ -38,7 +38,10 @@ export const breaking = (bug: string | undefined): TrialOutcome => ({
   race: KEPT_OUT,
   bug,
   output: 'false, orders = 2',
-  callers: ['c1', 'c2'],
+  calls: [
+    { instance: 'c1', side: 1 },
+    { instance: 'c2', side: 2 },
+  ],
 });
 
 export type Play = (trial: DataTrial, name: string) => TrialOutcome;

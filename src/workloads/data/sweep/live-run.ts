@@ -19,11 +19,14 @@ import type { DataService } from '../data-service.ts';
 import type { DirectedRun, Director } from '../data-stage.ts';
 import { dataWorkload } from '../data-workload.ts';
 import { type DataCase, LEARNING, storyOfCases, topologyOfCases } from '../plan/plan-data.ts';
-import type { TrialOutcome } from '../trials/trial-player.ts';
+import type { Observation, SerialOrder } from '../serial/observation.ts';
+import type { SerialChecks } from '../serial/serial-checks.ts';
+import type { TrialOutcome } from '../trials/trial-outcome.ts';
 
 const SCENARIO = 'data';
 
-interface LiveRunOptions extends Pick<Director, 'onWarning'> {
+interface LiveRunOptions extends Pick<Director, 'onWarning' | 'learns'> {
+  readonly serialChecks?: SerialChecks | undefined;
   /** The first trial, which decides the servers. The first run of a test has none. */
   readonly dataCase?: DataCase;
   readonly seed: string;
@@ -70,7 +73,7 @@ export class LiveRun {
   }
 
   #execute(onReady: () => void): Promise<RunResult | undefined> {
-    const { dataCase, seed, signal, onDoing, onWarning } = this.#options;
+    const { dataCase, seed, signal, onDoing, onWarning, learns, serialChecks } = this.#options;
     const direct = (directed: DirectedRun, runSignal: AbortSignal) =>
       new Promise<void>((resolve, reject) => {
         this.#directed = directed;
@@ -89,7 +92,10 @@ export class LiveRun {
       // its trials need.
       story: storyOfCases([LEARNING, ...(dataCase ? [dataCase] : [])], this.#service),
       isWanted: async (step) => step === LEARNING.name,
-      workload: dataWorkload(this.#service, { direct, onWarning }),
+      workload: dataWorkload(this.#service, {
+        director: { direct, onWarning, learns },
+        serialChecks,
+      }),
       topology: topologyOfCases(dataCase ? [dataCase] : [], this.#service),
       seed,
       signal,
@@ -133,6 +139,11 @@ export class LiveRun {
     return { result: 'open', why: result?.failure ?? 'its run has ended', ...outcome, step };
   }
 
+  /** Plays an order for the serial check. Undefined if the run has ended. */
+  async observe(order: SerialOrder): Promise<Observation[] | undefined> {
+    return this.#end && this.#directed?.observe('serial-order', order);
+  }
+
   async #snapshot(
     replayed: PlannedTrial,
     name: string,
@@ -140,7 +151,7 @@ export class LiveRun {
   ): Promise<RunResult> {
     if (!this.#takeSnapshot) throw new Error('the run has not begun');
     // A replay of the learning must learn again.
-    const calls = replayed === LEARNING ? undefined : this.profile;
+    const calls = replayed === LEARNING ? undefined : (this.#service.calls ?? this.profile);
     const service = { ...this.#service, calls };
     const story = storyOfCases([replayed], service);
     const topology = topologyOfCases([replayed], service);

@@ -1,5 +1,5 @@
 /**
- * Keeps the failures of an invariant that were seen, and are not confirmed as a bug. Each is saved
+ * Keeps the failures of a check that were seen, and are not confirmed as a bug. Each is saved
  * as a run folder before anything else is tried, so that not even the time limit can erase it. A
  * sighting that remains at the end is reported as *seen once*, and keeps the test from passing.
  */
@@ -10,8 +10,10 @@ import type { SeenOnce } from '../../../model/test-facts.ts';
 /** An invariant that fails at random could otherwise leave a folder for every trial. */
 const MOST_OF_ONE_BUG = 3;
 
+export type Sighting = Omit<SeenOnce, 'why' | 'folder'>;
+
 export class Sightings {
-  /** By the name of the trial. `bug` is the name that the failure would have as a bug. */
+  /** By the name of the trial. `bug` identifies the finding that the failure would become. */
   readonly #sightings = new Map<string, SeenOnce & { readonly bug: string }>();
 
   get all(): SeenOnce[] {
@@ -23,15 +25,11 @@ export class Sightings {
   }
 
   /** @param save saves the evidence, and resolves to its folder */
-  async add(
-    bug: string,
-    trial: string,
-    output: string,
-    save: () => Promise<string>,
-  ): Promise<void> {
+  async add(bug: string, sighting: Sighting, save: () => Promise<string>): Promise<void> {
+    const { trial } = sighting;
     if (this.#sightings.has(trial) || this.#of(bug).length >= MOST_OF_ONE_BUG) return;
     const why = 'the test ended before that could be confirmed';
-    this.#sightings.set(trial, { bug, trial, output, why, folder: await save() });
+    this.#sightings.set(trial, { ...sighting, bug, why, folder: await save() });
   }
 
   /** Says why the failure in this trial could not be confirmed. */

@@ -7,18 +7,19 @@
 import type { FaultSpec } from '../../../model/fault-kinds.ts';
 import type { Millis } from '../../../model/time.ts';
 import { RIVAL, VICTIM } from '../../../model/trial.ts';
+import type { PlannedCall } from '../serial/observation.ts';
 import type { Hold, InstanceName, Script, ScriptStep } from './script.ts';
 
 /** What a script can do. A *call* is one unit of the application's work. */
 export interface Actions {
   /** Begins a call, which becomes the latest one. */
-  start(instance: string): Promise<void>;
-  startTogether(instances: readonly string[]): Promise<void>;
+  start(call: PlannedCall): Promise<void>;
+  startTogether(calls: readonly PlannedCall[], turns?: readonly number[]): Promise<void>;
   /**
    * Begins a call, and waits until one of its requests is held back.
    * @returns the instance that has sent it, or undefined if the call ended without it
    */
-  startHeld(instance: string, hold: Hold): Promise<string | undefined>;
+  startHeld(call: PlannedCall, hold: Hold): Promise<string | undefined>;
   /** Resolves when the latest call is done, or is seen to be kept out. */
   awaitLatest(): Promise<void>;
   retryLatest(patience: Millis): Promise<void>;
@@ -31,6 +32,7 @@ export interface Actions {
   drop(): Promise<void>;
   release(): Promise<void>;
   finish(): Promise<void>;
+  observe(): Promise<unknown>;
   check(after: 'trial' | 'control'): Promise<void>;
 }
 
@@ -38,10 +40,10 @@ export interface Actions {
 const act = (
   step: Exclude<ScriptStep, { do: 'start' | 'inject' }>,
   actions: Actions,
-): Promise<void> => {
+): Promise<unknown> => {
   switch (step.do) {
     case 'start-together':
-      return actions.startTogether(step.on);
+      return actions.startTogether(step.calls, step.turns);
     case 'await':
       return actions.awaitLatest();
     case 'retry':
@@ -65,6 +67,21 @@ const instanceOf = (name: InstanceName, held: string): string => {
   return held === VICTIM ? RIVAL : VICTIM;
 };
 
+const callOf = ({ on, side }: Extract<ScriptStep, { do: 'start' }>, held: string): PlannedCall => ({
+  instance: instanceOf(on, held),
+  side,
+});
+
+/** The calls that a script makes, without its retries, if each call sends its own requests. */
+export const plannedCallsOf = (script: Script): PlannedCall[] => {
+  const starts = script.filter((step) => step.do === 'start');
+  const held = starts.find(({ hold }) => hold)?.on ?? VICTIM;
+  return script.flatMap((step) => {
+    if (step.do === 'start-together') return step.calls;
+    return step.do === 'start' ? callOf(step, held) : [];
+  });
+};
+
 const aimedAt = (instance: string, fault: FaultSpec): FaultSpec =>
   'contender' in fault ? { ...fault, contender: instance } : fault;
 
@@ -77,11 +94,11 @@ export const playScript = async (script: Script, actions: Actions): Promise<bool
     } else if (step.do !== 'start') {
       await act(step, actions);
     } else if (step.hold) {
-      const sender = await actions.startHeld(instanceOf(step.on, held), step.hold);
+      const sender = await actions.startHeld(callOf(step, held), step.hold);
       if (sender === undefined) return false;
       held = sender;
     } else {
-      await actions.start(instanceOf(step.on, held));
+      await actions.start(callOf(step, held));
     }
   }
   return true;

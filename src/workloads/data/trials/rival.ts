@@ -1,10 +1,10 @@
 /**
  * The *rival* in a trial of the data. While the test holds back one request of a call, the rival
- * makes the same call. Something may keep it out, such as a Redis lock or a locked row. The server
+ * makes a call too. Something may keep it out, such as a Redis lock or a locked row. The server
  * at which that happens is the *barrier*. The rival can then try again, until it gets past the
  * barrier, for example because the lock has expired.
  *
- * Its progress is measured by comparing its requests with those of a usual call. The *profile*
+ * Its progress is measured by comparing its requests with those of its usual call. The *profile*
  * lists those: `first` for a call on fresh data, and `second` for the call after it. Requests are
  * compared by *signature*, which is their text without values, and their kind of reply.
  */

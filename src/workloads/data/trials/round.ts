@@ -12,16 +12,20 @@ import { checkFault } from '../../../faults/catalogue.ts';
 import type { AimableFault } from '../../../faults/fault.ts';
 import { effectOf, lastingWrites } from '../../../history/call-effects.ts';
 import { doesWorkOf, signatureOf } from '../../../history/call-requests.ts';
-import type { CallProfile, DataFault, RaceLine } from '../../../model/data.ts';
+import type { Exchange } from '../../../history/traffic.ts';
+import type { CallProfile, DataFault, DataTrial, RaceLine } from '../../../model/data.ts';
 import { abortedAfter, pause } from '../../../model/deadline.ts';
 import { TooLateError } from '../../../model/errors.ts';
 import type { FaultSpec } from '../../../model/fault-kinds.ts';
+import type { ReadChanges } from '../../../model/table-changes.ts';
 import type { Millis, Nanos } from '../../../model/time.ts';
 import type { TrialsOptions } from '../../../run/nemesis/trial-runner.ts';
 import { type AppCall, CALL_LIMIT, type Calls } from '../calls/calls.ts';
 import { COPIES, type DataBed } from '../calls/data-bed.ts';
 import { failureAmong, type InvariantAnswer } from '../calls/invariants.ts';
+import type { Observation, PlannedCall } from '../serial/observation.ts';
 import type { Actions } from './interpreter.ts';
+import { hasWritten, observedCallsOf, whyVacuous } from './made-calls.ts';
 import { Rival } from './rival.ts';
 import type { Hold } from './script.ts';
 
@@ -36,18 +40,25 @@ export class UnprovedError extends Error {}
 export interface RoundContext {
   readonly bed: DataBed;
   readonly calls: Calls;
-  /** What the first run has learned about a usual call. */
+  /** What the first run has learned about the call that begins, and about the rival's. */
   readonly profile: CallProfile;
+  readonly rivalProfile: CallProfile;
+  /** Lists the rows that have changed since the round began. Only the serial check needs it. */
+  readonly readChanges: ReadChanges | undefined;
   readonly nemesis: Pick<TrialsOptions, 'inject' | 'heal'>;
   /** Is called when an instance has lost its connections. */
   readonly onDisturbed: (instance: string) => void;
 }
+
+export type RoundTrial = Pick<DataTrial, 'pair' | 'heldSide'> & { readonly fault: DataFault };
 
 type HeldRequest = SprungTrap & { readonly copy: string; readonly hold: Hold };
 
 export class Round implements Actions {
   /** The calls that have begun, in order. */
   readonly made: AppCall[] = [];
+  /** What each step `observe` has seen. */
+  readonly observations: Observation[] = [];
   /** What the calls did. Undefined until they have ended, and in a control. */
   race: RaceLine | undefined;
   /** When its calls had ended. */
@@ -62,7 +73,7 @@ export class Round implements Actions {
   readonly #step: string;
   /** The name under which the held request is a fault, and with which other faults' names begin. */
   readonly #name: string;
-  readonly #fault: DataFault;
+  readonly #trial: RoundTrial;
   /** When the first call began. */
   #began: Nanos = 0;
   #held: HeldRequest | undefined;
@@ -70,31 +81,35 @@ export class Round implements Actions {
   #releasedAt: Nanos | undefined;
   #isKilled = false;
 
-  constructor(context: RoundContext, step: string, name: string, fault: DataFault) {
+  constructor(context: RoundContext, step: string, name: string, trial: RoundTrial) {
     this.#context = context;
     this.#step = step;
     this.#name = name;
-    this.#fault = fault;
+    this.#trial = trial;
   }
 
   get #latest(): AppCall {
     return this.made.at(-1) as AppCall;
   }
 
-  async start(instance: string): Promise<void> {
+  async start(call: PlannedCall): Promise<void> {
     this.#began ||= this.#context.bed.now;
-    this.made.push(await this.#context.calls.begin(this.#step, instance, this.#held?.copy));
+    this.made.push(await this.#context.calls.begin(this.#step, call, this.#held?.copy));
   }
 
-  async startTogether(instances: readonly string[]): Promise<void> {
-    this.#began ||= this.#context.bed.now;
-    this.made.push(...(await this.#context.calls.beginTogether(this.#step, instances)));
+  #repeatLatest(): Promise<void> {
+    return this.start({ instance: this.#latest.copy, side: this.#latest.side });
   }
 
-  async startHeld(instance: string, hold: Hold): Promise<string | undefined> {
+  async startTogether(calls: readonly PlannedCall[], turns?: readonly number[]): Promise<void> {
+    this.#began ||= this.#context.bed.now;
+    this.made.push(...(await this.#context.calls.beginTogether(this.#step, calls, turns)));
+  }
+
+  async startHeld(call: PlannedCall, hold: Hold): Promise<string | undefined> {
     const { bed, profile } = this.#context;
     // If work goes on after the reply, as with a queue, either instance may send the request.
-    const senders = profile.isAsync ? COPIES : [instance];
+    const senders = profile.isAsync ? COPIES : [call.instance];
     const traps = await Promise.all(
       senders.map(async (copy) => ({ copy, trap: await bed.setTrap(copy, hold.at, hold) })),
     );
@@ -102,7 +117,7 @@ export class Round implements Actions {
     for (const one of traps) {
       void one.trap.sprung.then((request) => request && sprung.push({ ...one, request, hold }));
     }
-    await this.start(instance);
+    await this.start(call);
     await bed.until(() => sprung.length > 0 || this.#latest.isOver(), CALL_LIMIT);
     const [held] = sprung;
     await Promise.all(traps.map(({ trap }) => (trap === held?.trap ? undefined : trap.lift())));
@@ -115,7 +130,7 @@ export class Round implements Actions {
     const words =
       held.request.hasRun && `hold back the commit of ${held.copy}'s ${held.request.text}`;
     await this.#injectAtHeld(hold.holds === 'reply' ? 'late-reply' : 'late-request', '', { words });
-    this.#rival = new Rival(bed, profile, this.#writesBefore(held));
+    this.#rival = new Rival(bed, this.#context.rivalProfile, this.#writesBefore(held));
     await this.#noticeBackground();
     return held.copy;
   }
@@ -142,7 +157,7 @@ export class Round implements Actions {
 
   async retryLatest(patience: Millis): Promise<void> {
     await this.#rival?.keepTrying(this.#latest, patience, async () => {
-      await this.start(this.#latest.copy);
+      await this.#repeatLatest();
       return this.#latest;
     });
   }
@@ -155,16 +170,20 @@ export class Round implements Actions {
     if (keptOut === undefined || enteredAfter !== undefined || hasHandedOver) return;
     const isMended = async (): Promise<boolean> => {
       if (!failureAmong(await bed.invariants.ask())) return true;
-      if (this.#latest.isOver()) await this.start(this.#latest.copy);
+      if (this.#latest.isOver()) await this.#repeatLatest();
       return false;
     };
     await bed.until(isMended, limit, REPAIR_INTERVAL);
   }
 
   async insist(): Promise<void> {
-    for (let tries = 0; tries < MOST_INSISTING_CALLS && !this.#hasWritten; tries += 1) {
+    for (
+      let tries = 0;
+      tries < MOST_INSISTING_CALLS && !hasWritten(this.made, this.#unanswered);
+      tries += 1
+    ) {
       await this.wait(tries * INSISTING_PAUSE);
-      await this.start(this.#latest.copy);
+      await this.#repeatLatest();
       await this.finish();
     }
   }
@@ -243,7 +262,7 @@ export class Round implements Actions {
     const { bed, profile } = this.#context;
     this.#releasedAt = bed.now;
     const mayBeBackground = this.#held?.hold.at.isShared && !profile.isAsync;
-    if (mayBeBackground && this.#fault === 'race') {
+    if (mayBeBackground && this.#trial.fault === 'race') {
       this.hasCaughtBackground ||= this.made[0]?.isOver() === true;
     }
     for (const suffix of ['', '-close']) await this.#heal(suffix);
@@ -259,13 +278,18 @@ export class Round implements Actions {
   }
 
   #recordRace(): void {
-    const { bed, profile } = this.#context;
+    const { bed, calls, profile } = this.#context;
+    const { fault, pair, heldSide } = this.#trial;
     const [first, second = first] = this.made as [AppCall, ...AppCall[]];
     const held = this.#held;
+    const [name, rivalName] = [first, second].map(({ side }) => calls.nameOf(side));
     this.race = {
       type: 'race',
       step: this.#step,
-      fault: this.#fault,
+      fault,
+      ...(pair && { pair }),
+      ...(heldSide && { heldSide }),
+      ...(name && rivalName && { names: [name, rivalName] }),
       ...(held && { request: held.request.id }),
       ...(held?.request.hasRun && { beforeCommit: true }),
       first: held?.copy ?? first.copy,
@@ -294,24 +318,22 @@ export class Round implements Actions {
     this.failure = await invariants.verify(this.#step, after, profile.loop ? 0 : invariants.settle);
   }
 
-  get #hasWritten(): boolean {
-    const lostReply = this.#held?.hold.holds === 'reply' ? this.#held.request.id : undefined;
-    const unanswered = this.#context.bed.run.traffic.exchange(lostReply);
-    return this.made.some((call) => lastingWrites(call.possibleRequests(), unanswered).length > 0);
+  async observe(): Promise<Observation> {
+    const { bed, readChanges } = this.#context;
+    const changes = (await readChanges?.()) ?? [];
+    const calls = observedCallsOf(this.made, this.#unanswered, bed.options);
+    this.observations.push({ calls, changes });
+    return { calls, changes };
   }
 
-  /**
-   * Why correct data would prove nothing after this round. Undefined if a call has written, and
-   * the rival has reached the application.
-   */
+  /** The request whose reply the test has dropped, after the server had carried it out. */
+  get #unanswered(): Exchange | undefined {
+    const lostReply = this.#held?.hold.holds === 'reply' ? this.#held.request.id : undefined;
+    return this.#context.bed.run.traffic.exchange(lostReply);
+  }
+
+  /** Why correct data would prove nothing after this round. */
   get whyVacuous(): string | undefined {
-    const [first, second] = this.made;
-    if (!this.#hasWritten) return 'no call has written any data';
-    // One instance may refuse a second call by itself, without asking any server.
-    const isLost =
-      this.race && second && second.copy !== first?.copy && second.possibleRequests().length === 0;
-    return isLost
-      ? `the call of ${second.copy} sent no request (${second.returned()?.outcome})`
-      : undefined;
+    return whyVacuous(this.made, this.#unanswered, this.race !== undefined);
   }
 }

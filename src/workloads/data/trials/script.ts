@@ -2,8 +2,8 @@
  * A trial of the data is a *script*: a list of steps, which interpreter.ts plays. This file has the
  * steps, and turns the stored description of a trial into its script. It is pure.
  *
- * A *call* is one unit of the application's work, such as one run of `--load`, and its *requests*
- * are the queries that it sends. A race at an UPDATE is this script:
+ * A *call* is one unit of the application's work, such as the handling of one `--request`, and its
+ * *requests* are the queries that it sends. A race at an UPDATE is this script:
  *
  *     start a call on c1, and hold back its UPDATE
  *     start a call on the other instance
@@ -13,6 +13,7 @@
  *     check the invariants
  */
 
+import { SIDES, type Side } from '../../../model/app-request.ts';
 import {
   type CallProfile,
   type CallRequest,
@@ -24,6 +25,9 @@ import type { FaultSpec } from '../../../model/fault-kinds.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { TrapSpec } from '../../../model/trap.ts';
 import { RIVAL, type Trial, VICTIM } from '../../../model/trial.ts';
+import { callOn } from '../calls/calls.ts';
+import { HOMES } from '../clients/clients.ts';
+import type { PlannedCall, SerialOrder } from '../serial/observation.ts';
 
 /**
  * Where a call is held back. `holds` says whether that is before the request, its commit or its
@@ -41,10 +45,17 @@ export interface Hold extends Pick<TrapSpec, 'holds' | 'scope'> {
 export type InstanceName = 'held' | 'other' | (string & {});
 
 export type ScriptStep =
-  /** Begins a call. With `hold`, it waits until the request has come, or else ends the script. */
-  | { readonly do: 'start'; readonly on: InstanceName; readonly hold?: Hold }
-  /** Begins a call in each of these instances at the same moment. */
-  | { readonly do: 'start-together'; readonly on: readonly string[] }
+  /**
+   * Begins a call from one of the two clients. With `hold`, it waits until the request has come, or
+   * else ends the script.
+   */
+  | { readonly do: 'start'; readonly on: InstanceName; readonly side: Side; readonly hold?: Hold }
+  /** Begins these calls at the same moment. `turns` is as in a `SerialOrder`. */
+  | {
+      readonly do: 'start-together';
+      readonly calls: readonly PlannedCall[];
+      readonly turns?: readonly number[];
+    }
   /** Waits until the latest call is done, or is seen to be kept out. */
   | { readonly do: 'await' }
   /** Repeats the latest call for as long as it is kept out, but no longer than `for`. */
@@ -65,6 +76,8 @@ export type ScriptStep =
   | { readonly do: 'release' }
   /** Waits until all calls are over. */
   | { readonly do: 'finish' }
+  /** Notes the replies so far, and the rows that have changed. */
+  | { readonly do: 'observe' }
   | { readonly do: 'check'; readonly after: 'trial' | 'control' };
 
 export type Script = readonly ScriptStep[];
@@ -82,8 +95,18 @@ const RELEASE = { do: 'release' } as const;
 const CHECK = { do: 'check', after: 'trial' } as const;
 const CHECK_CONTROL = { do: 'check', after: 'control' } as const;
 
-const callsInTurn = (instances: readonly string[]): Script =>
-  instances.flatMap((on) => [{ do: 'start', on }, FINISH]);
+const OBSERVE = { do: 'observe' } as const;
+
+const callsInTurn = (calls: readonly PlannedCall[], ...afterEach: Script): Script =>
+  calls.flatMap(({ instance: on, side }) => [{ do: 'start', on, side }, FINISH, ...afterEach]);
+
+/** The call that is held back. */
+const firstCall = ({ heldSide: side = 1 }: DataTrial, hold: Hold): ScriptStep => ({
+  do: 'start',
+  on: HOMES[side],
+  side,
+  hold,
+});
 
 /** The steps that inject and heal the trial's fault. They are empty if it has none. */
 const faultSteps = ({ fault: name, spec }: TrialWithSpec): { inject: Script; heal: Script } => {
@@ -98,7 +121,10 @@ const faultSteps = ({ fault: name, spec }: TrialWithSpec): { inject: Script; hea
 
 /** Two calls begin at once, and nothing is held back. */
 const plainRace = ({ oneInstance }: DataTrial): Script => [
-  { do: 'start-together', on: [VICTIM, oneInstance ? VICTIM : RIVAL] },
+  {
+    do: 'start-together',
+    calls: SIDES.map((side) => ({ side, instance: HOMES[oneInstance ? 1 : side] })),
+  },
   FINISH,
   CHECK,
 ];
@@ -107,9 +133,9 @@ const plainRace = ({ oneInstance }: DataTrial): Script => [
 const faultBetweenCalls = (trial: TrialWithSpec): Script => {
   const { inject, heal } = faultSteps(trial);
   return [
-    ...callsInTurn([VICTIM]),
+    ...callsInTurn([callOn(VICTIM)]),
     ...inject,
-    ...callsInTurn([RIVAL, RIVAL]),
+    ...callsInTurn([RIVAL, RIVAL].map(callOn)),
     ...heal,
     CHECK_CONTROL,
   ];
@@ -120,7 +146,7 @@ const retrySteps = ({ patience }: DataTrial): Script =>
 
 /** The client repeats a call that has failed, and reaches the other instance. */
 const clientRetry = (trial: DataTrial): Script => [
-  { do: 'start', on: 'other' },
+  { do: 'start', on: 'other', side: trial.heldSide ?? 1 },
   { do: 'await' },
   ...retrySteps(trial),
   ...(trial.repairTime === undefined ? [] : [{ do: 'repair', for: trial.repairTime } as const]),
@@ -130,7 +156,7 @@ const clientRetry = (trial: DataTrial): Script => [
 const kill = (trial: TrialWithSpec, at: CallRequest): Script => {
   const { inject, heal } = faultSteps(trial);
   return [
-    { do: 'start', on: VICTIM, hold: { at, holds: 'request', scope: 'connection' } },
+    firstCall(trial, { at, holds: 'request', scope: 'connection' }),
     ...inject,
     { do: 'drop' },
     ...heal,
@@ -143,7 +169,7 @@ const kill = (trial: TrialWithSpec, at: CallRequest): Script => {
 
 /** The server carries the request out, and the connection breaks before the reply arrives. */
 const lostReply = (trial: DataTrial, at: CallRequest): Script => [
-  { do: 'start', on: VICTIM, hold: { at, holds: 'reply', scope: 'connection' } },
+  firstCall(trial, { at, holds: 'reply', scope: 'connection' }),
   { do: 'drop' },
   RELEASE,
   FINISH,
@@ -157,18 +183,21 @@ const lostReply = (trial: DataTrial, at: CallRequest): Script => [
  * out, and the fault comes after that. A plain race has no fault.
  */
 const overlap = (trial: TrialWithSpec, at: CallRequest, { lease }: ScriptContext): Script => {
-  const { fault, beforeCommit, oneInstance, holdsFor } = trial;
+  const { fault, beforeCommit, oneInstance, holdsFor, heldSide } = trial;
   const { inject, heal } = faultSteps(trial);
   // A `cut` holds back all traffic of the instance.
   const scope = fault === 'cut' ? 'machine' : 'connection';
-  const secondCall: Script = [{ do: 'start', on: oneInstance ? 'held' : 'other' }, { do: 'await' }];
+  const secondCall: Script = [
+    { do: 'start', on: oneInstance ? 'held' : 'other', side: heldSide === 2 ? 1 : 2 },
+    { do: 'await' },
+  ];
   // A lock without a lease ends only when its server gives up the connection.
   const disconnect: Script = fault === 'cut' && lease === undefined ? [{ do: 'disconnect' }] : [];
   // Some applications look for overdue work only when another call comes.
   const longHold: Script =
     holdsFor === undefined ? [] : [{ do: 'wait', for: holdsFor }, ...secondCall];
   return [
-    { do: 'start', on: VICTIM, hold: { at, holds: beforeCommit ? 'commit' : 'request', scope } },
+    firstCall(trial, { at, holds: beforeCommit ? 'commit' : 'request', scope }),
     ...secondCall,
     ...inject,
     ...disconnect,
@@ -185,8 +214,13 @@ const overlap = (trial: TrialWithSpec, at: CallRequest, { lease }: ScriptContext
 };
 
 const mainSteps = (trial: TrialWithSpec, context: ScriptContext): Script => {
-  const { fault, at, inTurn } = trial;
-  if (inTurn) return [...callsInTurn(inTurn), CHECK_CONTROL];
+  const { fault, at, inTurn, sides = [] } = trial;
+  if (inTurn) {
+    const calls = inTurn
+      .map(callOn)
+      .map((call, index) => ({ ...call, side: sides[index] ?? call.side }));
+    return [...callsInTurn(calls), CHECK_CONTROL];
+  }
   if (!at) return fault === 'race' ? plainRace(trial) : faultBetweenCalls(trial);
   if (fault === 'kill') return kill(trial, at);
   return fault === 'lost-reply' ? lostReply(trial, at) : overlap(trial, at, context);
@@ -205,4 +239,11 @@ export const scriptOf = ({ data, fault }: StoredTrial, context: ScriptContext): 
   return losesLock
     ? [{ do: 'inject', name: 'cut', fault: { kind: 'cut-replication' } }, ...steps]
     : steps;
+};
+
+/** Plays a serial order for the serial check. */
+export const scriptOfOrder = ({ calls, turns, idleFor }: SerialOrder): Script => {
+  if (idleFor !== undefined) return [{ do: 'wait', for: idleFor }, OBSERVE];
+  if (turns) return [{ do: 'start-together', calls, turns }, FINISH, OBSERVE];
+  return callsInTurn(calls, OBSERVE);
 };

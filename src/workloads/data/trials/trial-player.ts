@@ -1,219 +1,265 @@
 /**
  * Plays the *trials* of a test of the data, one after the other on the same servers and instances.
- * For each, it restores the data of `--setup`, has the trial's script played (see script.ts), and
- * returns the outcome. A trial may be played for several rounds, each from the restored data.
- *
- * An instance is *cold* until it has made a call, with which it loads its code and opens its
- * connections. A cold call is slow and sends other requests, so a trial warms its instances first.
+ * For each, it has the trial's script played (see script.ts) from the data of `--setup`, lets the
+ * invariants and the serial check judge the result, and returns the outcome. A trial may be played
+ * for several rounds.
  */
 
-import { withoutBackground } from '../../../history/background.ts';
-import { targetOf } from '../../../history/call-effects.ts';
-import { doesWorkOf, hasSucceeded, useOf } from '../../../history/call-requests.ts';
 import { bugOfTrial } from '../../../judge/data/diagnosis.ts';
-import type { RaceLine } from '../../../model/data.ts';
-import { InfrastructureError, TooLateError } from '../../../model/errors.ts';
-import type { Nanos } from '../../../model/time.ts';
+import { ONLY_PAIR } from '../../../model/app-request.ts';
+import {
+  type CallProfile,
+  profilesIn,
+  profilesOfTrial,
+  SERIAL_CHECK,
+} from '../../../model/data.ts';
+import { TooLateError } from '../../../model/errors.ts';
 import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
-import { keyFamilyOf } from '../../../model/trap.ts';
 import type { TrialsOptions } from '../../../run/nemesis/trial-runner.ts';
-import type { SavedData } from '../../../testbed/stores.ts';
 import type { Calls } from '../calls/calls.ts';
-import { COPIES, type DataBed } from '../calls/data-bed.ts';
-import { restoreData } from '../calls/restore-data.ts';
+import type { DataBed } from '../calls/data-bed.ts';
+import { PreparationError } from '../clients/preparation.ts';
 import type { Learned } from '../learn/learn-calls.ts';
-import { playScript } from './interpreter.ts';
-import { Round, type RoundContext, UnprovedError } from './round.ts';
-import { type Script, type StoredTrial, scriptOf } from './script.ts';
+import { StateError } from '../serial/compared-data.ts';
+import type { Observation, PlannedCall, SerialOrder } from '../serial/observation.ts';
+import type { SerialAnswer, SerialCheck } from '../serial/serial-check.ts';
+import type { SerialChecks } from '../serial/serial-checks.ts';
+import { AS_IN_TURN, strayWrite } from '../serial/serial-words.ts';
+import { plannedCallsOf, playScript } from './interpreter.ts';
+import { failureInRace } from './made-calls.ts';
+import { type Round, UnprovedError } from './round.ts';
+import { RoundStarter } from './round-starter.ts';
+import { type Script, type StoredTrial, scriptOf, scriptOfOrder } from './script.ts';
+import type { TrialOutcome } from './trial-outcome.ts';
 
 /**
  * How often a trap may catch a request of background work, before the request counts as none of the
  * call's.
  */
 const MOST_BACKGROUND_CATCHES = 8;
+/** How often the rows are read while the serial check waits for `--settle`. */
+const SETTLE_INTERVAL = 200;
 
-export type TrialOutcome = {
-  /** What the two calls did. Undefined in a control, and if the held request was never let go. */
-  readonly race?: RaceLine | undefined;
-} & (
-  | { readonly result: 'holds' }
-  | {
-      readonly result: 'broken';
-      /** What the failed invariant printed, such as `false, orders = 2`. */
-      readonly output: string;
-      /** The judge's name for the failure, such as `data:race`. Undefined in a control. */
-      readonly bug: string | undefined;
-      /** Work of earlier calls may have reached the invariant's tables after the restore. */
-      readonly isRestoreInDoubt?: boolean;
-      /** The instances that have made calls since the data was fresh, in order. */
-      readonly callers: readonly string[];
-    }
-  /** The request is not one that every call sends, so there is nothing to try. */
-  | { readonly result: 'absent'; readonly why: string }
-  /**
-   * There is no answer. With `isVacuous`, the invariants held, but the calls have not tested them.
-   * With `spoilsRun`, later trials need fresh servers and instances.
-   */
-  | {
-      readonly result: 'open';
-      readonly why: string;
-      readonly isVacuous?: true;
-      readonly spoilsRun?: true;
-    }
-);
+/** A trial while it is played. */
+interface Playing {
+  /** Its name in the run's history. */
+  readonly step: string;
+  readonly data: StoredTrial['data'];
+  readonly script: Script;
+  /** Undefined if the serial check is off, or the trial is itself a serial order. */
+  readonly check: SerialCheck | undefined;
+}
+
+/** A round whose script has been played to its end. */
+interface EndedRound {
+  readonly round: Round;
+  readonly serial: SerialAnswer | undefined;
+}
 
 export class TrialPlayer {
-  readonly #context: RoundContext;
+  readonly #bed: DataBed;
+  readonly #profile: CallProfile;
   readonly #nemesis: TrialsOptions;
-  /** The data is never restored, and no instance is warmed up. The run plays only one trial. */
-  readonly #isCold: boolean;
-  /** The warm instances, each with the number that `DataBed.lifeOf` gave when it was warmed. */
-  readonly #warm: Map<string, number>;
-  #saved: SavedData | undefined;
-  /** The instances that have made calls since the data was fresh. */
-  #callers: string[] = [];
-  /** Since when no call has been under way. Undefined if writes would be no surprise. */
-  #idleSince: Nanos | undefined;
-  /** The tables and keys that were written in such a time. */
-  readonly #writtenLate = new Set<string>();
-  /** Counts the rounds of all trials, to give their faults unique names. */
-  #rounds = 0;
+  readonly #starter: RoundStarter;
+  readonly #serialChecks: SerialChecks | undefined;
+  /** The calls of earlier rounds, on data that is never restored. */
+  #earlierCalls: readonly PlannedCall[] = [];
+  /** The round that is being played. */
+  #latest: Round | undefined;
 
-  /** `learned.saved` is set if this run has learned the profile, and so has warm instances. */
-  constructor(bed: DataBed, calls: Calls, learned: Learned, nemesis: TrialsOptions) {
-    const { profile, saved } = learned;
+  constructor(
+    { bed, calls }: { readonly bed: DataBed; readonly calls: Calls },
+    learned: Learned,
+    nemesis: TrialsOptions,
+    serialChecks: SerialChecks | undefined,
+  ) {
+    this.#bed = bed;
+    this.#profile = learned.profile;
     this.#nemesis = nemesis;
-    this.#isCold = nemesis.settings.cold === true || !profile.restores;
-    const warm = saved && !profile.loop ? COPIES : [];
-    this.#warm = new Map(warm.map((copy) => [copy, bed.lifeOf(copy)]));
-    this.#saved = saved;
-    const onDisturbed = (instance: string): void => void this.#warm.delete(instance);
-    this.#context = { bed, calls, profile, nemesis, onDisturbed };
+    this.#starter = new RoundStarter(bed, calls, learned, nemesis);
+    this.#serialChecks = serialChecks;
+  }
+
+  /** Plays a serial order on this run's servers. */
+  async observe(step: string, order: SerialOrder): Promise<Observation[]> {
+    const script = scriptOfOrder(order);
+    const round = await this.#starter.start(step, script, { fault: 'race', pair: order.pair });
+    await playScript(script, round);
+    this.#starter.idleSince = this.#bed.now;
+    return round.observations;
+  }
+
+  #playOrder(step: string, order: SerialOrder): Promise<Observation[]> {
+    return this.#starter.isCold && this.#serialChecks
+      ? this.#serialChecks.playOnFreshServers(order, this.#bed.signal)
+      : this.observe(`${step}-serial`, order);
   }
 
   /** @param step the trial's name in the run's history, which must be unique in the run */
   async play(step: string, trial: StoredTrial): Promise<TrialOutcome> {
+    const { data } = trial;
+    const { pair = ONLY_PAIR } = data;
     const script = scriptOf(trial, {
-      ...this.#context.profile,
+      ...profilesOfTrial(this.#profile, data).held,
       hasReplication: hasAbility(this.#nemesis.begin.topology as TopologyKind, 'replication'),
     });
+    try {
+      const checks = data.inTurn ? undefined : this.#serialChecks;
+      const check = checks?.checkFor(await this.#starter.fingerprint(), this.#bed.wallClock);
+      await check?.prepare(pair, plannedCallsOf(script), this.#profile, (order) =>
+        this.#playOrder(step, order),
+      );
+      return await this.#playRounds({ step, data, script, check });
+    } catch (error) {
+      if (error instanceof PreparationError || error instanceof StateError) {
+        return { result: 'open', why: error.message };
+      }
+      if (!(error instanceof TooLateError || error instanceof UnprovedError)) throw error;
+      return { result: 'open', why: error.message, spoilsRun: true, race: this.#latest?.race };
+    } finally {
+      this.#latest = undefined;
+    }
+  }
+
+  async #playRounds(playing: Playing): Promise<TrialOutcome> {
     let passed: TrialOutcome | undefined;
     for (let round = 1; ; round += 1) {
-      const outcome = await this.#playOnCall(step, script, trial);
+      const outcome = await this.#playOnCall(playing);
       // Without a restore, only the first rounds may have anything to write.
       if (outcome.result !== 'holds' && !('isVacuous' in outcome)) return outcome;
-      if (outcome.result === 'holds') passed = outcome;
-      if (round >= (trial.data.rounds ?? 1)) return passed ?? outcome;
+      if (outcome.result === 'holds') passed = { ...passed, ...outcome };
+      if (round >= (playing.data.rounds ?? 1)) return passed ?? outcome;
     }
   }
 
   /**
    * Plays one round. It is repeated if the held request was not the call's, but a background job's.
    */
-  async #playOnCall(step: string, script: Script, trial: StoredTrial): Promise<TrialOutcome> {
+  async #playOnCall(playing: Playing): Promise<TrialOutcome> {
+    const { at } = playing.data;
     for (let catches = 0; catches < MOST_BACKGROUND_CATCHES; catches += 1) {
-      this.#rounds += 1;
-      const round = new Round(this.#context, step, `${step}-${this.#rounds}`, trial.data.fault);
-      const outcome = await this.#playRound(step, round, script, trial);
-      const isWasted = round.hasCaughtBackground && 'isVacuous' in outcome;
-      if (!isWasted || this.#isCold) return outcome;
+      const ended = await this.#playWithoutStrays(playing);
+      if (!ended) {
+        // A cache may have saved a read, and the trial at the next write covers that place too.
+        const mayBeMissing = at?.isShared || at?.role === 'read' || at?.role === 'other';
+        const why = `the call sent no ${at?.followedBy ?? at?.shape}`;
+        return { result: mayBeMissing ? 'absent' : 'open', why };
+      }
+      const outcome = { ...this.#outcomeOf(ended), serial: this.#serialFactsOf(playing, ended) };
+      if (outcome.result === 'holds') this.#warnOfFailedCalls(playing, ended.round);
+      const isWasted = ended.round.hasCaughtBackground && 'isVacuous' in outcome;
+      if (!isWasted || this.#starter.isCold) return outcome;
     }
     return { result: 'absent', why: 'only background work sends this request' };
   }
 
-  async #playRound(
-    step: string,
-    round: Round,
-    script: Script,
-    { data: { at, fault } }: StoredTrial,
-  ): Promise<TrialOutcome> {
-    try {
-      await this.#prepare(step);
-      this.#noticeLateWrites();
-      const hasCome = await playScript(script, round);
-      // After a fault, the application may rightly go on to repair its data.
-      this.#idleSince = fault === 'race' ? round.endedAt : undefined;
-      this.#callers.push(...round.made.map(({ copy }) => copy));
-      if (hasCome) return this.#outcomeOf(round);
-      const why = `the call sent no ${at?.followedBy ?? at?.shape}`;
-      // A cache may have saved a read, and the trial at the next write covers that place too.
-      return {
-        result: at?.isShared || at?.role === 'read' || at?.role === 'other' ? 'absent' : 'open',
-        why,
-      };
-    } catch (error) {
-      if (!(error instanceof TooLateError || error instanceof UnprovedError)) throw error;
-      return { result: 'open', why: error.message, spoilsRun: true, race: round.race };
+  /**
+   * Plays a round, and records the answer of the serial check. If a rare background job may have
+   * caused a difference, a second round decides.
+   */
+  async #playWithoutStrays(playing: Playing): Promise<EndedRound | undefined> {
+    const { step } = playing;
+    let ended = await this.#playRound(playing);
+    const stray = ended?.serial;
+    if (stray?.mayBeStray && !ended?.round.failure && !this.#starter.isCold) {
+      ended = await this.#playRound(playing);
+      if (ended?.serial?.result !== 'broken') this.#bed.warn(strayWrite(stray.tables ?? []));
+    }
+    if (!ended || !this.#serialChecks) return ended;
+    // A control with calls in turn is a serial order itself.
+    const { result = 'holds', output = AS_IN_TURN, difference, warning } = ended.serial ?? {};
+    const after = ended.round.race ? 'trial' : 'control';
+    const answer = { invariant: SERIAL_CHECK, result, output, ...(difference && { difference }) };
+    this.#bed.invariants.record(step, after, [answer]);
+    if (warning !== undefined) this.#bed.warn(warning);
+    return ended;
+  }
+
+  /** Undefined if the request to hold back did not come. */
+  async #playRound({ step, data, script, check }: Playing): Promise<EndedRound | undefined> {
+    const bed = this.#bed;
+    const round = await this.#starter.start(step, script, data);
+    this.#latest = round;
+    const beganAt = bed.wallClock();
+    const hasCome = await playScript(script, round);
+    // After a fault, the application may rightly go on to repair its data.
+    this.#starter.idleSince = data.fault === 'race' ? round.endedAt : undefined;
+    if (!hasCome) return undefined;
+    // A failed invariant has waited for `--settle` already.
+    const patience = round.failure ? 0 : bed.invariants.settle;
+    const serial = await check?.judge(
+      {
+        pair: data.pair ?? ONLY_PAIR,
+        fault: data.fault,
+        beganAt,
+        isUnfinished: round.made.some(({ isRestless }) => isRestless()),
+        observe: () => round.observe(),
+        settle: (passes) => bed.until(passes, patience, SETTLE_INTERVAL),
+      },
+      this.#profile,
+      (order) => this.#playOrder(step, order),
+    );
+    return { round, serial };
+  }
+
+  #serialFactsOf({ check, data }: Playing, { serial }: EndedRound): TrialOutcome['serial'] {
+    return (
+      check && {
+        ...check.uncomparedFor(data.pair ?? ONLY_PAIR),
+        servers: this.#bed.comparedData.uncomparedServers,
+        unjudged: serial?.unjudged === undefined ? [] : [serial.unjudged],
+      }
+    );
+  }
+
+  #warnOfFailedCalls({ data, check }: Playing, { race, made }: Round): void {
+    const { fault, pair = ONLY_PAIR } = data;
+    if (fault !== 'race' || !race) return;
+    for (const call of made) {
+      const index = pair[call.side - 1] as number;
+      const name = this.#bed.options.requests?.[index]?.name;
+      const profile = profilesIn(this.#profile)[index] ?? this.#profile;
+      const warning = failureInRace(call, name, profile, check?.failsInTurn(pair, call.side));
+      if (warning !== undefined) this.#bed.warn(warning);
     }
   }
 
-  #outcomeOf({ race, failure, whyVacuous, hasCaughtBackground }: Round): TrialOutcome {
-    const { bed, profile } = this.#context;
-    if (failure?.result === 'broken') {
-      const bug = race && bugOfTrial({ ...race, at: bed.now }, bed.run, profile);
-      const words = failure.invariant.toLowerCase().split(/\W+/);
-      const isRestoreInDoubt = words.some((word) => this.#writtenLate.has(word));
-      return {
+  #outcomeOf({ round, serial }: EndedRound): TrialOutcome {
+    const { race, failure, made, hasCaughtBackground } = round;
+    const calls = [
+      ...this.#earlierCalls,
+      ...made.map(({ copy, side }) => ({ instance: copy, side })),
+    ];
+    if (this.#starter.isCold) this.#earlierCalls = calls;
+    const broken = (output: string, tables: readonly string[]) =>
+      ({
         result: 'broken',
-        isRestoreInDoubt,
         race,
-        bug,
-        output: bed.invariants.inWords(failure),
-        callers: this.#callers,
-      };
+        bug: race && bugOfTrial({ ...race, at: round.endedAt ?? 0 }, this.#bed.run, this.#profile),
+        output,
+        isRestoreInDoubt: tables.some((table) => this.#starter.writtenLate.has(table)),
+        calls,
+      }) as const;
+    if (failure?.result === 'broken') {
+      const words = failure.invariant.toLowerCase().split(/\W+/);
+      return broken(this.#bed.invariants.inWords(failure), words);
+    }
+    if (serial?.result === 'broken') {
+      return { ...broken(serial.output, serial.tables ?? []), isSerial: true };
     }
     if (failure) {
       const why = `the invariant "${failure.invariant}" could not run: ${failure.output}`;
       return { result: 'open', race, why };
     }
+    // A pair that cannot be judged is reported once, and its trials need no further tries.
+    if (serial?.result === 'error' && serial.unjudged === undefined) {
+      return { result: 'open', race, why: serial.output };
+    }
     const why = hasCaughtBackground
       ? 'the test held back a request of background work'
-      : whyVacuous;
+      : round.whyVacuous;
     return why === undefined
-      ? { result: 'holds', race }
+      ? { result: 'holds', race, ...(serial?.warning !== undefined && { hasWarning: true }) }
       : { result: 'open', race, why, isVacuous: true };
-  }
-
-  async #prepare(step: string): Promise<void> {
-    const { bed, calls, profile } = this.#context;
-    await Promise.all(COPIES.map((copy) => calls.caller.ready(copy)));
-    if (this.#isCold) return;
-    this.#saved ??= await bed.stores.save();
-    for (const copy of COPIES.filter((name) => this.#warm.get(name) !== bed.lifeOf(name))) {
-      await this.#restore();
-      this.#idleSince = undefined;
-      const warmUp = await calls.make(step, copy);
-      // The first call after a restart of a server may meet a dead connection.
-      if (!doesWorkOf(profile.first, warmUp.signatures())) await calls.make(step, copy);
-      // A program that ends after each round of its loop never stays warm.
-      this.#warm.set(copy, bed.lifeOf(copy));
-    }
-    await this.#restore();
-  }
-
-  /**
-   * Work that begins after `--settle` is taken for no part of its call, so no trial holds it back.
-   */
-  #noticeLateWrites(): void {
-    const { bed, profile } = this.#context;
-    if (this.#idleSince === undefined || profile.loop) return;
-    const requests = withoutBackground(bed.requestsOf(COPIES, this.#idleSince), profile);
-    const writes = requests.filter(
-      (request) => useOf(request) === 'write' && hasSucceeded(request),
-    );
-    for (const write of writes) {
-      const target = keyFamilyOf(write) || (targetOf(write) ?? 'its data');
-      this.#writtenLate.add(target);
-      bed.warn(
-        `The application wrote to ${target} while no call was under way. If that is late work of a call, it was not tested, and it can disturb later trials: raise --settle until it covers that work.`,
-      );
-    }
-  }
-
-  async #restore(): Promise<void> {
-    const { bed, profile } = this.#context;
-    if (!this.#saved) throw new InfrastructureError('the data of --setup could not be saved');
-    await restoreData(bed, this.#saved, profile.remembered);
-    this.#callers = [];
   }
 }

@@ -1,0 +1,155 @@
+/**
+ * The two clients of the user's service, which are called side 1 and side 2. Before each experiment
+ * they are given a request each, and prepare for it. Then each can send its request to any
+ * instance, also more than once, as a client does that retries.
+ */
+
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type AppRequest, type Pair, SIDES, type Side } from '../../../model/app-request.ts';
+import { JOB } from '../../../model/delivery.ts';
+import { appRequestsOf, LISTEN, type ServiceOptions } from '../../../model/service.ts';
+import type { Nanos } from '../../../model/time.ts';
+import { RIVAL, VICTIM } from '../../../model/trial.ts';
+import { newJobNumber } from '../../../testbed/drivers/service-process.ts';
+import type { Shell } from '../../../testbed/shell.ts';
+import { HttpWitness, type TakeTurn } from './http-witness.ts';
+import { filledRequest, type Prepared, runPreparation, UNPREPARED } from './preparation.ts';
+import { type CallReply, replyOfCommand, replyOfSteps } from './reply.ts';
+import { sendHttp } from './send-http.ts';
+
+export interface SendOptions {
+  readonly side: Side;
+  /** Abandons the request. */
+  readonly signal: AbortSignal;
+  /** Is called when all is ready, and the request goes out when it resolves. */
+  readonly startsWhen?: (() => Promise<void>) | undefined;
+  /** Decides when each HTTP request of a command may go on. */
+  readonly takeTurn?: TakeTurn | undefined;
+}
+
+/** The instance at which each side prepares. It may keep its sessions in memory. */
+export type Homes = Readonly<Record<Side, string>>;
+/** Each side usually has an instance to itself. */
+export const HOMES: Homes = { 1: VICTIM, 2: RIVAL };
+
+interface ClientsOptions {
+  readonly options: ServiceOptions;
+  /** A shell with the variables and placeholders of this instance. */
+  readonly shellOf: (instance: string) => Shell;
+  readonly now: () => Nanos;
+  readonly signal: AbortSignal;
+}
+
+interface Client {
+  readonly request: AppRequest;
+  readonly prepared: Prepared;
+}
+
+export const portOf = (shell: Shell): number => Number(shell.fill(LISTEN));
+
+/** The variables that lead to the instance, such as `PORT`, with another port in them. */
+const redirected = (shell: Shell, port: number): Record<string, string> => {
+  const instancePort = new RegExp(`(?<=^|(?:localhost|127\\.0\\.0\\.1):)${portOf(shell)}\\b`);
+  return Object.fromEntries(
+    Object.entries(shell.variables).flatMap(([name, value]) =>
+      instancePort.test(value) ? [[name, value.replace(instancePort, String(port))]] : [],
+    ),
+  );
+};
+
+export class Clients {
+  readonly #options: ClientsOptions;
+  readonly #clients = new Map<Side, Client>();
+
+  constructor(options: ClientsOptions) {
+    this.#options = options;
+  }
+
+  /** The instance's folder is removed with its run. */
+  #cookieFile(instance: string, side: Side): string {
+    return join(this.#options.shellOf(instance).fill('{folder}'), `.cookies-${side}`);
+  }
+
+  /**
+   * Runs `--prepare` once, and then each side's own preparation.
+   * @returns whether there was anything to run
+   * @throws PreparationError
+   */
+  async prepare(pair: Pair, homes: Homes): Promise<boolean> {
+    const { options, shellOf, signal } = this.#options;
+    let hasRun = false;
+    const run = (name: string, command: string | undefined, side: Side, known: Prepared) => {
+      if (command === undefined) return known;
+      hasRun = true;
+      const shell = shellOf(homes[side]);
+      const cookieFile = this.#cookieFile(homes[side], side);
+      const variables = { SIDE: String(side) };
+      const filled = command.replaceAll(JOB, newJobNumber());
+      return runPreparation({ command: filled, name, shell, variables, cookieFile, signal }, known);
+    };
+    const shared = await run('--prepare', options.prepare, 1, UNPREPARED);
+    for (const side of SIDES) {
+      const request = appRequestsOf(options)[pair[side - 1] as number] as AppRequest;
+      const name = `the preparation of "${request.name}"`;
+      this.#clients.set(side, {
+        request,
+        prepared: await run(name, request.prepare, side, shared),
+      });
+    }
+    return hasRun;
+  }
+
+  /**
+   * Each sending gets a new number in place of `{job}`.
+   * @throws PreparationError if the request uses a value that it has not got
+   */
+  async send(instance: string, sending: SendOptions): Promise<CallReply> {
+    const { options, shellOf, now } = this.#options;
+    const { request, prepared } = this.#clients.get(sending.side) as Client;
+    const shell = shellOf(instance);
+    const refusedIf = request.refusedIf ?? options.refusedIf;
+    const job = newJobNumber();
+    const variables = { SIDE: String(sending.side) };
+    if ('http' in request) {
+      const port = portOf(shell);
+      const template = JSON.stringify(request.http)
+        .replaceAll(JOB, job)
+        .replaceAll(LISTEN, String(port));
+      const http = filledRequest(request.name, JSON.parse(template), prepared, {
+        ...process.env,
+        ...shell.variables,
+        ...variables,
+      });
+      const from = now();
+      const answer = await sendHttp(port, http, sending.signal, sending.startsWhen);
+      return replyOfSteps([{ from, to: now(), answer }], refusedIf);
+    }
+    const cookieFile = this.#cookieFile(instance, sending.side);
+    writeFileSync(cookieFile, prepared.cookies, { mode: 0o600 });
+    const command = request.command.replaceAll(JOB, job);
+    const ownVariables = { ...prepared.values, ...variables, COOKIES: cookieFile };
+    return this.#runCommand(command, shell, { ...sending, variables: ownVariables, refusedIf });
+  }
+
+  /** Only the serial check needs the HTTP status, so only then does the command get a proxy. */
+  async #runCommand(
+    command: string,
+    shell: Shell,
+    sending: SendOptions & { variables: Prepared['values']; refusedIf: string | undefined },
+  ): Promise<CallReply> {
+    const { options, now } = this.#options;
+    const { signal, startsWhen, takeTurn, variables, refusedIf } = sending;
+    const port = portOf(shell);
+    if (!options.verifySerial || !port) {
+      const result = await shell.run(command, signal, { startsWhen, variables });
+      return replyOfCommand(result, [], refusedIf);
+    }
+    using witness = await HttpWitness.open({ port, now, takeTurn });
+    const result = await shell.run(command.replaceAll(LISTEN, String(witness.port)), signal, {
+      startsWhen,
+      variables: { ...redirected(shell, witness.port), ...variables },
+    });
+    return replyOfCommand(result, await witness.steps(), refusedIf);
+  }
+}

@@ -1,0 +1,101 @@
+/**
+ * Works out how a request to the user's service has ended for its client: it was accepted, it was
+ * refused, or that is unknown. The serial check needs this, since a request that was rightly
+ * refused would otherwise look like a lost update.
+ */
+
+import type { RequestOutcome } from '../../../model/app-request.ts';
+import type { Nanos } from '../../../model/time.ts';
+import type { ShellResult } from '../../../testbed/shell.ts';
+import { readExit } from '../calls/invariants.ts';
+
+/** What the service has answered. */
+export interface HttpAnswer {
+  readonly status: number;
+  /** The target of a redirect. */
+  readonly location?: string | undefined;
+  /** Only its start, if it is long. */
+  readonly body: string;
+}
+
+/** One HTTP request. A command may send several. */
+export interface HttpStep {
+  readonly from: Nanos;
+  readonly to: Nanos;
+  /** Undefined if the connection broke before the whole answer had come. */
+  readonly answer: HttpAnswer | undefined;
+}
+
+export interface CallReply {
+  readonly outcome: RequestOutcome;
+  /** Such as `409` or `exit code 1`. It has none of the user's data. */
+  readonly inShort: string;
+  /** For an error message. It may quote what the service or the command has printed. */
+  readonly inFull: string;
+  readonly steps: readonly (Omit<HttpStep, 'answer'> & { readonly outcome: RequestOutcome })[];
+}
+
+const QUOTED_BODY = 200;
+
+/** A form often refuses by a redirect, so the pattern is tried on its target too. */
+const outcomeOf = (answer: HttpAnswer | undefined, refusedIf?: string): RequestOutcome => {
+  if (!answer || answer.status >= 500) return 'unknown';
+  const { status, location = '', body } = answer;
+  const isRefusal = (text: string): boolean =>
+    refusedIf !== undefined && new RegExp(refusedIf).test(text);
+  return status >= 400 || isRefusal(body) || (location !== '' && isRefusal(location))
+    ? 'refused'
+    : 'accepted';
+};
+
+/** The last step decides, since the earlier ones may be a login or a try that was repeated. */
+export const replyOfSteps = (steps: readonly HttpStep[], refusedIf?: string): CallReply => {
+  const answer = steps.at(-1)?.answer;
+  const outcome = outcomeOf(answer, refusedIf);
+  const isRefusedByBody = outcome === 'refused' && Number(answer?.status) < 400;
+  const inShort = `${answer?.status ?? 'no reply'}${isRefusedByBody ? ' (refused)' : ''}`;
+  const body = answer?.body.replaceAll(/\s+/g, ' ').trim().slice(0, QUOTED_BODY);
+  const detail = answer?.location ?? body;
+  return {
+    outcome,
+    inShort,
+    inFull: `${answer ? 'status ' : ''}${inShort}${detail ? `: ${detail}` : ''}`,
+    steps: steps.map(({ from, to, answer }) => ({
+      from,
+      to,
+      outcome: outcomeOf(answer, refusedIf),
+    })),
+  };
+};
+
+/**
+ * `curl -s` exits with 0 on a 409, so the HTTP status comes first. A command that fails without
+ * such a refusal may have had any effect.
+ * @param steps the HTTP requests that the command was seen to send
+ */
+export const replyOfCommand = (
+  result: ShellResult,
+  steps: readonly HttpStep[],
+  refusedIf?: string,
+): CallReply => {
+  const { end, output } = result;
+  const inFull = readExit(result).output;
+  const overHttp = steps.length > 0 ? replyOfSteps(steps, refusedIf) : undefined;
+  if (overHttp && (overHttp.outcome !== 'accepted' || end === 0)) {
+    return { ...overHttp, inFull: `status ${overHttp.inShort}, ${inFull}` };
+  }
+  const exit = typeof end === 'number' ? `exit code ${end}` : end;
+  const reply = { inShort: exit, inFull, steps: overHttp?.steps ?? [] };
+  if (refusedIf !== undefined && new RegExp(refusedIf).test(output)) {
+    return { ...reply, outcome: 'refused', inShort: `${exit} (refused)` };
+  }
+  return { ...reply, outcome: end === 0 ? 'accepted' : 'unknown' };
+};
+
+/** The reply of a call that the test has abandoned, or could not make. */
+export const noReply = (why: string): CallReply => ({
+  outcome: 'unknown',
+  inShort: 'no reply',
+  inFull: why,
+  steps: [],
+});

@@ -1,0 +1,114 @@
+/**
+ * Refuses a test whose requests do nothing, since it could only pass. A wrong path, a missing login
+ * or missing rows are the usual reasons.
+ *
+ * Among several requests, two kinds may rightly change nothing on the data of `--setup`: one that
+ * only reads, and one that needs another request first, as a refund needs a payment.
+ */
+
+import type { AppRequest } from '../../../model/app-request.ts';
+import { UsageError } from '../../../model/errors.ts';
+import { appRequestsOf, hasInvariant } from '../../../model/service.ts';
+import { RIVAL, VICTIM } from '../../../model/trial.ts';
+import type { SavedData } from '../../../testbed/stores.ts';
+import type { DataBed } from '../calls/data-bed.ts';
+import { restoreData } from '../calls/restore-data.ts';
+import type { LearnedRequest, Learning } from './learn-request.ts';
+
+type Attempt = Pick<LearnedRequest, 'index' | 'first' | 'hasChangedData'>;
+
+const READING_METHODS = ['GET', 'HEAD'];
+
+/** The serial check takes whatever a refused request leaves for a mere warning. */
+const isRefusedInVain = ({ options }: DataBed, { first }: Attempt): boolean =>
+  first.reply.outcome !== 'accepted' && !hasInvariant(options);
+
+const hasEffect = (bed: DataBed, attempt: Attempt): boolean =>
+  attempt.first.sent.length > 0 &&
+  attempt.hasChangedData !== false &&
+  !isRefusedInVain(bed, attempt);
+
+const noEffectError = (bed: DataBed, attempt: Attempt): UsageError => {
+  const { index, first } = attempt;
+  const { inFull } = first.reply;
+  const what =
+    first.sent.length === 0 ? "sent no request to the test's servers" : 'changed no data';
+  if (!bed.options.requests && !bed.options.verifySerial) {
+    return new UsageError(
+      `the first call ${what}, so no invariant could fail (--load: ${inFull})`,
+      {
+        hint: 'Check the route of --load, the rows that --setup leaves for it, and that the application uses the addresses of the test. If it answers with errors while it starts, let --load retry, as with curl -sf --retry 10.',
+      },
+    );
+  }
+  const { name } = appRequestsOf(bed.options)[index] as AppRequest;
+  if (first.reply.outcome !== 'accepted') {
+    return new UsageError(`"${name}" does not succeed even by itself (${inFull})`, {
+      hint: 'Check its path and body, its login (--prepare, --header), and the rows that --setup leaves for it.',
+    });
+  }
+  const idle = first.sent.length === 0 ? "sent no query to the test's servers" : what;
+  return new UsageError(`"${name}" ${idle}, so it cannot race (${inFull})`, {
+    hint: 'Check that its reply is no refusal or login page, that --setup leaves the rows that it needs, and that the application uses the addresses of the test, such as DATABASE_URL.',
+  });
+};
+
+/** @throws UsageError if the test has only this request, and it has certainly done nothing */
+export const refuseIfOnlyRequest = (bed: DataBed, attempt: Attempt): void => {
+  const isOnly = appRequestsOf(bed.options).length === 1;
+  if (isOnly && !hasEffect(bed, attempt)) throw noEffectError(bed, attempt);
+};
+
+/** The test cannot see the method of a command, so any command may be meant to read. */
+const onlyReads = ({ options }: DataBed, { index, first }: Attempt): boolean => {
+  const request = appRequestsOf(options)[index] as AppRequest;
+  const mayRead = 'command' in request || READING_METHODS.includes(request.http.method);
+  return mayRead && first.reply.outcome === 'accepted' && first.sent.length > 0;
+};
+
+/**
+ * Adds the queries that a request sends after another has made it possible. Undefined if none has.
+ */
+const afterAnother = async (
+  { bed, calls, changes, step }: Learning,
+  request: LearnedRequest,
+  all: readonly LearnedRequest[],
+  saved: SavedData,
+): Promise<LearnedRequest | undefined> => {
+  const remembered = all.flatMap(({ profile }) => profile.remembered ?? []);
+  for (const { index } of all.filter((other) => hasEffect(bed, other))) {
+    await restoreData(bed, saved, remembered);
+    await calls.prepare([index, request.index]);
+    await calls.make(step, VICTIM);
+    const hasChangedData = await changes.watch();
+    const first = await calls.observe(step, RIVAL);
+    if (hasEffect(bed, { ...request, first, hasChangedData: await hasChangedData() })) {
+      return { ...request, sent: [...request.sent, ...first.requests] };
+    }
+  }
+  return undefined;
+};
+
+/**
+ * @param saved undefined if the data cannot be restored
+ * @throws UsageError
+ */
+export const checkEffects = async (
+  learning: Learning,
+  requests: readonly LearnedRequest[],
+  saved: SavedData | undefined,
+): Promise<LearnedRequest[]> => {
+  const { bed } = learning;
+  const hasWriter = !saved || requests.some((request) => hasEffect(bed, request));
+  const checked: LearnedRequest[] = [];
+  for (const request of requests) {
+    const usable = hasEffect(bed, request)
+      ? request
+      : saved && (await afterAnother(learning, request, requests, saved));
+    if (!usable && !(hasWriter && onlyReads(bed, request))) throw noEffectError(bed, request);
+    const { name } = appRequestsOf(bed.options)[request.index] as AppRequest;
+    if (!usable) bed.warn(`"${name}" changes no data, so the test compared only its status.`);
+    checked.push(usable ?? request);
+  }
+  return checked;
+};

@@ -1,0 +1,218 @@
+/**
+ * Learns what one `--request` or `--load` does. Its handling by an instance is a *call*. Two
+ * instances, `VICTIM` and `RIVAL`, make such calls one after the other and without any fault.
+ *
+ * That shows whether the user's invariants hold without a race, which requests a call sends to the
+ * servers, and whether the data can be restored under the running instances. The result is a
+ * `CallProfile`, from which the experiments (trials) are planned.
+ *
+ * A request's *signature* is its server, its text without values, and its kind of reply.
+ */
+
+import { withoutBackground } from '../../../history/background.ts';
+import { lastingWrites } from '../../../history/call-effects.ts';
+import { signatureOf } from '../../../history/call-requests.ts';
+import type { Exchange } from '../../../history/traffic.ts';
+import type { CallProfile, CallRequest } from '../../../model/data.ts';
+import { startLimitOf } from '../../../model/service.ts';
+import { type Millis, nanosToMillis } from '../../../model/time.ts';
+import { RIVAL, VICTIM } from '../../../model/trial.ts';
+import { asStoreError, type SavedData, StoreError } from '../../../testbed/stores.ts';
+import type { AppCall, Calls, FinishedCall, Rhythm } from '../calls/calls.ts';
+import { COPIES, type DataBed } from '../calls/data-bed.ts';
+import { failureAmong } from '../calls/invariants.ts';
+import { endOfLoading } from '../calls/readiness.ts';
+import { restoreData } from '../calls/restore-data.ts';
+import { PreparationError } from '../clients/preparation.ts';
+import { refuseIfOnlyRequest } from './check-effects.ts';
+import type { DataChanges } from './data-changes.ts';
+import { learnRestore, NoRestoreError, type WarmCalls } from './learn-restore.ts';
+import { learnRhythm, longestGap } from './learn-rhythm.ts';
+import { beginOf, profileOfCall, requestsOfEveryCall } from './places.ts';
+
+/** The instances that make the first calls on fresh data. The invariants are checked after each. */
+export const FIRST_CALLERS = [VICTIM, RIVAL, VICTIM] as const;
+
+/** An instance that computes for longer than this after it has begun to answer is just busy. */
+const LONGEST_LOADING: Millis = 60_000;
+
+export interface Learning {
+  readonly bed: DataBed;
+  readonly calls: Calls;
+  readonly changes: DataChanges;
+  /** The name under which the calls go into the run's history. */
+  readonly step: string;
+}
+
+export interface LearnedRequest {
+  /** Its position among the requests of the test. */
+  readonly index: number;
+  readonly profile: CallProfile;
+  /** Its first call on the data of `--setup`. */
+  readonly first: FinishedCall;
+  /** Whether that call has changed the data. Undefined if the test cannot tell. */
+  readonly hasChangedData: boolean | undefined;
+  /** What its calls have sent to the servers, also on other data. */
+  readonly sent: readonly Exchange[];
+}
+
+/** The first call of a request, which has returned. */
+interface FirstCall {
+  readonly index: number;
+  readonly call: AppCall;
+  readonly hasChangedData: () => Promise<boolean | undefined>;
+  readonly saved: SavedData | StoreError;
+  /** The tables and keys that a restore must leave alone, as far as that is known. */
+  readonly remembered: readonly string[];
+  /** Whether to wait for work after the reply. */
+  readonly isWatched: boolean;
+}
+
+/** How long a call takes, and the longest time in it without a request. */
+const timesOf = ({ from, returnedAt, requests }: FinishedCall, rhythm: Rhythm) => {
+  const moments = [from, returnedAt, ...requests.map(({ at }) => at)];
+  return {
+    gap: Math.max(rhythm.gap, longestGap(moments.toSorted((one, other) => one - other))),
+    duration: Math.ceil(nanosToMillis(returnedAt - from)),
+  };
+};
+
+/** The places in the very first call at which it makes writes that later calls leave out. */
+const firstOnlyPlaces = (first: FinishedCall, warm: WarmCalls, rhythm: Rhythm): CallRequest[] =>
+  profileOfCall(first.requests, rhythm)
+    .requests.filter(
+      ({ writes, shape }) => writes && warm.firstOnly.some((write) => write.shape === shape),
+    )
+    .map((place) => ({ ...place, isFirstOnly: true }));
+
+const profileOfWarmCalls = (first: FinishedCall, warm: WarmCalls, rhythm: Rhythm) => {
+  const [earlier, latest] = warm.first;
+  const requests = requestsOfEveryCall(latest, earlier, rhythm);
+  const usual = profileOfCall(requests, rhythm);
+  // What followed the first reply may have been the end of an instance's start.
+  const isAsync = withoutBackground(requests, rhythm).some(
+    ({ at, by }) => at > latest.returnedAt || by !== VICTIM,
+  );
+  const warmRhythm = { ...rhythm, isAsync, gap: isAsync ? rhythm.gap : 0 };
+  return {
+    ...warmRhythm,
+    ...usual,
+    ...timesOf(latest, warmRhythm),
+    ...(earlier.begin && beginOf(latest, rhythm)),
+    requests: [...usual.requests, ...firstOnlyPlaces(first, warm, rhythm)],
+    second: warm.second.requests.map(signatureOf),
+    restores: true,
+    ...(warm.remembered.length > 0 && { remembered: warm.remembered }),
+  };
+};
+
+/** Every trial will be the very first call on fresh servers, as this one was. */
+const profileOfColdCalls = (first: FinishedCall, second: FinishedCall, rhythm: Rhythm) => ({
+  ...rhythm,
+  ...profileOfCall(requestsOfEveryCall(first, first, rhythm), rhythm),
+  ...timesOf(first, rhythm),
+  ...beginOf(first, rhythm),
+  second: second.requests.map(signatureOf),
+  restores: false,
+});
+
+/** For `catch`: the reason why the data cannot be restored. */
+const whyNoRestoreIn = (error: unknown): string => {
+  if (error instanceof PreparationError) return `on restored data, ${error.message}`;
+  if (error instanceof StoreError || error instanceof NoRestoreError) return error.message;
+  throw error;
+};
+
+/** Undefined if an invariant fails although the calls were made one after the other. */
+const learnAfter = async (
+  learning: Learning,
+  { index, call, saved, remembered, isWatched, ...firstCall }: FirstCall,
+): Promise<LearnedRequest | undefined> => {
+  const { bed, calls, changes, step } = learning;
+  const { invariants } = bed;
+  const rhythm = isWatched ? await learnRhythm(bed, calls, call) : (calls.rhythms[0] as Rhythm);
+  calls.rhythms[index] = rhythm;
+  const first = await calls.summaryOf(call);
+  const hasChangedData = await firstCall.hasChangedData();
+  refuseIfOnlyRequest(bed, { index, first, hasChangedData });
+  // `turns` labels a check that follows calls made one after the other.
+  if (await invariants.verify(step, 'turns')) return undefined;
+
+  const hasSecondCallChangedData = await changes.watch();
+  const second = await calls.observe(step, RIVAL);
+  // Some work can be done only once, such as redeeming a voucher.
+  const repeats = (await hasSecondCallChangedData()) === true;
+  if (await invariants.verify(step, 'turns')) return undefined;
+  const third = await calls.observe(step, VICTIM);
+  if (await invariants.verify(step, 'turns')) return undefined;
+
+  const fresh = [first, second, third] as const;
+  const writes = hasChangedData !== false;
+  const warm =
+    saved instanceof StoreError
+      ? saved.message
+      : await learnRestore({ ...learning, index, saved, remembered, fresh, writes }).catch(
+          whyNoRestoreIn,
+        );
+  const { whyNoComparison } = changes;
+  const steps = first.reply.steps.length;
+  const profile = {
+    ...(typeof warm === 'string'
+      ? { ...profileOfColdCalls(first, second, rhythm), whyNoRestore: warm }
+      : profileOfWarmCalls(first, warm, rhythm)),
+    repeats,
+    ...(whyNoComparison && { whyNoComparison }),
+    ...(steps > 1 && { steps }),
+  };
+  const sent = fresh.flatMap((made) => requestsOfEveryCall(made, made, rhythm));
+  return { index, profile, first, hasChangedData, sent };
+};
+
+/** @returns whether any instance was still loading */
+const endOfLoadingAll = async (bed: DataBed): Promise<boolean> => {
+  const limit = Math.min(startLimitOf(bed.options), LONGEST_LOADING);
+  return (await Promise.all(COPIES.map((copy) => endOfLoading(bed, copy, limit)))).includes(true);
+};
+
+const makeFirstCall = async ({ calls, changes, step }: Learning, index: number) => {
+  await calls.prepare([index, index]);
+  // `watch` remembers the data, and returns a function that tells whether it has changed since.
+  return { index, hasChangedData: await changes.watch(), call: await calls.make(step, VICTIM) };
+};
+
+/**
+ * Saves the data, and learns the request that a run begins with. If that fails or writes nothing
+ * while the instances are still loading, both are done again.
+ * @throws UsageError
+ */
+export const learnFirstRequest = async (
+  learning: Learning,
+  index: number,
+  checkSetup: () => Promise<void>,
+): Promise<{ first: LearnedRequest | undefined; saved: SavedData | StoreError }> => {
+  const { bed } = learning;
+  // An application may make its tables when it starts.
+  if (failureAmong(await bed.invariants.ask())) await endOfLoadingAll(bed);
+  await checkSetup();
+  const attempt = async () => ({
+    saved: await bed.stores.save().catch(asStoreError),
+    ...(await makeFirstCall(learning, index)),
+  });
+  const early = await attempt().catch(async (error: unknown) => {
+    if (!(error instanceof PreparationError && (await endOfLoadingAll(bed)))) throw error;
+    return attempt();
+  });
+  const hasWritten = lastingWrites(early.call.sent()).length > 0;
+  const start = !hasWritten && (await endOfLoadingAll(bed)) ? await attempt() : early;
+  const first = await learnAfter(learning, { ...start, remembered: [], isWatched: true });
+  return { first, saved: start.saved };
+};
+
+/** @throws UsageError, StoreError */
+export const learnFurtherRequest = async (
+  learning: Learning,
+  known: Pick<FirstCall, 'index' | 'remembered' | 'isWatched'> & { readonly saved: SavedData },
+): Promise<LearnedRequest | undefined> => {
+  await restoreData(learning.bed, known.saved, known.remembered);
+  return learnAfter(learning, { ...known, ...(await makeFirstCall(learning, known.index)) });
+};

@@ -1,0 +1,67 @@
+/**
+ * Chooses the pairs of `--request`s that are raced: each request with itself and with every other
+ * one, unless the two cannot affect each other. Everything here is a pure function.
+ */
+
+import { ONLY_PAIR, type Pair, type Side } from '../../../model/app-request.ts';
+import { type CallProfile, type CallRequest, profilesIn } from '../../../model/data.ts';
+import type { DataCase } from './plan-data.ts';
+
+/** Whether a call with this profile may write any of these tables or keys. */
+export const mayWriteAny = ({ access }: CallProfile, names: readonly string[]): boolean =>
+  !access || access.isOpen === true || names.some((name) => access.writes.includes(name));
+
+const usedBy = ({ access }: CallProfile): string[] => [
+  ...(access?.reads ?? []),
+  ...(access?.writes ?? []),
+];
+
+/** Whether it matters to the call `other` when this query runs, or the other way round. */
+export const concerns = ({ touches, writes }: CallRequest, other: CallProfile): boolean =>
+  touches === undefined ||
+  mayWriteAny(other, touches) ||
+  (writes === true && touches.some((name) => usedBy(other).includes(name)));
+
+const writesAnything = ({ access, requests }: CallProfile): boolean =>
+  !access || access.writes.length > 0 || requests.some(({ writes }) => writes);
+
+const affects = (writer: CallProfile, other: CallProfile): boolean =>
+  writesAnything(writer) && (other.access?.isOpen === true || mayWriteAny(writer, usedBy(other)));
+
+export const pairsOf = (profile: CallProfile): { raced: Pair[]; skipped: number } => {
+  const profiles = profilesIn(profile);
+  const all = profiles.flatMap((one, first) =>
+    profiles.slice(first).map((other, offset) => ({
+      pair: [first, first + offset] as const,
+      canConflict: affects(one, other) || affects(other, one),
+    })),
+  );
+  const raced = all.flatMap(({ pair, canConflict }) => (canConflict ? [pair] : []));
+  return { raced, skipped: all.length - raced.length };
+};
+
+/** Identifies a pair in the name of a trial, by the numbers of its requests, as in `1-with-3`. */
+export const pairNameOf = ([first, second]: Pair = ONLY_PAIR): string =>
+  `${first + 1}-with-${second + 1}`;
+
+/**
+ * Turns a case that was planned for the held call alone into one for a pair of requests. A test
+ * with a single request leaves its cases as they are.
+ */
+export const aimedAtPair = (
+  dataCase: DataCase,
+  profile: CallProfile,
+  pair: Pair,
+  heldSide: Side = 1,
+): DataCase => {
+  if (!profile.others) return dataCase;
+  const { name, trial } = dataCase;
+  const [first, second] = pair;
+  const restores = pair.every((index) => profilesIn(profile)[index]?.restores);
+  return {
+    ...dataCase,
+    name: `${name}-of-${pairNameOf(heldSide === 1 ? pair : [second, first])}`,
+    trial: { ...trial, data: { ...trial.data, pair, ...(heldSide === 2 && { heldSide }) } },
+    ...(!restores && { isCold: true, isAlone: true }),
+  };
+};

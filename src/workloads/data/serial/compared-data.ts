@@ -1,0 +1,121 @@
+/**
+ * Reads the data that the serial check compares: the rows of the SQL databases, and the JSON that
+ * the command of `--state` prints.
+ */
+
+import { abortedAfter } from '../../../model/deadline.ts';
+import { UsageError } from '../../../model/errors.ts';
+import { duration } from '../../../model/phrases.ts';
+import { hasInvariant, type ServiceOptions } from '../../../model/service.ts';
+import type { ReadChanges } from '../../../model/table-changes.ts';
+import type { Millis } from '../../../model/time.ts';
+import type { Shell } from '../../../testbed/shell.ts';
+import type { Stores } from '../../../testbed/stores.ts';
+import { readExit } from '../calls/invariants.ts';
+import { jsonChanges, jsonTablesOf } from './json-tables.ts';
+
+const STATE_LIMIT: Millis = 60_000;
+/** In characters. */
+const LONGEST_STATE = 20_000_000;
+
+/** The command of `--state` has failed, or has printed no JSON. */
+export class StateError extends UsageError {}
+
+const parsed = (text: string): { readonly value: unknown } | undefined => {
+  try {
+    return { value: JSON.parse(text) };
+  } catch {
+    return undefined;
+  }
+};
+
+/**
+ * The output is one JSON value, or one on each line, as `mongoexport` prints them.
+ * @throws StateError, which does not quote the output, since that has the user's data
+ */
+export const stateIn = (output: string): unknown => {
+  const text = output.replace(/^\uFEFF/, '');
+  const whole = parsed(text);
+  if (whole) return whole.value;
+  const lines = text.split('\n').filter((line) => line.trim() !== '');
+  const values = lines.map(parsed);
+  if (values.every((line) => line !== undefined)) return values.map(({ value }) => value);
+  throw new StateError('--state printed something other than JSON', {
+    hint: 'Let it print one JSON value, such as {"orders": [{"id": 1}]}, and send any messages to stderr.',
+  });
+};
+
+interface ComparedDataOptions {
+  readonly options: ServiceOptions;
+  readonly stores: Stores;
+  /** It reaches the servers directly. */
+  readonly shell: Shell;
+  readonly signal: AbortSignal;
+}
+
+export class ComparedData {
+  readonly #options: ComparedDataOptions;
+
+  /** @throws UsageError if the serial check is the only check, and has no data to compare */
+  constructor(options: ComparedDataOptions) {
+    this.#options = options;
+    const { verifySerial, state } = options.options;
+    if (
+      verifySerial &&
+      state === undefined &&
+      !options.stores.sql &&
+      !hasInvariant(options.options)
+    ) {
+      throw new UsageError(
+        'the serial check compares rows, and the test has no PostgreSQL or MySQL',
+        {
+          hint: 'Add --data postgresql or --data mysql. For another store, give --state a command that prints its data as JSON.',
+        },
+      );
+    }
+  }
+
+  /** The servers whose data is not compared, such as `redis-1`. */
+  get uncomparedServers(): string[] {
+    const { options, stores } = this.#options;
+    return options.state === undefined ? stores.serversWithoutRows : [];
+  }
+
+  /** @throws StateError */
+  async #readState(command: string) {
+    const { shell, signal } = this.#options;
+    const run = (script: string) =>
+      shell
+        .run(script, abortedAfter(STATE_LIMIT, signal), { keptOutput: LONGEST_STATE })
+        .catch((cause: unknown) => {
+          signal.throwIfAborted();
+          throw new StateError(`--state did not end within ${duration(STATE_LIMIT)}`, { cause });
+        });
+    const { end, output } = await run(`exec 2>/dev/null\n${command}`);
+    if (end !== 0) {
+      // It runs once more, to show its messages without its data.
+      const { output: messages } = await run(`exec >/dev/null\n${command}`);
+      throw new StateError(`--state failed (${readExit({ end, output: messages }).output})`);
+    }
+    if (output.length >= LONGEST_STATE) {
+      throw new StateError('--state printed over 20 MB', { hint: 'Let --setup leave less data.' });
+    }
+    return jsonTablesOf(stateIn(output));
+  }
+
+  /**
+   * Remembers the data as it is now.
+   * @throws StateError, StoreError, and so does the function that it returns
+   */
+  async watch(): Promise<ReadChanges> {
+    const { options, stores } = this.#options;
+    const readRows = await stores.watchRows();
+    const { state } = options;
+    if (state === undefined) return readRows;
+    const before = await this.#readState(state);
+    return async () => [
+      ...(await readRows()),
+      ...jsonChanges(before, await this.#readState(state)),
+    ];
+  }
+}

@@ -1,0 +1,127 @@
+/**
+ * Compares how calls at once have ended with the *samples*, which are the results of the same calls
+ * one after the other. Everything here is a pure function.
+ *
+ * A sample *explains* a trial if it has the same row changes, and its replies fit: every call that
+ * was accepted in the trial is accepted in the sample too. A call that was refused or has failed
+ * may be missing from the sample, since it may have had no effect.
+ */
+
+import type { RequestOutcome } from '../../../model/app-request.ts';
+import type { ObservedCall, ObservedWrite, PlannedCall } from './observation.ts';
+import { differingChanges, type RowChange, tablesOf } from './row-changes.ts';
+
+/** An observation of which only what can be compared is left. */
+export interface Result {
+  readonly calls: readonly ObservedCall[];
+  readonly changes: readonly RowChange[];
+}
+
+/** Is equal for calls that send the same request. */
+export type ClientOf = (call: PlannedCall) => string;
+
+export interface Mismatch {
+  /** The sample that comes closest. */
+  readonly nearest: Result;
+  readonly tables: readonly string[];
+  /** More calls were accepted than in any serial order. */
+  readonly hasOtherReplies: boolean;
+}
+
+const repliesFit = (trial: Result, sample: Result, clientOf: ClientOf): boolean =>
+  [...trial.calls, ...sample.calls].map(clientOf).every((client) => {
+    const count = ({ calls }: Result, outcome?: RequestOutcome): number =>
+      calls.filter(
+        (call) => clientOf(call) === client && call.outcome === (outcome ?? call.outcome),
+      ).length;
+    const unexplained = count(sample, 'accepted') - count(trial, 'accepted');
+    return (
+      count(sample) <= count(trial) && unexplained >= 0 && unexplained <= count(trial, 'unknown')
+    );
+  });
+
+/** Undefined if a sample explains the trial. */
+export const mismatchOf = (
+  trial: Result,
+  samples: readonly Result[],
+  clientOf: ClientOf,
+): Mismatch | undefined => {
+  const all = [{ calls: [], changes: [] }, ...samples];
+  const fitting = all.filter((sample) => repliesFit(trial, sample, clientOf));
+  const complete = all.filter(({ calls }) => calls.length === trial.calls.length);
+  const [closest] = ([fitting, complete].find(({ length }) => length > 0) ?? all)
+    .map((sample) => ({ sample, differing: differingChanges(trial.changes, sample.changes) }))
+    .toSorted(
+      (one, other) =>
+        one.differing.length - other.differing.length ||
+        other.sample.calls.length - one.sample.calls.length,
+    );
+  if (!closest || (fitting.length > 0 && closest.differing.length === 0)) return undefined;
+  return {
+    nearest: closest.sample,
+    tables: tablesOf(closest.differing),
+    hasOtherReplies: fitting.length === 0,
+  };
+};
+
+const shapesOf = (writes: readonly ObservedWrite[]): string[] => writes.map(({ shape }) => shape);
+
+const failedStepsOf = ({ steps }: ObservedCall): number =>
+  steps.filter(({ outcome }) => outcome !== 'accepted').length;
+
+/**
+ * Whether the call has made exactly the writes of a successful call, once or several times over.
+ * Its failure then came afterwards, as when the release of an expired lock raises an error. A
+ * command that has sent more HTTP requests than usual may rightly have had its effect several
+ * times.
+ */
+const hasFullEffect = (call: ObservedCall, usual: ObservedCall): boolean => {
+  const times = call.writes.length / usual.writes.length;
+  const mostTimes = call.steps.length > usual.steps.length ? 1 : times;
+  if (!Number.isInteger(times) || times < 1 || times > mostTimes) return false;
+  const expected = Array.from({ length: times }, () => shapesOf(usual.writes)).flat();
+  return expected.sort().join() === shapesOf(call.writes).sort().join();
+};
+
+/**
+ * The call that may have left the differing rows behind, because it was refused or has failed after
+ * some of its writes. Such rows, like a cancelled order or an audit entry, prove no bug.
+ */
+export const unfinishedWriterOf = (
+  trial: Result,
+  samples: readonly Result[],
+  { tables, hasOtherReplies }: Mismatch,
+): ObservedCall | undefined =>
+  trial.calls.find((call) => {
+    const successful = samples
+      .flatMap(({ calls }) => calls)
+      .filter(({ side, outcome }) => side === call.side && outcome === 'accepted');
+    const hasFailed =
+      call.outcome === 'accepted'
+        ? failedStepsOf(call) > Math.max(0, ...successful.map(failedStepsOf))
+        : !hasOtherReplies;
+    const hasWrittenThere = call.writes.some(
+      ({ table }) => table === undefined || tables.some((name) => name.split('.').includes(table)),
+    );
+    const isComplete =
+      call.outcome !== 'refused' && successful.some((usual) => hasFullEffect(call, usual));
+    return hasFailed && hasWrittenThere && !isComplete;
+  });
+
+/**
+ * Whether a rare background job may have made the difference: in each differing table, the samples
+ * change nothing, or the trial has a write that no sample has.
+ */
+export const mayBeStray = (
+  trial: Result,
+  samples: readonly Result[],
+  { tables, hasOtherReplies }: Mismatch,
+): boolean => {
+  const writesOf = ({ calls }: Result) => calls.flatMap(({ writes }) => writes);
+  const usualShapes = shapesOf(samples.flatMap(writesOf));
+  const usualTables = tablesOf(samples.flatMap(({ changes }) => changes));
+  const isForeign = (name: string): boolean =>
+    !usualTables.includes(name) ||
+    writesOf(trial).some(({ shape, table }) => table === name && !usualShapes.includes(shape));
+  return !hasOtherReplies && tables.every(isForeign);
+};

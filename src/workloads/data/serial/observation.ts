@@ -1,0 +1,52 @@
+/**
+ * What the serial check compares: how some calls of the user's service have ended, and which rows
+ * they have changed. It observes that after two calls at once, and after each call of a *serial
+ * order*, in which the same calls run one after the other.
+ */
+
+import type { Pair, Side } from '../../../model/app-request.ts';
+import type { TableChanges } from '../../../model/table-changes.ts';
+import type { Millis } from '../../../model/time.ts';
+import type { CallReply } from '../clients/reply.ts';
+
+/** One of the two clients sends its request to an instance. */
+export interface PlannedCall {
+  readonly side: Side;
+  readonly instance: string;
+}
+
+/** A write that has taken effect. */
+export interface ObservedWrite {
+  /** Its text without values. */
+  readonly shape: string;
+  /** Undefined if the test cannot tell which tables it has changed. */
+  readonly table: string | undefined;
+}
+
+export interface ObservedCall extends PlannedCall, Omit<CallReply, 'inFull'> {
+  /** They may include another call's writes, if both calls were in one instance. */
+  readonly writes: readonly ObservedWrite[];
+}
+
+export interface Observation {
+  readonly calls: readonly ObservedCall[];
+  /** Since both sides had prepared. */
+  readonly changes: readonly TableChanges[];
+}
+
+export interface SerialOrder {
+  readonly pair: Pair;
+  readonly calls: readonly PlannedCall[];
+  /**
+   * The calls are commands that begin together, and only their HTTP requests run one after the
+   * other. This has the position in `calls` of the sender of each request.
+   */
+  readonly turns?: readonly number[];
+  /** For an order without calls: how long to watch what background jobs write. */
+  readonly idleFor?: Millis;
+}
+
+/**
+ * Plays an order on the data of `--setup`. It observes after each call, or else once at the end.
+ */
+export type PlayOrder = (order: SerialOrder) => Promise<Observation[]>;

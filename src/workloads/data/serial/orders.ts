@@ -1,0 +1,75 @@
+/**
+ * Lists the serial orders with which the calls of a trial are compared. Everything here is a pure
+ * function.
+ */
+
+import { grouped } from '../../../model/grouped.ts';
+import type { ObservedCall, PlannedCall } from './observation.ts';
+
+/** Each order must be played on real servers, so more than this would take too long. */
+export const MOST_ORDERS = 40;
+
+/**
+ * Lists the ways to merge several queues into one sequence, as the position of each item's queue.
+ * It stops after `MOST_ORDERS` and one more.
+ * @param choicesAmong gets the front of each queue, and says which queues may come next
+ */
+const mergesOf = <Item>(
+  queues: readonly (readonly Item[])[],
+  choicesAmong: (fronts: readonly { queue: number; item: Item }[]) => number[],
+): number[][] => {
+  const merges: number[][] = [];
+  const extend = (merge: number[]): void => {
+    const fronts = queues.flatMap((items, queue) => {
+      const item = items[merge.filter((taken) => taken === queue).length];
+      return item === undefined ? [] : { queue, item };
+    });
+    if (fronts.length === 0) merges.push(merge);
+    for (const queue of choicesAmong(fronts)) {
+      if (merges.length <= MOST_ORDERS) extend([...merge, queue]);
+    }
+  };
+  extend([]);
+  return merges;
+};
+
+/**
+ * Every order of these calls. An order that leaves out some of them is the start of one of these.
+ * @param clientOf is equal for calls that cannot be told apart, which are not swapped
+ */
+export const ordersOf = (
+  calls: readonly PlannedCall[],
+  clientOf: (call: PlannedCall) => string,
+): PlannedCall[][] => {
+  const queues = [...grouped(calls, clientOf).values()];
+  return mergesOf(queues, (fronts) => fronts.map(({ queue }) => queue)).map((merge) => {
+    const remaining = queues.map((queue) => [...queue]);
+    return merge.flatMap((queue) => remaining[queue]?.shift() ?? []);
+  });
+};
+
+/**
+ * A client may repeat a refused request many times while it waits for a lock. One of those stands
+ * for all, since each of them may also have had no effect.
+ */
+export const withoutRepeatedRefusals = (calls: readonly ObservedCall[]): ObservedCall[] =>
+  calls.filter(
+    (call) =>
+      call.outcome !== 'refused' ||
+      call === calls.find(({ side, outcome }) => side === call.side && outcome === 'refused'),
+  );
+
+/**
+ * For commands that send several HTTP requests: the orders in which those can have taken effect. A
+ * request that was answered before another was sent comes first in each. The likeliest order, that
+ * of the answers, is at the front.
+ */
+export const interleavingsOf = (calls: readonly ObservedCall[]): number[][] =>
+  mergesOf(
+    calls.map(({ steps }) => steps),
+    (fronts) =>
+      fronts
+        .filter(({ item }) => fronts.every((other) => other.item.to >= item.from))
+        .toSorted((one, other) => one.item.to - other.item.to)
+        .map(({ queue }) => queue),
+  );

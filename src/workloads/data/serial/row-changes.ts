@@ -1,0 +1,97 @@
+/**
+ * Turns the rows that were added to and removed from tables into *row changes*: a new row, a
+ * removed row, or the columns that have changed in a row. Two experiments have left the same data
+ * if they have the same row changes, in any order.
+ */
+
+import type { TableChanges, TableRow } from '../../../model/table-changes.ts';
+
+export interface RowChange {
+  readonly table: string;
+  readonly kind: 'new' | 'changed' | 'removed';
+  /** The primary key of a changed row. It is empty for the other kinds. */
+  readonly id: TableRow;
+  /** The whole row, or the new values of the columns that have changed. */
+  readonly values: TableRow;
+  /** A changed row as it was. It is only shown, and not compared. */
+  readonly before?: TableRow;
+}
+
+export const columnsOf = (row: TableRow, isKept: (column: string) => boolean): TableRow =>
+  Object.fromEntries(Object.entries(row).filter(([column]) => isKept(column)));
+
+/** Equal for equal rows, whatever the order of their columns. */
+export const textOfRow = (row: TableRow): string =>
+  JSON.stringify(Object.entries(row).sort(([one], [other]) => (one < other ? -1 : 1)));
+
+export const textOfChange = ({ table, kind, id, values }: RowChange): string =>
+  `${table} ${kind} ${textOfRow(id)} ${textOfRow(values)}`;
+
+/** The items that `others` lacks. Duplicates count: `[a, a]` without `[a]` gives `[a]`. */
+export const without = <Item>(
+  items: readonly Item[],
+  others: readonly Item[],
+  textOf: (item: Item) => string,
+): Item[] => {
+  const counts = new Map<string, number>();
+  for (const text of others.map(textOf)) counts.set(text, (counts.get(text) ?? 0) + 1);
+  return items.filter((item) => {
+    const text = textOf(item);
+    const count = counts.get(text) ?? 0;
+    counts.set(text, count - 1);
+    return count <= 0;
+  });
+};
+
+const changesOfTable = ({ table, key, added, removed }: TableChanges): RowChange[] => {
+  const idOf = (row: TableRow): TableRow => columnsOf(row, (column) => key.includes(column));
+  const oldRows = new Map(key.length > 0 ? removed.map((row) => [textOfRow(idOf(row)), row]) : []);
+  const updated = new Set<TableRow>();
+  const written = added.map((row): RowChange => {
+    const before = oldRows.get(textOfRow(idOf(row)));
+    if (!before) return { table, kind: 'new', id: {}, values: row };
+    updated.add(before);
+    // A document in JSON may have lost a field.
+    const after = {
+      ...Object.fromEntries(Object.keys(before).map((name) => [name, null])),
+      ...row,
+    };
+    const values = columnsOf(after, (column) => after[column] !== (before[column] ?? null));
+    return { table, kind: 'changed', id: idOf(row), values, before };
+  });
+  const gone = removed
+    .filter((row) => !updated.has(row))
+    .map((values): RowChange => ({ table, kind: 'removed', id: {}, values }));
+  return [...written, ...gone];
+};
+
+/** Drops the changed rows of which no column is left, after some have been taken out. */
+export const withoutEmpty = (changes: readonly RowChange[]): RowChange[] =>
+  changes.filter(({ kind, values }) => kind !== 'changed' || Object.keys(values).length > 0);
+
+/** @param ignored the values of `--ignore`, such as `column:orders.views` or `table:audit_log` */
+export const rowChangesOf = (
+  tables: readonly TableChanges[],
+  ignored: readonly string[] = [],
+): RowChange[] => {
+  const isIgnored = (name: string): boolean => ignored.includes(name.toLowerCase());
+  return withoutEmpty(
+    tables
+      .filter(({ table }) => !isIgnored(`table:${table}`))
+      .flatMap(changesOfTable)
+      .map((change) => ({
+        ...change,
+        values: columnsOf(change.values, (name) => !isIgnored(`column:${change.table}.${name}`)),
+      })),
+  );
+};
+
+/** The row changes that only one of two experiments has made. */
+export const differingChanges = (
+  one: readonly RowChange[],
+  other: readonly RowChange[],
+): RowChange[] => [...without(one, other, textOfChange), ...without(other, one, textOfChange)];
+
+export const tablesOf = (changes: readonly RowChange[]): string[] => [
+  ...new Set(changes.map(({ table }) => table)),
+];

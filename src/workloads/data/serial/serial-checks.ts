@@ -1,0 +1,36 @@
+/**
+ * Lets the runs of one test share their serial checks, so that a serial order is not played again
+ * in every run. Runs can share a check only if their trials begin with the same data.
+ */
+
+import type { ServiceOptions } from '../../../model/service.ts';
+import type { Observation, SerialOrder } from './observation.ts';
+import { SerialCheck } from './serial-check.ts';
+
+/** Starts new servers and instances, and plays an order on them. */
+export type PlayOnFreshServers = (
+  order: SerialOrder,
+  signal: AbortSignal,
+) => Promise<Observation[]>;
+
+export class SerialChecks {
+  /** For a run whose data cannot be restored, which cannot play the orders itself. */
+  readonly playOnFreshServers: PlayOnFreshServers;
+  readonly #options: ServiceOptions;
+  readonly #checks = new Map<string | undefined, SerialCheck>();
+
+  constructor(options: ServiceOptions, playOnFreshServers: PlayOnFreshServers) {
+    this.#options = options;
+    this.playOnFreshServers = playOnFreshServers;
+  }
+
+  /**
+   * @param fingerprint that of the data which the run restores. Undefined on fresh servers.
+   * @param now gives the milliseconds since 1970
+   */
+  checkFor(fingerprint: string | undefined, now: () => number): SerialCheck {
+    const check = this.#checks.get(fingerprint) ?? new SerialCheck(this.#options, now);
+    this.#checks.set(fingerprint, check);
+    return check;
+  }
+}

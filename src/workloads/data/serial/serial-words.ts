@@ -1,0 +1,57 @@
+/**
+ * The sentences with which the serial check reports what it has seen. `names` are those of a pair
+ * of requests, and `what` says what differs, such as `orders.state`.
+ */
+
+import type { DataFault } from '../../../model/data.ts';
+import { list } from '../../../model/phrases.ts';
+import type { ObservedCall } from './observation.ts';
+import { type Irregularity, THE_REPLIES } from './samples.ts';
+
+export const AS_IN_TURN = 'as one after the other';
+export const UNFINISHED =
+  'the work after a reply did not come to an end, so its rows could not be compared';
+
+export const pairInWords = (names: readonly string[]): string =>
+  list([...new Set(names)].map((name) => `"${name}"`));
+
+export const differs = (what: string): string => `no serial order gives this result: see ${what}`;
+
+export const doesNotRepeat = (
+  names: readonly string[],
+  irregularities: readonly Irregularity[],
+): string => {
+  const varying = [...new Set(irregularities.map(({ what }) => what))];
+  const tables = varying.filter((what) => what !== THE_REPLIES);
+  const parts = varying.map((what) => (what === THE_REPLIES ? what : `the rows of ${what}`));
+  const remedy = varying.includes(THE_REPLIES)
+    ? 'Look for state that the test does not restore, such as a rate limit in memory.'
+    : `If that is harmless, add --ignore ${tables.map((table) => `table:${table}`).join(',')}.`;
+  return `Even one after the other, ${pairInWords(names)} did not end the same way each time: ${list(parts)} vary. ${remedy}`;
+};
+
+export const nothingToCompare = (names: readonly string[]): string =>
+  `The serial check saw no row that ${pairInWords(names)} changed. If the data is in another store, such as Redis, print it with --state.`;
+
+export const tooManySteps = (what: string): string =>
+  `no order that was tried gives this result (see ${what}), but the command sends too many HTTP requests to try every order. Race only one of them, and move the earlier ones into a preparation`;
+
+export const interleaves = (names: readonly string[], what: string): string =>
+  `The result of ${pairInWords(names)} depends on how the HTTP requests of two clients alternate: see ${what}. Only a single HTTP request is expected to be atomic, so it takes an invariant to call this a bug.`;
+
+export const afterKill = (name: string, what: string): string =>
+  `When an instance dies during "${name}" and its client retries, the data is not as after whole requests: see ${what}. If nothing repairs that later, it is a bug, and an invariant would prove it.`;
+
+export const leftBehind = (
+  name: string,
+  { outcome, inShort }: ObservedCall,
+  fault: DataFault,
+  what: string,
+): string =>
+  `When ${fault === 'race' ? 'it overlaps another request' : 'a fault hits it'}, "${name}" can ${outcome === 'refused' ? 'be refused' : 'fail'}${outcome === 'accepted' ? ' in part' : ` (${inShort})`} and still change data: see ${what}. If that is wrong, an invariant would prove it.`;
+
+export const deletedTwice = (names: readonly string[]): string =>
+  `Two clients can both succeed with ${pairInWords(names)} at once, although one is refused when they take turns. The data is the same.`;
+
+export const strayWrite = (tables: readonly string[]): string =>
+  `One trial differed from the serial orders in ${list(tables)}, which its requests do not usually write in that way, and its repeat did not. The test took that for a rare background job.`;

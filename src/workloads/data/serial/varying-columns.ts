@@ -1,0 +1,113 @@
+/**
+ * Finds the columns whose values cannot be compared between two experiments, such as generated ids,
+ * times and random tokens. Such a column has other values whenever the same calls are repeated in
+ * the same order. Only whether it is null is compared.
+ */
+
+import { grouped } from '../../../model/grouped.ts';
+import type { TableRow } from '../../../model/table-changes.ts';
+import { columnsOf, type RowChange, textOfRow, without, withoutEmpty } from './row-changes.ts';
+
+/** Stands for any value that is not null. */
+export const ANY_VALUE = '\0any';
+/** This allows for every time zone. */
+const NEAR = 24 * 3_600_000;
+const DATE_AND_TIME = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d)/;
+/** Seconds, milliseconds, microseconds or nanoseconds since 1970. This captures the seconds. */
+const UNIX_TIME = /^(\d{10})(?:\d{3}){0,3}(?:\.\d+)?$/;
+
+/**
+ * The id of a new row varies, while the same column says which old row has changed. So `part`
+ * keeps those two uses apart.
+ */
+export interface VaryingColumn {
+  readonly table: string;
+  readonly column: string;
+  readonly part: 'id' | 'values';
+}
+
+const nameOf = ({ table, column, part }: VaryingColumn): string => `${part} ${table} ${column}`;
+
+const cellsOf = (changes: readonly RowChange[]) =>
+  changes.flatMap(({ table, kind, id, values }) =>
+    (['id', 'values'] as const).flatMap((part) =>
+      Object.entries(part === 'id' ? id : values).map(([column, value]) => ({
+        place: { table, column, part },
+        kind,
+        value,
+      })),
+    ),
+  );
+
+const isClockReading = (value: string | null, now: number): boolean => {
+  const [, date, time] = DATE_AND_TIME.exec(value ?? '') ?? [];
+  const seconds = UNIX_TIME.exec(value ?? '')?.[1];
+  const moment = date ? Date.parse(`${date}T${time}Z`) : 1_000 * Number(seconds);
+  return Math.abs(moment - now) < NEAR;
+};
+
+/**
+ * The columns into which the present time was written. Two repeats may fall into the same second,
+ * so they alone would not show all of these.
+ * @param now in milliseconds since 1970
+ */
+export const clockColumnsIn = (changes: readonly RowChange[], now: number): VaryingColumn[] =>
+  cellsOf(changes.filter(({ kind }) => kind !== 'removed')).flatMap(({ place, value }) =>
+    place.part === 'values' && isClockReading(value, now) ? place : [],
+  );
+
+/**
+ * Compares two experiments with the same calls in the same order. A column varies if each has a
+ * value that the other lacks. A mere extra row, as from a background job, makes no column vary.
+ */
+export const varyingColumnsIn = (
+  one: readonly RowChange[],
+  other: readonly RowChange[],
+): VaryingColumn[] => {
+  const byColumn = (changes: readonly RowChange[]) =>
+    grouped(cellsOf(changes), ({ place, kind }) => `${kind} ${nameOf(place)}`);
+  const otherColumns = byColumn(other);
+  const textOf = ({ value }: { readonly value: string | null }): string => JSON.stringify(value);
+  return [...byColumn(one)].flatMap(([name, cells]) => {
+    const otherCells = otherColumns.get(name) ?? [];
+    const varies =
+      without(cells, otherCells, textOf).length > 0 &&
+      without(otherCells, cells, textOf).length > 0;
+    return varies ? cells[0].place : [];
+  });
+};
+
+/** Returns a function that leaves of each row change only what can be compared. */
+export const maskOf = (
+  columns: readonly VaryingColumn[],
+): ((changes: readonly RowChange[]) => RowChange[]) => {
+  const names = new Set(columns.map(nameOf));
+  const masked = (row: TableRow, table: string, part: VaryingColumn['part']): TableRow =>
+    Object.fromEntries(
+      Object.entries(row).map(([column, value]) => [
+        column,
+        value !== null && names.has(nameOf({ table, column, part })) ? ANY_VALUE : value,
+      ]),
+    );
+  const maskedChange = (change: RowChange): RowChange => {
+    const { table, id, before = {} } = change;
+    const values = masked(change.values, table, 'values');
+    const oldValues = masked(before, table, 'values');
+    return {
+      ...change,
+      id: masked(id, table, 'id'),
+      values: columnsOf(values, (column) => values[column] !== oldValues[column]),
+    };
+  };
+  const textOf = ({ table, values }: RowChange): string => `${table} ${textOfRow(values)}`;
+  return (changes) => {
+    const all = withoutEmpty(changes.map(maskedChange));
+    const ofKind = (wanted: RowChange['kind']) => all.filter(({ kind }) => kind === wanted);
+    // A row that was replaced by one with another id or time has not changed.
+    return [
+      ...ofKind('changed'),
+      ...without(ofKind('new'), ofKind('removed'), textOf),
+      ...without(ofKind('removed'), ofKind('new'), textOf),
+    ];
+  };
+};

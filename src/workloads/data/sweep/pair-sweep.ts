@@ -1,0 +1,139 @@
+/**
+ * Plans the trials of one pair of `--request`s, and keeps their count. A request that is paired
+ * with itself gets races and all faults. Two different requests get races in both directions, and a
+ * pause wherever a lock with a lease keeps them apart. Their other faults need no second kind of
+ * request.
+ */
+
+import type { Pair, Side } from '../../../model/app-request.ts';
+import { type CallProfile, type DataFault, profilesOfTrial } from '../../../model/data.ts';
+import { appRequestsOf } from '../../../model/service.ts';
+import type { ShardPart } from '../../../search/planned-trial.ts';
+import type { DataService } from '../data-service.ts';
+import { aimedAtPair } from '../plan/pairs.ts';
+import { type DataCase, topologyOfCases } from '../plan/plan-data.ts';
+import {
+  type FaultPlan,
+  isLeased,
+  planFault,
+  type SoundRequest,
+  type Takeover,
+} from '../plan/plan-faults.ts';
+import { planRaces, planRacesWith, type RacePlan } from '../plan/plan-races.ts';
+import type { TrialOutcome } from '../trials/trial-outcome.ts';
+import { DataTally } from './data-tally.ts';
+
+interface PairSweepOptions {
+  readonly pair: Pair;
+  readonly service: DataService;
+  /** The profile of all requests. */
+  readonly calls: CallProfile;
+  /** The latest outcome of each trial, by its name. It grows during the search. */
+  readonly outcomes: ReadonlyMap<string, TrialOutcome>;
+  readonly shard: ShardPart | undefined;
+}
+
+export class PairSweep {
+  readonly pair: Pair;
+  readonly tally: DataTally;
+  readonly races: RacePlan;
+  /** The profile of side 1's request. */
+  readonly profile: CallProfile;
+  readonly #options: PairSweepOptions;
+
+  constructor(options: PairSweepOptions) {
+    const { pair, outcomes, shard } = options;
+    this.#options = options;
+    this.pair = pair;
+    this.profile = this.#profilesOf(1).held;
+    this.tally = new DataTally(outcomes, shard);
+    const plans = this.#sides.map((side) => ({ side, ...this.#racesOf(side) }));
+    const casesOf = (stage: 'first' | 'later'): DataCase[] =>
+      plans.flatMap((plan) => plan[stage].map((race) => this.aimed(race, plan.side)));
+    const leftOut = plans.reduce((sum, plan) => sum + plan.leftOut, 0);
+    this.races = { first: casesOf('first'), later: casesOf('later'), leftOut };
+    this.tally.setPlan('race', { cases: [...this.races.first, ...this.races.later], leftOut });
+  }
+
+  /** Whether a request is paired with itself. */
+  get isSelf(): boolean {
+    return this.pair[0] === this.pair[1];
+  }
+
+  /** The sides whose calls are held back. */
+  get #sides(): Side[] {
+    return this.isSelf ? [1] : [1, 2];
+  }
+
+  #profilesOf(heldSide: Side) {
+    return profilesOfTrial(this.#options.calls, { pair: this.pair, heldSide });
+  }
+
+  aimed(dataCase: DataCase, heldSide: Side = 1): DataCase {
+    return aimedAtPair(dataCase, this.#options.calls, this.pair, heldSide);
+  }
+
+  #racesOf(side: Side): RacePlan {
+    const { held, rival } = this.#profilesOf(side);
+    const options = this.#options.service.source.service ?? {};
+    const plan = this.isSelf
+      ? planRaces(held, appRequestsOf(options).length)
+      : planRacesWith(held, rival, side);
+    // The serial check needs the data of `--setup` for each round of plain calls at once. It must
+    // also try each order of their HTTP requests, and commands that run side by side have many.
+    const fitsPlainRounds =
+      held.restores && rival.restores && (held.steps ?? 1) * (rival.steps ?? 1) <= 4;
+    if (!options.verifySerial || fitsPlainRounds) return plan;
+    return { ...plan, first: plan.first.filter(({ trial }) => trial.data.at) };
+  }
+
+  /**
+   * The requests at which a race with the other instance did no harm, each with what the rival met
+   * there. They are in the order of the call.
+   */
+  soundRequests(heldSide: Side = 1): SoundRequest[] {
+    const races = [...this.races.first, ...this.races.later].filter(
+      ({ trial: { data } }) =>
+        !data.oneInstance && !data.beforeCommit && (data.heldSide ?? 1) === heldSide,
+    );
+    return this.#profilesOf(heldSide).held.requests.flatMap((at) => {
+      const name = races.find(({ trial }) => trial.data.at === at)?.name ?? '';
+      const { result, race } = this.#options.outcomes.get(name) ?? {};
+      return result === 'holds' && race ? { ...race, at } : [];
+    });
+  }
+
+  /** Whether a lock other than the database's own keeps the two calls apart. */
+  get showsLease(): boolean {
+    return this.profile.locks === true || this.soundRequests().some(isLeased);
+  }
+
+  #planFor(fault: DataFault, side: Side, sound: SoundRequest[], takeover: Takeover): FaultPlan {
+    const { service } = this.#options;
+    const plan = planFault(fault, {
+      service,
+      calls: this.#profilesOf(side).held,
+      // One server, where that can stand in for a cluster.
+      fewestServers: topologyOfCases([], service),
+      barriers: sound.flatMap(({ barrier }) => barrier ?? []),
+      sound,
+      hasRace: this.tally.hasRace,
+      areRacesCutShort: this.tally.faults['race']?.isBroken === true,
+      takeover,
+    });
+    return { ...plan, cases: plan.cases.map((dataCase) => this.aimed(dataCase, side)) };
+  }
+
+  /** @param takeoverOf how soon a call gets in after an instance has died in this request */
+  plan(fault: DataFault, takeoverOf: (index: number) => Takeover): FaultPlan {
+    if (this.isSelf) return this.#planFor(fault, 1, this.soundRequests(), takeoverOf(this.pair[0]));
+    const cases = this.#sides.flatMap((side) => {
+      const locked = this.soundRequests(side).filter(({ at, keptOut }) => at.isLocked && keptOut);
+      const isUseful = fault === 'pause' && this.#profilesOf(side).rival.locks && locked.length > 0;
+      if (!isUseful) return [];
+      const plan = this.#planFor(fault, side, locked, takeoverOf(this.pair[side - 1] as number));
+      return plan.skipped === undefined ? plan.cases : [];
+    });
+    return { cases };
+  }
+}

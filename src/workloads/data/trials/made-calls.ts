@@ -1,0 +1,111 @@
+/**
+ * Sums up what the calls of one round have done, from the queries that the proxy has recorded.
+ * `unanswered` is a query whose reply the test has dropped after the server had carried it out.
+ */
+
+import { callsFunction, lastingWrites, targetOf } from '../../../history/call-effects.ts';
+import { doesWorkOf, isSqlWork, signatureOf, useOf } from '../../../history/call-requests.ts';
+import type { Exchange } from '../../../history/traffic.ts';
+import { requestInWords } from '../../../judge/data/proof-lines.ts';
+import type { CallProfile } from '../../../model/data.ts';
+import type { ServiceOptions } from '../../../model/service.ts';
+import type { AppCall } from '../calls/calls.ts';
+import { noReply } from '../clients/reply.ts';
+import type { ObservedCall, ObservedWrite } from '../serial/observation.ts';
+
+/** MySQL's errors are recorded only by their numbers. */
+const MYSQL_ERRORS: Readonly<Record<string, string>> = {
+  'error 1020': 'record has changed',
+  'error 1062': 'duplicate key',
+  'error 1205': 'lock wait timeout',
+  'error 1213': 'deadlock',
+};
+const LONGEST_QUERY = 80;
+
+/** A call's instance goes on sending queries for later calls, and those are left out. */
+const ownRequestsOf = (call: AppCall, made: readonly AppCall[]): Exchange[] => {
+  const returnedAt = call.returned()?.at ?? Number.POSITIVE_INFINITY;
+  const laterCalls = made.filter(({ from }) => from >= returnedAt);
+  return call
+    .possibleRequests()
+    .filter(({ by, at }) => !laterCalls.some(({ copy, from }) => copy === by && from <= at));
+};
+
+const observedWriteOf = (write: Exchange): ObservedWrite => {
+  const namesItsTable = isSqlWork(write) && useOf(write) === 'write' && !callsFunction(write);
+  return { shape: write.shape, table: namesItsTable ? targetOf(write) : undefined };
+};
+
+/** Without `--state`, only the writes to an SQL database matter to the serial check. */
+export const observedCallsOf = (
+  made: readonly AppCall[],
+  unanswered: Exchange | undefined,
+  { state }: ServiceOptions,
+): ObservedCall[] =>
+  made.map((call) => {
+    const { outcome, inShort, steps } = call.returned()?.reply ?? noReply('');
+    const writes = lastingWrites(ownRequestsOf(call, made), unanswered)
+      .filter((write) => state !== undefined || isSqlWork(write))
+      .map(observedWriteOf);
+    return { side: call.side, instance: call.copy, outcome, inShort, steps, writes };
+  });
+
+export const hasWritten = (made: readonly AppCall[], unanswered: Exchange | undefined): boolean =>
+  made.some((call) => lastingWrites(call.possibleRequests(), unanswered).length > 0);
+
+/**
+ * Why correct data would prove nothing after these calls. Undefined if a call has written, and the
+ * second one has reached the application.
+ */
+export const whyVacuous = (
+  made: readonly AppCall[],
+  unanswered: Exchange | undefined,
+  isRace: boolean,
+): string | undefined => {
+  const [first, second] = made;
+  if (!hasWritten(made, unanswered)) return 'no call has written any data';
+  // One instance may refuse a second call by itself, without asking any server.
+  const isLost =
+    isRace && second && second.copy !== first?.copy && second.possibleRequests().length === 0;
+  return isLost
+    ? `the call of ${second.copy} sent no request (${second.returned()?.reply.inShort})`
+    : undefined;
+};
+
+const errorInWords = ({ reply }: Exchange): string => {
+  const text = reply?.text ?? '';
+  return Object.hasOwn(MYSQL_ERRORS, text) ? `${text}, ${MYSQL_ERRORS[text]}` : text;
+};
+
+/**
+ * A warning if a call has failed in a race, although the data may be right. Undefined if it has
+ * not.
+ * @param failsInTurn whether it fails one after the other too. Undefined without the serial check.
+ */
+export const failureInRace = (
+  call: AppCall,
+  name: string | undefined,
+  profile: CallProfile,
+  failsInTurn: boolean | undefined,
+): string | undefined => {
+  const { outcome, inShort, steps } = call.returned()?.reply ?? noReply('');
+  const usual = [...profile.first, ...profile.second];
+  const failed = call
+    .possibleRequests()
+    .find((request) => request.reply?.error && !usual.includes(signatureOf(request)));
+  const hasFailed = outcome === 'unknown' && (failsInTurn === undefined ? failed : !failsInTurn);
+  // `curl -s` exits with 0 on a 500. Without its status, a deadlock that undid its work must do.
+  const hasGivenUp =
+    steps.length === 0 &&
+    failed &&
+    errorInWords(failed).includes('deadlock') &&
+    !doesWorkOf(profile.first, call.signatures());
+  if (!hasFailed && !hasGivenUp) return undefined;
+  const start = `${name === undefined ? 'A request' : `"${name}"`} can fail${hasFailed ? ` (${inShort})` : ''} when it overlaps another request`;
+  if (!failed) return `${start}. No query failed, so look for the error in the instance's output.`;
+  const error = errorInWords(failed);
+  const remedy = error.includes('deadlock')
+    ? 'Lock rows in the same order everywhere, or retry the transaction.'
+    : 'Catch that error, and retry or refuse the request.';
+  return `${start}: ${failed.node} answered "${error}" to ${requestInWords(failed).slice(0, LONGEST_QUERY)}. ${remedy}`;
+};

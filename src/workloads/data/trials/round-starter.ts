@@ -1,0 +1,156 @@
+/**
+ * Gets a run ready for each *round*, which is one playing of a script: it warms the instances,
+ * restores the data of `--setup`, and lets the two clients prepare.
+ *
+ * An instance is *cold* until it has handled a request, with which it loads that request's code and
+ * opens its connections. A cold call is slow and sends other queries.
+ */
+
+import { withoutBackground } from '../../../history/background.ts';
+import { targetOf } from '../../../history/call-effects.ts';
+import { doesWorkOf, hasSucceeded, useOf } from '../../../history/call-requests.ts';
+import { ONLY_PAIR } from '../../../model/app-request.ts';
+import { type CallProfile, profilesIn, profilesOfTrial } from '../../../model/data.ts';
+import type { Nanos } from '../../../model/time.ts';
+import { keyFamilyOf } from '../../../model/trap.ts';
+import type { TrialsOptions } from '../../../run/nemesis/trial-runner.ts';
+import type { SavedData } from '../../../testbed/stores.ts';
+import type { Calls } from '../calls/calls.ts';
+import { COPIES, type DataBed } from '../calls/data-bed.ts';
+import { restoreData } from '../calls/restore-data.ts';
+import { HOMES } from '../clients/clients.ts';
+import { PreparationError } from '../clients/preparation.ts';
+import type { Learned } from '../learn/learn-calls.ts';
+import { plannedCallsOf } from './interpreter.ts';
+import { Round, type RoundTrial } from './round.ts';
+import type { Script } from './script.ts';
+
+export class RoundStarter {
+  /** The data is never restored, and no instance is warmed up. The run plays only one trial. */
+  readonly isCold: boolean;
+  /** The tables and keys that were written while no call was under way. */
+  readonly writtenLate = new Set<string>();
+  readonly #bed: DataBed;
+  readonly #calls: Calls;
+  readonly #profile: CallProfile;
+  readonly #nemesis: TrialsOptions;
+  /**
+   * For each instance, the requests that it has handled, and the number that `DataBed.lifeOf` gave
+   * at that time.
+   */
+  readonly #warm = new Map<string, { readonly life: number; readonly requests: Set<number> }>();
+  #saved: SavedData | undefined;
+  #fingerprint: string | undefined;
+  /** Since when no call has been under way. Undefined if writes would be no surprise. */
+  idleSince: Nanos | undefined;
+  /** Counts the rounds of all trials, to give their faults unique names. */
+  #rounds = 0;
+
+  /** `learned.saved` is set if this run has learned the profile, and so has warm instances. */
+  constructor(bed: DataBed, calls: Calls, { profile, saved }: Learned, nemesis: TrialsOptions) {
+    this.#bed = bed;
+    this.#calls = calls;
+    this.#profile = profile;
+    this.#nemesis = nemesis;
+    this.#saved = saved;
+    const profiles = profilesIn(profile);
+    this.isCold = nemesis.settings.cold === true || !profiles.some(({ restores }) => restores);
+    for (const copy of saved && !profile.loop ? COPIES : []) {
+      this.#warm.set(copy, { life: bed.lifeOf(copy), requests: new Set(profiles.keys()) });
+    }
+  }
+
+  async #ready(): Promise<void> {
+    await Promise.all(COPIES.map((copy) => this.#calls.caller.ready(copy)));
+  }
+
+  async #restore(): Promise<void> {
+    this.#saved ??= await this.#bed.stores.save();
+    await restoreData(this.#bed, this.#saved, this.#profile.remembered);
+  }
+
+  /** Equal for runs whose rounds begin with the same data. Undefined if this run is cold. */
+  async fingerprint(): Promise<string | undefined> {
+    if (this.isCold || this.#fingerprint !== undefined) return this.#fingerprint;
+    await this.#ready();
+    await this.#restore();
+    this.#fingerprint = await this.#bed.stores.fingerprint();
+    return this.#fingerprint;
+  }
+
+  async #warmUp(step: string, copy: string, index: number): Promise<void> {
+    const calls = this.#calls;
+    const known = this.#warm.get(copy);
+    const requests = known?.life === this.#bed.lifeOf(copy) ? known.requests : new Set<number>();
+    if (requests.has(index)) return;
+    await this.#restore();
+    this.idleSince = undefined;
+    const isWarm = async (): Promise<boolean> => {
+      await calls.prepare([index, index], { 1: copy, 2: copy });
+      const call = await calls.make(step, copy);
+      return doesWorkOf(profilesIn(this.#profile)[index]?.first ?? [], call.signatures());
+    };
+    // The first call after a restart of a server may meet a dead connection.
+    if (!(await isWarm().catch(asUnprepared))) await isWarm();
+    // A program that ends after each round of its loop never stays warm.
+    this.#warm.set(copy, { life: this.#bed.lifeOf(copy), requests: requests.add(index) });
+  }
+
+  /**
+   * Work that begins after `--settle` is taken for no part of its call, so no trial holds it back.
+   */
+  #noticeLateWrites(): void {
+    const bed = this.#bed;
+    if (this.idleSince === undefined || this.#profile.loop) return;
+    const requests = withoutBackground(bed.requestsOf(COPIES, this.idleSince), this.#profile);
+    const writes = requests.filter(
+      (request) => useOf(request) === 'write' && hasSucceeded(request),
+    );
+    this.idleSince = undefined;
+    for (const write of writes) {
+      const target = keyFamilyOf(write) || (targetOf(write) ?? 'its data');
+      this.writtenLate.add(target);
+      bed.warn(
+        `The application wrote to ${target} while no call was under way. If that is late work of a call, it was not tested, and it can disturb later trials: raise --settle until it covers that work.`,
+      );
+    }
+  }
+
+  /**
+   * @param step the round's name in the run's history
+   * @throws PreparationError, StateError, StoreError, TooLateError
+   */
+  async start(step: string, script: Script, trial: RoundTrial): Promise<Round> {
+    const bed = this.#bed;
+    const { pair = ONLY_PAIR } = trial;
+    await this.#ready();
+    if (!this.isCold) {
+      for (const copy of COPIES) {
+        for (const index of pair) await this.#warmUp(step, copy, index);
+      }
+      await this.#restore();
+    }
+    this.#noticeLateWrites();
+    // A side prepares at the instance that gets its first call.
+    const homes = plannedCallsOf(script).map(({ side, instance }) => [side, instance]);
+    await this.#calls.prepare(pair, { ...HOMES, ...Object.fromEntries(homes.toReversed()) });
+    const { held: profile, rival: rivalProfile } = profilesOfTrial(this.#profile, trial);
+    const context = {
+      bed,
+      calls: this.#calls,
+      profile,
+      rivalProfile,
+      nemesis: this.#nemesis,
+      readChanges: bed.options.verifySerial ? await bed.comparedData.watch() : undefined,
+      onDisturbed: (instance: string): void => void this.#warm.delete(instance),
+    };
+    this.#rounds += 1;
+    return new Round(context, step, `${step}-${this.#rounds}`, trial);
+  }
+}
+
+/** For `catch`: a preparation that has failed gives false, and any other error is thrown on. */
+const asUnprepared = (error: unknown): false => {
+  if (error instanceof PreparationError) return false;
+  throw error;
+};

@@ -1,0 +1,43 @@
+/** How a trial of the data has come out. */
+
+import type { RaceLine } from '../../../model/data.ts';
+import type { SerialFacts } from '../../../model/test-facts.ts';
+import type { PlannedCall } from '../serial/observation.ts';
+
+export type TrialOutcome = {
+  /** What the two calls did. Undefined in a control, and if the held request was never let go. */
+  readonly race?: RaceLine | undefined;
+  /** What the serial check has left out, or could not judge. Undefined if it is off. */
+  readonly serial?: SerialFacts | undefined;
+} & (
+  | {
+      readonly result: 'holds';
+      /** The serial check has seen a difference that proves no bug. */
+      readonly hasWarning?: true;
+    }
+  | {
+      readonly result: 'broken';
+      /** What the failed check printed, such as `false, orders = 2`. */
+      readonly output: string;
+      /** No invariant has failed, but only the serial check. */
+      readonly isSerial?: true;
+      /** The judge's name for the failure, such as `data:race`. Undefined in a control. */
+      readonly bug: string | undefined;
+      /** Work of earlier calls may have reached the check's tables after the restore. */
+      readonly isRestoreInDoubt?: boolean;
+      /** The calls that were made since the data was fresh, in order. */
+      readonly calls: readonly PlannedCall[];
+    }
+  /** The request is not one that every call sends, so there is nothing to try. */
+  | { readonly result: 'absent'; readonly why: string }
+  /**
+   * There is no answer. With `isVacuous`, the checks passed, but the calls have not tested them.
+   * With `spoilsRun`, later trials need fresh servers and instances.
+   */
+  | {
+      readonly result: 'open';
+      readonly why: string;
+      readonly isVacuous?: true;
+      readonly spoilsRun?: true;
+    }
+);
