@@ -38,6 +38,7 @@ const exitCodeWith = async (fakes: FakeRuns, flags: Parameters<typeof withDefaul
     runner: {} as StoryRunner,
     deployment: { mode: 'local' },
     warnings: new Set(),
+    serialChecks: undefined,
     [Symbol.asyncDispose]: () => firstRun.discard(),
   });
   vi.spyOn(LiveRun, 'start').mockImplementation((...[, , { dataCase }]) => fakes.start(dataCase));

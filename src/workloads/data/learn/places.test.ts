@@ -13,6 +13,7 @@ import {
   textsOf,
 } from '../../../history/exchanges.fixture.ts';
 import type { FinishedCall } from '../calls/calls.ts';
+import { noReply } from '../clients/reply.ts';
 import { profileOfCall, requestsOfEveryCall } from './places.ts';
 
 const READ = sql('SELECT stock');
@@ -96,7 +97,7 @@ describe('the requests of every call', () => {
   const callWith = (beforeReply: Sent[], afterReply: Sent[] = []): FinishedCall => {
     const sent = recorded(...beforeReply, ...afterReply);
     const returnedAt = sent[beforeReply.length]?.at ?? Number.POSITIVE_INFINITY;
-    return { from: 0, outcome: '', begin: undefined, requests: sent, sent, returnedAt };
+    return { from: 0, reply: noReply(''), begin: undefined, requests: sent, sent, returnedAt };
   };
   const commonTo = (call: FinishedCall, earlier: FinishedCall, ...idle: Sent[]): string[] =>
     textsOf(requestsOfEveryCall(call, earlier, backgroundWith(...idle)));

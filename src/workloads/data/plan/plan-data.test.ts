@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import type { DataFault } from '../../../model/data.ts';
+import { callOn } from '../calls/calls.ts';
 import { namesOf, place, profileOf, SERVICE } from '../service.fixture.ts';
 import { KILL_HOLDER } from './fault-specs.ts';
 import {
@@ -35,16 +36,19 @@ it.each([
 it('gives a trial and its control a cold run each where the data cannot be restored', () => {
   const planned = caseWith('race', { ...CALLS, restores: false });
   const cold = { isAlone: true, isCold: true };
-  expect([planned, inTurnOf(planned, ['c1', 'c2'])]).toMatchObject([cold, cold]);
+  expect([planned, inTurnOf(planned, ['c1', 'c2'].map(callOn))]).toMatchObject([cold, cold]);
   expect(storyOfCases([planned], SERVICE).workload.cold).toBe(true);
   expect(storyOfCases([caseWith('race')], SERVICE).workload.cold).toBeUndefined();
 });
 
 it('keeps the fault in the control between calls, and drops it from the one in turn', () => {
   const planned = caseOf({ fault: 'kill', at: UPDATE, patience: 1 }, CALLS, KILL_HOLDER);
-  expect([faultControlOf(planned).trial, inTurnOf(planned, ['c2', 'c1']).trial]).toEqual([
+  expect([
+    faultControlOf(planned).trial,
+    inTurnOf(planned, ['c2', 'c1'].map(callOn)).trial,
+  ]).toEqual([
     { phase: 'working', data: { fault: 'kill' }, fault: KILL_HOLDER },
-    { phase: 'working', data: { fault: 'race', inTurn: ['c2', 'c1'] } },
+    { phase: 'working', data: { fault: 'race', inTurn: ['c2', 'c1'], sides: [2, 1] } },
   ]);
 });
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { CallProfile, RaceLine } from '../../../model/data.ts';
 import { namesOf, profileOf, SERVICE } from '../service.fixture.ts';
 import type { SoundRequest } from './plan-faults.ts';
-import { measureTakeover, type TimingOutcome } from './takeover.ts';
+import { planTakeover, type TimingOutcome } from './takeover.ts';
 
 type Met = Omit<SoundRequest, 'at'>;
 
@@ -15,30 +15,27 @@ const entersAfter = (enteredAfter: number) => ({ ...LOCK, enteredAfter }) as Rac
  * @param met what the second call met in the races at a call's two writes
  * @param outcomes of the kills, in their order
  */
-const measure = async (met: Met[], outcomes: TimingOutcome[], details?: Partial<CallProfile>) => {
+const measure = (met: Met[], outcomes: TimingOutcome[], details?: Partial<CallProfile>) => {
   const calls = profileOf(['command', 'command'], details);
   const sound = calls.requests.slice(0, met.length).map((at, index) => ({ at, ...met[index] }));
-  const kills: string[] = [];
-  const takeover = await measureTakeover(sound, calls, SERVICE, async (cases) => {
-    kills.push(...namesOf(cases));
-    return ({ name }) => outcomes[kills.indexOf(name)];
-  });
-  return { ...takeover, kills };
+  const { cases, takeoverFrom } = planTakeover(sound, calls, SERVICE);
+  const kills = namesOf(cases);
+  return { ...takeoverFrom(({ name }) => outcomes[kills.indexOf(name)]), kills };
 };
 
 describe('no instance is killed', () => {
   it.each<[string, Met]>([
     ['nothing kept the second call out', {}],
     ['the database did, whose locks end with their connection', { keptOut: 'blocked' }],
-  ])('if %s', async (_, met) => {
-    expect(await measure([met, met], [])).toEqual({ kind: 'after', delay: 0, kills: [] });
+  ])('if %s', (_, met) => {
+    expect(measure([met, met], [])).toEqual({ kind: 'after', delay: 0, kills: [] });
   });
 
   it.each([
     [5_000, { kind: 'after', delay: 5_000 }],
     [600_000, { kind: 'never' }],
   ])('if a server shows a lease of %i ms', async (lease, takeover) => {
-    expect(await measure([LOCK, LOCK], [], { lease })).toEqual({ ...takeover, kills: [] });
+    expect(measure([LOCK, LOCK], [], { lease })).toEqual({ ...takeover, kills: [] });
   });
 });
 
@@ -47,9 +44,9 @@ it.each<[string, TimingOutcome, object]>([
   ['gets in at once', {} as RaceLine, { kind: 'after', delay: 0 }],
   ['stays out', STAYS_OUT, { kind: 'never' }],
   ['is never made', 'no server', { kind: 'unmeasured', cause: 'no server' }],
-])('times a lock with one kill, after which the second call %s', async (_, outcome, takeover) => {
+])('times a lock with one kill, after which the second call %s', (_, outcome, takeover) => {
   const kills = ['kill-at-1-command'];
-  expect(await measure([LOCK, LOCK], [outcome])).toEqual({ ...takeover, kills });
+  expect(measure([LOCK, LOCK], [outcome])).toEqual({ ...takeover, kills });
 });
 
 it.each<[string, TimingOutcome, object]>([
@@ -57,6 +54,6 @@ it.each<[string, TimingOutcome, object]>([
   ['ends sooner', entersAfter(10), { kind: 'after', delay: 1_750 }],
   ['stays for good', STAYS_OUT, { kind: 'after', delay: 1_750, claimKeptFor: 35_000 }],
   ['gets no answer', undefined, { kind: 'unmeasured' }],
-])('times a lock, and a claim that %s', async (_, ofClaim, takeover) => {
-  expect(await measure([LOCK, CLAIM], [entersAfter(1_000), ofClaim])).toMatchObject(takeover);
+])('times a lock, and a claim that %s', (_, ofClaim, takeover) => {
+  expect(measure([LOCK, CLAIM], [entersAfter(1_000), ofClaim])).toMatchObject(takeover);
 });

@@ -10,7 +10,7 @@ import { scorecardOf } from '../../../report/scorecard/scorecard.ts';
 import { isInShard } from '../../../search/planned-trial.ts';
 import { Slots } from '../../../testbed/slots.ts';
 import { namesOf, place, profileOf, SERVICE } from '../service.fixture.ts';
-import type { TrialOutcome } from '../trials/trial-player.ts';
+import type { TrialOutcome } from '../trials/trial-outcome.ts';
 import { DataSweep, type DataSweepOptions } from './data-sweep.ts';
 import {
   breaking,

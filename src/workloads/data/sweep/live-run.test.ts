@@ -25,10 +25,15 @@ const start = async (play: Play, dataCase?: DataCase) => {
       replays.push(plan);
       return PREFLIGHT;
     });
-    const director = dataWorkload.mock.lastCall?.[1];
+    const director = dataWorkload.mock.lastCall?.[1]?.director;
     const failure = await director
       ?.direct(
-        { profile: CALLS, startTime: 1, play: async (step, { data }) => play(data, step) },
+        {
+          profile: CALLS,
+          startTime: 1,
+          play: async (step, { data }) => play(data, step),
+          observe: async () => [],
+        },
         signal,
       )
       .catch(({ message }: Error) => message);

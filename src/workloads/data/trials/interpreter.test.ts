@@ -5,7 +5,9 @@ import { type Actions, playScript } from './interpreter.ts';
 import type { Hold, Script } from './script.ts';
 
 const hold: Hold = { at: place('statement'), holds: 'request', scope: 'connection' };
-const HOLD = { do: 'start', on: 'c1', hold } as const;
+const HOLD = { do: 'start', on: 'c1', side: 1, hold } as const;
+const FIRST = { instance: 'c1', side: 1 } as const;
+const SECOND = { instance: 'c2', side: 2 } as const;
 
 /** Records each action with its arguments. `sender` is the instance whose request gets held. */
 const play = async (script: Script, sender: string | undefined) => {
@@ -28,9 +30,12 @@ const play = async (script: Script, sender: string | undefined) => {
 it('plays one step after the other', async () => {
   const restart = { kind: 'kill', nodes: 'all' } as const;
   const steps: [Script[number], unknown[]][] = [
-    [{ do: 'start-together', on: ['c1', 'c2'] }, ['startTogether', ['c1', 'c2']]],
-    [HOLD, ['startHeld', 'c1', hold]],
-    [{ do: 'start', on: 'other' }, ['start', 'c2']],
+    [
+      { do: 'start-together', calls: [FIRST, SECOND], turns: [1, 0] },
+      ['startTogether', [FIRST, SECOND], [1, 0]],
+    ],
+    [HOLD, ['startHeld', FIRST, hold]],
+    [{ do: 'start', on: 'other', side: 2 }, ['start', SECOND]],
     [{ do: 'await' }, ['awaitLatest']],
     [{ do: 'inject', name: 'restart', fault: restart }, ['inject', 'restart', restart]],
     [{ do: 'heal', name: 'restart' }, ['heal', 'restart']],
@@ -40,6 +45,7 @@ it('plays one step after the other', async () => {
     [{ do: 'drop' }, ['drop']],
     [{ do: 'release' }, ['release']],
     [{ do: 'finish' }, ['finish']],
+    [{ do: 'observe' }, ['observe']],
     [{ do: 'check', after: 'control' }, ['check', 'control']],
   ];
   const script = steps.map(([step]) => step);
@@ -52,23 +58,23 @@ it('swaps the parts if the other instance has sent the held request, as a worker
     [
       HOLD,
       { do: 'inject', name: 'kill', fault: { kind: 'kill-contender', contender: 'c1' } },
-      { do: 'start', on: 'other' },
-      { do: 'start', on: 'held' },
-      { do: 'start', on: 'c1' },
+      { do: 'start', on: 'other', side: 2 },
+      { do: 'start', on: 'held', side: 2 },
+      { do: 'start', on: 'c1', side: 1 },
     ],
     'c2',
   );
   expect(done.slice(1)).toEqual([
     ['inject', 'kill', { kind: 'kill-contender', contender: 'c2' }],
-    ['start', 'c1'],
-    ['start', 'c2'],
-    ['start', 'c1'],
+    ['start', { instance: 'c1', side: 2 }],
+    ['start', SECOND],
+    ['start', FIRST],
   ]);
 });
 
 it('checks nothing if the request to hold back never comes', async () => {
   expect(await play([HOLD, { do: 'check', after: 'trial' }], undefined)).toEqual({
     isComplete: false,
-    done: [['startHeld', 'c1', hold]],
+    done: [['startHeld', FIRST, hold]],
   });
 });

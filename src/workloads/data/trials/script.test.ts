@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { FaultSpec } from '../../../model/fault-kinds.ts';
 import { place } from '../service.fixture.ts';
+import { plannedCallsOf } from './interpreter.ts';
 import { type ScriptContext, type ScriptStep, type StoredTrial, scriptOf } from './script.ts';
 
 const at = place('statement');
@@ -12,6 +13,10 @@ const inWords = (step: ScriptStep): string => {
   if (step.do === 'inject') return `inject ${step.name}`;
   if (step.do === 'start' && step.hold) {
     return `hold ${step.on}'s ${step.hold.holds}${step.hold.scope === 'machine' ? ' and all else' : ''}`;
+  }
+  if (step.do === 'start') return `start ${step.on}`;
+  if (step.do === 'start-together') {
+    return `${step.do} ${step.calls.map(({ instance }) => instance)}`;
   }
   return Object.values(step).join(' ');
 };
@@ -98,6 +103,20 @@ it.each<[string, StoredTrial['data'], string]>([
 it('lets no calls overlap in a control', () => {
   expect(script({ fault: 'race', inTurn: ['c2', 'c1'] })).toBe(
     'start c2; finish; start c1; finish; check control',
+  );
+});
+
+it.each<[string, StoredTrial['data'], string[]]>([
+  ['a race', { fault: 'race', at }, ['1 at c1', '2 at c2']],
+  ['a race that holds side 2', { fault: 'race', at, heldSide: 2 }, ['2 at c2', '1 at c1']],
+  ['a race in one instance', { fault: 'race', at, oneInstance: true }, ['1 at c1', '2 at c1']],
+  ['a retry after a lost reply', { fault: 'lost-reply', at }, ['1 at c1', '1 at c2']],
+  ['an older control', { fault: 'race', inTurn: ['c2', 'c1'] }, ['2 at c2', '1 at c1']],
+  ['a control', { fault: 'race', inTurn: ['c1', 'c1'], sides: [2, 1] }, ['2 at c1', '1 at c1']],
+])('sends each call from the right side in %s', (_, data, calls) => {
+  const steps = scriptOf({ phase: 'working', data }, { hasReplication: false });
+  expect(plannedCallsOf(steps).map(({ side, instance }) => `${side} at ${instance}`)).toEqual(
+    calls,
   );
 });
 
