@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { type CallProfile, type DataFault, RACE_FIRST } from '../../../model/data.ts';
 import { namesOf, profileOf, SERVICE } from '../service.fixture.ts';
-import { type FaultPlanning, INJECTED_FAULTS, planFault } from './plan-faults.ts';
+import { caseOf } from './plan-data.ts';
+import { type FaultPlanning, INJECTED_FAULTS, planFault, sharedAmong } from './plan-faults.ts';
 
 const CALLS = profileOf(['read', 'write', 'write', 'commit', 'cache', 'cache', 'command']);
 
@@ -97,5 +98,39 @@ describe('without a lock', () => {
   it('pauses nothing after a race, or where the race gave no answer', () => {
     expect(planFault('pause', { ...UNLOCKED, hasRace: true }).skipped).toBe(RACE_FIRST);
     expect(planFault('pause', { ...UNLOCKED, sound: [] }).skipped).toContain('gave no answer');
+  });
+});
+
+describe('the trials of a fault for several pairs of requests', () => {
+  const planOf = (count: number, isLeased = false) => ({
+    cases: Array.from({ length: count }, () => caseOf({ fault: 'kill' }, CALLS)),
+    isLeased,
+  });
+  const countsOf = (fault: DataFault, ...plans: Parameters<typeof sharedAmong>[1]) =>
+    sharedAmong(fault, plans).map(({ cases, leftOut = 0 }) => [cases.length, leftOut]);
+
+  it('are shared equally, and those that are left out are counted', () => {
+    expect(countsOf('kill', { ...planOf(24), leftOut: 6 }, planOf(3))).toEqual([
+      [12, 18],
+      [3, 0],
+    ]);
+  });
+
+  it('leave each pair at least one', () => {
+    const plans = Array.from({ length: 20 }, () => planOf(2));
+    expect(countsOf('lost-reply', ...plans)).toEqual(plans.map(() => [1, 1]));
+  });
+
+  it('are not shared with a pair that has none, or that skips the fault', () => {
+    const plans = [planOf(24), planOf(0), { ...planOf(9), skipped: 'no takeover' }];
+    expect(sharedAmong('pause', plans)).toEqual(plans);
+  });
+
+  it('pause every pair with a lease, and only the first without one', () => {
+    expect(countsOf('pause', planOf(3), planOf(3), planOf(3, true))).toEqual([
+      [1, 2],
+      [0, 3],
+      [3, 0],
+    ]);
   });
 });

@@ -1,7 +1,7 @@
-import { expect, it } from 'vitest';
-import type { CallProfile } from '../../../model/data.ts';
+import { describe, expect, it } from 'vitest';
+import type { CallProfile, RequestRole } from '../../../model/data.ts';
 import { namesOf, place, profileOf } from '../service.fixture.ts';
-import { planRaces } from './plan-races.ts';
+import { planRaces, planRacesWith } from './plan-races.ts';
 
 const racesOf = (calls: CallProfile) => {
   const { first, later } = planRaces(calls);
@@ -71,4 +71,57 @@ it('insists on the races at writes under a lock, since later faults aim by them'
   const locked = [place('read', { isLocked: true }), place('command', { isLocked: true })];
   const races = racesOf(profileOf(['lock', ...locked, 'command']));
   expect(namesOf(races.filter(({ isEssential }) => isEssential))).toEqual(['race-at-3-command']);
+});
+
+describe('the races with another request', () => {
+  const on = (table: string, role: RequestRole) => place(role, { shape: table, touches: [table] });
+  const HELD = profileOf(
+    [
+      on('orders', 'read'),
+      on('users', 'read'),
+      on('orders', 'other'),
+      on('prices', 'read'),
+      on('audit', 'write'),
+      on('prices', 'write'),
+      'commit',
+      on('orders', 'read'),
+    ],
+    { access: { reads: ['orders', 'users'], writes: ['audit', 'prices'] } },
+  );
+  const RIVAL = profileOf(['statement'], { access: { reads: ['prices'], writes: ['orders'] } });
+
+  it('hold each commit, and then only the queries that concern that request', () => {
+    const { first, later } = planRacesWith(HELD, RIVAL, 1);
+    expect(namesOf(first)).toEqual(['race-plain', 'race-at-7-commit']);
+    expect(namesOf(later)).toEqual([
+      'race-at-6-prices',
+      'race-at-7-commit-in-one-instance',
+      'race-at-3-orders',
+    ]);
+  });
+
+  it('have plain calls in only one direction', () => {
+    expect(namesOf(planRacesWith(HELD, RIVAL, 2).first)).toEqual(['race-at-7-commit']);
+  });
+
+  it('hold the other queries too if either request may use any table', () => {
+    const open = { access: { reads: [], writes: [], isOpen: true } } as const;
+    for (const { later } of [
+      planRacesWith({ ...HELD, ...open }, RIVAL, 1),
+      planRacesWith(HELD, { ...RIVAL, ...open }, 1),
+    ]) {
+      expect(namesOf(later)).toEqual(
+        expect.arrayContaining(['race-at-2-users', 'race-at-5-audit']),
+      );
+    }
+  });
+
+  it('hold a shared statement before it runs, and before it commits', () => {
+    const { first, later } = planRacesWith(profileOf([on('orders', 'statement')]), RIVAL, 2);
+    expect(namesOf([...first, ...later])).toEqual([
+      'race-at-1-orders',
+      'race-at-1-orders-before-its-commit',
+      'race-at-1-orders-in-one-instance',
+    ]);
+  });
 });

@@ -4,11 +4,12 @@ import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { type DataTrial, RACE_FIRST, type RaceLine } from '../../../model/data.ts';
-import type { DataFacts } from '../../../model/test-facts.ts';
+import { type DataFacts, joinedFaults, NO_SERIAL_FACTS } from '../../../model/test-facts.ts';
 import { mergeParts } from '../../../report/outcome/merge-parts.ts';
 import { scorecardOf } from '../../../report/scorecard/scorecard.ts';
 import { isInShard } from '../../../search/planned-trial.ts';
 import { Slots } from '../../../testbed/slots.ts';
+import { pairNameOf } from '../plan/pairs.ts';
 import { namesOf, place, profileOf, SERVICE } from '../service.fixture.ts';
 import type { TrialOutcome } from '../trials/trial-outcome.ts';
 import { DataSweep, type DataSweepOptions } from './data-sweep.ts';
@@ -432,5 +433,109 @@ describe('the parts of --shard', () => {
       }),
     );
     expect(verdictOf(...parts.map(({ facts }) => facts)).exitCode).toBe(3);
+  });
+});
+
+describe('several requests', () => {
+  const writing = (table: string) =>
+    profileOf([place('command', { shape: table, touches: [table] })], {
+      access: { reads: [], writes: [table] },
+    });
+  const calls = { ...writing('orders'), others: [writing('orders'), writing('reviews')] };
+  const PAIRS = ['1-with-1', '1-with-2', '2-with-2', '3-with-3'];
+  const PARTS = [1, 2, 3].map((index) => ({ index, total: 3 }));
+
+  /** Every race of these pairs breaks the data. */
+  const racingIn =
+    (...pairs: string[]): Play =>
+    ({ fault, pair, inTurn }) =>
+      fault === 'race' && !inTurn && pairs.includes(pairNameOf(pair)) ? RACE : HOLDS;
+
+  it('are raced in both directions wherever they share a table', async () => {
+    const { facts, trialsOf } = await sweepWith(() => HOLDS, { calls });
+    expect(
+      trialsOf('race')
+        .filter((name) => /^race-at-1-\w+-of/.test(name))
+        .sort(),
+    ).toEqual([
+      'race-at-1-orders-of-1-with-1',
+      'race-at-1-orders-of-1-with-2',
+      'race-at-1-orders-of-2-with-1',
+      'race-at-1-orders-of-2-with-2',
+      'race-at-1-reviews-of-3-with-3',
+    ]);
+    expect(facts.pairs).toEqual({ requests: 3, raced: 4, skipped: 2 });
+    expect(verdictOf(facts).exitCode).toBe(0);
+  });
+
+  it('give one finding for each pair that races, although the bug has one name', async () => {
+    const { finds, kept } = await sweepWith(racingIn(...PAIRS), { calls });
+    expect(finds.toSorted()).toEqual(PAIRS.map((pair) => `race-plain-of-${pair}`));
+    expect(kept).toHaveLength(PAIRS.length);
+  });
+
+  it('keep all trials of the other pairs after a finding', async () => {
+    const trialsWith = async (play: Play) =>
+      namesOf(
+        (await sweepWith(play, { calls })).played.filter(
+          ({ trial }) =>
+            pairNameOf(trial.pair) === '3-with-3' &&
+            ['race', 'kill', 'delay'].includes(trial.fault),
+        ),
+      ).sort();
+    const usual = await trialsWith(() => HOLDS);
+    expect(usual).toContain('delay-at-1-reviews-of-3-with-3');
+    expect(await trialsWith(racingIn('1-with-1', '1-with-2'))).toEqual(usual);
+  });
+
+  it('confirm a finding with the same two requests in turn', async () => {
+    const { played } = await sweepWith(racingIn('1-with-2'), { calls });
+    expect(played.flatMap(({ trial }) => (trial.inTurn ? trial : []))).toMatchObject([
+      { pair: [0, 1], sides: [1, 2] },
+      { pair: [0, 1], sides: [2, 1] },
+    ]);
+  });
+
+  it("do not let one pair's bug settle what another has left open or seen once", async () => {
+    const seenOnce = withOutcomes('race-plain-of-1-with-1', RACE);
+    const play: Play = (trial, name) => {
+      if (name === 'race-plain-of-3-with-3') return RUN_FAILS;
+      return trial.pair?.[1] === 0 ? seenOnce(trial, name) : racingIn('1-with-2')(trial, name);
+    };
+    const { facts } = await sweepWith(play, { calls });
+    expect(facts.faults['race']).toMatchObject({ isBroken: true, left: 2 });
+    expect(facts.seenOnce).toMatchObject([{ trial: 'race-plain-of-1-with-1' }]);
+  });
+
+  it('are divided by --shard, whose parts add up to the whole test', async () => {
+    const play = racingIn('1-with-2', '3-with-3');
+    const whole = await sweepWith(play, { calls });
+    const parts = await Promise.all(PARTS.map((shard) => sweepWith(play, { calls, shard })));
+    expect(parts.filter(({ played }) => played.length > 0).length).toBeGreaterThan(1);
+    expect(parts.flatMap(({ played }) => namesOf(played)).sort()).toEqual(
+      namesOf(whole.played).sort(),
+    );
+    expect(parts.flatMap(({ finds }) => finds).sort()).toEqual(whole.finds.toSorted());
+    expect(parts.map(({ facts }) => facts.faults).reduce(joinedFaults)).toEqual(whole.facts.faults);
+  });
+
+  it.each([
+    ['pass if every pair does', [], 0],
+    ['do not pass if one pair could not be judged', ['Its orders do not repeat.'], 3],
+  ])('in parts of which some have no pair %s', async (_, unjudged, exitCode) => {
+    const service = {
+      ...SERVICE,
+      source: { ...SERVICE.source, service: { verifySerial: true } },
+    } as const;
+    const play: Play = ({ pair }) =>
+      pairNameOf(pair) === '3-with-3'
+        ? { ...HOLDS, serial: { ...NO_SERIAL_FACTS, unjudged } }
+        : HOLDS;
+    const parts = await Promise.all(
+      [1, 2, 3, 4, 5].map((index) =>
+        sweepWith(play, { calls, service, shard: { index, total: 5 } }),
+      ),
+    );
+    expect(verdictOf(...parts.map(({ facts }) => facts)).exitCode).toBe(exitCode);
   });
 });

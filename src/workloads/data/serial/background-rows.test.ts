@@ -1,0 +1,36 @@
+import { expect, it } from 'vitest';
+import { withoutJobsOf } from './background-rows.ts';
+import { changedRow, newRow, removedRow } from './observations.fixture.ts';
+
+const entry = (id: string, account: string) => newRow('entries', { id, account });
+const balance = (id: string, value: string) => changedRow('accounts', id, { balance: value });
+
+const withoutFees = withoutJobsOf([
+  [entry('1', 'fees'), balance('fees', '1')],
+  [],
+  [entry('2', 'fees'), balance('fees', '2')],
+]);
+
+it('leaves out what the job writes, also with values that no watch has seen', () => {
+  expect(withoutFees([entry('9', 'fees'), balance('fees', '9')])).toEqual([]);
+});
+
+it.each([
+  ['a new row with another mark', entry('9', 'ann')],
+  ['the same column of another row', balance('ann', '9')],
+  ['another kind of change', removedRow('entries', { id: '1', account: 'fees' })],
+  ['another table', newRow('orders', { id: '9', account: 'fees' })],
+])('keeps %s', (_, change) => {
+  expect(withoutFees([change])).toEqual([change]);
+});
+
+it('keeps the other columns of a row that the job changes', () => {
+  expect(withoutFees([changedRow('accounts', 'fees', { balance: '9', owner: 'ann' })])).toEqual([
+    changedRow('accounts', 'fees', { owner: 'ann' }),
+  ]);
+});
+
+it('leaves out a column in every row if the job moves from row to row', () => {
+  const withoutJob = withoutJobsOf([[balance('1', '0')], [balance('2', '0')]]);
+  expect(withoutJob([balance('3', '0')])).toEqual([]);
+});
