@@ -65,8 +65,9 @@ const profileOfOneRequest = z.object({
   whyNoLoop: z.string().optional(),
   whyNoComparison: z.string().optional(),
   writesEvery: time.optional(),
+  preparationGap: time.optional(),
   steps: position.optional(),
-  access: z.object({ reads: names, writes: names, isOpen: flag }).optional(),
+  access: z.object({ reads: names, writes: names, isOpen: flag, isIdle: flag }).optional(),
 });
 
 export const callProfileSchema = profileOfOneRequest.extend({

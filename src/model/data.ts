@@ -147,6 +147,8 @@ export interface DataAccess {
   readonly writes: readonly string[];
   /** It may use any others too, through a function, a view, a trigger or an unknown protocol. */
   readonly isOpen?: true;
+  /** It changes nothing on the data of `--setup`, although it may after another request. */
+  readonly isIdle?: true;
 }
 
 /**
@@ -204,6 +206,8 @@ export interface CallProfile {
   readonly whyNoComparison?: string;
   /** The longest time between two writes of background jobs. Absent if they write nothing. */
   readonly writesEvery?: Millis;
+  /** Its preparation leaves work behind, which pauses for up to this long between two requests. */
+  readonly preparationGap?: Millis;
   /** How many HTTP requests its command sends. Absent unless that is more than one. */
   readonly steps?: number;
   /** Only a test of several `--request`s has it. */

@@ -18,7 +18,7 @@ import {
   touches,
   writesCache,
 } from '../../history/call-effects.ts';
-import { isSqlWork, useOf } from '../../history/call-requests.ts';
+import { hasSucceeded, isSqlWork, useOf } from '../../history/call-requests.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { CallMistake } from './call-mistake.ts';
 import { type Interleaving, isUsual } from './interleaving.ts';
@@ -109,10 +109,11 @@ const decisiveConflict = (
 
 /**
  * The read on which the write depends. The best sign is that it gets another kind of reply when the
- * calls run in turn, and the next that it counts or sums rows.
+ * calls run in turn, and the next that it counts or sums rows. A write to an existing row depends
+ * on a read that has found a row, and not on a check for duplicates that has found none.
  */
 const decisiveRead = (
-  { staleReads }: Conflict,
+  { staleReads, write }: Conflict,
   { inTurn }: ConflictEvidence,
 ): Exchange | undefined => {
   const repliesInTurn = (read: Exchange): (string | undefined)[] =>
@@ -122,7 +123,11 @@ const decisiveRead = (
     sentInTurn,
     (read) => !repliesInTurn(read).includes(read.reply?.text),
   );
-  return preferring(differing, ({ text }) => AGGREGATE.test(text)).at(-1);
+  const fitting = preferring(
+    differing,
+    (read) => write.shape.startsWith('INSERT') || hasSucceeded(read),
+  );
+  return preferring(fitting, ({ text }) => AGGREGATE.test(text)).at(-1);
 };
 
 const adviceOn = (write: Exchange, read: Exchange): string | undefined => {

@@ -100,6 +100,7 @@ const missesUnbegunJobs = (runs: readonly RunResult[]): boolean => {
 
 const SITUATIONS_NAMED = 2;
 const COLUMNS_NAMED = 8;
+const ID_OR_TIME = /(?:[._]id|Id|_at|At|time|created|updated)$/;
 
 const firstNames = (names: readonly string[]): string =>
   list(
@@ -111,8 +112,11 @@ const firstNames = (names: readonly string[]): string =>
 /** Which pairs of requests were raced, and what the serial check could not compare. */
 const scopeInWords = ({ pairs, serial }: Partial<DataFacts> = {}): string[] => {
   const { columns = [], tablesOfJobs = [], servers = [] } = serial ?? {};
+  // Nobody expects ids and times to be compared, so any other columns are named first.
+  const surprising = columns.filter((name) => !ID_OR_TIME.test(name));
+  const names = [...new Set([...surprising, ...columns])];
   const uncompared = [
-    columns.length > 0 && `the values of ${firstNames(columns)}, which differ every time`,
+    columns.length > 0 && `the values of ${firstNames(names)}, which differ every time`,
     tablesOfJobs.length > 0 && `the rows that background jobs write to ${firstNames(tablesOfJobs)}`,
     servers.length > 0 && `the data on ${list(servers)} (add --state)`,
   ].filter(Boolean);

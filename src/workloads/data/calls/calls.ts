@@ -11,7 +11,7 @@
 import { backgroundBeside, withoutBackground } from '../../../history/background.ts';
 import { signatureOf } from '../../../history/call-requests.ts';
 import type { Exchange } from '../../../history/traffic.ts';
-import { ONLY_PAIR, type Pair, type Side } from '../../../model/app-request.ts';
+import { ONLY_PAIR, type Pair, SIDES, type Side } from '../../../model/app-request.ts';
 import { WORK_LIMIT } from '../../../model/application.ts';
 import type { CallProfile } from '../../../model/data.ts';
 import { messageOf, TooLateError } from '../../../model/errors.ts';
@@ -47,7 +47,7 @@ export type Rhythm = Pick<
   CallProfile,
   'background' | 'idleKeys' | 'writesEvery' | 'gap' | 'isAsync'
 > &
-  Partial<Pick<CallProfile, 'requests'>>;
+  Partial<Pick<CallProfile, 'requests' | 'preparationGap'>>;
 
 /** A call that has begun. Its functions report the current state. */
 export interface AppCall {
@@ -94,7 +94,7 @@ export const callOn = (instance: string): PlannedCall => ({
   side: instance === HOMES[2] ? 2 : 1,
 });
 
-export const quietTimeOf = ({ gap }: Rhythm): Millis => QUIET + 1.5 * gap;
+export const quietTimeOf = ({ gap }: Pick<Rhythm, 'gap'>): Millis => QUIET + 1.5 * gap;
 
 /** Returns a function that resolves for all its callers once it has been called `count` times. */
 const meetingOf = (count: number): (() => Promise<void>) => {
@@ -112,6 +112,8 @@ export class Calls implements Disposable {
    */
   readonly rhythms: Rhythm[];
   readonly caller: Caller;
+  /** Whether the latest pair of requests has any preparation. */
+  hasPreparation = false;
   readonly #bed: DataBed;
   /** The calls that have not returned, each with its instance. */
   readonly #underWay = new Map<AbortController, string>();
@@ -150,14 +152,18 @@ export class Calls implements Disposable {
     this.#round.endedAt = from;
     this.#round = {};
     this.#unprepared = undefined;
-    const rhythm = [this.#rhythmOf(1), this.#rhythmOf(2)].find(({ isAsync }) => isAsync);
-    const hasPrepared = await this.caller.prepare(pair, homes);
+    this.hasPreparation = await this.caller.prepare(pair, homes);
     const endedAt = bed.now;
     this.#busyTimes.push({ from, to: endedAt });
-    if (!hasPrepared || !rhythm) return;
+    if (!this.hasPreparation) return;
     // A preparation may leave work behind too, which must not be taken for that of a call.
-    const last = () => withoutBackground(bed.requestsOf(COPIES, from), rhythm).at(-1);
-    await bed.until(() => this.#isQuiet(last(), endedAt, rhythm), QUIET_LIMIT);
+    const rhythms = SIDES.map((side) => this.#rhythmOf(side));
+    const gaps = rhythms.flatMap(
+      ({ isAsync, gap, preparationGap }) => preparationGap ?? (isAsync ? gap : []),
+    );
+    const quiet = gaps.length > 0 ? quietTimeOf({ gap: Math.max(...gaps) }) : 0;
+    const last = () => withoutBackground(bed.requestsOf(COPIES, from), rhythms[0]).at(-1);
+    await bed.until(() => this.#silenceAfter(last(), endedAt) >= quiet, QUIET_LIMIT);
   }
 
   /** When a client first turned to the application. */
@@ -250,7 +256,8 @@ export class Calls implements Disposable {
     };
     const requests = (): Exchange[] => withoutBackground(sent(), rhythm());
     const isAtRest = (returnedAt: Nanos): boolean =>
-      !rhythm().isAsync || this.#isQuiet(requests().at(-1), returnedAt, rhythm());
+      !rhythm().isAsync ||
+      this.#silenceAfter(requests().at(-1), returnedAt) > quietTimeOf(rhythm());
     const isOverdue = (returnedAt: Nanos): boolean =>
       bed.since(returnedAt) > QUIET_LIMIT + quietTimeOf(rhythm());
     return {
@@ -268,10 +275,9 @@ export class Calls implements Disposable {
     };
   }
 
-  #isQuiet(last: Exchange | undefined, returnedAt: Nanos, rhythm: Rhythm): boolean {
-    // A request that still waits for its reply counts as activity right now.
-    const lastAt = Math.max(returnedAt, last ? (last.reply?.at ?? this.#bed.now) : 0);
-    return this.#bed.since(lastAt) > quietTimeOf(rhythm);
+  /** For how long nothing has happened. It is negative while the last request lacks its reply. */
+  #silenceAfter(last: Exchange | undefined, returnedAt: Nanos): Millis {
+    return last && !last.reply ? -1 : this.#bed.since(Math.max(returnedAt, last?.reply?.at ?? 0));
   }
 
   /**

@@ -75,6 +75,7 @@ const afterAnother = async (
   all: readonly LearnedRequest[],
   saved: SavedData,
 ): Promise<LearnedRequest | undefined> => {
+  const nameOf = (index: number) => appRequestsOf(bed.options)[index]?.name;
   const remembered = all.flatMap(({ profile }) => profile.remembered ?? []);
   for (const { index } of all.filter((other) => hasEffect(bed, other))) {
     await restoreData(bed, saved, remembered);
@@ -83,7 +84,10 @@ const afterAnother = async (
     const hasChangedData = await changes.watch();
     const first = await calls.observe(step, RIVAL);
     if (hasEffect(bed, { ...request, first, hasChangedData: await hasChangedData() })) {
-      return { ...request, sent: [...request.sent, ...first.requests] };
+      bed.warn(
+        `"${nameOf(request.index)}" has an effect only after "${nameOf(index)}", so it was not raced with itself. To test that, give it a preparation that both sides share (--prepare).`,
+      );
+      return { ...request, isIdle: true, sent: [...request.sent, ...first.requests] };
     }
   }
   return undefined;
@@ -108,7 +112,7 @@ export const checkEffects = async (
     if (!usable && !(hasWriter && onlyReads(bed, request))) throw noEffectError(bed, request);
     const { name } = appRequestsOf(bed.options)[request.index] as AppRequest;
     if (!usable) bed.warn(`"${name}" changes no data, so the test compared only its status.`);
-    checked.push(usable ?? request);
+    checked.push(usable ?? { ...request, isIdle: true });
   }
   return checked;
 };

@@ -27,10 +27,9 @@ export class DataChanges {
    */
   async watch(): Promise<HasChanged> {
     const { stores, comparedData, options } = this.#bed;
-    // A mistake in `--state` shows best before any trial, so it runs even if it is not needed.
-    const readChanges = options.state === undefined ? undefined : await comparedData.watch();
     const before = await stores.fingerprint().catch(asStoreError);
-    if (before instanceof StoreError && readChanges) {
+    if (before instanceof StoreError && options.state !== undefined) {
+      const readChanges = await comparedData.watch();
       return async () => (await readChanges()).length > 0;
     }
     if (before instanceof StoreError) return async () => this.#unknown(before);

@@ -9,7 +9,7 @@ import { pause } from '../../../model/deadline.ts';
 import { UsageError } from '../../../model/errors.ts';
 import { appRequestsOf } from '../../../model/service.ts';
 import type { Millis, Nanos } from '../../../model/time.ts';
-import { type SavedData, StoreError } from '../../../testbed/stores.ts';
+import { asStoreError, type SavedData, StoreError } from '../../../testbed/stores.ts';
 import type { Caller } from '../calls/callers.ts';
 import { Calls } from '../calls/calls.ts';
 import { COPIES, type DataBed } from '../calls/data-bed.ts';
@@ -45,6 +45,16 @@ export const checkSetup = async ({ invariants }: DataBed, step: string): Promise
       hint: 'It must hold on the data that --setup leaves, before any call.',
     },
   );
+};
+
+/** @throws UsageError if the serial check cannot read the data, or an invariant fails */
+const checkData = async (bed: DataBed, step: string): Promise<void> => {
+  await checkSetup(bed, step);
+  const watch = bed.options.verifySerial && (await bed.comparedData.watch().catch(asStoreError));
+  if (!(watch instanceof StoreError)) return;
+  throw new UsageError(`the serial check cannot read the rows: ${watch.message}`, {
+    hint: 'Let --setup leave less data, or use --load with an invariant.',
+  });
 };
 
 /** All requests meet the same background jobs, and the same restore. */
@@ -115,7 +125,7 @@ export const learnCalls = async (
 ): Promise<Learned | undefined> => {
   using calls = new Calls(bed, caller, [{ background: [], gap: 0, isAsync: false }]);
   const learning = { bed, calls, step, changes: new DataChanges(bed) };
-  const { first, saved } = await learnFirstRequest(learning, index, () => checkSetup(bed, step));
+  const { first, saved } = await learnFirstRequest(learning, index, () => checkData(bed, step));
   if (!first) return undefined;
   const hasSeveral = appRequestsOf(bed.options).length > 1;
   const restorable = saved instanceof StoreError ? undefined : saved;
@@ -128,8 +138,10 @@ export const learnCalls = async (
     bed.invariants.record(step, 'turns', [answer]);
   }
   const indirectNames = hasSeveral ? await bed.stores.indirectNames() : [];
-  const profiles = checked.map(({ profile, sent }) =>
-    hasSeveral ? { ...profile, access: accessOf(sent, indirectNames) } : profile,
+  const profiles = checked.map(({ profile, sent, isIdle }) =>
+    hasSeveral
+      ? { ...profile, access: { ...accessOf(sent, indirectNames), ...(isIdle && { isIdle }) } }
+      : profile,
   );
   return { profile: joinedProfiles(profiles), saved: restorable };
 };

@@ -54,6 +54,8 @@ export interface LearnedRequest {
   readonly hasChangedData: boolean | undefined;
   /** What its calls have sent to the servers, also on other data. */
   readonly sent: readonly Exchange[];
+  /** It has no effect by itself. */
+  readonly isIdle?: true;
 }
 
 /** The first call of a request, which has returned. */
@@ -156,10 +158,15 @@ const learnAfter = async (
         );
   const { whyNoComparison } = changes;
   const steps = first.reply.steps.length;
-  const profile = {
-    ...(typeof warm === 'string'
+  const usual =
+    typeof warm === 'string'
       ? { ...profileOfColdCalls(first, second, rhythm), whyNoRestore: warm }
-      : profileOfWarmCalls(first, warm, rhythm)),
+      : profileOfWarmCalls(first, warm, rhythm);
+  // Only the first call was made without a wait for the work of its preparation.
+  const isPreparationAsync = rhythm.isAsync && !usual.isAsync && calls.hasPreparation;
+  const profile = {
+    ...usual,
+    ...(isPreparationAsync && { preparationGap: rhythm.gap }),
     repeats,
     ...(whyNoComparison && { whyNoComparison }),
     ...(steps > 1 && { steps }),

@@ -33,7 +33,9 @@ export const pairsOf = (profile: CallProfile): { raced: Pair[]; skipped: number 
   const all = profiles.flatMap((one, first) =>
     profiles.slice(first).map((other, offset) => ({
       pair: [first, first + offset] as const,
-      canConflict: affects(one, other) || affects(other, one),
+      canConflict:
+        !(one.access?.isIdle && other.access?.isIdle) &&
+        (affects(one, other) || affects(other, one)),
     })),
   );
   const raced = all.flatMap(({ pair, canConflict }) => (canConflict ? [pair] : []));

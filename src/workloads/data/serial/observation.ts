@@ -42,7 +42,9 @@ export interface SerialOrder {
    * other. This has the position in `calls` of the sender of each request.
    */
   readonly turns?: readonly number[];
-  /** For an order without calls: how long to watch what background jobs write. */
+  /**
+   * The instances get no request for this long after the first call, or at all if there is none.
+   */
   readonly idleFor?: Millis;
 }
 

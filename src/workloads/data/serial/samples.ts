@@ -95,10 +95,10 @@ export class Samples {
       'command' in (requests[side - 1] ?? {}) ? `${side} ${instance}` : `${side}`;
   }
 
-  #kindOf({ pair, turns = [] }: SerialOrder, calls: readonly PlannedCall[]): string {
+  #kindOf({ pair, turns = [], idleFor }: SerialOrder, calls: readonly PlannedCall[]): string {
     // An instance with a cache may treat a second call differently than the other instance does.
     const sameInstance = calls.map(({ instance }) => instance === calls[0]?.instance);
-    return [pair, calls.map(this.clientsOf(pair)), sameInstance, turns].join(';');
+    return [pair, calls.map(this.clientsOf(pair)), sameInstance, turns, idleFor].join(';');
   }
 
   /** How often this order has been played. */

@@ -8,6 +8,7 @@
  * - The application may still be at work, so it waits for `--settle`.
  * - A command may send several HTTP requests, so it lets those take turns.
  * - A value may depend on the clock or on chance, so it plays the orders again.
+ * - Data may expire during a long trial, so it plays them with as long a pause.
  * - A background job may have written, so it watches the idle instances.
  */
 
@@ -32,6 +33,7 @@ const SAMPLES_OF_IRREGULAR_ORDER = 6;
  */
 const SHORT_TRIAL: Millis = 1_000;
 const LONGEST_WATCH: Millis = 30_000;
+const NO_WAITS = { pauseFor: 0, idleFor: 0 };
 
 /** A trial whose calls are over. */
 export interface EndedTrial {
@@ -162,19 +164,23 @@ export class SerialCheck {
   async #lookForReason(
     pair: Pair,
     observations: readonly [Observation, Observation],
-    idleFor: Millis,
+    { pauseFor, idleFor }: typeof NO_WAITS,
     play: PlayOrder,
   ): Promise<void> {
     const isExplained = (): boolean => observations.some((one) => !this.#mismatchOf(pair, one));
     const [{ calls }] = observations;
     const hasSeveralSteps = calls.some(({ steps }) => steps.length > 1);
+    const orders = this.#ordersOf(pair, withoutRepeatedRefusals(calls));
     const experiments = [
-      ...this.#ordersOf(pair, withoutRepeatedRefusals(calls)).map((order) => async () => {
+      ...orders.map((order) => async () => {
         const count = Math.max(SAMPLES_OF_ORDER, this.#samples.countOf(order) + 1);
         await this.#playUntil(count, order, play);
       }),
       ...(hasSeveralSteps ? interleavingsOf(calls).slice(0, MOST_ORDERS) : []).map(
         (turns) => () => this.#playUntil(1, { pair, calls, turns }, play),
+      ),
+      ...(pauseFor > 0 ? orders : []).map(
+        (order) => () => this.#playUntil(1, { ...order, idleFor: pauseFor }, play),
       ),
       async () => (idleFor > 0 ? this.#watchJobs(pair, idleFor, play) : undefined),
     ];
@@ -193,7 +199,7 @@ export class SerialCheck {
     const mismatch = this.#mismatchOf(pair, first);
     if (!mismatch) return this.#answerIfExplained(pair, first);
 
-    const isLong = this.#now() - beganAt > SHORT_TRIAL;
+    const lasted = this.#now() - beganAt;
     const kind = [pair, fault, mismatch.tables.toSorted(), mismatch.hasOtherReplies].join(';');
     const seenAt = this.#unexplained.get(kind);
     let last = first;
@@ -208,13 +214,11 @@ export class SerialCheck {
       return { result: 'error', output: words.UNFINISHED };
     }
     const jobTime = jobTimeOf(profile);
-    const isKnownWarning = seenAt !== undefined && this.#excuseOf(trial, last) !== undefined;
-    // If a periodic job has caused this mismatch twice, its period fits between the two trials.
-    const needsLongWatch = isLong && seenAt !== undefined && !this.#watched.has(kind);
-    if (!isKnownWarning) {
-      if (needsLongWatch) this.#watched.add(kind);
-      const idleFor = needsLongWatch ? beganAt - seenAt : jobTime;
-      await this.#lookForReason(pair, [first, last], idleFor, play);
+    const isWarning = this.#excuseOf(trial, last) !== undefined;
+    if (!isWarning || seenAt === undefined) {
+      const waits = isWarning ? NO_WAITS : this.#waitsFor(trial, lasted, kind);
+      const idleFor = Math.max(jobTime, waits.idleFor);
+      await this.#lookForReason(pair, [first, last], { ...waits, idleFor }, play);
     }
     await this.#examineIrregularities(pair, jobTime, play);
 
@@ -222,6 +226,20 @@ export class SerialCheck {
     if (explained) return this.#answerIfExplained(pair, explained);
     this.#unexplained.set(kind, seenAt ?? beganAt);
     return this.#answerIfUnexplained(trial, last);
+  }
+
+  /** How long the slow experiments must wait. Only a long trial needs them. */
+  #waitsFor({ fault, beganAt }: EndedTrial, lasted: Millis, kind: string): typeof NO_WAITS {
+    if (lasted < SHORT_TRIAL) return NO_WAITS;
+    const seenAt = this.#unexplained.get(kind);
+    // If a periodic job has caused this mismatch twice, its period fits between the two trials.
+    const isWatchDue = seenAt !== undefined && !this.#watched.has(kind);
+    if (isWatchDue) this.#watched.add(kind);
+    return {
+      // Whole seconds let similar trials share their samples.
+      pauseFor: fault === 'race' ? 0 : Math.min(1_000 * Math.ceil(lasted / 1_000), LONGEST_WATCH),
+      idleFor: isWatchDue ? beganAt - seenAt : 0,
+    };
   }
 
   #describe(pair: Pair, observation: Observation, mismatch: Mismatch) {

@@ -15,7 +15,7 @@ export const UNFINISHED =
 export const pairInWords = (names: readonly string[]): string =>
   list([...new Set(names)].map((name) => `"${name}"`));
 
-export const differs = (what: string): string => `no serial order gives this result: see ${what}`;
+export const differs = (what: string): string => `it found a difference in ${what}`;
 
 export const doesNotRepeat = (
   names: readonly string[],
@@ -34,13 +34,13 @@ export const nothingToCompare = (names: readonly string[]): string =>
   `The serial check saw no row that ${pairInWords(names)} changed. If the data is in another store, such as Redis, print it with --state.`;
 
 export const tooManySteps = (what: string): string =>
-  `no order that was tried gives this result (see ${what}), but the command sends too many HTTP requests to try every order. Race only one of them, and move the earlier ones into a preparation`;
+  `the serial check found a difference in ${what}, but the command sends too many HTTP requests to try every order. Race only one of them, and move the earlier ones into a preparation`;
 
 export const interleaves = (names: readonly string[], what: string): string =>
-  `The result of ${pairInWords(names)} depends on how the HTTP requests of two clients alternate: see ${what}. Only a single HTTP request is expected to be atomic, so it takes an invariant to call this a bug.`;
+  `The result of ${pairInWords(names)} depends on how the HTTP requests of two clients alternate. The difference is in ${what}. Only a single HTTP request is expected to be atomic, so it takes an invariant to call this a bug.`;
 
 export const afterKill = (name: string, what: string): string =>
-  `When an instance dies during "${name}" and its client retries, the data is not as after whole requests: see ${what}. If nothing repairs that later, it is a bug, and an invariant would prove it.`;
+  `When an instance dies during "${name}" and its client retries, the request can be half done. That shows in ${what}. If nothing repairs that later, it is a bug, and an invariant would prove it.`;
 
 export const leftBehind = (
   name: string,
@@ -48,7 +48,7 @@ export const leftBehind = (
   fault: DataFault,
   what: string,
 ): string =>
-  `When ${fault === 'race' ? 'it overlaps another request' : 'a fault hits it'}, "${name}" can ${outcome === 'refused' ? 'be refused' : 'fail'}${outcome === 'accepted' ? ' in part' : ` (${inShort})`} and still change data: see ${what}. If that is wrong, an invariant would prove it.`;
+  `When ${fault === 'race' ? 'it overlaps another request' : 'a fault hits it'}, "${name}" can ${outcome === 'refused' ? 'be refused' : 'fail'}${outcome === 'accepted' ? ' in part' : ` (${inShort})`} and still leave a change in ${what}. If that is wrong, an invariant would prove it.`;
 
 export const deletedTwice = (names: readonly string[]): string =>
   `Two clients can both succeed with ${pairInWords(names)} at once, although one is refused when they take turns. The data is the same.`;

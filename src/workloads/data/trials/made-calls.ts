@@ -56,17 +56,18 @@ export const hasWritten = (made: readonly AppCall[], unanswered: Exchange | unde
 /**
  * Why correct data would prove nothing after these calls. Undefined if a call has written, and the
  * second one has reached the application.
+ * @param needsRival the second call is a rival, which usually sends queries
  */
 export const whyVacuous = (
   made: readonly AppCall[],
   unanswered: Exchange | undefined,
-  isRace: boolean,
+  needsRival: boolean,
 ): string | undefined => {
   const [first, second] = made;
   if (!hasWritten(made, unanswered)) return 'no call has written any data';
   // One instance may refuse a second call by itself, without asking any server.
   const isLost =
-    isRace && second && second.copy !== first?.copy && second.possibleRequests().length === 0;
+    needsRival && second && second.copy !== first?.copy && second.possibleRequests().length === 0;
   return isLost
     ? `the call of ${second.copy} sent no request (${second.returned()?.reply.inShort})`
     : undefined;

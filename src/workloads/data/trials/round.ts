@@ -334,6 +334,7 @@ export class Round implements Actions {
 
   /** Why correct data would prove nothing after this round. */
   get whyVacuous(): string | undefined {
-    return whyVacuous(this.made, this.#unanswered, this.race !== undefined);
+    const needsRival = this.race !== undefined && this.#context.rivalProfile.first.length > 0;
+    return whyVacuous(this.made, this.#unanswered, needsRival);
   }
 }

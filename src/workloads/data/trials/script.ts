@@ -243,7 +243,12 @@ export const scriptOf = ({ data, fault }: StoredTrial, context: ScriptContext): 
 
 /** Plays a serial order for the serial check. */
 export const scriptOfOrder = ({ calls, turns, idleFor }: SerialOrder): Script => {
-  if (idleFor !== undefined) return [{ do: 'wait', for: idleFor }, OBSERVE];
   if (turns) return [{ do: 'start-together', calls, turns }, FINISH, OBSERVE];
-  return callsInTurn(calls, OBSERVE);
+  const idle: Script = idleFor === undefined ? [] : [{ do: 'wait', for: idleFor }];
+  return [
+    ...callsInTurn(calls.slice(0, 1)),
+    ...idle,
+    OBSERVE,
+    ...callsInTurn(calls.slice(1), OBSERVE),
+  ];
 };
