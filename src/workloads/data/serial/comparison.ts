@@ -84,15 +84,22 @@ const hasFullEffect = (call: ObservedCall, usual: ObservedCall): boolean => {
 };
 
 /**
- * The call that may have left the differing rows behind, because it was refused or has failed after
- * some of its writes. Such rows, like a cancelled order or an audit entry, prove no bug.
+ * The call that may have left the data half done, because it was refused or has failed after some
+ * of its writes. Its rows, like a cancelled order or an audit entry, prove no bug, and neither do
+ * the rows that it has not got to. A write of which nothing is compared, such as the time at which
+ * a token was last used, excuses nothing.
  */
 export const unfinishedWriterOf = (
   trial: Result,
   samples: readonly Result[],
   { tables, hasOtherReplies }: Mismatch,
-): ObservedCall | undefined =>
-  trial.calls.find((call) => {
+): ObservedCall | undefined => {
+  // A name may have its schema in front.
+  const comparedTables = [
+    ...tables,
+    ...tablesOf(samples.flatMap(({ changes }) => changes)),
+  ].flatMap((name) => name.split('.'));
+  return trial.calls.find((call) => {
     const successful = samples
       .flatMap(({ calls }) => calls)
       .filter(({ side, outcome }) => side === call.side && outcome === 'accepted');
@@ -100,13 +107,14 @@ export const unfinishedWriterOf = (
       call.outcome === 'accepted'
         ? failedStepsOf(call) > Math.max(0, ...successful.map(failedStepsOf))
         : !hasOtherReplies;
-    const hasWrittenThere = call.writes.some(
-      ({ table }) => table === undefined || tables.some((name) => name.split('.').includes(table)),
+    const hasWritten = call.writes.some(
+      ({ table }) => table === undefined || comparedTables.includes(table),
     );
     const isComplete =
       call.outcome !== 'refused' && successful.some((usual) => hasFullEffect(call, usual));
-    return hasFailed && hasWrittenThere && !isComplete;
+    return hasFailed && hasWritten && !isComplete;
   });
+};
 
 /**
  * Whether a rare background job may have made the difference: in each differing table, the samples

@@ -41,6 +41,8 @@ export interface Reference {
   readonly irregularities: readonly Irregularity[];
   /** The columns whose values are not compared, such as `orders.id`. */
   readonly varying: readonly string[];
+  /** Whether any call has changed any row, even in a column that is not compared. */
+  readonly hasChanges: boolean;
   readonly clientOf: ClientOf;
   resultOf(observation: Observation): Result;
 }
@@ -145,6 +147,7 @@ export class Samples {
       interleaved: masked.filter(({ order }) => order.turns),
       irregularities: [...grouped(serial, ({ kind }) => kind).values()].flatMap(irregularitiesIn),
       varying: [...new Set(columns.map(({ table, column }) => `${table}.${column}`))],
+      hasChanges: own.some(({ changes }) => changes.length > 0),
       clientOf: this.clientsOf(pair),
       resultOf: ({ calls, changes: tables }) => {
         const changes = withoutJobs(rowChangesOf(tables, this.#options.ignoredData));

@@ -251,14 +251,13 @@ export class SerialCheck {
 
   /** Why a pair cannot pass, whatever its trials show. */
   #whyUnjudged(pair: Pair, leastOddSamples: number): string | undefined {
-    const { irregularities, serial } = this.#samples.referenceOf(pair);
+    const { irregularities, serial, hasChanges } = this.#samples.referenceOf(pair);
     const names = this.#requestsOf(pair).map(({ name }) => name);
     const irregular = irregularities.filter(({ oddSamples }) => oddSamples >= leastOddSamples);
     if (irregular.length > 0) return words.doesNotRepeat(names, irregular);
-    const isBlind = serial.every(
-      ({ calls, changes }) =>
-        changes.length === 0 && calls.every(({ outcome }) => outcome === 'accepted'),
-    );
+    const isBlind =
+      !hasChanges &&
+      serial.every(({ calls }) => calls.every(({ outcome }) => outcome === 'accepted'));
     const seesEnough = hasInvariant(this.#options) || this.#options.ignoredData !== undefined;
     return isBlind && !seesEnough ? words.nothingToCompare(names) : undefined;
   }

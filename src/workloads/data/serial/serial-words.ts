@@ -48,7 +48,7 @@ export const leftBehind = (
   fault: DataFault,
   what: string,
 ): string =>
-  `When ${fault === 'race' ? 'it overlaps another request' : 'a fault hits it'}, "${name}" can ${outcome === 'refused' ? 'be refused' : 'fail'}${outcome === 'accepted' ? ' in part' : ` (${inShort})`} and still leave a change in ${what}. If that is wrong, an invariant would prove it.`;
+  `When ${fault === 'race' ? 'it overlaps another request' : 'a fault hits it'}, "${name}" can ${outcome === 'refused' ? 'be refused' : 'fail'}${outcome === 'accepted' ? ' in part' : ` (${inShort})`} after some of its writes. That shows in ${what}. If that is wrong, an invariant would prove it.`;
 
 export const deletedTwice = (names: readonly string[]): string =>
   `Two clients can both succeed with ${pairInWords(names)} at once, although one is refused when they take turns. The data is the same.`;
