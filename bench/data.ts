@@ -4,9 +4,9 @@
  *
  *     npx tsx bench/data.ts OLD/dist/bin/redlock-chaos.js [--whole] [SCRIPT...]
  *
- * Without a script, it times the whole test of `init checkout`, as it is written and mended. A
- * script is a shell file that runs `redlock-chaos test` on an application of yours, in the script's
- * folder. It is interrupted when it has reported its first bug, unless `--whole` is given.
+ * Without a script, it times the whole test of the shop of `init checkout`, as it is written and
+ * mended. A script is a shell file that runs `redlock-chaos test` on an application of yours, in
+ * the script's folder. It is interrupted at its first bug, unless `--whole` is given.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -59,10 +59,22 @@ const time = async (script: string, commands: string, isWhole: boolean): Promise
   return { bug, whole: isWhole || bug === undefined ? seconds() : undefined };
 };
 
+/** The starter's own options use `--request`, which older builds lack, and skip the lock's test. */
+const SHOP_OPTIONS = `command: python shop.py
+on: single
+data: postgresql
+setup: python shop.py migrate
+env:
+  PORT: "{listen}"
+load: curl -s -X POST http://127.0.0.1:{listen}/buy
+verify-sql: select units + (select count(*) from orders) = 1000 from stock
+`;
+
 const shopScript = (name: string, edit: (source: string) => string): string => {
   const folder = join(scratch, name);
   cpSync(join(ROOT, 'starters', 'checkout'), folder, { recursive: true });
   writeFileSync(join(folder, 'shop.py'), edit(readFileSync(join(folder, 'shop.py'), 'utf8')));
+  writeFileSync(join(folder, 'redlock-chaos.yaml'), SHOP_OPTIONS);
   writeFileSync(join(folder, name), 'redlock-chaos test --infra local\n');
   return join(folder, name);
 };

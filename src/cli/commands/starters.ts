@@ -197,7 +197,8 @@ export const STARTERS: Readonly<Record<string, Starter>> = {
     uses: "redis-py's lock, and its stock in PostgreSQL",
     prepare: "pip install redis 'psycopg[binary]'",
     run: '',
-    lesson: 'It oversells, and the test shows how. The comment in `buy` has the remedy.',
+    lesson:
+      'It can sell one unit twice. The test finds that by comparing two requests at once with\ntwo in turn. The comment in `buy` has the remedy.',
   },
   module: {
     files: ['lock.mjs'],
