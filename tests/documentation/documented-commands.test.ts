@@ -194,9 +194,8 @@ const written =
 const MISSING =
   /is not on the PATH|no Docker engine answers|needs Docker Compose|Connection is closed|does not answer within|the package \S+ is not installed/;
 
-it.each(COMMANDS)('%s', async (documented) => {
-  const [nodes = '', , ...words] = wordsOf(documented);
-  vi.stubEnv('REDLOCK_CHAOS_NODES', nodes);
+/** Runs the command, which may fail only because something is missing here. */
+const expectAccepted = async (words: readonly string[]): Promise<void> => {
   using _printed = vi.spyOn(process.stdout, 'write').mockImplementation(written(() => {}));
   let stderr = '';
   using _said = vi.spyOn(process.stderr, 'write').mockImplementation(
@@ -205,6 +204,14 @@ it.each(COMMANDS)('%s', async (documented) => {
     }),
   );
   process.exitCode = 0;
+  await main([process.execPath, 'redlock-chaos', ...words], SCENARIOS);
+  // 1: it has found what it looks for.
+  if (process.exitCode !== 0 && process.exitCode !== 1) expect(stderr).toMatch(MISSING);
+};
+
+it.each(COMMANDS)('%s', async (documented) => {
+  const [nodes = '', , ...words] = wordsOf(documented);
+  vi.stubEnv('REDLOCK_CHAOS_NODES', nodes);
   // Several write a file of the same name, and nobody does that in one folder.
   const [command, language = ''] = words;
   if (command === 'init') {
@@ -213,7 +220,18 @@ it.each(COMMANDS)('%s', async (documented) => {
   // Only a bare command relies on the `init` before it. Others may be from another page, and must
   // not inherit a starter's options.
   if (words.length > 1) rmSync('redlock-chaos.yaml', { force: true });
-  await main([process.execPath, 'redlock-chaos', ...words], SCENARIOS);
-  // 1: it has found what it looks for.
-  if (process.exitCode !== 0 && process.exitCode !== 1) expect(stderr).toMatch(MISSING);
+  await expectAccepted(words);
+});
+
+it.each(examplesIn('docs/find-races.md', 'yaml'))('the configuration %j', async (example) => {
+  // Most examples show only the options that they explain.
+  const usual = { command: 'python app.py', on: 'postgresql-single' };
+  const given = parse(example);
+  const request = 'request' in given || 'requests' in given ? {} : { request: 'POST /buy' };
+  const missing = Object.entries({ ...usual, ...request }).filter(([name]) => !(name in given));
+  const lines = missing.map(([name, value]) => `${name}: ${value}\n`);
+  writeFileSync('redlock-chaos.yaml', lines.join('') + example);
+  vi.stubEnv('REDLOCK_CHAOS_NODES', '');
+  vi.stubEnv('PASSWORD', 'secret');
+  await expectAccepted(['test']);
 });
