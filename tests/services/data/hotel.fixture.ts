@@ -5,6 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunningCommand } from '../../../src/cli/command.fixture.ts';
+import type { Difference } from '../../../src/model/duty.ts';
 import type { RunResult } from '../../../src/model/verdict.ts';
 import { pathOf } from '../service.fixture.ts';
 
@@ -80,6 +81,8 @@ interface Proof {
   readonly bug: string | undefined;
   /** Each as `request: outcome`. */
   readonly lines: readonly string[];
+  /** Undefined unless the serial check has found the bug. */
+  readonly difference: Difference | undefined;
   readonly folder: string;
 }
 
@@ -111,7 +114,7 @@ export const proofOf = async (command: RunningCommand): Promise<Proof> => {
   const { checks }: RunResult = JSON.parse(readFileSync(join(folder, 'result.json'), 'utf8'));
   const [breach] = checks.flatMap(({ findings }) => findings.flatMap((one) => one.breach ?? []));
   const lines = breach?.proof.map(({ text, outcome }) => `${text}: ${outcome ?? ''}`) ?? [];
-  return { bug: breach?.name, lines, folder };
+  return { bug: breach?.name, lines, difference: breach?.difference, folder };
 };
 
 /** Presses Ctrl-C when the first bug is announced, which saves the time of the remaining trials. */

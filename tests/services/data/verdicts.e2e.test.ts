@@ -29,6 +29,19 @@ it.concurrent('proves the write of a stale holder, and keeps it after Ctrl-C', a
   expect((await redlockChaos('check', folder)).code).toBe(1);
 });
 
+it.concurrent('proves a lost update without an invariant, and shows its values', async () => {
+  const instead = ['--on', 'postgresql-single', '--verify-serial', '--show-values'];
+  using command = new RunningCommand(testOf('lost-update', { instead }));
+  // serial-check.e2e.test.ts waits for whole tests.
+  const { bug, difference } = await stopAtProof(command);
+  expect(bug).toBe('data:race');
+  expect(difference?.rows).toEqual([
+    { what: 'replies', inTurn: '200, 200', atOnce: '200, 200' },
+    { what: 'hotels.vacant', inTurn: '98', atOnce: '99' },
+    { what: 'bookings', inTurn: '2 new rows', atOnce: '2 new rows' },
+  ]);
+});
+
 it.concurrent('passes a service that locks the row that it reads', async () => {
   using command = new RunningCommand(testOf('lost-update', { isMended: true }));
   const { code, bugs, said } = await answerOf(command);

@@ -1,0 +1,174 @@
+// @module-tag long
+/**
+ * The serial check, from the command line, on the routes of front-desk.mjs and without an
+ * invariant.
+ */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, expect, it } from 'vitest';
+import { leftBehind, RunningCommand, redlockChaos } from '../../../src/cli/command.fixture.ts';
+import type { TestFacts } from '../../../src/model/test-facts.ts';
+import { pathOf } from '../service.fixture.ts';
+import { proofOf, stopAtProof } from './hotel.fixture.ts';
+
+const DESK = pathOf('data/front-desk.mjs');
+const MIGRATION = ['--setup', `node '${DESK}' migrate`];
+const POSTGRESQL = ['--on', 'postgresql-single', ...MIGRATION];
+const MYSQL = ['--on', 'mysql', ...MIGRATION];
+const MENDED = ['--env', 'MENDED=1'];
+/** The front desk begins every stored text and every token with this. */
+const MARKER = 'private-';
+
+const withLogin = (send: string) => ({
+  send,
+  prepare: 'curl -sf -c "$COOKIES" -X POST "http://127.0.0.1:$PORT/login"',
+  headers: { 'x-csrf-token': '${csrf}' },
+});
+const EDITS = { rename: withLogin('POST /rename'), move: withLogin('POST /move') };
+const EDITS_AND_REVIEW = { ...EDITS, review: 'POST /review' };
+
+/** @param request the requests of its configuration file */
+const start = (options: readonly string[], request?: object): RunningCommand =>
+  new RunningCommand(
+    [
+      'test',
+      '--json',
+      '--infra',
+      'local',
+      '--settle',
+      '100ms',
+      '--ttl',
+      '1000',
+      ...options,
+      '--',
+      'node',
+      DESK,
+    ],
+    {},
+    request && { 'redlock-chaos.yaml': JSON.stringify({ request }) },
+  );
+
+interface Report {
+  readonly groups?: { readonly bugs: readonly { readonly title: string }[] };
+  readonly test: TestFacts;
+  readonly answer: unknown;
+}
+
+const answerOf = async (command: RunningCommand) => {
+  const { code, stdout, stderr } = await command.finished;
+  if (stdout === '') throw new Error(stderr);
+  const { groups, test, answer }: Report = JSON.parse(stdout);
+  return {
+    verdict: { code, bugs: groups?.bugs.map(({ title }) => title) ?? [] },
+    data: test.data,
+    said: `${stderr}${JSON.stringify(answer)}`,
+  };
+};
+
+/** The output and the files of a command, as far as they have a value of the data. */
+const leaksOf = async (command: RunningCommand): Promise<string[]> => {
+  const { stdout, stderr } = await command.finished;
+  const files = readdirSync(command.folder, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map(({ parentPath, name }) => join(parentPath, name));
+  const texts = {
+    stdout,
+    stderr,
+    ...Object.fromEntries(files.map((file) => [file, readFileSync(file, 'utf8')])),
+  };
+  return Object.entries(texts).flatMap(([name, text]) => (text.includes(MARKER) ? name : []));
+};
+
+// The commands run side by side, so their leftovers can be told only when all have ended.
+afterAll(async () => expect(await leftBehind()).toEqual([]));
+
+it.concurrent('finds the one pair that races, shows no value, and replays it until it is mended', async () => {
+  const reports = ['html', 'markdown', 'junit'];
+  using command = start(
+    [...POSTGRESQL, ...reports.flatMap((name) => ['--report', `${name}=${name}`])],
+    EDITS_AND_REVIEW,
+  );
+  const { verdict, data, said } = await answerOf(command);
+  expect(verdict, said).toEqual({
+    code: 1,
+    bugs: [expect.stringMatching(/^(?:move races with rename|rename races with move)$/)],
+  });
+  expect(data?.pairs).toEqual({ requests: 3, raced: 4, skipped: 2 });
+  for (const file of reports) {
+    expect(readFileSync(join(command.folder, file), 'utf8'), file).toMatch(/stays\.(?:room|guest)/);
+  }
+  expect(await leaksOf(command)).toEqual([]);
+
+  const { folder } = await proofOf(command);
+  using replay = new RunningCommand(['run', '--replay', folder]);
+  const { code, stdout, stderr } = await replay.finished;
+  expect(code, stderr + stdout).toBe(1);
+  expect(stdout).toMatch(/stays\.(?:room|guest)/);
+  expect(await leaksOf(replay)).toEqual([]);
+
+  const mended = await redlockChaos('run', '--replay', folder, ...MENDED);
+  expect(mended.code, mended.stderr + mended.stdout).toBe(0);
+});
+
+it.concurrent('passes the mended requests, and lists the columns that it could not compare', async () => {
+  using command = start([...POSTGRESQL, ...MENDED], EDITS_AND_REVIEW);
+  const { verdict, data, said } = await answerOf(command);
+  expect(verdict, said).toEqual({ code: 0, bugs: [] });
+  expect(data?.serial?.columns).toEqual(['reviews.id', 'reviews.token']);
+});
+
+it.concurrent('finds the same race on MySQL, and shows no value', async () => {
+  using command = start(MYSQL, EDITS);
+  const { difference } = await stopAtProof(command);
+  expect(difference?.ignorable).toEqual([expect.stringMatching(/^column:stays\.(?:room|guest)$/)]);
+  expect(await leaksOf(command)).toEqual([]);
+});
+
+it.concurrent('races each repeated --load on MySQL, and sees the 409 that curl -s hides', async () => {
+  const loads = ['ann', 'bob'].flatMap((guest) => [
+    '--load',
+    `curl -s -X POST http://127.0.0.1:{listen}/claim/${guest}`,
+  ]);
+  using command = start([...MYSQL, ...loads, '--env', 'PORT={listen}', '--verify-serial']);
+  const { verdict, data, said } = await answerOf(command);
+  expect(verdict, said).toEqual({ code: 0, bugs: [] });
+  expect(data?.pairs).toEqual({ requests: 2, raced: 3, skipped: 0 });
+});
+
+const STATE = `printf '{"votes": "%s"}' "$(redis-cli -u "$REDIS_URL" get votes)"`;
+const VOTES = ['--on', 'single', '--request', 'POST /vote', '--state', STATE];
+
+it.concurrent('finds a lost update on Redis in what --state prints', async () => {
+  using command = start([...VOTES, '--show-values']);
+  const { difference } = await stopAtProof(command);
+  expect(difference?.rows).toContainEqual({ what: 'state.votes', inTurn: '2', atOnce: '1' });
+});
+
+it.concurrent('only warns of a deadlock, with the error of the server', async () => {
+  using command = start([
+    ...POSTGRESQL,
+    '--request',
+    'POST /cash/in',
+    '--request',
+    'POST /cash/out',
+  ]);
+  const { verdict, data, said } = await answerOf(command);
+  expect(verdict, said).toEqual({ code: 0, bugs: [] });
+  expect(data?.warnings).toContainEqual(
+    expect.stringMatching(/can fail \(500\) when it overlaps another request: .*deadlock/),
+  );
+});
+
+it.concurrent('gives no verdict if the orders do not repeat, and passes with the option that it names', async () => {
+  const tips = [...POSTGRESQL, '--request', 'POST /tip'];
+  using command = start(tips);
+  const { verdict, said } = await answerOf(command);
+  expect(verdict, said).toEqual({ code: 3, bugs: [] });
+  expect(said).toContain(
+    'the rows of traces vary. If that is harmless, add --ignore table:traces.',
+  );
+
+  using ignoring = start([...tips, '--ignore', 'table:traces']);
+  const second = await answerOf(ignoring);
+  expect(second.verdict, second.said).toEqual({ code: 0, bugs: [] });
+});
