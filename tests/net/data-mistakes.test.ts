@@ -127,6 +127,30 @@ const MISTAKES: Readonly<Record<string, Mistake>> = {
     advice: 'Make its writes in one transaction',
     marks: [['INSERT INTO tickets', 'never arrives']],
   },
+  'lost-field': {
+    title: 'move races with rename',
+    advice: 'Read it with SELECT … FOR UPDATE',
+    marks: [
+      ['SELECT room FROM stays', "does not see c2's write"],
+      ['UPDATE stays SET guest', 'the conflicting write'],
+    ],
+  },
+  'lost-update-in-state': {
+    title: 'POST /vote races with itself',
+    advice: 'an atomic command such as INCR',
+    marks: [
+      ['GET votes', "does not see c1's write"],
+      ['SET votes', 'the conflicting write'],
+    ],
+  },
+  'resent-command': {
+    title: 'POST /vote: a write is repeated when its reply is lost',
+    advice: 'Store an id of the request',
+    marks: [
+      ['INCR votes', 'the server has carried it out'],
+      ['INCR votes', 'the same write again'],
+    ],
+  },
   'in-turn': {
     title: 'The invariant fails even when calls run one after the other',
     advice: 'No lock can prevent that',
