@@ -49,7 +49,7 @@ describe('a lost update', () => {
     const answer = await raceOf(buying(true, ({ insert }) => insert('orders', { buyer: 'ann' })));
     expect(answer).toEqual({
       result: 'broken',
-      output: 'no serial order gives this result: see shop.stock',
+      output: 'it found a difference in shop.stock',
       tables: ['shop'],
       difference: {
         rows: [
@@ -114,7 +114,7 @@ describe('a request that meets a conflict', () => {
   it('must not be accepted, even if the rows are right', async () => {
     expect(await raceOf(claiming(() => 200))).toMatchObject({
       result: 'broken',
-      output: expect.stringMatching(/see the replies$/),
+      output: expect.stringMatching(/in the replies$/),
       difference: { rows: [{ inTurn: '200, 409', atOnce: '200, 200' }], ignorable: [] },
     });
   });
@@ -138,7 +138,7 @@ describe('a request that meets a conflict', () => {
     expect(await raceOf(claim)).toMatchObject({
       result: 'holds',
       warning: expect.stringContaining(
-        `can ${words} (${status}) and still change data: see orders`,
+        `can ${words} (${status}) after some of its writes. That shows in orders`,
       ),
     });
   });
@@ -370,7 +370,9 @@ describe('a command with several HTTP requests', () => {
     };
     expect(await new Application({ handlers: [readThenWrite], areCommands: true }).race()).toEqual({
       ...PASSES,
-      warning: expect.stringMatching(/HTTP requests of two clients alternate: see shop\.stock/),
+      warning: expect.stringMatching(
+        /HTTP requests of two clients alternate\. The difference is in shop\.stock/,
+      ),
     });
   });
 
