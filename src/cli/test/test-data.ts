@@ -21,6 +21,7 @@ import type { DataShare } from './choose-test-runs.ts';
 import type { TestContext } from './test-context.ts';
 
 const MOST_WARNINGS = 8;
+const NEEDS_LOAD = 'the test of a lock needs --load';
 
 const firstOf = (warnings: readonly string[]): string[] =>
   warnings.length > MOST_WARNINGS + 1
@@ -115,16 +116,21 @@ export const testData = async (
         ...(warnings.size > 0 && { warnings: firstOf([...warnings]) }),
       }),
   };
-  await sweep.race();
-  // The situations that the planned faults cover, such as a paused holder.
-  const asked = await sweep.planFaults();
-  if (signal.aborted) return;
-
   const skipLock = (reason: string, lockError?: string): void => {
     record.skipLock(reason, lockError);
     // The report of a `--shard` part must say which part it is, even if it runs no scenario.
     if (flags.shard) context.record.shard = partWithoutRuns({ ...flags, shard: flags.shard });
   };
+  // The scenarios of a lock run a command again and again, and cannot send a `--request`. This is
+  // noted now, so that a test that runs out of time does not list them as still to do.
+  const { load, requests } = service.source.service ?? {};
+  const lacksLoad = requests !== undefined && load === undefined && !flags.delivery;
+  if (lacksLoad) skipLock(NEEDS_LOAD);
+  await sweep.race();
+  // The situations that the planned faults cover, such as a paused holder.
+  const asked = await sweep.planFaults();
+  if (signal.aborted) return;
+
   const testLockIfUseful = async (): Promise<void> => {
     // A race breaks the data without any fault, so the user must fix that first.
     if (sweep.hasRace) return skipLock(RACE_FIRST);
@@ -139,9 +145,7 @@ export const testData = async (
     if (!sweep.showsLock && !isRequired) {
       return skipLock('the service has no lease to lose and no jobs');
     }
-    // The scenarios of a lock run a command again and again, and cannot send a `--request`.
-    const { load, requests } = service.source.service ?? {};
-    if (requests && load === undefined) return skipLock('the test of a lock needs --load');
+    if (lacksLoad) return;
     // For a service that works in a loop of its own, each scenario checks the invariant too. For
     // any other, the scenarios of the situations in `asked` can be left out.
     const share: DataShare = calls.loop ? { calls } : { asked };

@@ -132,7 +132,8 @@ const withDifferences = (failures: readonly Numbered<'verify'>[]): Numbered<'ver
       return broken.every(({ invariant }) => invariant === SERIAL_CHECK) ? failure : [];
     }
     const difference = broken.find((other) => other.difference)?.difference;
-    return { ...failure, ...(difference && { difference }) };
+    // Ignoring a column would not make the invariant hold.
+    return { ...failure, ...(difference && { difference: { ...difference, ignorable: [] } }) };
   });
 
 export class DataCheck implements Checker {

@@ -78,7 +78,7 @@ export const testFactsSchema = z.object({
             .object({
               requests: count,
               raced: count,
-              skipped: count.describe('pairs that share no table or key that one of them writes'),
+              skipped: count.describe('pairs that share no table or key that one of them changes'),
             })
             .describe('present with several requests'),
         ),

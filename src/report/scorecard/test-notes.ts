@@ -121,7 +121,7 @@ const scopeInWords = ({ pairs, serial }: Partial<DataFacts> = {}): string[] => {
     servers.length > 0 && `the data on ${list(servers)} (add --state)`,
   ].filter(Boolean);
   const skipped = pairs?.skipped
-    ? ` and skipped ${pairs.skipped}, in which neither request writes a table or key that the other uses`
+    ? ` and skipped ${pairs.skipped}, in which neither request changes a table or key that the other uses`
     : '';
   return [
     ...(pairs ? [`The test raced ${plural(pairs.raced, 'pair')} of requests${skipped}.`] : []),

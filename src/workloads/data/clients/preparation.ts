@@ -14,6 +14,7 @@ import { duration, list } from '../../../model/phrases.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Shell } from '../../../testbed/shell.ts';
 import { readExit } from '../calls/invariants.ts';
+import { contentTypeOf } from './send-http.ts';
 
 const PREPARATION_LIMIT: Millis = 60_000;
 const ASSIGNMENT = /^(?:export )?([A-Za-z_][\w.-]*)=(.*?)\r?$/gm;
@@ -122,8 +123,27 @@ const decoded = (value: string): string => {
   }
 };
 
+/** Gets a value, and the text in front of its place. */
+type Escape = (value: string, before: string) => string;
+
+/** A CSRF token often has a `+`, which would otherwise arrive as a space. */
+const inForm: Escape = (value, before) =>
+  before.endsWith('=') ? encodeURIComponent(value) : value;
+
+/** Outside a string, the value is itself JSON, such as a number. */
+const inJson: Escape = (value, before) => {
+  const isInString = before.replaceAll(/\\./g, '').split('"').length % 2 === 0;
+  return isInString ? JSON.stringify(value).slice(1, -1) : value;
+};
+
+const escapeOfBody = (contentType: string): Escape | undefined => {
+  if (/json/i.test(contentType)) return inJson;
+  return /urlencoded/i.test(contentType) ? inForm : undefined;
+};
+
 /**
- * Replaces each `${NAME}` by a prepared value, a cookie or a variable, and adds the cookies.
+ * Replaces each `${NAME}` by a prepared value, a cookie or a variable, and adds the cookies. A
+ * value is escaped as its place requires: in a JSON string, a form field or a query parameter.
  * @throws PreparationError if a name has no value
  */
 export const filledRequest = (
@@ -137,10 +157,10 @@ export const filledRequest = (
     ...cookies.map(([cookie, value]) => [cookie, decoded(value)] as const),
     ...Object.entries(prepared.values),
   ]);
-  const fill = (text: string): string =>
-    text.replaceAll(REFERENCE, (reference, key: string) => {
+  const fill = (text: string, escaped: Escape = (value) => value): string =>
+    text.replaceAll(REFERENCE, (reference, key: string, position: number) => {
       const value = own.get(key) ?? (Object.hasOwn(variables, key) ? variables[key] : undefined);
-      if (value !== undefined) return value;
+      if (value !== undefined) return escaped(value, text.slice(0, position));
       const given = own.size > 0 ? ` It has ${list([...own.keys()])}.` : '';
       throw new PreparationError(`the request "${name}" uses ${reference}, which has no value`, {
         hint: `Let its preparation print a line such as ${key}=abc, or set that variable.${given}`,
@@ -149,11 +169,11 @@ export const filledRequest = (
   const cookie = cookies.map((pair) => pair.join('=')).join('; ');
   return {
     method,
-    path: fill(path),
+    path: fill(path, (value, before) => (before.includes('?') ? inForm(value, before) : value)),
     headers: {
       ...(cookie && { cookie }),
       ...Object.fromEntries(Object.entries(headers).map(([key, value]) => [key, fill(value)])),
     },
-    ...(body !== undefined && { body: fill(body) }),
+    ...(body !== undefined && { body: fill(body, escapeOfBody(contentTypeOf({ headers, body }))) }),
   };
 };

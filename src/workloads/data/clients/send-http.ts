@@ -39,8 +39,10 @@ export const answerIn = (response: IncomingMessage): Promise<HttpAnswer | undefi
     });
   });
 
-const contentTypeOf = (body: string): string =>
-  /^\s*[[{]/.test(body) ? 'application/json' : 'application/x-www-form-urlencoded';
+/** The type that the user has given, or else the one that the body looks like. */
+export const contentTypeOf = ({ headers = {}, body = '' }: Partial<HttpRequest>): string =>
+  Object.entries(headers).find(([name]) => name.toLowerCase() === 'content-type')?.[1] ??
+  (/^\s*[[{]/.test(body) ? 'application/json' : 'application/x-www-form-urlencoded');
 
 /** Escapes what may not stand in a request line, and leaves existing escapes alone. */
 const escapedPath = (path: string): string => path.replaceAll(/[^!-~]+/g, encodeURIComponent);
@@ -70,7 +72,7 @@ export const sendHttp = async (
         accept: '*/*',
         'user-agent': 'redlock-chaos',
         ...(body !== undefined && {
-          'content-type': contentTypeOf(body),
+          'content-type': contentTypeOf({ body }),
           'content-length': Buffer.byteLength(body),
         }),
         ...headers,

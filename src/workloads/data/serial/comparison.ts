@@ -40,6 +40,10 @@ const repliesFit = (trial: Result, sample: Result, clientOf: ClientOf): boolean 
     );
   });
 
+/** How many of its calls were accepted, or have written in spite of their failure. */
+const effectsOf = ({ calls }: Result): number =>
+  calls.filter(({ outcome, writes }) => outcome === 'accepted' || writes.length > 0).length;
+
 /** Undefined if a sample explains the trial. */
 export const mismatchOf = (
   trial: Result,
@@ -49,14 +53,24 @@ export const mismatchOf = (
   const all = [{ calls: [], changes: [] }, ...samples];
   const fitting = all.filter((sample) => repliesFit(trial, sample, clientOf));
   const complete = all.filter(({ calls }) => calls.length === trial.calls.length);
-  const [closest] = ([fitting, complete].find(({ length }) => length > 0) ?? all)
-    .map((sample) => ({ sample, differing: differingChanges(trial.changes, sample.changes) }))
-    .toSorted(
-      (one, other) =>
-        one.differing.length - other.differing.length ||
-        other.sample.calls.length - one.sample.calls.length,
-    );
-  if (!closest || (fitting.length > 0 && closest.differing.length === 0)) return undefined;
+  const candidates = ([fitting, complete].find(({ length }) => length > 0) ?? all).map(
+    (sample) => ({
+      sample,
+      differing: differingChanges(trial.changes, sample.changes),
+      missingEffects: Math.abs(effectsOf(trial) - effectsOf(sample)),
+    }),
+  );
+  if (fitting.length > 0 && candidates.some(({ differing }) => differing.length === 0)) {
+    return undefined;
+  }
+  // A failed call that has written is best compared with an order in which it takes part.
+  const [closest] = candidates.toSorted(
+    (one, other) =>
+      one.missingEffects - other.missingEffects ||
+      one.differing.length - other.differing.length ||
+      other.sample.calls.length - one.sample.calls.length,
+  );
+  if (!closest) return undefined;
   return {
     nearest: closest.sample,
     tables: tablesOf(closest.differing),

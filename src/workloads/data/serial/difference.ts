@@ -113,7 +113,7 @@ const linesOf = (inTurn: Result, atOnce: Result, showsValues: boolean) => {
   return { differing: [...byName.values()].map(([line]) => line), context };
 };
 
-/** A reply that a client has got many times in a row is listed once, as in `409 (5 times)`. */
+/** A reply that a client has got many times in a row is listed once, as in `5 times 409`. */
 const repliesInWords = (calls: readonly ObservedCall[]): string => {
   const runs: ObservedCall[][] = [];
   for (const call of calls) {
@@ -124,9 +124,7 @@ const repliesInWords = (calls: readonly ObservedCall[]): string => {
   }
   return runs
     .flatMap((run) =>
-      run.length > 2
-        ? `${run[0]?.inShort} (${run.length} times)`
-        : run.map(({ inShort }) => inShort),
+      run.length > 2 ? `${run.length} times ${run[0]?.inShort}` : run.map(({ inShort }) => inShort),
     )
     .join(', ');
 };

@@ -42,13 +42,18 @@ export const interleaves = (names: readonly string[], what: string): string =>
 export const afterKill = (name: string, what: string): string =>
   `When an instance dies during "${name}" and its client retries, the request can be half done. That shows in ${what}. If nothing repairs that later, it is a bug, and an invariant would prove it.`;
 
+const failureInWords = ({ outcome, inShort }: ObservedCall): string => {
+  if (outcome === 'refused') return 'be refused';
+  return outcome === 'unknown' ? `fail (${inShort})` : 'have one of its HTTP requests fail';
+};
+
 export const leftBehind = (
   name: string,
-  { outcome, inShort }: ObservedCall,
+  call: ObservedCall,
   fault: DataFault,
   what: string,
 ): string =>
-  `When ${fault === 'race' ? 'it overlaps another request' : 'a fault hits it'}, "${name}" can ${outcome === 'refused' ? 'be refused' : 'fail'}${outcome === 'accepted' ? ' in part' : ` (${inShort})`} after some of its writes. That shows in ${what}. If that is wrong, an invariant would prove it.`;
+  `When ${fault === 'race' ? 'it overlaps another request' : 'a fault hits it'}, "${name}" can ${failureInWords(call)} after some of its writes. That shows in ${what}. If that is wrong, an invariant would prove it.`;
 
 export const deletedTwice = (names: readonly string[]): string =>
   `Two clients can both succeed with ${pairInWords(names)} at once, although one is refused when they take turns. The data is the same.`;
