@@ -156,9 +156,11 @@ const lockAt = (acquire: Exchange, later: readonly Exchange[]): CallLock[] => {
   );
   const lease = changes.findLast((change) => change.key === key && change.ttl !== undefined)?.ttl;
   // The last write to a lock's key deletes it, or is a script that may do so. A key that the call
-  // never releases is a marker or data.
-  const isReleased =
-    lastWrite && (useOf(lastWrite) === 'unknown' || /^(?:DEL|UNLINK)/.test(lastWrite.shape));
+  // never releases is a marker or data, and so is one to which that script gives a new value.
+  const mayDelete = (write: Exchange): boolean =>
+    useOf(write) === 'unknown' &&
+    write.changes.findLast((change) => change.key === key)?.what !== 'overwritten';
+  const isReleased = lastWrite && (mayDelete(lastWrite) || /^(?:DEL|UNLINK)/.test(lastWrite.shape));
   return isReleased ? [{ acquire, release: lastWrite, key, lease }] : [];
 };
 

@@ -40,6 +40,8 @@ export interface DifferenceRow {
 /** How requests at once have ended, beside the most similar order of one after the other. */
 export interface Difference {
   readonly rows: readonly DifferenceRow[];
+  /** The result in `atOnce` came with a fault, such as a pause or a lost reply. */
+  readonly hasFault?: true;
   /** The names of the requests in that order. */
   readonly order: readonly string[];
   /** The values of `--ignore` that would accept it, such as `column:orders.views`. May be empty. */

@@ -170,6 +170,7 @@ const difference = z
         atOnce: z.string().describe('at once; values of rows only with --show-values'),
       }),
     ),
+    hasFault: z.exactOptional(z.literal(true).describe('the result in atOnce came with a fault')),
     order: z
       .array(z.string())
       .describe('the names of the requests, in the order that inTurn shows'),

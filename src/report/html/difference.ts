@@ -1,11 +1,12 @@
 /** Renders the table that compares requests at once with the same requests one after the other. */
 
 import type { Difference } from '../../model/duty.ts';
-import { DIFFERENCE_HEADINGS, orderInWords } from '../outcome/difference-in-words.ts';
+import { headingsOf, orderInWords } from '../outcome/difference-in-words.ts';
 import { html } from './text.ts';
 
 export const differenceHtml = (difference: Difference): string => {
-  const headings = [DIFFERENCE_HEADINGS.inTurn, DIFFERENCE_HEADINGS.atOnce].map(
+  const titles = headingsOf(difference);
+  const headings = [titles.inTurn, titles.atOnce].map(
     (heading) => `<th scope="col">${heading}</th>`,
   );
   const rows = difference.rows.map(

@@ -11,20 +11,20 @@ import { shellWords } from '../../model/shell-words.ts';
 import { padTo, widthOf } from '../text/columns.ts';
 import { escapeText } from '../text/escape.ts';
 
-export const DIFFERENCE_HEADINGS: DifferenceRow = {
+export const headingsOf = ({ hasFault }: Difference): DifferenceRow => ({
   what: '',
   inTurn: 'one after the other',
-  atOnce: 'at once',
-};
+  atOnce: hasFault ? 'with the fault' : 'at once',
+});
 
 export const COLUMN_GAP = '   ';
 
 /** The three cells of the headings, and then those of each row. */
 export const differenceCells = (
-  { rows }: Difference,
+  difference: Difference,
   escapeCell: (text: string) => string,
 ): string[][] =>
-  [DIFFERENCE_HEADINGS, ...rows].map(({ what, inTurn, atOnce }) =>
+  [headingsOf(difference), ...difference.rows].map(({ what, inTurn, atOnce }) =>
     [what, inTurn, atOnce].map((cell) => escapeCell(cell)),
   );
 
@@ -49,7 +49,7 @@ export const orderInWords = ({ order }: Difference): string[] =>
   new Set(order).size < 2
     ? []
     : [
-        `"One after the other" shows ${order.join(', then ')}. No other order gives the result of "at once" either.`,
+        `"One after the other" shows ${order.join(', then ')}. No other order gives the result on the right either.`,
       ];
 
 export const IGNORE_OFFER = 'If that difference is harmless, add';

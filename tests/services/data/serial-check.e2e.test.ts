@@ -144,6 +144,12 @@ it.concurrent('finds a lost update on Redis in what --state prints', async () =>
   expect(difference?.rows).toContainEqual({ what: 'state.votes', inTurn: '2', atOnce: '1' });
 });
 
+it.concurrent('passes the mended service on Redis', async () => {
+  using command = start([...VOTES, ...MENDED]);
+  const { verdict, said } = await answerOf(command);
+  expect(verdict, said).toEqual({ code: 0, bugs: [] });
+});
+
 it.concurrent('only warns of a deadlock, with the error of the server', async () => {
   using command = start([
     ...POSTGRESQL,

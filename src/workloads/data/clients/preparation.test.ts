@@ -110,5 +110,20 @@ describe('a preparation', () => {
     const failed = prepareWith(() => ({ end: 7, output: 'no cart\ntoken=s3cret\n' }));
     await expect(failed).rejects.toThrow(PreparationError);
     await expect(failed).rejects.toThrow(/^--prepare failed \(.*no cart\)$/);
+    const output = '{"token":"s3cret","error":"no cart"}';
+    await expect(prepareWith(() => ({ end: 7, output }))).rejects.toThrow(
+      '{"token":"…","error":"no cart"}',
+    );
   });
+});
+
+it.each([
+  [{ path: '/a/${dir}?q=${token}' }, { path: '/a/b/c?q=x%2B%22y' }],
+  [{ body: 'csrf=${token}' }, { body: 'csrf=x%2B%22y' }],
+  [{ body: '{"a": "${token}", "b": ${id}}' }, { body: '{"a": "x+\\"y", "b": 7}' }],
+  [{ body: 'a=${token}', headers: { 'Content-Type': 'text/plain' } }, { body: 'a=x+"y' }],
+])('escapes a value as its place in %j requires', (parts, expected) => {
+  const prepared = { ...UNPREPARED, values: { dir: 'b/c', token: 'x+"y', id: '7' } };
+  const request = { method: 'POST', path: '/', ...parts };
+  expect(filledRequest('pay', request, prepared, {})).toMatchObject(expected);
 });

@@ -69,6 +69,12 @@ export const cookiesIn = (file: string): Values =>
       .map((fields) => fields.slice(5)),
   );
 
+/**
+ * An error message in JSON should stay readable, so only values without a space are hidden there.
+ */
+const withoutTokens = (output: string): string =>
+  output.replaceAll(ASSIGNMENT, '').replaceAll(/(": *)"[^"\s]{6,}"/g, '$1"…"');
+
 interface Preparation {
   readonly command: string;
   /** What an error calls it. */
@@ -100,8 +106,7 @@ export const runPreparation = async (
       });
     });
   if (end !== 0) {
-    // The lines with values may have tokens.
-    const ending = readExit({ end, output: output.replaceAll(ASSIGNMENT, '') }).output;
+    const ending = readExit({ end, output: withoutTokens(output) }).output;
     throw new PreparationError(`${name} failed (${ending})`, {
       hint: 'It runs before each trial, on the data of --setup, and must exit with 0.',
     });

@@ -13,7 +13,7 @@ import { RIVAL, VICTIM } from '../../../model/trial.ts';
 import type { SavedData } from '../../../testbed/stores.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { restoreData } from '../calls/restore-data.ts';
-import type { LearnedRequest, Learning } from './learn-request.ts';
+import type { LearnedRequest, Learning } from './learning.ts';
 
 type Attempt = Pick<LearnedRequest, 'index' | 'first' | 'hasChangedData'>;
 

@@ -17,12 +17,8 @@ import { AS_IN_TURN } from '../serial/serial-words.ts';
 import { checkEffects } from './check-effects.ts';
 import { accessOf } from './data-access.ts';
 import { DataChanges } from './data-changes.ts';
-import {
-  type LearnedRequest,
-  type Learning,
-  learnFirstRequest,
-  learnFurtherRequest,
-} from './learn-request.ts';
+import { learnFirstRequest, learnFurtherRequest } from './learn-request.ts';
+import type { LearnedRequest, Learning } from './learning.ts';
 
 /** Beside calls that take longer than this, waiting for `--settle` after each costs little. */
 const QUICK_CALL: Millis = 100;

@@ -12,22 +12,21 @@
 import { withoutBackground } from '../../../history/background.ts';
 import { lastingWrites } from '../../../history/call-effects.ts';
 import { signatureOf } from '../../../history/call-requests.ts';
-import type { Exchange } from '../../../history/traffic.ts';
-import type { CallProfile, CallRequest } from '../../../model/data.ts';
+import type { CallRequest } from '../../../model/data.ts';
 import { startLimitOf } from '../../../model/service.ts';
 import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import { RIVAL, VICTIM } from '../../../model/trial.ts';
 import { asStoreError, type SavedData, StoreError } from '../../../testbed/stores.ts';
-import type { AppCall, Calls, FinishedCall, Rhythm } from '../calls/calls.ts';
+import type { AppCall, FinishedCall, Rhythm } from '../calls/calls.ts';
 import { COPIES, type DataBed } from '../calls/data-bed.ts';
 import { failureAmong } from '../calls/invariants.ts';
 import { endOfLoading } from '../calls/readiness.ts';
 import { restoreData } from '../calls/restore-data.ts';
 import { PreparationError } from '../clients/preparation.ts';
 import { refuseIfOnlyRequest } from './check-effects.ts';
-import type { DataChanges } from './data-changes.ts';
 import { learnRestore, NoRestoreError, type WarmCalls } from './learn-restore.ts';
 import { learnRhythm, longestGap } from './learn-rhythm.ts';
+import type { LearnedRequest, Learning } from './learning.ts';
 import { beginOf, profileOfCall, requestsOfEveryCall } from './places.ts';
 
 /** The instances that make the first calls on fresh data. The invariants are checked after each. */
@@ -35,28 +34,6 @@ export const FIRST_CALLERS = [VICTIM, RIVAL, VICTIM] as const;
 
 /** An instance that computes for longer than this after it has begun to answer is just busy. */
 const LONGEST_LOADING: Millis = 60_000;
-
-export interface Learning {
-  readonly bed: DataBed;
-  readonly calls: Calls;
-  readonly changes: DataChanges;
-  /** The name under which the calls go into the run's history. */
-  readonly step: string;
-}
-
-export interface LearnedRequest {
-  /** Its position among the requests of the test. */
-  readonly index: number;
-  readonly profile: CallProfile;
-  /** Its first call on the data of `--setup`. */
-  readonly first: FinishedCall;
-  /** Whether that call has changed the data. Undefined if the test cannot tell. */
-  readonly hasChangedData: boolean | undefined;
-  /** What its calls have sent to the servers, also on other data. */
-  readonly sent: readonly Exchange[];
-  /** It has no effect by itself. */
-  readonly isIdle?: true;
-}
 
 /** The first call of a request, which has returned. */
 interface FirstCall {

@@ -150,7 +150,7 @@ export class Application {
     const finish = (): ObservedCall => {
       while (!isDone) advance();
       this.#pass(40);
-      return { side, instance, writes, ...replyOfSteps(steps) };
+      return { side, instance, writes, reads: ['shop'], ...replyOfSteps(steps) };
     };
     return { advance, finish };
   }
@@ -168,7 +168,7 @@ export class Application {
   readonly #play: PlayOrder = async ({ calls, turns, idleFor }) => {
     this.played += 1;
     this.#tables = SETUP;
-    if (idleFor !== undefined) {
+    if (idleFor !== undefined && calls.length === 0) {
       this.#pass(idleFor);
       return [this.#observe([])];
     }
@@ -182,6 +182,7 @@ export class Application {
     const ended: ObservedCall[] = [];
     return running.map(({ finish }) => {
       ended.push(finish());
+      if (ended.length === 1) this.#pass(idleFor ?? 0);
       return this.#observe(ended);
     });
   };

@@ -18,3 +18,7 @@ it.each(['secret', '{"a":1}\nsecret', '{"a":"secret"'])(
     expect(() => stateIn(output)).toThrow(/^--state printed something other than JSON$/);
   },
 );
+
+it('reads one document from mongoexport as a list, like two', () => {
+  expect(stateIn('{"_id":1}\n')).toEqual([{ _id: 1 }]);
+});

@@ -5,6 +5,7 @@
 
 import { abortedAfter } from '../../../model/deadline.ts';
 import { UsageError } from '../../../model/errors.ts';
+import { isRecord } from '../../../model/is-record.ts';
 import { duration } from '../../../model/phrases.ts';
 import { hasInvariant, type ServiceOptions } from '../../../model/service.ts';
 import type { ReadChanges } from '../../../model/table-changes.ts';
@@ -36,7 +37,8 @@ const parsed = (text: string): { readonly value: unknown } | undefined => {
 export const stateIn = (output: string): unknown => {
   const text = output.replace(/^\uFEFF/, '');
   const whole = parsed(text);
-  if (whole) return whole.value;
+  // A collection with a single document is still a list.
+  if (whole) return isRecord(whole.value) && '_id' in whole.value ? [whole.value] : whole.value;
   const lines = text.split('\n').filter((line) => line.trim() !== '');
   const values = lines.map(parsed);
   if (values.every((line) => line !== undefined)) return values.map(({ value }) => value);

@@ -83,9 +83,27 @@ describe('a difference', () => {
     ['was accepted after half of them', callOf(2, 'accepted', 'INSERT orders'), false],
   ])('is judged rightly beside a call that %s', (_, call, isExcused) => {
     const trial = sold(1, 2, FIRST, call);
-    expect(unfinishedWriterOf(trial, SAMPLES, mismatchIn(trial))).toBe(
+    expect(unfinishedWriterOf(trial, SAMPLES, mismatchIn(trial), bySide)).toBe(
       isExcused ? call : undefined,
     );
+  });
+
+  it('is a bug if two accepted calls have made it, whatever a refused try has logged', () => {
+    const refused = callOf(2, 'refused', 'INSERT audit');
+    const excuseOf = (units: number, other = SECOND) => {
+      const { calls, changes } = sold(units, 2, FIRST, refused, other);
+      const trial = { calls, changes: [...changes, newRow('audit', {})] };
+      return unfinishedWriterOf(trial, SAMPLES, mismatchIn(trial), bySide);
+    };
+    expect(excuseOf(1)).toBeUndefined();
+    expect(excuseOf(2)).toBe(refused);
+    expect(excuseOf(1, { ...SECOND, reads: ['audit'] })).toBe(refused);
+  });
+
+  it('is only a warning if it is the row that a failed call has not got to', () => {
+    const failed = callOf(1, 'unknown', 'UPDATE shop');
+    const trial = sold(2, 1, failed, SECOND);
+    expect(unfinishedWriterOf(trial, SAMPLES, mismatchIn(trial), bySide)).toBe(failed);
   });
 
   it('may come from a rare job only if its table has had an unusual write', () => {

@@ -97,6 +97,50 @@ const hasFullEffect = (call: ObservedCall, usual: ObservedCall): boolean => {
   return expected.sort().join() === shapesOf(call.writes).sort().join();
 };
 
+/** Whether the call was refused or has failed after only some of its writes. */
+const isUnfinished = (call: ObservedCall, samples: readonly Result[]): boolean => {
+  const successful = samples
+    .flatMap(({ calls }) => calls)
+    .filter(({ side, outcome }) => side === call.side && outcome === 'accepted');
+  const hasFailed =
+    call.outcome !== 'accepted' ||
+    failedStepsOf(call) > Math.max(0, ...successful.map(failedStepsOf));
+  const isComplete =
+    call.outcome !== 'refused' && successful.some((usual) => hasFullEffect(call, usual));
+  return hasFailed && !isComplete;
+};
+
+/** The name of a changed table may have its schema in front. */
+const writesTo = ({ writes }: ObservedCall, name: string): boolean =>
+  writes.some(({ table }) => table === undefined || name.split('.').includes(table));
+
+/**
+ * Whether the other calls differ from every serial order by themselves, in tables that they write
+ * and the unfinished call does not. That holds only if they have read nothing that it wrote.
+ */
+const haveRacedBeside = (
+  unfinished: ObservedCall,
+  trial: Result,
+  samples: readonly Result[],
+  clientOf: ClientOf,
+): boolean => {
+  const others = trial.calls.filter((call) => !isUnfinished(call, samples));
+  const hasMisledThem = others.some(({ reads }) =>
+    reads.some((name) => writesTo(unfinished, name)),
+  );
+  const inTheirTables = ({ calls, changes }: Result): Result => ({
+    calls,
+    changes: changes.filter(
+      ({ table }) => !writesTo(unfinished, table) && others.some((call) => writesTo(call, table)),
+    ),
+  });
+  return (
+    others.length > 1 &&
+    !hasMisledThem &&
+    mismatchOf(inTheirTables(trial), samples.map(inTheirTables), clientOf) !== undefined
+  );
+};
+
 /**
  * The call that may have left the data half done, because it was refused or has failed after some
  * of its writes. Its rows, like a cancelled order or an audit entry, prove no bug, and neither do
@@ -107,27 +151,16 @@ export const unfinishedWriterOf = (
   trial: Result,
   samples: readonly Result[],
   { tables, hasOtherReplies }: Mismatch,
+  clientOf: ClientOf,
 ): ObservedCall | undefined => {
-  // A name may have its schema in front.
-  const comparedTables = [
-    ...tables,
-    ...tablesOf(samples.flatMap(({ changes }) => changes)),
-  ].flatMap((name) => name.split('.'));
-  return trial.calls.find((call) => {
-    const successful = samples
-      .flatMap(({ calls }) => calls)
-      .filter(({ side, outcome }) => side === call.side && outcome === 'accepted');
-    const hasFailed =
-      call.outcome === 'accepted'
-        ? failedStepsOf(call) > Math.max(0, ...successful.map(failedStepsOf))
-        : !hasOtherReplies;
-    const hasWritten = call.writes.some(
-      ({ table }) => table === undefined || comparedTables.includes(table),
-    );
-    const isComplete =
-      call.outcome !== 'refused' && successful.some((usual) => hasFullEffect(call, usual));
-    return hasFailed && hasWritten && !isComplete;
-  });
+  const compared = [...tables, ...tablesOf(samples.flatMap(({ changes }) => changes))];
+  return trial.calls.find(
+    (call) =>
+      isUnfinished(call, samples) &&
+      (call.outcome === 'accepted' || !hasOtherReplies) &&
+      compared.some((name) => writesTo(call, name)) &&
+      !haveRacedBeside(call, trial, samples, clientOf),
+  );
 };
 
 /**

@@ -73,7 +73,7 @@ it('lists both columns of replies in the serial order, and counts the repeats', 
   const calls = [callOf(1), ...Array.from({ length: 5 }, () => callOf(2, 'refused')), callOf(2)];
   const mismatch = { nearest, tables: [], hasOtherReplies: true };
   expect(differenceOf({ calls, changes: [] }, mismatch, { nameOf, showsValues: false })).toEqual({
-    rows: [{ what: 'replies', inTurn: '200, 409', atOnce: '409 (5 times), 200, 200' }],
+    rows: [{ what: 'replies', inTurn: '200, 409', atOnce: '5 times 409, 200, 200' }],
     order: ['cancel', 'pay'],
     ignorable: [],
   });

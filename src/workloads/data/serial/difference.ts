@@ -164,6 +164,6 @@ export const differenceInWords = ({ rows }: Difference, { hasOtherReplies }: Mis
       rows.slice(1).flatMap(({ what, inTurn, atOnce }) => (inTurn === atOnce ? [] : what)),
     ),
   ];
-  const more = names.length - MOST_NAMED;
-  return list(more > 1 ? [...names.slice(0, MOST_NAMED), `${more} more`] : names) || 'the data';
+  const named = names.length > MOST_NAMED + 1 ? [...names.slice(0, MOST_NAMED), 'more'] : names;
+  return list(named) || 'the data';
 };

@@ -26,6 +26,8 @@ export interface ObservedWrite {
 export interface ObservedCall extends PlannedCall, Omit<CallReply, 'inFull'> {
   /** They may include another call's writes, if both calls were in one instance. */
   readonly writes: readonly ObservedWrite[];
+  /** The tables on whose rows its queries depend, which leaves out a plain INSERT. */
+  readonly reads: readonly string[];
 }
 
 export interface Observation {

@@ -37,5 +37,6 @@ export const callOf = (
   outcome,
   inShort: STATUSES[outcome],
   steps: [{ from: 0, to: 1, outcome }],
+  reads: writes.flatMap((shape) => /^UPDATE (.+)/.exec(shape)?.[1] ?? []),
   writes: writes.map((shape) => ({ shape, table: shape.split(' ')[1] })),
 });

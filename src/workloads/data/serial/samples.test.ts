@@ -18,7 +18,7 @@ const newSamples = (): Samples =>
         { name: 'import', command: './import' },
       ],
     },
-    Date.UTC(2030, 0, 1),
+    () => Date.UTC(2030, 0, 1),
   );
 
 const observed = (values: TableRow, calls: ObservedCall[] = CALLS): Observation => ({

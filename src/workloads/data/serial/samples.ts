@@ -21,6 +21,8 @@ interface Sample extends Result {
   readonly order: SerialOrder;
   /** Equal for samples that should have the same result. */
   readonly kind: string;
+  /** It has changed something that the user ignores. */
+  readonly hasIgnoredChanges: boolean;
 }
 
 /** Samples of the same order have differed, even after all that varies anyway was left out. */
@@ -66,16 +68,18 @@ const irregularitiesIn = (alike: readonly [Sample, ...Sample[]]): Irregularity[]
 export class Samples {
   readonly #options: ServiceOptions;
   /** In milliseconds since 1970. */
-  readonly #now: number;
+  readonly #now: () => number;
+  readonly #began: number;
   readonly #samples: Sample[] = [];
   /** What background jobs have written in each time without requests. */
   readonly #watches: RowChange[][] = [];
   /** By the pair. It is emptied whenever something is added. */
   readonly #references = new Map<string, Reference>();
 
-  constructor(options: ServiceOptions, now: number) {
+  constructor(options: ServiceOptions, now: () => number) {
     this.#options = options;
     this.#now = now;
+    this.#began = now();
   }
 
   get watches(): number {
@@ -113,9 +117,15 @@ export class Samples {
     this.#references.clear();
     for (const { calls, changes: tables } of observations) {
       const changes = rowChangesOf(tables, this.#options.ignoredData);
+      const hasIgnoredChanges = rowChangesOf(tables).length > changes.length;
+      const kind = this.#kindOf(order, calls);
       if (calls.length === 0) this.#watches.push(changes);
-      else this.#samples.push({ calls, changes, order, kind: this.#kindOf(order, calls) });
+      else this.#samples.push({ calls, changes, order, kind, hasIgnoredChanges });
     }
+  }
+
+  #clockColumnsIn(changes: readonly RowChange[]): VaryingColumn[] {
+    return clockColumnsIn(changes, { from: this.#began, to: this.#now() });
   }
 
   referenceOf(pair: Pair): Reference {
@@ -134,7 +144,7 @@ export class Samples {
       .filter(({ order }) => order.pair.join() === pair.join())
       .map((sample) => ({ ...sample, changes: withoutJobs(sample.changes) }));
     const columns: VaryingColumn[] = [
-      ...own.flatMap(({ changes }) => clockColumnsIn(changes, this.#now)),
+      ...own.flatMap(({ changes }) => this.#clockColumnsIn(changes)),
       ...[...grouped(own, ({ kind }) => kind).values()].flatMap(([first, ...repeats]) =>
         repeats.flatMap(({ changes }) => varyingColumnsIn(first.changes, changes)),
       ),
@@ -147,13 +157,15 @@ export class Samples {
       interleaved: masked.filter(({ order }) => order.turns),
       irregularities: [...grouped(serial, ({ kind }) => kind).values()].flatMap(irregularitiesIn),
       varying: [...new Set(columns.map(({ table, column }) => `${table}.${column}`))],
-      hasChanges: own.some(({ changes }) => changes.length > 0),
+      hasChanges: own.some(
+        ({ changes, hasIgnoredChanges }) => changes.length > 0 || hasIgnoredChanges,
+      ),
       clientOf: this.clientsOf(pair),
       resultOf: ({ calls, changes: tables }) => {
         const changes = withoutJobs(rowChangesOf(tables, this.#options.ignoredData));
         // An existing row that only a trial has touched has not changed either.
         const touches = changes.filter(({ kind }) => kind === 'changed');
-        const clocks = clockColumnsIn(touches, this.#now);
+        const clocks = this.#clockColumnsIn(touches);
         return {
           calls,
           changes: (clocks.length > 0 ? maskOf([...columns, ...clocks]) : mask)(changes),

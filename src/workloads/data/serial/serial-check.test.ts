@@ -386,3 +386,31 @@ describe('a command with several HTTP requests', () => {
     expect(await shop.race()).toMatchObject({ result: 'broken', tables: ['shop'] });
   });
 });
+
+it('does not pass a request that changes no row because of an unrelated --ignore', async () => {
+  const shop = new Application({
+    handlers: [
+      function* vote() {
+        yield;
+        return 200;
+      },
+    ],
+    options: { ignoredData: ['column:orders.views'] },
+  });
+  expect((await shop.race()).result).toBe('error');
+});
+
+it('finds a lost update of a deadline that lies within a day', async () => {
+  const shop = new Application({
+    handlers: [
+      function* extend({ read, update, insert }) {
+        const until = read('note') || 1893456000;
+        yield;
+        update({ note: until + 3600 });
+        insert('payments');
+        return 200;
+      },
+    ],
+  });
+  expect((await shop.race()).result).toBe('broken');
+});

@@ -74,7 +74,7 @@ export class SerialCheck {
   constructor(options: ServiceOptions, now: () => number) {
     this.#options = options;
     this.#now = now;
-    this.#samples = new Samples(options, now());
+    this.#samples = new Samples(options, now);
   }
 
   #requestsOf(pair: Pair): AppRequest[] {
@@ -258,8 +258,7 @@ export class SerialCheck {
     const isBlind =
       !hasChanges &&
       serial.every(({ calls }) => calls.every(({ outcome }) => outcome === 'accepted'));
-    const seesEnough = hasInvariant(this.#options) || this.#options.ignoredData !== undefined;
-    return isBlind && !seesEnough ? words.nothingToCompare(names) : undefined;
+    return isBlind && !hasInvariant(this.#options) ? words.nothingToCompare(names) : undefined;
   }
 
   #answerIfExplained(pair: Pair, observation: Observation): SerialAnswer {
@@ -280,13 +279,13 @@ export class SerialCheck {
     { pair, fault }: EndedTrial,
     observation: Observation,
   ): ((what: string) => string) | undefined {
-    const { serial, resultOf } = this.#samples.referenceOf(pair);
+    const { serial, clientOf, resultOf } = this.#samples.referenceOf(pair);
     const mismatch = this.#mismatchOf(pair, observation);
     const requests = this.#requestsOf(pair);
     const nameOf = this.#namerOf(pair);
     if (!mismatch) return undefined;
     if (fault === 'kill') return (what) => words.afterKill(nameOf(1), what);
-    const writer = unfinishedWriterOf(resultOf(observation), serial, mismatch);
+    const writer = unfinishedWriterOf(resultOf(observation), serial, mismatch, clientOf);
     if (writer) return (what) => words.leftBehind(nameOf(writer.side), writer, fault, what);
     // HTTP promises only that a repeated DELETE has no further effect, and not how it is answered.
     const areDeletions = requests.every((one) => 'http' in one && one.http.method === 'DELETE');
@@ -315,7 +314,15 @@ export class SerialCheck {
     }
     const isStray = mayBeStray(resultOf(observation), serial, mismatch);
     const { tables } = mismatch;
-    return { result: 'broken', output, difference, tables, ...(isStray && { mayBeStray: true }) };
+    const labelled =
+      trial.fault === 'race' ? difference : { ...difference, hasFault: true as const };
+    return {
+      result: 'broken',
+      output,
+      difference: labelled,
+      tables,
+      ...(isStray && { mayBeStray: true }),
+    };
   }
 
   /** Whether this side's request fails, as with a 500, even when nothing overlaps it. */

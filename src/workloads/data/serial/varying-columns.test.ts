@@ -26,11 +26,14 @@ describe('a column', () => {
     ['1893456000000', true],
     ['1893456000000000000', true],
     ['2030-02-01 00:00:00', false],
+    ['2030-01-01 01:00:00+00', false],
+    ['1893459600', false],
     ['1000000000', false],
     ['18934560001', false],
     [null, false],
   ])('with the value %s has the present time: %s', (value, isClock) => {
-    expect(clockColumnsIn([order(value)], Date.UTC(2030, 0, 1))).toEqual(isClock ? [ID] : []);
+    const now = Date.UTC(2030, 0, 1);
+    expect(clockColumnsIn([order(value)], { from: now, to: now })).toEqual(isClock ? [ID] : []);
   });
 });
 

@@ -6,13 +6,14 @@
 
 import { grouped } from '../../../model/grouped.ts';
 import type { TableRow } from '../../../model/table-changes.ts';
+import type { Millis } from '../../../model/time.ts';
 import { columnsOf, type RowChange, textOfRow, without, withoutEmpty } from './row-changes.ts';
 
 /** Stands for any value that is not null. */
 export const ANY_VALUE = '\0any';
-/** This allows for every time zone. */
-const NEAR = 24 * 3_600_000;
-const DATE_AND_TIME = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d)/;
+/** A time may be rounded, and the clock of a container may differ a little from ours. */
+const CLOCK_MARGIN: Millis = 60_000;
+const DATE_AND_TIME = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d)[\d:.]*(?:([+-]\d\d):?(\d\d)?)?/;
 /** Seconds, milliseconds, microseconds or nanoseconds since 1970. This captures the seconds. */
 const UNIX_TIME = /^(\d{10})(?:\d{3}){0,3}(?:\.\d+)?$/;
 
@@ -29,32 +30,50 @@ export interface VaryingColumn {
 const nameOf = ({ table, column, part }: VaryingColumn): string => `${part} ${table} ${column}`;
 
 const cellsOf = (changes: readonly RowChange[]) =>
-  changes.flatMap(({ table, kind, id, values }) =>
+  changes.flatMap(({ table, kind, id, values, before }) =>
     (['id', 'values'] as const).flatMap((part) =>
       Object.entries(part === 'id' ? id : values).map(([column, value]) => ({
         place: { table, column, part },
         kind,
         value,
+        oldValue: before?.[column],
       })),
     ),
   );
 
-const isClockReading = (value: string | null, now: number): boolean => {
-  const [, date, time] = DATE_AND_TIME.exec(value ?? '') ?? [];
-  const seconds = UNIX_TIME.exec(value ?? '')?.[1];
-  const moment = date ? Date.parse(`${date}T${time}Z`) : 1_000 * Number(seconds);
-  return Math.abs(moment - now) < NEAR;
+/** Both ends are in milliseconds since 1970. */
+interface Period {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** A time without a zone may be in UTC or in local time, so it has two meanings. */
+const momentsIn = (value: string): number[] => {
+  const [, date, time, hours, minutes = '00'] = DATE_AND_TIME.exec(value) ?? [];
+  if (!date) return [1_000 * Number(UNIX_TIME.exec(value)?.[1])];
+  const zones = hours ? [`${hours}:${minutes}`] : ['Z', ''];
+  return zones.map((zone) => Date.parse(`${date}T${time}${zone}`));
+};
+
+const isClockReading = (value: string | null, { from, to }: Period): boolean =>
+  momentsIn(value ?? '').some((at) => at >= from - CLOCK_MARGIN && at <= to + CLOCK_MARGIN);
+
+/** A session's expiry, for example, is set a little later by each request. */
+const isRefreshed = (value: string | null, oldValue: string | null | undefined): boolean => {
+  const [at = Number.NaN] = momentsIn(oldValue ?? '');
+  return isClockReading(value, { from: at, to: at });
 };
 
 /**
- * The columns into which the present time was written. Two repeats may fall into the same second,
- * so they alone would not show all of these.
- * @param now in milliseconds since 1970
+ * The columns into which the present time was written, or a time that moves with it. Two repeats
+ * may fall into the same second, so they alone would not show all of these.
+ * @param now the time in which the changes were made
  */
-export const clockColumnsIn = (changes: readonly RowChange[], now: number): VaryingColumn[] =>
-  cellsOf(changes.filter(({ kind }) => kind !== 'removed')).flatMap(({ place, value }) =>
-    place.part === 'values' && isClockReading(value, now) ? place : [],
-  );
+export const clockColumnsIn = (changes: readonly RowChange[], now: Period): VaryingColumn[] =>
+  cellsOf(changes.filter(({ kind }) => kind !== 'removed'))
+    .filter(({ place }) => place.part === 'values')
+    .filter(({ value, oldValue }) => isClockReading(value, now) || isRefreshed(value, oldValue))
+    .map(({ place }) => place);
 
 /**
  * Compares two experiments with the same calls in the same order. A column varies if each has a

@@ -167,7 +167,14 @@ export class DataSweep {
    * With a single pair, every part of `--shard` runs all races, since the faults depend on them.
    */
   async race(): Promise<void> {
-    const racesOf = (stage: 'first' | 'later') => this.#pairs.flatMap(({ races }) => races[stage]);
+    // Every pair gets its likeliest race before any gets its second, beginning with different
+    // requests.
+    const pairs = this.#pairs.toSorted((one, other) => Number(one.isSelf) - Number(other.isSelf));
+    const racesOf = (stage: 'first' | 'later'): DataCase[] =>
+      pairs
+        .flatMap(({ races }) => races[stage].map((race, rank) => ({ race, rank })))
+        .sort((one, other) => one.rank - other.rank)
+        .map(({ race }) => race);
     // For one pair, the start of further instances would only slow down its likeliest races.
     const mostRuns = availableParallelism();
     await this.#tryAll(racesOf('first'), { mostRuns: this.#pairs.length > 1 ? mostRuns : 1 });

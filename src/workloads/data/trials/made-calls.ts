@@ -4,13 +4,20 @@
  */
 
 import { callsFunction, lastingWrites, targetOf } from '../../../history/call-effects.ts';
-import { doesWorkOf, isSqlWork, signatureOf, useOf } from '../../../history/call-requests.ts';
+import {
+  doesWorkOf,
+  hasSucceeded,
+  isSqlWork,
+  signatureOf,
+  useOf,
+} from '../../../history/call-requests.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { requestInWords } from '../../../judge/data/proof-lines.ts';
 import type { CallProfile } from '../../../model/data.ts';
 import type { ServiceOptions } from '../../../model/service.ts';
 import type { AppCall } from '../calls/calls.ts';
 import { noReply } from '../clients/reply.ts';
+import { namesIn } from '../learn/data-access.ts';
 import type { ObservedCall, ObservedWrite } from '../serial/observation.ts';
 
 /** MySQL's errors are recorded only by their numbers. */
@@ -44,10 +51,14 @@ export const observedCallsOf = (
 ): ObservedCall[] =>
   made.map((call) => {
     const { outcome, inShort, steps } = call.returned()?.reply ?? noReply('');
-    const writes = lastingWrites(ownRequestsOf(call, made), unanswered)
+    const requests = ownRequestsOf(call, made);
+    const reads = requests.flatMap((request) =>
+      namesIn(request).slice(request.shape.startsWith('INSERT') && hasSucceeded(request) ? 1 : 0),
+    );
+    const writes = lastingWrites(requests, unanswered)
       .filter((write) => state !== undefined || isSqlWork(write))
       .map(observedWriteOf);
-    return { side: call.side, instance: call.copy, outcome, inShort, steps, writes };
+    return { side: call.side, instance: call.copy, outcome, inShort, steps, writes, reads };
   });
 
 export const hasWritten = (made: readonly AppCall[], unanswered: Exchange | undefined): boolean =>
