@@ -21,7 +21,8 @@ import type {
   PlannedCall,
   PlayOrder,
 } from './observation.ts';
-import { type SerialAnswer, SerialCheck } from './serial-check.ts';
+import type { SerialAnswer } from './serial-answer.ts';
+import { SerialCheck } from './serial-check.ts';
 
 export const NEXT_HTTP_REQUEST = 'next HTTP request';
 

@@ -129,7 +129,7 @@ describe('a request that meets a conflict', () => {
 
   it.each([
     [409, 'be refused'],
-    [500, 'fail'],
+    [500, 'fail (500)'],
   ])('gets only a warning if it ends with %i and leaves a row', async (status, words) => {
     const claim = claiming(({ insert }) => {
       insert('orders', { state: 'cancelled' });
@@ -138,7 +138,7 @@ describe('a request that meets a conflict', () => {
     expect(await raceOf(claim)).toMatchObject({
       result: 'holds',
       warning: expect.stringContaining(
-        `can ${words} (${status}) after some of its writes. That shows in orders`,
+        `can ${words} after some of its writes. That shows in orders`,
       ),
     });
   });

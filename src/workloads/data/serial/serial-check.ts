@@ -10,20 +10,26 @@
  * - A value may depend on the clock or on chance, so it plays the orders again.
  * - Data may expire during a long trial, so it plays them with as long a pause.
  * - A background job may have written, so it watches the idle instances.
+ *
+ * serial-answer.ts then decides what the result means.
  */
 
 import type { AppRequest, Pair, Side } from '../../../model/app-request.ts';
-import type { CallProfile, DataFault, InvariantReading } from '../../../model/data.ts';
-import type { Difference } from '../../../model/duty.ts';
-import { appRequestsOf, hasInvariant, type ServiceOptions } from '../../../model/service.ts';
+import type { CallProfile, DataFault } from '../../../model/data.ts';
+import { appRequestsOf, type ServiceOptions } from '../../../model/service.ts';
 import type { Millis } from '../../../model/time.ts';
 import { HOMES } from '../clients/clients.ts';
-import { type Mismatch, mayBeStray, mismatchOf, unfinishedWriterOf } from './comparison.ts';
-import { differenceInWords, differenceOf } from './difference.ts';
 import type { Observation, PlannedCall, PlayOrder, SerialOrder } from './observation.ts';
 import { interleavingsOf, MOST_ORDERS, ordersOf, withoutRepeatedRefusals } from './orders.ts';
-import { Samples, THE_REPLIES } from './samples.ts';
-import * as words from './serial-words.ts';
+import { Samples } from './samples.ts';
+import {
+  answerOn,
+  type Evidence,
+  mismatchIn,
+  type SerialAnswer,
+  warningOn,
+} from './serial-answer.ts';
+import { UNFINISHED } from './serial-words.ts';
 
 const SAMPLES_OF_ORDER = 2;
 /** With this many samples, a single odd one can be told from an order that does not repeat. */
@@ -48,19 +54,6 @@ export interface EndedTrial {
   settle(passes: () => Promise<boolean>): Promise<unknown>;
 }
 
-export interface SerialAnswer extends InvariantReading {
-  /** Set if the result is `broken`. */
-  readonly difference?: Difference;
-  /** The tables that differ. */
-  readonly tables?: readonly string[];
-  /** A rare background job may have made the difference, so the trial should be played again. */
-  readonly mayBeStray?: true;
-  /** A difference that proves no bug. */
-  readonly warning?: string;
-  /** Why this pair of requests cannot pass, although no bug is proved. */
-  readonly unjudged?: string;
-}
-
 export class SerialCheck {
   readonly #options: ServiceOptions;
   /** In milliseconds since 1970. */
@@ -79,10 +72,6 @@ export class SerialCheck {
 
   #requestsOf(pair: Pair): AppRequest[] {
     return pair.flatMap((index) => appRequestsOf(this.#options)[index] ?? []);
-  }
-
-  #namerOf(pair: Pair): (side: Side) => string {
-    return (side) => this.#requestsOf(pair)[side - 1]?.name ?? '';
   }
 
   #ordersOf(pair: Pair, calls: readonly PlannedCall[]): SerialOrder[] {
@@ -149,25 +138,31 @@ export class SerialCheck {
     await this.#examineIrregularities(pair, jobTime, play);
   }
 
-  /**
-   * Undefined if a serial order explains the observation, also one of interleaved HTTP requests.
-   */
-  #mismatchOf(pair: Pair, observation: Observation): Mismatch | undefined {
-    const { serial, interleaved, clientOf, resultOf } = this.#samples.referenceOf(pair);
-    const result = resultOf(observation);
-    return mismatchOf(result, [...serial, ...interleaved], clientOf);
+  #evidenceOf({ pair, fault }: EndedTrial, observation: Observation): Evidence {
+    const reference = this.#samples.referenceOf(pair);
+    return {
+      observation,
+      fault,
+      reference,
+      requests: this.#requestsOf(pair),
+      options: this.#options,
+    };
+  }
+
+  #isExplained(trial: EndedTrial, observation: Observation): boolean {
+    return !mismatchIn(this.#evidenceOf(trial, observation));
   }
 
   /**
    * The observations have the same calls, and were made before and after the wait for `--settle`.
    */
   async #lookForReason(
-    pair: Pair,
+    trial: EndedTrial,
     observations: readonly [Observation, Observation],
     { pauseFor, idleFor }: typeof NO_WAITS,
     play: PlayOrder,
   ): Promise<void> {
-    const isExplained = (): boolean => observations.some((one) => !this.#mismatchOf(pair, one));
+    const { pair } = trial;
     const [{ calls }] = observations;
     const hasSeveralSteps = calls.some(({ steps }) => steps.length > 1);
     const orders = this.#ordersOf(pair, withoutRepeatedRefusals(calls));
@@ -185,7 +180,7 @@ export class SerialCheck {
       async () => (idleFor > 0 ? this.#watchJobs(pair, idleFor, play) : undefined),
     ];
     for (const experiment of experiments) {
-      if (isExplained()) return;
+      if (observations.some((one) => this.#isExplained(trial, one))) return;
       await experiment();
     }
   }
@@ -196,8 +191,8 @@ export class SerialCheck {
   async judge(trial: EndedTrial, profile: CallProfile, play: PlayOrder): Promise<SerialAnswer> {
     const { pair, fault, beganAt } = trial;
     const first = await trial.observe();
-    const mismatch = this.#mismatchOf(pair, first);
-    if (!mismatch) return this.#answerIfExplained(pair, first);
+    const mismatch = mismatchIn(this.#evidenceOf(trial, first));
+    if (!mismatch) return answerOn(this.#evidenceOf(trial, first));
 
     const lasted = this.#now() - beganAt;
     const kind = [pair, fault, mismatch.tables.toSorted(), mismatch.hasOtherReplies].join(';');
@@ -207,25 +202,26 @@ export class SerialCheck {
     if (seenAt === undefined) {
       await trial.settle(async () => {
         last = await trial.observe();
-        return !this.#mismatchOf(pair, last);
+        return this.#isExplained(trial, last);
       });
     }
-    if (this.#mismatchOf(pair, last) && trial.isUnfinished) {
-      return { result: 'error', output: words.UNFINISHED };
-    }
+    const settled = this.#evidenceOf(trial, last);
+    const remaining = mismatchIn(settled);
+    if (!remaining) return answerOn(settled);
+    if (trial.isUnfinished) return { result: 'error', output: UNFINISHED };
+
     const jobTime = jobTimeOf(profile);
-    const isWarning = this.#excuseOf(trial, last) !== undefined;
+    const isWarning = warningOn(settled, remaining) !== undefined;
     if (!isWarning || seenAt === undefined) {
       const waits = isWarning ? NO_WAITS : this.#waitsFor(trial, lasted, kind);
       const idleFor = Math.max(jobTime, waits.idleFor);
-      await this.#lookForReason(pair, [first, last], { ...waits, idleFor }, play);
+      await this.#lookForReason(trial, [first, last], { ...waits, idleFor }, play);
     }
     await this.#examineIrregularities(pair, jobTime, play);
 
-    const explained = [first, last].find((observation) => !this.#mismatchOf(pair, observation));
-    if (explained) return this.#answerIfExplained(pair, explained);
-    this.#unexplained.set(kind, seenAt ?? beganAt);
-    return this.#answerIfUnexplained(trial, last);
+    const explained = [first, last].find((observation) => this.#isExplained(trial, observation));
+    if (!explained) this.#unexplained.set(kind, seenAt ?? beganAt);
+    return answerOn(this.#evidenceOf(trial, explained ?? last));
   }
 
   /** How long the slow experiments must wait. Only a long trial needs them. */
@@ -239,89 +235,6 @@ export class SerialCheck {
       // Whole seconds let similar trials share their samples.
       pauseFor: fault === 'race' ? 0 : Math.min(1_000 * Math.ceil(lasted / 1_000), LONGEST_WATCH),
       idleFor: isWatchDue ? beganAt - seenAt : 0,
-    };
-  }
-
-  #describe(pair: Pair, observation: Observation, mismatch: Mismatch) {
-    const result = this.#samples.referenceOf(pair).resultOf(observation);
-    const showsValues = this.#options.showValues === true;
-    const difference = differenceOf(result, mismatch, { nameOf: this.#namerOf(pair), showsValues });
-    return { difference, what: differenceInWords(difference, mismatch) };
-  }
-
-  /** Why a pair cannot pass, whatever its trials show. */
-  #whyUnjudged(pair: Pair, leastOddSamples: number): string | undefined {
-    const { irregularities, serial, hasChanges } = this.#samples.referenceOf(pair);
-    const names = this.#requestsOf(pair).map(({ name }) => name);
-    const irregular = irregularities.filter(({ oddSamples }) => oddSamples >= leastOddSamples);
-    if (irregular.length > 0) return words.doesNotRepeat(names, irregular);
-    const isBlind =
-      !hasChanges &&
-      serial.every(({ calls }) => calls.every(({ outcome }) => outcome === 'accepted'));
-    return isBlind && !hasInvariant(this.#options) ? words.nothingToCompare(names) : undefined;
-  }
-
-  #answerIfExplained(pair: Pair, observation: Observation): SerialAnswer {
-    const unjudged = this.#whyUnjudged(pair, 2);
-    if (unjudged !== undefined) return { result: 'error', output: unjudged, unjudged };
-    const { serial, clientOf, resultOf } = this.#samples.referenceOf(pair);
-    const withWholeCalls = mismatchOf(resultOf(observation), serial, clientOf);
-    if (!withWholeCalls) return { result: 'holds', output: words.AS_IN_TURN };
-    const { what } = this.#describe(pair, observation, withWholeCalls);
-    const names = this.#requestsOf(pair).map(({ name }) => name);
-    return { result: 'holds', output: words.AS_IN_TURN, warning: words.interleaves(names, what) };
-  }
-
-  /**
-   * Why a mismatch proves no bug, as a function of what differs. Undefined if it does prove one.
-   */
-  #excuseOf(
-    { pair, fault }: EndedTrial,
-    observation: Observation,
-  ): ((what: string) => string) | undefined {
-    const { serial, clientOf, resultOf } = this.#samples.referenceOf(pair);
-    const mismatch = this.#mismatchOf(pair, observation);
-    const requests = this.#requestsOf(pair);
-    const nameOf = this.#namerOf(pair);
-    if (!mismatch) return undefined;
-    if (fault === 'kill') return (what) => words.afterKill(nameOf(1), what);
-    const writer = unfinishedWriterOf(resultOf(observation), serial, mismatch, clientOf);
-    if (writer) return (what) => words.leftBehind(nameOf(writer.side), writer, fault, what);
-    // HTTP promises only that a repeated DELETE has no further effect, and not how it is answered.
-    const areDeletions = requests.every((one) => 'http' in one && one.http.method === 'DELETE');
-    return areDeletions && mismatch.tables.length === 0
-      ? () => words.deletedTwice(requests.map(({ name }) => name))
-      : undefined;
-  }
-
-  #answerIfUnexplained(trial: EndedTrial, observation: Observation): SerialAnswer {
-    const { pair } = trial;
-    const { serial, irregularities, resultOf } = this.#samples.referenceOf(pair);
-    const mismatch = this.#mismatchOf(pair, observation) as Mismatch;
-    const isIrregular = (name: string): boolean => irregularities.some(({ what }) => what === name);
-    const isInDoubt =
-      isIrregular(THE_REPLIES) || (!mismatch.hasOtherReplies && mismatch.tables.every(isIrregular));
-    const unjudged = isInDoubt ? this.#whyUnjudged(pair, 1) : undefined;
-    if (unjudged !== undefined) return { result: 'error', output: unjudged, unjudged };
-
-    const { difference, what } = this.#describe(pair, observation, mismatch);
-    const output = words.differs(what);
-    const warning = this.#excuseOf(trial, observation)?.(what);
-    if (warning !== undefined) return { result: 'holds', output: warning, warning };
-    const hasSeveralSteps = observation.calls.some(({ steps }) => steps.length > 1);
-    if (hasSeveralSteps && interleavingsOf(observation.calls).length > MOST_ORDERS) {
-      return { result: 'error', output: words.tooManySteps(what) };
-    }
-    const isStray = mayBeStray(resultOf(observation), serial, mismatch);
-    const { tables } = mismatch;
-    const labelled =
-      trial.fault === 'race' ? difference : { ...difference, hasFault: true as const };
-    return {
-      result: 'broken',
-      output,
-      difference: labelled,
-      tables,
-      ...(isStray && { mayBeStray: true }),
     };
   }
 

@@ -1,0 +1,130 @@
+/**
+ * Decides what the serial check answers for one trial, once its experiments are over. A result that
+ * no serial order explains is a bug, unless it only deserves a warning, or the orders themselves
+ * are too irregular to judge by. Everything here is a pure function.
+ */
+
+import type { AppRequest, Side } from '../../../model/app-request.ts';
+import type { DataFault, InvariantReading } from '../../../model/data.ts';
+import type { Difference } from '../../../model/duty.ts';
+import { hasInvariant, type ServiceOptions } from '../../../model/service.ts';
+import { type Mismatch, mayBeStray, mismatchOf, unfinishedWriterOf } from './comparison.ts';
+import { differenceInWords, differenceOf } from './difference.ts';
+import type { Observation } from './observation.ts';
+import { interleavingsOf, MOST_ORDERS } from './orders.ts';
+import { type Reference, THE_REPLIES } from './samples.ts';
+import * as words from './serial-words.ts';
+
+export interface SerialAnswer extends InvariantReading {
+  /** Set if the result is `broken`. */
+  readonly difference?: Difference;
+  /** The tables that differ. */
+  readonly tables?: readonly string[];
+  /** A rare background job may have made the difference, so the trial should be played again. */
+  readonly mayBeStray?: true;
+  /** A difference that proves no bug. */
+  readonly warning?: string;
+  /** Why this pair of requests cannot pass, although no bug is proved. */
+  readonly unjudged?: string;
+}
+
+/** How a trial has ended, and all that is known about its pair of requests. */
+export interface Evidence {
+  readonly observation: Observation;
+  readonly fault: DataFault;
+  readonly reference: Reference;
+  /** That of side 1, and that of side 2. */
+  readonly requests: readonly AppRequest[];
+  readonly options: ServiceOptions;
+}
+
+const namesOf = ({ requests }: Evidence): string[] => requests.map(({ name }) => name);
+
+const nameOf = (evidence: Evidence, side: Side): string => namesOf(evidence)[side - 1] ?? '';
+
+/** Undefined if a serial order explains the trial, also one of interleaved HTTP requests. */
+export const mismatchIn = ({ observation, reference }: Evidence): Mismatch | undefined => {
+  const { serial, interleaved, clientOf, resultOf } = reference;
+  return mismatchOf(resultOf(observation), [...serial, ...interleaved], clientOf);
+};
+
+const described = (evidence: Evidence, mismatch: Mismatch) => {
+  const { observation, reference, fault, options } = evidence;
+  const difference: Difference = {
+    ...differenceOf(reference.resultOf(observation), mismatch, {
+      nameOf: (side) => nameOf(evidence, side),
+      showsValues: options.showValues === true,
+    }),
+    ...(fault !== 'race' && { hasFault: true }),
+  };
+  return { difference, what: differenceInWords(difference, mismatch) };
+};
+
+/** The answer if the pair cannot pass, whatever its trials show. */
+const answerIfUnjudged = (
+  evidence: Evidence,
+  leastOddSamples: number,
+): SerialAnswer | undefined => {
+  const { irregularities, serial, hasChanges } = evidence.reference;
+  const irregular = irregularities.filter(({ oddSamples }) => oddSamples >= leastOddSamples);
+  const isBlind =
+    !hasChanges &&
+    !hasInvariant(evidence.options) &&
+    serial.every(({ calls }) => calls.every(({ outcome }) => outcome === 'accepted'));
+  if (irregular.length === 0 && !isBlind) return undefined;
+  const names = namesOf(evidence);
+  const unjudged = isBlind ? words.nothingToCompare(names) : words.doesNotRepeat(names, irregular);
+  return { result: 'error', output: unjudged, unjudged };
+};
+
+const answerIfExplained = (evidence: Evidence): SerialAnswer => {
+  const { serial, clientOf, resultOf } = evidence.reference;
+  const passed = { result: 'holds', output: words.AS_IN_TURN } as const;
+  const withWholeCalls = mismatchOf(resultOf(evidence.observation), serial, clientOf);
+  if (!withWholeCalls) return passed;
+  const { what } = described(evidence, withWholeCalls);
+  return { ...passed, warning: words.interleaves(namesOf(evidence), what) };
+};
+
+/** The warning, if the mismatch proves no bug. */
+export const warningOn = (evidence: Evidence, mismatch: Mismatch): string | undefined => {
+  const { observation, reference, fault, requests } = evidence;
+  const { serial, clientOf, resultOf } = reference;
+  const { what } = described(evidence, mismatch);
+  if (fault === 'kill') return words.afterKill(nameOf(evidence, 1), what);
+  const writer = unfinishedWriterOf(resultOf(observation), serial, mismatch, clientOf);
+  if (writer) return words.leftBehind(nameOf(evidence, writer.side), writer, fault, what);
+  // HTTP promises only that a repeated DELETE has no further effect, and not how it is answered.
+  const areDeletions = requests.every((one) => 'http' in one && one.http.method === 'DELETE');
+  return areDeletions && mismatch.tables.length === 0
+    ? words.deletedTwice(namesOf(evidence))
+    : undefined;
+};
+
+const answerIfUnexplained = (evidence: Evidence, mismatch: Mismatch): SerialAnswer => {
+  const { observation, reference } = evidence;
+  const { tables, hasOtherReplies } = mismatch;
+  const isIrregular = (name: string): boolean =>
+    reference.irregularities.some(({ what }) => what === name);
+  const isInDoubt = isIrregular(THE_REPLIES) || (!hasOtherReplies && tables.every(isIrregular));
+  const unjudged = isInDoubt && answerIfUnjudged(evidence, 1);
+  if (unjudged) return unjudged;
+
+  const warning = warningOn(evidence, mismatch);
+  if (warning !== undefined) return { result: 'holds', output: warning, warning };
+  const { difference, what } = described(evidence, mismatch);
+  const hasSeveralSteps = observation.calls.some(({ steps }) => steps.length > 1);
+  if (hasSeveralSteps && interleavingsOf(observation.calls).length > MOST_ORDERS) {
+    return { result: 'error', output: words.tooManySteps(what) };
+  }
+  const isStray = mayBeStray(reference.resultOf(observation), reference.serial, mismatch);
+  const output = words.differs(what);
+  return { result: 'broken', output, difference, tables, ...(isStray && { mayBeStray: true }) };
+};
+
+export const answerOn = (evidence: Evidence): SerialAnswer => {
+  const mismatch = mismatchIn(evidence);
+  if (mismatch) return answerIfUnexplained(evidence, mismatch);
+  // A single odd sample may be the work of a rare background job.
+  return answerIfUnjudged(evidence, 2) ?? answerIfExplained(evidence);
+};
