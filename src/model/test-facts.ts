@@ -155,6 +155,26 @@ export const failureInWords = (
   return `${isSerial ? 'the serial check' : 'an invariant'} failed${subject}${where} (${output})`;
 };
 
+export interface PairFacts {
+  readonly requests: number;
+  /** The pairs whose races have an answer. */
+  readonly raced: number;
+  /** The pairs that cannot conflict. */
+  readonly skipped: number;
+  /** The pairs whose races lack an answer, such as `pay with cancel`. Absent if there are none. */
+  readonly unfinished?: readonly string[];
+}
+
+/** Adds up two parts of `--shard`, which share the pairs that can conflict. */
+export const joinedPairs = (first: PairFacts, second: PairFacts): PairFacts => {
+  const unfinished = [...(first.unfinished ?? []), ...(second.unfinished ?? [])];
+  return {
+    ...first,
+    raced: first.raced + second.raced,
+    ...(unfinished.length > 0 && { unfinished }),
+  };
+};
+
 export interface DataFacts {
   /**
    * The requests of one call, or of one call of each `--request`. It is 0 if the invariants were
@@ -163,8 +183,8 @@ export interface DataFacts {
   readonly requests: number;
   /** By the name of the fault, such as `race` or `pause`. */
   readonly faults: Readonly<Record<string, DataFaultFacts>>;
-  /** Present with several `--request`s: how many pairs can conflict, and how many cannot. */
-  readonly pairs?: { readonly requests: number; readonly raced: number; readonly skipped: number };
+  /** Present with several `--request`s. */
+  readonly pairs?: PairFacts;
   /** Present if the serial check is on. */
   readonly serial?: SerialFacts;
   /** Set if the calls show neither a lock nor jobs, so that a report should not speak of any. */

@@ -51,6 +51,12 @@ export interface LearnedData extends AsyncDisposable {
   readonly warnings: Set<string>;
 }
 
+const noDatabaseError = (cause: unknown): UsageError =>
+  new UsageError('which database does the application use?', {
+    hint: 'Add --on postgresql-single or --on mysql. If it also uses Redis, add --on single --data postgresql.',
+    cause,
+  });
+
 /** How to start runs of the data on these servers. */
 export const executionOf = async (
   servers: Pick<Selection, 'infra' | 'usersServers' | 'composeFile'>,
@@ -84,7 +90,12 @@ export const preflightOfData = async (
   // `other` is the kind of any server that the user supplies.
   const on = usersServers
     ? 'other'
-    : await serversFor(source, environment, CUSTOM_LOCK_SERVERS, flags.on);
+    : await serversFor(source, environment, CUSTOM_LOCK_SERVERS, flags.on).catch(
+        (cause: unknown) => {
+          const needsDatabase = serviceOptionsOf(source).verifySerial && flags.on === undefined;
+          throw needsDatabase && cause instanceof UsageError ? noDatabaseError(cause) : cause;
+        },
+      );
   using line = progress.ofRun('data');
   line.doing('making calls in turn');
   const execution = await executionOf({ infra, usersServers, composeFile }, context);

@@ -77,7 +77,8 @@ export const testFactsSchema = z.object({
           z
             .object({
               requests: count,
-              raced: count,
+              raced: count.describe('pairs whose races have an answer'),
+              unfinished: z.exactOptional(names('pairs whose races lack an answer')),
               skipped: count.describe('pairs that share no table or key that one of them changes'),
             })
             .describe('present with several requests'),

@@ -13,6 +13,7 @@ import {
   DATA_PREFIX,
   type DataFacts,
   joinedFaults,
+  joinedPairs,
   joinedSerialFacts,
   SWEEP_PREFIX,
   type TestFacts,
@@ -119,7 +120,9 @@ const missingRunsInWords = (
   absent: readonly SharedRun[],
 ): string[] => {
   const partName = `part ${shard} of ${total}`;
-  if (!part) return [`Part ${shard} of ${total} is missing, and with it ${titlesOf(absent)}.`];
+  // A part of `test` may have only trials, which no part can list in advance.
+  const share = absent.length > 0 ? titlesOf(absent) : 'its share of the trials';
+  if (!part) return [`Part ${shard} of ${total} is missing, and with it ${share}.`];
   const notRun = absent.length > 0 ? ` Not run: ${titlesOf(absent)}.` : '';
   if (part.failure !== undefined) {
     return [`${part.file}, ${partName}: ${part.failure.replace(/\.$/, '')}.${notRun}`];
@@ -155,6 +158,7 @@ const joinData = (first: DataFacts, second: DataFacts): DataFacts => {
     ...second,
     ...first,
     faults: joinedFaults(first.faults, second.faults),
+    ...(first.pairs && second.pairs && { pairs: joinedPairs(first.pairs, second.pairs) }),
     ...(first.serial && { serial: joinedSerialFacts(first.serial, second.serial) }),
     ...(warnings.length > 0 && { warnings }),
     ...(seenOnce.length > 0 && { seenOnce }),

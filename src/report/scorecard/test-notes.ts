@@ -125,6 +125,7 @@ const scopeInWords = ({ pairs, serial }: Partial<DataFacts> = {}): string[] => {
     : '';
   return [
     ...(pairs ? [`The test raced ${plural(pairs.raced, 'pair')} of requests${skipped}.`] : []),
+    ...(pairs?.unfinished ? [`It did not finish racing ${firstNames(pairs.unfinished)}.`] : []),
     ...(uncompared.length > 0 ? [`Not compared: ${uncompared.join('; ')}.`] : []),
   ];
 };

@@ -147,6 +147,17 @@ const escapeOfBody = (contentType: string): Escape | undefined => {
 };
 
 /**
+ * Node sends each character as one byte, so other letters are turned into their bytes in UTF-8.
+ * @throws PreparationError
+ */
+const headerValue = (request: string, header: string, value: string): string => {
+  if (!/[\r\n\0]/.test(value.trim())) return Buffer.from(value.trim()).toString('latin1');
+  throw new PreparationError(`the header ${header} of "${request}" has a line break in its value`, {
+    hint: 'Check the variable or the prepared value that it uses.',
+  });
+};
+
+/**
  * Replaces each `${NAME}` by a prepared value, a cookie or a variable, and adds the cookies. A
  * value is escaped as its place requires: in a JSON string, a form field or a query parameter.
  * @throws PreparationError if a name has no value
@@ -177,7 +188,9 @@ export const filledRequest = (
     path: fill(path, (value, before) => (before.includes('?') ? inForm(value, before) : value)),
     headers: {
       ...(cookie && { cookie }),
-      ...Object.fromEntries(Object.entries(headers).map(([key, value]) => [key, fill(value)])),
+      ...Object.fromEntries(
+        Object.entries(headers).map(([key, value]) => [key, headerValue(name, key, fill(value))]),
+      ),
     },
     ...(body !== undefined && { body: fill(body, escapeOfBody(contentTypeOf({ headers, body }))) }),
   };

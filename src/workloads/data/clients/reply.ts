@@ -36,6 +36,7 @@ export interface CallReply {
 }
 
 const QUOTED_BODY = 200;
+const READ_OF_PAGE = 20_000;
 
 /** A form often refuses by a redirect, so the pattern is tried on its target too. */
 const outcomeOf = (answer: HttpAnswer | undefined, refusedIf?: string): RequestOutcome => {
@@ -48,13 +49,22 @@ const outcomeOf = (answer: HttpAnswer | undefined, refusedIf?: string): RequestO
     : 'accepted';
 };
 
+/** An error page begins with its markup and styles, which say nothing. */
+const textOf = (body: string): string =>
+  (/^\s*</.test(body)
+    ? body.slice(0, READ_OF_PAGE).replaceAll(/<(style|script)\b.*?<\/\1>|<[^<>]*>/gis, ' ')
+    : body.slice(0, READ_OF_PAGE)
+  )
+    .replaceAll(/\s+/g, ' ')
+    .trim();
+
 /** The last step decides, since the earlier ones may be a login or a try that was repeated. */
 export const replyOfSteps = (steps: readonly HttpStep[], refusedIf?: string): CallReply => {
   const answer = steps.at(-1)?.answer;
   const outcome = outcomeOf(answer, refusedIf);
   const isRefusedByBody = outcome === 'refused' && Number(answer?.status) < 400;
   const inShort = `${answer?.status ?? 'no reply'}${isRefusedByBody ? ' (refused)' : ''}`;
-  const body = answer?.body.replaceAll(/\s+/g, ' ').trim().slice(0, QUOTED_BODY);
+  const body = answer && textOf(answer.body).slice(0, QUOTED_BODY);
   const detail = answer?.location ?? body;
   return {
     outcome,

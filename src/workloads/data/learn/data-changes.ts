@@ -27,13 +27,11 @@ export class DataChanges {
    */
   async watch(): Promise<HasChanged> {
     const { stores, comparedData, options } = this.#bed;
+    const readChanges = options.state === undefined ? undefined : await comparedData.watch();
     const before = await stores.fingerprint().catch(asStoreError);
-    if (before instanceof StoreError && options.state !== undefined) {
-      const readChanges = await comparedData.watch();
-      return async () => (await readChanges()).length > 0;
-    }
-    if (before instanceof StoreError) return async () => this.#unknown(before);
     return async () => {
+      const changes = await readChanges?.();
+      if (before instanceof StoreError) return changes ? changes.length > 0 : this.#unknown(before);
       const after = await stores.fingerprint().catch(asStoreError);
       return after instanceof StoreError ? this.#unknown(after) : after !== before;
     };

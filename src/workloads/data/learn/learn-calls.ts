@@ -129,6 +129,11 @@ export const learnCalls = async (
     hasSeveral && restorable ? await learnFurtherRequests(learning, restorable, first) : [first];
   if (!learned) return undefined;
   const checked = await checkEffects(learning, learned, restorable);
+  if (bed.options.state !== undefined && !bed.comparedData.hasStateChanged) {
+    bed.warn(
+      'The output of --state did not change with the requests, so it adds nothing to the check. Make sure that it prints the data which they write.',
+    );
+  }
   if (bed.options.verifySerial) {
     const answer = { invariant: SERIAL_CHECK, result: 'holds', output: AS_IN_TURN } as const;
     bed.invariants.record(step, 'turns', [answer]);

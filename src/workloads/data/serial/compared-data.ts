@@ -56,6 +56,8 @@ interface ComparedDataOptions {
 }
 
 export class ComparedData {
+  /** Whether the output of `--state` has ever been seen to change. */
+  hasStateChanged = false;
   readonly #options: ComparedDataOptions;
 
   /** @throws UsageError if the serial check is the only check, and has no data to compare */
@@ -115,9 +117,10 @@ export class ComparedData {
     const { state } = options;
     if (state === undefined) return readRows;
     const before = await this.#readState(state);
-    return async () => [
-      ...(await readRows()),
-      ...jsonChanges(before, await this.#readState(state)),
-    ];
+    return async () => {
+      const changes = jsonChanges(before, await this.#readState(state));
+      this.hasStateChanged ||= changes.length > 0;
+      return [...(await readRows()), ...changes];
+    };
   }
 }

@@ -103,7 +103,9 @@ describe('a difference', () => {
   it('is only a warning if it is the row that a failed call has not got to', () => {
     const failed = callOf(1, 'unknown', 'UPDATE shop');
     const trial = sold(2, 1, failed, SECOND);
-    expect(unfinishedWriterOf(trial, SAMPLES, mismatchIn(trial), bySide)).toBe(failed);
+    // Coming second, this request makes only the write that the failed call has made.
+    const samples = [...SAMPLES, sold(2, 2, SECOND, callOf(1, 'accepted', 'UPDATE shop'))];
+    expect(unfinishedWriterOf(trial, samples, mismatchIn(trial), bySide)).toBe(failed);
   });
 
   it('may come from a rare job only if its table has had an unusual write', () => {

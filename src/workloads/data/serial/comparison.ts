@@ -99,14 +99,16 @@ const hasFullEffect = (call: ObservedCall, usual: ObservedCall): boolean => {
 
 /** Whether the call was refused or has failed after only some of its writes. */
 const isUnfinished = (call: ObservedCall, samples: readonly Result[]): boolean => {
-  const successful = samples
-    .flatMap(({ calls }) => calls)
-    .filter(({ side, outcome }) => side === call.side && outcome === 'accepted');
+  const isSuccess = ({ side, outcome }: ObservedCall): boolean =>
+    side === call.side && outcome === 'accepted';
+  const successful = samples.flatMap(({ calls }) => calls).filter(isSuccess);
+  // A call that comes second may rightly write less, as when it finds nothing left to change.
+  const whole = samples.flatMap(({ calls }) => calls.slice(0, 1)).filter(isSuccess);
   const hasFailed =
     call.outcome !== 'accepted' ||
     failedStepsOf(call) > Math.max(0, ...successful.map(failedStepsOf));
   const isComplete =
-    call.outcome !== 'refused' && successful.some((usual) => hasFullEffect(call, usual));
+    call.outcome !== 'refused' && whole.some((usual) => hasFullEffect(call, usual));
   return hasFailed && !isComplete;
 };
 

@@ -17,7 +17,7 @@ import { DATA_FAULTS, type DataFault, profilesIn, profilesOfTrial } from '../../
 import type { OnInternalError } from '../../../model/errors.ts';
 import { plural } from '../../../model/phrases.ts';
 import type { QuestionId } from '../../../model/question.ts';
-import { type DataFacts, joinedFaults } from '../../../model/test-facts.ts';
+import { type DataFacts, joinedFaults, type PairFacts } from '../../../model/test-facts.ts';
 import { isInShard, type ShardPart } from '../../../search/planned-trial.ts';
 import { type RoundOptions, Search } from '../../../search/search.ts';
 import { pairNameOf, pairsOf } from '../plan/pairs.ts';
@@ -116,12 +116,11 @@ export class DataSweep {
     const leftOut = this.#pairs.reduce((sum, { tally }) => sum + tally.leftOut, 0);
     const [claimKeptFor] = takeovers.flatMap((takeover) => takeover.claimKeptFor ?? []);
     const { seenOnce, serialFacts } = this.#rules;
-    const { raced, skipped } = pairsOf(calls);
     const profiles = profilesIn(calls);
     return {
       requests: profiles.reduce((sum, { requests }) => sum + requests.length, 0),
       faults,
-      ...(calls.others && { pairs: { requests: profiles.length, raced: raced.length, skipped } }),
+      ...(calls.others && { pairs: this.#pairFacts }),
       ...(service.source.service?.verifySerial && { serial: serialFacts }),
       ...(!this.showsLock && { showsNoLock: true }),
       ...(leftOut > 0 && { leftOut }),
@@ -129,6 +128,17 @@ export class DataSweep {
       ...(seenOnce.length > 0 && { seenOnce }),
       ...(doubt !== undefined && { doubt }),
       ...(claimKeptFor !== undefined && { claimKeptFor }),
+    };
+  }
+
+  get #pairFacts(): PairFacts {
+    const { calls } = this.#options;
+    const unfinished = this.#pairs.filter(({ isRaced }) => !isRaced).map(({ inWords }) => inWords);
+    return {
+      requests: profilesIn(calls).length,
+      raced: this.#pairs.length - unfinished.length,
+      skipped: pairsOf(calls).skipped,
+      ...(unfinished.length > 0 && { unfinished }),
     };
   }
 

@@ -8,6 +8,7 @@
 import type { Pair, Side } from '../../../model/app-request.ts';
 import { type CallProfile, type DataFault, profilesOfTrial } from '../../../model/data.ts';
 import { appRequestsOf } from '../../../model/service.ts';
+import { trialsLeftIn } from '../../../model/test-facts.ts';
 import type { ShardPart } from '../../../search/planned-trial.ts';
 import type { DataService } from '../data-service.ts';
 import { aimedAtPair } from '../plan/pairs.ts';
@@ -58,6 +59,19 @@ export class PairSweep {
   /** Whether a request is paired with itself. */
   get isSelf(): boolean {
     return this.pair[0] === this.pair[1];
+  }
+
+  /** Such as `pay with cancel`. */
+  get inWords(): string {
+    const requests = appRequestsOf(this.#options.service.source.service ?? {});
+    const [first, second] = this.pair.map((index) => requests[index]?.name);
+    return `${first} with ${this.isSelf ? 'itself' : second}`;
+  }
+
+  /** Whether all its races have an answer, or one of them has proved a bug. */
+  get isRaced(): boolean {
+    const races = this.tally.faults['race'];
+    return races !== undefined && trialsLeftIn(races) === 0;
   }
 
   /** The sides whose calls are held back. */
