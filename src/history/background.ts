@@ -9,6 +9,7 @@ import type { CallProfile } from '../model/data.ts';
 import { grouped } from '../model/grouped.ts';
 import type { Nanos } from '../model/time.ts';
 import { keyFamilyOf } from '../model/trap.ts';
+import { plainName } from './call-effects.ts';
 import { signatureOf, useOf } from './call-requests.ts';
 import type { Exchange } from './traffic.ts';
 
@@ -96,3 +97,13 @@ export const withoutBackground = (
     return true;
   });
 };
+
+/**
+ * The tables that idle instances query, from signatures such as
+ * `read data SELECT jobs 3f2a1b: empty`.
+ */
+export const polledTablesOf = ({ background }: Background): string[] =>
+  background.flatMap((signature) => {
+    const table = / [A-Z]+ (\S+) [\da-f]{6}: \w+$/.exec(signature)?.[1];
+    return table === undefined ? [] : plainName(table);
+  });

@@ -23,7 +23,7 @@ const HARMLESS_FUNCTION =
 export const doneAt = ({ at, reply }: Exchange): Nanos => reply?.at ?? at;
 
 /** `public."Order"` gives `order`. */
-const plainName = (table: string): string =>
+export const plainName = (table: string): string =>
   (table.split('.').at(-1) ?? table).replaceAll('"', '').toLowerCase();
 
 /** The key or table that the request is mainly about. For a write, that is the one it changes. */

@@ -68,8 +68,9 @@ export interface SqlStore extends Store, Disposable {
    */
   watchRows(): Promise<ReadChanges>;
   /**
-   * The lower-case names on which a statement may touch other tables than it names: views, tables
-   * with a trigger or a rule, and tables to which a foreign key with a cascading action refers.
+   * The lower-case names on which a statement may touch other tables than it names: views,
+   * partitions, tables with a trigger or a rule, and tables to which a foreign key with a cascading
+   * action refers.
    */
   indirectNames(): Promise<readonly string[]>;
   /** Whether it has no table and no sequence. */

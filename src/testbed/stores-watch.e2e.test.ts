@@ -82,6 +82,7 @@ it('reads the values, partitions and schemas of PostgreSQL', async ({ signal }) 
       partition by list (id);
     create table other_items partition of "Items" default;
     create schema shop; create table shop.log (n int); create table log (n int)`);
+  expect(await stores.indirectNames()).toContain('other_items');
   const readChanges = await stores.watchRows();
   await query(`insert into "Items" values (1, 'a "b", \\c)', '', '\\x00ff', '{x,NULL}', 10.00);
     insert into shop.log values (1); select lo_create(0);

@@ -66,6 +66,7 @@ const INDIRECT_NAMES = `with indirect (oid) as (
     select oid from pg_class where relkind in ('v', 'm')
     union select tgrelid from pg_trigger where not tgisinternal
     union select ev_class from pg_rewrite
+    union select inhrelid from pg_inherits
     union select confrelid from pg_constraint
       where contype = 'f' and (confdeltype in ('c', 'n', 'd') or confupdtype in ('c', 'n', 'd')))
   select distinct lower(relname) as name from ${USERS_RELATIONS}

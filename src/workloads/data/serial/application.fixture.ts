@@ -166,7 +166,7 @@ export class Application {
     return { calls: [...calls], changes };
   }
 
-  readonly #play: PlayOrder = async ({ calls, turns, idleFor }) => {
+  readonly #play: PlayOrder = async ({ calls, turns, idleFor, isIdleAtEnd }) => {
     this.played += 1;
     this.#tables = SETUP;
     if (idleFor !== undefined && calls.length === 0) {
@@ -181,11 +181,14 @@ export class Application {
       return [this.#observe(running.map(({ finish }) => finish()))];
     }
     const ended: ObservedCall[] = [];
-    return running.map(({ finish }) => {
+    const observations = running.map(({ finish }) => {
       ended.push(finish());
-      if (ended.length === 1) this.#pass(idleFor ?? 0);
+      if (ended.length === 1 && !isIdleAtEnd) this.#pass(idleFor ?? 0);
       return this.#observe(ended);
     });
+    if (!isIdleAtEnd) return observations;
+    this.#pass(idleFor ?? 0);
+    return [...observations, this.#observe(ended)];
   };
 
   get #profile() {

@@ -48,6 +48,8 @@ export interface SerialOrder {
    * The instances get no request for this long after the first call, or at all if there is none.
    */
   readonly idleFor?: Millis;
+  /** That time comes after the last call, and the data is observed before and after it. */
+  readonly isIdleAtEnd?: true;
 }
 
 /**

@@ -16,7 +16,7 @@ it('pairs the forms of a row by its key, and keeps only the columns that have ch
   const gone = { ...OLD, id: '2' };
   const added = { ...OLD, id: '3' };
   expect(rowChangesOf([orders([gone, OLD], [added, { ...OLD, state: null }])])).toEqual([
-    newRow('orders', added),
+    { ...newRow('orders', added), idColumn: 'id' },
     changedRow('orders', '1', { state: null }, OLD),
     removedRow('orders', gone),
   ]);
@@ -57,7 +57,7 @@ describe('--ignore', () => {
   it('drops a changed row of which nothing is left, but never a new row', () => {
     const changes = orders([OLD], [{ ...OLD, Views: '1' }, { id: '2' }]);
     expect(rowChangesOf([changes], ['column:orders.views', 'column:orders.id'])).toEqual([
-      newRow('orders', {}),
+      { ...newRow('orders', {}), idColumn: 'id' },
     ]);
   });
 });

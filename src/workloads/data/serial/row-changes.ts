@@ -15,7 +15,12 @@ export interface RowChange {
   readonly values: TableRow;
   /** A changed row as it was. It is only shown, and not compared. */
   readonly before?: TableRow;
+  /** For a new row: the column that is its primary key and looks like a counter, such as `id`. */
+  readonly idColumn?: string;
 }
+
+/** The name of a column that identifies a row, or refers to one. */
+export const ID = /id$/i;
 
 export const columnsOf = (row: TableRow, isKept: (column: string) => boolean): TableRow =>
   Object.fromEntries(Object.entries(row).filter(([column]) => isKept(column)));
@@ -49,7 +54,11 @@ const changesOfTable = ({ table, key, added, removed }: TableChanges): RowChange
   const updated = new Set<TableRow>();
   const written = added.map((row): RowChange => {
     const before = oldRows.get(textOfRow(idOf(row)));
-    if (!before) return { table, kind: 'new', id: {}, values: row };
+    if (!before) {
+      const [idColumn = '', ...more] = key;
+      const isCounted = more.length === 0 && ID.test(idColumn) && /^\d+$/.test(row[idColumn] ?? '');
+      return { table, kind: 'new', id: {}, values: row, ...(isCounted && { idColumn }) };
+    }
     updated.add(before);
     // A document in JSON may have lost a field.
     const after = {

@@ -10,9 +10,15 @@ import { grouped } from '../../../model/grouped.ts';
 import { appRequestsOf, type ServiceOptions } from '../../../model/service.ts';
 import { withoutJobsOf } from './background-rows.ts';
 import type { ClientOf, Result } from './comparison.ts';
-import type { Observation, PlannedCall, SerialOrder } from './observation.ts';
+import type { Observation, ObservedCall, PlannedCall, SerialOrder } from './observation.ts';
 import { type RowChange, rowChangesOf, tablesOf, textOfChange } from './row-changes.ts';
-import { clockColumnsIn, maskOf, type VaryingColumn, varyingColumnsIn } from './varying-columns.ts';
+import {
+  clockColumnsIn,
+  maskOf,
+  referenceColumnsIn,
+  type VaryingColumn,
+  varyingColumnsIn,
+} from './varying-columns.ts';
 
 /** The name of an `Irregularity` that concerns no table. */
 export const THE_REPLIES = 'the replies';
@@ -65,6 +71,16 @@ const irregularitiesIn = (alike: readonly [Sample, ...Sample[]]): Irregularity[]
   });
 };
 
+/**
+ * A service may answer 202 and do nothing, because another request is doing the work. So a status
+ * that no serial order has does not show that the request has had its effect.
+ */
+const hasNewStatus = (call: ObservedCall, samples: readonly Result[]): boolean =>
+  call.outcome === 'accepted' &&
+  !samples.some(({ calls }) =>
+    calls.some(({ side, inShort }) => side === call.side && inShort === call.inShort),
+  );
+
 export class Samples {
   readonly #options: ServiceOptions;
   /** In milliseconds since 1970. */
@@ -101,10 +117,15 @@ export class Samples {
       'command' in (requests[side - 1] ?? {}) ? `${side} ${instance}` : `${side}`;
   }
 
-  #kindOf({ pair, turns = [], idleFor }: SerialOrder, calls: readonly PlannedCall[]): string {
+  #kindOf(
+    { pair, turns = [], idleFor, isIdleAtEnd }: SerialOrder,
+    calls: readonly PlannedCall[],
+  ): string {
     // An instance with a cache may treat a second call differently than the other instance does.
     const sameInstance = calls.map(({ instance }) => instance === calls[0]?.instance);
-    return [pair, calls.map(this.clientsOf(pair)), sameInstance, turns, idleFor].join(';');
+    return [pair, calls.map(this.clientsOf(pair)), sameInstance, turns, idleFor, isIdleAtEnd].join(
+      ';',
+    );
   }
 
   /** How often this order has been played. */
@@ -148,6 +169,7 @@ export class Samples {
       ...[...grouped(own, ({ kind }) => kind).values()].flatMap(([first, ...repeats]) =>
         repeats.flatMap(({ changes }) => varyingColumnsIn(first.changes, changes)),
       ),
+      ...referenceColumnsIn(own.map(({ changes }) => changes)),
     ];
     const mask = maskOf(columns);
     const masked = own.map((sample) => ({ ...sample, changes: mask(sample.changes) }));
@@ -161,7 +183,10 @@ export class Samples {
         ({ changes, hasIgnoredChanges }) => changes.length > 0 || hasIgnoredChanges,
       ),
       clientOf: this.clientsOf(pair),
-      resultOf: ({ calls, changes: tables }) => {
+      resultOf: ({ calls: observed, changes: tables }) => {
+        const calls = observed.map((call) =>
+          hasNewStatus(call, serial) ? { ...call, outcome: 'unknown' as const } : call,
+        );
         const changes = withoutJobs(rowChangesOf(tables, this.#options.ignoredData));
         // An existing row that only a trial has touched has not changed either.
         const touches = changes.filter(({ kind }) => kind === 'changed');

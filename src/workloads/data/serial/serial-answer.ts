@@ -8,7 +8,13 @@ import type { AppRequest, Side } from '../../../model/app-request.ts';
 import type { DataFault, InvariantReading } from '../../../model/data.ts';
 import type { Difference } from '../../../model/duty.ts';
 import { hasInvariant, type ServiceOptions } from '../../../model/service.ts';
-import { type Mismatch, mayBeStray, mismatchOf, unfinishedWriterOf } from './comparison.ts';
+import {
+  type Mismatch,
+  mayBeStray,
+  mismatchOf,
+  type Result,
+  unfinishedWriterOf,
+} from './comparison.ts';
 import { differenceInWords, differenceOf } from './difference.ts';
 import type { Observation } from './observation.ts';
 import { interleavingsOf, MOST_ORDERS } from './orders.ts';
@@ -36,6 +42,8 @@ export interface Evidence {
   /** That of side 1, and that of side 2. */
   readonly requests: readonly AppRequest[];
   readonly options: ServiceOptions;
+  /** The tables in which a worker looks for the jobs of these requests. */
+  readonly queues: readonly string[];
 }
 
 const namesOf = ({ requests }: Evidence): string[] => requests.map(({ name }) => name);
@@ -86,6 +94,25 @@ const answerIfExplained = (evidence: Evidence): SerialAnswer => {
   return { ...passed, warning: words.interleaves(namesOf(evidence), what) };
 };
 
+/**
+ * Whether only a queue's own rows differ, while the jobs have had the same effects. A worker
+ * rightly counts another attempt after a fault, and two requests at once may share one waiting job.
+ */
+const isBookkeeping = (
+  evidence: Evidence,
+  { nearest, tables, hasOtherReplies }: Mismatch,
+): boolean => {
+  const { observation, reference, fault, queues } = evidence;
+  const jobsIn = ({ changes }: Result): number =>
+    changes.filter(({ table, kind }) => kind === 'new' && tables.includes(table)).length;
+  const furtherJobs = jobsIn(reference.resultOf(observation)) - jobsIn(nearest);
+  return (
+    !hasOtherReplies &&
+    tables.every((table) => queues.includes(table)) &&
+    (fault === 'race' ? furtherJobs < 0 : furtherJobs <= 0)
+  );
+};
+
 /** The warning, if the mismatch proves no bug. */
 export const warningOn = (evidence: Evidence, mismatch: Mismatch): string | undefined => {
   const { observation, reference, fault, requests } = evidence;
@@ -94,6 +121,7 @@ export const warningOn = (evidence: Evidence, mismatch: Mismatch): string | unde
   if (fault === 'kill') return words.afterKill(nameOf(evidence, 1), what);
   const writer = unfinishedWriterOf(resultOf(observation), serial, mismatch, clientOf);
   if (writer) return words.leftBehind(nameOf(evidence, writer.side), writer, fault, what);
+  if (isBookkeeping(evidence, mismatch)) return words.inQueue(namesOf(evidence), what);
   // HTTP promises only that a repeated DELETE has no further effect, and not how it is answered.
   const areDeletions = requests.every((one) => 'http' in one && one.http.method === 'DELETE');
   return areDeletions && mismatch.tables.length === 0

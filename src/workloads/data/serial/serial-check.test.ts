@@ -111,6 +111,10 @@ describe('a request that meets a conflict', () => {
     expect(await raceOf(optimistic)).toEqual(PASSES);
   });
 
+  it('may decline with a status that it never has one after the other', async () => {
+    expect(await raceOf(claiming(() => 202))).toEqual(PASSES);
+  });
+
   it('must not be accepted, even if the rows are right', async () => {
     expect(await raceOf(claiming(() => 200))).toMatchObject({
       result: 'broken',
@@ -120,7 +124,7 @@ describe('a request that meets a conflict', () => {
   });
 
   it('may be accepted with a warning if it is a repeated DELETE', async () => {
-    const shop = new Application({ handlers: [claiming(() => 204)], method: 'DELETE' });
+    const shop = new Application({ handlers: [claiming(() => 200)], method: 'DELETE' });
     expect(await shop.race()).toMatchObject({
       result: 'holds',
       warning: expect.stringContaining('Two clients can both succeed'),
@@ -413,4 +417,34 @@ it('finds a lost update of a deadline that lies within a day', async () => {
     ],
   });
   expect((await shop.race()).result).toBe('broken');
+});
+
+it('finds a lost update of an amount that has as many digits as a Unix time', async () => {
+  const charge: Handler = function* charge({ read, update }) {
+    const cents = read('note') || 2_500_000_000;
+    yield;
+    update({ note: cents - 25 });
+    return 200;
+  };
+  expect((await raceOf(charge)).result).toBe('broken');
+});
+
+it('plays more orders if a difference took many rounds to show again', async () => {
+  let calls = 0;
+  // Which calls are picked for a review. The third comes only after many more samples.
+  const picked = new Set<number>();
+  const shop = new Application({
+    handlers: [
+      buying(false, ({ insert }) => {
+        calls += 1;
+        insert('orders', { review: String(picked.has(calls)) });
+      }),
+    ],
+  });
+  await shop.prepare();
+  picked.add(calls + 1);
+  expect((await shop.race()).result).toBe('broken');
+  for (let round = 0; round < 8; round += 1) await shop.race();
+  picked.add(calls + 1).add(calls + 60);
+  expect((await shop.race()).result).toBe('holds');
 });

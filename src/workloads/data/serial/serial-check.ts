@@ -7,19 +7,27 @@
  * differently, it first looks for an innocent reason, each time by an experiment:
  * - The application may still be at work, so it waits for `--settle`.
  * - A command may send several HTTP requests, so it lets those take turns.
- * - A value may depend on the clock or on chance, so it plays the orders again.
+ * - A value may depend on the clock or on chance, so it plays the orders again. The more
+ *   rounds it took to see the difference twice, the more often it does that.
  * - Data may expire during a long trial, so it plays them with as long a pause.
- * - A background job may have written, so it watches the idle instances.
+ * - A background job may have written, so it watches the idle instances, before and after calls.
  *
  * serial-answer.ts then decides what the result means.
  */
 
+import { polledTablesOf } from '../../../history/background.ts';
 import type { AppRequest, Pair, Side } from '../../../model/app-request.ts';
-import type { CallProfile, DataFault } from '../../../model/data.ts';
+import { type CallProfile, type DataFault, profilesIn } from '../../../model/data.ts';
 import { appRequestsOf, type ServiceOptions } from '../../../model/service.ts';
 import type { Millis } from '../../../model/time.ts';
 import { HOMES } from '../clients/clients.ts';
-import type { Observation, PlannedCall, PlayOrder, SerialOrder } from './observation.ts';
+import type {
+  Observation,
+  ObservedCall,
+  PlannedCall,
+  PlayOrder,
+  SerialOrder,
+} from './observation.ts';
 import { interleavingsOf, MOST_ORDERS, ordersOf, withoutRepeatedRefusals } from './orders.ts';
 import { Samples } from './samples.ts';
 import {
@@ -39,7 +47,28 @@ const SAMPLES_OF_IRREGULAR_ORDER = 6;
  */
 const SHORT_TRIAL: Millis = 1_000;
 const LONGEST_WATCH: Millis = 30_000;
-const NO_WAITS = { pauseFor: 0, idleFor: 0 };
+/** A value that chance gave once in so many rounds of a trial will hardly stay away from these. */
+const SAMPLES_PER_ROUND = 6;
+/** The search for such a value ends after this time. */
+const LONGEST_SAMPLING: Millis = 15_000;
+
+/** How far the slow experiments go. Each is left out if its figure is 0. */
+interface Effort {
+  /** How many samples the orders should have in all. */
+  readonly samples: number;
+  /** The pause within each serial order. */
+  readonly pauseFor: Millis;
+  /** A time in which a job that has hit two trials must come again. */
+  readonly period: Millis;
+}
+
+const NO_EFFORT: Effort = { samples: 0, pauseFor: 0, period: 0 };
+
+/** When a mismatch was first seen: the start of its trial, and the number of its round. */
+interface Sighting {
+  readonly at: number;
+  readonly round: number;
+}
 
 /** A trial whose calls are over. */
 export interface EndedTrial {
@@ -59,10 +88,12 @@ export class SerialCheck {
   /** In milliseconds since 1970. */
   readonly #now: () => number;
   readonly #samples: Samples;
-  /** When each kind of mismatch was first seen, if no experiment has explained it. */
-  readonly #unexplained = new Map<string, number>();
-  /** The kinds of mismatch for which the idle instances have been watched at length. */
-  readonly #watched = new Set<string>();
+  /** The kinds of mismatch that no experiment has explained. */
+  readonly #unexplained = new Map<string, Sighting>();
+  /** The kinds of mismatch for which the slowest experiments have been made. */
+  readonly #examined = new Set<string>();
+  /** How many rounds have been judged for each pair. */
+  readonly #rounds = new Map<string, number>();
 
   constructor(options: ServiceOptions, now: () => number) {
     this.#options = options;
@@ -109,7 +140,9 @@ export class SerialCheck {
       this.#samples
         .referenceOf(pair)
         .irregularities.map(({ order }) => order)
-        .find((order) => this.#samples.countOf(order) < SAMPLES_OF_IRREGULAR_ORDER);
+        .find(
+          (order) => !order.idleFor && this.#samples.countOf(order) < SAMPLES_OF_IRREGULAR_ORDER,
+        );
     if (jobTime > 0 && irregularOrder()) await this.#watchJobs(pair, 2 * jobTime, play);
     for (let order = irregularOrder(); order; order = irregularOrder()) {
       await this.#playUntil(this.#samples.countOf(order) + 1, order, play);
@@ -138,50 +171,38 @@ export class SerialCheck {
     await this.#examineIrregularities(pair, jobTime, play);
   }
 
-  #evidenceOf({ pair, fault }: EndedTrial, observation: Observation): Evidence {
-    const reference = this.#samples.referenceOf(pair);
-    return {
-      observation,
-      fault,
-      reference,
-      requests: this.#requestsOf(pair),
-      options: this.#options,
-    };
-  }
-
-  #isExplained(trial: EndedTrial, observation: Observation): boolean {
-    return !mismatchIn(this.#evidenceOf(trial, observation));
-  }
-
-  /**
-   * The observations have the same calls, and were made before and after the wait for `--settle`.
-   */
-  async #lookForReason(
-    trial: EndedTrial,
-    observations: readonly [Observation, Observation],
-    { pauseFor, idleFor }: typeof NO_WAITS,
+  /** Each experiment adds samples, which may explain how these calls have ended. */
+  *#experimentsOn(
+    pair: Pair,
+    calls: readonly ObservedCall[],
+    { samples, pauseFor, period }: Effort,
+    jobTime: Millis,
     play: PlayOrder,
-  ): Promise<void> {
-    const { pair } = trial;
-    const [{ calls }] = observations;
-    const hasSeveralSteps = calls.some(({ steps }) => steps.length > 1);
+  ): Generator<Promise<void>> {
     const orders = this.#ordersOf(pair, withoutRepeatedRefusals(calls));
-    const experiments = [
-      ...orders.map((order) => async () => {
-        const count = Math.max(SAMPLES_OF_ORDER, this.#samples.countOf(order) + 1);
-        await this.#playUntil(count, order, play);
-      }),
-      ...(hasSeveralSteps ? interleavingsOf(calls).slice(0, MOST_ORDERS) : []).map(
-        (turns) => () => this.#playUntil(1, { pair, calls, turns }, play),
-      ),
-      ...(pauseFor > 0 ? orders : []).map(
-        (order) => () => this.#playUntil(1, { ...order, idleFor: pauseFor }, play),
-      ),
-      async () => (idleFor > 0 ? this.#watchJobs(pair, idleFor, play) : undefined),
-    ];
-    for (const experiment of experiments) {
-      if (observations.some((one) => this.#isExplained(trial, one))) return;
-      await experiment();
+    const countOf = (order: SerialOrder): number => this.#samples.countOf(order);
+    const playAgain = (order: SerialOrder): Promise<void> =>
+      this.#playUntil(Math.max(SAMPLES_OF_ORDER, countOf(order) + 1), order, play);
+    for (const order of orders) yield playAgain(order);
+    const interleavings = calls.some(({ steps }) => steps.length > 1) ? interleavingsOf(calls) : [];
+    for (const turns of interleavings.slice(0, MOST_ORDERS)) {
+      yield this.#playUntil(1, { pair, calls, turns }, play);
+    }
+    const deadline = this.#now() + LONGEST_SAMPLING;
+    const lacksSamples = (order: SerialOrder): boolean =>
+      countOf(order) * orders.length < samples && this.#now() < deadline;
+    while (orders.some(lacksSamples)) {
+      yield playAgain(
+        orders.toSorted((one, other) => countOf(one) - countOf(other))[0] as SerialOrder,
+      );
+    }
+    for (const order of pauseFor > 0 ? orders : []) {
+      yield this.#playUntil(1, { ...order, idleFor: pauseFor }, play);
+    }
+    if (jobTime + period > 0) yield this.#watchJobs(pair, Math.max(jobTime, period), play);
+    // A job may write only when it finds the rows of a request.
+    for (const order of period > 0 ? orders.slice(0, 1) : []) {
+      yield this.#playUntil(1, { ...order, idleFor: period, isIdleAtEnd: true }, play);
     }
   }
 
@@ -190,51 +211,62 @@ export class SerialCheck {
    */
   async judge(trial: EndedTrial, profile: CallProfile, play: PlayOrder): Promise<SerialAnswer> {
     const { pair, fault, beganAt } = trial;
-    const first = await trial.observe();
-    const mismatch = mismatchIn(this.#evidenceOf(trial, first));
-    if (!mismatch) return answerOn(this.#evidenceOf(trial, first));
+    const sighting = { at: beganAt, round: (this.#rounds.get(pair.join()) ?? 0) + 1 };
+    this.#rounds.set(pair.join(), sighting.round);
+    const evidenceOf = (observation: Observation): Evidence => ({
+      observation,
+      fault,
+      reference: this.#samples.referenceOf(pair),
+      requests: this.#requestsOf(pair),
+      options: this.#options,
+      queues: queuesIn(profile, pair),
+    });
+    const isExplained = (observation: Observation): boolean => !mismatchIn(evidenceOf(observation));
 
+    const first = await trial.observe();
+    const mismatch = mismatchIn(evidenceOf(first));
+    if (!mismatch) return answerOn(evidenceOf(first));
     const lasted = this.#now() - beganAt;
     const kind = [pair, fault, mismatch.tables.toSorted(), mismatch.hasOtherReplies].join(';');
-    const seenAt = this.#unexplained.get(kind);
+    const earlier = this.#unexplained.get(kind);
     let last = first;
-    // The same mismatch has outlasted `--settle` before.
-    if (seenAt === undefined) {
+    // There is no need to wait if the same mismatch has outlasted `--settle` before.
+    if (!earlier) {
       await trial.settle(async () => {
         last = await trial.observe();
-        return this.#isExplained(trial, last);
+        return isExplained(last);
       });
     }
-    const settled = this.#evidenceOf(trial, last);
-    const remaining = mismatchIn(settled);
-    if (!remaining) return answerOn(settled);
+    const remaining = mismatchIn(evidenceOf(last));
+    if (!remaining) return answerOn(evidenceOf(last));
     if (trial.isUnfinished) return { result: 'error', output: UNFINISHED };
 
     const jobTime = jobTimeOf(profile);
-    const isWarning = warningOn(settled, remaining) !== undefined;
-    if (!isWarning || seenAt === undefined) {
-      const waits = isWarning ? NO_WAITS : this.#waitsFor(trial, lasted, kind);
-      const idleFor = Math.max(jobTime, waits.idleFor);
-      await this.#lookForReason(trial, [first, last], { ...waits, idleFor }, play);
+    const isWarning = warningOn(evidenceOf(last), remaining) !== undefined;
+    const effort = isWarning ? NO_EFFORT : this.#effortFor(kind, fault, lasted, sighting);
+    const experiments = this.#experimentsOn(pair, first.calls, effort, jobTime, play);
+    for (const experiment of isWarning && earlier ? [] : experiments) {
+      await experiment;
+      if ([first, last].some(isExplained)) break;
     }
     await this.#examineIrregularities(pair, jobTime, play);
 
-    const explained = [first, last].find((observation) => this.#isExplained(trial, observation));
-    if (!explained) this.#unexplained.set(kind, seenAt ?? beganAt);
-    return answerOn(this.#evidenceOf(trial, explained ?? last));
+    const explained = [first, last].find(isExplained);
+    if (!explained) this.#unexplained.set(kind, earlier ?? sighting);
+    return answerOn(evidenceOf(explained ?? last));
   }
 
-  /** How long the slow experiments must wait. Only a long trial needs them. */
-  #waitsFor({ fault, beganAt }: EndedTrial, lasted: Millis, kind: string): typeof NO_WAITS {
-    if (lasted < SHORT_TRIAL) return NO_WAITS;
-    const seenAt = this.#unexplained.get(kind);
-    // If a periodic job has caused this mismatch twice, its period fits between the two trials.
-    const isWatchDue = seenAt !== undefined && !this.#watched.has(kind);
-    if (isWatchDue) this.#watched.add(kind);
+  /** The slowest experiments are made once, when a mismatch shows for the second time. */
+  #effortFor(kind: string, fault: DataFault, lasted: Millis, latest: Sighting): Effort {
+    const earlier = this.#examined.has(kind) ? undefined : this.#unexplained.get(kind);
+    if (earlier) this.#examined.add(kind);
+    const samples = earlier ? SAMPLES_PER_ROUND * (latest.round - earlier.round) : 0;
+    if (lasted < SHORT_TRIAL) return { ...NO_EFFORT, samples };
     return {
+      samples,
       // Whole seconds let similar trials share their samples.
       pauseFor: fault === 'race' ? 0 : Math.min(1_000 * Math.ceil(lasted / 1_000), LONGEST_WATCH),
-      idleFor: isWatchDue ? beganAt - seenAt : 0,
+      period: earlier ? Math.min(latest.at - earlier.at, LONGEST_WATCH) : 0,
     };
   }
 
@@ -259,3 +291,7 @@ export class SerialCheck {
 /** A time in which each background job writes at least once. It is 0 if none writes. */
 const jobTimeOf = ({ writesEvery }: CallProfile): Millis =>
   writesEvery === undefined ? 0 : Math.round(1.5 * writesEvery + 200);
+
+/** The tables in which a worker looks for the jobs of these requests. */
+const queuesIn = (profile: CallProfile, pair: Pair): string[] =>
+  pair.some((index) => profilesIn(profile)[index]?.isAsync) ? polledTablesOf(profile) : [];

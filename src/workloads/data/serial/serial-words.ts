@@ -55,6 +55,9 @@ export const leftBehind = (
 ): string =>
   `When ${fault === 'race' ? 'it overlaps another request' : 'a fault hits it'}, "${name}" can ${failureInWords(call)} after some of its writes. That shows in ${what}. If that is wrong, an invariant would prove it.`;
 
+export const inQueue = (names: readonly string[], what: string): string =>
+  `The jobs of ${pairInWords(names)} can leave other rows in their queue than they do one after the other. That shows in ${what}, and all other data is the same. If that is wrong, an invariant would prove it.`;
+
 export const deletedTwice = (names: readonly string[]): string =>
   `Two clients can both succeed with ${pairInWords(names)} at once, although one is refused when they take turns. The data is the same.`;
 

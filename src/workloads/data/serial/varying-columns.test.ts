@@ -1,6 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { changedRow, newRow, removedRow } from './observations.fixture.ts';
-import { ANY_VALUE, clockColumnsIn, maskOf, varyingColumnsIn } from './varying-columns.ts';
+import {
+  ANY_VALUE,
+  clockColumnsIn,
+  maskOf,
+  referenceColumnsIn,
+  varyingColumnsIn,
+} from './varying-columns.ts';
 
 const ID = { table: 'orders', column: 'id', part: 'values' } as const;
 const order = (id: string | null, state = 'paid') => newRow('orders', { id, state });
@@ -70,4 +76,15 @@ describe('the mask', () => {
     expect(mask([old, order('2')])).toEqual([]);
     expect(mask([old, order('2'), order('3')])).toEqual([order(ANY_VALUE)]);
   });
+});
+
+it('does not compare counted ids and their references, even if every repeat has the same', () => {
+  const sale = (id: string, user: string) => [
+    { ...newRow('orders', { id, user_id: user }), idColumn: 'id' },
+    newRow('items', { order_id: id, count: '1' }),
+  ];
+  const columns = referenceColumnsIn([sale('1', '1'), sale('1', '2')]);
+  expect(columns).toEqual([{ table: 'items', column: 'order_id', part: 'values' }]);
+  expect(maskOf(columns)(sale('2', '1'))).toEqual(maskOf(columns)(sale('1', '1')));
+  expect(maskOf(columns)(sale('1', '2'))).not.toEqual(maskOf(columns)(sale('1', '1')));
 });

@@ -7,12 +7,13 @@
 import { grouped } from '../../../model/grouped.ts';
 import type { TableRow } from '../../../model/table-changes.ts';
 import type { Millis } from '../../../model/time.ts';
-import { columnsOf, type RowChange, textOfRow, without, withoutEmpty } from './row-changes.ts';
+import { columnsOf, ID, type RowChange, textOfRow, without, withoutEmpty } from './row-changes.ts';
 
 /** Stands for any value that is not null. */
 export const ANY_VALUE = '\0any';
 /** A time may be rounded, and the clock of a container may differ a little from ours. */
 const CLOCK_MARGIN: Millis = 60_000;
+const LONGEST_EXPIRY: Millis = 400 * 24 * 3_600_000;
 const DATE_AND_TIME = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d)[\d:.]*(?:([+-]\d\d):?(\d\d)?)?/;
 /** Seconds, milliseconds, microseconds or nanoseconds since 1970. This captures the seconds. */
 const UNIX_TIME = /^(\d{10})(?:\d{3}){0,3}(?:\.\d+)?$/;
@@ -58,10 +59,19 @@ const momentsIn = (value: string): number[] => {
 const isClockReading = (value: string | null, { from, to }: Period): boolean =>
   momentsIn(value ?? '').some((at) => at >= from - CLOCK_MARGIN && at <= to + CLOCK_MARGIN);
 
-/** A session's expiry, for example, is set a little later by each request. */
-const isRefreshed = (value: string | null, oldValue: string | null | undefined): boolean => {
+/**
+ * A session's expiry, for example, is set a little later by each request. A large amount of money
+ * looks like a Unix time too, so only the coming year counts.
+ */
+const isRefreshed = (
+  value: string | null,
+  oldValue: string | null | undefined,
+  now: Period,
+): boolean => {
   const [at = Number.NaN] = momentsIn(oldValue ?? '');
-  return isClockReading(value, { from: at, to: at });
+  return (
+    at > now.from && at < now.to + LONGEST_EXPIRY && isClockReading(value, { from: at, to: at })
+  );
 };
 
 /**
@@ -72,7 +82,9 @@ const isRefreshed = (value: string | null, oldValue: string | null | undefined):
 export const clockColumnsIn = (changes: readonly RowChange[], now: Period): VaryingColumn[] =>
   cellsOf(changes.filter(({ kind }) => kind !== 'removed'))
     .filter(({ place }) => place.part === 'values')
-    .filter(({ value, oldValue }) => isClockReading(value, now) || isRefreshed(value, oldValue))
+    .filter(
+      ({ value, oldValue }) => isClockReading(value, now) || isRefreshed(value, oldValue, now),
+    )
     .map(({ place }) => place);
 
 /**
@@ -96,6 +108,29 @@ export const varyingColumnsIn = (
   });
 };
 
+/**
+ * The columns that refer to a new row in every experiment. On fresh servers a counter gives the
+ * same ids in each repeat, so they do not vary there. Yet two calls at once may draw them in any
+ * order.
+ */
+export const referenceColumnsIn = (
+  experiments: readonly (readonly RowChange[])[],
+): VaryingColumn[] => {
+  const cells = experiments.flatMap((changes) => {
+    const newIds = new Set(changes.map(({ idColumn, values }) => idColumn && values[idColumn]));
+    const withoutOwnIds = changes.map((change) => ({
+      ...change,
+      values: columnsOf(change.values, (column) => column !== change.idColumn),
+    }));
+    return cellsOf(withoutOwnIds.filter(({ kind }) => kind !== 'removed'))
+      .filter(({ place, value }) => place.part === 'values' && ID.test(place.column) && value)
+      .map(({ place, value }) => ({ place, isNew: newIds.has(value) }));
+  });
+  return [...grouped(cells, ({ place }) => nameOf(place)).values()].flatMap((alike) =>
+    alike.every(({ isNew }) => isNew) ? alike[0].place : [],
+  );
+};
+
 /** Returns a function that leaves of each row change only what can be compared. */
 export const maskOf = (
   columns: readonly VaryingColumn[],
@@ -109,8 +144,11 @@ export const maskOf = (
       ]),
     );
   const maskedChange = (change: RowChange): RowChange => {
-    const { table, id, before = {} } = change;
-    const values = masked(change.values, table, 'values');
+    const { table, id, before = {}, idColumn } = change;
+    const values = {
+      ...masked(change.values, table, 'values'),
+      ...(idColumn && { [idColumn]: ANY_VALUE }),
+    };
     const oldValues = masked(before, table, 'values');
     return {
       ...change,

@@ -118,6 +118,6 @@ export const failureInRace = (
   const error = errorInWords(failed);
   const remedy = error.includes('deadlock')
     ? 'Lock rows in the same order everywhere, or retry the transaction.'
-    : 'Catch that error, and retry or refuse the request.';
+    : 'Let that error undo all writes of the request, and then retry or refuse it.';
   return `${start}: ${failed.node} answered "${error}" to ${requestInWords(failed).slice(0, LONGEST_QUERY)}. ${remedy}`;
 };

@@ -242,9 +242,10 @@ export const scriptOf = ({ data, fault }: StoredTrial, context: ScriptContext): 
 };
 
 /** Plays a serial order for the serial check. */
-export const scriptOfOrder = ({ calls, turns, idleFor }: SerialOrder): Script => {
+export const scriptOfOrder = ({ calls, turns, idleFor, isIdleAtEnd }: SerialOrder): Script => {
   if (turns) return [{ do: 'start-together', calls, turns }, FINISH, OBSERVE];
   const idle: Script = idleFor === undefined ? [] : [{ do: 'wait', for: idleFor }];
+  if (isIdleAtEnd) return [...callsInTurn(calls, OBSERVE), ...idle, OBSERVE];
   return [
     ...callsInTurn(calls.slice(0, 1)),
     ...idle,
