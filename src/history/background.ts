@@ -10,7 +10,7 @@ import { grouped } from '../model/grouped.ts';
 import type { Nanos } from '../model/time.ts';
 import { keyFamilyOf } from '../model/trap.ts';
 import { plainName } from './call-effects.ts';
-import { signatureOf, useOf } from './call-requests.ts';
+import { hasSucceeded, signatureOf, useOf } from './call-requests.ts';
 import type { Exchange } from './traffic.ts';
 
 /**
@@ -66,6 +66,12 @@ export const backgroundBeside = ({
     ...(idleKeys && { idleKeys }),
   };
 };
+
+/**
+ * Whether the request is one that idle instances send in vain, and has found something this time.
+ */
+export const isPollWithWork = (request: Exchange, { background }: Background): boolean =>
+  hasSucceeded(request) && background.includes(signatureOf(request).replace(/done$/, 'empty'));
 
 /**
  * Removes the background traffic, and the commits of transactions that had no other requests. A

@@ -155,11 +155,13 @@ const lockAt = (acquire: Exchange, later: readonly Exchange[]): CallLock[] => {
       useOf(request) !== 'read',
   );
   const lease = changes.findLast((change) => change.key === key && change.ttl !== undefined)?.ttl;
-  // The last write to a lock's key deletes it, or is a script that may do so. A key that the call
-  // never releases is a marker or data, and so is one to which that script gives a new value.
-  const mayDelete = (write: Exchange): boolean =>
-    useOf(write) === 'unknown' &&
-    write.changes.findLast((change) => change.key === key)?.what !== 'overwritten';
+  // The last write to a lock's key deletes it, or is a script that may do so. Such a script finds
+  // nothing to delete if the lease has ended. A key that the call never releases is a marker or
+  // data.
+  const mayDelete = (write: Exchange): boolean => {
+    const change = write.changes.findLast((one) => one.key === key)?.what;
+    return useOf(write) === 'unknown' && change !== 'overwritten' && change !== 'created';
+  };
   const isReleased = lastWrite && (mayDelete(lastWrite) || /^(?:DEL|UNLINK)/.test(lastWrite.shape));
   return isReleased ? [{ acquire, release: lastWrite, key, lease }] : [];
 };

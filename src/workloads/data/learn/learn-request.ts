@@ -9,7 +9,7 @@
  * A request's *signature* is its server, its text without values, and its kind of reply.
  */
 
-import { withoutBackground } from '../../../history/background.ts';
+import { isPollWithWork, withoutBackground } from '../../../history/background.ts';
 import { lastingWrites } from '../../../history/call-effects.ts';
 import { signatureOf } from '../../../history/call-requests.ts';
 import type { CallRequest } from '../../../model/data.ts';
@@ -70,7 +70,8 @@ const profileOfWarmCalls = (first: FinishedCall, warm: WarmCalls, rhythm: Rhythm
   const usual = profileOfCall(requests, rhythm);
   // What followed the first reply may have been the end of an instance's start.
   const isAsync = withoutBackground(requests, rhythm).some(
-    ({ at, by }) => at > latest.returnedAt || by !== VICTIM,
+    (request) =>
+      request.at > latest.returnedAt || request.by !== VICTIM || isPollWithWork(request, rhythm),
   );
   const warmRhythm = { ...rhythm, isAsync, gap: isAsync ? rhythm.gap : 0 };
   return {

@@ -5,7 +5,12 @@
  * over.
  */
 
-import { type Background, backgroundOf, withoutBackground } from '../../../history/background.ts';
+import {
+  type Background,
+  backgroundOf,
+  isPollWithWork,
+  withoutBackground,
+} from '../../../history/background.ts';
 import { lastingWrites } from '../../../history/call-effects.ts';
 import { isSqlWork } from '../../../history/call-requests.ts';
 import type { Exchange } from '../../../history/traffic.ts';
@@ -79,11 +84,15 @@ export const learnRhythm = async (bed: DataBed, calls: Calls, first: AppCall): P
       idleKeys: [...new Set([...(known.idleKeys ?? []), ...idleKeys])],
     };
   };
-  // What is not known to be background: requests after the reply, or by the other instance.
-  const unexplained = (): Exchange[] =>
-    withoutBackground(bed.requestsOf(COPIES, first.from), backgroundSoFar()).filter(
-      ({ at, by }) => at > returnedAt || by !== first.copy,
+  // What is not known to be background: requests after the reply, by the other instance, or by a
+  // worker that happened to be quicker than the reply.
+  const unexplained = (): Exchange[] => {
+    const background = backgroundSoFar();
+    return withoutBackground(bed.requestsOf(COPIES, first.from), background).filter(
+      (request) =>
+        request.at > returnedAt || request.by !== first.copy || isPollWithWork(request, background),
     );
+  };
   const isPrompt = ({ at }: Exchange): boolean => nanosToMillis(at - returnedAt) < PROMPT;
   await bed.until(
     () => bed.since(returnedAt) > SHORTEST_WATCH && unexplained().every(isPrompt),
