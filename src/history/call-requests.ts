@@ -9,6 +9,7 @@
 
 import { namesKey } from '../model/conversation.ts';
 import type { Millis } from '../model/time.ts';
+import { without } from '../model/without.ts';
 import type { Exchange } from './traffic.ts';
 
 /**
@@ -97,16 +98,7 @@ export const signatureOf = (exchange: Exchange): string =>
 export const missingFrom = (
   available: readonly string[],
   signatures: readonly string[],
-): string[] => {
-  const unmatched = [...available];
-  const missing: string[] = [];
-  for (const signature of signatures) {
-    const index = unmatched.indexOf(signature);
-    if (index === -1) missing.push(signature);
-    else unmatched.splice(index, 1);
-  }
-  return missing;
-};
+): string[] => without(signatures, available, String);
 
 /**
  * Whether a call with these `signatures` has done the same work as a reference call. Only writes

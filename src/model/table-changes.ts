@@ -7,6 +7,10 @@
 /** The value of each column as text, by the column's name. Equal values have equal texts. */
 export type TableRow = Readonly<Record<string, string | null>>;
 
+/** Equal for equal rows, whatever the order of their columns. */
+export const textOfRow = (row: TableRow): string =>
+  JSON.stringify(Object.entries(row).sort(([one], [other]) => (one < other ? -1 : 1)));
+
 export interface TableChanges {
   /** Its name in lower case and without quotes. Its schema is in front only if it is needed. */
   readonly table: string;

@@ -3,7 +3,8 @@
  * without a key may have duplicates.
  */
 
-import type { TableChanges, TableRow } from '../model/table-changes.ts';
+import { type TableChanges, textOfRow } from '../model/table-changes.ts';
+import { without } from '../model/without.ts';
 
 export interface RowDifference<Row> {
   readonly added: readonly Row[];
@@ -15,20 +16,10 @@ export const differenceOf = <Row>(
   before: readonly Row[],
   after: readonly Row[],
   textOf: (row: Row) => string,
-): RowDifference<Row> => {
-  const unmatched = new Map<string, Row[]>();
-  for (const row of before) {
-    const text = textOf(row);
-    const duplicates = unmatched.get(text);
-    if (duplicates) duplicates.push(row);
-    else unmatched.set(text, [row]);
-  }
-  const added = after.filter((row) => unmatched.get(textOf(row))?.pop() === undefined);
-  return { added, removed: [...unmatched.values()].flat() };
-};
-
-/** The partitions of a table may have their columns in different orders. */
-const textOfRow = (row: TableRow): string => JSON.stringify(row, Object.keys(row).sort());
+): RowDifference<Row> => ({
+  added: without(after, before, textOf),
+  removed: without(before, after, textOf),
+});
 
 /**
  * Joins the entries of each table, and drops the rows that were both removed and added. A table

@@ -56,7 +56,7 @@ const checkDistinct = (requests: readonly UnnamedRequest[]): void => {
 };
 
 /**
- * Requests with the same method and path are told apart by the start of their bodies, or else by a
+ * Requests with the same method and path get the start of their bodies in their names, or else a
  * number.
  * @throws UsageError if a request or a name is given twice
  */

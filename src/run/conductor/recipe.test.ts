@@ -24,7 +24,8 @@ it('gives a replay the requests and the options of the serial check', () => {
     showValues: true,
   };
   const source = { kind: 'program', command: ['shop'], service };
-  const manners = { word: '', key: '', extends: false, sameValue: false, fenced: false };
+  // `run.json` calls a custom lock `brought`, and its traits `manners`, as it did when released.
+  const traits = { word: '', key: '', extends: false, sameValue: false, fenced: false };
   const folder = mkdtempSync(join(tmpdir(), 'recipe-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const recipe = {
@@ -34,7 +35,7 @@ it('gives a replay the requests and the options of the serial check', () => {
     lock: 'shop',
     lockOptions: {},
     scenario: SCENARIOS[0],
-    brought: { source, on: 'single', manners },
+    brought: { source, on: 'single', manners: traits },
   };
   writeFileSync(join(folder, 'run.json'), JSON.stringify(recipe));
   expect(readRecipe(folder).customLock?.source).toEqual(source);

@@ -79,7 +79,7 @@ const leaksOf = async (command: RunningCommand): Promise<string[]> => {
   return Object.entries(texts).flatMap(([name, text]) => (text.includes(MARKER) ? name : []));
 };
 
-// The commands run side by side, so their leftovers can be told only when all have ended.
+// The commands run side by side, so the check for leftovers waits until all have ended.
 afterAll(async () => expect(await leftBehind()).toEqual([]));
 
 it.concurrent('finds the one pair that races, shows no value, and replays it until it is mended', async () => {

@@ -4,7 +4,7 @@ import { afterAll, expect, it } from 'vitest';
 import { leftBehind, RunningCommand, redlockChaos } from '../../../src/cli/command.fixture.ts';
 import { answerOf, proofOf, stopAtProof, testOf } from './hotel.fixture.ts';
 
-// The commands run side by side, so their leftovers can be told only when all have ended.
+// The commands run side by side, so the check for leftovers waits until all have ended.
 afterAll(async () => expect(await leftBehind()).toEqual([]));
 
 it.concurrent('proves a lost update, and its proof replays', async () => {

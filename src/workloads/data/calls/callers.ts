@@ -31,10 +31,9 @@ export interface Caller extends AsyncDisposable {
   ready(copy: string): Promise<void>;
   /**
    * Says which request each side is to send from now on, and runs their preparations.
-   * @returns whether there was any preparation
    * @throws PreparationError
    */
-  prepare(pair: Pair, homes: Homes): Promise<boolean>;
+  prepare(pair: Pair, homes: Homes): Promise<void>;
   /**
    * Resolves when the call has returned.
    * @throws PreparationError
@@ -127,7 +126,7 @@ export const loopCaller = async (
         );
       }
     },
-    prepare: async () => false,
+    async prepare() {},
     async call(copy, { signal }) {
       const earlier = await setStop(copy);
       await earlier?.lift();

@@ -11,7 +11,7 @@
 import { backgroundBeside, withoutBackground } from '../../../history/background.ts';
 import { signatureOf } from '../../../history/call-requests.ts';
 import type { Exchange } from '../../../history/traffic.ts';
-import { ONLY_PAIR, type Pair, SIDES, type Side } from '../../../model/app-request.ts';
+import { ONLY_PAIR, type Pair, type Side } from '../../../model/app-request.ts';
 import { WORK_LIMIT } from '../../../model/application.ts';
 import type { CallProfile } from '../../../model/data.ts';
 import { messageOf, TooLateError } from '../../../model/errors.ts';
@@ -112,15 +112,13 @@ export class Calls implements Disposable {
    */
   readonly rhythms: Rhythm[];
   readonly caller: Caller;
-  /** Whether the latest pair of requests has any preparation. */
-  hasPreparation = false;
   readonly #bed: DataBed;
   /** The calls that have not returned, each with its instance. */
   readonly #underWay = new Map<AbortController, string>();
   /** The times in which a client was waiting for a reply or was preparing. */
   readonly #busyTimes: { readonly from: Nanos; readonly to: Nanos }[] = [];
   #pair = ONLY_PAIR;
-  /** When the calls since the latest preparation were followed by another one. */
+  /** The calls since the latest preparation share it. The next preparation sets its `endedAt`. */
   #round: { endedAt?: Nanos } = {};
   /** A call could not be sent, since it lacks a value from its preparation. */
   #unprepared: PreparationError | undefined;
@@ -131,8 +129,14 @@ export class Calls implements Disposable {
     this.rhythms = [...rhythms];
   }
 
-  #rhythmOf(side: Side): Rhythm {
-    return this.rhythms[this.#pair[side - 1] as number] ?? (this.rhythms[0] as Rhythm);
+  #rhythmOf(index: number): Rhythm {
+    return this.rhythms[index] ?? (this.rhythms[0] as Rhythm);
+  }
+
+  /** Whether the latest pair of requests has any preparation. */
+  get hasPreparation(): boolean {
+    const { prepare, requests = [] } = this.#bed.options;
+    return this.#pair.some((index) => (requests[index]?.prepare ?? prepare) !== undefined);
   }
 
   /** The name of the request that this side sends. Undefined with a single `--load`. */
@@ -152,12 +156,12 @@ export class Calls implements Disposable {
     this.#round.endedAt = from;
     this.#round = {};
     this.#unprepared = undefined;
-    this.hasPreparation = await this.caller.prepare(pair, homes);
+    await this.caller.prepare(pair, homes);
     const endedAt = bed.now;
     this.#busyTimes.push({ from, to: endedAt });
     if (!this.hasPreparation) return;
     // A preparation may leave work behind too, which must not be taken for that of a call.
-    const rhythms = SIDES.map((side) => this.#rhythmOf(side));
+    const rhythms = pair.map((index) => this.#rhythmOf(index));
     const gaps = rhythms.flatMap(
       ({ isAsync, gap, preparationGap }) => preparationGap ?? (isAsync ? gap : []),
     );
@@ -221,7 +225,7 @@ export class Calls implements Disposable {
     const from = bed.now;
     // A rhythm that is learned while the call goes on applies to it too.
     const index = this.#pair[side - 1] as number;
-    const rhythm = (): Rhythm => this.rhythms[index] ?? (this.rhythms[0] as Rhythm);
+    const rhythm = (): Rhythm => this.#rhythmOf(index);
     // For an application that works in a loop, a call is one round. Between rounds, the test holds
     // back the first request of the next one, and `restsAt` is its id. The call begins with that
     // request.

@@ -73,15 +73,12 @@ export class Clients {
 
   /**
    * Runs `--prepare` once, and then each side's own preparation.
-   * @returns whether there was anything to run
    * @throws PreparationError
    */
-  async prepare(pair: Pair, homes: Homes): Promise<boolean> {
+  async prepare(pair: Pair, homes: Homes): Promise<void> {
     const { options, shellOf, signal } = this.#options;
-    let hasRun = false;
     const run = (name: string, command: string | undefined, side: Side, known: Prepared) => {
       if (command === undefined) return known;
-      hasRun = true;
       const shell = shellOf(homes[side]);
       const cookieFile = this.#cookieFile(homes[side], side);
       const variables = { SIDE: String(side) };
@@ -97,7 +94,6 @@ export class Clients {
         prepared: await run(name, request.prepare, side, shared),
       });
     }
-    return hasRun;
   }
 
   /**

@@ -109,7 +109,7 @@ describe('the trials of a fault for several pairs of requests', () => {
   const countsOf = (fault: DataFault, ...plans: Parameters<typeof sharedAmong>[1]) =>
     sharedAmong(fault, plans).map(({ cases, leftOut = 0 }) => [cases.length, leftOut]);
 
-  it('are shared equally, and those that are left out are counted', () => {
+  it('are shared equally, and the trials beyond a share are counted as left out', () => {
     expect(countsOf('kill', { ...planOf(24), leftOut: 6 }, planOf(3))).toEqual([
       [12, 18],
       [3, 0],

@@ -68,6 +68,14 @@ const placesInOneInstance = (
   );
 };
 
+/** Returns a function that makes the race at one query. An `essential` race is never dropped. */
+const racesOf =
+  (calls: CallProfile, essential: readonly CallRequest[]) =>
+  (at: CallRequest): DataCase => ({
+    ...caseOf({ fault: 'race', at }, calls),
+    ...(essential.includes(at) && { isEssential: true }),
+  });
+
 /** After its last write, nothing that a call reads can change the data any more. */
 const placesUpToLastWrite = ({ requests }: CallProfile): CallRequest[] => {
   const usual = requests.filter(({ isFirstOnly }) => !isFirstOnly);
@@ -85,10 +93,7 @@ export const planRaces = (calls: CallProfile, requestCount = 1): RacePlan => {
     places.filter(({ role = 'other' }) => roles.includes(role));
   // A lock whose lease runs out is a bug of its own, so those races tell later trials where to aim.
   const essential = lockedPlacesIn(calls);
-  const raceAt = (at: CallRequest): DataCase => ({
-    ...caseOf({ fault: 'race', at }, calls),
-    ...(essential.includes(at) && { isEssential: true }),
-  });
+  const raceAt = racesOf(calls, essential);
 
   const commits = [...withRole('commit').toReversed(), ...withRole('statement').toReversed()];
   // A view or a trigger can hide that a read depends on the call's writes. It matters most right
@@ -129,10 +134,7 @@ export const planRacesWith = (held: CallProfile, rival: CallProfile, heldSide: S
   const effects = effectsIn(places);
   const isShared = (at: CallRequest): boolean => held.access?.isOpen || concerns(at, rival);
   const essential = rival.locks ? lockedPlacesIn(held) : [];
-  const raceAt = (at: CallRequest): DataCase => ({
-    ...caseOf({ fault: 'race', at }, held),
-    ...(essential.includes(at) && { isEssential: true }),
-  });
+  const raceAt = racesOf(held, essential);
   const others = places.slice(1).filter((at) => !effects.includes(at) && isShared(at));
   const all = [
     ...effects.toReversed().map(raceAt),

@@ -8,9 +8,11 @@ import type { Side } from '../../../model/app-request.ts';
 import type { Difference, DifferenceRow } from '../../../model/duty.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { list, plural } from '../../../model/phrases.ts';
+import { textOfRow } from '../../../model/table-changes.ts';
+import { without } from '../../../model/without.ts';
 import type { Mismatch, Result } from './comparison.ts';
 import type { ObservedCall } from './observation.ts';
-import { type RowChange, textOfChange, textOfRow, without } from './row-changes.ts';
+import { type RowChange, textOfChange } from './row-changes.ts';
 import { ANY_VALUE } from './varying-columns.ts';
 
 const MOST_ROWS = 10;

@@ -9,8 +9,8 @@
 
 import { grouped } from '../../../model/grouped.ts';
 import { isRecord } from '../../../model/is-record.ts';
-import type { TableChanges, TableRow } from '../../../model/table-changes.ts';
-import { textOfRow, without } from './row-changes.ts';
+import { type TableChanges, type TableRow, textOfRow } from '../../../model/table-changes.ts';
+import { without } from '../../../model/without.ts';
 
 /** The table of the values outside any list. */
 const ROOT = 'state';

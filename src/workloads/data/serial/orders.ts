@@ -35,7 +35,7 @@ const mergesOf = <Item>(
 
 /**
  * Every order of these calls. An order that leaves out some of them is the start of one of these.
- * @param clientOf is equal for calls that cannot be told apart, which are not swapped
+ * @param clientOf names the sender of a call. Swapping two calls of one sender gives no new order.
  */
 export const ordersOf = (
   calls: readonly PlannedCall[],

@@ -4,7 +4,8 @@
  * if they have the same row changes, in any order.
  */
 
-import type { TableChanges, TableRow } from '../../../model/table-changes.ts';
+import { type TableChanges, type TableRow, textOfRow } from '../../../model/table-changes.ts';
+import { without } from '../../../model/without.ts';
 
 export interface RowChange {
   readonly table: string;
@@ -25,28 +26,8 @@ export const ID = /id$/i;
 export const columnsOf = (row: TableRow, isKept: (column: string) => boolean): TableRow =>
   Object.fromEntries(Object.entries(row).filter(([column]) => isKept(column)));
 
-/** Equal for equal rows, whatever the order of their columns. */
-export const textOfRow = (row: TableRow): string =>
-  JSON.stringify(Object.entries(row).sort(([one], [other]) => (one < other ? -1 : 1)));
-
 export const textOfChange = ({ table, kind, id, values }: RowChange): string =>
   `${table} ${kind} ${textOfRow(id)} ${textOfRow(values)}`;
-
-/** The items that `others` lacks. Duplicates count: `[a, a]` without `[a]` gives `[a]`. */
-export const without = <Item>(
-  items: readonly Item[],
-  others: readonly Item[],
-  textOf: (item: Item) => string,
-): Item[] => {
-  const counts = new Map<string, number>();
-  for (const text of others.map(textOf)) counts.set(text, (counts.get(text) ?? 0) + 1);
-  return items.filter((item) => {
-    const text = textOf(item);
-    const count = counts.get(text) ?? 0;
-    counts.set(text, count - 1);
-    return count <= 0;
-  });
-};
 
 const changesOfTable = ({ table, key, added, removed }: TableChanges): RowChange[] => {
   const idOf = (row: TableRow): TableRow => columnsOf(row, (column) => key.includes(column));

@@ -40,7 +40,7 @@ import {
 import { UNFINISHED } from './serial-words.ts';
 
 const SAMPLES_OF_ORDER = 2;
-/** With this many samples, a single odd one can be told from an order that does not repeat. */
+/** This many samples show whether only one differs, or the order keeps giving other results. */
 const SAMPLES_OF_IRREGULAR_ORDER = 6;
 /**
  * A rare background job is unlikely to hit a trial that is shorter than this, and its repeat too.

@@ -5,9 +5,10 @@
  */
 
 import { grouped } from '../../../model/grouped.ts';
-import type { TableRow } from '../../../model/table-changes.ts';
+import { type TableRow, textOfRow } from '../../../model/table-changes.ts';
 import type { Millis } from '../../../model/time.ts';
-import { columnsOf, ID, type RowChange, textOfRow, without, withoutEmpty } from './row-changes.ts';
+import { without } from '../../../model/without.ts';
+import { columnsOf, ID, type RowChange, withoutEmpty } from './row-changes.ts';
 
 /** Stands for any value that is not null. */
 export const ANY_VALUE = '\0any';
