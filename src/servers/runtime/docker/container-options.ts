@@ -57,9 +57,9 @@ export const namespaceOptions = (
       ExtraHosts: Object.entries(namespace.hosts).map(
         ([name, to]) => `${name}:${withVariables(to)}`,
       ),
-      // The engine chooses free ports.
+      // The engine chooses free ports. Docker Desktop does so only for an empty text, not for 0.
       PortBindings: Object.fromEntries(
-        ports.map((port) => [port, [{ HostIp: publishOn, HostPort: '0' }]]),
+        ports.map((port) => [port, [{ HostIp: publishOn, HostPort: '' }]]),
       ),
     },
     NetworkingConfig: {

@@ -208,7 +208,7 @@ export class DockerRuntime implements Runtime {
     );
     const [ports, toxiproxy] = await Promise.all([
       this.#startContainer(namespace.owner.name, container, signal).then(() =>
-        this.#publishedPorts(namespace.name, container),
+        this.#publishedPorts(namespace, container, signal),
       ),
       this.#createMember(namespace.toxiproxy, container, signal),
     ]);
@@ -216,14 +216,24 @@ export class DockerRuntime implements Runtime {
     await this.#startContainer(namespace.toxiproxy.name, toxiproxy, signal);
   }
 
-  async #publishedPorts(name: string, container: Container): Promise<RunningNamespace['ports']> {
-    const { NetworkSettings, State } = await call(`looking at ${name}`, (abortSignal) =>
-      container.inspect({ abortSignal }),
-    );
-    if (!State.Running) {
-      throw new InfrastructureError(await this.#earlyExitMessage(name, container));
-    }
-    const published = publishedPorts(NetworkSettings.Ports);
+  /** Docker Desktop may list the ports of a container only some time after its start. */
+  async #publishedPorts(
+    { name, ports }: NamespacePlan,
+    container: Container,
+    signal: AbortSignal,
+  ): Promise<RunningNamespace['ports']> {
+    const allPublished = async (): Promise<ReadonlyMap<number, number> | undefined> => {
+      const { NetworkSettings, State } = await call(`looking at ${name}`, (abortSignal) =>
+        container.inspect({ abortSignal }),
+      );
+      if (!State.Running) {
+        throw new InfrastructureError(await this.#earlyExitMessage(name, container));
+      }
+      const listed = publishedPorts(NetworkSettings.Ports ?? {});
+      return ports.every((port) => listed.get(port)) ? listed : undefined;
+    };
+    const what = `Docker publishing the ports of ${name}`;
+    const published = await until(START_LIMIT, what, allPublished, signal);
     const addresses = await this.#portAccess.addressesOf(container.id, [...published.values()]);
     return new Map(
       [...published.keys()].flatMap((port, index) =>
