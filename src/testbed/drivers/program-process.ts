@@ -39,8 +39,11 @@ const START_VARIABLE = 'REDLOCK_CHAOS_START';
  * has killed it, if one did. That is the leader's own complaint, such as `Killed`, so the leader's
  * standard error goes to descriptor 4. Descriptor 3 saves the real one for the program. Bash names
  * the signal only outside its POSIX mode.
+ *
+ * Each descriptor is closed by an `exec` without a program. For `exec PROGRAM 4>&-`, the bash 3.2
+ * of macOS saves a copy, which the program's children would keep open after its end.
  */
-const LEADER_SCRIPT = `[ -z "$BASH_VERSION" ] || set +o posix; exec 3>&2 2>&4; (exec /bin/sh -c "$${START_VARIABLE}" 2>&3 3>&-); exit $?`;
+const LEADER_SCRIPT = `[ -z "$BASH_VERSION" ] || set +o posix; exec 3>&2 2>&4; (exec 2>&3 3>&-; exec /bin/sh -c "$${START_VARIABLE}"); exit $?`;
 /** Reported in place of the process id if there is no such program. */
 const MISSING = 'missing';
 /** If a signal has killed the program, the shell exits with this plus the signal's number. */
@@ -75,7 +78,8 @@ const startScript = ({ command, environment }: ProgramStart): string => {
     // Stores a mark that all descendants inherit, so that a fault can find them.
     markingCommand('$$'),
     'echo $$ >&4',
-    `exec ${shellWords(words)} 4>&-`,
+    'exec 4>&-',
+    `exec ${shellWords(words)}`,
   ].join('\n');
 };
 
