@@ -32,6 +32,8 @@ export interface RunFlags extends ServiceFlags, ContractFlags {
   readonly retries?: number;
   readonly jobs?: number;
   readonly lock?: readonly string[];
+  /** The shell command of each of the application's processes, by its name. */
+  readonly process?: Readonly<Record<string, string>>;
   readonly infra: Infra;
   /** `--own-redis`. */
   readonly nodes?: readonly string[];

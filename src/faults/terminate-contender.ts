@@ -4,14 +4,13 @@
  * it to exit, and otherwise sends SIGKILL to all its processes and restarts it.
  */
 
-import { readFileSync, readlinkSync } from 'node:fs';
-import { constants } from 'node:os';
 import { z } from 'zod';
 import { pause, until } from '../model/deadline.ts';
 import { InfrastructureError, UsageError } from '../model/errors.ts';
 import { type Millis, nanosToMillis } from '../model/time.ts';
 import { RECORDING_LAG } from '../model/tolerances.ts';
-import { kill, processTable } from '../servers/runtime/process-table.ts';
+import type { ContenderControl } from '../testbed/contender-control.ts';
+import type { FirstProcess } from '../testbed/first-process.ts';
 import { aimAtContenders } from './contender-fault.ts';
 import { defineFault, type Proof } from './fault.ts';
 import { contenderSelector, findContenders } from './target.ts';
@@ -30,21 +29,18 @@ const parameters = z.strictObject({
     .describe('How long the healing waits for the program to exit, before SIGKILL.'),
 });
 
-/**
- * Detects a shell that would not pass SIGTERM on to the program that it has started.
- * @returns the name of the shell, if this process is one and has no handler for SIGTERM
- */
-export const deafShellAt = (pid: number): string | undefined => {
-  try {
-    const status = readFileSync(`/proc/${pid}/status`, 'utf8');
-    // SigCgt is a hexadecimal mask of the signals that have a handler. Signal 1 is its lowest bit.
-    const caughtSignals = BigInt(`0x${/^SigCgt:\s*(\w+)/m.exec(status)?.[1]}`);
-    const hasHandler = (caughtSignals >> BigInt(constants.signals.SIGTERM - 1)) & 1n;
-    if (hasHandler) return undefined;
-    return /\/((?:ba|da|a|k|z)?sh)$/.exec(readlinkSync(`/proc/${pid}/exe`))?.[1];
-  } catch {
-    return undefined; // it has ended, or there is no /proc
-  }
+/** @throws InfrastructureError if none runs, and UsageError if it would not get the signal */
+const firstProcessOf = async (
+  contenders: ContenderControl,
+  name: string,
+): Promise<FirstProcess> => {
+  const process = await contenders.firstProcessOf?.(name);
+  if (!process) throw new InfrastructureError(`${name} runs no program`);
+  const whyDeaf = await process.whyDeaf();
+  if (whyDeaf === undefined) return process;
+  throw new UsageError(`${whyDeaf}, so the program cannot shut down in order`, {
+    hint: process.remedy,
+  });
 };
 
 export const terminateContender = defineFault({
@@ -55,27 +51,16 @@ export const terminateContender = defineFault({
   async aim({ contender, exitWithin }, context) {
     const { contenders, signal } = context;
     const names = findContenders(context, contender);
-    const pids = await Promise.all(names.map((name) => contenders.programOf?.(name)));
+    const processes = await Promise.all(names.map((name) => firstProcessOf(contenders, name)));
     return aimAtContenders(context, names, 'send SIGTERM to', (name) => {
-      const pid = pids[names.indexOf(name)];
-      if (pid === undefined) throw new InfrastructureError(`${name} runs no program`);
-      const shell = deafShellAt(pid);
-      if (shell !== undefined) {
-        throw new UsageError(
-          `the shell ${shell} swallows SIGTERM, so the program behind it cannot shut down in order`,
-          {
-            hint: "Start it with exec: sh -c 'exec ./worker'.",
-          },
-        );
-      }
-      // A process that is gone has no start time. `until` polls this for as long as it gives
-      // undefined.
+      const process = processes[names.indexOf(name)] as FirstProcess;
+      // `until` polls this for as long as it gives undefined.
       const hasExited = async (): Promise<true | undefined> =>
-        processTable.startOf(pid) === undefined || undefined;
+        (await process.hasExited()) || undefined;
       let isKilled = false;
       return {
-        inject: async () => kill(pid, 'SIGTERM'),
-        prove: async () => ({ proved: true, detail: `process ${pid} has the signal` }),
+        inject: () => process.terminate(),
+        prove: async () => ({ proved: true, detail: `${process.name} has the signal` }),
         // A program that exits in time is started again without our help.
         async heal() {
           const exitedInTime = await until(

@@ -14,7 +14,9 @@ import type { Contract } from './contract.ts';
 import type { CallProfile } from './data.ts';
 import { type FoundLock, hasPhases } from './found-lock.ts';
 import type { JobLock } from './job-lock.ts';
+import { list } from './phrases.ts';
 import { lockNameOf } from './postgres-lock.ts';
+import { type Role, roleOf, wordsOfCommand } from './roles.ts';
 import type { ServiceOptions, ServiceTraits } from './service.ts';
 import type { Millis } from './time.ts';
 import { type Endpoint, hasAbility, type NodeRole, type TopologyKind } from './topology.ts';
@@ -26,8 +28,11 @@ import { type Endpoint, hasAbility, type NodeRole, type TopologyKind } from './t
 export type Source = (
   | {
       readonly kind: 'program';
+      /** With `roles`, it is that of the first role, and for a container only that role's name. */
       readonly command: readonly string[];
       readonly service?: ServiceOptions;
+      /** The application's kinds of process, if it is not started by a single command. */
+      readonly roles?: readonly Role[];
     }
   | { readonly kind: 'module'; readonly file: string }
 ) & {
@@ -42,9 +47,20 @@ export type Source = (
 /** How long a setup may take. Without `--setup-timeout`, that is ten minutes. */
 export const setupLimitOf = (source: Source | undefined): Millis => source?.setupTimeout ?? 600_000;
 
-/** The command, or the path of the module relative to the working directory. */
-export const sourceInWords = (source: Source): string =>
-  source.kind === 'module' ? relative(process.cwd(), source.file) : source.command.join(' ');
+/** The command, the names of the roles, or the module's path from the working directory. */
+export const sourceInWords = (source: Source): string => {
+  if (source.kind === 'module') return relative(process.cwd(), source.file);
+  return source.roles ? list(source.roles.map(({ name }) => name)) : source.command.join(' ');
+};
+
+/** The words that start an instance of a program, such as `c3`. */
+export const commandOf = (
+  source: Extract<Source, { readonly kind: 'program' }>,
+  instance: string,
+): readonly string[] => {
+  const command = roleOf(source, instance)?.command;
+  return command === undefined ? source.command : wordsOfCommand(command);
+};
 
 export const serviceOptionsOf = (source: Source): ServiceOptions =>
   (source.kind === 'program' && source.service) || {};

@@ -12,6 +12,8 @@ import type { ReportedTraits } from '../model/custom-lock.ts';
 import type { Cancellable, GateName } from '../model/event.ts';
 import type { Millis } from '../model/time.ts';
 
+import type { FirstProcess } from './first-process.ts';
+
 export type GateState = 'open' | 'closed';
 
 /**
@@ -61,8 +63,10 @@ export interface ContenderControl {
    * the program.
    */
   readonly trafficOf?: ((contender: string) => Promise<ClientTraffic>) | undefined;
-  /** The id of the process that the user's command has started. Undefined if none runs. */
-  programOf?(contender: string): Promise<number | undefined>;
+  /** The process that the user's command or image has started. Undefined if none runs. */
+  firstProcessOf?(contender: string): Promise<FirstProcess | undefined>;
+  /** `whyDeaf` of that process. Undefined if none runs. */
+  whyDeaf?(contender: string): Promise<string | undefined>;
   /** Sends SIGSTOP to all processes of the contender. */
   stop(contender: string): void;
   /** Sends SIGCONT to all processes of the contender. */

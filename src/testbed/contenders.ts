@@ -34,6 +34,7 @@ import { Contender } from './contender.ts';
 import { ContenderClocks } from './contender-clocks.ts';
 import type { ContenderControl, GateState, Supervision } from './contender-control.ts';
 import type { ContenderHost, HostListener } from './contender-host.ts';
+import { type FirstProcess, localProcess } from './first-process.ts';
 import { OwnProcess } from './own-process.ts';
 import { Supervisor } from './supervisor.ts';
 import { TestbedPool } from './testbed-pool.ts';
@@ -423,6 +424,15 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     const answer = this.#living(name)?.ask((id) => ({ type: 'program', id }));
     const reply = answer && (await within(REPLY_LIMIT, `the program of ${name}`, answer));
     return reply?.type === 'program' ? reply.pid : undefined;
+  }
+
+  async firstProcessOf(name: string): Promise<FirstProcess | undefined> {
+    const pid = await this.programOf(name);
+    return pid === undefined ? undefined : localProcess(pid);
+  }
+
+  async whyDeaf(name: string): Promise<string | undefined> {
+    return (await this.firstProcessOf(name))?.whyDeaf();
   }
 
   /** What the user's lock reports about its own abilities. */

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { expect, it } from 'vitest';
-import { deafShellAt } from './terminate-contender.ts';
+import { localProcess } from './first-process.ts';
 
 it.runIf(process.platform === 'linux').each([
   ['cat; :', true],
@@ -11,7 +11,7 @@ it.runIf(process.platform === 'linux').each([
   const shell = spawn('sh', ['-c', script]);
   shell.stdin.write('\n');
   await once(shell.stdout, 'data');
-  const name = deafShellAt(Number(shell.pid));
+  const reason = await localProcess(Number(shell.pid)).whyDeaf();
   shell.stdin.end();
-  expect(name !== undefined).toBe(isDeaf);
+  expect(reason !== undefined).toBe(isDeaf);
 });

@@ -6,6 +6,7 @@
 
 import { type Source, serviceOptionsOf, type Templates } from '../model/custom-lock.ts';
 import { UsageError } from '../model/errors.ts';
+import { rolesOf } from '../model/roles.ts';
 import { LISTEN, type ServiceOptions } from '../model/service.ts';
 import {
   placeholderNamesIn,
@@ -14,17 +15,22 @@ import {
   templateTextsOf,
 } from './drivers/placeholders.ts';
 
+const sendsHttp = ({ requests = [] }: ServiceOptions): boolean =>
+  requests.some((request) => 'http' in request);
+
+const namesPort = (script: string): boolean =>
+  script.includes(LISTEN) || /\$\{?PORT\b/.test(script);
+
 /**
  * A command that names no port may reach the service through a queue. Such a service never listens,
- * so it gets no port for which the test would wait. `--load` never implies a port.
+ * so it gets no port for which the test would wait.
  */
-const needsPort = (options: ServiceOptions): boolean => {
-  const { requests = [], load } = options;
-  if (requests.some((request) => 'http' in request)) return true;
-  const namesPort = (script: string): boolean =>
-    script.includes(LISTEN) || /\$\{?PORT\b/.test(script);
-  return load === undefined && requestScriptsOf(options).some(namesPort);
-};
+export const requestsUsePort = (options: ServiceOptions): boolean =>
+  sendsHttp(options) || requestScriptsOf(options).some(namesPort);
+
+/** For a single command, `--load` never implies the variable PORT. */
+const needsPort = (options: ServiceOptions): boolean =>
+  options.load === undefined ? requestsUsePort(options) : sendsHttp(options);
 
 /**
  * The templates of the variables of `--env`, with `PORT={listen}` if the requests need a port and
@@ -37,6 +43,11 @@ export const templatesWithPort = (
   hasOwnServers: boolean,
 ): Templates => {
   const templates = templatesOf(environment, hasOwnServers);
+  const withPort = { ...templates, variables: { ...templates.variables, PORT: LISTEN } };
+  // As in a Procfile, each process finds its port in PORT.
+  if (rolesOf(source).length > 0 && environment['PORT'] === undefined) {
+    return requestsUsePort(serviceOptionsOf(source)) ? withPort : templates;
+  }
   const hasPort = placeholderNamesIn(templateTextsOf(source, templates)).includes('listen');
   if (hasPort || !needsPort(serviceOptionsOf(source))) return templates;
   if (environment['PORT'] !== undefined) {
@@ -44,5 +55,5 @@ export const templatesWithPort = (
       hint: `Leave it out, and the test sets PORT itself. If the service takes its HTTP port from elsewhere, put ${LISTEN} there, such as --port ${LISTEN}.`,
     });
   }
-  return { ...templates, variables: { ...templates.variables, PORT: LISTEN } };
+  return withPort;
 };

@@ -12,6 +12,7 @@ import { UsageError } from '../../model/errors.ts';
 import { isSameKindOfServer } from '../../model/topology.ts';
 import { addContractOptions } from '../contract-options.ts';
 import { CUSTOM_LOCK_SERVERS } from '../custom-lock/load-lock.ts';
+import { addRoleOptions } from '../custom-lock/role-options.ts';
 import { addDataOptions, MYSQL } from '../data-options.ts';
 import {
   acceptance,
@@ -307,6 +308,7 @@ const addOutputOptions = (run: Command): Command =>
 export const addRunOptions = (run: Command, scenarioNames: ScenarioNames): Command => {
   addCommonOptions(run, scenarioNames);
   addServiceOptions(run);
+  addRoleOptions(run);
   addDataOptions(run);
   addOwnServerOptions(run);
   addSelectionOptions(run, scenarioNames);

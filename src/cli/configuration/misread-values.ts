@@ -32,7 +32,15 @@ export const CODE_OPTIONS = [
 ];
 
 /** These options take maps too, whose values may be commands or other code. */
-const OPTIONS_WITH_CODE = [...CODE_OPTIONS, 'server', 'command', ...REQUEST_KEYS, ...HEADER_KEYS];
+const OPTIONS_WITH_CODE = [
+  ...CODE_OPTIONS,
+  'server',
+  'command',
+  'process',
+  'processes',
+  ...REQUEST_KEYS,
+  ...HEADER_KEYS,
+];
 
 const PUT_IN_QUOTES = 'Put it in quotes.';
 

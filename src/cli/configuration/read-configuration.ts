@@ -46,6 +46,7 @@ const COMMAND_LINE_ONLY = ['replay', 'last-failed', 'watch'];
 const PLURALS = new Map([
   ['requests', 'request'],
   ['headers', 'header'],
+  ['processes', 'process'],
 ]);
 
 export interface Configuration {

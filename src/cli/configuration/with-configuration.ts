@@ -51,13 +51,18 @@ const dropContradictedScenarios = (remaining: MutableFlags, typed: Flags): void 
   }
 };
 
+/** Whether it says what to test: a program, the processes of an application, or a lock. */
+const namesSubject = ({ command, flags }: Configuration): boolean =>
+  command.length > 0 || flags.process !== undefined || flags.lock !== undefined;
+
 /** If another lock or program is typed, drops the options that describe the configured one. */
 const dropReplacedLock = (remaining: MutableFlags, typed: Configuration): void => {
   if (typed.flags.lock) {
     for (const option of ['on', 'data', ...SERVICE_FLAGS] as const) delete remaining[option];
     if (remaining.ignore) remaining.ignore = remaining.ignore.filter((name) => !namesData(name));
   }
-  if (typed.command.length > 0) delete remaining.lock;
+  if (typed.command.length > 0 || typed.flags.process) delete remaining.lock;
+  if (namesSubject(typed)) delete remaining.process;
 };
 
 /** Requests and loads form one list, so typing either replaces both. */
@@ -121,6 +126,8 @@ export const withConfiguration = (
     delete remaining.settle;
   }
   if (isSetupObsolete(typed.flags, flags, remaining)) delete remaining.setup;
-  const hasLock = typed.command.length > 0 || typed.flags.lock !== undefined;
-  return { flags: { ...remaining, ...typed.flags }, command: hasLock ? typed.command : command };
+  return {
+    flags: { ...remaining, ...typed.flags },
+    command: namesSubject(typed) ? typed.command : command,
+  };
 };

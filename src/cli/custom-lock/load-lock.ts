@@ -10,6 +10,7 @@ import { basename, resolve } from 'node:path';
 import { type CustomLock, type Source, serviceOptionsOf } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
+import { type Role, wordsOfCommand } from '../../model/roles.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { checksData } from '../../model/service.ts';
 import {
@@ -45,6 +46,7 @@ import { isModule } from '../options.ts';
 import { flagOf } from '../renamed-options.ts';
 import { unusedLoadsNotice } from '../requests/unused-requests.ts';
 import { anyServerOption, type RunFlags, setsUpAsProgram } from '../run-flags.ts';
+import { rolesIn } from './role-options.ts';
 import { serviceOptionsIn } from './service-options.ts';
 
 /**
@@ -56,16 +58,31 @@ export const CUSTOM_LOCK_SERVERS = TOPOLOGY_KINDS.filter(
 );
 
 /**
+ * The lock carries `--setup` if that must run with the lock's variables. Otherwise it runs as part
+ * of starting the servers of `--server`.
+ */
+const setupOf = (flags: RunFlags): Pick<Source, 'setup' | 'setupTimeout' | 'data'> => ({
+  ...(setsUpAsProgram(flags) && flags.setup !== undefined && { setup: flags.setup }),
+  ...(flags.setupTimeout !== undefined && { setupTimeout: flags.setupTimeout }),
+  ...(flags.data !== undefined && { data: flags.data }),
+});
+
+const wordsOfRole = ({ name, command }: Role): string[] =>
+  command === undefined ? [name] : wordsOfCommand(command);
+
+/**
  * The custom locks that the command line names: one program, any number of modules, or none.
  * @throws UsageError for flags that contradict each other
  */
-export const sourcesOf = (flags: RunFlags, command: readonly string[]): Source[] => {
+export const sourcesOf = (flags: RunFlags, typedCommand: readonly string[]): Source[] => {
   const { lock = [], replay, on } = flags;
+  const roles = rolesIn(flags, typedCommand);
+  const command = roles?.[0] ? wordsOfRole(roles[0]) : typedCommand;
   const serverOption = anyServerOption(flags);
   const files = lock.filter(isModule);
   const isProgram = command.length > 0;
   // Defined if the program is an application that is tested as it is, for example with `--load`.
-  const service = serviceOptionsIn(flags, command);
+  const service = serviceOptionsIn(flags, command, roles);
   if (serverOption && on !== undefined) {
     throw new UsageError(`--on ${on} starts servers, and ${flagOf(serverOption)} names others`, {
       hint: 'Leave out one of them.',
@@ -91,14 +108,11 @@ export const sourcesOf = (flags: RunFlags, command: readonly string[]): Source[]
   }
   const missing = files.find((file) => !existsSync(file));
   if (missing !== undefined) throw new UsageError(`${missing}: there is no such file`);
-  // The lock carries `--setup` if that must run with the lock's variables. Otherwise it runs as
-  // part of starting the servers of `--server`.
-  const setup = {
-    ...(setsUpAsProgram(flags) && flags.setup !== undefined && { setup: flags.setup }),
-    ...(flags.setupTimeout !== undefined && { setupTimeout: flags.setupTimeout }),
-    ...(flags.data !== undefined && { data: flags.data }),
-  };
-  if (isProgram) return [{ kind: 'program', command, ...(service && { service }), ...setup }];
+  const setup = setupOf(flags);
+  if (isProgram) {
+    const traits = { ...(service && { service }), ...(roles && { roles }) };
+    return [{ kind: 'program', command, ...traits, ...setup }];
+  }
   return [...new Set(files.map((file) => resolve(file)))].map((file) => ({
     kind: 'module',
     file,

@@ -7,6 +7,7 @@
 import { WORK_URL } from '../../model/application.ts';
 import { JOB } from '../../model/delivery.ts';
 import { UsageError } from '../../model/errors.ts';
+import type { Role } from '../../model/roles.ts';
 import { LISTEN, SERVICE_OPTIONS, type ServiceOptions, timeIn } from '../../model/service.ts';
 import { placeholderNamesIn, templateTextsOf } from '../../testbed/drivers/placeholders.ts';
 import { checkFreePorts } from '../../testbed/placeholder-checks.ts';
@@ -78,6 +79,7 @@ const checkJobOptions = (flags: RunFlags): void => {
 export const serviceOptionsIn = (
   flags: RunFlags,
   command: readonly string[],
+  roles?: readonly Role[],
 ): ServiceOptions | undefined => {
   const { key, env = {} } = flags;
   const firstOption = SERVICE_FLAGS.find((name) => flags[name] !== undefined);
@@ -91,7 +93,7 @@ export const serviceOptionsIn = (
     ...Object.fromEntries(plainOptions.map((name) => [name, flags[name]])),
     ...requestOptionsIn(flags),
   };
-  const source = { kind: 'program', command, service } as const;
+  const source = { kind: 'program', command, service, ...(roles && { roles }) } as const;
   const hasOwnServers = anyServerOption(flags) !== undefined;
   // The values of `--env`, and the files that they name. Both may contain placeholders.
   const templates = templatesWithPort(source, env, hasOwnServers);
@@ -101,9 +103,8 @@ export const serviceOptionsIn = (
     placeholderNamesIn(templateTextsOf(source, templates)).some(
       (name) => name === 'listen' || name === 'work',
     ) || command.some((word) => word.includes(WORK_URL));
-  if (command.length === 0 || (firstOption === undefined && !hasServicePlaceholder)) {
-    return undefined;
-  }
+  const isService = roles !== undefined || firstOption !== undefined || hasServicePlaceholder;
+  if (command.length === 0 || !isService) return undefined;
   checkInvariants(flags);
   // This throws if `--load` uses a port, such as `{listen}`, that the program is never given.
   checkFreePorts(source, templates);

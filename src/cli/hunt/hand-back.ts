@@ -7,6 +7,7 @@
 import { createReadStream, existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { type Contract, MUTEX } from '../../model/contract.ts';
+import type { Source } from '../../model/custom-lock.ts';
 import { shellWords } from '../../model/shell-words.ts';
 import { nanosToMillis } from '../../model/time.ts';
 import { escapeText } from '../../report/text/escape.ts';
@@ -16,6 +17,7 @@ import { placeholderNamesIn } from '../../testbed/drivers/placeholders.ts';
 import { idOf } from '../../workloads/lock/hunt/cause.ts';
 import type { Find } from '../../workloads/lock/hunt/investigate.ts';
 import { writeScenario } from '../../workloads/lock/hunt/write-scenario.ts';
+import { wordsOfRoles } from '../custom-lock/role-options.ts';
 import { wordsOfService } from '../custom-lock/service-words.ts';
 import { reportOf, terminalOptions } from '../output/terminal.ts';
 import type { RunFlags } from '../run-flags.ts';
@@ -126,6 +128,14 @@ const promiseOptions = ({
   ...(oncePer ? ['--once-per', oncePer.words] : []),
 ];
 
+const wordsOfSource = (source: Source): string[] => {
+  if (source.kind === 'program') {
+    return source.roles ? wordsOfRoles(source) : ['--', ...source.command];
+  }
+  // A module's path must begin with ./ or ../
+  return ['--lock', relative('.', source.file).replace(/^(?!\.\.\/)/, './')];
+};
+
 /**
  * The options of `run` that choose this lock. The values of its variables may be secret, and are
  * left out.
@@ -151,9 +161,6 @@ const optionsFor = (
       envArgumentOf(variable, value, on),
     ]),
     ...(source.kind === 'program' ? wordsOfService(source.service ?? {}) : []),
-    ...(source.kind === 'program'
-      ? ['--', ...source.command]
-      : // A module's path must begin with ./ or ../
-        ['--lock', relative('.', source.file).replace(/^(?!\.\.\/)/, './')]),
+    ...wordsOfSource(source),
   ];
 };

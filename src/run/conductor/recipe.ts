@@ -123,6 +123,10 @@ const source = z.union([
     kind: z.literal('program'),
     command: z.array(z.string()).min(1),
     service: serviceOptions.optional(),
+    roles: z
+      .array(z.object({ name: z.string(), command: z.string().optional() }))
+      .min(1)
+      .optional(),
     setup: z.string().optional(),
     setupTimeout: timeout.optional(),
     data: z.string().optional(),

@@ -4,6 +4,7 @@
  * here are the numbers in proc(5) minus 3.
  */
 import { existsSync, readFileSync } from 'node:fs';
+import { constants } from 'node:os';
 import type { Millis } from '../../model/time.ts';
 
 /** The unit of the times in the file. USER_HZ is 100 on all current architectures. */
@@ -72,4 +73,15 @@ export const procStat = (pid: number): ProcStat | undefined => {
   } catch {
     return undefined;
   }
+};
+
+/**
+ * Whether a process on Linux has a handler for the signal.
+ * @param status the text of its /proc/PID/status
+ * @throws if that text does not tell
+ */
+export const hasHandler = (status: string, signal: NodeJS.Signals): boolean => {
+  // SigCgt is a hexadecimal mask of the signals that have a handler. Signal 1 is its lowest bit.
+  const caughtSignals = BigInt(`0x${/^SigCgt:\s*(\w+)/m.exec(status)?.[1]}`);
+  return ((caughtSignals >> BigInt(constants.signals[signal] - 1)) & 1n) === 1n;
 };

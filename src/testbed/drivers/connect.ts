@@ -16,6 +16,7 @@ import { dirname, join } from 'node:path';
 import { hasOneHolder, MUTEX } from '../../model/contract.ts';
 import {
   type CustomLockAssignment,
+  commandOf,
   hasLease,
   isOnRecord,
   leaseToRequest,
@@ -311,7 +312,7 @@ export const startService = (
     const { environment, fill } = fillPlaceholders(lock, { servers, addresses });
     const service = open(
       await ServiceProcess.start(host.family, {
-        command: source.command.map(fill),
+        command: commandOf(source, name).map(fill),
         load: source.service?.load && fill(source.service.load),
         getsRequests: source.service?.requests !== undefined,
         port: copy.values['listen'],

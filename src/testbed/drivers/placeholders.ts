@@ -18,6 +18,7 @@ import {
 } from '../../model/custom-lock.ts';
 import { DATA_NODE } from '../../model/data.ts';
 import { UsageError } from '../../model/errors.ts';
+import { rolesOf } from '../../model/roles.ts';
 import { appRequestsOf, LISTEN, type ServiceOptions } from '../../model/service.ts';
 import type { LockServers, TopologyKind } from '../../model/topology.ts';
 import { writeClientFiles } from '../../servers/client-files.ts';
@@ -98,6 +99,7 @@ export const templateTextsOf = (
   { variables, files }: Templates,
 ): string[] => [
   ...(source?.kind === 'program' ? source.command : []),
+  ...(source ? rolesOf(source).flatMap(({ command }) => command ?? []) : []),
   ...Object.values(variables),
   ...Object.values(files).map(({ text }) => text),
 ];

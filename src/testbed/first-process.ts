@@ -1,0 +1,49 @@
+/**
+ * The *first process* of an instance is the one that the user's command or image has started. A
+ * deploy sends SIGTERM only to that process, which must pass it on to any others.
+ */
+
+import { readFileSync, readlinkSync } from 'node:fs';
+import { hasHandler } from '../servers/runtime/proc-stat.ts';
+import { kill, processTable } from '../servers/runtime/process-table.ts';
+
+export interface FirstProcess {
+  /** Such as `process 4711`. */
+  readonly name: string;
+  /**
+   * Why SIGTERM would not reach the application, as a clause. Undefined if it would, or if the
+   * system does not tell.
+   */
+  whyDeaf(): Promise<string | undefined>;
+  /** What to change if it is deaf, as a sentence. */
+  readonly remedy: string;
+  /** Sends SIGTERM, or the stop signal that a container names. */
+  terminate(): Promise<void>;
+  hasExited(): Promise<boolean>;
+}
+
+/**
+ * Detects a shell that would not pass SIGTERM on to the program that it has started.
+ * @returns the name of the shell, if this process is one and has no handler for SIGTERM
+ */
+const deafShellAt = (pid: number): string | undefined => {
+  try {
+    if (hasHandler(readFileSync(`/proc/${pid}/status`, 'utf8'), 'SIGTERM')) return undefined;
+    return /\/((?:ba|da|a|k|z)?sh)$/.exec(readlinkSync(`/proc/${pid}/exe`))?.[1];
+  } catch {
+    return undefined; // it has ended, or there is no /proc
+  }
+};
+
+/** A first process that runs on this machine. */
+export const localProcess = (pid: number): FirstProcess => ({
+  name: `process ${pid}`,
+  async whyDeaf() {
+    const shell = deafShellAt(pid);
+    return shell && `the shell ${shell} swallows SIGTERM`;
+  },
+  remedy: "Start it with exec: sh -c 'exec ./worker'.",
+  terminate: async () => kill(pid, 'SIGTERM'),
+  // A process that is gone has no start time.
+  hasExited: async () => processTable.startOf(pid) === undefined,
+});
