@@ -7,7 +7,7 @@
  */
 import { UsageError } from '../../../model/errors.ts';
 import { kindAt, unescapedPath } from './host-paths.ts';
-import type { Mount, Project, Service } from './project.ts';
+import { type Mount, type Project, replicasOf, type Service } from './project.ts';
 import { unsafeSettingOf } from './service-keys.ts';
 
 /** The names of our own services, which are in the same Compose project as the user's. */
@@ -24,12 +24,12 @@ const CANNOT_ISOLATE = 'which a run cannot keep apart from your own stack';
  * What in the service's network settings prevents isolation, worded to follow its name. Undefined
  * if nothing does.
  */
-const networkObstacle = (service: Service, isServer: boolean): string | undefined => {
+const networkObstacle = (service: Service, needsOwnNetwork: boolean): string | undefined => {
   const { network_mode: mode = 'bridge', networks, labels } = service;
-  // A server must be on the run's network. Any other service may also have no network, or share
+  // A server or a role must be on the run's network. Any other service may also have no network, or share
   // that of another service.
   const staysInStack = mode === 'none' || mode.startsWith('service:');
-  if (mode !== 'bridge' && (isServer || !staysInStack)) {
+  if (mode !== 'bridge' && (needsOwnNetwork || !staysInStack)) {
     return `has network_mode ${mode}, and must be on the network of the run`;
   }
   const hasFixedAddress = Object.values(networks).some(
@@ -75,12 +75,16 @@ const fileObstacles = (project: Project, service: Service): string[] =>
     }),
   );
 
-const obstacleIn = (project: Project, service: Service, isServer: boolean): string | undefined => {
-  const { deploy, scale = deploy?.replicas ?? 1 } = service;
+const obstacleIn = (
+  project: Project,
+  service: Service,
+  needsOwnNetwork: boolean,
+): string | undefined => {
+  const scale = replicasOf(service);
   // The first setting that is not known to be harmless, such as `pid: host`.
   const setting = unsafeSettingOf(service);
   return [
-    networkObstacle(service, isServer),
+    networkObstacle(service, needsOwnNetwork),
     scale === 1
       ? undefined
       : `has ${scale} replicas, and a run needs one container for each service`,
@@ -91,17 +95,18 @@ const obstacleIn = (project: Project, service: Service, isServer: boolean): stri
 };
 
 /**
- * Checks one service. `isServer` says whether it is one of the lock's servers, which faults hit.
+ * Checks one service. `needsOwnNetwork` is true for a server and for a role of the application,
+ * since faults act on their connections.
  * @throws UsageError with the first obstacle
  */
-export const checkIsolable = (project: Project, name: string, isServer: boolean): void => {
+export const checkIsolable = (project: Project, name: string, needsOwnNetwork: boolean): void => {
   const place = `${project.file}: services.${name}`;
   if (OUR_SERVICES.includes(name)) {
     throw new UsageError(`${place}: ${name} means something else in a run`, {
       hint: 'Choose another name.',
     });
   }
-  const obstacle = obstacleIn(project, project.services[name] as Service, isServer);
+  const obstacle = obstacleIn(project, project.services[name] as Service, needsOwnNetwork);
   if (obstacle !== undefined) {
     throw new UsageError(`${place} ${obstacle}`, {
       hint: 'Change that, or override it in another file (`!reset` removes a key). Repeat --stack to name all files.',

@@ -21,14 +21,31 @@ const mount = z.looseObject({
 
 const variables = z.record(z.string(), z.unknown()).optional();
 /** Configs and secrets: those that a service uses, and those that the project defines. */
-const usedFiles = z.array(z.looseObject({ source: z.string() })).optional();
-const definedFiles = z
-  .record(z.string(), z.looseObject({ file: z.string().optional() }))
+const usedFiles = z
+  .array(z.looseObject({ source: z.string(), target: z.string().optional() }))
   .optional();
+const definedFile = z.looseObject({
+  file: z.string().optional(),
+  content: z.string().optional(),
+  environment: z.string().optional(),
+});
+const definedFiles = z.record(z.string(), definedFile).optional();
+const words = z.union([z.string(), z.array(z.string())]).nullish();
+const build = z.looseObject({
+  context: z.string().optional(),
+  dockerfile: z.string().optional(),
+  dockerfile_inline: z.string().optional(),
+  target: z.string().optional(),
+  args: variables,
+});
 const resources = z.looseObject({ reservations: z.record(z.string(), z.unknown()).optional() });
 
 const service = z.looseObject({
   image: z.string().optional(),
+  build: build.optional(),
+  entrypoint: words,
+  command: words,
+  working_dir: z.string().optional(),
   container_name: z.string().optional(),
   hostname: z.string().optional(),
   restart: z.string().optional(),
@@ -50,6 +67,7 @@ const service = z.looseObject({
     .record(z.string(), z.looseObject({ aliases: z.array(z.string()).optional() }).nullable())
     .default({}),
   volumes: z.array(mount).default([]),
+  volumes_from: z.array(z.string()).optional(),
   tmpfs: z.union([z.string(), z.array(z.string())]).optional(),
   read_only: z.boolean().optional(),
   environment: variables,
@@ -69,6 +87,7 @@ const schema = z.object({
   secrets: definedFiles,
 });
 
+export type Build = z.output<typeof build>;
 export type Mount = z.output<typeof mount>;
 export type Service = z.output<typeof service>;
 
@@ -128,6 +147,22 @@ export const dependenciesOf = (project: Project, name: string): string[] => {
  */
 export const imageOf = (project: Project, name: string): string =>
   project.services[name]?.image ?? `${project.name}-${name}`;
+
+/** The service that builds this one's image: itself, another, or none if the image is pulled. */
+export const builderOf = (project: Project, name: string): string | undefined => {
+  const plainImage = (service: string): string => imageOf(project, service).replace(/:latest$/, '');
+  return [name, ...Object.keys(project.services)].find(
+    (other) => project.services[other]?.build && plainImage(other) === plainImage(name),
+  );
+};
+
+/** Whether another service waits for this one to exit, so that it is meant to run once. */
+export const isAwaited = ({ services }: Project, name: string): boolean =>
+  Object.values(services).some(
+    ({ depends_on }) => depends_on[name]?.condition === 'service_completed_successfully',
+  );
+
+export const replicasOf = ({ scale, deploy }: Service): number => scale ?? deploy?.replicas ?? 1;
 
 /** All names by which other services may reach this one. */
 export const hostNamesOf = ({ services }: Project, name: string): string[] => {

@@ -11,3 +11,8 @@ export const projectOf = (services: object): Project =>
 export const after = (service: string, condition = 'service_started') => ({
   depends_on: { [service]: { condition } },
 });
+
+/** The `build` of a service with this Dockerfile. */
+export const built = (dockerfile: string, context = '.') => ({
+  build: { context, dockerfile_inline: dockerfile },
+});

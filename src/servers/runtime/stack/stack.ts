@@ -4,19 +4,18 @@
  * `app`, faults hit `db`, `migrate` runs once as a setup, and `app` is not started.
  *
  * The choice is guessed from `depends_on` and from the names of services. The label
- * `redlock-chaos.role` overrides the guess.
+ * `redlock-chaos.role` overrides the guess. `application-stack.ts` makes the choice for a test of
+ * the application's own containers.
  */
 
 import { UsageError } from '../../../model/errors.ts';
 import { list } from '../../../model/phrases.ts';
 import type { Millis } from '../../../model/time.ts';
 import { checkIsolable } from './check-isolable.ts';
+import { labelledPortOf, labelledRoleOf } from './labels.ts';
 import { withHooksAsServices } from './pre-start.ts';
-import { dependenciesOf, hostNamesOf, type Project, type Service } from './project.ts';
-
-const ROLE_LABEL = 'redlock-chaos.role';
-const PORT_LABEL = 'redlock-chaos.port';
-const ROLES = ['setup', 'support', 'unused'];
+import { configuredPortOf, type Product, productOf, usualPortOf } from './products.ts';
+import { dependenciesOf, hostNamesOf, isAwaited, type Project, type Service } from './project.ts';
 
 const SETUP_NAME = /(^|[-_.])(init|setup|bootstrap|migrat)|(init|setup)$/i;
 
@@ -30,16 +29,32 @@ export interface StackServer {
   readonly hostNames: readonly string[];
   /** Where the user's own stack listens on this machine, if it runs. */
   readonly publishedPorts: readonly number[];
+  /** Absent if the test does not know the server's protocol. */
+  readonly product?: Product;
+}
+
+/** A service under test, such as `web` or `worker`. The test starts its own instances of it. */
+export interface StackRole {
+  readonly name: string;
+  /** The ports in its container on which it may serve HTTP, the likeliest first. May be empty. */
+  readonly ports: readonly number[];
 }
 
 export interface Stack {
   readonly project: Project;
+  /**
+   * The services under test. The first gets the requests. Empty if a program on the user's machine
+   * is tested.
+   */
+  readonly application: readonly StackRole[];
   /** The lock's servers. Our proxies lead to these, and faults hit them. */
   readonly servers: readonly StackServer[];
   /** Services that run to their end before the processes under test start. */
   readonly setups: readonly string[];
   /** Services that run beside the servers, without faults. */
   readonly support: readonly string[];
+  /** Sentences about what the test cannot honour in the file, such as an address outside it. */
+  readonly caveats?: readonly string[];
 }
 
 /** How long the setups of a stack may take, and where that wait is shown. */
@@ -50,14 +65,17 @@ export interface SetupWait {
 
 export const servicesOf = ({
   project,
+  application,
   servers,
   setups,
   support,
 }: Stack): (readonly [name: string, service: Service])[] =>
-  [...servers.map(({ name }) => name), ...support, ...setups].map((name) => [
-    name,
-    project.services[name] as Service,
-  ]);
+  [
+    ...servers.map(({ name }) => name),
+    ...support,
+    ...setups,
+    ...application.map(({ name }) => name),
+  ].map((name) => [name, project.services[name] as Service]);
 
 /**
  * The TCP ports in a list as `expose` has it, such as `6379`, `53/udp` or `7000-7005/tcp`. A range
@@ -66,20 +84,25 @@ export const servicesOf = ({
 export const tcpPortsIn = (exposed: readonly string[]): number[] =>
   exposed.filter((port) => !port.endsWith('/udp')).map((port) => Number.parseInt(port, 10));
 
-const serverOf = (project: Project, name: string): StackServer => {
-  const { labels, ports, expose } = project.services[name] as Service;
-  const label = labels[PORT_LABEL];
-  if (label !== undefined && !(/^[1-9]\d*$/.test(label) && Number(label) <= 65_535)) {
-    throw new UsageError(
-      `${project.file}: services.${name}.labels: ${PORT_LABEL} is "${label}", which is not a port`,
-    );
-  }
+/** @throws UsageError for a label that is no port */
+export const serverOf = (project: Project, name: string): StackServer => {
+  const { ports, expose } = project.services[name] as Service;
   const tcp = ports.filter(({ protocol }) => protocol === 'tcp');
+  const listed = [...tcp.map(({ target }) => target), ...tcpPortsIn(expose)];
+  const product = productOf(project, name);
+  // A mounted configuration file may choose another port than the usual one. If the compose file
+  // lists only other ports, we believe it.
+  const usual = product && usualPortOf(product);
+  const likeliest = listed.find((port) => port === usual) ?? listed[0] ?? usual;
   return {
     name,
-    port: label === undefined ? (tcp[0]?.target ?? tcpPortsIn(expose)[0]) : Number(label),
+    port:
+      labelledPortOf(project, name) ??
+      (product && configuredPortOf(project, name, product)) ??
+      likeliest,
     hostNames: hostNamesOf(project, name),
     publishedPorts: tcpPortsIn(tcp.flatMap(({ published }) => published ?? [])),
+    ...(product && { product }),
   };
 };
 
@@ -97,14 +120,6 @@ export const portOf = ({ project }: Stack, { name, port }: StackServer): number 
   );
 };
 
-const roleOf = ({ file, services }: Project, name: string): string | undefined => {
-  const role = services[name]?.labels[ROLE_LABEL];
-  if (role === undefined || ROLES.includes(role)) return role;
-  throw new UsageError(`${file}: services.${name}.labels: ${ROLE_LABEL} "${role}" is not known`, {
-    hint: `One of: ${ROLES.join(', ')}.`,
-  });
-};
-
 /**
  * Chooses the stack for these `servers`, which are names of services in the project.
  * @throws UsageError if a needed service cannot run apart from the user's own containers
@@ -113,14 +128,11 @@ export const chooseStack = (userProject: Project, servers: readonly string[]): S
   // Each `pre_start` hook becomes a service of its own, which runs once.
   const project = withHooksAsServices(userProject);
   const nonServers = Object.keys(project.services).filter((name) => !servers.includes(name));
-  // Another service waits for this one to exit, so it is meant to run once.
-  const isAwaited = (name: string): boolean =>
-    Object.values(project.services).some(
-      ({ depends_on }) => depends_on[name]?.condition === 'service_completed_successfully',
-    );
   const isSetup = (name: string): boolean => {
-    const role = roleOf(project, name);
-    return role === 'setup' || isAwaited(name) || (role === undefined && SETUP_NAME.test(name));
+    const role = labelledRoleOf(project, name);
+    return (
+      role === 'setup' || isAwaited(project, name) || (role === undefined && SETUP_NAME.test(name))
+    );
   };
   const usesServer = (name: string): boolean =>
     dependenciesOf(project, name).some((dependency) => servers.includes(dependency));
@@ -130,10 +142,10 @@ export const chooseStack = (userProject: Project, servers: readonly string[]): S
     nonServers.includes(name) &&
     usesServer(name) &&
     !isSetup(name) &&
-    roleOf(project, name) !== 'support';
+    labelledRoleOf(project, name) !== 'support';
   const isWanted = (name: string): boolean => {
-    const role = roleOf(project, name);
-    if (role !== undefined) return role !== 'unused';
+    const role = labelledRoleOf(project, name);
+    if (role !== undefined) return role !== 'unused' && role !== 'application';
     // Without a label, only the setups of our servers are started. One that depends on the
     // application is left out, since it would start the application too.
     return isSetup(name) && usesServer(name) && !dependenciesOf(project, name).some(isApplication);
@@ -147,6 +159,7 @@ export const chooseStack = (userProject: Project, servers: readonly string[]): S
   const started = nonServers.filter((name) => needed.has(name));
   const stack = {
     project,
+    application: [],
     servers: servers.map((name) => serverOf(project, name)),
     setups: started.filter(isSetup),
     support: started.filter((name) => !isSetup(name)),
@@ -157,13 +170,21 @@ export const chooseStack = (userProject: Project, servers: readonly string[]): S
 
 /**
  * Describes the choice to the user: `compose.yml: faults hit db:5432; setup: migrate; not started:
- * app.`
+ * app.` Each caveat follows on a line of its own.
  */
 export const stackInWords = (stack: Stack): string => {
-  const { project, servers, setups, support } = stack;
+  const { project, application, servers, setups, support, caveats = [] } = stack;
   const started = new Map(servicesOf(stack));
   const groups = {
-    'faults hit': servers.map((server) => `${server.name}:${portOf(stack, server)}`),
+    testing: application.map(({ name }, index) =>
+      index === 0 && application.length > 1 ? `${name} (which gets the requests)` : name,
+    ),
+    // `init` describes a stack before its images have been asked for their ports.
+    'faults hit': servers.map((server) =>
+      application.length > 0 && server.port === undefined
+        ? server.name
+        : `${server.name}:${portOf(stack, server)}`,
+    ),
     'without faults:': support,
     'setup:': setups,
     'not started:': Object.keys(project.services).filter((name) => !started.has(name)),
@@ -171,5 +192,5 @@ export const stackInWords = (stack: Stack): string => {
   const parts = Object.entries(groups).flatMap(([title, names]) =>
     names.length > 0 ? [`${title} ${list(names)}`] : [],
   );
-  return `${project.file}: ${parts.join('; ')}.`;
+  return [`${project.file}: ${parts.join('; ')}.`, ...caveats].join('\n');
 };

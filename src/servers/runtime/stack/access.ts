@@ -1,0 +1,142 @@
+/**
+ * Finds the login for a server of the user's compose file. The test needs one of its own, to save,
+ * restore and compare the data, and to see which query waits for a lock. So it takes the most
+ * privileged login that the file gives, which need not be the application's.
+ */
+import { readFileSync } from 'node:fs';
+import { posix } from 'node:path';
+import { addressesIn } from './addresses.ts';
+import { statOf, unescapedPath } from './host-paths.ts';
+import type { Project, Service } from './project.ts';
+import { unescaped, type Variables, variablesOf } from './service-program.ts';
+import type { Stack, StackServer } from './stack.ts';
+
+/** It holds a secret, so it must not be stored or shown. */
+export interface Access {
+  readonly username?: string;
+  readonly password?: string;
+  /** The database that the application uses. For Redis it is a number, such as `2`. */
+  readonly database?: string;
+}
+
+type Login = { readonly [Key in keyof Access]?: string | undefined };
+
+/** The first of these variables that has a value, also through its `_FILE` form. */
+type Setting = (...names: string[]) => string | undefined;
+
+/** Reads a file by its path in the server's container. */
+type ReadFile = (path: string) => string | undefined;
+
+const textOf = (written: string | undefined): string | undefined => {
+  try {
+    if (written === undefined || !statOf(written)?.isFile()) return undefined;
+    return readFileSync(unescapedPath(written), 'utf8');
+  } catch {
+    return undefined; // The server then refuses our login, and that error is shown.
+  }
+};
+
+/** The content of a file in the container, if it comes from a secret, a config or a mount. */
+const fileIn = (project: Project, service: Service, path: string): string | undefined => {
+  for (const [key, folder] of [
+    ['secrets', '/run/secrets'],
+    ['configs', '/'],
+  ] as const) {
+    const used = service[key]?.find(
+      ({ source, target = source }) => posix.resolve(folder, target) === path,
+    );
+    const { file, content, environment } = project[key]?.[used?.source ?? ''] ?? {};
+    const text = content ?? textOf(file) ?? process.env[environment ?? ''];
+    if (text !== undefined) return text;
+  }
+  const mount = service.volumes.findLast(
+    ({ type, target }) => type === 'bind' && `${path}/`.startsWith(posix.join(target, '/')),
+  );
+  return mount && textOf(posix.join(mount.source ?? '', posix.relative(mount.target, path)));
+};
+
+const postgresLogin = (setting: Setting): Login => {
+  // Bitnami's image makes its named user an ordinary one, and has this variable for the superuser.
+  const adminPassword = setting('POSTGRESQL_POSTGRES_PASSWORD', 'POSTGRES_POSTGRES_PASSWORD');
+  const user = setting('POSTGRES_USER', 'POSTGRESQL_USERNAME', 'POSTGRESQL_USER');
+  return {
+    username: adminPassword === undefined ? (user ?? 'postgres') : 'postgres',
+    password: adminPassword ?? setting('POSTGRES_PASSWORD', 'POSTGRESQL_PASSWORD'),
+    database: setting('POSTGRES_DB', 'POSTGRESQL_DATABASE'),
+  };
+};
+
+const mysqlLogin = (setting: Setting): Login => {
+  const either = (name: string) => setting(`MARIADB_${name}`, `MYSQL_${name}`);
+  const database = either('DATABASE');
+  const password = either('RANDOM_ROOT_PASSWORD') ? undefined : either('ROOT_PASSWORD');
+  const allowsEmpty =
+    either('ALLOW_EMPTY_PASSWORD') ??
+    setting('MARIADB_ALLOW_EMPTY_ROOT_PASSWORD', 'ALLOW_EMPTY_PASSWORD');
+  const knowsRoot = password !== undefined || (allowsEmpty && !either('RANDOM_ROOT_PASSWORD'));
+  if (knowsRoot || either('USER') === undefined) {
+    return { username: either('ROOT_USER') ?? 'root', password, database };
+  }
+  return { username: either('USER'), password: either('PASSWORD'), database };
+};
+
+/** Fills in `$NAME`, `${NAME}` and `$(cat FILE)`, as the shell in the container would. */
+const expanded = (text: string, variables: Variables, read: ReadFile): string =>
+  text.replace(
+    /\$\((?:cat|<) *([^)]+)\)|\$\{(\w+)[^}]*\}|\$(\w+)/g,
+    (_, file: string | undefined, braced, bare) =>
+      (file === undefined ? variables[braced ?? bare] : read(expanded(file, variables, read))) ??
+      '',
+  );
+
+const REQUIREPASS = /(?:--|^\s*)requirepass[ =]+(?:"([^"]*)"|'([^']*)'|((?:\$\([^)]*\)|[^\s;])+))/m;
+
+const redisPassword = (service: Service, setting: Setting, read: ReadFile): string | undefined => {
+  const words = [service.entrypoint ?? [], service.command ?? []].flat().map(unescaped);
+  if (words.includes('--requirepass')) return words[words.indexOf('--requirepass') + 1];
+  const script = words.join(' ');
+  const [inScript, doubleQuoted, singleQuoted, bare] = REQUIREPASS.exec(script) ?? [];
+  if (inScript)
+    return singleQuoted ?? expanded(doubleQuoted ?? bare ?? '', variablesOf(service), read);
+  const options = setting('REDIS_ARGS', 'REDIS_EXTRA_FLAGS', 'VALKEY_EXTRA_FLAGS');
+  const configuration = read(/\/\S+\.conf\b/.exec(script)?.[0] ?? '');
+  const [inOptions, ...forms] = REQUIREPASS.exec(`${options ?? ''}\n${configuration ?? ''}`) ?? [];
+  if (inOptions) return forms.find((form) => form !== undefined);
+  // The official images ignore these variables, which often come from a shared `env_file`.
+  const isOfficial = /^((docker\.io\/)?(library\/)?redis|(docker\.io\/)?valkey\/valkey)([:@]|$)/;
+  return isOfficial.test(service.image ?? '')
+    ? undefined
+    : setting('REDIS_PASSWORD', 'VALKEY_PASSWORD');
+};
+
+/** The database that the application's variables name on this server. */
+const databaseOfApplication = ({ project, application }: Stack, server: StackServer) => {
+  const databases = application
+    .flatMap(({ name }) => addressesIn(variablesOf(project.services[name] as Service)))
+    .filter(({ host, database }) => database !== undefined && server.hostNames.includes(host))
+    .filter(({ variable }) => !/test|shadow/i.test(variable));
+  // Rails has further URLs for its cache and its queue, such as CACHE_DATABASE_URL.
+  return (databases.find(({ variable }) => variable === 'DATABASE_URL') ?? databases[0])?.database;
+};
+
+/** What the file tells about the login for this server. Empty if its product is not known. */
+export const accessOf = (stack: Stack, server: StackServer): Access => {
+  if (server.product === undefined) return {};
+  const service = stack.project.services[server.name] as Service;
+  const variables = variablesOf(service);
+  const read = (path: string) => fileIn(stack.project, service, path)?.replace(/\n+$/, '');
+  const setting: Setting = (...names) =>
+    names.map((name) => variables[name] || read(variables[`${name}_FILE`] ?? '')).find(Boolean);
+  const login: Login = {
+    redis: () => ({ password: redisPassword(service, setting, read) }),
+    postgresql: () => postgresLogin(setting),
+    mysql: () => mysqlLogin(setting),
+  }[server.product]();
+  const { username, password } = login;
+  const database = databaseOfApplication(stack, server) ?? login.database;
+  return {
+    ...(username && { username }),
+    ...(password && { password }),
+    ...(database && { database }),
+  };
+};

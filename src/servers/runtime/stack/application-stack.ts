@@ -1,0 +1,206 @@
+/**
+ * Chooses the stack for a test of the application's own containers. Take a compose file with `web`,
+ * `worker`, `db`, `migrate`, `mail` and `nginx`. Then `web` and `worker` are the roles under test,
+ * `db` is a server, which gets a proxy and faults, `migrate` runs once as a setup, `mail` runs as
+ * support without faults, and `nginx` is not started.
+ *
+ * What the user names in options comes first, then the label `redlock-chaos.role`, then our guess.
+ */
+import { UsageError } from '../../../model/errors.ts';
+import { list } from '../../../model/phrases.ts';
+import { adaptServices } from './adapt-services.ts';
+import { servicesDeclaredBy, servicesUsedBy } from './addresses.ts';
+import { caveatsOf, outsideVariablesOf } from './caveats.ts';
+import { checkIsolable } from './check-isolable.ts';
+import { labelledRoleOf, ROLE_LABEL } from './labels.ts';
+import { withHooksAsServices } from './pre-start.ts';
+import { isIntermediary, productOf } from './products.ts';
+import { builderOf, dependenciesOf, type Project, replicasOf, type Service } from './project.ts';
+import { type Purpose, purposeOf } from './purposes.ts';
+import { chooseRoles, type Purposes } from './roles.ts';
+import type { Variables } from './service-program.ts';
+import { type Stack, serverOf } from './stack.ts';
+
+/** A run has this many proxies for servers. Further servers run as support. */
+const MAX_SERVERS = 5;
+
+export interface ApplicationChoice {
+  /** The values of `--service`, such as `web` or `web:8000`. May be empty. */
+  readonly services: readonly string[];
+  /** The services that placeholders in `--env` name. May be empty. */
+  readonly servers: readonly string[];
+  /**
+   * The variables of `--env`. They count in place of the file's when we look at what the roles
+   * connect to. The stack's project does not contain them.
+   */
+  readonly variables?: Variables;
+}
+
+/** What the steps of the choice share. */
+interface Survey {
+  readonly project: Project;
+  readonly purposes: Purposes;
+  readonly roles: readonly string[];
+  /** The other services that may be started. */
+  readonly available: readonly string[];
+}
+
+const hasPurpose = ({ purposes }: Survey, name: string, ...wanted: Purpose[]): boolean =>
+  wanted.includes(purposes.get(name) as Purpose);
+
+/** These services, and all that `next` leads to from them. */
+const reachedFrom = (names: readonly string[], next: (name: string) => string[]): string[] => {
+  const reached = new Set(names);
+  for (const name of reached) for (const other of next(name)) reached.add(other);
+  return [...reached];
+};
+
+/**
+ * Whether the application may use this service through an address in its own configuration files.
+ * That is likely if the compose file shows no other reason for the service to be there.
+ */
+const isUnclaimed = (survey: Survey, name: string): boolean =>
+  !/test/i.test(name) &&
+  !survey.available.some(
+    (other) =>
+      hasPurpose(survey, other, 'unknown', 'backing', 'own code') &&
+      servicesUsedBy(survey.project, other).includes(name),
+  ) &&
+  // A replica uses its primary.
+  !servicesUsedBy(survey.project, name).some((other) => hasPurpose(survey, other, 'server'));
+
+const chooseServers = (survey: Survey, named: readonly string[]): string[] => {
+  const { project, roles, available } = survey;
+  // A role also uses what its migration or its pooler uses, but not the database of Keycloak.
+  const passesOn = (name: string): boolean =>
+    roles.includes(name) ||
+    isIntermediary(project, name) ||
+    (builderOf(project, name) !== undefined && hasPurpose(survey, name, 'setup', 'own code'));
+  const used = reachedFrom(roles, (name) => (passesOn(name) ? servicesUsedBy(project, name) : []));
+  const usedOrUnclaimed = (names: readonly string[]): string[] =>
+    names.some((name) => used.includes(name) || named.includes(name))
+      ? names.filter((name) => used.includes(name))
+      : names.filter((name) => isUnclaimed(survey, name));
+  const unlabelled = available.filter((name) => labelledRoleOf(project, name) === undefined);
+  const ofProducts = (...products: string[]): string[] =>
+    usedOrUnclaimed(unlabelled.filter((name) => products.includes(productOf(project, name) ?? '')));
+  const sql = ofProducts('postgresql', 'mysql');
+  const stores = usedOrUnclaimed(unlabelled.filter((name) => hasPurpose(survey, name, 'store')));
+  const labelled = available.filter(
+    (name) => labelledRoleOf(project, name) === 'server' && !hasPurpose(survey, name, 'setup'),
+  );
+  const guessed = [...(sql.length > 0 ? sql : stores), ...ofProducts('redis')];
+  return [...new Set([...named, ...labelled, ...guessed])];
+};
+
+/** The services besides the roles that are started. */
+const chooseCompany = (survey: Survey, servers: readonly string[]): string[] => {
+  const { project, roles, available } = survey;
+  // A proxy that reads the Docker socket, as Traefik does, only leads requests to containers.
+  const isRouter = (name: string): boolean =>
+    hasPurpose(survey, name, 'proxy') &&
+    (project.services[name] as Service).volumes.some(({ source }) => source?.endsWith('.sock'));
+  // An address of a proxy or of a front end is usually for links, and not for connections.
+  const needs = (name: string): string[] =>
+    servicesUsedBy(project, name).filter((other) => {
+      if (!available.includes(other) || hasPurpose(survey, other, 'tool')) return false;
+      const isInFront = servicesDeclaredBy(project, other).some((used) => roles.includes(used));
+      const isDeclared = servicesDeclaredBy(project, name).includes(other);
+      return isDeclared ? !isRouter(other) : !isInFront && !hasPurpose(survey, other, 'proxy');
+    });
+  const wanted = available.filter(
+    (name) =>
+      ['setup', 'support'].includes(labelledRoleOf(project, name) ?? '') ||
+      (hasPurpose(survey, name, 'scheduler') && builderOf(project, name) !== undefined) ||
+      (hasPurpose(survey, name, 'backing', 'store') && isUnclaimed(survey, name)),
+  );
+  const running = reachedFrom([...roles, ...servers, ...wanted], needs);
+  // A setup that waits for a role cannot run, since the roles start after the setups.
+  const setups = available.filter((name) => {
+    const used = servicesUsedBy(project, name);
+    const preparesOurs =
+      used.length === 0
+        ? builderOf(project, name) !== undefined
+        : used.some((other) => running.includes(other));
+    const waitsForRole = dependenciesOf(project, name).some((other) => roles.includes(other));
+    return hasPurpose(survey, name, 'setup') && preparesOurs && !waitsForRole;
+  });
+  return reachedFrom([...running, ...setups], needs).filter((name) => !roles.includes(name));
+};
+
+const noServer = ({ project, roles }: Survey): UsageError => {
+  const outside = outsideVariablesOf(project, roles);
+  const note = outside.length > 0 ? `, and the test cannot reach what ${list(outside)} names` : '';
+  return new UsageError(
+    `${project.file}: found no database or Redis for ${list(roles)} among its services${note}`,
+    {
+      hint: `Add the server in a second file and repeat --stack, or give its service the label \`${ROLE_LABEL}: server\`. If it has a profile, set COMPOSE_PROFILES.`,
+    },
+  );
+};
+
+const withVariables = (project: Project, roles: readonly string[], variables: Variables) => {
+  const services = Object.entries(project.services).map(([name, service]) => [
+    name,
+    roles.includes(name)
+      ? { ...service, environment: { ...service.environment, ...variables } }
+      : service,
+  ]);
+  return { ...project, services: Object.fromEntries(services) } as Project;
+};
+
+/**
+ * Chooses the roles, the servers, the setups and the support of an application.
+ * @throws UsageError if there is no role or no server, or if a needed service cannot run apart from
+ *   the user's own containers
+ */
+export const chooseApplicationStack = (userProject: Project, choice: ApplicationChoice): Stack => {
+  const project = withHooksAsServices(userProject);
+  const names = Object.keys(project.services);
+  if (names.length === 0) {
+    throw new UsageError(`${project.file}: it has no services`, {
+      hint: 'If they have profiles, set COMPOSE_PROFILES.',
+    });
+  }
+  const purposes = new Map(
+    names.map((name) => [
+      name,
+      choice.servers.includes(name) ? 'server' : purposeOf(project, name),
+    ]),
+  ) as Purposes;
+  const application = chooseRoles(project, purposes, choice.services);
+  const roles = application.map(({ name }) => name);
+  const server = roles.find((name) => choice.servers.includes(name) || productOf(project, name));
+  if (server !== undefined && (choice.services.length > 0 || choice.servers.includes(server))) {
+    throw new UsageError(
+      `${project.file}: ${server} is a server, and cannot be tested as a service`,
+      {
+        hint: '--service names your own services, such as web and worker.',
+      },
+    );
+  }
+  const available = names.filter(
+    (name) =>
+      !roles.includes(name) &&
+      labelledRoleOf(project, name) !== 'unused' &&
+      replicasOf(project.services[name] as Service) > 0,
+  );
+  const withEnv = (some: Project): Project => withVariables(some, roles, choice.variables ?? {});
+  const survey = { project: withEnv(project), purposes, roles, available };
+  const candidates = chooseServers(survey, choice.servers);
+  if (candidates.length === 0) throw noServer(survey);
+  const servers = candidates.slice(0, Math.max(MAX_SERVERS, choice.servers.length));
+  const company = chooseCompany(survey, candidates);
+  const others = names.filter((name) => company.includes(name) && !servers.includes(name));
+  const adapted = adaptServices(project, [...roles, ...company], roles);
+  for (const name of [...roles, ...servers]) checkIsolable(adapted, name, true);
+  for (const name of others) checkIsolable(adapted, name, false);
+  const stack: Stack = {
+    project: adapted,
+    application,
+    servers: servers.map((name) => serverOf(adapted, name)),
+    setups: others.filter((name) => purposes.get(name) === 'setup'),
+    support: others.filter((name) => purposes.get(name) !== 'setup'),
+  };
+  return { ...stack, caveats: caveatsOf({ ...stack, project: withEnv(adapted) }, choice.servers) };
+};

@@ -1,0 +1,102 @@
+/**
+ * Finds the ways in which an application's compose file keeps the test from seeing or serving it.
+ * For example, an address outside the stack cannot be reached, since the test's network is closed.
+ * Each caveat is a sentence for the user. It names variables, and never shows their values.
+ */
+import { UsageError } from '../../../model/errors.ts';
+import { list } from '../../../model/phrases.ts';
+import { type Address, addressesIn, servicesAddressedBy, servicesUsedBy } from './addresses.ts';
+import { hasOpenNetwork } from './check-isolable.ts';
+import { isIntermediary } from './products.ts';
+import { hostNamesOf, type Project, type Service } from './project.ts';
+import { programOf, variablesOf } from './service-program.ts';
+import type { Stack } from './stack.ts';
+
+const THIS_CONTAINER = /^(localhost|127\.[\d.]+|0\.0\.0\.0|0)$|\.localhost$/;
+const THIS_MACHINE = /^(host|gateway)\.(docker|containers)\.internal$|^172\.17\.0\.1$/;
+const SERVER_SCHEME = /^(postgres|mysql|mariadb|redis|valkey|mongodb|amqp)/i;
+const SERVER_VARIABLE = /(^|_)(DB|DATABASE|POSTGRES(QL)?|MYSQL|REDIS|MONGO(DB)?)_?HOST|^PGHOST$/i;
+/** Other addresses are often the application's own public one, or links for its pages. */
+const API_VARIABLE = /(API|ENDPOINT|WEBHOOK|GATEWAY|PAYMENTS?|SMTP)(_(BASE|URL|URI|HOST))*$/i;
+const BROWSER_VARIABLE = /PUBLIC|^(VITE|REACT_APP)_/;
+
+const leadsOutside = (project: Project, { variable, host, scheme = '' }: Address): boolean => {
+  const isInside = Object.keys(project.services).some((name) =>
+    hostNamesOf(project, name).includes(host),
+  );
+  if (isInside || THIS_CONTAINER.test(host) || BROWSER_VARIABLE.test(variable)) return false;
+  if (THIS_MACHINE.test(host) || SERVER_SCHEME.test(scheme)) return true;
+  return SERVER_VARIABLE.test(variable) || (API_VARIABLE.test(variable) && host.includes('.'));
+};
+
+/** The names of the variables with which these services would connect to something outside. */
+export const outsideVariablesOf = (project: Project, names: readonly string[]): string[] => {
+  const addresses = names
+    .map((name) => project.services[name] as Service)
+    .filter((service) => !hasOpenNetwork(service))
+    .flatMap((service) => addressesIn(variablesOf(service)))
+    .filter((address) => leadsOutside(project, address));
+  return [...new Set(addresses.map(({ variable }) => variable))];
+};
+
+const outsideCaveats = ({ project, application }: Stack): string[] => {
+  const roles = application.map(({ name }) => name);
+  const variables = outsideVariablesOf(project, roles);
+  if (variables.length === 0) return [];
+  return [
+    `${list(variables)} ${variables.length === 1 ? 'points' : 'point'} outside the stack, which the test's closed network cannot reach. If your request needs that, replace the value with --env ${variables[0]}=…, where {work} is a stand-in for an HTTP API.`,
+  ];
+};
+
+/**
+ * A pooler connects to its database by itself, so those queries do not pass the test's proxy. We do
+ * not quietly leave the pooler out, because it changes what sessions and their locks mean.
+ * @throws UsageError if the test would see no query to a server
+ */
+const poolerCaveats = (
+  { project, application, servers, support }: Stack,
+  named: readonly string[],
+) => {
+  const addressed = application.flatMap(({ name }) => servicesAddressedBy(project, name));
+  const used = application.flatMap(({ name }) => servicesUsedBy(project, name));
+  const poolers = support.filter((name) => used.includes(name) && isIntermediary(project, name));
+  return poolers.flatMap((pooler) => {
+    const behind = servers.find(({ name }) => servicesUsedBy(project, pooler).includes(name));
+    const server = behind?.name ?? 'the server';
+    const isDirect = addressed.includes(server) || named.includes(server);
+    if (isDirect && !addressed.includes(pooler)) return [];
+    if (isDirect || !addressed.includes(pooler)) {
+      return [`The test cannot see or delay the queries that go through ${pooler}.`];
+    }
+    const variable = application
+      .flatMap(({ name }) => addressesIn(variablesOf(project.services[name] as Service)))
+      .find(({ host }) => hostNamesOf(project, pooler).includes(host))?.variable;
+    throw new UsageError(
+      `${project.file}: the application reaches ${server} only through ${pooler}, where the test cannot see or delay its queries`,
+      {
+        hint: `For the test, give it the address of ${server} itself, with --env ${variable ?? 'NAME'}=….`,
+      },
+    );
+  });
+};
+
+const fastCgiCaveats = ({ project, application: [first] }: Stack): string[] => {
+  if (first === undefined) return [];
+  const { image, tag, command } = programOf(project, first.name);
+  const runsFpm =
+    command === '' ? image === 'php' && /fpm/.test(tag) : /php-fpm\S*( -\S+)*$/.test(command);
+  if (!runsFpm) return [];
+  return [
+    `${first.name} runs PHP-FPM, which does not speak HTTP, and the test sends its requests straight to each instance. Give it a command that serves HTTP in a second compose file, such as \`php -S 0.0.0.0:8000 -t public\`.`,
+  ];
+};
+
+/**
+ * `namedServers` are those that the user's `--env` leads to.
+ * @throws UsageError if the test could see nothing of a server's traffic
+ */
+export const caveatsOf = (stack: Stack, namedServers: readonly string[]): string[] => [
+  ...poolerCaveats(stack, namedServers),
+  ...fastCgiCaveats(stack),
+  ...outsideCaveats(stack),
+];

@@ -1,0 +1,88 @@
+/**
+ * Reads what a service's Dockerfile says about the image that it builds: its base image, its
+ * command and its ports. That tells an application from a customised server, such as PostgreSQL
+ * with one more extension, without building anything.
+ */
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { unescapedPath } from './host-paths.ts';
+import type { Build } from './project.ts';
+
+/** One stage of a Dockerfile, with all that it inherits from earlier stages. */
+export interface BuiltImage {
+  /** The image from a registry on which the stage is based, such as `node:20-slim`. */
+  readonly base: string;
+  readonly entrypoint?: string;
+  readonly command?: string;
+  readonly exposed: readonly string[];
+}
+
+/** The instructions, each on one line, as a keyword in upper case and its argument. */
+const instructionsIn = (text: string): (readonly [keyword: string, argument: string])[] =>
+  text
+    .replace(/^\s*#.*\n/gm, '')
+    .replace(/\\[ \t]*\r?\n/g, ' ')
+    // The lines of a here-document are a script, in which `from x import y` is no instruction.
+    .replace(/<<-?["']?(\w+)["']?[^\n]*\n[\s\S]*?^\s*\1\s*$/gm, '')
+    .split(/\r?\n/)
+    .map((line) => {
+      const [, keyword = '', argument = ''] = /^\s*(\w+)\s+(.*)/.exec(line) ?? [];
+      return [keyword.toUpperCase(), argument.trim()];
+    });
+
+/** Turns `["node", "web.js"]` into `node web.js`. The shell form stays as it is. */
+const commandLineOf = (argument: string): string => {
+  try {
+    const words: unknown = JSON.parse(argument);
+    return Array.isArray(words) ? words.join(' ') : argument;
+  } catch {
+    return argument;
+  }
+};
+
+const withInstruction = (stage: BuiltImage, keyword: string, argument: string): BuiltImage => {
+  if (keyword === 'CMD') return { ...stage, command: commandLineOf(argument) };
+  if (keyword === 'ENTRYPOINT') return { ...stage, entrypoint: commandLineOf(argument) };
+  if (keyword !== 'EXPOSE') return stage;
+  return { ...stage, exposed: [...stage.exposed, ...argument.split(/\s+/)] };
+};
+
+/** The stage that `build` selects, which is its `target` or else the last one. */
+export const parseDockerfile = (text: string, build: Build = {}): BuiltImage | undefined => {
+  const values = new Map<string, string>();
+  const expanded = (argument: string): string =>
+    argument.replace(
+      /\$\{(\w+)(?::?-([^}]*))?\}|\$(\w+)/g,
+      (_, braced, fallback, bare) => values.get(braced ?? bare) || (fallback ?? ''),
+    );
+  const stages = new Map<string, BuiltImage>();
+  let current = '';
+  for (const [keyword, argument] of instructionsIn(text)) {
+    const stage = stages.get(current);
+    if (keyword === 'ARG') {
+      const [name = '', value = values.get(name) ?? ''] = argument.replace(/["']/g, '').split('=');
+      values.set(name, String(build.args?.[name] ?? expanded(value)));
+    } else if (keyword === 'FROM') {
+      const words = expanded(argument).split(/\s+/);
+      const [base = '', , name = `#${stages.size}`] = words.filter((word) => !/^--/.test(word));
+      current = name.toLowerCase();
+      stages.set(current, stages.get(base.toLowerCase()) ?? { base, exposed: [] });
+    } else if (stage) {
+      const value = keyword === 'EXPOSE' ? expanded(argument) : argument;
+      stages.set(current, withInstruction(stage, keyword, value));
+    }
+  }
+  return stages.get(build.target?.toLowerCase() ?? current);
+};
+
+/** Undefined if the Dockerfile cannot be read, as when the context is the URL of a repository. */
+export const readDockerfile = (build: Build, folder: string): BuiltImage | undefined => {
+  const { context = '.', dockerfile = 'Dockerfile', dockerfile_inline: inline } = build;
+  if (inline !== undefined) return parseDockerfile(inline.replaceAll('$$', '$'), build);
+  try {
+    const path = resolve(folder, unescapedPath(context), unescapedPath(dockerfile));
+    return parseDockerfile(readFileSync(path, 'utf8'), build);
+  } catch {
+    return undefined;
+  }
+};

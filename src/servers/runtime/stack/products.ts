@@ -1,0 +1,139 @@
+/**
+ * Recognises Redis, PostgreSQL and MySQL among the services of the user's compose file, and their
+ * compatible forks. The test knows the protocols of these products, so it can see each query, and
+ * save and restore the data.
+ *
+ * The image alone does not decide. A service that runs `pg_dump` in the image `postgres` is no
+ * server, and one that is built `FROM postgres` is.
+ */
+import { isAwaited, type Project, type Service } from './project.ts';
+import { type Program, programOf, variablesOf, wordsOf } from './service-program.ts';
+
+export type Product = 'redis' | 'postgresql' | 'mysql';
+
+interface Signs {
+  /** A word in the name of the product's images. */
+  readonly image: RegExp;
+  /** A command that starts the server. */
+  readonly server: RegExp;
+  /** A command that only talks to a server. */
+  readonly client: RegExp;
+  /** A variable that sets the server up. */
+  readonly variable?: RegExp;
+  readonly dataFolder?: RegExp;
+  readonly port: number;
+  readonly portOption: RegExp;
+  readonly portVariables: readonly string[];
+}
+
+const SIGNS: Readonly<Record<Product, Signs>> = {
+  redis: {
+    image: /^(redis(mod|json|earch)?|valkey|keydb|dragonfly(db)?)\d*$/,
+    server: /\b(redis|valkey|keydb)(-stack)?-server\b/,
+    client: /\b(redis|valkey|keydb)-(cli|benchmark)\b/,
+    port: 6379,
+    portOption: /--port[ =]["']?(\d+)/,
+    portVariables: ['REDIS_PORT_NUMBER', 'VALKEY_PORT_NUMBER'],
+  },
+  postgresql: {
+    image:
+      /^(postgres(ql)?|pgsql|postgis|timescale(db)?|pgvector|pgvecto|pgautoupgrade|pgrouting|paradedb|citus)\d*$/,
+    server: /(^|[;&]\s*|\b(exec|sh -c|entrypoint\.sh|gosu postgres) )postgres(\s|$)/,
+    client: /\b(psql|pg_dump(all)?|pg_restore|pg_isready|createdb|pgbench)\b/,
+    variable: /^POSTGRES(QL)?_(PASSWORD|HOST_AUTH_METHOD)/,
+    dataFolder: /^\/(var\/lib|bitnami)\/postgres/,
+    port: 5432,
+    portOption: /(?:(?:^|\s)-p ?|(?:--|-c ?)port=)(\d+)/,
+    portVariables: ['PGPORT', 'POSTGRESQL_PORT_NUMBER'],
+  },
+  mysql: {
+    image: /^(mysql|mariadb|percona)\d*$/,
+    server: /\b(mysqld|mariadbd)(_safe)?\b/,
+    client: /(^|\s)(mysql(dump|admin|sh)?|mariadb(-dump|-admin)?)\s/,
+    variable: /^(MYSQL|MARIADB)_(ROOT_PASSWORD|ALLOW_EMPTY|RANDOM_ROOT)/,
+    dataFolder: /^\/(var\/lib|bitnami)\/(mysql|mariadb)/,
+    port: 3306,
+    portOption: /(?:--port[ =]|(?:^|\s)-P ?)(\d+)/,
+    portVariables: ['MYSQL_TCP_PORT', 'MYSQL_PORT_NUMBER', 'MARIADB_PORT_NUMBER'],
+  },
+};
+
+const PRODUCTS = Object.keys(SIGNS) as Product[];
+
+/** Words that may follow the product's in the name of a server's image: `redis-stack-server`. */
+const EDITION =
+  /^(server|stack|db|alpine|ha|rs|ssl|tls|dev|local|custom|community|oss|repmgr|bundle|(pg|v|c|el|centos|rhel)?\d+s?)$/;
+/** Words in the name of an image or a service that serves a server, and is none itself. */
+const ACCESSORY =
+  /^(backups?|dump|restore|exporter|admin|wait|init|setup|seed(er)?|migrat\w*|cli|client|proxy|php|sentinel)$/;
+/** Programs that pass a client's connection on to a server, or tell the client where to connect. */
+const INTERMEDIARY =
+  /pgbouncer|pgpool|pgcat|pgdog|odyssey|supavisor|proxysql|maxscale|mysql-?router|twemproxy|(redis|valkey)[-_]sentinel|--sentinel\b/;
+
+/** Whether the service is a connection pooler, such as PgBouncer, or a Redis Sentinel. */
+export const isIntermediary = (project: Project, name: string): boolean => {
+  const { image, command } = programOf(project, name);
+  // An application's command may mention its pooler, as in `wait-for pgbouncer:6432`.
+  const runsSentinel = /^\S*(redis|valkey)-sentinel|--sentinel\b/.test(command);
+  return runsSentinel || INTERMEDIARY.test(`${name} ${image}`);
+};
+
+const productOfImage = (image: string): Product | undefined => {
+  const words = wordsOf(image);
+  if (words.some((word) => ACCESSORY.test(word))) return undefined;
+  const last = words.findLast((word) => !EDITION.test(word)) ?? '';
+  return PRODUCTS.find((product) => SIGNS[product].image.test(last));
+};
+
+/**
+ * Recognises a server whose image says nothing. Its variables are not enough, because an
+ * application often shares one `env_file` with its database.
+ */
+const productOfSettings = (name: string, service: Service): Product | undefined =>
+  PRODUCTS.find((product) => {
+    const { image, variable, dataFolder, port } = SIGNS[product];
+    const isSetUp = Object.keys(variablesOf(service)).some((key) => variable?.test(key));
+    const isNamedSo = service.build && (image.test(name) || /^(db|database)$/.test(name));
+    const keepsData = service.volumes.some(({ target }) => dataFolder?.test(target));
+    const hasPort = service.build && service.ports.some(({ target }) => target === port);
+    return isSetUp && (isNamedSo || keepsData || hasPort);
+  });
+
+const runsServer = (project: Project, name: string, product: Product, program: Program) => {
+  const { server, client } = SIGNS[product];
+  if (server.test(program.command) || program.command.startsWith('-')) return true;
+  if (client.test(program.command) || /^(sleep|tail|true)\b/.test(program.command)) return false;
+  const { command, entrypoint, build } = project.services[name] as Service;
+  // A script of the user may do anything, so the name of the service has to tell.
+  const runsScript = Boolean(command ?? entrypoint ?? build);
+  return !(runsScript && wordsOf(name).some((word) => ACCESSORY.test(word)));
+};
+
+/** The product of which this service is a server, if the test knows it. */
+export const productOf = (project: Project, name: string): Product | undefined => {
+  if (isAwaited(project, name) || isIntermediary(project, name)) return undefined;
+  const program = programOf(project, name);
+  const product =
+    productOfImage(program.image) ??
+    (/^(\S*\/)?(redis|valkey)-server\b/.test(program.command) ? 'redis' : undefined) ??
+    productOfSettings(name, project.services[name] as Service);
+  return product && runsServer(project, name, product, program) ? product : undefined;
+};
+
+export const usualPortOf = (product: Product): number => SIGNS[product].port;
+
+/** The port that a server's command or variables choose, as in `redis-server --port 6380`. */
+export const configuredPortOf = (
+  project: Project,
+  name: string,
+  product: Product,
+): number | undefined => {
+  const { portOption, portVariables } = SIGNS[product];
+  const variables = variablesOf(project.services[name] as Service);
+  return [
+    portOption.exec(programOf(project, name).command)?.[1],
+    ...portVariables.map((variable) => variables[variable]),
+  ]
+    .map(Number)
+    .find((port) => Number.isInteger(port) && port > 0);
+};

@@ -1,0 +1,104 @@
+/**
+ * Guesses what each service of a team's compose file is for, from its name, its image and its
+ * command. For example, `celery -A shop beat` is a scheduler, and `python manage.py migrate` is a
+ * setup. `application-stack.ts` decides from these purposes what a test starts.
+ */
+import { labelledRoleOf } from './labels.ts';
+import { productOf } from './products.ts';
+import { builderOf, isAwaited, type Project, type Service } from './project.ts';
+import { type Program, programOf, wordsOf } from './service-program.ts';
+
+export type Purpose =
+  /** Redis, PostgreSQL or MySQL, or a service that the user has labelled as a server. */
+  | 'server'
+  /** Another database, such as MongoDB. */
+  | 'store'
+  /** A broker, a search engine, a mail server or the like. */
+  | 'backing'
+  /** It runs once and prepares the data, as a migration does. */
+  | 'setup'
+  /** It enqueues jobs by the clock, so a second instance would enqueue each job twice. */
+  | 'scheduler'
+  /** It is there for people: a test runner, a shell, a dashboard, or a compiler of assets. */
+  | 'tool'
+  /** A reverse proxy, such as nginx. */
+  | 'proxy'
+  /** Any other service whose image the project builds. */
+  | 'own code'
+  /** Any other service. */
+  | 'unknown';
+
+const STORE_IMAGE =
+  /^(mongo(db)?(-community-server|-atlas-local)?|percona-server-mongodb|cassandra|scylla|couchdb|cockroach|neo4j|arangodb|rethinkdb|surrealdb|dynamodb-local|etcd|azure-sql-edge)$/;
+const BACKING_IMAGE =
+  /^(rabbitmq|(cp-)?(kafka|zookeeper)|redpanda|nats|activemq.*|(eclipse-)?mosquitto|memcached|minio|localstack|azurite|elasticsearch|opensearch|solr|meilisearch|typesense|qdrant|clickhouse(-server)?|keycloak|mailhog|mailpit|maildev|mailcatcher)$/;
+const PROXY_IMAGE = /^(nginx(-unprivileged|-proxy)?|traefik|caddy|haproxy|envoy|httpd|varnish)$/;
+const TOOL_IMAGE =
+  /flower|adminer|pgadmin|pgweb|phpmyadmin|commander|insight|mongo-express|exporter|backup|grafana|prometheus|kibana|dashboard|portainer|watchtower|certbot|selenium|cypress|-ui$/;
+
+const TOOL_WORD =
+  /^(tests?|testing|e2e|specs?|rspec|pytest|cypress|playwright|lint(er)?|shell|console|cli|docs|storybook|backups?|(celery)?flower|webpack(er)?|vite|tailwind(css)?|assets|css|makemigrations|rollback|locust|k6)$/;
+const TOOL_COMMAND =
+  /\b(pytest|rspec|jest|vitest|phpunit|eslint|rubocop|flake8|mypy|flower|mkdocs|sphinx-\w+|storybook|webpack(er)?-dev-server|shakapacker-dev-server|tailwindcss|(npm|yarn|pnpm|go|mvnw?|gradlew?|rails|manage\.py|mix)( run)? (test|lint)|build(:\w+)? (-- )?--watch)\b/;
+/** A container that only waits for somebody to enter it. */
+const IDLE_COMMAND =
+  /(^|\s)((\/usr)?(\/bin\/)?((ba|z|a)?sh|true)|sleep \w+|tail -[fF] \/dev\/null)$/;
+
+const SETUP_WORD =
+  /^(init(db|ializer?)?|\w*(db|app)(init|setup)|setup|bootstrap|(db)?migrat\w*|seed(s|er)?|fixtures|prestart|release|create(buckets?|db|topics?)?|flyway|liquibase|dbmate)$/;
+/** A command that migrates or seeds a database. */
+export const SETUP_COMMAND =
+  /\b(migrate|migrations?:(run|up|latest)|db:(prepare|setup|create|seed|push|schema:load)|db (push|seed|upgrade)|alembic\b.* upgrade|loaddata|seed|ecto\.setup|flyway|liquibase|goose\b.* up|dbmate)\b/;
+
+const SCHEDULER_WORD = /^((celery)?beat|cron(tab|jobs?)?|clock(work)?|(rq)?schedul(er|e))$/;
+const SCHEDULER_COMMAND =
+  /\bcelery\b.* beat\b|\b(crond?|supercronic|clockwork|rqscheduler|schedule:work)\b/;
+
+/** A command that serves HTTP. */
+export const WEB_COMMAND =
+  /\b(gunicorn|uvicorn|daphne|hypercorn|granian|uwsgi|runserver(_plus)?|puma|unicorn|rails s(erver)?|(flask|fastapi)\b.* (run|dev)|phx\.server|artisan (serve|octane)|(next|nest) (start|dev))\b/;
+/** A command that works off jobs. */
+export const WORKER_COMMAND =
+  /worker|\b(sidekiq|resque|good_job|solid_queue|bin\/jobs|jobs:work|queue:work|horizon|dramatiq|huey|qcluster|consumer?)\b/;
+export const WORKER_WORD = /worker|^(celery|sidekiq|resque|jobs?|queue|consumer|tasks?|processor)$/;
+
+/** The step that a command ends with, which decides whether it keeps running. */
+const lastStepOf = (command: string): string =>
+  command
+    .split(/&&|;|\n/)
+    .findLast((step) => step.trim() !== '' && !/^\s*(echo|exit)\b/.test(step))
+    ?.trim() ?? '';
+
+const purposeOfImage = ({ image }: Program): Purpose | undefined => {
+  if (STORE_IMAGE.test(image)) return 'store';
+  if (BACKING_IMAGE.test(image)) return 'backing';
+  if (PROXY_IMAGE.test(image)) return 'proxy';
+  return TOOL_IMAGE.test(image) ? 'tool' : undefined;
+};
+
+const purposeOfJob = (name: string, service: Service, program: Program): Purpose | undefined => {
+  const step = lastStepOf(program.command);
+  const isNamed = (word: RegExp): boolean => wordsOf(name).some((part) => word.test(part));
+  if (isNamed(TOOL_WORD) || TOOL_COMMAND.test(step)) return 'tool';
+  // What the command plainly does counts for more than the name.
+  if (SCHEDULER_COMMAND.test(step)) return 'scheduler';
+  if (WEB_COMMAND.test(step) || WORKER_COMMAND.test(step)) return undefined;
+  // An application may migrate and then serve, as in `./shop --migrate`.
+  const migrates = SETUP_COMMAND.test(step.replace(/\s--?\S+/g, '')) && service.ports.length === 0;
+  if (migrates || (isNamed(SETUP_WORD) && service.ports.length === 0)) return 'setup';
+  if (IDLE_COMMAND.test(step)) return 'tool';
+  return isNamed(SCHEDULER_WORD) ? 'scheduler' : undefined;
+};
+
+/** @throws UsageError for a label that is not known */
+export const purposeOf = (project: Project, name: string): Purpose => {
+  const label = labelledRoleOf(project, name);
+  if (label === 'setup' || isAwaited(project, name)) return 'setup';
+  if (label === 'server' || productOf(project, name) !== undefined) return 'server';
+  const program = programOf(project, name);
+  return (
+    purposeOfJob(name, project.services[name] as Service, program) ??
+    purposeOfImage(program) ??
+    (builderOf(project, name) === undefined ? 'unknown' : 'own code')
+  );
+};
