@@ -26,10 +26,16 @@ import type { ActiveEffects } from './active-effects.ts';
 
 /**
  * Fails an instance's open call to the work address (the test's HTTP endpoint that stands for the
- * protected work), and its retries until the result is disposed of. It returns undefined if there
- * is no open call.
+ * protected work). It returns undefined if there is no open call.
+ * - `status` and `reset`: the call takes no effect, and is answered with 500 or has its connection
+ *   broken. So are its retries, until the result is disposed of.
+ * - `lost-answer`: the call takes effect, and its connection breaks. Retries succeed.
+ * - `no-answer`: the call takes effect, and stays open, for an instance that is about to be killed.
  */
-export type FailWork = (copy: string, how: 'status' | 'reset') => Disposable | undefined;
+export type FailWork = (
+  copy: string,
+  how: 'status' | 'reset' | 'lost-answer' | 'no-answer',
+) => Disposable | undefined;
 
 /**
  * What a fault may use: the servers and contenders of the run, and what the nemesis knows of them.

@@ -2,10 +2,12 @@
  * The `kill-contender` fault: kills contenders (the processes that compete for the lock) with
  * SIGKILL, including their child processes. Healing restarts each of them. With `unnoticed`, their
  * network links are cut first, as if their machines had lost power, so that the servers do not see
- * their connections close.
+ * their connections close. With `afterWork`, an application's open call to the work address (the
+ * test's HTTP endpoint) takes effect first, so the instance dies before it can record that.
  */
 
 import { z } from 'zod';
+import { list } from '../model/phrases.ts';
 import type { NodeSelector } from '../model/scenario.ts';
 import { combineFaults } from './combine-faults.ts';
 import { aimAtContenders } from './contender-fault.ts';
@@ -21,6 +23,10 @@ const parameters = z.strictObject({
     .boolean()
     .default(false)
     .describe('As if its machine had lost power: no server hears of it.'),
+  afterWork: z
+    .boolean()
+    .default(false)
+    .describe('Its open call to the work address takes effect first, as a charge would.'),
 });
 
 export const killContender = defineFault({
@@ -32,7 +38,7 @@ export const killContender = defineFault({
   // To cut its links, the contender needs proxies of its own that can hold all traffic back.
   needs: ({ contender, unnoticed }) =>
     unnoticed ? { ...linkNeeds({ from: contender }), outages: true } : {},
-  async aim({ contender, unnoticed }, context) {
+  async aim({ contender, unnoticed, afterWork }, context) {
     const { contenders, activeEffects } = context;
     const death = aimAtContenders(context, contender, 'kill', (name) => {
       const effect = `death of ${name}`;
@@ -61,9 +67,28 @@ export const killContender = defineFault({
         },
       };
     });
-    return unnoticed ? behindCutLinks(death, contender, context) : death;
+    const kill = afterWork ? afterItsWork(death, context) : death;
+    return unnoticed ? behindCutLinks(kill, contender, context) : kill;
   },
 });
+
+/**
+ * Lets the contender's open call take effect, and then kills it. The answer is not sent, because a
+ * quick instance would record it before the signal arrives.
+ */
+const afterItsWork = (death: AimedFault, { failWork }: FaultContext): AimedFault => {
+  let idle: readonly string[] = [];
+  return {
+    ...death,
+    words: `let the work call take effect, and ${death.words}`,
+    async inject() {
+      idle = death.targets.filter((name) => failWork?.(name, 'no-answer') === undefined);
+      await death.inject();
+    },
+    prove: async () =>
+      idle.length > 0 ? { proved: false, detail: `${list(idle)} had no open call` } : death.prove(),
+  };
+};
 
 /**
  * Combines the kill with a cut of the contender's links. The cut comes first, or the operating

@@ -39,6 +39,8 @@ interface LineDetails {
    * old.
    */
   readonly rejected?: Exit['rejected'];
+  /** For an `exit`: the work took effect, and its caller was never told so. */
+  readonly unanswered?: true;
   /** Default: now. */
   readonly at?: Nanos | undefined;
   /** For an `exit`: the hold has ended at an unknown time. */
@@ -121,7 +123,7 @@ export class WorkLog implements Disposable {
    */
   record(
     program: ProgramLine,
-    { at = this.#options.clock.now(), left, since, rejected }: LineDetails = {},
+    { at = this.#options.clock.now(), left, since, rejected, unanswered }: LineDetails = {},
   ): boolean {
     const event = this.#eventOf(program, at);
     // A line is normally read within `OUTPUT_DELAY`. One that may be much older also states the
@@ -141,6 +143,7 @@ export class WorkLog implements Disposable {
         ...late,
         ...(left && { left }),
         ...(rejected && { rejected }),
+        ...(unanswered && { unanswered }),
       });
     }
     return hold !== undefined;

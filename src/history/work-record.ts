@@ -27,6 +27,8 @@ export interface JobAttempt {
    * its instance hung up, or died.
    */
   outcome: 'open' | 'done' | 'failed' | 'fenced' | 'interrupted';
+  /** It is `done`, but a fault has kept the answer from its instance, which so cannot know that. */
+  isUnanswered?: true;
 }
 
 /** An error that the test injected into an instance's work. A failed SQL statement has no key. */
@@ -72,9 +74,7 @@ export class WorkRecord {
     if (event.type === 'enter') {
       this.#begin(event, moment);
     } else if (event.type === 'exit') {
-      // `rejected` is `failed` or `fenced`. `left` means that the instance hung up before the work
-      // was done.
-      this.#end(event.op, event.rejected ?? (event.left ? 'interrupted' : 'done'), moment);
+      this.#exit(event, moment);
     } else if (event.type === 'submit') {
       this.submissions.push({ ...moment, job: event.job });
     } else if (event.type === 'milestone' && event.what === 'drained') {
@@ -115,12 +115,20 @@ export class WorkRecord {
     this.#byLine.set(began.line, attempt);
   }
 
+  /** `left` means that the instance hung up before the work was done. */
+  #exit({ op, rejected, left, unanswered }: EventOf<'exit'>, ended: Moment): void {
+    const attempt = this.#open.get(op);
+    if (attempt && unanswered) attempt.isUnanswered = true;
+    this.#end(op, rejected ?? (left ? 'interrupted' : 'done'), ended);
+  }
+
   #end(op: number, outcome: JobAttempt['outcome'], ended: Moment): void {
     const attempt = this.#open.get(op);
     if (!attempt) return;
     this.#open.delete(op);
     Object.assign(attempt, { outcome, ended });
-    if (outcome === 'failed') {
+    // To an instance that lives on, a lost answer looks like any other failure.
+    if (outcome === 'failed' || (attempt.isUnanswered && this.#isWorkBeingFailed())) {
       this.failures.push({ ...ended, copy: attempt.copy, key: attempt.key });
     }
   }

@@ -85,6 +85,8 @@ export interface RequestLine extends OnConnection {
   readonly listens?: true;
   /** It is EXPIRE or one of its variants, or a script whose source has such a command. */
   readonly setsExpiry?: true;
+  /** It is a call to the work address that changes something there, as a charge does. */
+  readonly isEffect?: true;
   /** The errors that PostgreSQL can give to it. Only the first request of each shape lists them. */
   readonly errors?: readonly string[];
   /**

@@ -12,6 +12,9 @@ export const forbidsLoss = (promise: Delivery | undefined): boolean =>
 export const forbidsRepeat = (promise: Delivery | undefined): boolean =>
   promise === 'at-most-once' || promise === 'exactly-once';
 
+/** The title of the bug that a crash between a call and its record makes that call act twice. */
+export const REPEAT_AFTER_CRASH = "A crash after the API's answer repeats the call";
+
 /** The placeholder in `--load` that is replaced by the number of each new job. */
 export const JOB = '{job}';
 

@@ -306,6 +306,8 @@ export interface Exit {
    * token was too old.
    */
   readonly rejected?: 'failed' | 'fenced';
+  /** The call to the work address took effect, and a fault kept its answer from the caller. */
+  readonly unanswered?: true;
   /** As in `enter`: the line was read late. */
   readonly since?: Nanos;
   /** It left because its lock said that it was lost. */

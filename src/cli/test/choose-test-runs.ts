@@ -24,6 +24,7 @@ import { readComposeFile } from '../../servers/runtime/compose/file.ts';
 import { composePath } from '../../servers/runtime/package-root.ts';
 import { modeFor } from '../../testbed/deployment.ts';
 import { slowCopyScenarios } from '../../workloads/application/stories/slow-copy.ts';
+import { unansweredWorkScenarios } from '../../workloads/application/stories/unanswered-work.ts';
 import { workloadOf } from '../../workloads/catalogue.ts';
 import { customLockDefinition } from '../../workloads/lock/planning/custom-lock-definition.ts';
 import { recordSelection } from '../run/choose-runs.ts';
@@ -127,12 +128,17 @@ export const chooseTestRuns = async (
     await withOneRedis(customLockDefinition(customLock), catalogue, test, signal),
     calls,
   );
-  // For a migration or a periodic job, these delay one instance just before it takes the lock.
-  const slowInstanceScenarios = slowCopyScenarios(applicationOf(lock.customLock?.traits));
+  const application = applicationOf(lock.customLock?.traits);
+  const scenariosOfApplication = [
+    // For jobs, these let a call take effect without its instance learning of it.
+    ...unansweredWorkScenarios(application),
+    // For a migration or a periodic job, these delay one instance just before it takes the lock.
+    ...slowCopyScenarios(application),
+  ];
   // A cell is one planned run: a scenario with the lock, on one form of the servers.
   const candidates = await cellsOf(
     flags,
-    [...catalogue, ...slowInstanceScenarios],
+    [...catalogue, ...scenariosOfApplication],
     [async () => lock],
   );
   const getsFaultAtEachRequest = whyNoSweep(lock, flags) === undefined;

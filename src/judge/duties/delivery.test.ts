@@ -15,7 +15,7 @@ class Queue extends Talk {
     copy: string,
     key: string,
     safeguards: Safeguards = {},
-    end: Pick<Exit, 'left' | 'rejected'> = {},
+    end: Pick<Exit, 'left' | 'rejected' | 'unanswered'> = {},
   ): this {
     const hold = { op: this.events.length, key };
     return this.line(`${copy}/1`, { type: 'enter', ...hold, ...safeguards })
@@ -61,6 +61,18 @@ it.each([
   expect(
     new Queue(promise).brokenOff().job('c1', 'b').job('c2', 'b').wait(11_000).findings,
   ).toEqual(findings);
+});
+
+it.each([
+  [undefined, 'job repeated'],
+  ['at-least-once', 'job repeated'],
+  ['at-most-once', 'delivery:repeated'],
+  ['exactly-once', 'delivery:repeated'],
+] as const)('reports a repeat after a lost answer under the promise %s', (promise, finding) => {
+  const findingsWith = (safeguards: Safeguards) =>
+    new Queue(promise).job('c1', 'a', safeguards, { unanswered: true }).job('c2', 'a', safeguards)
+      .findings;
+  expect([findingsWith({}), findingsWith(X)]).toEqual([[finding], []]);
 });
 
 it.each<[string, (queue: Queue) => Queue, string[]]>([

@@ -12,7 +12,7 @@ import type { FaultSpan } from '../../history/fault-spans.ts';
 import { dataLossIn, hasOutcome, jobsOf, type QueuedJob, waitOf } from '../../history/jobs.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { type JobAttempt, withEffect } from '../../history/work-record.ts';
-import { forbidsLoss, forbidsRepeat } from '../../model/delivery.ts';
+import { forbidsLoss, forbidsRepeat, REPEAT_AFTER_CRASH } from '../../model/delivery.ts';
 import type { ProofLine } from '../../model/duty.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { grouped } from '../../model/grouped.ts';
@@ -28,6 +28,8 @@ interface DeliveryViolation extends Accusation {
   readonly harm: keyof typeof HARMS;
   /** A restart or failover in which the servers may have lost data. It excuses the violation. */
   readonly dataLoss?: FaultSpan | undefined;
+  /** Set if the job was repeated because its instance never got the answer to its call. */
+  readonly isUnanswered?: true;
 }
 
 /** For each kind of harm: its label as a caveat, and the weakest promise that forbids it. */
@@ -35,6 +37,9 @@ const HARMS = {
   loss: { caveat: 'job overdue', isForbiddenBy: forbidsLoss, promise: 'at-least-once' },
   repeat: { caveat: 'job repeated', isForbiddenBy: forbidsRepeat, promise: 'at-most-once' },
 } as const;
+
+const UNANSWERED_ADVICE =
+  "No lock or rollback undoes a call. Send an idempotency key that is derived from the job's data, such as the id of its order, so that every try has the same key.";
 
 const OUTCOME_VERBS = {
   open: 'works on',
@@ -45,10 +50,16 @@ const OUTCOME_VERBS = {
 } as const;
 
 /** The beginning and the end of one attempt at a job, as lines of a proof. */
-const linesOf = ({ copy: actor, key, began, ended, outcome }: JobAttempt): ProofLine[] => [
-  { ...began, actor, text: `begins job ${key}` },
-  ...(ended ? [{ ...ended, actor, text: `${OUTCOME_VERBS[outcome]} job ${key}` }] : []),
-];
+const linesOf = (attempt: JobAttempt): ProofLine[] => {
+  const { copy: actor, key, began, ended, outcome, isUnanswered } = attempt;
+  const text = isUnanswered
+    ? 'does not learn that its call has taken effect'
+    : `${OUTCOME_VERBS[outcome]} job ${key}`;
+  return [
+    { ...began, actor, text: `begins job ${key}` },
+    ...(ended ? [{ ...ended, actor, text }] : []),
+  ];
+};
 
 /**
  * One violation if the job waited for an attempt beyond its deadline; otherwise none. The job's
@@ -108,8 +119,18 @@ const repeatViolations = ({ key, tries }: QueuedJob, run: RunState): DeliveryVio
   const [first, second] = withEffect(tries);
   if (!first || !second) return [];
   const hasKeys = first.idempotency !== undefined && second.idempotency !== undefined;
-  // The faults that delayed a copy before it took its lock, which may have provoked the repeat.
-  const delaysBeforeLock = run.faults.all.filter(({ kind }) => effectsOf(kind).slowsApproach);
+  // The faults that may have provoked the repeat: by delaying a copy before it took its lock, or by
+  // losing an answer.
+  const causes = run.faults.all.filter(
+    ({ kind }) =>
+      effectsOf(kind).slowsApproach || (first.isUnanswered && effectsOf(kind).failsWork),
+  );
+  const hasDied = run.turns.deaths.some(
+    ({ contender, at }) => contender === first.copy && at > first.began.at && at < second.began.at,
+  );
+  const isAfterCrash = first.isUnanswered && hasDied;
+  const fate = isAfterCrash ? 'died before it could record that' : 'never got the answer';
+  const aside = first.isUnanswered ? `, which ${fate}` : '';
   return [
     {
       name: hasKeys ? 'delivery:changing-key' : 'delivery:repeated',
@@ -117,8 +138,11 @@ const repeatViolations = ({ key, tries }: QueuedJob, run: RunState): DeliveryVio
       key,
       dataLoss: dataLossIn(first.began.at, second.began.at, run),
       contenders: [first.copy, second.copy],
-      text: `Job ${key} was done by ${first.copy}, and again by ${second.copy} ${span(first.began.at, second.began.at)} later${hasKeys ? ', with another Idempotency-Key' : ''}.`,
-      proof: [...delaysBeforeLock.map(faultLine), ...linesOf(first), ...linesOf(second)],
+      text: `Job ${key} was done by ${first.copy}${aside}, and again by ${second.copy} ${span(first.began.at, second.began.at)} later${hasKeys ? ', with another Idempotency-Key' : ''}.`,
+      proof: [...causes.map(faultLine), ...linesOf(first), ...linesOf(second)],
+      ...(first.isUnanswered && { isUnanswered: true }),
+      ...(first.isUnanswered && !hasKeys && { advice: UNANSWERED_ADVICE }),
+      ...(isAfterCrash && !hasKeys && { title: REPEAT_AFTER_CRASH }),
     },
   ];
 };
@@ -152,7 +176,7 @@ const sharedKeyViolations = ({ work }: RunState): DeliveryViolation[] => {
  * has `counts: false`, and its `why` tells the user why it fails nothing.
  */
 const findingsFor = (violation: DeliveryViolation, count: number, run: RunState): Finding[] => {
-  const { name, harm, dataLoss } = violation;
+  const { name, harm, dataLoss, isUnanswered } = violation;
   const { caveat, isForbiddenBy, promise: forbiddingPromise } = HARMS[harm];
   const promise = run.begin.jobs?.promise;
   const isAboutIdempotencyKey = name.endsWith('-key');
@@ -164,12 +188,12 @@ const findingsFor = (violation: DeliveryViolation, count: number, run: RunState)
     run,
   );
   if (isForbiddenBy(promise) && !dataLoss) return [finding];
-  // What the stated promise allows is not reported, with two exceptions: an idempotency key that
-  // does not work, and a run that finished no job at all.
+  // What the stated promise allows is not reported, with three exceptions: an idempotency key that
+  // does not work, a call that lacks one when it is needed, and a run that finished no job at all.
   const isAllowedByPromise = promise !== undefined && !isForbiddenBy(promise);
-  if (isAllowedByPromise && !isAboutIdempotencyKey && withEffect(run.work.attempts).length > 0) {
-    return [];
-  }
+  const isWorthTelling =
+    isAboutIdempotencyKey || isUnanswered || withEffect(run.work.attempts).length === 0;
+  if (isAllowedByPromise && !isWorthTelling) return [];
   // A caveat is no bug, so the fields with the bug's name and proof are dropped.
   const { breach: _breach, class: _class, ...plainFinding } = finding;
   if (dataLoss) {

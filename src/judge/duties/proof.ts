@@ -174,7 +174,8 @@ export interface Accusation {
   readonly key: string;
   /** What happened, in a sentence. */
   readonly text: string;
-  /** Replaces the breach's usual advice where the proof shows a more specific cause. */
+  /** These replace the breach's usual title and advice where the proof shows a specific cause. */
+  readonly title?: string;
   readonly advice?: string | undefined;
   readonly proof: readonly ProofLine[];
   /**
@@ -215,7 +216,7 @@ const usualAdvice = (name: BreachName, { servers, entries, begin }: RunState): s
 
 /** Completes the proof, sorts it by time without duplicate lines, and chooses the advice. */
 export const findingOf = (
-  { name, contenders, key, text, advice, proof: lines, faultsSince }: Accusation,
+  { name, contenders, key, text, title, advice, proof: lines, faultsSince }: Accusation,
   run: RunState,
 ): Finding => {
   const times = lines.map(({ at }) => at);
@@ -241,6 +242,11 @@ export const findingOf = (
     to,
     lines: proof.map(({ line }) => line).toSorted((one, other) => one - other),
     counts: true,
-    breach: { name, advice: advice ?? sqlAdvice(name, key) ?? usualAdvice(name, run), proof },
+    breach: {
+      name,
+      ...(title && { title }),
+      advice: advice ?? sqlAdvice(name, key) ?? usualAdvice(name, run),
+      proof,
+    },
   };
 };

@@ -76,6 +76,16 @@ export const describeApplicationPass = (
   };
   const { work, holds } = facts.run;
   const count = `${plural(Number(grants), 'hold')}, and no overlap that counts.`;
+  const unanswered = work.attempts.find(({ isUnanswered }) => isUnanswered);
+  if (unanswered) {
+    const comesAgain = work.attempts.some(
+      (attempt) => attempt.key === unanswered.key && attempt.began.at > unanswered.began.at,
+    );
+    return [
+      count,
+      `The call of ${unanswered.copy} for ${key} took effect, and ${unanswered.copy} never got its answer. The job ${comesAgain ? 'ran' : 'did not run'} again.`,
+    ];
+  }
   if (work.failures.length > 0) {
     return [
       count,

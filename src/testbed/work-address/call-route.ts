@@ -12,6 +12,7 @@ import { parseObject } from '../../history/parse-object.ts';
 import { UsageError } from '../../model/errors.ts';
 import { isRecord } from '../../model/is-record.ts';
 import type { ServiceOptions } from '../../model/service.ts';
+import { callPatternOf, KEY, withoutOuterSlashes } from '../../model/work-route.ts';
 
 /** A request that has arrived whole. */
 export interface ApiRequest {
@@ -26,14 +27,11 @@ export interface ApiRequest {
 /** The key of a call, or undefined if the call is no hold. */
 export type KeyOfCall = (call: ApiRequest) => string | undefined;
 
-const KEY = '{key}';
 const LONGEST_KEY = 200;
 const DIGEST_LENGTH = 12;
 const FIELDS_SHOWN = 8;
 /** Hints name fields down to this level of a body, such as `body.order.customer.id`. */
 const DEEPEST_FIELD = 3;
-
-const withoutOuterSlashes = (path: string): string => path.replace(/^\/+|\/+$/g, '');
 
 /** A long key ends in a digest, so that different keys stay different. */
 const shortened = (key: string): string =>
@@ -60,19 +58,9 @@ const valueAt = (call: ApiRequest, place: string): unknown => {
   );
 };
 
-const fieldOf = (call: ApiRequest, place: string): string | undefined => {
+export const fieldOf = (call: ApiRequest, place: string): string | undefined => {
   const value = valueAt(call, place);
   return typeof value === 'string' || typeof value === 'number' ? String(value) : undefined;
-};
-
-/** `{key}` and `*` match within one segment of the path, and `{key}` is captured. */
-const patternOf = (path: string): RegExp => {
-  const parts = withoutOuterSlashes(path).split(/(\{key\}|\*)/);
-  const pattern = parts.map((part) => {
-    if (part === KEY) return '([^/]+)';
-    return part === '*' ? '[^/]+' : part.replaceAll(/[^\w/]/g, '\\$&');
-  });
-  return new RegExp(`^${pattern.join('')}$`);
 };
 
 /**
@@ -84,28 +72,19 @@ export const routeOf = ({ call: route, callKey }: ServiceOptions): KeyOfCall => 
     return ({ path, query }) =>
       shortened(`${withoutOuterSlashes(path) || 'work'}${query.size > 0 ? `?${query}` : ''}`);
   }
-  const [, method, path] = /^(?:([a-z]+)\s+)?(\/[^\s?]*)$/i.exec(route.trim()) ?? [];
-  if (path === undefined) {
-    throw new UsageError(`--call ${route}: not a route`, {
-      hint: "Such as --call 'POST /orders/{key}/charge'.",
-    });
-  }
+  const pattern = callPatternOf(route);
   if (callKey !== undefined && !/^(?:body|query|header)\.\S+$/.test(callKey)) {
     throw new UsageError(`--call-key ${callKey}: not a field of a request`, {
       hint: 'Such as body.order.id, query.id or header.X-Order.',
     });
   }
-  if (callKey !== undefined && path.includes(KEY)) {
+  if (callKey !== undefined && pattern.path.includes(KEY)) {
     throw new UsageError(`--call has ${KEY}, and --call-key names another place for it`, {
       hint: 'Leave out one of them.',
     });
   }
-  const pattern = patternOf(path);
   return (call) => {
-    const match =
-      method === undefined || method.toUpperCase() === call.method
-        ? pattern.exec(withoutOuterSlashes(call.path))
-        : null;
+    const match = pattern.match(call);
     if (!match) return undefined;
     // A route without `{key}` has its whole path as the key. The root path is called `work`.
     const [wholePath, capturedKey] = match;

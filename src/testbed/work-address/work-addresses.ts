@@ -12,6 +12,8 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo } from 'node:net';
 import { WORK_URL } from '../../model/application.ts';
 import type { ClientTraffic } from '../../model/client-traffic.ts';
+import type { Address } from '../../model/topology.ts';
+import { partsOfTarget } from '../../model/work-route.ts';
 import { type ApiRequest, type SeenCall, seenCallOf } from './call-route.ts';
 
 /** A longer body is cut off, so its fields cannot be read. */
@@ -29,26 +31,16 @@ export interface Call extends ApiRequest {
   onHangUp(listener: () => void): void;
 }
 
-const decoded = (path: string): string => {
-  try {
-    return decodeURIComponent(path);
-  } catch {
-    return path;
-  }
-};
-
 const callOf = (
   copy: string,
   { method = '', url = '', headers }: IncomingMessage,
   body: string,
   response: ServerResponse,
 ): Call => {
-  const [path = '', ...query] = url.split('?');
   return {
     copy,
     method,
-    path: decoded(path),
-    query: new URLSearchParams(query.join('?')),
+    ...partsOfTarget(url),
     headers,
     body,
     reset: () => void response.socket?.resetAndDestroy(),
@@ -67,6 +59,13 @@ const callOf = (
 export class WorkAddresses implements Disposable {
   readonly #servers = new Map<string, Server>();
   readonly #traffic = new Map<string, ClientTraffic>();
+  /** Where each instance sends its calls: to its server, or to the proxy in front of that. */
+  readonly #addresses = new Map<string, Address>();
+  /**
+   * If this is set before `open`, the instances call through a proxy. It gets the address of an
+   * instance's server, and returns that of the proxy.
+   */
+  proxyFor: ((copy: string, server: Address) => Promise<Address>) | undefined;
   /** Gets every call, and must answer it. */
   onCall = (call: Call): void => call.answer('{}');
   /** The first routes that were called, for hints to the user. */
@@ -81,9 +80,14 @@ export class WorkAddresses implements Disposable {
   wrongHeader: string | undefined;
 
   async open(copies: readonly string[]): Promise<void> {
-    await Promise.all(
-      copies.map((copy) => once(this.#serve(copy).listen(0, '127.0.0.1'), 'listening')),
-    );
+    await Promise.all(copies.map((copy) => this.#listen(copy)));
+  }
+
+  async #listen(copy: string): Promise<void> {
+    const server = this.#serve(copy).listen(0, '127.0.0.1');
+    await once(server, 'listening');
+    const { address: host, port } = server.address() as AddressInfo;
+    this.#addresses.set(copy, (await this.proxyFor?.(copy, { host, port })) ?? { host, port });
   }
 
   #serve(copy: string): Server {
@@ -130,8 +134,8 @@ export class WorkAddresses implements Disposable {
   }
 
   variablesOf(copy: string): Readonly<Record<string, string>> {
-    const address = this.#servers.get(copy)?.address() as AddressInfo | undefined;
-    return address ? { [WORK_URL]: `http://127.0.0.1:${address.port}` } : {};
+    const address = this.#addresses.get(copy);
+    return address ? { [WORK_URL]: `http://${address.host}:${address.port}` } : {};
   }
 
   [Symbol.dispose](): void {

@@ -152,7 +152,9 @@ export class ApplicationCoverage implements CoverageRule {
     const ownFaults = faultsDuring.filter((fault) => victimsOf(fault).includes(copyOf(hold)));
     // A scenario that makes the work fail ends only when the work has gone on. One that delays a
     // copy ends only when that copy has asked for the lock.
-    if (this.#run.work.of(hold)?.outcome === 'failed' || this.#hasSlowCopy) return undefined;
+    // One that keeps an answer from the holder asks only whether its job comes again.
+    const { outcome, isUnanswered } = this.#run.work.of(hold) ?? {};
+    if (outcome === 'failed' || isUnanswered || this.#hasSlowCopy) return undefined;
     if (ownFaults.some(({ kind }) => effectsOf(kind).killsContender)) {
       // After a kill, the question is whether the work goes on. A failed liveness check or a
       // successor answers it, and so does a run that follows each job (`begin.jobs`).

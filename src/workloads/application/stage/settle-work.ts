@@ -1,10 +1,11 @@
 /**
  * The last phase of a run of an application, after all faults are healed. It gathers the evidence
- * that the judge needs for two questions:
+ * that the judge needs for three questions:
  *
  * - Has failed work left the lock taken? If nobody has worked since, the instance that failed is
  *   killed. If another then gets the lock, the failed one had kept it.
  * - Has a job been lost? The run waits until each job is done, or has missed its deadline.
+ * - Is a job done again because its instance never got the answer? The run waits for its next try.
  *
  * A "promise" is what the user has stated with `--delivery`, such as at-least-once.
  */
@@ -53,6 +54,18 @@ const isAwaited = (job: QueuedJob, now: Nanos, patience: Millis, run: RunState):
   return now - wait.from <= limit;
 };
 
+/**
+ * Whether a job that has taken effect may yet come again, since its instance never got the answer.
+ * A dead worker's job has until its deadline, and a worker that lives gets the time of a back-off.
+ */
+const mayComeAgain = ({ tries }: QueuedJob, now: Nanos, { work, begin }: RunState): boolean => {
+  const unanswered = tries.findLast(({ isUnanswered }) => isUnanswered);
+  if (!unanswered?.ended) return false;
+  const isDoneAgain = tries.some((attempt) => attempt !== unanswered && attempt.outcome === 'done');
+  const limit = work.failures.length > 0 ? BACKOFF : millisToNanos(begin.jobs?.deadline ?? 0);
+  return !isDoneAgain && now - unanswered.ended.at <= limit;
+};
+
 export const settleWork = async ({
   history: { watch, clock, writer },
   contenders,
@@ -84,6 +97,9 @@ export const settleWork = async ({
     );
   }
   if (!jobs) return;
+  while (jobsOf(run).some((job) => mayComeAgain(job, clock.now(), run))) {
+    await pause(LOOK_INTERVAL, signal);
+  }
   // There is no need to wait for jobs whose loss would not be reported.
   const mayLoseJobs = (isTrial || jobs.promise) && !forbidsLoss(jobs.promise);
   // But no promise allows all work to stop, as it does behind the stuck lock of a migration. So the

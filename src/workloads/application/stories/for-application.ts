@@ -21,6 +21,7 @@ import { checkServers } from '../../lock/planning/fit/fit.ts';
 import { lockOn } from '../../lock/planning/plan-lock-run.ts';
 import { APPLICATION_STORIES } from './application-stories.ts';
 import { slowCopyStory } from './slow-copy.ts';
+import { unansweredWorkStory } from './unanswered-work.ts';
 
 interface ApplicationStory {
   readonly topology: TopologyKind;
@@ -46,7 +47,9 @@ const ownStoryOf = (
   for (const topology of lock.topologies.toReversed()) {
     const story =
       application &&
-      (APPLICATION_STORIES[name]?.(application, topology) ?? slowCopyStory(name, application));
+      (APPLICATION_STORIES[name]?.(application, topology) ??
+        slowCopyStory(name, application) ??
+        unansweredWorkStory(name, application));
     // An object with `why` is an objection: the reason why the story cannot be run.
     if (story !== undefined) return 'why' in story ? story : { topology, story };
   }

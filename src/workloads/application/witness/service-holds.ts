@@ -110,6 +110,11 @@ export class ServiceHolds {
     this.#close(hold, { at, rejected });
   }
 
+  /** The work has taken effect, and its caller will never be told so. */
+  exitUnanswered(hold: ServiceHold, at: Nanos): void {
+    this.#close(hold, { at, unanswered: true });
+  }
+
   /** The hold has ended at an unknown time, so it proves no overlap since it was last confirmed. */
   abandon(hold: ServiceHold): void {
     // `left` tells the judge that the time of this `exit` line is not the time of the end.

@@ -12,8 +12,8 @@ const witnessed = async (options: ServiceOptions = {}) => {
   const addresses = new WorkAddresses();
   await addresses.open(['c1', 'c2']);
   const holds = new ServiceHolds({
-    record: ({ who, type, key }, { left } = {}) =>
-      lines.push(`${who} ${left ? 'left' : type} ${key}`) > 0,
+    record: ({ who, type, key }, { left, unanswered } = {}) =>
+      lines.push(`${who} ${left ? 'left' : type} ${key}${unanswered ? ' unanswered' : ''}`) > 0,
     note: ({ who }, type) => void lines.push(`${who} ${type}`),
   });
   const witness = new WorkWitness({
@@ -92,6 +92,20 @@ it('refuses a call whose fencing token was overtaken for its key while it lasted
     work.request('c1', '/7', token('none')),
   ]);
   expect(answers.map((answer) => answer?.status)).toEqual([409, 200, 200, 400]);
+});
+
+it('lets a call take effect although its answer is lost, and answers the retry', async () => {
+  using work = await witnessed();
+  const kept = await work.keep('c1', '/7');
+  using _ = work.witness.fail('c1', 'lost-answer');
+  expect(await kept.answer).toBeUndefined();
+  expect((await work.request('c1', '/7')).status).toBe(200);
+  expect(work.lines).toEqual([
+    'c1/1 enter 7',
+    'c1/1 exit 7 unanswered',
+    'c1/1 enter 7',
+    'c1/1 exit 7',
+  ]);
 });
 
 it.each([

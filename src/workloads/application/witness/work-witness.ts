@@ -48,7 +48,7 @@ export class WorkWitness implements Disposable {
   #lastKept: ServiceHold | undefined;
   /** The calls of this copy for this key fail. */
   #failing:
-    | { readonly copy: string; readonly key: string; readonly how: Parameters<FailWork>[1] }
+    | { readonly copy: string; readonly key: string; readonly how: 'status' | 'reset' }
     | undefined;
 
   constructor(options: WorkWitnessOptions) {
@@ -108,13 +108,17 @@ export class WorkWitness implements Disposable {
   }
 
   /**
-   * Fails the copy's present work. Its retries fail too, until the returned value is disposed of.
-   * Returns undefined if the copy is not working.
+   * Fails the copy's present work, or keeps its answer from it. Returns undefined if the copy is not
+   * working.
    */
   readonly fail: FailWork = (copy, how) => {
     const open = this.#options.holds.of(copy);
     const hold = open.find((candidate) => candidate === this.#lastKept) ?? open.at(-1);
     if (!hold) return undefined;
+    if (how === 'lost-answer' || how === 'no-answer') {
+      this.#finishUnanswered(hold, how);
+      return { [Symbol.dispose]() {} };
+    }
     const failing = { copy, key: hold.key, how };
     this.#failing = failing;
     this.finish(hold);
@@ -151,6 +155,19 @@ export class WorkWitness implements Disposable {
       else if (failure) call.answer(errorBody('the test has made this work fail'), 500);
       else if (isFenced) call.answer(errorBody('a higher Fencing-Token has been seen'), 409);
       else call.answer(this.#answer);
+    }
+    onChange();
+  }
+
+  /** Ends the hold as done, and gives its calls no answer. */
+  #finishUnanswered(hold: ServiceHold, how: 'lost-answer' | 'no-answer'): void {
+    const { holds, clock, onChange } = this.#options;
+    const isFenced = this.#isStale(hold.key, this.#work.get(hold)?.token);
+    const calls = this.#forget(hold);
+    if (isFenced) holds.exit(hold, clock.now(), 'fenced');
+    else holds.exitUnanswered(hold, clock.now());
+    if (how === 'lost-answer') {
+      for (const call of calls) call.reset();
     }
     onChange();
   }
