@@ -10,6 +10,7 @@
 import { namesKey } from '../model/conversation.ts';
 import type { Millis } from '../model/time.ts';
 import { without } from '../model/without.ts';
+import { WORK_NODE } from '../model/work-route.ts';
 import type { Exchange } from './traffic.ts';
 
 /**
@@ -50,7 +51,8 @@ const useOfStatement = (verb: string): RequestUse => {
  * `topic` and `commits` come from the proxy that recorded the request. The topic `other` means that
  * the request is neither about the lock nor a heartbeat.
  */
-export const useOf = ({ topic, shape, commits }: Exchange): RequestUse => {
+export const useOf = ({ node, topic, shape, commits, isEffect }: Exchange): RequestUse => {
+  if (node === WORK_NODE && topic !== 'burst') return isEffect ? 'write' : 'read';
   const [, verb, subject = ''] = STATEMENT.exec(shape) ?? [];
   if (CATALOGUE.test(subject)) return 'chatter';
   if (verb !== undefined) return useOfStatement(verb);
@@ -71,9 +73,9 @@ export const isWork = (exchange: Exchange): boolean =>
 
 export const isSqlWork = ({ shape }: Exchange): boolean => STATEMENT.test(shape);
 
-/** The table, function or key that the request names. */
-export const subjectOf = ({ shape, keys }: Exchange): string | undefined =>
-  keys?.[0] ?? STATEMENT.exec(shape)?.[2];
+/** The table, function or key that the request names. The work address counts as one table. */
+export const subjectOf = ({ node, shape, keys }: Exchange): string | undefined =>
+  node === WORK_NODE ? WORK_NODE : (keys?.[0] ?? STATEMENT.exec(shape)?.[2]);
 
 /** A `refused` reply is empty or zero, by which a conditional request says that it did nothing. */
 export const hasSucceeded = ({ reply }: Exchange): boolean =>

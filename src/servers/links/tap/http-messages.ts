@@ -1,8 +1,8 @@
 /**
  * An incremental parser for one direction of an HTTP/1.1 connection. The tap (the relay that
- * records clients' requests) uses it for Consul and for etcd's JSON gateway. It takes the chunks as
- * they arrive, and reports each complete message with the offset at which it ends. It only looks at
- * the bytes, so the caller may pass them on at once.
+ * records clients' requests) uses it for Consul, etcd's JSON gateway and the work address. It takes
+ * the chunks as they arrive, and reports each complete message with the offset at which it ends. It
+ * only looks at the bytes, so the caller may pass them on at once.
  */
 import { gunzipSync } from 'node:zlib';
 import type { Ending } from './observed-protocol.ts';
@@ -53,6 +53,12 @@ export class HttpMessages {
   #size = 0;
   /** Whether a message has been reported since the last start line. */
   #continues = false;
+  readonly #neverUpgrades: boolean;
+
+  /** With `neverUpgrades`, the server is known to stay with HTTP/1.1 whatever a client offers. */
+  constructor({ neverUpgrades = false } = {}) {
+    this.#neverUpgrades = neverUpgrades;
+  }
 
   /** @throws if the bytes are not HTTP/1.1, or a response does not announce its end */
   read(chunk: Buffer): Ending<HttpMessage>[] {
@@ -135,7 +141,7 @@ export class HttpMessages {
     const isResponse = first.startsWith('HTTP/');
     const length = this.#headers.get('content-length');
     // The response to HEAD announces a body that it does not have, and an upgrade leaves HTTP.
-    if (first === 'HEAD' || this.#headers.has('upgrade')) {
+    if (first === 'HEAD' || (this.#headers.has('upgrade') && !this.#neverUpgrades)) {
       throw new Error('what follows has no known length');
     }
     // An interim response (1xx) is skipped, because the real one follows.

@@ -49,6 +49,12 @@ export interface TapCalls {
    * @returns the tap's address for each route
    */
   open(plan: TapPlan): Promise<readonly Address[]>;
+  /**
+   * Starts listening for a contender's calls to the work address, whose server is at `server`.
+   * `call` is the value of `--call`.
+   * @returns the address that the contender must call
+   */
+  tapWork(contender: string, server: Address, call: string | undefined): Promise<Address>;
   /** Tells the tap how to treat new connections over a link that goes down or comes back. */
   switchLink(link: string, state: LinkState): Promise<void>;
   /** Adds keys to those whose changes on the servers are recorded. */

@@ -16,6 +16,7 @@ import { messageOf } from '../../../model/errors.ts';
 import { type Clock, clockFrom, type Millis } from '../../../model/time.ts';
 import type { Address, NodeRole } from '../../../model/topology.ts';
 import type { ServerError, TrapSpec } from '../../../model/trap.ts';
+import { WORK_NODE } from '../../../model/work-route.ts';
 import type { LinkState } from '../links.ts';
 import { Listener } from './listener.ts';
 import { LockKeys } from './lock-keys.ts';
@@ -24,6 +25,7 @@ import type { KeyWatch, KindTap, OpenKindTap } from './protocol.ts';
 import { TapLog } from './tap-log.ts';
 import { TappedConnection } from './tapped-connection.ts';
 import { Traps } from './traps.ts';
+import { workProtocol } from './work-protocol.ts';
 
 /** A run goes on without a watch that is not attached by then. */
 const ATTACH_LIMIT: Millis = 5_000;
@@ -47,6 +49,7 @@ class TapHost implements TapCalls {
   /** The number of bytes that each contender sent on connections that are gone. */
   readonly #sentEarlier = new Map<string, number>();
   #log: TapLog | undefined;
+  #clock: Clock | undefined;
 
   constructor(kinds: KindTaps, post: (message: FromTap) => void) {
     this.#kinds = kinds;
@@ -63,15 +66,13 @@ class TapHost implements TapCalls {
       onFailure: (error) => this.#post({ type: 'failed', error: messageOf(error) }),
     });
     this.#log = log;
+    this.#clock = clock;
     const protocols = this.#openKinds(plan, log, clock);
     for (const route of plan.routes) {
       // A route leads from one contender (`by`) to one server (`node`). Without a protocol to parse
       // it, only the times and sizes of its traffic are recorded.
       const protocol = route.isEncrypted ? undefined : protocols.get(route.node);
-      const listener = await Listener.open(route.host, (client) =>
-        this.#accept(client, route, { protocol, log, clock }),
-      );
-      this.#listeners.push({ link: route.link, listener });
+      await this.#listen(route, protocol);
     }
     await within(
       ATTACH_LIMIT,
@@ -79,6 +80,26 @@ class TapHost implements TapCalls {
       Promise.all(this.#watches.map(({ attached }) => attached)),
     ).catch(() => {});
     return this.#listeners.map(({ listener }) => listener.address);
+  }
+
+  tapWork(by: string, server: Address, call: string | undefined): Promise<Address> {
+    // No link lies in between, so no fault of the network reaches these calls.
+    const link = `${by}>${WORK_NODE}`;
+    return this.#listen(
+      { by, node: WORK_NODE, link, linkAddress: server, host: server.host, isEncrypted: false },
+      (connection) => workProtocol(connection, call),
+    );
+  }
+
+  async #listen(route: Route, protocol: KindTap['protocol']): Promise<Address> {
+    const log = this.#log;
+    const clock = this.#clock;
+    if (!log || !clock) throw new Error('it has not been opened');
+    const listener = await Listener.open(route.host, (client) =>
+      this.#accept(client, route, { protocol, log, clock }),
+    );
+    this.#listeners.push({ link: route.link, listener });
+    return listener.address;
   }
 
   /**

@@ -183,6 +183,11 @@ export class Tap implements TapControl, AsyncDisposable {
     };
   }
 
+  /** Puts the tap in front of a contender's work address, and returns the address to call. */
+  tapWork(contender: string, server: Address, call: string | undefined): Promise<Address> {
+    return this.#call('tapWork', contender, server, call);
+  }
+
   watchKeys(keys: readonly string[]): Promise<void> {
     return this.#callIfOpen('watchKeys', keys);
   }

@@ -10,6 +10,7 @@ import { grouped } from '../../../model/grouped.ts';
 import { list, plural } from '../../../model/phrases.ts';
 import { textOfRow } from '../../../model/table-changes.ts';
 import { without } from '../../../model/without.ts';
+import { WORK_NODE } from '../../../model/work-route.ts';
 import type { Mismatch, Result } from './comparison.ts';
 import type { ObservedCall } from './observation.ts';
 import { type RowChange, textOfChange } from './row-changes.ts';
@@ -19,7 +20,7 @@ const MOST_ROWS = 10;
 /** Pairing rows by their similarity takes quadratic time, and a few pairs show all that matters. */
 const MOST_PAIRED = 50;
 const LONGEST_VALUE = 40;
-const REPLIES = 'replies';
+export const REPLIES = 'replies';
 
 interface DifferenceOptions {
   readonly nameOf: (side: Side) => string;
@@ -84,12 +85,15 @@ const pairedLines = (
   return [...paired, ...[...unpaired].flatMap((row) => columnLines(undefined, row, showsValues))];
 };
 
-const countLine = ({ table, kind }: RowChange, inTurn: number, atOnce: number): Line => ({
-  what: table,
-  inTurn: plural(inTurn, `${kind} row`),
-  atOnce: plural(atOnce, `${kind} row`),
-  ignorable: `table:${table}`,
-});
+const countLine = ({ table, kind }: RowChange, inTurn: number, atOnce: number): Line => {
+  const unit = table === WORK_NODE ? 'call' : `${kind} row`;
+  return {
+    what: table,
+    inTurn: plural(inTurn, unit),
+    atOnce: plural(atOnce, unit),
+    ignorable: `table:${table}`,
+  };
+};
 
 /** `context` has the tables with as many new or removed rows in both experiments. */
 const linesOf = (inTurn: Result, atOnce: Result, showsValues: boolean) => {
@@ -116,7 +120,7 @@ const linesOf = (inTurn: Result, atOnce: Result, showsValues: boolean) => {
 };
 
 /** A reply that a client has got many times in a row is listed once, as in `5 times 409`. */
-const repliesInWords = (calls: readonly ObservedCall[]): string => {
+export const repliesInWords = (calls: readonly ObservedCall[]): string => {
   const runs: ObservedCall[][] = [];
   for (const call of calls) {
     const [previous] = runs.at(-1) ?? [];

@@ -7,6 +7,7 @@
 import type { Pair, Side } from '../../../model/app-request.ts';
 import type { TableChanges } from '../../../model/table-changes.ts';
 import type { Millis } from '../../../model/time.ts';
+import type { WorkCall } from '../../../testbed/work-address/call-ledger.ts';
 import type { CallReply } from '../clients/reply.ts';
 
 /** One of the two clients sends its request to an instance. */
@@ -34,6 +35,8 @@ export interface Observation {
   readonly calls: readonly ObservedCall[];
   /** Since both sides had prepared. */
   readonly changes: readonly TableChanges[];
+  /** The calls that have arrived at the work address in that time. */
+  readonly workCalls?: readonly WorkCall[];
 }
 
 export interface SerialOrder {

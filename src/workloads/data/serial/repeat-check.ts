@@ -1,0 +1,146 @@
+/**
+ * Finds calls to the work address (`{work}`, the test's stand-in for an API) that a trial has made
+ * take effect too often. For example, an instance charges a card and dies, and the retry charges it
+ * again. No query and no invariant can see that, so this check is always on.
+ *
+ * How often a call may take effect is up to the application: two payments of one order charge once,
+ * and two deposits charge twice. So the check plays the trial's requests one after the other, and
+ * counts their effects. It does that only if the trial has two effects of one route.
+ */
+
+import type { Pair } from '../../../model/app-request.ts';
+import { type CallProfile, type DataFault, profilesIn } from '../../../model/data.ts';
+import type { ServiceOptions } from '../../../model/service.ts';
+import type { Millis } from '../../../model/time.ts';
+import { WORK_NODE } from '../../../model/work-route.ts';
+import type { WorkCall } from '../../../testbed/work-address/call-ledger.ts';
+import type { Observation, PlayOrder, SerialOrder } from './observation.ts';
+import { MOST_ORDERS, ordersOf, withoutRepeatedRefusals } from './orders.ts';
+import {
+  effectsAmong,
+  type Precaution,
+  precautionIn,
+  type Surplus,
+  surplusIn,
+} from './work-effects.ts';
+
+/** A call that depends on chance will hardly stay away from this many samples. */
+const LEAST_SAMPLES = 6;
+/** Data that guards a call, such as a marker with a time to live, may expire in a longer trial. */
+const SHORT_TRIAL: Millis = 1_000;
+const LONGEST_PAUSE: Millis = 30_000;
+
+/** A trial whose calls are over. */
+export interface CountedTrial {
+  readonly pair: Pair;
+  readonly fault: DataFault;
+  readonly lasted: Millis;
+  readonly observation: Observation;
+  /** Each order needs fresh servers, so it is played only once. */
+  readonly isCold: boolean;
+}
+
+export interface Repeat extends Surplus {
+  /** The sample with the most effects. */
+  readonly nearest: Observation;
+  readonly precaution: Precaution | undefined;
+}
+
+interface Sample {
+  readonly observation: Observation;
+  readonly idleFor: Millis;
+}
+
+export class RepeatCheck {
+  readonly #options: ServiceOptions;
+  readonly #profile: CallProfile;
+  /** By the pair and the calls of a trial. */
+  readonly #samples = new Map<string, Sample[]>();
+
+  constructor(options: ServiceOptions, profile: CallProfile) {
+    this.#options = options;
+    this.#profile = profile;
+  }
+
+  /**
+   * Leaves out the routes that idle instances call too. If the user has stated a promise, and the
+   * application only ever reads from the work address, then those calls are its work, as in
+   * `GET $WORK_URL/order-7`.
+   */
+  #countedCallsOf({ workCalls = [] }: Observation): WorkCall[] {
+    const { delivery, call } = this.#options;
+    const hasEffects = profilesIn(this.#profile).some(({ requests }) =>
+      requests.some(({ node, writes }) => node === WORK_NODE && writes),
+    );
+    const countsReads = delivery !== undefined && call === undefined && !hasEffects;
+    const isBackground = ({ route }: WorkCall): boolean =>
+      this.#profile.background.some((signature) => signature.includes(` ${WORK_NODE} ${route}: `));
+    return workCalls
+      .filter((workCall) => !isBackground(workCall))
+      .map((workCall) => (countsReads ? { ...workCall, isEffect: true } : workCall));
+  }
+
+  /** The orders that may yet explain the trial, the cheapest first. */
+  #ordersToPlay(
+    trial: CountedTrial,
+    orders: SerialOrder[],
+    samples: readonly Sample[],
+  ): SerialOrder[] {
+    const { fault, lasted, isCold } = trial;
+    const wanted = Math.max(orders.length, isCold ? 0 : LEAST_SAMPLES);
+    const plain = Array.from({ length: wanted }, (_, index) => orders[index % orders.length] ?? [])
+      .flat()
+      .slice(samples.filter(({ idleFor }) => idleFor === 0).length);
+    // Whole seconds let similar trials share their samples.
+    const idleFor = Math.min(1_000 * Math.ceil(lasted / 1_000), LONGEST_PAUSE);
+    const needsPause =
+      fault !== 'race' &&
+      lasted >= SHORT_TRIAL &&
+      trial.observation.calls.length > 1 &&
+      !samples.some((sample) => sample.idleFor >= idleFor);
+    return [
+      ...plain,
+      ...(needsPause ? orders.slice(0, 1).map((order) => ({ ...order, idleFor })) : []),
+    ];
+  }
+
+  /** Undefined if no call was repeated. It may play orders, which replaces the data. */
+  async judge(trial: CountedTrial, play: PlayOrder): Promise<Repeat | undefined> {
+    const { pair, observation } = trial;
+    const workCalls = this.#countedCallsOf(observation);
+    const routes = effectsAmong(workCalls).map(({ route }) => route);
+    const isIgnored = this.#options.ignoredData?.includes(`table:${WORK_NODE}`);
+    if (isIgnored || new Set(routes).size === routes.length) return undefined;
+
+    // A refused request may have called the API too, and must then stay in the orders.
+    const withoutRefusals = withoutRepeatedRefusals(observation.calls);
+    const calls = observation.calls
+      .filter(
+        (call) =>
+          withoutRefusals.includes(call) || call.writes.some(({ table }) => table === WORK_NODE),
+      )
+      .map(({ side, instance }) => ({ side, instance }));
+    const clientOf = ({ side, instance }: (typeof calls)[number]): string => `${side} ${instance}`;
+    const orders = ordersOf(calls, clientOf)
+      .slice(0, MOST_ORDERS)
+      .map((order) => ({ pair, calls: order }));
+    const kind = [pair, calls.map(clientOf).toSorted()].join(';');
+    const samples = this.#samples.get(kind) ?? [];
+    this.#samples.set(kind, samples);
+
+    const callsInTurn = () => samples.map((sample) => this.#countedCallsOf(sample.observation));
+    for (const order of this.#ordersToPlay(trial, orders, samples)) {
+      if (samples.length > 0 && !surplusIn(workCalls, callsInTurn())) return undefined;
+      const last = (await play(order)).at(-1);
+      if (last) samples.push({ observation: last, idleFor: order.idleFor ?? 0 });
+    }
+    const surplus = surplusIn(workCalls, callsInTurn());
+    if (!surplus) return undefined;
+    const countIn = (sample: Observation): number =>
+      effectsAmong(this.#countedCallsOf(sample)).length;
+    const nearest = samples
+      .map((sample) => sample.observation)
+      .reduce((one, other) => (countIn(other) > countIn(one) ? other : one));
+    return { ...surplus, nearest, precaution: precautionIn(surplus, workCalls, callsInTurn()) };
+  }
+}

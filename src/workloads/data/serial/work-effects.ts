@@ -1,0 +1,111 @@
+/**
+ * Counts what the calls to the work address (`{work}`, the test's stand-in for an API) have done,
+ * as a payment provider would. An *effect* is a call that changes something there, such as a charge,
+ * and that has no earlier call with the same idempotency key. Everything here is a pure function.
+ */
+
+import { grouped } from '../../../model/grouped.ts';
+import type { TableChanges } from '../../../model/table-changes.ts';
+import { WORK_NODE } from '../../../model/work-route.ts';
+import type { WorkCall } from '../../../testbed/work-address/call-ledger.ts';
+
+export const effectsAmong = (calls: readonly WorkCall[]): WorkCall[] => {
+  // A call without an idempotency key forms a group of its own.
+  const groups = grouped(
+    calls.filter(({ isEffect }) => isEffect),
+    (call) => (call.idempotencyKey === undefined ? call : `${call.route} ${call.idempotencyKey}`),
+  );
+  return [...groups.values()].map(([first]) => first);
+};
+
+/** The effects as the new rows of a table, which the serial check compares like any other. */
+export const tableOfEffects = (calls: readonly WorkCall[]): TableChanges[] => {
+  const added = effectsAmong(calls).map(({ route }) => ({ route }));
+  return added.length > 0 ? [{ table: WORK_NODE, key: [], added, removed: [] }] : [];
+};
+
+/** Effects of one route that are more than any sample has. */
+export interface Surplus {
+  readonly effects: readonly [WorkCall, ...WorkCall[]];
+  /** The most that a sample has. */
+  readonly inTurn: number;
+}
+
+/** The effects of a route about one subject, such as an order, for each subject. */
+const bySubject = (effects: readonly WorkCall[]): [WorkCall, ...WorkCall[]][] => [
+  ...grouped(effects, (effect) => effect.subject ?? effect).values(),
+];
+
+/**
+ * Finds a route that took effect more often than in every sample, in all or for one subject. Ids
+ * differ from run to run, so subjects are only counted, and never compared with those of a sample.
+ * @param samples the calls that were made when the same requests ran one after the other
+ */
+export const surplusIn = (
+  calls: readonly WorkCall[],
+  samples: readonly (readonly WorkCall[])[],
+): Surplus | undefined => {
+  const surpluses = [...grouped(effectsAmong(calls), ({ route }) => route)].flatMap(
+    ([route, effects]): Surplus[] => {
+      const usual = samples.map((sample) =>
+        effectsAmong(sample).filter((effect) => effect.route === route),
+      );
+      const most = (groups: readonly (readonly WorkCall[])[]): number =>
+        Math.max(0, ...groups.map(({ length }) => length));
+      // A route that no sample has, such as a refund after an error, repeats nothing of theirs.
+      if (most(usual) === 0) return [];
+      const inTurn = most(usual.flatMap(bySubject));
+      return [
+        ...bySubject(effects).map((alike) => ({ effects: alike, inTurn })),
+        { effects, inTurn: most(usual) },
+      ];
+    },
+  );
+  return surpluses.find(({ effects, inTurn }) => effects.length > inTurn);
+};
+
+/**
+ * A call after the first effect that a real API would have made harmless, or helpful. The work
+ * address gives the same answer to everything, so the repeat proves no bug then.
+ * - `lookup`: the instance that repeated the call had first read from the same route, as with
+ *   `GET /charges?order=7`. A real API would have shown it the first charge.
+ * - `undoing`: an effect of a route that no sample has, such as `POST /refunds`.
+ */
+export interface Precaution {
+  readonly kind: 'lookup' | 'undoing';
+  readonly route: string;
+}
+
+const pathOf = (route: string): string => route.slice(route.indexOf(' ') + 1);
+
+export const precautionIn = (
+  { effects }: Surplus,
+  calls: readonly WorkCall[],
+  samples: readonly (readonly WorkCall[])[],
+): Precaution | undefined => {
+  const [first] = effects;
+  const last = effects.at(-1) ?? first;
+  const later = calls.slice(calls.indexOf(first) + 1);
+  const undoing = later.find(
+    ({ isEffect, route }) => isEffect && !samples.flat().some((call) => call.route === route),
+  );
+  if (undoing) return { kind: 'undoing', route: undoing.route };
+  // A read that comes just before the repeat. One that follows each effect only checks its result.
+  const previous = later.slice(0, later.indexOf(last)).findLast(({ copy }) => copy === last.copy);
+  if (!previous || previous.isEffect) return undefined;
+  const isLookup =
+    `${pathOf(previous.route)}/`.startsWith(`${pathOf(first.route)}/`) &&
+    !isCheckOfResult(previous.route, first.route, samples);
+  return isLookup ? { kind: 'lookup', route: previous.route } : undefined;
+};
+
+/** Whether the samples read from this route only after the effect, and never before it. */
+const isCheckOfResult = (
+  read: string,
+  effect: string,
+  samples: readonly (readonly WorkCall[])[],
+): boolean =>
+  samples.some((sample) => {
+    const routes = sample.map(({ route }) => route);
+    return routes.includes(effect) && routes.indexOf(read) > routes.indexOf(effect);
+  });
