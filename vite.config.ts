@@ -4,7 +4,7 @@
  * takes several times as long as to run them.
  */
 import { readFileSync } from 'node:fs';
-import { defineConfig, type Plugin } from 'vite';
+import { build, defineConfig, type Plugin } from 'vite';
 import { pageAndNotices } from './packaging/notice-plugins.ts';
 import { readComposeText } from './src/servers/runtime/compose/file.ts';
 
@@ -46,12 +46,20 @@ const leaveOutUnused: Plugin = {
   },
 };
 
+const buildRelay: Plugin = {
+  name: 'build-relay',
+  async generateBundle() {
+    await build({ configFile: 'vite.relay.config.ts', logLevel: 'warn' });
+  },
+};
+
 const ENTRIES = [
   'bin/redlock-chaos',
   'bin/run-for-test',
   'src/testbed/contender/main',
   'src/testbed/contender/supervisor',
   'src/testbed/contender/clock-steps',
+  'src/testbed/containers/compose-stand-in',
   'src/cli/server-host/main',
   'src/servers/tap-thread',
   'src/logs/log-thread',
@@ -59,7 +67,7 @@ const ENTRIES = [
 ];
 
 export default defineConfig({
-  plugins: [readComposeFile, leaveOutUnused, pageAndNotices('vite.page.config.ts')],
+  plugins: [readComposeFile, leaveOutUnused, buildRelay, pageAndNotices('vite.page.config.ts')],
   build: {
     ssr: true,
     target: 'node20',

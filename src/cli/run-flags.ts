@@ -34,6 +34,8 @@ export interface RunFlags extends ServiceFlags, ContractFlags {
   readonly lock?: readonly string[];
   /** The shell command of each of the application's processes, by its name. */
   readonly process?: Readonly<Record<string, string>>;
+  /** The services of `--stack` to test, such as `web:8000` and `worker`. */
+  readonly service?: readonly string[];
   readonly infra: Infra;
   /** `--own-redis`. */
   readonly nodes?: readonly string[];

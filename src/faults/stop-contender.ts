@@ -14,8 +14,8 @@ import { aimAtContenders, isStopped, mustRun } from './contender-fault.ts';
 import { defineFault, type FaultActions, type FaultContext, type Proof } from './fault.ts';
 import { contenderSelector } from './target.ts';
 
-/** How long the processes may take to stop, or to continue. */
-const STOP_LIMIT: Millis = 1_000;
+/** How long the processes may take to stop, or to continue. A busy Docker engine needs seconds. */
+const STOP_LIMIT: Millis = 6_000;
 /** What a process sent before it stopped has been read by then. */
 const IN_FLIGHT: Millis = 250;
 /** The state of a stopped process in proc(5). */

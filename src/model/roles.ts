@@ -17,6 +17,8 @@ export interface Role {
    * of this name in the user's compose file, whose instances are containers.
    */
   readonly command?: string;
+  /** The port in such a container, if the user has named it. */
+  readonly port?: number;
 }
 
 /** A `Source`, as far as roles are concerned. `roles` is absent for a single command. */

@@ -73,6 +73,13 @@ export interface Credentials {
 
 export type Endpoint = Address & Credentials;
 
+/** What the user's compose file tells about one of its servers, if the test knows its protocol. */
+export interface KnownServer extends Pick<Credentials, 'username' | 'password'> {
+  readonly product: 'redis' | 'postgresql' | 'mysql';
+  /** The database that the application uses. Absent if the file does not say. */
+  readonly database?: string;
+}
+
 /** The name of a topology in reports. An unknown kind is returned unchanged. */
 export const topologyInWords = (kind: string): string =>
   Object.hasOwn(ARRANGEMENTS, kind) ? ARRANGEMENTS[kind as TopologyKind].words : kind;
@@ -88,6 +95,8 @@ export interface LockServers {
     readonly address: Endpoint;
     readonly untapped?: Endpoint;
   }[];
+  /** The recognised servers of the user's compose file, by name. */
+  readonly known?: Readonly<Record<string, KnownServer>>;
   /** The sentinels, each through the contender's link. Empty without Sentinel. */
   readonly sentinels: readonly Address[];
   /** The ports by which sentinels know each other, in the same order. */

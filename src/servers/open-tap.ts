@@ -9,9 +9,11 @@ import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads';
 import { DATA_NODE } from '../model/data.ts';
 import { InfrastructureError, messageOf } from '../model/errors.ts';
 import type { Cluster } from './cluster.ts';
+import type { TappedServer } from './links/tap/protocol.ts';
 import { Tap, type TapOptions, type TappedLink } from './links/tap/tap.ts';
 import { programOf } from './runtime/package-root.ts';
 import type { ClusterPlan } from './runtime/plan.ts';
+import { knownServersOf } from './stack-addresses.ts';
 
 let thread: Worker | undefined;
 /** The error with which the last thread ended. */
@@ -51,7 +53,7 @@ const portToHost = async (): Promise<MessagePort> => {
 
 /**
  * The tap relays the traffic of all servers that store keys. It also watches their keys over a
- * connection of its own, but only on servers that we start from our own compose file.
+ * connection of its own, but only on servers that we start, and whose protocol we know.
  * @throws InfrastructureError
  */
 export const openTap = async (
@@ -59,12 +61,14 @@ export const openTap = async (
   plan: ClusterPlan,
   options: Omit<TapOptions, 'links' | 'servers'>,
 ): Promise<Tap> => {
-  const servers = cluster.lockNodes.map(({ name, role }) => {
-    // The role `other` is a server of unknown kind. Only a server with an `admin` address is
-    // watched.
+  const known = knownServersOf(plan.nodes);
+  const servers = cluster.lockNodes.map(({ name, role }): TappedServer => {
+    // The role `other` is a server of the user, such as the Redis of their compose file. Only a
+    // server with an `admin` address is watched.
+    const { product, password } = known[name] ?? {};
     const isOurs = role !== 'other' && plan.nodes.some((node) => node.name === name);
-    const admin = isOurs ? cluster.addresses.get(name) : undefined;
-    return { name, role, ...(admin && { admin }) };
+    const admin = isOurs || product === 'redis' ? cluster.addresses.get(name) : undefined;
+    return { name, role, ...(admin && { admin: { ...admin, ...(password && { password }) } }) };
   });
   // If the thread has crashed, that is the real cause of the failure.
   const onFailure = (error: InfrastructureError): void =>

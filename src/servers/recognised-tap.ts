@@ -36,6 +36,8 @@ export const openRecognisedTap: OpenKindTap = (context) => {
     return isPostgresStart(firstChunk) ? postgres : undefined;
   };
   return {
+    // It records the changes of keys on a Redis of the user's compose file.
+    ...(redis.watch && { watch: redis.watch }),
     protocol(connection) {
       // The first chunk, from either side, chooses the parser for the whole connection.
       let chosen: Protocol | undefined;

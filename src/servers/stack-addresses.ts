@@ -8,11 +8,12 @@
  */
 
 import { BypassError } from '../model/errors.ts';
-import type { AnnouncedAddress } from '../model/topology.ts';
+import type { AnnouncedAddress, KnownServer } from '../model/topology.ts';
 import type { Link } from './links/links.ts';
 import { recentConnections } from './runtime/connections.ts';
 import type { NodePlan } from './runtime/plan.ts';
 import type { Runtime } from './runtime/runtime.ts';
+import { accessOf } from './runtime/stack/access.ts';
 import { portOf, type StackServer } from './runtime/stack/stack.ts';
 
 /**
@@ -26,6 +27,16 @@ interface RunningServer extends StackServer {
   /** The address of its container. */
   readonly ip: string | undefined;
 }
+
+/** The servers of the plan's stack whose protocol the test knows, each with its login. */
+export const knownServersOf = (nodes: readonly NodePlan[]): Record<string, KnownServer> => {
+  const stack = nodes.find((node) => node.stack)?.stack;
+  const known = stack?.servers.flatMap((server) => {
+    const { name, product } = server;
+    return product ? [[name, { product, ...accessOf(stack, server) }] as const] : [];
+  });
+  return Object.fromEntries(known ?? []);
+};
 
 export class StackAddresses {
   readonly #servers: readonly RunningServer[];

@@ -28,7 +28,7 @@ import type { ClusterPlan, ExternalNode, NodePlan } from './runtime/plan.ts';
 import type { Program } from './runtime/programs.ts';
 import type { Runtime } from './runtime/runtime.ts';
 import type { Probe } from './server.ts';
-import { StackAddresses } from './stack-addresses.ts';
+import { knownServersOf, StackAddresses } from './stack-addresses.ts';
 
 const READY_LIMIT: Millis = 30_000;
 /** While we wait for a server's first answer, we check this often whether it has exited. */
@@ -341,6 +341,7 @@ class StartedCluster implements Cluster {
         sentinels: [],
         natMap: {},
         announced: this.#stackAddresses.announced(usedLinks),
+        known: knownServersOf(this.#plan.nodes),
       },
       ...this.#ready.map((servers) => servers.lockServers?.(usedLinks)),
     );

@@ -5,12 +5,15 @@
  * (supervisor.ts).
  */
 
+import type { InstanceContainer } from '../servers/runtime/application.ts';
 import type { Assignment, FromContender, RunMessage, Signal } from './contender/protocol.ts';
 import type { Supervision } from './contender-control.ts';
 
 export interface ContenderHost {
   /** The process group of its program. The leader is a process of ours. */
   readonly group: number | undefined;
+  /** The container of its program, in place of a process group. */
+  readonly container?: InstanceContainer | undefined;
   /** The id of the Node.js process. */
   readonly pid: number | undefined;
   /** The contender is stopped, and reads no message until it is continued. */
@@ -44,4 +47,6 @@ export interface HostOptions {
   readonly log: string;
   /** The file that holds the offset of its wall clock. Undefined if no fault changes that clock. */
   readonly controls: string | undefined;
+  /** Gives the container of its instance, which exists by the time of its assignment. */
+  readonly container?: (() => InstanceContainer | undefined) | undefined;
 }

@@ -27,6 +27,7 @@ import {
   type Nanos,
   nanosToMillis,
 } from '../model/time.ts';
+import type { InstanceContainer } from '../servers/runtime/application.ts';
 import { connectionsOfGroups } from '../servers/runtime/connections.ts';
 import { processTable } from '../servers/runtime/process-table.ts';
 import type { Assignment } from './contender/protocol.ts';
@@ -34,7 +35,7 @@ import { Contender } from './contender.ts';
 import { ContenderClocks } from './contender-clocks.ts';
 import type { ContenderControl, GateState, Supervision } from './contender-control.ts';
 import type { ContenderHost, HostListener } from './contender-host.ts';
-import { type FirstProcess, localProcess } from './first-process.ts';
+import { containerProcess, type FirstProcess, localProcess } from './first-process.ts';
 import { OwnProcess } from './own-process.ts';
 import { Supervisor } from './supervisor.ts';
 import { TestbedPool } from './testbed-pool.ts';
@@ -82,6 +83,8 @@ export interface ContendersOptions {
   readonly mayEnd?: (wasAcquiring: boolean) => boolean;
   /** Whether the user's lock is a program or a module. Undefined for a built-in lock. */
   readonly customLock?: Source['kind'] | undefined;
+  /** Gives the container of an instance, if the user's application runs in containers. */
+  readonly containerOf?: (name: string) => InstanceContainer | undefined;
   /** Keeps Node.js processes from earlier runs for reuse. */
   readonly pool?: TestbedPool | undefined;
 }
@@ -161,7 +164,8 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     if (!this.#supervisor?.isAlive) {
       this.#supervisor = new Supervisor(start, this.#pool.supervisors);
     }
-    return this.#supervisor.open(start, listener);
+    const container = () => this.#options.containerOf?.(name);
+    return this.#supervisor.open({ ...start, container }, listener);
   }
 
   /**
@@ -309,6 +313,8 @@ export class Contenders implements ContenderControl, AsyncDisposable {
    * that it works.
    */
   isRunnable(name: string): boolean {
+    const container = this.#options.containerOf?.(name);
+    if (container) return container.isBusy();
     const { group, pid } = this.#living(name)?.host ?? {};
     return [...new Set([group, pid])].some(
       (leader) => leader !== undefined && processTable.isRunnable(leader),
@@ -317,7 +323,8 @@ export class Contenders implements ContenderControl, AsyncDisposable {
 
   /** CPU time of its program's processes. */
   cpu(name: string): Millis {
-    const group = this.#living(name)?.host.group;
+    const { group, container } = this.#living(name)?.host ?? {};
+    if (container) return container.cpu();
     return group === undefined ? 0 : processTable.cpuOfMembers(group);
   }
 
@@ -427,6 +434,8 @@ export class Contenders implements ContenderControl, AsyncDisposable {
   }
 
   async firstProcessOf(name: string): Promise<FirstProcess | undefined> {
+    const container = this.#living(name)?.host.container;
+    if (container) return container.state === 'ended' ? undefined : containerProcess(container);
     const pid = await this.programOf(name);
     return pid === undefined ? undefined : localProcess(pid);
   }

@@ -4,7 +4,8 @@
  */
 
 import { readFileSync, readlinkSync } from 'node:fs';
-import { hasHandler } from '../servers/runtime/proc-stat.ts';
+import type { InstanceContainer } from '../servers/runtime/application.ts';
+import { hasSignalIn } from '../servers/runtime/proc-stat.ts';
 import { kill, processTable } from '../servers/runtime/process-table.ts';
 
 export interface FirstProcess {
@@ -28,7 +29,8 @@ export interface FirstProcess {
  */
 const deafShellAt = (pid: number): string | undefined => {
   try {
-    if (hasHandler(readFileSync(`/proc/${pid}/status`, 'utf8'), 'SIGTERM')) return undefined;
+    const status = readFileSync(`/proc/${pid}/status`, 'utf8');
+    if (hasSignalIn(status, 'SigCgt', 'SIGTERM')) return undefined;
     return /\/((?:ba|da|a|k|z)?sh)$/.exec(readlinkSync(`/proc/${pid}/exe`))?.[1];
   } catch {
     return undefined; // it has ended, or there is no /proc
@@ -47,3 +49,16 @@ export const localProcess = (pid: number): FirstProcess => ({
   // A process that is gone has no start time.
   hasExited: async () => processTable.startOf(pid) === undefined,
 });
+
+/** The first process of a container that runs now. */
+export const containerProcess = (container: InstanceContainer): FirstProcess => {
+  const start = container.starts;
+  return {
+    name: "its container's first process",
+    whyDeaf: () => container.whyDeaf(),
+    remedy:
+      'Handle the signal in the application, and let a script start it with exec. `init: true` in the compose file makes it exit at once.',
+    terminate: () => container.terminate(),
+    hasExited: async () => container.state === 'ended' || container.starts !== start,
+  };
+};

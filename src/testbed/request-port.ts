@@ -6,7 +6,7 @@
 
 import { type Source, serviceOptionsOf, type Templates } from '../model/custom-lock.ts';
 import { UsageError } from '../model/errors.ts';
-import { rolesOf } from '../model/roles.ts';
+import { rolesOf, runsInContainers } from '../model/roles.ts';
 import { LISTEN, type ServiceOptions } from '../model/service.ts';
 import {
   placeholderNamesIn,
@@ -44,8 +44,10 @@ export const templatesWithPort = (
 ): Templates => {
   const templates = templatesOf(environment, hasOwnServers);
   const withPort = { ...templates, variables: { ...templates.variables, PORT: LISTEN } };
-  // As in a Procfile, each process finds its port in PORT.
-  if (rolesOf(source).length > 0 && environment['PORT'] === undefined) {
+  // As in a Procfile, each process finds its port in PORT. A container has a network of its own and
+  // keeps its variables, so there only the user's commands get this one.
+  const isPortFree = environment['PORT'] === undefined || runsInContainers(source);
+  if (rolesOf(source).length > 0 && isPortFree) {
     return requestsUsePort(serviceOptionsOf(source)) ? withPort : templates;
   }
   const hasPort = placeholderNamesIn(templateTextsOf(source, templates)).includes('listen');

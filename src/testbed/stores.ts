@@ -13,7 +13,13 @@ import { within } from '../model/deadline.ts';
 import { firstLineOf, InfrastructureError } from '../model/errors.ts';
 import type { ReadChanges } from '../model/table-changes.ts';
 import type { Millis } from '../model/time.ts';
-import { type Address, type Endpoint, hasAbility, type TopologyKind } from '../model/topology.ts';
+import {
+  type Address,
+  type Endpoint,
+  hasAbility,
+  type KnownServer,
+  type TopologyKind,
+} from '../model/topology.ts';
 import { mysqlStore } from '../servers/kinds/mysql/store.ts';
 import { postgresStore } from '../servers/kinds/postgresql/store.ts';
 import { redisStore } from '../servers/kinds/redis/store.ts';
@@ -77,13 +83,25 @@ const storeAt = (address: Address, variables: readonly string[]): DataServer['st
   return undefined;
 };
 
+/** The store of a server that was recognised in the user's compose file. */
+const storeOfKnown = (
+  { host, port }: Address,
+  { product, database, ...login }: KnownServer,
+): Store => {
+  const endpoint = { host, port, ...login };
+  if (product === 'redis') return redisStore(endpoint);
+  return product === 'postgresql'
+    ? postgresStore({ endpoint, database, hasStandby: false })
+    : mysqlStore(endpoint, database);
+};
+
 /**
  * The servers that may have data of the application. `nodes` are the lock's servers, and `data` is
  * the separate database of `--data`, if there is one. `on` is the kind of the lock's servers, or
  * `other` for the user's own.
  */
 const dataServersOf = (
-  { variables, servers: { nodes, data } }: ServerAccess,
+  { variables, servers: { nodes, data, known = {} } }: ServerAccess,
   on: TopologyKind,
 ): DataServer[] => {
   const values = Object.values(variables);
@@ -104,7 +122,9 @@ const dataServersOf = (
   if (data && on !== 'other' && !isRedis) return ofDataOption;
   const lockServers = nodes.map(({ name, address }) => ({
     name,
-    store: isRedis ? redisStore(address) : storeAt(address, values),
+    store: isRedis
+      ? redisStore(address)
+      : (storeAt(address, values) ?? (known[name] && storeOfKnown(address, known[name]))),
   }));
   return [...ofDataOption, ...lockServers];
 };

@@ -9,8 +9,10 @@
 import type { ChildProcess } from 'node:child_process';
 import { within } from '../model/deadline.ts';
 import type { Millis } from '../model/time.ts';
+import type { InstanceContainer } from '../servers/runtime/application.ts';
 import { markFor } from '../servers/runtime/owner.ts';
 import { endFamily, newMark, statesOf } from '../servers/runtime/process-family.ts';
+import { carryOut, statesOfContainer } from './containers/container-orders.ts';
 import type {
   Assignment,
   FromSupervised,
@@ -72,7 +74,7 @@ export class Supervisor implements AsyncDisposable {
   }
 
   /** Adds a contender to the supervisor. */
-  open({ project, log, controls }: HostOptions, listener: HostListener): ContenderHost {
+  open({ project, log, controls, container }: HostOptions, listener: HostListener): ContenderHost {
     this.#lastNumber += 1;
     const contender = this.#lastNumber;
     const mark = newMark();
@@ -82,6 +84,7 @@ export class Supervisor implements AsyncDisposable {
       mark,
       send,
       listener,
+      container,
       onSilence: () => this.#child.kill('SIGKILL'),
     });
     this.#contenders.set(contender, supervised);
@@ -109,7 +112,7 @@ export class Supervisor implements AsyncDisposable {
   }
 }
 
-interface SupervisedOptions {
+interface SupervisedOptions extends Pick<HostOptions, 'container'> {
   readonly pid: number | undefined;
   /** The mark that all processes of its program inherit, by which they can be found. */
   readonly mark: string;
@@ -133,6 +136,8 @@ class Supervised implements ContenderHost {
   #killLimit: NodeJS.Timeout | undefined;
   /** Its program is a command that ends after each job, and is then started again. */
   #runsOnce = false;
+  /** Undefined until it has ordered its container to start, and if its program is a process. */
+  container: InstanceContainer | undefined;
 
   constructor(options: SupervisedOptions) {
     this.#options = options;
@@ -147,6 +152,7 @@ class Supervised implements ContenderHost {
   }
 
   states(): readonly string[] {
+    if (this.container) return statesOfContainer(this.container);
     return statesOf(this.group, this.#stoppedStrays ?? []);
   }
 
@@ -154,7 +160,7 @@ class Supervised implements ContenderHost {
     return {
       // Together these tell a fault whether it is normal to find no running process.
       isSuspended: this.#stoppedStrays !== undefined,
-      mayAwaitStart: this.group === undefined || this.#runsOnce,
+      mayAwaitStart: (this.group === undefined && !this.container) || this.#runsOnce,
     };
   }
 
@@ -176,6 +182,12 @@ class Supervised implements ContenderHost {
       case 'group':
         this.group = message.group;
         break;
+      case 'container':
+        this.container = this.#options.container?.() as InstanceContainer;
+        carryOut(message.order, this.container, (end) =>
+          this.#options.send({ type: 'container-ended', end }),
+        );
+        break;
       case 'stopped':
         this.#stoppedStrays = message.strays;
         break;
@@ -193,6 +205,7 @@ class Supervised implements ContenderHost {
   }
 
   endPrograms(): void {
+    this.container?.kill().catch(() => {}); // the end of the run removes it in any case
     endFamily({ mark: this.#options.mark, group: this.group });
   }
 }

@@ -26,6 +26,7 @@ import { openTap, startTapThread } from '../servers/open-tap.ts';
 import type { ClusterPlan } from '../servers/runtime/plan.ts';
 import type { Runtime } from '../servers/runtime/runtime.ts';
 import { startCluster } from '../servers/start-cluster.ts';
+import { Containers, setupInService } from './containers/containers.ts';
 import type { Assignment } from './contender/protocol.ts';
 import { Contenders, type ContendersOptions } from './contenders.ts';
 import { CopyResources, type UsersProgram } from './copy-resources.ts';
@@ -70,6 +71,43 @@ export interface LockTask
   readonly serversFor?: (contender: string) => LockServers;
 }
 
+interface Parts {
+  readonly contenders: Contenders;
+  readonly cluster: Cluster;
+  readonly tap: Tap;
+  readonly resources: CopyResources | undefined;
+  readonly containers: Containers | undefined;
+}
+
+/** Runs `--setup`, if there is one. */
+const setUp = async (
+  { program, logs, contenders, pool, doing, signal }: TestbedOptions,
+  { cluster, resources, containers }: Pick<Parts, 'cluster' | 'resources' | 'containers'>,
+): Promise<void> => {
+  if (!resources || program?.source.setup === undefined) return;
+  const { source } = program;
+  doing?.('waiting for the end of --setup');
+  const context = {
+    cluster,
+    servers: cluster.serversFor(contenders[0] ?? ''),
+    copy: await resources.create('setup'),
+    log: join(logs, 'setup.log'),
+    limit: setupLimitOf(source),
+    doing,
+    signal,
+    // With an invariant or the serial check, the test needs only the data that `--setup` leaves. A
+    // dump from an earlier run may then replace the command.
+    dump: checksData(serviceOptionsOf(source)) ? pool?.setupDump : undefined,
+  };
+  const script = containers ? setupInService(program.source.setup, source) : program.source.setup;
+  const environment = { ...program.environment, ...containers?.commandVariables() };
+  const setup = setupOf(script, { ...program, environment }, context);
+  await setup.run();
+  // The cluster repeats the setup if a fault wipes all servers. With `--data`, the setup fills a
+  // separate database, which no fault wipes.
+  if (source.data === undefined) cluster.setup = setup;
+};
+
 export class Testbed implements AsyncDisposable {
   readonly cluster: Cluster;
   readonly contenders: Contenders;
@@ -80,15 +118,13 @@ export class Testbed implements AsyncDisposable {
   /** The folders and ports of each contender's instance. Undefined for a built-in lock. */
   readonly #copies = new Map<string, CopyAssignment | undefined>();
   readonly #resources: CopyResources | undefined;
+  /** Undefined unless the user's application runs in the containers of its compose file. */
+  readonly containers: Containers | undefined;
 
-  private constructor(
-    options: TestbedOptions,
-    contenders: Contenders,
-    cluster: Cluster,
-    tap: Tap,
-    resources: CopyResources | undefined,
-  ) {
-    this.#resources = resources;
+  private constructor(options: TestbedOptions, parts: Parts) {
+    const { contenders, cluster, tap } = parts;
+    this.#resources = parts.resources;
+    this.containers = parts.containers;
     this.tap = tap;
     this.#options = options;
     this.contenders = contenders;
@@ -117,8 +153,10 @@ export class Testbed implements AsyncDisposable {
     const { writer, clock, watch } = history;
     // Hands out a folder and free ports to each instance of the user's program.
     const resources = program && new CopyResources(program, runtime.project);
+    let containers: Containers | undefined;
     const contenders = new Contenders({
       ...options,
+      containerOf: (name) => containers?.of(name),
       customLock: program?.source.kind,
       project: runtime.project,
       writer,
@@ -130,39 +168,17 @@ export class Testbed implements AsyncDisposable {
       // The contenders and the tap's thread load their code while the servers start.
       for (const name of options.contenders) contenders.launch(name);
       startTapThread();
-      const setupLimit = setupLimitOf(program?.source);
       cluster = await startCluster({
         runtime,
         plan: withDataServer(servers, program?.source.data),
-        setupLimit,
+        setupLimit: setupLimitOf(program?.source),
         signal,
         doing,
       });
-      if (resources && program?.source.setup !== undefined) {
-        doing?.('waiting for the end of --setup');
-        const copy = await resources.create('setup');
-        const log = join(options.logs, 'setup.log');
-        // With an invariant or the serial check, the test needs only the data that
-        // `--setup` leaves. A dump from an earlier run may then replace the command.
-        const dump = checksData(serviceOptionsOf(program.source))
-          ? options.pool?.setupDump
-          : undefined;
-        const context = {
-          cluster,
-          servers: cluster.serversFor(options.contenders[0] ?? ''),
-          copy,
-          log,
-          limit: setupLimit,
-          doing,
-          signal,
-          dump,
-        };
-        const setup = setupOf(program.source.setup, program, context);
-        await setup.run();
-        // The cluster repeats the setup if a fault wipes all servers. With `--data`, the setup
-        // fills a separate database, which no fault wipes.
-        if (program.source.data === undefined) cluster.setup = setup;
+      if (program && runtime.application) {
+        containers = await Containers.open(runtime.application, program, runtime.project);
       }
+      await setUp(options, { cluster, resources, containers });
       const tap = await openTap(cluster, servers, {
         ...options.tap,
         onLocalhost: resources?.needsLocalhost,
@@ -170,10 +186,11 @@ export class Testbed implements AsyncDisposable {
         origin,
         onWrite: () => watch.look(),
       });
-      return new Testbed(options, contenders, cluster, tap, resources);
+      return new Testbed(options, { contenders, cluster, tap, resources, containers });
     } catch (cause) {
       await contenders[Symbol.asyncDispose]();
       await cluster?.[Symbol.asyncDispose]();
+      containers?.[Symbol.dispose]();
       resources?.[Symbol.dispose]();
       throw cause;
     }
@@ -196,6 +213,7 @@ export class Testbed implements AsyncDisposable {
       copies.set(name, await this.#resources?.create(name));
     }
     if (customLock?.source.kind === 'program') await this.work.open(this.#options.tap.contenders);
+    await this.#addContainers(serversFor);
     const customLockOf = (name: string): Pick<Assignment, 'customLock'> => {
       const copy = copies.get(name);
       return customLock && copy
@@ -203,7 +221,11 @@ export class Testbed implements AsyncDisposable {
             customLock: {
               ...customLock,
               copy,
-              environment: { ...this.work.variablesOf(name), ...customLock.environment },
+              environment: {
+                ...this.work.variablesOf(name),
+                ...customLock.environment,
+                ...this.containers?.commandVariables(name),
+              },
             },
           }
         : {};
@@ -231,6 +253,20 @@ export class Testbed implements AsyncDisposable {
     );
   }
 
+  async #addContainers(serversFor: (name: string) => LockServers): Promise<void> {
+    const { logs, signal } = this.#options;
+    await Promise.all(
+      [...this.#copies].map(([name, copy]) => {
+        const access = copy && {
+          copy,
+          servers: serversFor(name),
+          work: this.work.variablesOf(name),
+        };
+        return access && this.containers?.add(name, access, logs, signal);
+      }),
+    );
+  }
+
   /**
    * A shell with the variables of an instance that has its assignment. With `tapped` it reaches the
    * servers as that instance does. With `direct` it bypasses the tap and all faults.
@@ -240,7 +276,12 @@ export class Testbed implements AsyncDisposable {
     const copy = this.#copies.get(name);
     const servers = this.cluster.serversFor(name);
     if (!program || !copy) throw new Error(`${name} is no copy of a program`);
-    const environment = { CONTENDER: name, ...this.work.variablesOf(name), ...program.environment };
+    const environment = {
+      CONTENDER: name,
+      ...this.work.variablesOf(name),
+      ...program.environment,
+      ...this.containers?.commandVariables(way === 'tapped' ? name : undefined),
+    };
     return openShell({ ...program, environment }, copy, (open) =>
       way === 'tapped' ? this.tap.tapped(name, servers) : withoutLinks(this.cluster, servers, open),
     );
@@ -248,6 +289,7 @@ export class Testbed implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.contenders[Symbol.asyncDispose]();
+    this.containers?.[Symbol.dispose]();
     this.work[Symbol.dispose]();
     await this.tap[Symbol.asyncDispose]();
     await this.cluster[Symbol.asyncDispose]();

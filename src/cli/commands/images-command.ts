@@ -8,6 +8,7 @@ import type { Command } from 'commander';
 import { messageOf } from '../../model/errors.ts';
 import { KINDS } from '../../servers/kinds.ts';
 import { readComposeFile } from '../../servers/runtime/compose/file.ts';
+import { RELAY_IMAGE } from '../../servers/runtime/docker/application/engine-access.ts';
 import { buildImages } from '../../servers/runtime/docker/build-images.ts';
 import { connectEngine } from '../../servers/runtime/docker/engine.ts';
 import { chooseImage } from '../../servers/runtime/docker/images.ts';
@@ -27,14 +28,16 @@ const pull = async (flags: { composeFile?: string }): Promise<void> => {
   const roleByImage = new Map(
     Object.values(services).map(({ image, labels }) => [image, labels['redlock-chaos.role']]),
   );
-  for (const [image, role] of roleByImage) {
+  for (const [image, role] of [...roleByImage, [RELAY_IMAGE, 'relay'] as const]) {
     try {
       // This pulls the image, unless it is here already or `images build` has made a substitute.
       const { name, id } = await chooseImage(docker, image, say);
       say(`${name}  ${id.slice(0, SHORT_ID_LENGTH)}`);
     } catch (error) {
-      if (!optionalRoles.some((optionalRole) => optionalRole === role)) throw error;
-      say(`Skipped: ${messageOf(error)}. Only locks on these servers need this image.`);
+      const isRelay = image === RELAY_IMAGE;
+      if (!isRelay && !optionalRoles.some((optionalRole) => optionalRole === role)) throw error;
+      const users = isRelay ? 'tests of your own containers' : 'locks on these servers';
+      say(`Skipped: ${messageOf(error)}. Only ${users} need this image.`);
     }
   }
 };

@@ -47,6 +47,7 @@ const PLURALS = new Map([
   ['requests', 'request'],
   ['headers', 'header'],
   ['processes', 'process'],
+  ['services', 'service'],
 ]);
 
 export interface Configuration {

@@ -51,9 +51,9 @@ const dropContradictedScenarios = (remaining: MutableFlags, typed: Flags): void 
   }
 };
 
-/** Whether it says what to test: a program, the processes of an application, or a lock. */
+/** Whether it says what to test: a program, processes, services of a compose file, or a lock. */
 const namesSubject = ({ command, flags }: Configuration): boolean =>
-  command.length > 0 || flags.process !== undefined || flags.lock !== undefined;
+  command.length > 0 || (flags.process ?? flags.service ?? flags.lock) !== undefined;
 
 /** If another lock or program is typed, drops the options that describe the configured one. */
 const dropReplacedLock = (remaining: MutableFlags, typed: Configuration): void => {
@@ -61,8 +61,8 @@ const dropReplacedLock = (remaining: MutableFlags, typed: Configuration): void =
     for (const option of ['on', 'data', ...SERVICE_FLAGS] as const) delete remaining[option];
     if (remaining.ignore) remaining.ignore = remaining.ignore.filter((name) => !namesData(name));
   }
-  if (typed.command.length > 0 || typed.flags.process) delete remaining.lock;
-  if (namesSubject(typed)) delete remaining.process;
+  if (!namesSubject(typed)) return;
+  for (const option of ['lock', 'process', 'service'] as const) delete remaining[option];
 };
 
 /** Requests and loads form one list, so typing either replaces both. */
@@ -125,7 +125,11 @@ export const withConfiguration = (
   if (asksForSerialCheck(ofTest) && !hasInvariant({ ...remaining, ...typed.flags })) {
     delete remaining.settle;
   }
-  if (isSetupObsolete(typed.flags, flags, remaining)) delete remaining.setup;
+  // With a compose file and no program, `setup` belongs to the application in that file.
+  const isStackTested =
+    (typed.flags.servers ?? remaining.servers) !== undefined &&
+    [typed, { flags, command }].every((one) => one.command.length === 0 && !one.flags.lock);
+  if (!isStackTested && isSetupObsolete(typed.flags, flags, remaining)) delete remaining.setup;
   return {
     flags: { ...remaining, ...typed.flags },
     command: namesSubject(typed) ? typed.command : command,

@@ -61,8 +61,11 @@ export const CUSTOM_LOCK_SERVERS = TOPOLOGY_KINDS.filter(
  * The lock carries `--setup` if that must run with the lock's variables. Otherwise it runs as part
  * of starting the servers of `--server`.
  */
-const setupOf = (flags: RunFlags): Pick<Source, 'setup' | 'setupTimeout' | 'data'> => ({
-  ...(setsUpAsProgram(flags) && flags.setup !== undefined && { setup: flags.setup }),
+const setupOf = (
+  flags: RunFlags,
+  hasRoles: boolean,
+): Pick<Source, 'setup' | 'setupTimeout' | 'data'> => ({
+  ...((hasRoles || setsUpAsProgram(flags)) && flags.setup !== undefined && { setup: flags.setup }),
   ...(flags.setupTimeout !== undefined && { setupTimeout: flags.setupTimeout }),
   ...(flags.data !== undefined && { data: flags.data }),
 });
@@ -108,7 +111,7 @@ export const sourcesOf = (flags: RunFlags, typedCommand: readonly string[]): Sou
   }
   const missing = files.find((file) => !existsSync(file));
   if (missing !== undefined) throw new UsageError(`${missing}: there is no such file`);
-  const setup = setupOf(flags);
+  const setup = setupOf(flags, roles !== undefined);
   if (isProgram) {
     const traits = { ...(service && { service }), ...(roles && { roles }) };
     return [{ kind: 'program', command, ...traits, ...setup }];
@@ -136,11 +139,10 @@ const checkNeedsNoCustomLock = (flags: RunFlags): void => {
   }
 };
 
-/**
- * @param program a path, or a name on the PATH
- * @throws UsageError if it does not exist, or is Docker
- */
-export const checkProgram = (program: string): void => {
+/** @throws UsageError if the source names a program that does not exist, or is Docker */
+export const checkProgram = (source: Source): void => {
+  if (source.kind !== 'program' || source.roles) return;
+  const [program = ''] = source.command;
   // The first kill would show this too, but only after containers were started that the test cannot
   // remove.
   if (/^docker(?:-compose)?$/.test(basename(program))) {
@@ -187,7 +189,7 @@ export const observeCustomLock = async (
 ): Promise<CustomLock> => {
   const { pool, onForecast, say, doing, signal } = context;
   const { infra, publishAddress, env: environment = {} } = flags;
-  if (source.kind === 'program') checkProgram(source.command[0] ?? '');
+  checkProgram(source);
   // If the data is checked, it depends on the command whether the loads are raced.
   const service = serviceOptionsOf(source);
   const notice = checksData(service) ? undefined : unusedLoadsNotice(service);

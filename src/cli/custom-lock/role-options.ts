@@ -1,6 +1,7 @@
 /**
  * Reads the options that describe an application of several processes, such as `web` and `worker`.
- * Each is a *role*, which `--process` gives a shell command.
+ * Each is a *role*. It is either a shell command from `--process`, or a service of the compose file
+ * in `--stack`.
  */
 
 import type { Command } from 'commander';
@@ -9,6 +10,8 @@ import { UsageError } from '../../model/errors.ts';
 import { list } from '../../model/phrases.ts';
 import { MOST_ROLES, type Role, rolesOf } from '../../model/roles.ts';
 import { shellWords } from '../../model/shell-words.ts';
+import { applicationStackFor, serviceChoiceOf } from '../external-servers/compose-servers.ts';
+import { names } from '../options.ts';
 import { asksForDataCheck } from '../requests/service-flags.ts';
 import type { RunFlags } from '../run-flags.ts';
 
@@ -42,6 +45,11 @@ export const addRoleOptions = (command: Command): Command =>
       '--process <name=command>',
       "one of its processes, such as 'worker=node worker.js'; may be repeated. web, or else the first, gets the requests",
       processIn,
+    )
+    .option(
+      '--service <name[:port]>',
+      'a service of --stack to test in its own containers; may be repeated. The first gets the requests. Default: those that the file builds',
+      names,
     );
 
 const processRoles = (processes: NonNullable<RunFlags['process']>): Role[] =>
@@ -51,23 +59,53 @@ const processRoles = (processes: NonNullable<RunFlags['process']>): Role[] =>
 
 /** Only a test of the data knows which role does what. */
 const checkSeveralRoles = (roles: readonly Role[], flags: RunFlags): void => {
-  const names = list(roles.map(({ name }) => name));
+  const all = list(roles.map(({ name }) => name));
   if (roles.length > MOST_ROLES) {
-    throw new UsageError(`a test starts at most ${MOST_ROLES} kinds of process, and has ${names}`, {
+    throw new UsageError(`a test starts at most ${MOST_ROLES} kinds of process, and has ${all}`, {
       hint: 'Name only those that your requests need.',
     });
   }
   const hasRequests = flags.request !== undefined || flags.load !== undefined;
   if (!hasRequests) {
-    throw new UsageError(`which request should the test of ${names} send?`, {
+    throw new UsageError(`which request should the test of ${all} send?`, {
       hint: "Name one that changes data, as in: redlock-chaos test --request 'POST /orders'. To test a worker that needs no request, name only that one.",
     });
   }
   if (!asksForDataCheck(flags)) {
-    throw new UsageError(`${names} are tested by their data, and nothing checks that`, {
+    throw new UsageError(`${all} are tested by their data, and nothing checks that`, {
       hint: 'Add --verify-serial, or an invariant such as --verify-sql.',
     });
   }
+};
+
+/** @throws UsageError if two options say what to test, or `--service` lacks its compose file */
+const checkOneSubject = (flags: RunFlags, command: readonly string[]): void => {
+  if (flags.process && command.length > 0) {
+    throw new UsageError('a command is named beside the processes', {
+      hint: `Make it a process too, as in --process ${shellWords([`${WEB}=${shellWords(command)}`])}.`,
+    });
+  }
+  if (!flags.service) return;
+  if (flags.process || flags.lock || command.length > 0) {
+    throw new UsageError('--service tests containers, and a command or a lock is named too', {
+      hint: 'Leave out one of them.',
+    });
+  }
+  if (!flags.servers) {
+    throw new UsageError(`--service ${flags.service[0]}: of which compose file?`, {
+      hint: 'Add --stack compose.yaml.',
+    });
+  }
+};
+
+/** A compose file has the application too, unless something else is named to be tested. */
+const serviceRoles = (flags: RunFlags, command: readonly string[]): Role[] | undefined => {
+  const { servers, lock, replay } = flags;
+  if (!servers || command.length > 0 || lock || replay !== undefined) return undefined;
+  const hasNamedPort = (role: string) => flags.service?.some((text) => text.startsWith(`${role}:`));
+  return applicationStackFor(servers, flags.service ?? [], flags).application.map(
+    ({ name, ports: [port] }) => ({ name, ...(hasNamedPort(name) && port && { port }) }),
+  );
 };
 
 /**
@@ -77,19 +115,16 @@ const checkSeveralRoles = (roles: readonly Role[], flags: RunFlags): void => {
  * @throws UsageError
  */
 export const rolesIn = (flags: RunFlags, command: readonly string[]): Role[] | undefined => {
-  if (!flags.process) return undefined;
-  if (command.length > 0) {
-    throw new UsageError('a command is named beside the processes', {
-      hint: `Make it a process too, as in --process ${shellWords([`${WEB}=${shellWords(command)}`])}.`,
-    });
-  }
-  const roles = processRoles(flags.process);
-  if (roles.length > 1) checkSeveralRoles(roles, flags);
+  checkOneSubject(flags, command);
+  const roles = flags.process ? processRoles(flags.process) : serviceRoles(flags, command);
+  if (roles && roles.length > 1) checkSeveralRoles(roles, flags);
   return roles;
 };
 
 /** The options that name the roles of this source again, for a command to paste. */
 export const wordsOfRoles = (source: Source): string[] =>
-  rolesOf(source).flatMap(({ name, command }) =>
-    command === undefined ? ['--service', name] : ['--process', `${name}=${command}`],
+  rolesOf(source).flatMap((role) =>
+    role.command === undefined
+      ? ['--service', serviceChoiceOf(role)]
+      : ['--process', `${role.name}=${role.command}`],
   );

@@ -3,15 +3,19 @@
  * file. The lock's servers are the services that appear as placeholders in `--env`:
  * `--env 'URL=http://{minio}'` chooses the service `minio`. A stack is those servers together with
  * the services that they need.
+ *
+ * If no program is named, the stack has the application too, and its servers are recognised.
  */
 
-import type { Source } from '../../model/custom-lock.ts';
+import type { Source, Templates } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import { openTogether } from '../../model/open-together.ts';
 import { list } from '../../model/phrases.ts';
+import type { Role } from '../../model/roles.ts';
 import { checkServerNames } from '../../servers/kinds/other/server-name.ts';
 import { fetchStackImages } from '../../servers/runtime/docker/stack-images.ts';
-import type { Project } from '../../servers/runtime/stack/project.ts';
+import { chooseApplicationStack } from '../../servers/runtime/stack/application-stack.ts';
+import { type Project, readProject } from '../../servers/runtime/stack/project.ts';
 import {
   chooseStack,
   portOf,
@@ -19,8 +23,10 @@ import {
   stackInWords,
 } from '../../servers/runtime/stack/stack.ts';
 import { openHostNames } from '../../testbed/drivers/host-names.ts';
+import { placeholderNamesIn, templatesOf } from '../../testbed/drivers/placeholders.ts';
 import { serversNamedIn } from '../../testbed/placeholder-checks.ts';
 import type { UsersServers } from '../../testbed/users-servers.ts';
+import type { RunFlags } from '../run-flags.ts';
 
 /**
  * Chooses the stack for the placeholders that the user wrote. If the file has only one service, it
@@ -45,6 +51,54 @@ export const stackFor = (project: Project, placeholders: readonly string[]): Sta
   return chooseStack(project, servers);
 };
 
+/** The value of `--service` that chooses this role. */
+export const serviceChoiceOf = ({ name, port }: Role): string =>
+  port === undefined ? name : `${name}:${port}`;
+
+/** @throws UsageError for an option that stands for something on this machine */
+const checkFitsContainers = ({ data }: ContainerFlags, { variables, files }: Templates): void => {
+  const [onThisMachine] = [
+    ...Object.keys(files),
+    ...Object.keys(variables).filter((name) => variables[name]?.includes('{folder}')),
+  ];
+  if (onThisMachine !== undefined) {
+    throw new UsageError(`--env ${onThisMachine} names a path that no container can see`, {
+      hint: 'Mount the file or the folder in the compose file.',
+    });
+  }
+  if (data !== undefined) {
+    throw new UsageError('--data starts a database, and the compose file has its own servers', {
+      hint: 'Leave out --data, and make the database a service of that file.',
+    });
+  }
+};
+
+type ContainerFlags = Pick<RunFlags, 'env' | 'data'>;
+
+/**
+ * Chooses the stack for a test of the application's own containers.
+ * @param services the values of `--service`. Without any, the compose file decides.
+ * @throws UsageError
+ */
+export const applicationStackFor = (
+  files: readonly string[],
+  services: readonly string[],
+  flags: ContainerFlags,
+): Stack => {
+  const { env: variables = {} } = flags;
+  const templates = templatesOf(variables, /* hasOwnServers */ true);
+  checkFitsContainers(flags, templates);
+  const project = readProject(files);
+  const placeholders = placeholderNamesIn(Object.values(templates.variables));
+  const servers = serversNamedIn(placeholders, Object.keys(project.services));
+  const stack = chooseApplicationStack(project, { services, servers, variables });
+  checkServerNames(
+    stack.servers.map(({ name }) => name),
+    `--stack ${project.file}`,
+  );
+  return stack;
+};
+
 /** Pulls or builds what a stack lacks. Other servers need no images. */
 export const withImages = async (
   usersServers: UsersServers | undefined,
@@ -65,6 +119,8 @@ export const describeStack = async (
   say: (line: string) => void,
 ): Promise<void> => {
   say(stackInWords(stack));
+  // A container finds the servers by their names in any case.
+  if (stack.application.length > 0) return;
   // No proxy exists yet. Dummy addresses are enough to find out whether the names can be set up.
   const withDummyLinks = stack.servers.map((server) => ({
     ...server,

@@ -13,6 +13,7 @@ import { createInterface } from 'node:readline';
 import { type Source, serviceOptionsOf } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import { list, plural } from '../../model/phrases.ts';
+import { rolesOf, runsInContainers } from '../../model/roles.ts';
 import { checksData } from '../../model/service.ts';
 import { clockFrom, type Millis, newOrigin } from '../../model/time.ts';
 import { acceptsConnections } from '../../servers/kinds/other/knock.ts';
@@ -41,7 +42,7 @@ import { MYSQL } from '../data-options.ts';
 import { names } from '../options.ts';
 import { flagOf } from '../renamed-options.ts';
 import { type RunFlags, SERVER_OPTIONS, type ServerOption } from '../run-flags.ts';
-import { stackFor } from './compose-servers.ts';
+import { applicationStackFor, serviceChoiceOf, stackFor } from './compose-servers.ts';
 
 /**
  * An alternative to `--own-redis`, because everyone on the machine can read passwords on a command
@@ -66,6 +67,7 @@ const startsServersForSetup = (
   if (source?.setup === undefined) return server?.some(isServerCommand) ?? false;
   if (infra === 'external') return false;
   // A compose file prepares its own services, unless the setup is for the application's data.
+  if (runsInContainers(source)) return true;
   return !servers || source.data !== undefined || checksData(serviceOptionsOf(source));
 };
 
@@ -103,6 +105,10 @@ export const usersServersIn = (flags: ServerFlags, source?: Source): UsersServer
     const hasOwnServers = true;
     return placeholderNamesIn(templateTextsOf(source, templatesOf(env, hasOwnServers)));
   };
+  if (composeFiles && source && runsInContainers(source)) {
+    const services = rolesOf(source).map(serviceChoiceOf);
+    return { kind: 'compose', ...applicationStackFor(composeFiles, services, flags) };
+  }
   let usersServers: UsersServers;
   if (composeFiles) {
     usersServers = { kind: 'compose', ...stackFor(readProject(composeFiles), placeholders()) };

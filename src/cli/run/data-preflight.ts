@@ -16,6 +16,7 @@ import { type ExecuteOptions, writeResult } from '../../run/conductor/execute.ts
 import { StoryRunner } from '../../search/story-runner.ts';
 import { readComposeFile } from '../../servers/runtime/compose/file.ts';
 import { composePath } from '../../servers/runtime/package-root.ts';
+import { stackInWords } from '../../servers/runtime/stack/stack.ts';
 import type { Deployment } from '../../testbed/deployment.ts';
 import { StoppedWorkError } from '../../workloads/application/preflight/stopped-preflight.ts';
 import { type DataService, DEFAULT_TTL } from '../../workloads/data/data-service.ts';
@@ -85,7 +86,7 @@ export const preflightOfData = async (
   if (!checksData(serviceOptionsOf(source)) || source.kind !== 'program') return undefined;
   const { flags, progress } = context;
   const { infra, composeFile, ttl, env: environment = {} } = flags;
-  checkProgram(source.command[0] ?? '');
+  checkProgram(source);
   const usersServers = usersServersIn(flags, source);
   // `other` is the kind of any server that the user supplies.
   const on = usersServers
@@ -100,6 +101,9 @@ export const preflightOfData = async (
   line.doing('making calls in turn');
   const execution = await executionOf({ infra, usersServers, composeFile }, context);
   const { deployment } = execution;
+  if (deployment.usersServers?.kind === 'compose') {
+    context.say(stackInWords(deployment.usersServers));
+  }
   const service: DataService = { source, on, ttl: ttl ?? DEFAULT_TTL };
   // Without faults to inject (the empty list), the smallest arrangement of these servers will do.
   const subject = { workload: dataWorkload(service), topology: topologyOfCases([], service) };

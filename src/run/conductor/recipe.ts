@@ -124,7 +124,9 @@ const source = z.union([
     command: z.array(z.string()).min(1),
     service: serviceOptions.optional(),
     roles: z
-      .array(z.object({ name: z.string(), command: z.string().optional() }))
+      .array(
+        z.object({ name: z.string(), command: z.string().optional(), port: z.number().optional() }),
+      )
       .min(1)
       .optional(),
     setup: z.string().optional(),

@@ -37,6 +37,7 @@ type ProgramName =
   | 'src/testbed/contender/main'
   | 'src/testbed/contender/supervisor'
   | 'src/testbed/contender/clock-steps'
+  | 'src/testbed/containers/compose-stand-in'
   | 'src/cli/server-host/main'
   | 'src/servers/tap-thread'
   | 'src/logs/log-thread';
@@ -67,6 +68,9 @@ export const composePath = (): string => join(packageRoot(), 'docker-compose.yml
 
 /** The same, parsed by the build. */
 export const builtComposePath = (): string => join(packageRoot(), 'dist', 'docker-compose.json');
+
+/** The program of a relay container, from the build. */
+export const relayScriptPath = (): string => join(packageRoot(), 'dist', 'relay.cjs');
 
 /** Script and style of the HTML report, from the build. */
 export const reportPagePath = (kind: 'js' | 'css'): string =>

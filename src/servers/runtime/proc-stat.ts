@@ -76,12 +76,16 @@ export const procStat = (pid: number): ProcStat | undefined => {
 };
 
 /**
- * Whether a process on Linux has a handler for the signal.
+ * Whether a process on Linux has a handler for the signal (`SigCgt`), or blocks it (`SigBlk`).
  * @param status the text of its /proc/PID/status
  * @throws if that text does not tell
  */
-export const hasHandler = (status: string, signal: NodeJS.Signals): boolean => {
-  // SigCgt is a hexadecimal mask of the signals that have a handler. Signal 1 is its lowest bit.
-  const caughtSignals = BigInt(`0x${/^SigCgt:\s*(\w+)/m.exec(status)?.[1]}`);
-  return ((caughtSignals >> BigInt(constants.signals[signal] - 1)) & 1n) === 1n;
+export const hasSignalIn = (
+  status: string,
+  field: 'SigCgt' | 'SigBlk',
+  signal: NodeJS.Signals,
+): boolean => {
+  // The field is a hexadecimal mask, whose lowest bit is the signal 1.
+  const mask = BigInt(`0x${new RegExp(`^${field}:\\s*(\\w+)`, 'm').exec(status)?.[1]}`);
+  return ((mask >> BigInt(constants.signals[signal] - 1)) & 1n) === 1n;
 };

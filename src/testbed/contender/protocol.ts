@@ -13,6 +13,8 @@ import type { Cancellable, GateName } from '../../model/event.ts';
 import type { ContenderSettings } from '../../model/scenario.ts';
 import type { Millis, Origin } from '../../model/time.ts';
 import type { Address, LockServers } from '../../model/topology.ts';
+import type { ContainerOrder } from '../drivers/program-container.ts';
+import type { ProgramEnd } from '../drivers/program-process.ts';
 
 /** What a contender needs to know for a run. */
 export interface Assignment {
@@ -157,12 +159,16 @@ export interface Opening {
 export type ToSupervised =
   | Assignment
   | RunMessage
-  | { readonly type: 'signal'; readonly signal: Signal };
+  | { readonly type: 'signal'; readonly signal: Signal }
+  /** The container that it has ordered to start has ended. */
+  | { readonly type: 'container-ended'; readonly end: ProgramEnd };
 
 export type FromSupervised =
   | FromContender
   /** Its program has started, in this process group. */
   | { readonly type: 'group'; readonly group: number }
+  /** Its instance is a container, on which only the conductor can act. */
+  | { readonly type: 'container'; readonly order: ContainerOrder }
   /** `strays`: its processes outside that group. */
   | { readonly type: 'stopped'; readonly strays: readonly number[] }
   | { readonly type: 'continued' }

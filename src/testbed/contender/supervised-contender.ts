@@ -40,6 +40,7 @@ export class SupervisedContender {
       label,
       running: suspension.over,
       onStart: (group) => void tell({ type: 'group', group }),
+      orderContainer: (order) => void tell({ type: 'container', order }),
     });
     this.#run = new Run({
       tell: async (message) => (this.#isDead ? undefined : tell(message)),
@@ -55,7 +56,9 @@ export class SupervisedContender {
   }
 
   receive(message: ToSupervised): void {
-    if (this.#isDead) return;
+    // Even a contender that has been killed waits for this.
+    if (message.type === 'container-ended') this.#family.container?.onEnd(message.end);
+    if (message.type === 'container-ended' || this.#isDead) return;
     if (message.type === 'signal') {
       this.#signal(message.signal);
     } else {

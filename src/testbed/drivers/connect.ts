@@ -25,6 +25,7 @@ import { pause, within } from '../../model/deadline.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { Lock } from '../../model/lock.ts';
 import { type Open, openTogether } from '../../model/open-together.ts';
+import { runsInContainers } from '../../model/roles.ts';
 import { askersOf, type ContenderSettings } from '../../model/scenario.ts';
 import { serviceOutputOf, startLimitOf } from '../../model/service.ts';
 import type { Clock, Millis } from '../../model/time.ts';
@@ -310,17 +311,20 @@ export const startService = (
     const addresses = await clientsFor(on).addresses(servers, open, onDiscovery);
     const ttl = traits ? leaseToRequest(traits, workload.ttl) : workload.ttl;
     const { environment, fill } = fillPlaceholders(lock, { servers, addresses });
+    const variables = variablesOf({ name, workload }, lock, { addresses, ttl });
+    // A container cannot write to a file of this machine.
+    const { REDLOCK_CHAOS_EVENTS: _, ...portable } = variables;
     const service = open(
       await ServiceProcess.start(host.family, {
         command: commandOf(source, name).map(fill),
+        containerDefaults: runsInContainers(source)
+          ? { ...portable, PYTHONUNBUFFERED: '1' }
+          : undefined,
         load: source.service?.load && fill(source.service.load),
         getsRequests: source.service?.requests !== undefined,
         port: copy.values['listen'],
         startLimit: startLimitOf(source.service ?? {}),
-        environment: {
-          ...environment,
-          ...variablesOf({ name, workload }, lock, { addresses, ttl }),
-        },
+        environment: { ...environment, ...variables },
         output: join(logs, serviceOutputOf(name)),
       }),
     );

@@ -4,13 +4,15 @@
  * fault must hit them all, as it would hit a whole container.
  *
  * A daemon may leave its process group, so members are also found by a *mark*, a number that they
- * inherit. One object belongs to one contender, a competitor for the lock such as `c1`.
+ * inherit. An instance may also be a container, which the engine pauses and kills as a whole. One
+ * object belongs to one contender, a competitor for the lock such as `c1`.
  */
 
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import type { Readable } from 'node:stream';
 import { procStat } from '../../servers/runtime/proc-stat.ts';
 import { FAMILY_VARIABLE, signalAll, stopFamily } from '../../servers/runtime/process-family.ts';
+import { type ContainerOrder, ProgramContainer } from './program-container.ts';
 import { ProgramProcess, type ProgramStart } from './program-process.ts';
 
 export interface ProgramFamilyOptions {
@@ -21,6 +23,8 @@ export interface ProgramFamilyOptions {
   readonly running: () => Promise<void>;
   /** Gets the process group of each program that starts. */
   readonly onStart: (group: number) => void;
+  /** Passes an order for the instance's container to the main process. */
+  readonly orderContainer?: (order: ContainerOrder) => void;
 }
 
 export class ProgramFamily {
@@ -28,6 +32,7 @@ export class ProgramFamily {
   /** The process groups of the commands that run beside the program. */
   readonly #commands = new Set<number>();
   #program: ProgramProcess | undefined;
+  #container: ProgramContainer | undefined;
   /** When its first program started, in ticks since boot. Older processes need not be searched. */
   #firstStart: number | undefined;
   /** What a fault has stopped. As in kill(2), a negative id means a process group. */
@@ -40,6 +45,24 @@ export class ProgramFamily {
 
   get program(): ProgramProcess | undefined {
     return this.#program;
+  }
+
+  /** The latest start of the instance's container. Undefined if the instance is a process. */
+  get container(): ProgramContainer | undefined {
+    return this.#container;
+  }
+
+  /**
+   * Starts the instance's container in place of a program. During a pause, it waits.
+   * @param defaults variables that it gets unless its service sets them
+   * @throws after `close`
+   */
+  async startContainer(defaults: ProgramStart['environment']): Promise<ProgramContainer> {
+    const { orderContainer } = this.#options;
+    if (!orderContainer) throw new Error('this instance has no container');
+    await this.#waitUntilAllowedToStart();
+    this.#container = new ProgramContainer(defaults, orderContainer);
+    return this.#container;
   }
 
   /**
@@ -90,6 +113,11 @@ export class ProgramFamily {
    * @returns the stopped processes outside the program's group
    */
   stop(): readonly number[] {
+    this.#container?.order('pause');
+    return this.#stopProcesses();
+  }
+
+  #stopProcesses(): readonly number[] {
     const groups = [...this.#commands].map((pid) => -pid);
     signalAll(groups, 'SIGSTOP');
     // `stopFamily` stops the group and all other processes with the mark, and returns their ids.
@@ -101,6 +129,7 @@ export class ProgramFamily {
   }
 
   resume(): void {
+    this.#container?.order('resume');
     signalAll(this.#stopped, 'SIGCONT');
     this.#stopped = [];
   }
@@ -110,7 +139,8 @@ export class ProgramFamily {
    * of another.
    */
   end(): void {
-    this.stop();
+    this.#container?.order('kill');
+    this.#stopProcesses();
     signalAll(this.#stopped, 'SIGKILL');
     this.#stopped = [];
     this.#program = undefined;
@@ -118,7 +148,7 @@ export class ProgramFamily {
 
   /** Ends all, and starts no more. Resolves when the program has ended. */
   async close(): Promise<void> {
-    const program = this.#program;
+    const program = this.#program ?? this.#container;
     this.#isClosed = true;
     this.end();
     await program?.ended;

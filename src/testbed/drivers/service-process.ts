@@ -23,6 +23,11 @@ const QUOTED_BYTES = 2_000;
 
 export interface ServiceProcessOptions {
   readonly command: readonly string[];
+  /**
+   * Set if the instance is a container, which has a command and variables of its own. It gets these
+   * variables too, unless its service sets them.
+   */
+  readonly containerDefaults?: Readonly<Record<string, string>> | undefined;
   readonly load: string | undefined;
   /** The test sends it requests, so it must listen even without `load`. */
   readonly getsRequests?: boolean;
@@ -67,7 +72,10 @@ export class ServiceProcess implements AsyncDisposable {
     options: ServiceProcessOptions,
   ): Promise<ServiceProcess> {
     const output = openSync(options.output, 'a+');
-    const program = await family.start({ ...options, output }).catch((error: unknown) => {
+    const starting = options.containerDefaults
+      ? family.startContainer(options.containerDefaults)
+      : family.start({ ...options, output });
+    const program = await starting.catch((error: unknown) => {
       closeSync(output);
       throw error;
     });
@@ -76,7 +84,7 @@ export class ServiceProcess implements AsyncDisposable {
 
   private constructor(
     family: ProgramFamily,
-    program: ProgramProcess,
+    program: Pick<ProgramProcess, 'ended'>,
     output: number,
     options: ServiceProcessOptions,
   ) {

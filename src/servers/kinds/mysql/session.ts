@@ -14,9 +14,14 @@ export interface Session {
   query(sql: string): Promise<unknown[][]>;
 }
 
+/** If nothing says which database the application uses, it is the one with the most tables. */
+const LARGEST_DATABASE = `select table_schema from information_schema.tables
+  where table_schema not in ('information_schema', 'performance_schema', 'mysql', 'sys')
+  group by table_schema order by count(*) desc, table_schema limit 1`;
+
 const openSession = async (
   { host, port, username: user = '', password = '' }: Endpoint,
-  database: string,
+  database: string | undefined,
 ): Promise<Session> => {
   // The package is loaded only when a run needs it.
   const { default: mysql } = await import('mysql2/promise');
@@ -25,7 +30,7 @@ const openSession = async (
     port,
     user,
     password,
-    database,
+    ...(database !== undefined && { database }),
     rowsAsArray: true,
     dateStrings: true,
     jsonStrings: true,
@@ -34,13 +39,17 @@ const openSession = async (
   connection.on('error', () => {}); // every query reports its own failure
   const query = async (sql: string): Promise<unknown[][]> =>
     (await connection.query({ sql, timeout: STATEMENT_LIMIT }))[0] as unknown[][];
+  if (database === undefined) {
+    const [largest] = (await query(LARGEST_DATABASE)).flat();
+    if (largest !== undefined) await query(`use ${connection.escapeId(String(largest))}`);
+  }
   return { connection, query };
 };
 
 /** Runs `work` on a new connection. */
 export const withSession = async <T>(
   endpoint: Endpoint,
-  database: string,
+  database: string | undefined,
   work: (session: Session) => Promise<T>,
 ): Promise<T> => {
   const session = await openSession(endpoint, database);
@@ -51,7 +60,10 @@ export const withSession = async <T>(
   }
 };
 
-export const keptSession = (endpoint: Endpoint, database: string): KeptConnection<Session> =>
+export const keptSession = (
+  endpoint: Endpoint,
+  database: string | undefined,
+): KeptConnection<Session> =>
   new KeptConnection({
     open: () => openSession(endpoint, database),
     check: ({ connection }) => connection.ping(),

@@ -44,7 +44,7 @@ const withTruth = (
   return isTruth && (number === 0 || number === 1) ? number === 1 : value;
 };
 
-export const mysqlStore = (endpoint: Endpoint, database: string): SqlStore => {
+export const mysqlStore = (endpoint: Endpoint, database: string | undefined): SqlStore => {
   const kept = keptSession(endpoint, database);
   const cache = new RowCache();
   // This has a connection of its own, so it need not wait for a restore, and the user's SQL leaves

@@ -8,14 +8,36 @@ import { newClient } from './client.ts';
 
 export interface StoreTarget {
   readonly endpoint: Endpoint;
-  readonly database: string;
+  /** Undefined if nothing says which database the application uses. */
+  readonly database: string | undefined;
   /** Whether the address leads to a standby once that has been promoted. */
   readonly hasStandby: boolean;
 }
 
-const connect = async ({ endpoint, database }: StoreTarget): Promise<Client> => {
-  const client = await newClient(endpoint, 'redlock-chaos', {
-    database,
+/** The database that every server has. An application uses it only if there is no other. */
+const MAINTENANCE = 'postgres';
+/** Finds the database with the most connections, and among equals that with the most commits. */
+const BUSIEST_DATABASE = `select datname from pg_stat_database join pg_database using (datname)
+  where not datistemplate order by datname = '${MAINTENANCE}', numbackends desc, xact_commit desc limit 1`;
+
+/** Each target's choice is kept, since a store must stay with one database. */
+const chosenDatabases = new WeakMap<StoreTarget, string>();
+
+export const databaseOf = async (target: StoreTarget): Promise<string> => {
+  const database =
+    target.database ??
+    chosenDatabases.get(target) ??
+    (await withNewClient(
+      { ...target, database: MAINTENANCE },
+      async (client): Promise<string> => (await client.query(BUSIEST_DATABASE)).rows[0].datname,
+    ));
+  chosenDatabases.set(target, database);
+  return database;
+};
+
+const connect = async (target: StoreTarget): Promise<Client> => {
+  const client = await newClient(target.endpoint, 'redlock-chaos', {
+    database: await databaseOf(target),
     connectionTimeoutMillis: STATEMENT_LIMIT,
   });
   await client.connect();

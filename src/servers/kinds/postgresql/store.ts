@@ -13,7 +13,7 @@ import { dumpDatabase } from './dump.ts';
 import { Mirror } from './mirror.ts';
 import { checkOnlyDatabase, indirectNames, OTHER_DATABASES, USERS_RELATIONS } from './relations.ts';
 import { restoreSnapshot, type Snapshot } from './restore.ts';
-import { keptClient, type StoreTarget, withNewClient } from './store-connection.ts';
+import { databaseOf, keptClient, type StoreTarget, withNewClient } from './store-connection.ts';
 import { changesBetween, checksumOf, rowCountOf } from './table-state.ts';
 import { inShortTransaction, isConflict, TRANSACTION_SETTINGS } from './transaction.ts';
 
@@ -89,7 +89,7 @@ export const postgresStore = (target: StoreTarget): SqlStore => {
       inTransaction(async (client) =>
         (await client.query(BEYOND_A_DUMP)).rows.length > 0
           ? undefined
-          : [await dumpDatabase(target.endpoint, target.database)],
+          : [await dumpDatabase(target.endpoint, await databaseOf(target))],
       ),
     load: (statements) =>
       inTransaction(async (client) => {

@@ -64,6 +64,9 @@ const TOXIPROXY: ImageRecipe = {
   paths: { 'toxiproxy-server': '/toxiproxy' },
 };
 
+/** For the relays of an application that runs in its own containers. */
+const NODE: ImageRecipe = { name: 'node', program: 'node', paths: { node: '/usr/bin/node' } };
+
 /** @throws UsageError where programs of this machine cannot run in that engine's containers. */
 const checkPlatform = async (docker: Docker): Promise<void> => {
   const info = await call(
@@ -224,7 +227,7 @@ const recipesNamed = (
 };
 
 interface ImageRequest {
-  /** The recipes of all servers. That of Toxiproxy is added here. */
+  /** The recipes of all servers. Those of Toxiproxy and Node.js are added here. */
   readonly recipes: readonly ImageRecipe[];
   /** The images to build. If it is empty, all are built. */
   readonly names: readonly string[];
@@ -239,7 +242,7 @@ export const buildImages = async (
   { recipes, names }: ImageRequest,
   say: (line: string) => void,
 ): Promise<void> => {
-  const wanted = recipesNamed([...recipes, TOXIPROXY], names);
+  const wanted = recipesNamed([...recipes, TOXIPROXY, NODE], names);
   await checkPlatform(docker);
   const buildable: ImageRecipe[] = [];
   for (const recipe of wanted) {

@@ -3,9 +3,28 @@
  * signal or by the engine), exited or absent. A run uses this to confirm that a fault took effect.
  */
 import type { Container } from 'dockerode';
-import { InfrastructureError } from '../../../model/errors.ts';
+import { until } from '../../../model/deadline.ts';
+import { InfrastructureError, messageOf } from '../../../model/errors.ts';
+import type { Millis } from '../../../model/time.ts';
 import type { ProcessState } from '../runtime.ts';
 import { call, statusOf } from './call.ts';
+
+const FREEZE_LIMIT: Millis = 5_000;
+
+/**
+ * Pauses a container with the engine's freezer. With cgroups v1 that may fail on a busy machine
+ * (runc #4388), and is then asked for again.
+ */
+export const freeze = (name: string, container: Container): Promise<true> =>
+  until(FREEZE_LIMIT, `${name} freezing`, async () => {
+    try {
+      await call(`stopping ${name}`, (abortSignal) => container.pause({ abortSignal }));
+      return true;
+    } catch (error) {
+      if (messageOf(error).includes('unable to freeze')) return undefined;
+      throw error;
+    }
+  });
 
 /**
  * The state as `inspect` reports it, in which a process that SIGSTOP has stopped still counts as

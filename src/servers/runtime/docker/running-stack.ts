@@ -26,7 +26,7 @@ import {
   namespaceOwnerOf,
   volumeName,
 } from '../stack/isolate.ts';
-import type { Copy } from '../stack/mounts.ts';
+import { type Copy, inlineFilesOf } from '../stack/mounts.ts';
 import { dependenciesOf } from '../stack/project.ts';
 import { type SetupWait, type Stack, servicesOf } from '../stack/stack.ts';
 import { call, callUnlessGone } from './call.ts';
@@ -101,6 +101,15 @@ export class RunningStack implements AsyncDisposable {
    */
   up(signal: AbortSignal): Promise<void> {
     return this.#enqueue(() => this.#bringUp(Object.keys(this.#file.services), signal));
+  }
+
+  /** The paths of the files that are written into a service's container, and not mounted. */
+  writtenFilesOf(service: string): string[] {
+    const copies = this.#copies.get(service) ?? [];
+    return [
+      ...copies.flatMap((copy) => ('target' in copy ? copy.target : [])),
+      ...inlineFilesOf(this.#stack.project, service),
+    ];
   }
 
   /**
@@ -191,21 +200,26 @@ export class RunningStack implements AsyncDisposable {
   /**
    * Starts these services. Compose heeds `depends_on` among them, and leaves all others alone.
    * Containers that need copies of the user's files are created first, and filled before they
-   * start.
+   * start. The container of a role, such as `web`, is created and never started: the test copies
+   * its instances from it.
    */
   async #composeUp(services: readonly string[], signal: AbortSignal): Promise<void> {
-    const up = (option: string): Promise<void> =>
+    const up = (option: string, names: readonly string[]): Promise<void> =>
       runCompose(
         { content: this.#file, folder: this.#stack.project.folder },
-        ['up', option, '--no-deps', '--no-recreate', ...services],
+        ['up', option, '--no-deps', '--no-recreate', ...names],
         signal,
       );
     const unfilled = this.services.filter(
       (service) => services.includes(service) && !this.#filled.services.has(service),
     );
-    if (unfilled.some((service) => this.#copies.get(service)?.length)) await up('--no-start');
+    const started = services.filter(
+      (service) => !this.#stack.application.some(({ name }) => name === service),
+    );
+    const hasCopies = unfilled.some((service) => this.#copies.get(service)?.length);
+    if (hasCopies || started.length < services.length) await up('--no-start', services);
     for (const service of unfilled) await this.#copyUserFiles(service, signal);
-    await up('--detach');
+    await up('--detach', started);
   }
 
   /**

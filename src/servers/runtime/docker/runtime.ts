@@ -11,7 +11,7 @@ import { posix } from 'node:path';
 import type Docker from 'dockerode';
 import type { Container, ContainerCreateOptions, ContainerInspectInfo } from 'dockerode';
 import { until, within } from '../../../model/deadline.ts';
-import { InfrastructureError, messageOf } from '../../../model/errors.ts';
+import { InfrastructureError } from '../../../model/errors.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
 import { thisOwner } from '../owner.ts';
@@ -29,13 +29,15 @@ import {
 import { closedNetworkOf } from '../stack/isolate.ts';
 import { imageOf } from '../stack/project.ts';
 import type { Stack } from '../stack/stack.ts';
+import { type EngineAccess, RELAY_IMAGE } from './application/engine-access.ts';
+import { RunningApplication } from './application/running-application.ts';
 import { call, callUnlessGone } from './call.ts';
 import { memberOptions, namespaceOptions } from './container-options.ts';
 import { despiteRestart } from './engine.ts';
 import { psColumns } from './engine-kind.ts';
 import { containerHas, copyServiceFiles, readContainerFile, writeContainerFiles } from './files.ts';
 import { type ChosenImage, chooseImage, lastingName, programIn } from './images.ts';
-import { type LabelOptions, networkLabels, runLabels } from './labels.ts';
+import { containerLabels, type LabelOptions, networkLabels, runLabels } from './labels.ts';
 import { removeProject } from './leftovers.ts';
 import { readLog } from './logs.ts';
 import { LOOPBACK_ACCESS, type PortAccess, publishedPorts } from './port-access.ts';
@@ -45,7 +47,7 @@ import {
   preloadFor,
   setContainerControl,
 } from './process-controls.ts';
-import { hasSeveralProcesses, processState } from './process-state.ts';
+import { freeze, hasSeveralProcesses, processState } from './process-state.ts';
 import { RunningStack } from './running-stack.ts';
 
 /** The period of CPU throttling, in microseconds. */
@@ -97,21 +99,6 @@ interface RunningNamespace {
   readonly ports: ReadonlyMap<number, Address>;
 }
 
-/**
- * Pauses a container with the engine's freezer.
- * @returns undefined if that must be tried again: cgroups v1 may fail on a busy machine (runc
- *   #4388)
- */
-const freeze = async (node: string, container: Container): Promise<true | undefined> => {
-  try {
-    await call(`stopping ${node}`, (abortSignal) => container.pause({ abortSignal }));
-    return true;
-  } catch (error) {
-    if (messageOf(error).includes('unable to freeze')) return undefined;
-    throw error;
-  }
-};
-
 export class DockerRuntime implements Runtime {
   readonly mode = 'docker';
   readonly project: string;
@@ -144,6 +131,7 @@ export class DockerRuntime implements Runtime {
   /** Aborts the remaining creations when the run ends. */
   readonly #ended = new AbortController();
   #stack: RunningStack | undefined;
+  application: RunningApplication | undefined;
   #disposed = false;
 
   constructor({ docker, reach = LOOPBACK_ACCESS, project, kept, file, say }: DockerRuntimeOptions) {
@@ -302,10 +290,36 @@ export class DockerRuntime implements Runtime {
       setupWait,
     );
     for (const name of this.#stack.services) {
-      this.#members.set(name, this.#stack.container(name));
+      // Compose creates a container for each role too, but only copies of it are started.
+      const isRole = stack.application.some((role) => role.name === name);
+      if (!isRole) this.#members.set(name, this.#stack.container(name));
       await this.#image({ image: imageOf(stack.project, name) }, signal);
     }
+    if (stack.application.length > 0) {
+      this.application = new RunningApplication(
+        await this.#engineAccess(signal),
+        stack,
+        this.#stack,
+      );
+    }
     await this.#stack.up(signal);
+  }
+
+  async #engineAccess(signal: AbortSignal): Promise<EngineAccess> {
+    // Instances are also started while faults are healed, after the run's signal has aborted.
+    const ended = this.#ended.signal;
+    return {
+      docker: this.#docker,
+      run: this.project,
+      relayImage: await this.#image({ image: RELAY_IMAGE }, signal),
+      create: (service, options) =>
+        this.#createContainer(
+          service,
+          { ...options, Labels: containerLabels(this.#labels, service) },
+          ended,
+        ),
+      start: (name, container) => this.#startContainer(name, container, ended),
+    };
   }
 
   get stackSetup(): Setup | undefined {
@@ -451,7 +465,7 @@ export class DockerRuntime implements Runtime {
         (await hasSeveralProcesses(container, node, await this.#psColumnsOfEngine())));
     if (needsFreezer) this.#frozen.add(node);
     if (needsFreezer || how === 'freeze') {
-      await until(STOP_LIMIT, `${node} freezing`, () => freeze(node, container));
+      await freeze(node, container);
     } else {
       await call(`stopping ${node}`, (abortSignal) =>
         container.kill({ signal: 'SIGSTOP', abortSignal }),
@@ -573,6 +587,7 @@ export class DockerRuntime implements Runtime {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#disposed = true;
+    this.application?.[Symbol.dispose]();
     await this.#stack?.[Symbol.asyncDispose]();
     await within(CREATIONS_LIMIT, 'creating containers', Promise.allSettled(this.#creations)).catch(
       () => {},

@@ -4,14 +4,48 @@
  * includes a pull or a build.
  */
 import { runCompose } from '../stack/compose-program.ts';
-import { imageOf } from '../stack/project.ts';
+import { builderOf, imageOf, type Project } from '../stack/project.ts';
 import { type Stack, type StackServer, servicesOf, tcpPortsIn } from '../stack/stack.ts';
 import { call } from './call.ts';
 import { connectEngine } from './engine.ts';
 import { imageId } from './images.ts';
 
 /**
- * Gets each image that the engine lacks. One that it has is never replaced.
+ * The builds that this process has made. A command makes many runs, and all must test the same code.
+ * A later command builds again, and so tests a fix.
+ */
+const builds = new Map<string, Promise<void>>();
+
+/** The build uses the user's own files, since it may refer to other services. */
+const buildOnce = (project: Project, builder: string, context: FetchContext): Promise<void> => {
+  const image = imageOf(project, builder);
+  const key = `${project.folder} ${image}`;
+  if (!builds.has(key)) {
+    context.say(`Building ${image} …`);
+    const build = runCompose({ files: project.files }, ['build', builder], context.signal);
+    builds.set(key, build);
+    build.catch(() => builds.delete(key));
+  }
+  return builds.get(key) as Promise<void>;
+};
+
+interface FetchContext {
+  readonly say: (line: string) => void;
+  readonly signal: AbortSignal;
+}
+
+const pull = (project: Project, name: string, { say, signal }: FetchContext): Promise<void> => {
+  const image = imageOf(project, name);
+  say(`Pulling ${image} …`);
+  // A minimal compose file, with which Compose pulls only this image.
+  const services = { [name]: { image, platform: project.services[name]?.['platform'] } };
+  const content = { name: project.name, services };
+  return runCompose({ content, folder: project.folder }, ['pull', name], signal);
+};
+
+/**
+ * Gets each image that the engine lacks. If the stack has the application, what the file builds is
+ * built in any case, as with `docker compose up --build`. No other image is ever replaced.
  * @returns the stack's servers. One whose port the compose file does not name gets the port that
  *   its image exposes, if there is exactly one.
  */
@@ -22,23 +56,13 @@ export const fetchStackImages = async (
 ): Promise<StackServer[]> => {
   const { project } = stack;
   const docker = await connectEngine();
-  for (const [name, { platform }] of servicesOf(stack)) {
-    const image = imageOf(project, name);
-    if ((await imageId(docker, image)) !== undefined) continue;
+  for (const [name] of servicesOf(stack)) {
     // One service may use the image that another builds.
-    const builder = [name, ...Object.keys(project.services)].find(
-      (candidate) =>
-        project.services[candidate]?.['build'] && imageOf(project, candidate) === image,
-    );
-    say(`${builder === undefined ? 'Pulling' : 'Building'} ${image} …`);
-    // A minimal compose file, with which Compose pulls only this image.
-    const content = { name: project.name, services: { [name]: { image, platform } } };
-    if (builder === undefined) {
-      await runCompose({ content, folder: project.folder }, ['pull', name], signal);
-    } else {
-      // The build uses the user's own files, since it may refer to other services.
-      await runCompose({ files: project.files }, ['build', builder], signal);
-    }
+    const builder = builderOf(project, name);
+    const isUnderTest = builder !== undefined && stack.application.length > 0;
+    if (!isUnderTest && (await imageId(docker, imageOf(project, name))) !== undefined) continue;
+    if (builder === undefined) await pull(project, name, { say, signal });
+    else await buildOnce(project, builder, { say, signal });
   }
   const exposedPort = async (image: string): Promise<number | undefined> => {
     const { Config } = await call(`looking at the image ${image}`, () =>

@@ -55,6 +55,7 @@ export const isolateStack = (
   const { project, servers } = stack;
   const startedServices = servicesOf(stack);
   const isServer = (name: string): boolean => servers.some((server) => server.name === name);
+  const isRole = (name: string): boolean => stack.application.some((role) => role.name === name);
   // Mounts of the user's files and folders become volumes, copies, or read-only mounts of single
   // files.
   const mounts = new Map(startedServices.map(([name]) => [name, isolateMounts(stack, name)]));
@@ -69,6 +70,8 @@ export const isolateStack = (
    * The service's host name, DNS settings and networks. For a server they go to its idle container.
    */
   const networkSettingsOf = (name: string, service: Service): Settings => {
+    // A role's container is only a template. Each copy of it gets the network of its relay.
+    if (isRole(name)) return { network_mode: 'none' };
     const { network_mode: mode = 'bridge' } = service;
     const settings = withKeys(service, (key) => NETWORK_KEYS.includes(key));
     const networks = {
@@ -95,7 +98,10 @@ export const isolateStack = (
       : networkSettingsOf(name, service)),
     ...runSettingsOf(name),
     image: imageOf(project, name),
-    depends_on: withKeys(service.depends_on, (dependency) => dependency in project.services),
+    depends_on: withKeys(
+      service.depends_on,
+      (dependency) => dependency in project.services && !isRole(dependency),
+    ),
     // A killed server must stay dead. Other services may rely on restarts to wait for a server.
     restart: isServer(name)
       ? 'no'

@@ -11,7 +11,7 @@
 import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
 import { hasReadableFiles, kindAt, statOf, unescapedPath } from './host-paths.ts';
-import type { Mount, Service } from './project.ts';
+import type { Mount, Project, Service } from './project.ts';
 import { type Stack, servicesOf } from './stack.ts';
 
 /**
@@ -153,3 +153,16 @@ export const isolateMounts = (stack: Stack, name: string): IsolatedMounts => {
 
 export const namedVolumesIn = (mounts: readonly Mount[]): string[] =>
   mounts.flatMap(({ type, source }) => (type === 'volume' && source ? [source] : []));
+
+/**
+ * The paths of a service's configs and secrets that come from a text or a variable. Compose writes
+ * these into the container, and mounts only those that come from a file.
+ */
+export const inlineFilesOf = (project: Project, name: string): string[] =>
+  (['configs', 'secrets'] as const).flatMap((key) =>
+    (project.services[name]?.[key] ?? [])
+      .filter(({ source }) => project[key]?.[source]?.file === undefined)
+      .map(({ source, target }) =>
+        posix.resolve(key === 'secrets' ? '/run/secrets' : '/', String(target ?? source)),
+      ),
+  );

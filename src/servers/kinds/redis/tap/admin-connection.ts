@@ -5,7 +5,7 @@
  * event to the command that caused it.
  */
 import { connect, type Socket } from 'node:net';
-import type { Address } from '../../../../model/topology.ts';
+import type { Endpoint } from '../../../../model/topology.ts';
 import { WATCH_CLIENT } from '../watch-client.ts';
 import { MonitorReader } from './monitor-line.ts';
 import { encodeCommand, RespReader, type RespValue } from './resp-reader.ts';
@@ -26,7 +26,7 @@ export class AdminConnection {
   readonly #awaited: ((reply: RespValue) => void)[] = [];
   #isClosed = false;
 
-  constructor({ host, port }: Address, { takes, onEnd }: AdminConnectionOptions) {
+  constructor({ host, port, password }: Endpoint, { takes, onEnd }: AdminConnectionOptions) {
     // MONITOR sends its lines as status replies, which `MonitorReader` splits into words.
     const reader = new RespReader('server', { status: new MonitorReader() });
     const read = (chunk: Buffer): RespValue[] => {
@@ -47,6 +47,7 @@ export class AdminConnection {
       .on('close', () => {
         if (!this.#isClosed) onEnd();
       });
+    if (password !== undefined) this.send([encodeCommand('AUTH', password)], () => {});
     // The name tells this connection from those of the clients under test.
     this.send([encodeCommand('CLIENT', 'SETNAME', WATCH_CLIENT)], () => {});
   }

@@ -9,7 +9,7 @@
  */
 import type { ChangeLine } from '../../../../model/conversation.ts';
 import type { Millis } from '../../../../model/time.ts';
-import type { Address } from '../../../../model/topology.ts';
+import type { Endpoint } from '../../../../model/topology.ts';
 import type { KeyWatch, KindContext } from '../../../links/tap/protocol.ts';
 import { AdminConnection } from './admin-connection.ts';
 import { KeyChanges } from './key-changes.ts';
@@ -30,7 +30,7 @@ const EVENT_CHANNEL = /^__keyevent@(\d+)__:(.+)$/;
 
 export interface NodeWatchOptions extends Pick<KindContext, 'keys' | 'write'> {
   readonly node: string;
-  readonly address: Address;
+  readonly address: Endpoint;
   readonly mayReplicate: boolean;
   /** Called when a client's request is seen to change a key. */
   readonly onEffect: (sent: SentCommand, change: Pick<ChangeLine, 'what'>) => void;

@@ -28,10 +28,10 @@ export const openRedisTap: OpenKindTap = ({ servers, keys, clock, write }) => {
   };
   const watches = new Map<string, NodeWatch>();
   for (const { name: node, role, admin: address } of servers) {
-    // We have no direct address for a server of the user, and must not watch it.
+    // We have no direct address for a server that the user runs, and must not watch it.
     if (!address) continue;
-    // An `independent` server is a standalone Redis. Any other may become a replica.
-    const mayReplicate = role !== 'independent';
+    // These are a standalone Redis of ours, and one of the user. Any other may become a replica.
+    const mayReplicate = role !== 'independent' && role !== 'other';
     watches.set(node, new NodeWatch({ node, address, mayReplicate, keys, write, onEffect }));
   }
   const allWatches = [...watches.values()];

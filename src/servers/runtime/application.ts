@@ -1,0 +1,93 @@
+/**
+ * The interface through which a run operates the user's application when that runs in the
+ * containers of its own compose file. `docker/application/` implements it.
+ */
+
+import type { Readable } from 'node:stream';
+import type { Millis } from '../../model/time.ts';
+import type { Address } from '../../model/topology.ts';
+
+export type Variables = Readonly<Record<string, string>>;
+
+/** How one instance reaches this machine, and how this machine reaches it. */
+export interface InstanceOptions {
+  /** The service of the compose file, such as `worker`. */
+  readonly role: string;
+  /** Which instance of that service it is, from 1. */
+  readonly number: number;
+  /** For each server of the stack, the address on this machine to which its host names lead. */
+  readonly servers: ReadonlyMap<string, Address>;
+  /** Ports on this machine's 127.0.0.1, which the instance finds at the same address. */
+  readonly sharedPorts: readonly number[];
+  /**
+   * The port on this machine's 127.0.0.1 that leads to the instance's HTTP server. It accepts
+   * connections only while that server does. `inside` is the port in the container, if the user has
+   * chosen one.
+   */
+  readonly entrance?: { readonly port: number; readonly inside?: number | undefined } | undefined;
+  /** They replace the service's own variables of the same names. */
+  readonly variables: Variables;
+  /** The file to which everything that it prints is appended. */
+  readonly output: string;
+}
+
+/** One instance of a service. Its actions take effect in the order in which they are asked for. */
+export interface InstanceContainer {
+  /** As the engine has last confirmed it. */
+  readonly state: 'running' | 'paused' | 'ended';
+  /** How often it has been started. */
+  readonly starts: number;
+  /** Where the test waits for its HTTP server, such as `port 8000 of its container`. */
+  readonly portInWords: string;
+  /**
+   * Starts the container, which keeps its files from an earlier start.
+   * @param defaults variables that it gets unless its service sets them
+   * @returns its exit code, when it has ended
+   */
+  run(defaults: Variables): Promise<number>;
+  pause(): Promise<void>;
+  resume(): Promise<void>;
+  kill(): Promise<void>;
+  /** Sends the stop signal of its service or image to its first process. */
+  terminate(): Promise<void>;
+  /** Why that process drops the stop signal, as a clause. Undefined if it has a handler. */
+  whyDeaf(): Promise<string | undefined>;
+  /**
+   * The processor time that it has used. The engine is asked only while somebody keeps reading
+   * this, so the first reading after a while is old.
+   */
+  cpu(): Millis;
+  /** Whether it has used a processor between the last two of those readings. */
+  isBusy(): boolean;
+}
+
+/** A command in a service, as `docker compose run` and `docker compose exec` take it. */
+export interface ServiceCommand {
+  /** `run` passes the words to the entry point of the service, and `exec` runs them as they are. */
+  readonly how: 'run' | 'exec';
+  readonly service: string;
+  readonly words: readonly string[];
+  readonly variables: Variables;
+  readonly entrypoint?: string;
+  readonly user?: string;
+  readonly workdir?: string;
+}
+
+export interface CommandContext {
+  /** The command shares the network of this instance. Default: it reaches the servers directly. */
+  readonly beside?: InstanceContainer | undefined;
+  readonly stdin: Readable;
+  readonly onOutput: (stream: 'stdout' | 'stderr', chunk: Buffer) => void;
+  readonly signal: AbortSignal;
+}
+
+export interface Application {
+  /** Prepares an instance, which does not run yet. It is removed with the run. */
+  openInstance(options: InstanceOptions, signal: AbortSignal): Promise<InstanceContainer>;
+  /**
+   * Runs a command in the run's own copy of a service.
+   * @returns its exit code
+   * @throws UsageError if the run has no such service
+   */
+  runCommand(command: ServiceCommand, context: CommandContext): Promise<number>;
+}

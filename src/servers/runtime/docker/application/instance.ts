@@ -1,0 +1,169 @@
+/**
+ * One instance of a service of the user's compose file. It is a container with that service's
+ * image, command, variables, volumes and health check, in the network namespace of its relay.
+ * Faults act on it through the engine's API.
+ */
+
+import { appendFileSync } from 'node:fs';
+import type { Container } from 'dockerode';
+import type { Millis } from '../../../../model/time.ts';
+import type { InstanceContainer, InstanceOptions, Variables } from '../../application.ts';
+import { call, callUnlessGone } from '../call.ts';
+import { freeze } from '../process-state.ts';
+import { attach, followOutput } from './attach.ts';
+import type { EngineAccess } from './engine-access.ts';
+import { exitCodeOf } from './one-off.ts';
+import { ProcessorMeter } from './processor-meter.ts';
+import type { RelayContainer } from './relay-container.ts';
+import type { ServiceTemplate } from './service-template.ts';
+import { whyDeaf } from './stop-signal.ts';
+
+export class Instance implements InstanceContainer {
+  readonly relay: RelayContainer;
+  starts = 0;
+  readonly #engine: EngineAccess;
+  readonly #template: ServiceTemplate;
+  readonly #options: InstanceOptions;
+  /** Such as `worker-2`. */
+  readonly #name: string;
+  /** Undefined before the first start. */
+  #container: Container | undefined;
+  /** The present start of the container. Its signal aborts when that has ended. */
+  #life: { readonly meter: ProcessorMeter; readonly signal: AbortSignal } | undefined;
+  #isPaused = false;
+  #lastAction: Promise<unknown> = Promise.resolve();
+  #lastEnd: Promise<unknown> = Promise.resolve();
+
+  constructor(
+    engine: EngineAccess,
+    template: ServiceTemplate,
+    relay: RelayContainer,
+    options: InstanceOptions,
+  ) {
+    this.relay = relay;
+    this.#engine = engine;
+    this.#template = template;
+    this.#options = options;
+    this.#name = `${options.role}-${options.number}`;
+  }
+
+  get state(): InstanceContainer['state'] {
+    if (!this.#life) return 'ended';
+    return this.#isPaused ? 'paused' : 'running';
+  }
+
+  get portInWords(): string {
+    const inside = this.#options.entrance?.inside;
+    return `${inside === undefined ? 'any port' : `port ${inside}`} of its container`;
+  }
+
+  #enqueue<T>(action: () => Promise<T>): Promise<T> {
+    const done = this.#lastAction.then(action);
+    this.#lastAction = done.catch(() => {});
+    return done;
+  }
+
+  /** Does nothing if the container does not run when its turn comes. */
+  #whileRunning(action: (container: Container) => Promise<unknown>): Promise<void> {
+    return this.#enqueue(async () => {
+      if (this.#life && this.#container) await action(this.#container);
+    });
+  }
+
+  async run(defaults: Variables): Promise<number> {
+    // The promise of the end is wrapped, since later actions must wait only for the start.
+    const { ended } = await this.#enqueue(() => this.#start(defaults));
+    return ended;
+  }
+
+  async #start(defaults: Variables): Promise<{ readonly ended: Promise<number> }> {
+    const { variables, output, entrance } = this.#options;
+    await this.#lastEnd;
+    this.#container ??= await this.#template.copy({
+      name: `${this.#engine.run}-${this.#name}-instance`,
+      network: `container:${this.relay.container.id}`,
+      defaults,
+      variables,
+    });
+    const container = this.#container;
+    const stream = await attach(container, this.#name, false);
+    const printed = followOutput(container, stream, (_, chunk) => appendFileSync(output, chunk));
+    await this.#engine.start(this.#name, container).catch((error: unknown) => {
+      stream.destroy();
+      throw error;
+    });
+    this.starts += 1;
+    const end = new AbortController();
+    this.#life = { meter: new ProcessorMeter(container, end.signal), signal: end.signal };
+    this.relay.follow(entrance);
+    const ended = Promise.all([exitCodeOf(container, this.#name), printed])
+      .then(([code]) => code)
+      .finally(() => {
+        end.abort();
+        this.#life = undefined;
+        this.#isPaused = false;
+        this.relay.follow(undefined);
+      });
+    this.#lastEnd = ended.catch(() => {});
+    return { ended };
+  }
+
+  pause(): Promise<void> {
+    return this.#whileRunning(async (container) => {
+      if (!this.#isPaused) await freeze(this.#name, container);
+      const { State } = await call(`looking at ${this.#name}`, (abortSignal) =>
+        container.inspect({ abortSignal }),
+      );
+      this.#isPaused = State.Paused;
+    });
+  }
+
+  resume(): Promise<void> {
+    return this.#whileRunning((container) => this.#thaw(container));
+  }
+
+  async #thaw(container: Container): Promise<void> {
+    if (!this.#isPaused) return;
+    await callUnlessGone(`resuming ${this.#name}`, (abortSignal) =>
+      container.unpause({ abortSignal }),
+    );
+    this.#isPaused = false;
+  }
+
+  /** Docker thaws a paused container after the signal, so that it does nothing more. */
+  kill(): Promise<void> {
+    return this.#send('SIGKILL');
+  }
+
+  terminate(): Promise<void> {
+    return this.#send(this.#template.stopSignal);
+  }
+
+  #send(signal: string): Promise<void> {
+    return this.#whileRunning((container) =>
+      callUnlessGone(`sending ${signal} to ${this.#name}`, (abortSignal) =>
+        container.kill({ signal, abortSignal }),
+      ),
+    );
+  }
+
+  async whyDeaf(): Promise<string | undefined> {
+    const life = this.#life;
+    if (!life || !this.#container) return undefined;
+    return whyDeaf(this.#engine, this.#container, this.#template.stopSignal, life.signal).catch(
+      (error: unknown) => {
+        if (!life.signal.aborted) throw error;
+        return undefined;
+      },
+    );
+  }
+
+  cpu(): Millis {
+    return this.#life?.meter.read() ?? 0;
+  }
+
+  /** A container that does not run yet is about to start. */
+  isBusy(): boolean {
+    return this.#life?.meter.isBusy() ?? true;
+  }
+}

@@ -1,0 +1,205 @@
+/**
+ * Starts the *relay* of one instance, and is this machine's end of its tunnel. The relay is a small
+ * container of ours (`runtime/relay/main.ts`), whose network namespace the instance joins:
+ *
+ *     instance -> postgres:5432, which is 127.0.1.1 -> relay -> tunnel -> the test's proxy
+ *     instance <- its own port                      <- relay <- tunnel <- the test's request
+ *
+ * So the instance keeps the addresses of its compose file, and its network stays closed. It also
+ * keeps its own address when it is killed, and starts again sooner.
+ */
+
+import { readFileSync } from 'node:fs';
+import { connect, createServer, type Server } from 'node:net';
+import type { Duplex } from 'node:stream';
+import type { Container, ContainerCreateOptions } from 'dockerode';
+import { within } from '../../../../model/deadline.ts';
+import { InfrastructureError } from '../../../../model/errors.ts';
+import type { Millis } from '../../../../model/time.ts';
+import type { Address } from '../../../../model/topology.ts';
+import type { InstanceOptions } from '../../application.ts';
+import { relayScriptPath } from '../../package-root.ts';
+import type { FromRelay, ToRelay } from '../../relay/messages.ts';
+import { Tunnel } from '../../relay/tunnel.ts';
+import { hasOpenNetwork } from '../../stack/check-isolable.ts';
+import { lastLineOf } from '../../stack/compose-program.ts';
+import { closedNetworkOf } from '../../stack/isolate.ts';
+import { hostNamesOf, type Service } from '../../stack/project.ts';
+import { portOf, type Stack } from '../../stack/stack.ts';
+import { call } from '../call.ts';
+import { attach, followOutput } from './attach.ts';
+import { type EngineAccess, nodeScriptOptions } from './engine-access.ts';
+
+const LOCALHOST = '127.0.0.1';
+const READY_LIMIT: Millis = 60_000;
+
+/** An address in the instance's namespace, and where it leads on this machine. */
+interface Route {
+  readonly inside: Address;
+  readonly outside: Address;
+  readonly hostNames: readonly string[];
+}
+
+/** Each server gets a loopback address of its own, since two of them may have the same port. */
+const routesOf = (stack: Stack, { servers, sharedPorts }: InstanceOptions): Route[] => [
+  ...stack.servers.map((server, index) => ({
+    inside: { host: `127.0.1.${index + 1}`, port: portOf(stack, server) },
+    outside: servers.get(server.name) as Address,
+    hostNames: server.hostNames,
+  })),
+  ...sharedPorts.map((port) => ({
+    inside: { host: LOCALHOST, port },
+    outside: { host: LOCALHOST, port },
+    hostNames: [],
+  })),
+];
+
+/** A setting of the service as a list. Compose writes `extra_hosts` as `name=address`. */
+const listOf = (service: Service, key: string): string[] =>
+  [service[key] ?? []].flat().map((item) => String(item).replace(/^([^:=]+)=/, '$1:'));
+
+const containerOptionsOf = (
+  engine: EngineAccess,
+  { project }: Stack,
+  { role, number }: InstanceOptions,
+  routes: readonly Route[],
+): ContainerCreateOptions => {
+  const service = project.services[role] as Service;
+  const network = closedNetworkOf(engine.run);
+  const serverHosts = routes.flatMap(({ inside, hostNames }) =>
+    hostNames.map((name) => `${name}:${inside.host}`),
+  );
+  return {
+    ...nodeScriptOptions(engine, readFileSync(relayScriptPath(), 'utf8'), {
+      NetworkMode: network,
+      ExtraHosts: [...serverHosts, ...listOf(service, 'extra_hosts')],
+      Dns: listOf(service, 'dns'),
+      DnsSearch: listOf(service, 'dns_search'),
+      CapAdd: ['NET_BIND_SERVICE'],
+    }),
+    name: `${engine.run}-${role}-${number}-relay`,
+    // Workers tell each other apart by their host names, so each instance needs its own.
+    Hostname: `${role}-${number}`.replaceAll('_', '-'),
+    // The relay ends with our connection to it, even if this process is killed.
+    OpenStdin: true,
+    StdinOnce: true,
+    NetworkingConfig: { EndpointsConfig: { [network]: { Aliases: hostNamesOf(project, role) } } },
+  };
+};
+
+export class RelayContainer implements Disposable {
+  readonly container: Container;
+  readonly #stream: Duplex;
+  readonly #routes: readonly Route[];
+  readonly #tunnel: Tunnel<FromRelay, ToRelay>;
+  readonly #ready: Promise<void>;
+  #settle: (failure?: string) => void = () => {};
+  /** Takes the test's requests. It listens only while the instance does. */
+  readonly #entrance: Server;
+  /** Undefined while the instance does not run, and if it gets no requests. */
+  #ports: InstanceOptions['entrance'];
+  #lastConnection = 0;
+
+  private constructor(container: Container, stream: Duplex, routes: readonly Route[]) {
+    this.container = container;
+    this.#stream = stream;
+    this.#routes = routes;
+    this.#tunnel = new Tunnel(
+      (frame) => stream.writable && stream.write(frame),
+      (message) => this.#receive(message),
+    );
+    this.#entrance = createServer({ allowHalfOpen: true }, (socket) => {
+      this.#lastConnection += 2;
+      this.#tunnel.tell({ type: 'connect', connection: this.#lastConnection });
+      this.#tunnel.join(this.#lastConnection, socket);
+    });
+    // The port is reserved. If it is taken all the same, the wait for the instance runs out.
+    this.#entrance.on('error', () => {});
+    this.#ready = new Promise((resolve, reject) => {
+      this.#settle = (failure) =>
+        failure === undefined
+          ? resolve()
+          : reject(new InfrastructureError(`the relay of an instance has failed: ${failure}`));
+    });
+    this.#ready.catch(() => {}); // it may reject before anybody awaits it
+    let errors = '';
+    void followOutput(container, stream, (name, chunk) => {
+      if (name === 'stdout') this.#tunnel.receive(chunk);
+      else errors += String(chunk);
+    }).then(() => {
+      this.#settle(lastLineOf(errors));
+      this[Symbol.dispose]();
+    });
+  }
+
+  /** @throws InfrastructureError */
+  static async start(
+    engine: EngineAccess,
+    stack: Stack,
+    options: InstanceOptions,
+    signal: AbortSignal,
+  ): Promise<RelayContainer> {
+    const { role, number } = options;
+    const name = `the relay of ${role}-${number}`;
+    const routes = routesOf(stack, options);
+    const container = await engine.create(
+      `${role}-relay`,
+      containerOptionsOf(engine, stack, options, routes),
+    );
+    if (hasOpenNetwork(stack.project.services[role] as Service)) {
+      await call(`connecting ${name}`, () =>
+        engine.docker.getNetwork(engine.run).connect({ Container: container.id }),
+      );
+    }
+    const relay = new RelayContainer(container, await attach(container, name, true), routes);
+    try {
+      await engine.start(name, container);
+      relay.#tunnel.tell({ type: 'listen', addresses: routes.map(({ inside }) => inside) });
+      await within(READY_LIMIT, name, relay.#ready, signal);
+      return relay;
+    } catch (error) {
+      relay[Symbol.dispose]();
+      throw error;
+    }
+  }
+
+  #receive(message: FromRelay): void {
+    switch (message.type) {
+      case 'ready':
+        this.#settle();
+        break;
+      case 'failed':
+        this.#settle(message.reason);
+        break;
+      case 'accepted': {
+        const { host, port } = (this.#routes[message.index] as Route).outside;
+        this.#tunnel.join(message.connection, connect({ host, port, allowHalfOpen: true }));
+        break;
+      }
+      case 'open':
+        if (this.#ports && !this.#entrance.listening) {
+          this.#entrance.listen(this.#ports.port, LOCALHOST);
+        }
+        break;
+      case 'closed':
+        this.follow(this.#ports);
+        break;
+    }
+  }
+
+  /**
+   * Refuses the test's requests until the instance accepts connections. Without `ports`, it refuses
+   * them until the next call.
+   */
+  follow(ports: InstanceOptions['entrance']): void {
+    this.#ports = ports;
+    if (this.#entrance.listening) this.#entrance.close();
+    if (ports) this.#tunnel.tell({ type: 'await-port', port: ports.inside });
+  }
+
+  [Symbol.dispose](): void {
+    this.follow(undefined);
+    this.#tunnel.close();
+    this.#stream.destroy();
+  }
+}

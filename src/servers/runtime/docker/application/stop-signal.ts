@@ -1,0 +1,57 @@
+/**
+ * Tells whether the first process of a container can hear its stop signal. The kernel treats that
+ * process like the init of a machine: a signal for which it has no handler does not end it, but is
+ * dropped. So `sh -c 'migrate && serve'` never hears of a deploy, and is killed after the grace
+ * period, in the middle of its work.
+ */
+
+import { constants } from 'node:os';
+import type { Container } from 'dockerode';
+import { hasSignalIn } from '../../proc-stat.ts';
+import { type EngineAccess, nodeScriptOptions } from './engine-access.ts';
+import { runToEnd } from './one-off.ts';
+
+const PRINT_STATUS = "process.stdout.write(require('fs').readFileSync('/proc/1/status'))";
+/** These wait for signals in sigtimedwait(2), during which /proc shows no sign of that. */
+const INITS = /^(?:docker-init|dumb-init|tini|catatonit)/;
+
+/** An image may name its signal as `SIGQUIT`, `QUIT` or `3`. */
+const signalNamed = (text: string): NodeJS.Signals | undefined =>
+  (Object.keys(constants.signals) as NodeJS.Signals[]).find((name) =>
+    [name, name.slice('SIG'.length), String(constants.signals[name])].includes(text.toUpperCase()),
+  );
+
+/** @param status the text of /proc/1/status in the container */
+export const whyDeafIn = (status: string, stopSignal: string): string | undefined => {
+  const program = /^Name:\s*(.+)$/m.exec(status)?.[1];
+  const signal = signalNamed(stopSignal);
+  if (program === undefined || signal === undefined || signal === 'SIGKILL') return undefined;
+  const hears =
+    INITS.test(program) ||
+    hasSignalIn(status, 'SigCgt', signal) ||
+    hasSignalIn(status, 'SigBlk', signal);
+  return hears
+    ? undefined
+    : `${program} is the first process of its container, and has no handler for ${signal}`;
+};
+
+/** The image may have no shell, so a container of ours looks into its table of processes. */
+export const whyDeaf = async (
+  engine: EngineAccess,
+  container: Container,
+  stopSignal: string,
+  signal: AbortSignal,
+): Promise<string | undefined> => {
+  const options = nodeScriptOptions(engine, PRINT_STATUS, {
+    NetworkMode: 'none',
+    PidMode: `container:${container.id}`,
+  });
+  let status = '';
+  await runToEnd(engine, 'a look at a first process', await engine.create('look', options), {
+    onOutput(_stream, chunk) {
+      status += String(chunk);
+    },
+    signal,
+  });
+  return whyDeafIn(status, stopSignal);
+};

@@ -1,0 +1,100 @@
+/**
+ * The program of a *relay*: the container that owns the network namespace of one instance of the
+ * user's application. In that namespace, the host names of the servers lead to loopback addresses,
+ * on which this program listens. It carries each connection to this machine, where the test's proxy
+ * gets it. In the other direction, it brings the test's requests to the instance.
+ *
+ * It is built as a single script for `node --eval`, and ends with its standard input.
+ */
+
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { connect, createServer } from 'node:net';
+import { hostname } from 'node:os';
+import { setTimeout } from 'node:timers/promises';
+import type { Address } from '../../../model/topology.ts';
+import { listeningPortsIn } from './listening-ports.ts';
+import type { FromRelay, ToRelay } from './messages.ts';
+import { Tunnel } from './tunnel.ts';
+
+/** No event tells that another process has begun to listen. */
+const LOOK_INTERVAL = 50;
+
+let lastConnection = -1;
+let ownPorts: readonly number[] = [];
+/** Where the instance serves. Undefined while that is being looked for. */
+let target: Address | undefined;
+let isLooking = false;
+
+const listen = async (addresses: readonly Address[]): Promise<void> => {
+  ownPorts = addresses.map(({ port }) => port);
+  const listening = addresses.map((address, index) => {
+    const server = createServer({ allowHalfOpen: true }, (socket) => {
+      lastConnection += 2;
+      tunnel.tell({ type: 'accepted', connection: lastConnection, index });
+      tunnel.join(lastConnection, socket);
+    });
+    return once(server.listen(address), 'listening');
+  });
+  await Promise.all(listening).then(
+    () => tunnel.tell({ type: 'ready' }),
+    ({ message }: Error) => tunnel.tell({ type: 'failed', reason: message }),
+  );
+};
+
+const accepts = async (address: Address): Promise<boolean> => {
+  const socket = connect(address);
+  return once(socket, 'connect')
+    .then(Boolean, () => false)
+    .finally(() => socket.destroy());
+};
+
+const observedPort = (): number | undefined => {
+  const tables = ['tcp', 'tcp6'].map((name) => {
+    try {
+      return readFileSync(`/proc/net/${name}`, 'latin1');
+    } catch {
+      return ''; // the engine has no IPv6
+    }
+  });
+  return listeningPortsIn(tables.join('\n')).find((port) => !ownPorts.includes(port));
+};
+
+/** A server may listen on loopback, or only on the address of its host name. */
+const addressOf = async (port: number | undefined): Promise<Address | undefined> => {
+  if (port === undefined) return undefined;
+  for (const host of ['127.0.0.1', '::1', hostname()]) {
+    if (await accepts({ host, port })) return { host, port };
+  }
+  return undefined;
+};
+
+const awaitPort = async (port: number | undefined): Promise<void> => {
+  if (isLooking) return;
+  isLooking = true;
+  for (target = undefined; !target; target = await addressOf(port ?? observedPort())) {
+    await setTimeout(port === undefined ? 4 * LOOK_INTERVAL : LOOK_INTERVAL);
+  }
+  isLooking = false;
+  tunnel.tell({ type: 'open' });
+};
+
+const connectToInstance = (connection: number): void => {
+  // Without a target, the port 1 refuses the connection as the instance would.
+  const socket = connect({ host: '127.0.0.1', port: 1, ...target, allowHalfOpen: true });
+  socket.once('error', ({ code }: NodeJS.ErrnoException) => {
+    if (code === 'ECONNREFUSED') tunnel.tell({ type: 'closed' });
+  });
+  tunnel.join(connection, socket);
+};
+
+const tunnel = new Tunnel<ToRelay, FromRelay>(
+  (frame) => process.stdout.write(frame),
+  (message) => {
+    if (message.type === 'listen') void listen(message.addresses);
+    else if (message.type === 'await-port') void awaitPort(message.port);
+    else connectToInstance(message.connection);
+  },
+);
+
+process.stdin.on('data', (chunk: Buffer) => tunnel.receive(chunk)).on('end', () => process.exit());

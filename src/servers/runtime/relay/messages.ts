@@ -1,0 +1,24 @@
+/**
+ * The messages between this machine and a relay. Connections that the relay opens have odd numbers,
+ * and those that this machine opens have even ones.
+ */
+
+import type { Address } from '../../../model/topology.ts';
+
+export type ToRelay =
+  /** Listens at these addresses; answered by `ready` or `failed`. */
+  | { readonly type: 'listen'; readonly addresses: readonly Address[] }
+  /**
+   * Waits until the instance accepts connections on this port, or else on any; answered by `open`.
+   */
+  | { readonly type: 'await-port'; readonly port: number | undefined }
+  /** Connects to the port that was found. */
+  | { readonly type: 'connect'; readonly connection: number };
+
+export type FromRelay =
+  | { readonly type: 'ready' }
+  | { readonly type: 'failed'; readonly reason: string }
+  /** The instance has connected to the address with this index. */
+  | { readonly type: 'accepted'; readonly connection: number; readonly index: number }
+  /** The instance has begun to accept connections, or has refused one. */
+  | { readonly type: 'open' | 'closed' };

@@ -1,0 +1,30 @@
+/**
+ * Carries out the orders of the supervisor, the process that starts and ends the instances of a
+ * run, on the container of one instance.
+ */
+
+import { messageOf } from '../../model/errors.ts';
+import type { InstanceContainer } from '../../servers/runtime/application.ts';
+import type { ContainerOrder } from '../drivers/program-container.ts';
+import type { ProgramEnd } from '../drivers/program-process.ts';
+
+/** The state of a container as that of a process in proc(5), from which faults take their proof. */
+export const statesOfContainer = ({ state }: InstanceContainer): string[] =>
+  ({ running: ['S'], paused: ['T'], ended: [] })[state];
+
+/** @param onEnd is called when the container that this order has started has ended */
+export const carryOut = (
+  order: ContainerOrder,
+  container: InstanceContainer,
+  onEnd: (end: ProgramEnd) => void,
+): void => {
+  if (order.action === 'start') {
+    container.run(order.defaults).then(
+      (code) => onEnd({ how: `it ended with code ${code}`, code }),
+      (error: unknown) => onEnd({ how: messageOf(error) }),
+    );
+  } else {
+    // If the engine refuses, the state stays as it was, and the fault is not proved.
+    container[order.action]().catch(() => {});
+  }
+};

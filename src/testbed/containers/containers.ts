@@ -1,0 +1,149 @@
+/**
+ * The part of a test bed for an application that runs in the containers of its own compose file. It
+ * gives each instance, such as `c3`, a container that reaches the same addresses as a process
+ * would: the test's proxy in front of each server, and `WORK_URL`. The instance's port on this
+ * machine, `{listen}`, leads into that container. So the rest of the test need not know whether an
+ * instance is a process or a container.
+ */
+
+import { join } from 'node:path';
+import { WORK_URL } from '../../model/application.ts';
+import type { CopyAssignment, Source } from '../../model/custom-lock.ts';
+import { INSTANCES_PER_ROLE, type Role, roleOf, rolesOf } from '../../model/roles.ts';
+import { LISTEN, serviceOutputOf } from '../../model/service.ts';
+import { shellWords } from '../../model/shell-words.ts';
+import type { LockServers } from '../../model/topology.ts';
+import type {
+  Application,
+  InstanceContainer,
+  Variables,
+} from '../../servers/runtime/application.ts';
+import type { UsersProgram } from '../copy-resources.ts';
+import { fillPlaceholders } from '../drivers/placeholders.ts';
+import { ComposeCommands } from './compose-commands.ts';
+
+const CALLS_COMPOSE = /\bdocker[ -]compose\b/;
+/** Matches a command that is more than a program with its arguments. */
+const NEEDS_SHELL = /[;&|<>$`(*\n]|^\s*\w+=/;
+
+/**
+ * A setup needs the application's runtime, so it runs in the first service unless it says where to
+ * run. An image may have no shell, so a simple command gets none.
+ */
+export const setupInService = (script: string, source: Source): string => {
+  if (CALLS_COMPOSE.test(script)) return script;
+  const command = NEEDS_SHELL.test(script.trim()) ? shellWords(['sh', '-c', script]) : script;
+  return `docker compose run ${rolesOf(source)[0]?.name} ${command.trim()}`;
+};
+
+/** What an instance would get if it were a process. */
+export interface InstanceAccess {
+  /** Its folders and ports on this machine. */
+  readonly copy: CopyAssignment;
+  /** Its addresses of the test's proxy. */
+  readonly servers: LockServers;
+  /** `WORK_URL`. */
+  readonly work: Variables;
+}
+
+/** The values of `--env`, in which a server's placeholder stands for its own name and port. */
+const variablesOf = (
+  { on, environment }: UsersProgram,
+  { copy, servers: { announced = [] }, work }: InstanceAccess,
+): Variables => {
+  const nodes = announced.map(({ hostNames: [name = ''], port }) => ({
+    name,
+    address: { host: name, port },
+  }));
+  const urls = nodes.map(({ address: { host, port } }) => `${host}:${port}`);
+  const addresses = { nodes: urls, url: urls[0] ?? '', sentinels: [], variables: {} };
+  // The test's own PORT is a port of this machine, which only the user's commands get.
+  const { PORT: _, ...templates } = copy.variables;
+  const variables = environment['PORT']?.includes(LISTEN)
+    ? { ...templates, PORT: LISTEN }
+    : templates;
+  return fillPlaceholders(
+    { on, environment: { ...work, ...environment }, copy: { ...copy, variables } },
+    { servers: { nodes }, addresses },
+  ).environment;
+};
+
+export class Containers implements Disposable {
+  readonly #application: Application;
+  readonly #program: UsersProgram;
+  readonly #commands: ComposeCommands;
+  readonly #instances: Map<string, InstanceContainer>;
+
+  private constructor(
+    application: Application,
+    program: UsersProgram,
+    commands: ComposeCommands,
+    instances: Map<string, InstanceContainer>,
+  ) {
+    this.#application = application;
+    this.#program = program;
+    this.#commands = commands;
+    this.#instances = instances;
+  }
+
+  /** @param project the name of the run */
+  static async open(
+    application: Application,
+    program: UsersProgram,
+    project: string,
+  ): Promise<Containers> {
+    const instances = new Map<string, InstanceContainer>();
+    const commands = await ComposeCommands.open(application, project, (name) =>
+      instances.get(name),
+    );
+    return new Containers(application, program, commands, instances);
+  }
+
+  /** Undefined before `add`. */
+  of(instance: string): InstanceContainer | undefined {
+    return this.#instances.get(instance);
+  }
+
+  /**
+   * The variables with which a command on this machine can run something inside a service.
+   * @param beside the instance whose network that shares. Without it, no fault reaches it.
+   */
+  commandVariables(beside?: string): Variables {
+    return this.#commands.variables(this.#program.environment['PATH'], beside);
+  }
+
+  /** Prepares the container of an instance, whose output goes into the folder `logs`. */
+  async add(
+    instance: string,
+    access: InstanceAccess,
+    logs: string,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { source, environment } = this.#program;
+    const { copy, servers, work } = access;
+    const role = roleOf(source, instance) as Role;
+    const position = rolesOf(source).indexOf(role);
+    const variables = variablesOf(this.#program, access);
+    const port = Number(copy.values['listen']);
+    // With `--env`, the user may have told the application to listen elsewhere.
+    const usesListen = Object.values(environment).some((value) => value.includes(LISTEN));
+    const inside = (usesListen ? port : Number(variables['PORT'])) || undefined;
+    const container = await this.#application.openInstance(
+      {
+        role: role.name,
+        number: Number(instance.slice(1)) - position * INSTANCES_PER_ROLE,
+        servers: new Map(servers.nodes.map(({ name, address }) => [name, address])),
+        sharedPorts: work[WORK_URL] ? [Number(new URL(work[WORK_URL]).port)] : [],
+        entrance: position === 0 && port ? { port, inside } : undefined,
+        variables,
+        output: join(logs, serviceOutputOf(instance)),
+      },
+      signal,
+    );
+    this.#instances.set(instance, container);
+  }
+
+  [Symbol.dispose](): void {
+    this.#commands[Symbol.dispose]();
+  }
+}
