@@ -328,6 +328,15 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     return group === undefined ? 0 : processTable.cpuOfMembers(group);
   }
 
+  /** The process group of each contender whose program has started. */
+  get groups(): ReadonlyMap<string, number> {
+    return new Map(
+      this.#members.flatMap(({ name, alive, host: { group } }) =>
+        alive && group !== undefined ? [[name, group] as const] : [],
+      ),
+    );
+  }
+
   /**
    * By contender: the remote addresses of its programs' connections, as `host:port`. Undefined if
    * this machine does not tell.
@@ -335,9 +344,7 @@ export class Contenders implements ContenderControl, AsyncDisposable {
   async connections(): Promise<ReadonlyMap<string, ReadonlySet<string>> | undefined> {
     // A built-in lock starts no program.
     if (!this.#options.customLock) return new Map();
-    const living = this.#members.flatMap(({ name, alive, host: { group } }) =>
-      alive && group !== undefined ? [[name, group] as const] : [],
-    );
+    const living = [...this.groups];
     const connected = await connectionsOfGroups(living.map(([, group]) => group));
     return (
       connected && new Map(living.map(([name, group]) => [name, connected.get(group) ?? new Set()]))

@@ -16,6 +16,7 @@ import {
   serviceOptionsOf,
   setupLimitOf,
 } from '../model/custom-lock.ts';
+import type { RedlockChaosError } from '../model/errors.ts';
 import { checksData } from '../model/service.ts';
 import type { Millis, Origin } from '../model/time.ts';
 import type { LockServers } from '../model/topology.ts';
@@ -34,6 +35,7 @@ import { showStart } from './drivers/service-start.ts';
 import type { LiveHistory } from './live-history.ts';
 import { setupOf } from './setup-command.ts';
 import { openShell, type Shell, withoutLinks } from './shell.ts';
+import { checkNoContainer } from './unreached-copy.ts';
 import { WorkAddresses } from './work-address/work-addresses.ts';
 
 export interface TestbedOptions
@@ -44,7 +46,9 @@ export interface TestbedOptions
   /** Names of the contenders to start. */
   readonly contenders: readonly string[];
   /** The options of the tap. Its `contenders` lists every contender of the run, started or not. */
-  readonly tap: Pick<TapOptions, 'contenders' | 'keys' | 'onFailure'>;
+  readonly tap: Pick<TapOptions, 'contenders' | 'keys'>;
+  /** Called if the tap fails, or if an instance turns out to be out of the reach of faults. */
+  readonly onFailure: (error: RedlockChaosError) => void;
   /** Absent for a built-in lock. */
   readonly program?: UsersProgram | undefined;
   readonly history: LiveHistory;
@@ -131,6 +135,11 @@ export class Testbed implements AsyncDisposable {
     this.cluster = cluster;
     if (options.program?.source.kind === 'program') {
       contenders.trafficOf = (name) => this.#trafficOf(name);
+      const stopListening = options.history.watch.onEvent((event) => {
+        if (event.type !== 'request') return;
+        stopListening();
+        checkNoContainer(event.by, contenders).catch(options.onFailure);
+      });
     }
   }
 
@@ -181,6 +190,7 @@ export class Testbed implements AsyncDisposable {
       await setUp(options, { cluster, resources, containers });
       const tap = await openTap(cluster, servers, {
         ...options.tap,
+        onFailure: options.onFailure,
         onLocalhost: resources?.needsLocalhost,
         history: history.file,
         origin,

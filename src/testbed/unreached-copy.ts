@@ -1,12 +1,15 @@
 /**
- * Checks that a kill has really ended an instance (*copy*) of the user's program. With a command
- * such as `docker run`, a daemon starts the real program, and our signals reach only the client.
- * Every pause and kill would then test nothing, so such a program is refused.
+ * Checks that signals reach an instance (*copy*) of the user's program. With a command such as
+ * `docker run`, a daemon starts the real program, and our signals reach only the client. Every pause
+ * and kill would then test nothing, so such a program is refused. Docker's own client shows that at
+ * the instance's first request, and any other daemon at the first kill.
  */
 
-import { pause } from '../model/deadline.ts';
+import { pause, until } from '../model/deadline.ts';
 import { BypassError } from '../model/errors.ts';
 import type { Millis } from '../model/time.ts';
+import { connectionsOfGroups } from '../servers/runtime/connections.ts';
+import { kill, processTable } from '../servers/runtime/process-table.ts';
 
 /**
  * The limit is a count and not a time, so that no program is blamed when the whole machine stalls.
@@ -16,7 +19,56 @@ const CHECK_INTERVAL: Millis = 10;
 
 /** The hint for the user. */
 export const START_DIRECTLY =
-  'Name a command that starts the program itself. Its servers may run in containers: see --stack.';
+  'Name a command that starts the program itself. To test your containers, name no command, and use --stack compose.yaml.';
+
+const CONTAINER_CLIENT = /^\S*\b(?:docker|podman|nerdctl)(?:-compose)? .*\b(?:run|up|start|exec)\b/;
+/** The client passes SIGTERM on to its container, which gets this long to end. */
+const CONTAINER_END_LIMIT: Millis = 5_000;
+
+interface Instances {
+  /** The process group of each instance. */
+  readonly groups: ReadonlyMap<string, number>;
+  stop(instance: string): void;
+}
+
+const containerClientsIn = (groups: readonly number[]): number[] => {
+  const commands = processTable.commands();
+  return processTable
+    .relations()
+    .filter(
+      ({ pid, group }) => groups.includes(group) && CONTAINER_CLIENT.test(commands.get(pid) ?? ''),
+    )
+    .map(({ pid }) => pid);
+};
+
+/**
+ * Call this when an instance has sent a request. If none of its processes has a connection, and one
+ * of them runs a container, that container has sent the request. The containers of all instances
+ * are then asked to end, which a kill of their clients would not achieve.
+ * @throws BypassError
+ */
+export const checkNoContainer = async (copy: string, instances: Instances): Promise<void> => {
+  const group = instances.groups.get(copy);
+  if (group === undefined) return;
+  const connections = (await connectionsOfGroups([group]))?.get(group);
+  if (connections?.size !== 0 || containerClientsIn([group]).length === 0) return;
+  const clients = containerClientsIn([...instances.groups.values()]);
+  // A paused instance is not started again when its client ends.
+  for (const name of instances.groups.keys()) instances.stop(name);
+  const haveEndedNow = async (): Promise<true | undefined> => {
+    const running = clients.filter((pid) => processTable.startOf(pid) !== undefined);
+    for (const pid of running) kill(pid, 'SIGCONT');
+    return running.length === 0 || undefined;
+  };
+  for (const pid of clients) kill(pid, 'SIGTERM');
+  const haveEnded = await until(CONTAINER_END_LIMIT, 'the containers', haveEndedNow).catch(
+    () => false,
+  );
+  throw new BypassError(
+    `${copy} starts a container, which is a child of the Docker daemon, so no pause or kill would reach it`,
+    { hint: `${haveEnded ? '' : 'End the containers that still run. '}${START_DIRECTLY}` },
+  );
+};
 
 /**
  * The kernel closes the connections of a killed process.

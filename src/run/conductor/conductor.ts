@@ -309,11 +309,8 @@ export class Conductor implements Disposable {
       contenders,
       clockSteps: plan.needs.contenderClocks,
       mayEnd,
-      tap: {
-        contenders,
-        keys: this.#keys.tapped,
-        onFailure: (error) => this.#failure.abort(error),
-      },
+      tap: { contenders, keys: this.#keys.tapped },
+      onFailure: (error) => this.#failure.abort(error),
       program: workload.program && {
         source: workload.program.source,
         on: topology,

@@ -14,7 +14,7 @@ import { join } from 'node:path';
 import type { Contract } from '../../../model/contract.ts';
 import type { CustomLock, Source } from '../../../model/custom-lock.ts';
 import { pause } from '../../../model/deadline.ts';
-import { CrashError, type InfrastructureError, TooLateError } from '../../../model/errors.ts';
+import { CrashError, type RedlockChaosError, TooLateError } from '../../../model/errors.ts';
 import type { HistoryEvent } from '../../../model/event.ts';
 import { LONGEST_AWAITED_PERIOD } from '../../../model/period.ts';
 import { RUNS } from '../../../model/runs-folder.ts';
@@ -116,7 +116,7 @@ export class PreflightBed implements AsyncDisposable {
   #restartsPrograms = false;
   #hasKeptLogs = false;
   #ttlOfSecondCopy: Millis | undefined;
-  #tapFailure: InfrastructureError | undefined;
+  #testbedFailure: RedlockChaosError | undefined;
   /** The links (proxies) to these servers refuse connections. Must be set before `prepare`. */
   blocked: ReadonlySet<string> = new Set();
   /**
@@ -271,9 +271,9 @@ export class PreflightBed implements AsyncDisposable {
       tap: {
         contenders: [FIRST_COPY, SECOND_COPY],
         keys: { exact: [lockName], patterns: ['*'], isPreflight: true },
-        onFailure: (error) => {
-          this.#tapFailure = error;
-        },
+      },
+      onFailure: (error) => {
+        this.#testbedFailure = error;
       },
       program: { source, on, environment, lockName },
       history: this.#history,
@@ -457,10 +457,10 @@ export class PreflightBed implements AsyncDisposable {
     return undefined;
   }
 
-  /** Rejects as soon as the tap has failed or a copy has crashed. */
+  /** Rejects as soon as the test bed has failed or a copy has crashed. */
   async #failure(signal: AbortSignal): Promise<never> {
     for (;;) {
-      if (this.#tapFailure) throw this.#tapFailure;
+      if (this.#testbedFailure) throw this.#testbedFailure;
       const [failure] = this.contenders.failures;
       if (failure !== undefined) {
         throw new CrashError(
