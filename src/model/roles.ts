@@ -49,15 +49,14 @@ export const roleOf = (source: HasRoles, instance: string): Role | undefined => 
   return roles[index] ?? roles[0];
 };
 
-/** Matches a command that is more than one program, or that begins by setting a variable. */
-const NEEDS_SHELL = /[;&|(\n]|^\s*(?:\w+=|exec\s)/;
+/** Matches a command that is more than one program, or that has its own `exec`. */
+const NEEDS_SHELL = /[;&|(\n]|^\s*(?:\w+=\S*\s+)*exec\s/;
 
 /**
  * The words that run a role's command. Where it can, the shell replaces itself with the program, so
  * that the program gets the SIGTERM of a deploy.
  */
-export const wordsOfCommand = (command: string): string[] => [
-  'sh',
-  '-c',
-  NEEDS_SHELL.test(command) ? command : `exec ${command}`,
-];
+export const wordsOfCommand = (command: string): string[] => {
+  const exec = /^\s*\w+=/.test(command) ? 'exec env' : 'exec';
+  return ['sh', '-c', NEEDS_SHELL.test(command) ? command : `${exec} ${command}`];
+};
