@@ -14,7 +14,7 @@ import { servicePlan } from './runtime/compose/plan-cluster.ts';
 import { composePath } from './runtime/package-root.ts';
 import type { ClusterPlan, NodePlan } from './runtime/plan.ts';
 
-const DATA_PORT = 16_499;
+export const DATA_PORT = 16_499;
 
 /**
  * Plans a database from our docker-compose.yml under another name, network namespace and port. The

@@ -61,7 +61,7 @@ export const openTap = async (
   plan: ClusterPlan,
   options: Omit<TapOptions, 'links' | 'servers'>,
 ): Promise<Tap> => {
-  const known = knownServersOf(plan.nodes);
+  const known = knownServersOf(plan);
   const servers = cluster.lockNodes.map(({ name, role }): TappedServer => {
     // The role `other` is a server of the user, such as the Redis of their compose file. Only a
     // server with an `admin` address is watched.

@@ -11,7 +11,7 @@ import { BypassError } from '../model/errors.ts';
 import type { AnnouncedAddress, KnownServer } from '../model/topology.ts';
 import type { Link } from './links/links.ts';
 import { recentConnections } from './runtime/connections.ts';
-import type { NodePlan } from './runtime/plan.ts';
+import type { ClusterPlan, NodePlan } from './runtime/plan.ts';
 import type { Runtime } from './runtime/runtime.ts';
 import { accessOf } from './runtime/stack/access.ts';
 import { portOf, type StackServer } from './runtime/stack/stack.ts';
@@ -22,21 +22,27 @@ import { portOf, type StackServer } from './runtime/stack/stack.ts';
  */
 const LOCALHOST = ['127.0.0.1', '::1', '0.0.0.1'];
 
+/** Its `name` is that of its node. */
 interface RunningServer extends StackServer {
   readonly port: number;
   /** The address of its container. */
   readonly ip: string | undefined;
 }
 
-/** The servers of the plan's stack whose protocol the test knows, each with its login. */
-export const knownServersOf = (nodes: readonly NodePlan[]): Record<string, KnownServer> => {
-  const stack = nodes.find((node) => node.stack)?.stack;
-  const known = stack?.servers.flatMap((server) => {
-    const { name, product } = server;
-    return product ? [[name, { product, ...accessOf(stack, server) }] as const] : [];
+/** Pairs each of these nodes that comes from a stack with its server there. */
+const inStack = (nodes: readonly (NodePlan | undefined)[]) =>
+  nodes.flatMap((node) => {
+    const server = node?.stack?.servers.find(({ name }) => name === node.stackService);
+    return node?.stack && server ? [{ node: node.name, stack: node.stack, server }] : [];
   });
-  return Object.fromEntries(known ?? []);
-};
+
+/** The nodes from a stack whose protocol the test knows, each with its login. */
+export const knownServersOf = ({ nodes, dataNode }: ClusterPlan): Record<string, KnownServer> =>
+  Object.fromEntries(
+    inStack([...nodes, dataNode]).flatMap(({ node, stack, server }) =>
+      server.product ? [[node, { product: server.product, ...accessOf(stack, server) }]] : [],
+    ),
+  );
 
 export class StackAddresses {
   readonly #servers: readonly RunningServer[];
@@ -59,14 +65,13 @@ export class StackAddresses {
     nodes: readonly NodePlan[],
     runtime: Pick<Runtime, 'ipAddressOf'>,
   ): Promise<StackAddresses> {
-    // A run has one stack at most, and each of its nodes refers to the whole of it.
-    const stack = nodes.find((node) => node.stack)?.stack;
-    const servers = stack?.servers.map(async (server) => ({
+    const servers = inStack(nodes).map(async ({ node, stack, server }) => ({
       ...server,
+      name: node,
       port: portOf(stack, server),
-      ip: await runtime.ipAddressOf?.(server.name),
+      ip: await runtime.ipAddressOf?.(node),
     }));
-    return new StackAddresses(await Promise.all(servers ?? []));
+    return new StackAddresses(await Promise.all(servers));
   }
 
   /** Pairs each address that a server announces with its link. `links` are those of one client. */

@@ -86,9 +86,11 @@ export const startCluster = async ({
   const nodes = new Map(allNodes.map((node): [string, Node] => [node.name, node]));
   const withRole = (...roles: readonly NodeRole[]): Node[] =>
     allNodes.filter(({ role }) => roles.includes(role));
+  const withSetupWait = (node: NodePlan): NodePlan =>
+    node.stack ? { ...node, setupWait: { limit: setupLimit, doing } } : node;
   const start = async (planned: readonly NodePlan[], limit = READY_LIMIT): Promise<void> => {
     await progress.waitFor(`${list(planned.map(({ name }) => name))} to start`, () =>
-      runtime.startNodes(planned, signal),
+      runtime.startNodes(planned.map(withSetupWait), signal),
     );
     await Promise.all(
       planned.map(({ name }) =>
@@ -124,7 +126,7 @@ export const startCluster = async ({
       ),
       dataNode &&
         progress.waitFor('the server of --data to answer', () =>
-          startDataNode(dataNode, runtime, signal),
+          startDataNode(withSetupWait(dataNode), runtime, signal),
         ),
     ]);
     const linksTo = (node: string): Link[] => links.filter(({ to }) => to === node);
@@ -183,10 +185,10 @@ class ProgressDisplay {
   }
 }
 
-const connect = (runtime: Runtime, { name, role, namespace, port }: NodePlan): Node => ({
+const connect = (runtime: Runtime, { name, role, namespace, port, access }: NodePlan): Node => ({
   name,
   role,
-  server: kindOf(role).connect(name, runtime.address(namespace, port)),
+  server: kindOf(role).connect(name, { ...runtime.address(namespace, port), ...access }),
   runs: async () => (await runtime.state(name)) === 'running',
 });
 
@@ -300,7 +302,8 @@ class StartedCluster implements Cluster {
 
   get addresses(): ReadonlyMap<string, Endpoint> {
     const ownAddresses = this.#plan.nodes.map(
-      ({ name, namespace, port }) => [name, this.runtime.address(namespace, port)] as const,
+      ({ name, namespace, port, access }) =>
+        [name, { ...this.runtime.address(namespace, port), ...access }] as const,
     );
     return new Map<string, Endpoint>([
       ...ownAddresses,
@@ -312,7 +315,7 @@ class StartedCluster implements Cluster {
   #setup: Cluster['setup'];
 
   get setup(): Cluster['setup'] {
-    return this.#setup ?? this.#ready.find(({ setup }) => setup)?.setup;
+    return this.#setup ?? this.#ready.find(({ setup }) => setup)?.setup ?? this.runtime.stackSetup;
   }
 
   set setup(setup: Cluster['setup']) {
@@ -341,7 +344,7 @@ class StartedCluster implements Cluster {
         sentinels: [],
         natMap: {},
         announced: this.#stackAddresses.announced(usedLinks),
-        known: knownServersOf(this.#plan.nodes),
+        known: knownServersOf(this.#plan),
       },
       ...this.#ready.map((servers) => servers.lockServers?.(usedLinks)),
     );

@@ -6,11 +6,13 @@
  */
 
 import { UsageError } from '../model/errors.ts';
+import type { TopologyKind } from '../model/topology.ts';
 import { useMysql } from '../servers/data-server.ts';
 import { useServerCommands } from '../servers/kinds/other/server-command.ts';
 import { useStack } from '../servers/kinds/other/use-stack.ts';
 import type { ExternalServer } from '../servers/kinds/redis/external/external-server.ts';
 import { useExternalServers } from '../servers/kinds/redis/external/use-external-servers.ts';
+import { soleRedisOf, useStackRedis } from '../servers/kinds/redis/use-stack-redis.ts';
 import { engineAnswers } from '../servers/runtime/docker/engine.ts';
 import type { ClusterPlan } from '../servers/runtime/plan.ts';
 import type { Runtime } from '../servers/runtime/runtime.ts';
@@ -33,14 +35,17 @@ export interface Deployment {
 export const withUsersServers = (
   plan: ClusterPlan,
   { usersServers, mode }: Deployment,
+  topology: TopologyKind,
 ): ClusterPlan => {
   switch (usersServers?.kind) {
     case undefined:
       return plan;
     case 'external':
       return useExternalServers(plan, usersServers.servers, mode);
-    case 'compose':
-      return useStack(plan, usersServers);
+    case 'compose': {
+      const redis = topology === 'single' ? soleRedisOf(usersServers) : undefined;
+      return redis ? useStackRedis(plan, usersServers, redis) : useStack(plan, usersServers);
+    }
     // `--on mysql`: a MariaDB of ours, which is treated like a server of the user.
     case 'mysql':
       return useMysql(plan);

@@ -105,7 +105,9 @@ const dataServersOf = (
   on: TopologyKind,
 ): DataServer[] => {
   const values = Object.values(variables);
-  const ofDataOption = data ? [{ name: DATA_NODE, store: storeAt(data, values) }] : [];
+  const storeOf = (name: string, address: Address): DataServer['store'] =>
+    storeAt(address, values) ?? (known[name] && storeOfKnown(address, known[name]));
+  const ofDataOption = data ? [{ name: DATA_NODE, store: storeOf(DATA_NODE, data) }] : [];
   if (on.startsWith('postgresql')) {
     // A primary and its standby have one address.
     const address = { host: variables['PGHOST'] ?? '', port: Number(variables['PGPORT']) };
@@ -122,9 +124,7 @@ const dataServersOf = (
   if (data && on !== 'other' && !isRedis) return ofDataOption;
   const lockServers = nodes.map(({ name, address }) => ({
     name,
-    store: isRedis
-      ? redisStore(address)
-      : (storeAt(address, values) ?? (known[name] && storeOfKnown(address, known[name]))),
+    store: isRedis ? redisStore(address) : storeOf(name, address),
   }));
   return [...ofDataOption, ...lockServers];
 };

@@ -19,6 +19,7 @@ import {
   TOPOLOGY_KINDS,
   type TopologyKind,
 } from '../../model/topology.ts';
+import { soleRedisOf } from '../../servers/kinds/redis/use-stack-redis.ts';
 import { clientsOf } from '../../servers/kinds.ts';
 import { readComposeFile } from '../../servers/runtime/compose/file.ts';
 import { planCluster } from '../../servers/runtime/compose/plan-cluster.ts';
@@ -38,6 +39,7 @@ import {
 import { externalTopology } from '../../workloads/lock/planning/choose-story.ts';
 import { customLockDefinition } from '../../workloads/lock/planning/custom-lock-definition.ts';
 import { describeModule } from '../../workloads/lock/preflight/describe-module.ts';
+import type { PreflightOptions } from '../../workloads/lock/preflight/preflight-bed.ts';
 import { preflightOnKnownServers, preflightOnOpaqueServers } from '../../workloads/preflight.ts';
 import { contractIn } from '../contract-options.ts';
 import { describeStack, withImages } from '../external-servers/compose-servers.ts';
@@ -240,8 +242,29 @@ export const observeCustomLock = async (
 };
 
 /**
+ * The preflight on the Redis of the user's compose file. If the file has a database too, the lock
+ * may be there instead, and the result is undefined unless the lock was seen on that Redis.
+ */
+const lockOnRedis = async (
+  source: Source,
+  options: PreflightOptions,
+  isOnlyServer: boolean,
+): Promise<CustomLock | undefined> => {
+  if (isOnlyServer) return preflightOnKnownServers(source, 'single', options);
+  const lock = await preflightOnKnownServers(source, 'single', {
+    ...options,
+    onForecast: undefined,
+  }).catch((error: unknown) => {
+    if (!(error instanceof UsageError)) throw error;
+  });
+  if (lock?.traits.foundLock ?? lock?.traits.service?.locks) return lock ?? undefined;
+  options.say('No lock was seen on Redis, so faults will hit the database too.');
+  return undefined;
+};
+
+/**
  * For servers that the user supplies, as with `--server` or `--stack`. The test does not know their
- * protocol.
+ * protocol, except for the Redis of an application in containers.
  */
 const loadOnOpaqueServer = async (
   source: Source,
@@ -265,6 +288,7 @@ const loadOnOpaqueServer = async (
     await describeStack(deployment.usersServers, source, say);
   }
   const compose = readComposeFile(composeFile ?? composePath());
+  const storiesOn = (on: TopologyKind) => scenarios?.flatMap(({ stories }) => stories[on] ?? []);
   const options = {
     compose,
     deployment,
@@ -275,10 +299,14 @@ const loadOnOpaqueServer = async (
     doing,
     signal,
     ttl,
-    stories: scenarios?.flatMap(({ stories }) => stories.other ?? []),
+    stories: storiesOn('single'),
     ...(externalServersOf(usersServers).length === 0 && { onForecast }),
   };
-  return preflightOnOpaqueServers(source, options);
+  const onRedis =
+    deployment.usersServers?.kind === 'compose' && soleRedisOf(deployment.usersServers)
+      ? await lockOnRedis(source, options, deployment.usersServers.servers.length === 1)
+      : undefined;
+  return onRedis ?? preflightOnOpaqueServers(source, { ...options, stories: storiesOn('other') });
 };
 
 /**

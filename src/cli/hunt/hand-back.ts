@@ -8,6 +8,7 @@ import { createReadStream, existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { type Contract, MUTEX } from '../../model/contract.ts';
 import type { Source } from '../../model/custom-lock.ts';
+import { runsInContainers } from '../../model/roles.ts';
 import { shellWords } from '../../model/shell-words.ts';
 import { nanosToMillis } from '../../model/time.ts';
 import { escapeText } from '../../report/text/escape.ts';
@@ -150,7 +151,9 @@ const optionsFor = (
   const { source } = program;
   return [
     ...compose,
-    ...(on === USERS_SERVERS ? server.flatMap((address) => ['--server', address]) : ['--on', on]),
+    ...(on === USERS_SERVERS || runsInContainers(source)
+      ? server.flatMap((address) => ['--server', address])
+      : ['--on', on]),
     ...(source.data === undefined ? [] : ['--data', source.data]),
     ...promiseOptions(lock?.contract),
     ...(setup === undefined ? [] : ['--setup', setup]),

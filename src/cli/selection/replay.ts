@@ -5,8 +5,9 @@
  */
 
 import { existsSync } from 'node:fs';
-import type { Source } from '../../model/custom-lock.ts';
+import type { CustomLock, Source } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
+import { runsInContainers } from '../../model/roles.ts';
 import type { ExecuteOptions } from '../../run/conductor/execute.ts';
 import { type Recipe, readRecipe } from '../../run/conductor/recipe.ts';
 import { planRun } from '../../run/planning/plan-run.ts';
@@ -37,6 +38,10 @@ const checkAgrees = (folder: string, { scenario, lock, seed }: Recipe, flags: Ru
   }
 };
 
+/** `other` stands for a server that the user supplied, rather than a built-in kind. */
+const hasUsersServers = (lock: CustomLock | undefined): lock is CustomLock =>
+  lock !== undefined && (lock.on === 'other' || runsInContainers(lock.source));
+
 /**
  * A recipe stores neither the address of a user's own server nor the variables, so they must be
  * given again.
@@ -49,13 +54,12 @@ const checkServer = (
   flags: RunFlags,
 ): void => {
   const option = anyServerOption(flags);
-  // `other` stands for a server that the user supplied, rather than a built-in kind.
-  const isNeeded = customLock?.on === 'other';
+  const isNeeded = hasUsersServers(customLock);
   if (isNeeded && !option) {
     // A user's server that ran in Docker came from `--stack`, and any other from `--server`.
     if (infra === 'docker') {
       throw new UsageError(`${folder} is a run on a compose file of yours, which is not stored`, {
-        hint: "Name it again, as for that run: --stack compose.yml --env 'URL={service}'.",
+        hint: `Name it again, as for that run: --stack compose.yml${runsInContainers(customLock.source) ? '' : " --env 'URL={service}'"}.`,
       });
     }
     const env = customLock.source.kind === 'program' ? " --env 'URL={server}'" : '';
@@ -89,7 +93,7 @@ export const serverOptionOf = (
   infra: RunFlags['infra'] | undefined,
 ): ServerOption | undefined => {
   const recipe = readRecipe(storedRunFolder(run));
-  if (recipe.customLock?.on === 'other') return recipe.infra === 'docker' ? 'servers' : 'server';
+  if (hasUsersServers(recipe.customLock)) return recipe.infra === 'docker' ? 'servers' : 'server';
   return (infra ?? recipe.infra) === 'external' ? 'nodes' : undefined;
 };
 

@@ -104,7 +104,11 @@ export class Conductor implements Disposable {
     const { resource = 'orders' } = plan.story.workload;
     this.#names = { resource, keyPrefix, lockName: `${keyPrefix}${resource}` };
     this.#keys = plan.workload.keysIn(plan, this.#names);
-    this.#servers = withUsersServers(planCluster(compose, clusterRequirements(plan)), deployment);
+    this.#servers = withUsersServers(
+      planCluster(compose, clusterRequirements(plan)),
+      deployment,
+      plan.topology,
+    );
     const { nodes, externalNodes } = this.#servers;
     const keyNodes = [
       ...nodes.filter(({ role }) => KEY_STORING_ROLES.includes(role)),

@@ -15,7 +15,10 @@ export interface InstanceOptions {
   readonly role: string;
   /** Which instance of that service it is, from 1. */
   readonly number: number;
-  /** For each server of the stack, the address on this machine to which its host names lead. */
+  /**
+   * By the name of its service, the address on this machine to which the host names of a server
+   * lead. The instance reaches any other service directly.
+   */
   readonly servers: ReadonlyMap<string, Address>;
   /** Ports on this machine's 127.0.0.1, which the instance finds at the same address. */
   readonly sharedPorts: readonly number[];
@@ -82,6 +85,8 @@ export interface CommandContext {
 }
 
 export interface Application {
+  /** The name and the port of each server, as the application knows them. */
+  readonly servers: readonly Address[];
   /** Prepares an instance, which does not run yet. It is removed with the run. */
   openInstance(options: InstanceOptions, signal: AbortSignal): Promise<InstanceContainer>;
   /**

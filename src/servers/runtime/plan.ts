@@ -115,6 +115,10 @@ export interface NodePlan {
    * the idle containers that own the network namespaces of the user's servers.
    */
   readonly stack?: Stack;
+  /** The name of its service in that stack. */
+  readonly stackService?: string;
+  /** The login that the test's own connections need. */
+  readonly access?: Credentials;
   /** How to wait for the setups of that stack. */
   readonly setupWait?: SetupWait;
 }

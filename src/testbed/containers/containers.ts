@@ -48,14 +48,12 @@ export interface InstanceAccess {
 
 /** The values of `--env`, in which a server's placeholder stands for its own name and port. */
 const variablesOf = (
-  { on, environment }: UsersProgram,
-  { copy, servers: { announced = [] }, work }: InstanceAccess,
+  { environment }: UsersProgram,
+  { copy, work }: InstanceAccess,
+  { servers }: Application,
 ): Variables => {
-  const nodes = announced.map(({ hostNames: [name = ''], port }) => ({
-    name,
-    address: { host: name, port },
-  }));
-  const urls = nodes.map(({ address: { host, port } }) => `${host}:${port}`);
+  const nodes = servers.map((address) => ({ name: address.host, address }));
+  const urls = servers.map(({ host, port }) => `${host}:${port}`);
   const addresses = { nodes: urls, url: urls[0] ?? '', sentinels: [], variables: {} };
   // The test's own PORT is a port of this machine, which only the user's commands get.
   const { PORT: _, ...templates } = copy.variables;
@@ -63,7 +61,7 @@ const variablesOf = (
     ? { ...templates, PORT: LISTEN }
     : templates;
   return fillPlaceholders(
-    { on, environment: { ...work, ...environment }, copy: { ...copy, variables } },
+    { on: 'other', environment: { ...work, ...environment }, copy: { ...copy, variables } },
     { servers: { nodes }, addresses },
   ).environment;
 };
@@ -123,7 +121,7 @@ export class Containers implements Disposable {
     const { copy, servers, work } = access;
     const role = roleOf(source, instance) as Role;
     const position = rolesOf(source).indexOf(role);
-    const variables = variablesOf(this.#program, access);
+    const variables = variablesOf(this.#program, access, this.#application);
     const port = Number(copy.values['listen']);
     // With `--env`, the user may have told the application to listen elsewhere.
     const usesListen = Object.values(environment).some((value) => value.includes(LISTEN));
@@ -132,7 +130,10 @@ export class Containers implements Disposable {
       {
         role: role.name,
         number: Number(instance.slice(1)) - position * INSTANCES_PER_ROLE,
-        servers: new Map(servers.nodes.map(({ name, address }) => [name, address])),
+        // The first host name of a server is that of its service.
+        servers: new Map(
+          servers.announced?.map(({ hostNames: [name = ''], link }) => [name, link]),
+        ),
         sharedPorts: work[WORK_URL] ? [Number(new URL(work[WORK_URL]).port)] : [],
         entrance: position === 0 && port ? { port, inside } : undefined,
         variables,

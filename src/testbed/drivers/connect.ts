@@ -312,13 +312,15 @@ export const startService = (
     const ttl = traits ? leaseToRequest(traits, workload.ttl) : workload.ttl;
     const { environment, fill } = fillPlaceholders(lock, { servers, addresses });
     const variables = variablesOf({ name, workload }, lock, { addresses, ttl });
-    // A container cannot write to a file of this machine.
-    const { REDLOCK_CHAOS_EVENTS: _, ...portable } = variables;
+    // A container can use neither the addresses nor the files of this machine.
+    const portable = Object.entries(variables).filter(
+      ([variable]) => !(variable in addresses.variables) && variable !== 'REDLOCK_CHAOS_EVENTS',
+    );
     const service = open(
       await ServiceProcess.start(host.family, {
         command: commandOf(source, name).map(fill),
         containerDefaults: runsInContainers(source)
-          ? { ...portable, PYTHONUNBUFFERED: '1' }
+          ? { ...Object.fromEntries(portable), PYTHONUNBUFFERED: '1' }
           : undefined,
         load: source.service?.load && fill(source.service.load),
         getsRequests: source.service?.requests !== undefined,

@@ -34,19 +34,13 @@ export const other: StartedKind = {
   probe: (name, endpoint, server) => new OtherProbe(name, endpoint, server as OtherServer),
   clients: otherClients,
   async start(context) {
-    const { runtime, plan, setupLimit, doing, withRole, start } = context;
+    const { runtime, plan, setupLimit, withRole, start } = context;
     // The runtime manages the run's processes. A server object asks it whether its process runs.
     for (const { server } of withRole('other')) (server as OtherServer).startedBy(runtime);
-    const nodes = plan.nodes.filter(({ role }) => role === 'other');
-    await start(
-      nodes.map((node) =>
-        node.stack ? { ...node, setupWait: { limit: setupLimit, doing } } : node,
-      ),
-    );
+    await start(plan.nodes.filter(({ role }) => role === 'other'));
     const { setupCommand } = plan;
-    // The returned `setup` is run again if a fault erases the servers' data. For servers from a
-    // compose file, the runtime supplies it.
-    if (!setupCommand) return { setup: runtime.stackSetup };
+    // The returned `setup` is run again if a fault erases the servers' data.
+    if (!setupCommand) return {};
     // Failed attempts are retried for as long as the servers may need to get ready.
     const limit = READINESS_LIMIT + setupLimit;
     const setup = { run: () => runSetup(runtime, setupCommand, context), limit };

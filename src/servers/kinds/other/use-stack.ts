@@ -6,8 +6,8 @@
 
 import { replaceServers } from '../../replace-servers.ts';
 import type { ClusterPlan, NodePlan } from '../../runtime/plan.ts';
-import { namespaceOwnerOf } from '../../runtime/stack/isolate.ts';
-import { portOf, type Stack } from '../../runtime/stack/stack.ts';
+import { addressInStack } from '../../runtime/stack/isolate.ts';
+import type { Stack } from '../../runtime/stack/stack.ts';
 
 /**
  * A stack's servers publish no port. So that the test can still reach each one directly, the port
@@ -15,11 +15,7 @@ import { portOf, type Stack } from '../../runtime/stack/stack.ts';
  */
 export const useStack = (plan: ClusterPlan, stack: Stack): ClusterPlan => {
   const names = stack.servers.map(({ name }) => name);
-  // The `host:port` of each server within Docker. The host is the container that owns the server's
-  // network namespace.
-  const upstreams = stack.servers.map(
-    (server) => `${namespaceOwnerOf(server.name)}:${portOf(stack, server)}`,
-  );
+  const upstreams = stack.servers.map((server) => addressInStack(stack, server));
   // `places` are the Redis servers that were taken out of the plan, and `nodes` those that stay.
   // The callback redirects each link that led to the Redis with the index `place`.
   const { places, nodes, namespaces } = replaceServers(plan, names, (link, place) => ({
@@ -33,6 +29,7 @@ export const useStack = (plan: ClusterPlan, stack: Stack): ClusterPlan => {
       role: 'other', // its protocol is unknown
       processControls: false, // our library for clock and disk faults is not loaded into it
       stack,
+      stackService: name,
     }),
   );
   const forwards = servers.map(({ name, namespace, port }, place) => ({

@@ -131,6 +131,9 @@ export class DockerRuntime implements Runtime {
   /** Aborts the remaining creations when the run ends. */
   readonly #ended = new AbortController();
   #stack: RunningStack | undefined;
+  #stackStart: Promise<void> | undefined;
+  /** For each node that comes from the stack, the name of its service. */
+  readonly #stackServices = new Map<string, string>();
   application: RunningApplication | undefined;
   #disposed = false;
 
@@ -232,8 +235,14 @@ export class DockerRuntime implements Runtime {
 
   async startNodes(nodes: readonly NodePlan[], signal: AbortSignal): Promise<void> {
     const stackNode = nodes.find(({ stack }) => stack);
-    // One call starts the whole stack, with all its servers.
-    if (stackNode?.stack) await this.#startStack(stackNode.stack, stackNode, signal);
+    for (const { name, stackService } of nodes) {
+      if (stackService !== undefined) this.#stackServices.set(name, stackService);
+    }
+    // The first of its nodes starts the whole stack, with all its servers.
+    if (stackNode?.stack) {
+      this.#stackStart ??= this.#startStack(stackNode.stack, stackNode, signal);
+      await this.#stackStart;
+    }
     await Promise.all(
       nodes
         .filter(({ stack }) => !stack)
@@ -327,8 +336,10 @@ export class DockerRuntime implements Runtime {
     return stack && { run: () => stack.setUpAgain(), limit: stack.readyLimit };
   }
 
-  #stackOf(node: string): RunningStack | undefined {
-    return this.#stack?.services.includes(node) ? this.#stack : undefined;
+  /** Undefined unless the node is a service of the user's stack. */
+  #inStack(node: string): { stack: RunningStack; service: string } | undefined {
+    const service = this.#stackServices.get(node);
+    return this.#stack && service !== undefined ? { stack: this.#stack, service } : undefined;
   }
 
   async #createMember(
@@ -402,8 +413,12 @@ export class DockerRuntime implements Runtime {
     return namespace;
   }
 
+  #findMember(node: string): Container | undefined {
+    return this.#members.get(this.#stackServices.get(node) ?? node);
+  }
+
   #member(name: string): Container {
-    const container = this.#members.get(name);
+    const container = this.#findMember(name);
     if (!container) throw new InfrastructureError(`no such server: ${name}`);
     return container;
   }
@@ -428,7 +443,8 @@ export class DockerRuntime implements Runtime {
   }
 
   async ipAddressOf(node: string): Promise<string | undefined> {
-    return this.#stackOf(node)?.ipAddressOf(node);
+    const found = this.#inStack(node);
+    return found?.stack.ipAddressOf(found.service);
   }
 
   async kill(node: string, signal: 'SIGKILL' | 'SIGTERM' = 'SIGKILL'): Promise<void> {
@@ -461,7 +477,7 @@ export class DockerRuntime implements Runtime {
     // every server of a stack, where a health check may add a process at any time.
     const needsFreezer =
       how === 'stop' &&
-      (this.#stackOf(node) !== undefined ||
+      (this.#inStack(node) !== undefined ||
         (await hasSeveralProcesses(container, node, await this.#psColumnsOfEngine())));
     if (needsFreezer) this.#frozen.add(node);
     if (needsFreezer || how === 'freeze') {
@@ -536,18 +552,21 @@ export class DockerRuntime implements Runtime {
    * they find `KEPT_FILE` empty.
    */
   emptyDisk(node: string): Promise<void> {
-    return this.#stackOf(node)?.emptyDisk(node) ?? this.writeFile(node, KEPT_FILE, Buffer.alloc(0));
+    const found = this.#inStack(node);
+    return (
+      found?.stack.emptyDisk(found.service) ?? this.writeFile(node, KEPT_FILE, Buffer.alloc(0))
+    );
   }
 
   async start(node: string): Promise<void> {
     this.#failIfDisposed(`starting ${node}`);
-    const stack = this.#stackOf(node);
-    if (stack) return stack.start(node);
+    const found = this.#inStack(node);
+    if (found) return found.stack.start(found.service);
     await call(`starting ${node}`, (abortSignal) => this.#member(node).start({ abortSignal }));
   }
 
   async state(node: string): Promise<ProcessState> {
-    const container = this.#members.get(node);
+    const container = this.#findMember(node);
     if (!container) return 'absent';
     return processState(container, node, await this.#psColumnsOfEngine());
   }

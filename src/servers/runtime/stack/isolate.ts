@@ -11,7 +11,7 @@ import { hasOpenNetwork } from './check-isolable.ts';
 import { type Copy, isolateMounts, namedVolumesIn } from './mounts.ts';
 import { hostNamesOf, imageOf, type Mount, type Service } from './project.ts';
 import { isCopiedKey, NETWORK_KEYS } from './service-keys.ts';
-import { type Stack, servicesOf } from './stack.ts';
+import { portOf, type Stack, type StackServer, servicesOf } from './stack.ts';
 
 export interface IsolateOptions {
   /** The name of the run, and of its ordinary network, which has a way out. */
@@ -40,6 +40,9 @@ export interface IsolatedStack {
 
 /** The service that owns a server's network namespace. */
 export const namespaceOwnerOf = (server: string): string => `${server}-netns`;
+/** The `host:port` of a server within Docker. The host is the owner of its network namespace. */
+export const addressInStack = (stack: Stack, server: StackServer): string =>
+  `${namespaceOwnerOf(server.name)}:${portOf(stack, server)}`;
 export const containerName = (run: string, service: string): string => `${run}-${service}-1`;
 /** The network of the stack's services, which has no way out. */
 export const closedNetworkOf = (run: string): string => `${run}-closed`;

@@ -266,7 +266,7 @@ export class PreflightBed implements AsyncDisposable {
     this.doing('servers starting');
     const testbed = await Testbed.open({
       runtime: this.#runtime,
-      servers: withUsersServers(planCluster(compose, requirements), deployment),
+      servers: withUsersServers(planCluster(compose, requirements), deployment, on),
       contenders: [FIRST_COPY],
       tap: {
         contenders: [FIRST_COPY, SECOND_COPY],

@@ -42,11 +42,13 @@ interface Route {
 
 /** Each server gets a loopback address of its own, since two of them may have the same port. */
 const routesOf = (stack: Stack, { servers, sharedPorts }: InstanceOptions): Route[] => [
-  ...stack.servers.map((server, index) => ({
-    inside: { host: `127.0.1.${index + 1}`, port: portOf(stack, server) },
-    outside: servers.get(server.name) as Address,
-    hostNames: server.hostNames,
-  })),
+  ...stack.servers
+    .filter(({ name }) => servers.has(name))
+    .map((server, index) => ({
+      inside: { host: `127.0.1.${index + 1}`, port: portOf(stack, server) },
+      outside: servers.get(server.name) as Address,
+      hostNames: server.hostNames,
+    })),
   ...sharedPorts.map((port) => ({
     inside: { host: LOCALHOST, port },
     outside: { host: LOCALHOST, port },

@@ -7,6 +7,7 @@
 import type { ContainerCreateOptions } from 'dockerode';
 import { UsageError } from '../../../../model/errors.ts';
 import { list } from '../../../../model/phrases.ts';
+import type { Address } from '../../../../model/topology.ts';
 import type {
   Application,
   CommandContext,
@@ -15,7 +16,7 @@ import type {
   ServiceCommand,
 } from '../../application.ts';
 import { closedNetworkOf } from '../../stack/isolate.ts';
-import { type Stack, tcpPortsIn } from '../../stack/stack.ts';
+import { portOf, type Stack, tcpPortsIn } from '../../stack/stack.ts';
 import type { RunningStack } from '../running-stack.ts';
 import type { EngineAccess } from './engine-access.ts';
 import { Instance } from './instance.ts';
@@ -50,6 +51,11 @@ export class RunningApplication implements Application, Disposable {
     this.#engine = engine;
     this.#stack = stack;
     this.#services = services;
+  }
+
+  get servers(): Address[] {
+    const stack = this.#stack;
+    return stack.servers.map((server) => ({ host: server.name, port: portOf(stack, server) }));
   }
 
   #templateOf(service: string): Promise<ServiceTemplate> {

@@ -7,7 +7,8 @@
 import { checkFault } from '../../../../faults/catalogue.ts';
 import { needsMinority, nodeNamesIn } from '../../../../faults/target.ts';
 import { plural } from '../../../../model/phrases.ts';
-import { type FaultSpec, faultsOf } from '../../../../model/scenario.ts';
+import { runsInContainers } from '../../../../model/roles.ts';
+import { type FaultSpec, faultsOf, type Story } from '../../../../model/scenario.ts';
 import { nodesNamedIn } from '../../../../run/planning/story-steps.ts';
 import { forServerCount } from '../for-server-count.ts';
 import type { Rule } from './rule.ts';
@@ -64,12 +65,26 @@ export const possibleWithServerCount: Rule = ({ story, lock, topology, externalS
   return undefined;
 };
 
+/** Only a server of ours has our command line, our files, and the library that moves its clock. */
+const needsOurServer = (story: Story): boolean => {
+  const { independent: _, ...settings } = story.servers ?? {};
+  const usesOurs = (spec: FaultSpec): boolean =>
+    checkFault(spec).needs.processControls || (spec.kind === 'kill' && spec.lose !== undefined);
+  return Object.keys(settings).length > 0 || faultsOf(story).some(usesOurs);
+};
+
 /**
  * A story may need several servers, to kill each in turn. Or it may need to disturb the network of
  * one contender alone, which takes links (proxies) that only this contender uses.
  */
-export const possibleOnUsersServers: Rule = ({ story, lock }) => {
+export const possibleOnUsersServers: Rule = ({ story, lock, topology }) => {
   const { serverNames = [], sharesLinks } = lock.customLock?.traits ?? {};
+  const isInStack = lock.customLock && runsInContainers(lock.customLock.source);
+  if (isInStack && topology !== 'other' && needsOurServer(story)) {
+    return {
+      why: 'changes the settings, the clock or the disk of the server, and yours stays as your compose file has it',
+    };
+  }
   if (story.inTurn && serverNames.length < 2) {
     return {
       why: `needs several servers of your own, and there is ${serverNames.length === 0 ? 'none' : 'only one'}`,
