@@ -89,7 +89,13 @@ const begin = z.object({
     .optional(),
   infra: z.string(),
   seed: z.string(),
-  asked: z.object({ question: z.enum(QUESTION_IDS), mild: z.literal(true).optional() }).optional(),
+  asked: z
+    .object({
+      question: z.enum(QUESTION_IDS),
+      mild: z.literal(true).optional(),
+      worker: z.string().optional(),
+    })
+    .optional(),
   keys: z.array(z.string()),
   otherKeys: z.array(z.string()).optional(),
   contract: contractSchema.optional(),
@@ -120,7 +126,11 @@ const begin = z.object({
     .optional(),
   foundLock: foundLockSchema.optional(),
   data: z
-    .object({ trials: z.literal(true).optional(), isApart: z.literal(true).optional() })
+    .object({
+      trials: z.literal(true).optional(),
+      isApart: z.literal(true).optional(),
+      roles: z.array(z.string()).optional(),
+    })
     .optional(),
   unwatched: z.literal(true).optional(),
   allGaps: z.literal(true).optional(),
@@ -298,7 +308,9 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     fault: oneOf(...DATA_FAULT_NAMES),
     request: optional(count),
     first: optional(text),
+    home: optional(text),
     rival: text,
+    job: optional(fields({ doneAfter: optional(number), storedIn: optional(list(text)) })),
     from: number,
     releasedAt: number,
     barrier: optional(text),

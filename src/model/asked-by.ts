@@ -207,7 +207,8 @@ export const askedBy = (story: Story, topology: TopologyKind): Asked | undefined
     dataTrial && dataTrial.fault !== 'learn' && more.length === 0
       ? DATA_FAULTS[dataTrial.fault]
       : [];
-  if (dataQuestion) return { question: dataQuestion, mild: true };
+  const worker = dataTrial?.at?.worker;
+  if (dataQuestion) return { question: dataQuestion, mild: true, ...(worker && { worker }) };
   // Random faults and trials are series of unrelated faults.
   if (story.random || hasTrials(story)) return undefined;
   if (faultsOf(story).length === 0) {

@@ -26,6 +26,8 @@ const request = z.strictObject({
   isLocked: flag,
   isFirstOnly: flag,
   touches: names.optional(),
+  worker: z.string().optional(),
+  isQueue: flag,
 });
 
 export const dataTrialSchema = z.strictObject({
@@ -36,6 +38,7 @@ export const dataTrialSchema = z.strictObject({
   patience: time.optional(),
   repairTime: time.optional(),
   holdsFor: time.optional(),
+  jobDeadline: time.optional(),
   rounds: z.number().int().min(1).optional(),
   inTurn: z.array(z.string()).optional(),
   sides: z.array(side).optional(),
@@ -54,6 +57,9 @@ const profileOfOneRequest = z.object({
   gap: time,
   duration: time.optional(),
   isAsync: z.boolean(),
+  isAsyncInWorkers: flag,
+  queues: names.optional(),
+  deafRoles: z.record(z.string(), z.string()).optional(),
   restores: z.boolean(),
   remembered: z.array(z.string()).optional(),
   loop: request.optional(),

@@ -7,7 +7,8 @@
  * *invariants*: conditions that the data must always meet, such as "the stock is not negative". The
  * *serial check* needs no such condition, and asks whether the calls have ended as they do one
  * after the other. A *copy* is an instance of the application. A *self-driven* application needs no
- * `--request` or `--load`, because it works in a loop of its own.
+ * `--request` or `--load`, because it works in a loop of its own. If the application has *workers*
+ * (see workers.ts), a call includes the job that it enqueues.
  */
 
 import type { Pair, Side } from './app-request.ts';
@@ -40,12 +41,17 @@ export const DATA_FAULTS = {
   restart: ['server-restart'],
   'clock-jump': ['clock-jump'],
   failover: ['failover'],
+  deploy: ['deploy'],
 } as const satisfies Readonly<Record<string, readonly QuestionId[]>>;
 export type DataFault = keyof typeof DATA_FAULTS;
 export const DATA_FAULT_NAMES = Object.keys(DATA_FAULTS) as DataFault[];
 
 export const isServerFault = (fault: string): boolean =>
   fault === 'restart' || fault === 'clock-jump' || fault === 'failover';
+
+/** These faults end a call or a job early, and need no second call at the same time. */
+export const interruptsCall = (fault: string): boolean =>
+  fault === 'kill' || fault === 'lost-reply' || fault === 'deploy';
 
 /**
  * What a request does in its call, which decides the trials that it gets.
@@ -105,6 +111,10 @@ export interface CallRequest {
   readonly isFirstOnly?: true;
   /** The tables and key patterns that it names. Absent if it names none. */
   readonly touches?: readonly string[];
+  /** The role whose instances send it as a part of the call's job. Absent if web sends it. */
+  readonly worker?: string;
+  /** It is a command with which that worker manages its queue, such as an acknowledgement. */
+  readonly isQueue?: true;
 }
 
 /** The part of a trial that is about the data. */
@@ -129,6 +139,11 @@ export interface DataTrial {
   readonly repairTime?: Millis;
   /** The request is held back for this long, even if nothing keeps the rival out. */
   readonly holdsFor?: Millis;
+  /**
+   * The fault hits a worker, and there is no rival. The trial waits up to this long for the job to
+   * be done again.
+   */
+  readonly jobDeadline?: Millis;
   /** The trial is played this often, or until an invariant fails. Default: once. */
   readonly rounds?: number;
   /** The trial is a control: these instances each make a call, one after the other. */
@@ -178,6 +193,12 @@ export interface CallProfile {
   readonly duration?: Millis;
   /** The work goes on after the reply, perhaps in another copy. */
   readonly isAsync: boolean;
+  /** Only workers do that work, so the other web instance has no part in a call. */
+  readonly isAsyncInWorkers?: true;
+  /** The tables and key patterns in which jobs wait, or are kept until they are done. */
+  readonly queues?: readonly string[];
+  /** The roles that ignore SIGTERM, each with the reason as a clause. */
+  readonly deafRoles?: Readonly<Record<string, string>>;
   /** The data can be restored under running copies. Otherwise each trial needs fresh servers. */
   readonly restores: boolean;
   /**
@@ -253,6 +274,14 @@ export interface CallLine {
 export const KEPT_OUT = ['blocked', 'refused', 'silent'] as const;
 export type KeptOut = (typeof KEPT_OUT)[number];
 
+/** What became of a job after a fault had hit its worker. It is empty if the job left no trace. */
+export interface JobFate {
+  /** A worker acknowledged it this long after the query was held back. */
+  readonly doneAfter?: Millis;
+  /** None did in time, and these keys, tables or servers may still have it. */
+  readonly storedIn?: readonly string[];
+}
+
 /** Written when both calls of a trial have ended. */
 export interface RaceLine extends Pick<DataTrial, 'pair' | 'heldSide'> {
   readonly type: 'race';
@@ -264,7 +293,11 @@ export interface RaceLine extends Pick<DataTrial, 'pair' | 'heldSide'> {
   readonly beforeCommit?: true;
   /** The instance that made the first call. Older versions leave it to the held request. */
   readonly first?: string;
+  /** If `first` is a worker, this is the web instance that got the first call. */
+  readonly home?: string;
   readonly rival: string;
+  /** Present if the trial has waited for the job of the first call, and had no rival. */
+  readonly job?: JobFate;
   /** When the first call began, and when its request was let go. */
   readonly from: Nanos;
   readonly releasedAt: Nanos;

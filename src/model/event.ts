@@ -132,9 +132,13 @@ export interface Begin {
   readonly foundLock?: FoundLock;
   /**
    * The run checks the user's invariants. `trials`: it tests the data, and records no holds.
-   * `isApart`: the data has a server of its own.
+   * `isApart`: the data has a server of its own. `roles`: the names of the application's roles.
    */
-  readonly data?: { readonly trials?: true; readonly isApart?: true };
+  readonly data?: {
+    readonly trials?: true;
+    readonly isApart?: true;
+    readonly roles?: readonly string[];
+  };
   /**
    * No key on the servers is named after its holds. Otherwise `observed` lines show the lock of
    * each open hold.

@@ -652,6 +652,20 @@ export const BREACHES = {
       'Make its writes in one transaction, or record the work first so that a retry can finish it once. If a repair only needs longer, raise --settle.',
     endsLock: false,
   },
+  'data:lost-job': {
+    duty: 'keep the data right',
+    title: 'A job is lost when its worker dies',
+    advice:
+      'Keep the job on the server from the moment it is fetched until its work is done, as BLMOVE with a processing list or a job table does, and requeue the jobs of dead workers. Or let a periodic task enqueue unfinished work again. If that only needs longer, raise --settle.',
+    endsLock: false,
+  },
+  'data:repeated-job': {
+    duty: 'keep the data right',
+    title: 'A job that runs again repeats its writes',
+    advice:
+      "A queue may deliver a job twice, so make the job idempotent. In the same transaction as its writes, store the job's id under a unique index, or change a state with a conditional UPDATE and stop if that changes no row.",
+    endsLock: false,
+  },
   'data:slow-call': {
     duty: 'keep the data right',
     title: 'A call that is held up breaks the data',

@@ -3,6 +3,8 @@
  * their results by them, and asked-by.ts decides which question a test answers.
  */
 
+import { anInstanceOf } from './workers.ts';
+
 /** By their ids, which are stable, and in the order of a report. Each text follows "What if". */
 export const QUESTIONS = {
   'long-work': 'the work outlasts the lease',
@@ -28,6 +30,19 @@ export const QUESTIONS_WITHOUT_LOCK: Readonly<Record<QuestionId, string>> = {
   'holder-cut-off': 'an instance is cut off',
   deploy: 'a deploy stops an instance',
 };
+
+/** The questions that each role of an application answers by itself, without their subject. */
+const QUESTIONS_OF_ROLE: Readonly<Partial<Record<QuestionId, (subject: string) => string>>> = {
+  'holder-dies': (subject) => `${subject} dies`,
+  'holder-paused': (subject) => `${subject} is paused`,
+  'holder-cut-off': (subject) => `${subject} is cut off`,
+  deploy: (subject) => `a deploy stops ${subject}`,
+};
+
+/** Such as `a worker dies`. Undefined if the question is not about one instance. */
+export const questionOfRole = (id: QuestionId, role: string): string | undefined =>
+  QUESTIONS_OF_ROLE[id]?.(anInstanceOf(role));
+
 export const QUESTION_IDS = Object.keys(QUESTIONS) as readonly QuestionId[];
 
 /** The question that one run answers. */
@@ -38,4 +53,6 @@ export interface Asked {
    * failure answers the question, but a pass does not.
    */
   readonly mild?: true;
+  /** The role of the worker that the fault hits. Absent for any other instance. */
+  readonly worker?: string;
 }

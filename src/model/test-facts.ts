@@ -9,6 +9,7 @@
  * the data must always meet.
  */
 
+import { isServerFault } from './data.ts';
 import { list } from './phrases.ts';
 
 /**
@@ -64,6 +65,11 @@ export interface DataFaultFacts {
    * failed to prepare it, `trials` has the planned number, and all of them lack an answer.
    */
   readonly skipped?: string;
+  /**
+   * A trial has ended while its job was still waiting to be done again, so the fault has no answer.
+   * This says where the job was stored. That trial is not among `trials`.
+   */
+  readonly unfinishedJob?: string;
 }
 
 /**
@@ -99,6 +105,41 @@ export const joinedFaults = (
       return [fault, other ? joinedFault(facts, other) : facts];
     }),
   );
+
+/** The trials that aim at one role of an application. Those of the first role include all races. */
+export interface RoleFacts {
+  readonly name: string;
+  /** Set unless this is the role that gets the requests. */
+  readonly isWorker?: true;
+  readonly faults: DataFacts['faults'];
+}
+
+/**
+ * Adds up the trials of all roles. A fault that was skipped for one role has no answer for the
+ * whole, unless it hits a server, which only needs to be tried where a role has a lock.
+ */
+export const faultsOfAllRoles = (roles: readonly RoleFacts[]): DataFacts['faults'] =>
+  Object.fromEntries(
+    Object.entries(roles.map(({ faults }) => faults).reduce(joinedFaults, {})).map(
+      ([fault, facts]) => {
+        const [skipped] = roles.flatMap(({ faults }) => faults[fault]?.skipped ?? []);
+        const isOpen = skipped !== undefined && !isServerFault(fault) && !facts.isBroken;
+        return [fault, isOpen ? { ...facts, skipped } : facts];
+      },
+    ),
+  );
+
+/** Adds up the roles of two pairs of requests, or of two parts of `--shard`. */
+export const joinedRoles = (
+  first: readonly RoleFacts[],
+  second: readonly RoleFacts[],
+): RoleFacts[] => [
+  ...first.map((role) => ({
+    ...role,
+    faults: joinedFaults(role.faults, second.find(({ name }) => name === role.name)?.faults ?? {}),
+  })),
+  ...second.filter((role) => !first.some(({ name }) => name === role.name)),
+];
 
 /** What the serial check has left out, or could not judge. */
 export interface SerialFacts {
@@ -183,6 +224,8 @@ export interface DataFacts {
   readonly requests: number;
   /** By the name of the fault, such as `race` or `pause`. */
   readonly faults: Readonly<Record<string, DataFaultFacts>>;
+  /** Present if the application has workers. It lacks those that no request gives a job. */
+  readonly roles?: readonly RoleFacts[];
   /** Present with several `--request`s. */
   readonly pairs?: PairFacts;
   /** Present if the serial check is on. */

@@ -8,6 +8,7 @@
  */
 
 import { unescape as unescapeText } from 'node:querystring';
+import { plainName } from '../history/call-effects.ts';
 import { DATA_NODE } from '../model/data.ts';
 import { within } from '../model/deadline.ts';
 import { firstLineOf, InfrastructureError } from '../model/errors.ts';
@@ -163,6 +164,14 @@ export interface SavedData {
   restore(includes?: (name: string) => boolean): Promise<void>;
 }
 
+/** What the servers store at one moment. */
+export interface StoredParts {
+  /** A checksum of each key, and of each table by its name without schema and quotes. */
+  readonly checksums: ReadonlyMap<string, string>;
+  /** The servers whose data could not be read. */
+  readonly unreadServers: readonly string[];
+}
+
 const saveServer = async (server: DataServer): Promise<SavedData> => {
   const restore = await withStore(server, 'saving', (store) => store.save());
   return {
@@ -220,6 +229,23 @@ export class Stores implements AsyncDisposable {
       servers.map((server) => withStore(server, 'reading', (store) => store.fingerprints())),
     );
     return JSON.stringify(fingerprints.map((ofServer) => [...ofServer].sort()));
+  }
+
+  async parts(): Promise<StoredParts> {
+    const checksums = new Map<string, string>();
+    const unreadServers: string[] = [];
+    for (const server of this.#servers) {
+      const parts = await withStore(server, 'reading', (store) => store.fingerprints()).catch(
+        asStoreError,
+      );
+      if (parts instanceof StoreError) unreadServers.push(server.name);
+      for (const [part, checksum] of parts instanceof StoreError ? [] : parts) {
+        // The name of a key begins with the number of its database.
+        const name = isSql(server) ? plainName(part) : part.replace(/^\d+:/, '');
+        checksums.set(name, `${checksums.get(name) ?? ''}${checksum}`);
+      }
+    }
+    return { checksums, unreadServers };
   }
 
   /**

@@ -8,6 +8,7 @@
 import { profilesIn, RACE_FIRST } from '../../model/data.ts';
 import { BypassError, UsageError } from '../../model/errors.ts';
 import { duration } from '../../model/phrases.ts';
+import { rolesOf } from '../../model/roles.ts';
 import { databaseVariables } from '../../servers/data-server.ts';
 import { DataSweep } from '../../workloads/data/sweep/data-sweep.ts';
 import { LiveRun } from '../../workloads/data/sweep/live-run.ts';
@@ -22,6 +23,7 @@ import type { TestContext } from './test-context.ts';
 
 const MOST_WARNINGS = 8;
 const NEEDS_LOAD = 'the test of a lock needs --load';
+const NEEDS_ONE_ROLE = 'the test of a lock runs only one kind of process';
 
 const firstOf = (warnings: readonly string[]): string[] =>
   warnings.length > MOST_WARNINGS + 1
@@ -125,13 +127,15 @@ export const testData = async (
   // noted now, so that a test that runs out of time does not list them as still to do.
   const { load, requests } = service.source.service ?? {};
   const lacksLoad = requests !== undefined && load === undefined && !flags.delivery;
-  if (lacksLoad) skipLock(NEEDS_LOAD);
+  const hasWorkers = rolesOf(service.source).length > 1;
+  if (hasWorkers || lacksLoad) skipLock(hasWorkers ? NEEDS_ONE_ROLE : NEEDS_LOAD);
   await sweep.race();
   // The situations that the planned faults cover, such as a paused holder.
   const asked = await sweep.planFaults();
   if (signal.aborted) return;
 
   const testLockIfUseful = async (): Promise<void> => {
+    if (hasWorkers) return;
     // A race breaks the data without any fault, so the user must fix that first.
     if (sweep.hasRace) return skipLock(RACE_FIRST);
     // `--delivery` asks whether each job of a queue is done, and only scenarios check that.

@@ -21,7 +21,7 @@ import {
 import { hasSucceeded, isSqlWork, useOf } from '../../history/call-requests.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { CallMistake } from './call-mistake.ts';
-import { type Interleaving, isUsual } from './interleaving.ts';
+import { type Interleaving, isUsual, nameOf } from './interleaving.ts';
 
 export interface ConflictEvidence {
   /**
@@ -156,7 +156,8 @@ export const decidingRequests = (
   const otherRead = otherCall.findLast(
     ({ shape, line }) => shape === read.shape && line < otherWrite.line,
   );
-  const whose = calls.isOneInstance ? "the other call's" : `${otherWrite.by}'s`;
+  const whose =
+    otherWrite.by === write.by ? "the other call's" : `${nameOf(otherWrite.by, calls)}'s`;
   // The table may be in a join, which the recorded text of a long query leaves out.
   const isTargetShown = targetOf(read) === conflict.target;
   const shown = [otherRead, otherWrite, effectOf(otherWrite, otherCall), effectOf(write, call)];

@@ -28,6 +28,7 @@ import type {
   CompleteCheckResult,
   Finding,
 } from '../../model/verdict.ts';
+import { workerOf } from '../../model/workers.ts';
 import type { Checker, Handlers } from '../checkers/checker.ts';
 import { inTurnFinding, raceFinding, scenarioFinding } from './data-findings.ts';
 
@@ -257,7 +258,10 @@ export class DataCheck implements Checker {
     const call = this.#calls.findLast(
       ({ step, state }) => step === control?.step && state === 'begins',
     );
-    return control && call ? this.#run.traffic.sentBy(call.copy, call.at, control.at) : [];
+    if (!control || !call) return [];
+    const { begin, traffic } = this.#run;
+    const workers = begin.contenders.filter((name) => workerOf(begin.data?.roles ?? [], name));
+    return [call.copy, ...workers].flatMap((name) => traffic.sentBy(name, call.at, control.at));
   }
 }
 

@@ -11,7 +11,7 @@
  * - `scenarioFinding`: several instances worked while the test injected faults into their lock.
  */
 
-import { isWork } from '../../history/call-requests.ts';
+import { hasSucceeded, isWork, useOf } from '../../history/call-requests.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import { type CallProfile, SERIAL_CHECK } from '../../model/data.ts';
@@ -23,6 +23,7 @@ import { list, span } from '../../model/phrases.ts';
 import { isContenderName } from '../../model/scenario.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { CheckResult, Finding } from '../../model/verdict.ts';
+import { instanceInWords, workerOf } from '../../model/workers.ts';
 import { changeLine } from '../duties/proof.ts';
 import { type DataBreach, diagnosisOf, titleOf } from './diagnosis.ts';
 import { bothCalls, interleavingOf, type Race } from './interleaving.ts';
@@ -81,25 +82,40 @@ const findingFor = (
   };
 };
 
+/** With workers, a proof names each instance by its role, as in `worker-1`. */
+const withRoleNames = (finding: Finding, { begin }: RunState): Finding => {
+  const roles = begin.data?.roles;
+  if (!roles || !finding.breach) return finding;
+  const nameOf = (instance: string): string => instanceInWords(roles, instance);
+  const faultTarget = /^((?:[a-zA-Z]+ )+)(c\d+)\b/;
+  const proof = finding.breach.proof.map((line) => ({
+    ...line,
+    actor: nameOf(line.actor),
+    // The lines of faults have no outcome. That of the user's invariant stays as it is.
+    ...(line.actor === 'test' &&
+      line.outcome === undefined && {
+        text: line.text.replace(faultTarget, (_, verb, instance) => verb + nameOf(instance)),
+      }),
+  }));
+  return { ...finding, breach: { ...finding.breach, proof } };
+};
+
 /** The invariant failed although the calls, which began at `from`, ran one after the other. */
-export const inTurnFinding = (
-  answer: Answer,
-  from: Nanos,
-  { begin, traffic }: RunState,
-): Finding => {
+export const inTurnFinding = (answer: Answer, from: Nanos, run: RunState): Finding => {
+  const { begin, traffic } = run;
+  const isIdlePoll = (request: Exchange): boolean =>
+    workerOf(begin.data?.roles ?? [], request.by) !== undefined &&
+    !hasSucceeded(request) &&
+    (request.listens === true || useOf(request) === 'read');
   const requests = begin.contenders
     .flatMap((copy) => traffic.sentBy(copy, from, answer.at))
-    .filter(isWork);
+    .filter((request) => isWork(request) && !isIdlePoll(request));
   const lines = requestLines(
     requests.toSorted((one, other) => one.line - other.line).slice(0, REQUESTS_SHOWN),
   );
+  const happened = 'The calls ran one after the other, without a fault.';
   return {
-    ...findingFor(
-      'data:in-turn',
-      answer,
-      'The calls ran one after the other, without a fault.',
-      lines,
-    ),
+    ...withRoleNames(findingFor('data:in-turn', answer, happened, lines), run),
     withoutFault: true,
   };
 };
@@ -153,10 +169,8 @@ export const raceFinding = (
     ...faultLines(run, race.from, race.at),
     ...(expiry ? [changeLine(expiry)] : []),
   ];
-  return findingFor(name, answer, happened, lines, {
-    ...(title && { title }),
-    ...(advice && { advice }),
-  });
+  const wording = { ...(title && { title }), ...(advice && { advice }) };
+  return withRoleNames(findingFor(name, answer, happened, lines, wording), run);
 };
 
 /**

@@ -8,11 +8,12 @@
 import { isSqlWork, useOf } from '../../history/call-requests.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Change, Exchange } from '../../history/traffic.ts';
-import type { CallProfile } from '../../model/data.ts';
+import { type CallProfile, interruptsCall } from '../../model/data.ts';
 import { BREACHES, type BreachName } from '../../model/failures.ts';
 import type { CallMistake } from './call-mistake.ts';
 import { type ConflictEvidence, decidingRequests, hasUsualConflict } from './conflict.ts';
-import { bothCalls, type Interleaving, interleavingOf, type Race } from './interleaving.ts';
+import { bothCalls, type Interleaving, interleavingOf, nameOf, type Race } from './interleaving.ts';
+import { doubledJob, jobDiagnosisOf, missingJob } from './job-mistakes.ts';
 import { ignoredRefusal, isSurelyData, lateWrite, mistakeOfLock } from './lock-mistakes.ts';
 import { requestInWords } from './proof-lines.ts';
 import {
@@ -46,10 +47,10 @@ const ADVICE_WITHOUT_SQL =
 
 const haveSameRequest = ({ names }: Race): boolean => names?.[0] === names?.[1];
 
-const rivalCallInWords = (race: Race): string =>
+const rivalCallInWords = (race: Race, calls: Interleaving): string =>
   haveSameRequest(race)
-    ? `${race.rival} made the same call`
-    : `${race.rival} got "${race.names?.[1]}"`;
+    ? `${nameOf(race.rival, calls)} made the same call`
+    : `${nameOf(race.rival, calls)} got "${race.names?.[1]}"`;
 
 /** A key that the first call had created as one does a lock, by SET NX or a script, has expired. */
 const expiryOfLock = ({ releasedAt }: Race, { first }: Interleaving, run: RunState) => {
@@ -79,7 +80,7 @@ const staleHolder = (
   const refused = writesData ? ignoredRefusal(calls, held, late) : undefined;
   return {
     name: 'data:stale-holder',
-    happened: `${held.by} lost its lock at ${requestInWords(held)}, ${rivalCallInWords(race)}, and ${held.by} went on.`,
+    happened: `${nameOf(held.by, calls)} lost its lock at ${requestInWords(held)}, ${rivalCallInWords(race, calls)}, and ${nameOf(held.by, calls)} went on.`,
     remarks: [
       ...(late ? [[late, 'its lock has ended'] as const] : []),
       ...(refused ? [[refused, 'refused, but the call goes on'] as const] : []),
@@ -93,25 +94,24 @@ const staleHolder = (
   };
 };
 
-/** The first call was killed, or lost a reply, and the rival's call was the client's retry. */
-const interruptedCall = (
-  { fault, rival }: Race,
-  calls: Interleaving,
-  held: Exchange,
-): Diagnosis => {
+/** The first call was stopped, or lost a reply, and the rival's call was the client's retry. */
+const interruptedCall = (race: Race, calls: Interleaving, held: Exchange): Diagnosis => {
+  const { fault } = race;
+  const rival = nameOf(race.rival, calls);
   const request = requestInWords(held);
-  if (fault === 'kill') {
+  if (fault !== 'lost-reply') {
+    const how = fault === 'kill' ? 'was killed before' : 'got SIGTERM at';
     return {
       name: 'data:half-done',
-      happened: `${held.by} was killed before ${request}, and ${rival} made the same call.`,
-      ...repeatedOutsideTransaction(calls),
+      happened: `${nameOf(held.by, calls)} ${how} ${request}, and ${rival} made the same call.`,
+      ...(missingJob(race, calls) ?? repeatedOutsideTransaction(calls)),
     };
   }
   const repeat = repeatedWrite(calls);
   return {
     name: repeat ? 'data:lost-reply' : 'data:half-done',
-    happened: `The reply to ${held.by}'s ${request} was lost, and ${rival} made the same call.`,
-    ...repeat,
+    happened: `The reply to ${nameOf(held.by, calls)}'s ${request} was lost, and ${rival} made the same call.`,
+    ...(repeat ? { ...repeat, ...doubledJob(held, calls) } : missingJob(race, calls)),
   };
 };
 
@@ -137,7 +137,7 @@ const delayedCall = (
   }
   if (fault === 'race') return undefined;
 
-  const heldUp = `${held.by} was held up at ${requestInWords(held)}`;
+  const heldUp = `${nameOf(held.by, calls)} was held up at ${requestInWords(held)}`;
   const repeat = repeatedWrite(calls);
   if (repeat) {
     const title = 'A write is repeated when its reply is late';
@@ -154,11 +154,14 @@ const delayedCall = (
   return isRace ? undefined : slowCall;
 };
 
-const raceInWords = (race: Race, { held, isOneInstance }: Interleaving): string => {
-  const { first, rival, names: [name, rivalName] = [] } = race;
+const raceInWords = (race: Race, calls: Interleaving): string => {
+  const { held, isOneInstance } = calls;
+  const [name, rivalName] = race.names ?? [];
+  const first = nameOf(race.first ?? '', calls);
+  const rival = nameOf(race.rival, calls);
   if (!haveSameRequest(race)) {
     return held
-      ? `${rival} got "${rivalName}" while ${held.by} was at ${requestInWords(held)} in "${name}".`
+      ? `${rival} got "${rivalName}" while ${nameOf(held.by, calls)} was at ${requestInWords(held)} in ${race.home ? 'the job of ' : ''}"${name}".`
       : `${first} got "${name}", and ${rival} got "${rivalName}" at the same moment.`;
   }
   if (!held) {
@@ -169,7 +172,7 @@ const raceInWords = (race: Race, { held, isOneInstance }: Interleaving): string 
   const request = requestInWords(held);
   return isOneInstance
     ? `${rival} got the same call again while its ${request} was under way.`
-    : `${rival} made the same call while ${held.by}'s ${request} was under way.`;
+    : `${rival} made the same call while ${nameOf(held.by, calls)}'s ${request} was under way.`;
 };
 
 /** The most specific mistake that the requests of two overlapping calls prove. */
@@ -194,9 +197,8 @@ export const diagnosisOf = (
   evidence: ConflictEvidence,
 ): Diagnosis => {
   const { held } = calls;
-  if (held && (race.fault === 'kill' || race.fault === 'lost-reply')) {
-    return interruptedCall(race, calls, held);
-  }
+  if (held && race.job) return jobDiagnosisOf(race, calls, held);
+  if (held && interruptsCall(race.fault)) return interruptedCall(race, calls, held);
   const delayed = held && !calls.isOneInstance && delayedCall(race, calls, held, run);
   if (delayed) return delayed;
   return {
@@ -206,18 +208,28 @@ export const diagnosisOf = (
   };
 };
 
+const inLowerCase = (title: string): string =>
+  title.replace(/^./, (letter) => letter.toLowerCase());
+
 /**
  * Puts the names of the trial's requests in front of a bug's title, so that each pair of requests
  * is a finding of its own. Undefined if the test has a single `--load`, and the usual title will
  * do.
  */
-export const titleOf = (race: Race, { name, title }: Diagnosis): string | undefined => {
+export const titleOf = (race: Race, diagnosis: Diagnosis): string | undefined => {
+  const { name } = diagnosis;
+  // Web and a worker may have the same bug, and each needs a finding of its own.
+  const isInJob = race.home !== undefined && !race.job && name !== 'data:race';
+  const title = isInJob
+    ? `In a job, ${inLowerCase(diagnosis.title ?? BREACHES[name].title)}`
+    : diagnosis.title;
   if (!race.names) return title;
   const [held, rival] = race.names;
   const isSelf = haveSameRequest(race);
-  const mistake = (title ?? BREACHES[name].title).replace(/^./, (letter) => letter.toLowerCase());
+  const mistake = inLowerCase(title ?? BREACHES[name].title);
   if (name !== 'data:race') return `${isSelf ? held : `${held} beside ${rival}`}: ${mistake}`;
-  const pair = `${rival} races with ${isSelf ? 'itself' : held}`;
+  const opponent = isSelf ? 'itself' : `${race.home ? 'the job of ' : ''}${held}`;
+  const pair = `${isSelf && race.home ? 'The job of ' : ''}${rival} races with ${opponent}`;
   return title === undefined ? pair : `${pair}: ${mistake}`;
 };
 

@@ -6,12 +6,14 @@
  */
 
 import { backgroundBeside, withoutBackground } from '../../history/background.ts';
-import { isWork, missingFrom } from '../../history/call-requests.ts';
+import { hasSucceeded, isWork, missingFrom } from '../../history/call-requests.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import { type CallProfile, profilesOfTrial, type RaceLine } from '../../model/data.ts';
 import { grouped } from '../../model/grouped.ts';
 import type { Nanos } from '../../model/time.ts';
+import { instanceInWords, workerOf } from '../../model/workers.ts';
+import { jobsOfCalls } from './jobs-of-calls.ts';
 
 /** The record of a trial, with the time `at` which both of its calls had ended. */
 export type Race = RaceLine & { readonly at: Nanos };
@@ -28,7 +30,15 @@ export interface Interleaving {
    * versions.
    */
   readonly usual: readonly string[];
+  /** The profile of the first call, if the history has it. */
+  readonly profile?: CallProfile | undefined;
+  /** The application's roles. Absent for a single command. */
+  readonly roles?: readonly string[] | undefined;
 }
+
+/** The name of an instance that users read, such as `c1` or `worker-2`. */
+export const nameOf = (instance: string, { roles = [] }: Pick<Interleaving, 'roles'>): string =>
+  instanceInWords(roles, instance);
 
 /** Both calls went to one instance, and the rival came and went while the first was held back. */
 const splitByTime = (
@@ -71,7 +81,7 @@ const dealInTurn = (
  */
 export const interleavingOf = (
   race: Race,
-  { traffic }: RunState,
+  { traffic, begin }: RunState,
   profile: CallProfile | undefined,
 ): Interleaving => {
   const profiles = profile && profilesOfTrial(profile, race);
@@ -83,7 +93,8 @@ export const interleavingOf = (
       requests: [...profiles.held.requests, ...profiles.rival.requests],
     });
   const held = traffic.exchange(race.request);
-  const firstInstance = race.first ?? held?.by ?? '';
+  const roles = begin.data?.roles ?? [];
+  const firstInstance = race.home ?? race.first ?? held?.by ?? '';
   // A request is selected by the time of its reply. In an application that works in a loop, the
   // first request of a call was already sent when the previous call ended.
   const requestsOf = (instance: string, since: Nanos): Exchange[] => {
@@ -91,31 +102,52 @@ export const interleavingOf = (
       reply !== undefined && reply.at >= since && reply.at <= race.at;
     const sent = traffic
       .sentBy(instance, 0, race.at)
-      .filter((request) => request === held || (isWork(request) && isInTime(request)));
+      .filter((request) => request === held || (isWork(request) && isInTime(request)))
+      // A worker's wait for a job has no part in a call until it brings one.
+      .filter(
+        (request) => !(workerOf(roles, instance) && request.listens && !hasSucceeded(request)),
+      );
     const kept = new Set(withoutBackground(sent, background));
     return sent.filter((request) => request === held || kept.has(request));
   };
-  const ofFirst = requestsOf(firstInstance, race.from);
-  const facts = { held, usual: [...usual.first, ...missingFrom(usual.first, usual.rival)] };
-  if (firstInstance === race.rival) {
-    const hasRivalFinished = held && race.keptOut === undefined;
-    const calls = hasRivalFinished
-      ? splitByTime(ofFirst, held, race.releasedAt)
-      : dealInTurn(ofFirst, usual);
-    return { ...facts, ...calls, isOneInstance: true };
-  }
+  const isOneInstance = firstInstance === race.rival && !race.job;
+  const inWeb = (): Pick<Interleaving, 'first' | 'rival'> => {
+    const ofFirst = requestsOf(firstInstance, race.from);
+    if (race.job) return { first: ofFirst, rival: [] };
+    if (isOneInstance) {
+      const hasRivalFinished = held && race.keptOut === undefined;
+      return hasRivalFinished
+        ? splitByTime(ofFirst, held, race.releasedAt)
+        : dealInTurn(ofFirst, usual);
+    }
+    return {
+      // If the instance was killed, its call ended with the held request.
+      first: ofFirst.filter(({ line }) => race.fault !== 'kill' || line <= (held?.line ?? 0)),
+      rival: requestsOf(race.rival, held?.at ?? race.from),
+    };
+  };
+  const web = inWeb();
+  const ofWorkers = begin.contenders
+    .filter((instance) => workerOf(roles, instance))
+    .flatMap((instance) => requestsOf(instance, race.from));
+  const jobs = jobsOfCalls(ofWorkers, race, held);
   return {
-    ...facts,
-    // If the instance was killed, its call ended with the held request.
-    first: ofFirst.filter(({ line }) => race.fault !== 'kill' || line <= (held?.line ?? 0)),
-    rival: requestsOf(race.rival, held?.at ?? race.from),
-    isOneInstance: false,
+    first: inOrder([...web.first, ...jobs.first]),
+    rival: inOrder([...web.rival, ...jobs.rival]),
+    held,
+    isOneInstance,
+    usual: [...usual.first, ...missingFrom(usual.first, usual.rival)],
+    profile: profiles?.held,
+    roles,
   };
 };
 
+const inOrder = (requests: readonly Exchange[]): Exchange[] =>
+  requests.toSorted((one, other) => one.line - other.line);
+
 /** The requests of both calls, in the order in which they were sent. */
 export const bothCalls = ({ first, rival }: Interleaving): Exchange[] =>
-  [...first, ...rival].toSorted((one, other) => one.line - other.line);
+  inOrder([...first, ...rival]);
 
 /** Whether a usual call sends a request of this shape. */
 export const isUsual = (request: Exchange, { usual }: Interleaving): boolean =>

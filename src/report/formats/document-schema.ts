@@ -34,6 +34,27 @@ const sentences = z.array(z.string());
 const texts = z.record(z.string(), z.string());
 const names = (description: string) => z.array(z.string()).readonly().describe(description);
 
+const dataFaults = z.record(
+  z.string(),
+  z.object({
+    trials: count,
+    held: count.describe('the trials after which every invariant held'),
+    warned: z.exactOptional(
+      count.describe('those of them in which the serial check gave a warning'),
+    ),
+    isBroken: z.exactOptional(
+      z.literal(true).describe('a trial has broken an invariant, and again in its repeat'),
+    ),
+    left: z.exactOptional(
+      count.describe('the trials without an answer; present only if trials went on after a bug'),
+    ),
+    skipped: z.exactOptional(z.string().describe('why this fault was not tried')),
+    unfinishedJob: z.exactOptional(
+      z.string().describe('why it has no answer: a job was still waiting to be done again'),
+    ),
+  }),
+);
+
 /**
  * What the command `test` records in addition to its runs. `last.json` stores it too. Here a trial
  * is one fault at one request. The `sweep` makes such trials at each request of the lock, and those
@@ -54,24 +75,17 @@ export const testFactsSchema = z.object({
         requests: count.describe(
           'the requests of one call; 0 if the invariants were only asked after each scenario',
         ),
-        faults: z.record(
-          z.string(),
-          z.object({
-            trials: count,
-            held: count.describe('the trials after which every invariant held'),
-            warned: z.exactOptional(
-              count.describe('those of them in which the serial check gave a warning'),
-            ),
-            isBroken: z.exactOptional(
-              z.literal(true).describe('a trial has broken an invariant, and again in its repeat'),
-            ),
-            left: z.exactOptional(
-              count.describe(
-                'the trials without an answer; present only if trials went on after a bug',
-              ),
-            ),
-            skipped: z.exactOptional(z.string().describe('why this fault was not tried')),
-          }),
+        faults: dataFaults,
+        roles: z.exactOptional(
+          z
+            .array(
+              z.object({
+                name: z.string(),
+                isWorker: z.exactOptional(z.literal(true)),
+                faults: dataFaults,
+              }),
+            )
+            .describe('the trials that aim at each role; present if the application has workers'),
         ),
         pairs: z.exactOptional(
           z
@@ -275,6 +289,7 @@ const asked = z
     mild: z.exactOptional(
       z.literal(true).describe('its fault is a mild form, so a pass does not answer the question'),
     ),
+    worker: z.exactOptional(z.string().describe('the role of the worker that its fault hits')),
   })
   .describe('the question that the scenario asks');
 
@@ -417,6 +432,18 @@ const answer = z.looseObject({
   text: z.string().describe('the answer for people, with the reason if it was not tested'),
   runs: z.array(count).describe('indexes into runs, from 0'),
   skipped: z.array(z.string()).describe('its scenarios that were skipped'),
+  roles: z.exactOptional(
+    z
+      .array(
+        z.looseObject({
+          role: z.string(),
+          question: z.string(),
+          outcome: nameOf<AnswerOutcome>('as above'),
+          text: z.string(),
+        }),
+      )
+      .describe('the answer for each role of an application with workers'),
+  ),
 });
 
 const skip = z.looseObject({

@@ -14,7 +14,7 @@ import { type Totals, totalsOf } from '../outcome/totals.ts';
 import { asTrials, type TrialSummary } from '../outcome/trials.ts';
 import type { Runs } from '../report.ts';
 import { partsInWords } from '../scorecard/answer-parts.ts';
-import { type AnswerOutcome, answersOf } from '../scorecard/answers.ts';
+import { type Answer, type AnswerOutcome, answersOf } from '../scorecard/answers.ts';
 import { scenariosOf } from '../scorecard/entries.ts';
 import type { GroupName } from '../scorecard/groups.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
@@ -90,7 +90,18 @@ export interface QuestionEntry {
   readonly runs: readonly number[];
   /** The scenarios for this question that were not run. */
   readonly skipped: readonly string[];
+  /** The answer for each role of an application with workers, if it is about one instance. */
+  readonly roles?: readonly ({ readonly role: string } & Pick<
+    QuestionEntry,
+    'question' | 'outcome' | 'text'
+  >)[];
 }
+
+const wordsOf = ({ question, outcome, label, parts }: Answer) => ({
+  question,
+  outcome,
+  text: `${label}: ${partsInWords(parts)}`,
+});
 
 /** The answers for each of the user's own locks. Built-in locks get none. */
 const questionsOf = ({ runs, skipped, failure, test }: Omit<Runs, 'version'>): QuestionEntry[] => {
@@ -111,9 +122,12 @@ const questionsOf = ({ runs, skipped, failure, test }: Omit<Runs, 'version'>): Q
       question: answer.question,
       outcome: answer.outcome,
       ...(answer.isAccepted && { accepted: true }),
-      text: `${answer.label}: ${partsInWords(answer.parts)}`,
+      text: wordsOf(answer).text,
       runs: answer.runs.map(({ index }) => index),
       skipped: answer.skipped.map(({ scenario }) => scenario),
+      ...(answer.ofRoles && {
+        roles: answer.ofRoles.map((ofRole) => ({ role: ofRole.role, ...wordsOf(ofRole) })),
+      }),
     }));
   });
 };

@@ -12,8 +12,10 @@ import type { Shard, SharedRun } from '../../model/shard.ts';
 import {
   DATA_PREFIX,
   type DataFacts,
+  faultsOfAllRoles,
   joinedFaults,
   joinedPairs,
+  joinedRoles,
   joinedSerialFacts,
   SWEEP_PREFIX,
   type TestFacts,
@@ -154,10 +156,12 @@ const joinSweeps = (first: TestFacts['sweep'], second: TestFacts['sweep']): Test
 const joinData = (first: DataFacts, second: DataFacts): DataFacts => {
   const warnings = [...new Set([...(first.warnings ?? []), ...(second.warnings ?? [])])];
   const seenOnce = [...(first.seenOnce ?? []), ...(second.seenOnce ?? [])];
+  const roles = first.roles && joinedRoles(first.roles, second.roles ?? []);
   return {
     ...second,
     ...first,
-    faults: joinedFaults(first.faults, second.faults),
+    faults: roles ? faultsOfAllRoles(roles) : joinedFaults(first.faults, second.faults),
+    ...(roles && { roles }),
     ...(first.pairs && second.pairs && { pairs: joinedPairs(first.pairs, second.pairs) }),
     ...(first.serial && { serial: joinedSerialFacts(first.serial, second.serial) }),
     ...(warnings.length > 0 && { warnings }),

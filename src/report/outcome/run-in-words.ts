@@ -6,7 +6,7 @@
 
 import { relative } from 'node:path';
 import { decisiveOverlap } from '../../judge/verdict/decisive-overlap.ts';
-import { QUESTIONS } from '../../model/question.ts';
+import { QUESTIONS, questionOfRole } from '../../model/question.ts';
 import { shellWords } from '../../model/shell-words.ts';
 import { DATA_PREFIX, SWEEP_PREFIX, type TestFacts } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
@@ -30,7 +30,8 @@ export const titleOf = ({
  */
 export const runNameOf = ({ scenario, asked }: Pick<RunResult, 'scenario' | 'asked'>): string => {
   if (!scenario.startsWith(SWEEP_PREFIX) && !scenario.startsWith(DATA_PREFIX)) return scenario;
-  if (asked) return `a run where ${QUESTIONS[asked.question]}`;
+  const ofWorker = asked?.worker && questionOfRole(asked.question, asked.worker);
+  if (asked) return `a run where ${ofWorker ?? QUESTIONS[asked.question]}`;
   return scenario.startsWith(DATA_PREFIX)
     ? 'a run with two calls at once'
     : "a run that probes the lock's requests";

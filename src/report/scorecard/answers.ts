@@ -18,6 +18,7 @@ import {
   QUESTIONS,
   QUESTIONS_WITHOUT_LOCK,
   type QuestionId,
+  questionOfRole,
 } from '../../model/question.ts';
 import type { DataFacts, DataFaultFacts } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
@@ -68,10 +69,16 @@ export interface Answer extends QuestionRuns {
   readonly effect: string;
   /** The evidence, with the names of the scenarios. */
   readonly parts: readonly AnswerPart[];
+  /** The answer for each role of an application with workers. A table shows these in its place. */
+  readonly ofRoles?: readonly (Answer & { readonly role: string })[];
 }
 
+/** The rows that a table has for these answers. */
+export const rowsOfAnswers = (answers: readonly Answer[]): Answer[] =>
+  answers.flatMap((answer) => answer.ofRoles ?? answer);
+
 /** An answer without its question and its evidence. */
-type Conclusion = Omit<Answer, keyof QuestionRuns | 'question'>;
+type Conclusion = Omit<Answer, keyof QuestionRuns | 'question' | 'ofRoles'>;
 
 /** Whether the run's failure was expected, or accepted by the user. */
 const isExcused = (result: RunResult): boolean =>
@@ -295,6 +302,20 @@ const answerFromData = (
   return { ...NOT_TESTED, ...saying(trials ? whyDataIsOpen(data, id) : data.withoutLock) };
 };
 
+/** Answers a question about one instance for each role, from the trials and runs that aim at it. */
+const answersOfRoles = (id: QuestionId, results: CommandResults): Pick<Answer, 'ofRoles'> => {
+  const { data, skipped } = results;
+  const ofRoles = (data?.roles ?? []).flatMap(({ name, isWorker, faults }) => {
+    const question = questionOfRole(id, name);
+    if (!data || question === undefined) return [];
+    const worker = isWorker && name;
+    const runs = results.runs.filter(({ result }) => result.asked?.worker === worker);
+    const own = { ...results, runs, data: { ...data, faults: { ...data.faults, ...faults } } };
+    return { ...answerTo(id, own, indexEvidence(runs, skipped)), question, role: name };
+  });
+  return ofRoles.length > 0 ? { ofRoles } : {};
+};
+
 /**
  * @returns an answer for each question, a row for two calls at once if the data was tested that
  *   way, and a row for the runs that belong to no question
@@ -308,7 +329,10 @@ export const answersOf = (
 } => {
   const { runs, skipped, data } = results;
   const index = indexEvidence(runs, skipped);
-  const answers = QUESTION_IDS.map((id) => answerTo(id, results, index));
+  const answers = QUESTION_IDS.map((id) => ({
+    ...answerTo(id, results, index),
+    ...answersOfRoles(id, results),
+  }));
   const withoutQuestion = index.evidenceOf(undefined);
   // Two calls at once were tried only if the test knows the `requests` of a call. Such a run asks
   // no question, and has no other check than that of the data.

@@ -44,6 +44,7 @@ const joinFaults = (first: DataFaultFacts, second: DataFaultFacts): DataFaultFac
 const hasHeld = (facts: DataFaultFacts | undefined): boolean =>
   facts !== undefined &&
   facts.skipped === undefined &&
+  facts.unfinishedJob === undefined &&
   facts.trials > 0 &&
   facts.held === facts.trials;
 
@@ -69,8 +70,8 @@ export const dataSurvives = (
   question: QuestionId | undefined,
 ): boolean => {
   if (!hasHeld(dataTrialsOf(data, question)) || hasUnjudged(data)) return false;
-  // The fault of this question, a kill, needs no second call at the same time.
-  if (question === 'holder-dies') return true;
+  // A kill and a deploy need no second call at the same time.
+  if (question === 'holder-dies' || question === 'deploy') return true;
   // Other faults are not tried at a request where a race already breaks the data. Their trials are
   // then incomplete, even if all of them passed.
   return !data?.faults['race']?.isBroken;
@@ -91,6 +92,7 @@ export const whyDataIsOpen = (
   );
   if (seenOnce?.length) return unconfirmedInWords(seenOnce);
   if (trials?.skipped !== undefined) return trials.skipped;
+  if (trials?.unfinishedJob !== undefined) return trials.unfinishedJob;
   if (hasUnjudged(data)) return 'the serial check could not judge every request';
   // Every trial passed, so only the requests that were left out because of a race are missing.
   if (hasHeld(trials)) return RACE_FIRST;

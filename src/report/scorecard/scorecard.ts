@@ -15,7 +15,7 @@ import { runNameOf, witnessInWords } from '../outcome/run-in-words.ts';
 import type { VerdictWord } from '../outcome/verdict-in-words.ts';
 import type { Runs, SkippedRun } from '../report.ts';
 import { shortLockName } from '../text/lock-name.ts';
-import { type Answer, answersOf } from './answers.ts';
+import { type Answer, answersOf, rowsOfAnswers } from './answers.ts';
 import { dataInWords } from './data-answers.ts';
 import { entriesByMistake, type ScorecardEntry, scenariosOf } from './entries.ts';
 import { GROUPS, type GroupDefinition, type GroupName } from './groups.ts';
@@ -139,7 +139,7 @@ const tableOf = (
   // The headline of `test` counts the rows that survive as situations. "Other scenarios" is not a
   // situation, so there it is shown only if it failed.
   const showsOthers = others && !(isTest && ['survives', 'not-tested'].includes(others.outcome));
-  return [...(race ? [race] : []), ...answers, ...(showsOthers ? [others] : [])];
+  return [...(race ? [race] : []), ...rowsOfAnswers(answers), ...(showsOthers ? [others] : [])];
 };
 
 export const scorecardOf = (commandRuns: Omit<Runs, 'version'>): Scorecard => {

@@ -24,7 +24,7 @@ import {
   type TestFacts,
 } from '../../model/test-facts.ts';
 import { addedToReplay } from '../outcome/run-in-words.ts';
-import type { Answer } from './answers.ts';
+import { type Answer, rowsOfAnswers } from './answers.ts';
 import { dataTrialsLeft, isDataBug, isJobBug, unconfirmedInWords } from './data-answers.ts';
 import { risksOf } from './effects.ts';
 import type { Headline } from './headline.ts';
@@ -237,7 +237,7 @@ const survivalInWords = (
 
 /** For a test that passed: what can still happen to the work. Empty if no question was tested. */
 const risksInWords = ({ answers, race, runs, facts }: TestResults): string[] => {
-  const rows = [...(race ? [race] : []), ...answers];
+  const rows = [...(race ? [race] : []), ...rowsOfAnswers(answers)];
   const tested = rows.filter(({ outcome }) => outcome !== 'not-tested');
   const harmed = tested.filter(({ outcome }) => outcome !== 'survives');
   const situations = plural(tested.length, 'tested situation');

@@ -58,7 +58,12 @@ const rowsOf = ({ table, headline }: Scorecard): AnswerRow[] => {
 };
 
 /** One group of failures, without the bugs that `--ignore` names. */
-const failureLines = (group: Group, ignored: readonly string[], style: Style): string[] => {
+const failureLines = (
+  group: Group,
+  ignored: readonly string[],
+  hasRoles: boolean,
+  style: Style,
+): string[] => {
   const entries = group.entries.filter(
     ({ mistake }) => mistake?.kind !== 'bug' || !ignored.includes(mistake.name),
   );
@@ -71,7 +76,9 @@ const failureLines = (group: Group, ignored: readonly string[], style: Style): s
     {
       ...group,
       entries,
-      title: `${group.title} (c1, c2, ... are copies of your program${taskNote})`,
+      title: hasRoles
+        ? group.title
+        : `${group.title} (c1, c2, ... are copies of your program${taskNote})`,
     },
     { namesScenarios: false },
     style,
@@ -87,10 +94,12 @@ export const renderTestAnswer = (
 ): string => {
   const { groups, headline, lock, servers } = card;
   const lines = (text: string): string[] => wrap(style.text(text), style.width, ' ');
+  // The names of such instances, as in `worker-1`, need no explanation.
+  const hasRoles = card.answers.some(({ ofRoles }) => ofRoles);
   const sections = [
     ...groups
       .filter(({ needsAction }) => needsAction)
-      .map((group) => failureLines(group, ignored, style)),
+      .map((group) => failureLines(group, ignored, hasRoles, style)),
     drawAnswers(rowsOf(card), style, { title: `${lock?.shortName} on ${servers}: what if` }),
     [
       ...lines(`${headlineInWords(headline)}.`).map((line) =>

@@ -9,6 +9,7 @@
  */
 
 import { type CallProfile, type CallRequest, profilesIn } from '../../model/data.ts';
+import { UsageError } from '../../model/errors.ts';
 import { openTogether } from '../../model/open-together.ts';
 import type { Millis } from '../../model/time.ts';
 import type { TrialRunner, TrialsOptions } from '../../run/nemesis/trial-runner.ts';
@@ -16,8 +17,9 @@ import type { Stage } from '../../run/stage.ts';
 import type { WorkloadContext } from '../../run/workload.ts';
 import { type Caller, loopCaller, requestCaller } from './calls/callers.ts';
 import { Calls } from './calls/calls.ts';
-import { COPIES, DataBed } from './calls/data-bed.ts';
+import { DataBed } from './calls/data-bed.ts';
 import type { DataService } from './data-service.ts';
+import { learnDeafRoles } from './learn/deaf-roles.ts';
 import { type Learned, learnCalls } from './learn/learn-calls.ts';
 import { learnLoop } from './learn/learn-loop.ts';
 import type { Observation, SerialOrder } from './serial/observation.ts';
@@ -69,7 +71,7 @@ class Instances implements AsyncDisposable {
   readonly #bed: DataBed;
   #caller: Caller | undefined;
   #calls: Calls | undefined;
-  /** How long the run took until both instances were ready. */
+  /** How long the run took until all instances were ready. */
   startTime: Millis = 0;
 
   constructor(bed: DataBed) {
@@ -85,9 +87,14 @@ class Instances implements AsyncDisposable {
     const bed = this.#bed;
     const caller = await (loop ? loopCaller(bed, loop) : requestCaller(bed));
     this.#caller = caller;
-    // Opening its gate starts an instance.
-    await Promise.all(COPIES.map((copy) => bed.testbed.contenders.gate(copy, 'acquire', 'open')));
-    await Promise.all(COPIES.map((copy) => caller.ready(copy)));
+    // An application with roles may migrate its database when web starts, so one instance of web
+    // starts alone.
+    const alone = bed.roles.length > 0 && !loop ? 1 : 0;
+    for (const group of [bed.instances.slice(0, alone), bed.instances.slice(alone)]) {
+      // Opening its gate starts an instance.
+      await Promise.all(group.map((copy) => bed.testbed.contenders.gate(copy, 'acquire', 'open')));
+      await Promise.all(group.map((copy) => caller.ready(copy)));
+    }
     this.startTime = bed.since(0);
     return caller;
   }
@@ -95,12 +102,22 @@ class Instances implements AsyncDisposable {
   /** Undefined if the invariants fail even for calls that are made one after the other. */
   async learn(step: string, index?: number): Promise<Learned | undefined> {
     const bed = this.#bed;
+    if (bed.isSelfDriven && bed.workers.length > 0) {
+      throw new UsageError('an application with several roles needs a request to test', {
+        hint: "Add one that enqueues a job, as in --request 'POST /orders'.",
+      });
+    }
     // `learnLoop` starts one instance alone.
     const learned = await (bed.isSelfDriven
       ? learnLoop(bed, step)
       : learnCalls(bed, await this.#start(), step, index));
-    if (!learned || !bed.hasCalledWork) return learned;
-    return { ...learned, profile: { ...learned.profile, callsWork: true } };
+    if (!learned) return undefined;
+    const profile: CallProfile = {
+      ...learned.profile,
+      ...(bed.hasCalledWork && { callsWork: true }),
+      ...(await learnDeafRoles(bed)),
+    };
+    return { ...learned, profile };
   }
 
   async playerFor(

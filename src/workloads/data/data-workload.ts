@@ -11,6 +11,7 @@ import { askedBy } from '../../model/asked-by.ts';
 import { sourceInWords } from '../../model/custom-lock.ts';
 import { LONGEST_SETTLE } from '../../model/data.ts';
 import { UsageError } from '../../model/errors.ts';
+import { rolesOf } from '../../model/roles.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { startLimitOf } from '../../model/service.ts';
 import { LONGEST_TIMER, type Millis } from '../../model/time.ts';
@@ -64,7 +65,11 @@ export const dataWorkload = (service: DataService, company: RunCompany = {}): Wo
       return {
         ...(asked && { asked }),
         // `isApart`: with `--data`, the data has a server of its own.
-        data: { trials: true, ...(source.data && { isApart: true }) },
+        data: {
+          trials: true,
+          ...(source.data && { isApart: true }),
+          ...(source.roles && { roles: rolesOf(source).map((role) => role.name) }),
+        },
         // The instances decide for themselves when to take a lock.
         work: true,
         ...(showsTtl ? { ttl } : { session: ttl }),
@@ -75,13 +80,16 @@ export const dataWorkload = (service: DataService, company: RunCompany = {}): Wo
     open: async (context) => runOf(service, context, company),
     // A director decides when its run ends, the serial check adds rounds as it needs them, and each
     // wait in a trial has a limit of its own.
-    timeLimitOf: ({ data: { rounds = 1, patience = 0, repairTime = 0, holdsFor = 0 } = {} }) =>
+    timeLimitOf: ({
+      data: { rounds = 1, patience = 0, repairTime = 0, holdsFor = 0, jobDeadline = 0 } = {},
+    }) =>
       company.director || company.serialChecks
         ? LONGEST_TIMER
         : rounds * TRIAL_LIMIT +
           patience +
           repairTime +
           holdsFor +
+          jobDeadline +
           startLimitOf(source.service ?? {}),
   };
 };

@@ -14,18 +14,20 @@ import { openTogether } from '../../../model/open-together.ts';
 import { duration } from '../../../model/phrases.ts';
 import { startLimitOf } from '../../../model/service.ts';
 import type { Trap } from '../../../model/trap.ts';
+import { WEB_INSTANCES } from '../../../model/workers.ts';
 import { lateStartError } from '../../../testbed/drivers/service-start.ts';
 import type { Shell } from '../../../testbed/shell.ts';
 import { Clients, type Homes, portOf, type SendOptions } from '../clients/clients.ts';
 import type { CallReply } from '../clients/reply.ts';
-import { COPIES, type DataBed } from './data-bed.ts';
+import type { DataBed } from './data-bed.ts';
 import { endOfStart, isServing } from './readiness.ts';
+import { endOfWorkerStart } from './worker-readiness.ts';
 
 const ROUND = 'one round of its loop';
 
 export interface Caller extends AsyncDisposable {
   /**
-   * Resolves when the instance can make a call.
+   * Resolves when the instance can make a call, or for a worker, take a job.
    * @throws InfrastructureError if it does not get that far
    */
   ready(copy: string): Promise<void>;
@@ -58,15 +60,26 @@ export const requestCaller = (bed: DataBed): Promise<Caller> =>
     const shells = new Map<string, Shell>();
     // `tapped`: the shell reaches the servers through the proxy that records the instance's
     // requests.
-    for (const copy of COPIES) shells.set(copy, open(await testbed.shellOf(copy, 'tapped')));
+    for (const copy of WEB_INSTANCES) shells.set(copy, open(await testbed.shellOf(copy, 'tapped')));
     const shellOf = (copy: string): Shell => shells.get(copy) as Shell;
     const { options, signal } = bed;
     const clients = new Clients({ options, shellOf, now: () => bed.now, signal });
     const limit = startLimitOf(options);
     /** For each instance, which of its processes was last seen to have started. */
     const readyLives = new Map<string, number>();
+    const workerReady = async (worker: string): Promise<void> => {
+      if (readyLives.get(worker) === bed.lifeOf(worker)) return;
+      using _ = bed.showStart(worker);
+      if (!(await bed.started(worker, endOfWorkerStart(bed, worker), limit))) {
+        throw new TooLateError(
+          `${bed.nameOf(worker)} was still busy with its start after ${duration(limit)}. If it needs longer, raise --start-timeout`,
+        );
+      }
+      readyLives.set(worker, bed.lifeOf(worker));
+    };
     return {
       async ready(copy) {
+        if (bed.workerOf(copy)) return workerReady(copy);
         // There is no port if the user has not used `{listen}`.
         const port = portOf(shellOf(copy));
         // The history learns of a crash a moment later than the port does.
@@ -76,7 +89,12 @@ export const requestCaller = (bed: DataBed): Promise<Caller> =>
         }
         using _ = bed.showStart(copy);
         if (!(await bed.started(copy, () => isServing(bed, copy, port), limit))) {
-          throw lateStartError({ instance: copy, port, limit, output: bed.outputOf(copy) });
+          throw lateStartError({
+            instance: bed.nameOf(copy),
+            port,
+            limit,
+            output: bed.outputOf(copy),
+          });
         }
         await endOfStart(bed, copy, limit);
         readyLives.set(copy, bed.lifeOf(copy));
@@ -117,7 +135,7 @@ export const loopCaller = async (
     return earlier;
   };
   const restsAt = (copy: string): number | undefined => stops.get(copy)?.request;
-  await Promise.all(COPIES.map(setStop));
+  await Promise.all(WEB_INSTANCES.map(setStop));
   return {
     async ready(copy) {
       if (!(await bed.started(copy, () => restsAt(copy) !== undefined, limit))) {

@@ -23,7 +23,8 @@ import { type CallReply, noReply } from '../clients/reply.ts';
 import { Turns } from '../clients/turns.ts';
 import type { PlannedCall } from '../serial/observation.ts';
 import type { Caller } from './callers.ts';
-import { COPIES, type DataBed } from './data-bed.ts';
+import type { DataBed } from './data-bed.ts';
+import { areJobsDone, isJobDue } from './job-progress.ts';
 
 /** How long a call may take. It may have to wait for the lease of a dead lock holder. */
 export const CALL_LIMIT: Millis = WORK_LIMIT;
@@ -32,6 +33,8 @@ export const CALL_LIMIT: Millis = WORK_LIMIT;
  * between requests.
  */
 const QUIET: Millis = 250;
+/** The same, if the workers have visibly done every job that was enqueued. */
+const QUIET_AFTER_JOB: Millis = 120;
 /** If the instances never come to rest, the call counts as over after this time. */
 const QUIET_LIMIT: Millis = 5_000;
 
@@ -47,7 +50,7 @@ export type Rhythm = Pick<
   CallProfile,
   'background' | 'idleKeys' | 'writesEvery' | 'gap' | 'isAsync'
 > &
-  Partial<Pick<CallProfile, 'requests' | 'preparationGap'>>;
+  Partial<Pick<CallProfile, 'requests' | 'preparationGap' | 'isAsyncInWorkers'>>;
 
 /** A call that has begun. Its functions report the current state. */
 export interface AppCall {
@@ -119,9 +122,11 @@ export class Calls implements Disposable {
   readonly #busyTimes: { readonly from: Nanos; readonly to: Nanos }[] = [];
   #pair = ONLY_PAIR;
   /** The calls since the latest preparation share it. The next preparation sets its `endedAt`. */
-  #round: { endedAt?: Nanos } = {};
+  #round: { readonly from: Nanos; endedAt?: Nanos } = { from: 0 };
   /** A call could not be sent, since it lacks a value from its preparation. */
   #unprepared: PreparationError | undefined;
+  /** When the test last let the application go on, after a held request or a fault. */
+  #resumedAt: Nanos = 0;
 
   constructor(bed: DataBed, caller: Caller, rhythms: readonly Rhythm[]) {
     this.#bed = bed;
@@ -154,7 +159,7 @@ export class Calls implements Disposable {
     const from = bed.now;
     this.#pair = pair;
     this.#round.endedAt = from;
-    this.#round = {};
+    this.#round = { from };
     this.#unprepared = undefined;
     await this.caller.prepare(pair, homes);
     const endedAt = bed.now;
@@ -166,8 +171,13 @@ export class Calls implements Disposable {
       ({ isAsync, gap, preparationGap }) => preparationGap ?? (isAsync ? gap : []),
     );
     const quiet = gaps.length > 0 ? quietTimeOf({ gap: Math.max(...gaps) }) : 0;
-    const last = () => withoutBackground(bed.requestsOf(COPIES, from), rhythms[0]).at(-1);
+    const last = () => withoutBackground(bed.requestsOf(bed.instances, from), rhythms[0]).at(-1);
     await bed.until(() => this.#silenceAfter(last(), endedAt) >= quiet, QUIET_LIMIT);
+  }
+
+  /** Call it when a hold or a fault ends. A job may go on then, long after its call has returned. */
+  resume(): void {
+    if (this.#bed.workers.length > 0) this.#resumedAt = this.#bed.now;
   }
 
   /** When a client first turned to the application. */
@@ -252,7 +262,8 @@ export class Calls implements Disposable {
         }
       });
     const sent = (): Exchange[] => {
-      const helpers = rhythm().isAsync ? COPIES.filter((other) => other !== ignored) : [];
+      const candidates = rhythm().isAsyncInWorkers ? bed.workers : bed.instances;
+      const helpers = rhythm().isAsync ? candidates.filter((other) => other !== ignored) : [];
       // A request that is held back by now belongs to the next round.
       return bed
         .requestsOf([...new Set([copy, ...helpers])], heldRequest?.at ?? from)
@@ -260,10 +271,10 @@ export class Calls implements Disposable {
     };
     const requests = (): Exchange[] => withoutBackground(sent(), rhythm());
     const isAtRest = (returnedAt: Nanos): boolean =>
-      !rhythm().isAsync ||
-      this.#silenceAfter(requests().at(-1), returnedAt) > quietTimeOf(rhythm());
+      !rhythm().isAsync || this.#isAtRest(requests(), rhythm(), returnedAt);
     const isOverdue = (returnedAt: Nanos): boolean =>
-      bed.since(returnedAt) > QUIET_LIMIT + quietTimeOf(rhythm());
+      bed.since(Math.max(returnedAt, this.#resumedAt)) >
+      QUIET_LIMIT + (bed.workers.length > 0 ? bed.invariants.settle : 0) + quietTimeOf(rhythm());
     return {
       copy,
       side,
@@ -279,6 +290,24 @@ export class Calls implements Disposable {
     };
   }
 
+  /** Whether the work that a call has left behind is over. */
+  #isAtRest(requests: readonly Exchange[], rhythm: Rhythm, returnedAt: Nanos): boolean {
+    const bed = this.#bed;
+    const quiet = quietTimeOf(rhythm);
+    if (bed.workers.length === 0) return this.#silenceAfter(requests.at(-1), returnedAt) > quiet;
+    // Several jobs may be under way, so the last request alone does not tell.
+    if (requests.some((request) => bed.isPending(request))) return false;
+    const replies = requests.map(({ reply }) => reply?.at ?? 0);
+    const silence = bed.since(Math.max(returnedAt, this.#resumedAt, ...replies));
+    if (silence <= QUIET_AFTER_JOB) return false;
+    const { requests: places = [] } = rhythm;
+    const ofRound = withoutBackground(bed.requestsOf(bed.instances, this.#round.from), rhythm);
+    if (rhythm.isAsyncInWorkers && areJobsDone(ofRound, places)) return true;
+    // A worker that is slow to begin, as on a busy machine, gets all the time of `--settle`.
+    const limit = isJobDue(requests, places) ? Math.max(quiet, bed.invariants.settle) : quiet;
+    return silence > limit;
+  }
+
   /** For how long nothing has happened. It is negative while the last request lacks its reply. */
   #silenceAfter(last: Exchange | undefined, returnedAt: Nanos): Millis {
     return last && !last.reply ? -1 : this.#bed.since(Math.max(returnedAt, last?.reply?.at ?? 0));
@@ -291,7 +320,9 @@ export class Calls implements Disposable {
   async finish(...calls: readonly AppCall[]): Promise<void> {
     for (const { copy, isOver } of calls) {
       if (!(await this.#bed.until(isOver, CALL_LIMIT))) {
-        throw new TooLateError(`the call of ${copy} did not end within ${duration(CALL_LIMIT)}`);
+        throw new TooLateError(
+          `the call of ${this.#bed.nameOf(copy)} did not end within ${duration(CALL_LIMIT)}`,
+        );
       }
     }
     if (this.#unprepared) throw this.#unprepared;

@@ -19,11 +19,13 @@ import type { CallRequest, DataLine } from '../../../model/data.ts';
 import { pause } from '../../../model/deadline.ts';
 import { CrashError } from '../../../model/errors.ts';
 import { openTogether } from '../../../model/open-together.ts';
+import { instancesOf, rolesOf } from '../../../model/roles.ts';
 import { appRequestsOf, type ServiceOptions, serviceOutputOf } from '../../../model/service.ts';
 import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import type { Trap, TrapSpec } from '../../../model/trap.ts';
-import { RIVAL, VICTIM } from '../../../model/trial.ts';
+import { VICTIM } from '../../../model/trial.ts';
+import { instanceInWords, type RoleNames, workerOf } from '../../../model/workers.ts';
 import { OutputTail } from '../../../testbed/drivers/output-tail.ts';
 import { showStart } from '../../../testbed/drivers/service-start.ts';
 import type { LiveHistory } from '../../../testbed/live-history.ts';
@@ -32,9 +34,6 @@ import { Stores } from '../../../testbed/stores.ts';
 import type { Testbed } from '../../../testbed/testbed.ts';
 import { ComparedData } from '../serial/compared-data.ts';
 import { Invariants } from './invariants.ts';
-
-/** The two instances of a trial: the one whose request is held back, and the one that races it. */
-export const COPIES = [VICTIM, RIVAL] as const;
 
 /** How often a condition is polled. No event says that requests have stopped. */
 const POLL_INTERVAL: Millis = 10;
@@ -59,6 +58,11 @@ interface DataBedOptions {
 
 export class DataBed implements AsyncDisposable {
   readonly options: ServiceOptions;
+  /** Empty for a single command. */
+  readonly roles: RoleNames;
+  /** The instances of all roles, and those of them that get no requests. */
+  readonly instances: readonly string[];
+  readonly workers: readonly string[];
   readonly testbed: Testbed;
   readonly signal: AbortSignal;
   readonly stores: Stores;
@@ -73,7 +77,8 @@ export class DataBed implements AsyncDisposable {
   readonly #progress: (text: string) => void;
   readonly #close: () => Promise<void>;
   readonly #failedStarts = new Map<string, number>();
-  readonly #lives = new Map<string, number>();
+  /** The times at which each instance has ended. */
+  readonly #ends = new Map<string, Nanos[]>();
 
   private constructor(
     { source, on, bed, history, logs, progress, onWarning, signal }: DataBedOptions,
@@ -81,6 +86,9 @@ export class DataBed implements AsyncDisposable {
     close: () => Promise<void>,
   ) {
     this.options = serviceOptionsOf(source);
+    this.roles = rolesOf(source).map(({ name }) => name);
+    this.instances = instancesOf(source);
+    this.workers = this.instances.filter((instance) => this.workerOf(instance) !== undefined);
     this.testbed = bed;
     this.signal = signal;
     this.#history = history;
@@ -106,7 +114,7 @@ export class DataBed implements AsyncDisposable {
     history.watch.onEvent((event) => {
       if (event.type === 'rerun' || event.type === 'death') {
         const instance = event.type === 'death' ? event.contender : event.writer;
-        this.#lives.set(instance, this.lifeOf(instance) + 1);
+        this.#ends.set(instance, [...(this.#ends.get(instance) ?? []), event.at]);
       }
       // `rerun`: the program has ended, and the test starts it again. If it gets requests, it is a
       // service, which should never end. Otherwise it may be a command that ends with 0 after each
@@ -153,7 +161,22 @@ export class DataBed implements AsyncDisposable {
 
   /** A number that changes whenever the instance has ended, and so must start again. */
   lifeOf(copy: string): number {
-    return this.#lives.get(copy) ?? 0;
+    return this.#ends.get(copy)?.length ?? 0;
+  }
+
+  /** It is 0 until the instance has ended for the first time. */
+  endOfLastLife(copy: string): Nanos {
+    return this.#ends.get(copy)?.at(-1) ?? 0;
+  }
+
+  /** The name of the instance's role, or undefined if it gets requests. */
+  workerOf(instance: string): string | undefined {
+    return workerOf(this.roles, instance);
+  }
+
+  /** The name that users read, such as `worker-1`. */
+  nameOf(instance: string): string {
+    return instanceInWords(this.roles, instance);
   }
 
   /** The file that has everything that the instance prints. */
@@ -180,11 +203,24 @@ export class DataBed implements AsyncDisposable {
 
   /**
    * The requests that these instances have sent since `from` and that may read or change data, in
-   * order.
+   * order. A worker's wait for its next job, such as BRPOP, is left out: it begins before the call
+   * that it serves, and may never end.
    */
   requestsOf(copies: readonly string[], from: Nanos): Exchange[] {
     const sent = copies.flatMap((copy) => this.sentBy(copy, from));
-    return sent.filter(isWork).toSorted((one, other) => one.line - other.line);
+    return sent
+      .filter((request) => isWork(request) && !(request.listens && this.workerOf(request.by)))
+      .toSorted((one, other) => one.line - other.line);
+  }
+
+  /** Whether a reply to this request can still come. */
+  isPending({ by, at, connection, reply }: Exchange): boolean {
+    return (
+      reply === undefined &&
+      !this.run.traffic
+        .connectionsOf(by, at, this.now)
+        .some((line) => line.connection === connection && line.state === 'closed')
+    );
   }
 
   /**
@@ -221,7 +257,7 @@ export class DataBed implements AsyncDisposable {
       tail.add(line);
     }
     throw new CrashError(
-      `${copy} ended ${MAX_FAILED_STARTS} times during startup; ${tail.summary ?? 'it printed nothing'}`,
+      `${this.nameOf(copy)} ended ${MAX_FAILED_STARTS} times during startup; ${tail.summary ?? 'it printed nothing'}`,
       tail.lines,
     );
   }

@@ -12,13 +12,14 @@ import type { Millis, Nanos } from '../../../model/time.ts';
 import { asStoreError, type SavedData, StoreError } from '../../../testbed/stores.ts';
 import type { Caller } from '../calls/callers.ts';
 import { Calls } from '../calls/calls.ts';
-import { COPIES, type DataBed } from '../calls/data-bed.ts';
+import type { DataBed } from '../calls/data-bed.ts';
 import { AS_IN_TURN } from '../serial/serial-words.ts';
 import { checkEffects } from './check-effects.ts';
 import { accessOf } from './data-access.ts';
 import { DataChanges } from './data-changes.ts';
 import { learnFirstRequest, learnFurtherRequest } from './learn-request.ts';
 import type { LearnedRequest, Learning } from './learning.ts';
+import { withQueues } from './queues.ts';
 
 /** Beside calls that take longer than this, waiting for `--settle` after each costs little. */
 const QUICK_CALL: Millis = 100;
@@ -72,7 +73,7 @@ export const joinedProfiles = (profiles: readonly CallProfile[]): CallProfile =>
 
 /** Whether the instances have sent any query since `from` while no client was waiting for them. */
 const hasWorkBetweenCalls = ({ bed, calls }: Learning, from: Nanos): boolean =>
-  withoutBackground(bed.requestsOf(COPIES, from), calls.rhythms[0]).some(
+  withoutBackground(bed.requestsOf(bed.instances, from), calls.rhythms[0]).some(
     ({ at }) => !calls.wasBusyAt(at),
   );
 
@@ -107,8 +108,27 @@ const learnFurtherRequests = async (
   return hasWorkBetweenCalls(learning, from) ? learnAll(true) : learned;
 };
 
+/** Adds the queues of an application with workers, and warns of the roles that had no job. */
+const withJobs = ({ bed, calls }: Learning, profiles: readonly CallProfile[]): CallProfile[] => {
+  if (bed.workers.length === 0) return [...profiles];
+  const places = profiles.flatMap(({ requests }) => requests);
+  const hasAllRequests = profiles.length === appRequestsOf(bed.options).length;
+  for (const role of hasAllRequests ? bed.roles.slice(1) : []) {
+    if (places.some(({ worker }) => worker === role)) continue;
+    bed.warn(
+      `${role} sent no query for any request, so it was not tested. If it should, add a request that gives it a job, or raise --settle until that job has begun.`,
+    );
+  }
+  const evidence = {
+    sent: bed.instances.flatMap((instance) => bed.sentBy(instance, 0)),
+    isByWorker: ({ by }: { readonly by: string }) => bed.workers.includes(by),
+    busySince: calls.busySince,
+  };
+  return profiles.map((profile) => withQueues(profile, evidence));
+};
+
 /**
- * Call this when both instances are ready. If the data cannot be restored, it learns only the
+ * Call this when all instances are ready. If the data cannot be restored, it learns only the
  * request at `index`, and each of the others needs a run of its own.
  * @returns undefined if an invariant fails although the calls were made one after the other
  * @throws UsageError if an invariant fails after `--setup`, or a request does nothing
@@ -144,5 +164,5 @@ export const learnCalls = async (
       ? { ...profile, access: { ...accessOf(sent, indirectNames), ...(isIdle && { isIdle }) } }
       : profile,
   );
-  return { profile: joinedProfiles(profiles), saved: restorable };
+  return { profile: joinedProfiles(withJobs(learning, profiles)), saved: restorable };
 };

@@ -16,9 +16,11 @@ import type { CallRequest } from '../../../model/data.ts';
 import { startLimitOf } from '../../../model/service.ts';
 import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import { RIVAL, VICTIM } from '../../../model/trial.ts';
+import type { RoleNames } from '../../../model/workers.ts';
+import { workerOf } from '../../../model/workers.ts';
 import { asStoreError, type SavedData, StoreError } from '../../../testbed/stores.ts';
 import type { AppCall, FinishedCall, Rhythm } from '../calls/calls.ts';
-import { COPIES, type DataBed } from '../calls/data-bed.ts';
+import type { DataBed } from '../calls/data-bed.ts';
 import { failureAmong } from '../calls/invariants.ts';
 import { endOfLoading } from '../calls/readiness.ts';
 import { restoreData } from '../calls/restore-data.ts';
@@ -57,29 +59,43 @@ const timesOf = ({ from, returnedAt, requests }: FinishedCall, rhythm: Rhythm) =
 };
 
 /** The places in the very first call at which it makes writes that later calls leave out. */
-const firstOnlyPlaces = (first: FinishedCall, warm: WarmCalls, rhythm: Rhythm): CallRequest[] =>
-  profileOfCall(first.requests, rhythm)
+const firstOnlyPlaces = (
+  first: FinishedCall,
+  warm: WarmCalls,
+  rhythm: Rhythm,
+  roles: RoleNames,
+): CallRequest[] =>
+  profileOfCall(first.requests, rhythm, roles)
     .requests.filter(
-      ({ writes, shape }) => writes && warm.firstOnly.some((write) => write.shape === shape),
+      ({ writes, shape, worker }) =>
+        writes && !worker && warm.firstOnly.some((write) => write.shape === shape),
     )
     .map((place) => ({ ...place, isFirstOnly: true }));
 
-const profileOfWarmCalls = (first: FinishedCall, warm: WarmCalls, rhythm: Rhythm) => {
+const profileOfWarmCalls = (
+  first: FinishedCall,
+  warm: WarmCalls,
+  rhythm: Rhythm,
+  roles: RoleNames,
+) => {
   const [earlier, latest] = warm.first;
-  const requests = requestsOfEveryCall(latest, earlier, rhythm);
-  const usual = profileOfCall(requests, rhythm);
+  const requests = requestsOfEveryCall(latest, earlier, rhythm, roles);
+  const usual = profileOfCall(requests, rhythm, roles);
   // What followed the first reply may have been the end of an instance's start.
-  const isAsync = withoutBackground(requests, rhythm).some(
+  const later = withoutBackground(requests, rhythm).filter(
     (request) =>
       request.at > latest.returnedAt || request.by !== VICTIM || isPollWithWork(request, rhythm),
   );
+  const isAsync = later.length > 0;
   const warmRhythm = { ...rhythm, isAsync, gap: isAsync ? rhythm.gap : 0 };
   return {
     ...warmRhythm,
+    ...(isAsync &&
+      later.every(({ by }) => workerOf(roles, by)) && { isAsyncInWorkers: true as const }),
     ...usual,
     ...timesOf(latest, warmRhythm),
     ...(earlier.begin && beginOf(latest, rhythm)),
-    requests: [...usual.requests, ...firstOnlyPlaces(first, warm, rhythm)],
+    requests: [...usual.requests, ...firstOnlyPlaces(first, warm, rhythm, roles)],
     second: warm.second.requests.map(signatureOf),
     restores: true,
     ...(warm.remembered.length > 0 && { remembered: warm.remembered }),
@@ -87,9 +103,14 @@ const profileOfWarmCalls = (first: FinishedCall, warm: WarmCalls, rhythm: Rhythm
 };
 
 /** Every trial will be the very first call on fresh servers, as this one was. */
-const profileOfColdCalls = (first: FinishedCall, second: FinishedCall, rhythm: Rhythm) => ({
+const profileOfColdCalls = (
+  first: FinishedCall,
+  second: FinishedCall,
+  rhythm: Rhythm,
+  roles: RoleNames,
+) => ({
   ...rhythm,
-  ...profileOfCall(requestsOfEveryCall(first, first, rhythm), rhythm),
+  ...profileOfCall(requestsOfEveryCall(first, first, rhythm, roles), rhythm, roles),
   ...timesOf(first, rhythm),
   ...beginOf(first, rhythm),
   second: second.requests.map(signatureOf),
@@ -138,8 +159,8 @@ const learnAfter = async (
   const steps = first.reply.steps.length;
   const usual =
     typeof warm === 'string'
-      ? { ...profileOfColdCalls(first, second, rhythm), whyNoRestore: warm }
-      : profileOfWarmCalls(first, warm, rhythm);
+      ? { ...profileOfColdCalls(first, second, rhythm, bed.roles), whyNoRestore: warm }
+      : profileOfWarmCalls(first, warm, rhythm, bed.roles);
   // Only the first call was made without a wait for the work of its preparation.
   const isPreparationAsync = rhythm.isAsync && !usual.isAsync && calls.hasPreparation;
   const profile = {
@@ -149,14 +170,16 @@ const learnAfter = async (
     ...(whyNoComparison && { whyNoComparison }),
     ...(steps > 1 && { steps }),
   };
-  const sent = fresh.flatMap((made) => requestsOfEveryCall(made, made, rhythm));
+  const sent = fresh.flatMap((made) => requestsOfEveryCall(made, made, rhythm, bed.roles));
   return { index, profile, first, hasChangedData, sent };
 };
 
 /** @returns whether any instance was still loading */
 const endOfLoadingAll = async (bed: DataBed): Promise<boolean> => {
   const limit = Math.min(startLimitOf(bed.options), LONGEST_LOADING);
-  return (await Promise.all(COPIES.map((copy) => endOfLoading(bed, copy, limit)))).includes(true);
+  return (await Promise.all(bed.instances.map((copy) => endOfLoading(bed, copy, limit)))).includes(
+    true,
+  );
 };
 
 const makeFirstCall = async ({ calls, changes, step }: Learning, index: number) => {

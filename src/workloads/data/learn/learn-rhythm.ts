@@ -18,7 +18,7 @@ import { pause } from '../../../model/deadline.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import type { AppCall, Calls, Rhythm } from '../calls/calls.ts';
-import { COPIES, type DataBed } from '../calls/data-bed.ts';
+import type { DataBed } from '../calls/data-bed.ts';
 
 /**
  * Requests after the reply may be the call's work or a poll. The idle instances are watched for up
@@ -55,7 +55,7 @@ const writingRhythmOf = (
   since: Nanos,
   background: Background,
 ): Pick<Rhythm, 'writesEvery'> => {
-  const requests = bed.requestsOf(COPIES, since);
+  const requests = bed.requestsOf(bed.instances, since);
   const ofCalls = new Set(withoutBackground(requests, background));
   const writes = lastingWrites(requests).filter(
     (write) => !ofCalls.has(write) && (isSqlWork(write) || bed.options.state !== undefined),
@@ -76,7 +76,7 @@ export const learnRhythm = async (bed: DataBed, calls: Calls, first: AppCall): P
   const times = { from: first.from, returnedAt, settledAt: bed.now };
   // Earlier calls, and their work after the reply, say nothing about the background.
   const idleRequests = (): Exchange[] =>
-    bed.requestsOf(COPIES, 0).filter(({ at }) => at >= first.from || at < calls.busySince);
+    bed.requestsOf(bed.instances, 0).filter(({ at }) => at >= first.from || at < calls.busySince);
   const backgroundSoFar = (): Background => {
     const { background, idleKeys = [] } = backgroundOf(idleRequests(), times);
     return {
@@ -88,7 +88,7 @@ export const learnRhythm = async (bed: DataBed, calls: Calls, first: AppCall): P
   // worker that happened to be quicker than the reply.
   const unexplained = (): Exchange[] => {
     const background = backgroundSoFar();
-    return withoutBackground(bed.requestsOf(COPIES, first.from), background).filter(
+    return withoutBackground(bed.requestsOf(bed.instances, first.from), background).filter(
       (request) =>
         request.at > returnedAt || request.by !== first.copy || isPollWithWork(request, background),
     );

@@ -7,7 +7,7 @@
  * Requests that idle instances send too, such as polls, are *background*.
  */
 
-import { type Background, withoutBackground } from '../../../history/background.ts';
+import { type Background, isPollWithWork, withoutBackground } from '../../../history/background.ts';
 import {
   callsFunction,
   commitAfter,
@@ -21,6 +21,7 @@ import { isSqlWork, locksIn, signatureOf, useOf } from '../../../history/call-re
 import type { Exchange } from '../../../history/traffic.ts';
 import type { CallProfile, CallRequest, RequestRole } from '../../../model/data.ts';
 import { keyFamilyOf } from '../../../model/trap.ts';
+import { type RoleNames, workerOf } from '../../../model/workers.ts';
 import type { FinishedCall } from '../calls/calls.ts';
 import { namesIn } from './data-access.ts';
 
@@ -32,13 +33,19 @@ const roleOfWrite = (write: Exchange, requests: readonly Exchange[]): RequestRol
   return writesCache(write, requests) ? 'cache' : 'command';
 };
 
-/** Returns a function that tells the role of each of these requests. */
-const rolesIn = (requests: readonly Exchange[]): ((request: Exchange) => RequestRole) => {
+/**
+ * Returns a function that tells the role of each of these requests.
+ * @param others the requests that the application's other processes send for the same call
+ */
+const rolesIn = (
+  requests: readonly Exchange[],
+  others: readonly Exchange[],
+): ((request: Exchange) => RequestRole) => {
   const acquires = locksIn(requests).map(({ acquire }) => acquire);
   const lockRequests = lockRequestsIn(requests);
   const writes = requests.filter((write) => mayWrite(write) && !lockRequests.includes(write));
   const commits = writes.map((write) => commitAfter(write, requests));
-  const written = [...new Set(writes.map(targetOf))];
+  const written = [...new Set([...writes, ...others.filter(mayWrite)].map(targetOf))];
   // A function may write any table.
   const mayWriteAnything = writes.some(callsFunction);
   const roleOfRead = (read: Exchange): RequestRole => {
@@ -91,14 +98,22 @@ const anchorOf = (
 };
 
 /**
- * Describes each request of a call.
+ * Describes each request that web, or the role `worker`, sends for a call.
  * @param requests may include requests that background work sends too
  */
-const placesOf = (requests: readonly Exchange[], background: Background): CallRequest[] => {
+const placesOf = (
+  requests: readonly Exchange[],
+  background: Background,
+  { worker, others }: { readonly worker: string | undefined; readonly others: readonly Exchange[] },
+): CallRequest[] => {
   const { idleKeys = [] } = background;
   const certain = new Set(withoutBackground(requests, background));
   const locks = locksIn(requests);
-  const roleOf = rolesIn(requests);
+  const roleOf = rolesIn(requests, others);
+  // A trap cannot tell the poll that finds a job from the polls before it.
+  const fetchesJob = (request: Exchange): boolean =>
+    worker !== undefined && isPollWithWork(request, background);
+  const sender = worker && { worker };
   return requests.flatMap((request, index) => {
     const role = roleOf(request);
     const isCommit = useOf(request) === 'commit';
@@ -116,23 +131,32 @@ const placesOf = (requests: readonly Exchange[], background: Background): CallRe
     };
     const needsAnchor = isCommit || (role === 'write' && traits.isShared);
     const anchor = needsAnchor ? anchorOf(request, requests.slice(0, index), certain) : undefined;
-    if (isCommit && !anchor) return [];
+    if ((isCommit && !anchor) || fetchesJob(anchor ?? request)) return [];
     const place = countedPlaceOf(anchor ?? request, requests, idleKeys);
-    return { ...place, ...(anchor && { followedBy: request.shape }), ...traits };
+    return { ...place, ...(anchor && { followedBy: request.shape }), ...traits, ...sender };
   });
 };
 
-/** The part of a profile that the requests of one call on the data of `--setup` show. */
+/**
+ * The part of a profile that the requests of one call on the data of `--setup` show. The places of
+ * web come first, and then those of each worker.
+ */
 export const profileOfCall = (
   requests: readonly Exchange[],
   background: Background = { background: [] },
+  roles: RoleNames = [],
 ): Pick<CallProfile, 'requests' | 'first' | 'locks' | 'lease'> => {
   const certain = withoutBackground(requests, background);
-  const locks = locksIn(certain);
+  const senders = [undefined, ...roles.slice(1)].map((worker) => ({
+    worker,
+    own: requests.filter(({ by }) => workerOf(roles, by) === worker),
+    others: certain.filter(({ by }) => workerOf(roles, by) !== worker),
+  }));
+  const locks = senders.flatMap(({ own }) => locksIn(withoutBackground(own, background)));
   // It is 0 if no lock has a time to live.
   const lease = Math.max(0, ...locks.map((lock) => lock.lease ?? 0));
   return {
-    requests: placesOf(requests, background),
+    requests: senders.flatMap(({ own, ...sender }) => placesOf(own, background, sender)),
     first: certain.map(signatureOf),
     ...(locks.length > 0 && { locks: true }),
     ...(lease > 0 && { lease }),
@@ -161,12 +185,14 @@ export const beginOf = (
  * The requests that belong to every call. A request that comes only now and then, such as a
  * renewal, cannot be awaited in a trial. One that background work sends too belongs to the call if
  * it came before the reply each time, and may write or shares a connection with the call. If that
- * is a coincidence, it costs only a needless trial.
+ * is a coincidence, it costs only a needless trial. A worker does not wait for the reply, so of its
+ * requests only the certain ones belong to the call.
  */
 export const requestsOfEveryCall = (
   call: FinishedCall,
   earlier: FinishedCall,
   background: Background,
+  roles: RoleNames = [],
 ): Exchange[] => {
   const certain = new Set(withoutBackground(call.sent, background));
   const connections = new Set([...certain].map(({ connection }) => connection));
@@ -177,6 +203,7 @@ export const requestsOfEveryCall = (
   const belongs = (request: Exchange): boolean => {
     if (certain.has(request)) return certainEarlier.includes(signatureOf(request));
     return (
+      workerOf(roles, request.by) === undefined &&
       request.at < call.returnedAt &&
       beforeReturnEarlier.includes(signatureOf(request)) &&
       (mayWrite(request) || useOf(request) === 'commit' || connections.has(request.connection))

@@ -6,6 +6,7 @@
 
 import { type CallProfile, DATA_NODE, type DataFault, isServerFault } from '../../../model/data.ts';
 import type { FaultSpec } from '../../../model/fault-kinds.ts';
+import { timeIn } from '../../../model/service.ts';
 import type { Millis } from '../../../model/time.ts';
 import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
 import { VICTIM } from '../../../model/trial.ts';
@@ -13,6 +14,9 @@ import type { DataService } from '../data-service.ts';
 
 /** How far a clock jump moves the servers' clocks at least. */
 const CLOCK_JUMP: Millis = 60_000;
+
+/** The time from SIGTERM to SIGKILL without `--grace`, as in `docker stop`. */
+const DEFAULT_GRACE: Millis = 10_000;
 
 export const KILL_HOLDER: FaultSpec = { kind: 'kill-contender', contender: VICTIM };
 
@@ -37,6 +41,10 @@ export const faultFor = (
 ): FaultSpec | string | undefined => {
   if (fault === 'pause') return { kind: 'stop-contender', contender: VICTIM };
   if (fault === 'kill') return KILL_HOLDER;
+  if (fault === 'deploy') {
+    const exitWithin = timeIn('--grace', targets.service.source.service?.grace) ?? DEFAULT_GRACE;
+    return { kind: 'terminate-contender', contender: VICTIM, exitWithin };
+  }
   if (!isServerFault(fault)) return undefined;
   // The remaining faults hit the lock's server. `DATA_NODE` is the database of `--data`.
   const [lockServer] = targets.barriers.filter((node) => node !== DATA_NODE);

@@ -6,13 +6,18 @@
  * trial can hold the call back. The *profile* lists the places of a call.
  */
 
-import type { CallProfile, CallRequest, DataTrial } from '../../../model/data.ts';
+import {
+  type CallProfile,
+  type CallRequest,
+  type DataTrial,
+  interruptsCall,
+} from '../../../model/data.ts';
 import { holds } from '../../../model/expectation.ts';
 import type { FaultSpec } from '../../../model/fault-kinds.ts';
+import { instancesOf } from '../../../model/roles.ts';
 import type { Story } from '../../../model/scenario.ts';
 import { type TopologyKind, topologiesLike } from '../../../model/topology.ts';
 import type { PlannedTrial } from '../../../search/planned-trial.ts';
-import { COPIES } from '../calls/data-bed.ts';
 import type { DataService } from '../data-service.ts';
 import type { PlannedCall } from '../serial/observation.ts';
 import type { StoredTrial } from '../trials/script.ts';
@@ -41,14 +46,17 @@ export const topologyOfCases = (
 };
 
 /** The trials make every call, so the times for holding, thinking and retrying are not used. */
-export const storyOfCases = (cases: readonly PlannedTrial[], { ttl }: DataService): Story => ({
+export const storyOfCases = (
+  cases: readonly PlannedTrial[],
+  { ttl, source }: DataService,
+): Story => ({
   workload: {
-    contenders: COPIES.length,
+    contenders: instancesOf(source).length,
     ttl,
     hold: [0, 0],
     think: [0, 0],
     retry: [0, 0],
-    waiting: COPIES,
+    waiting: instancesOf(source),
     // A cold run makes no warm-up calls.
     ...(cases.some(({ isCold }) => isCold) && { cold: true }),
   },
@@ -70,12 +78,14 @@ const slugOf = ({ shape, followedBy = shape }: CallRequest): string =>
 
 /** A request's number in its call makes the name unique, as in `race-at-3-update-stock`. */
 const nameOf = (
-  { fault, at, beforeCommit, oneInstance }: DataTrial,
+  { fault, at, beforeCommit, oneInstance, jobDeadline }: DataTrial,
   { requests }: CallProfile,
 ): string =>
   [
     fault,
     at ? `at-${requests.indexOf(at) + 1}-${slugOf(at)}` : 'plain',
+    at?.worker && `in-${at.worker}`,
+    jobDeadline !== undefined && !interruptsCall(fault) && 'past-its-job-timeout',
     beforeCommit && 'before-its-commit',
     oneInstance && 'in-one-instance',
   ]
@@ -144,6 +154,12 @@ export const inTurnOf = (
   ...(isCold && { isCold, isAlone: true }),
 });
 
+/** The profile with only the places of this worker, or of web. */
+export const ofRole = (calls: CallProfile, worker: string | undefined): CallProfile => ({
+  ...calls,
+  requests: calls.requests.filter((at) => at.worker === worker),
+});
+
 /** The places with which a write becomes visible to others, apart from writes to a cache. */
 export const effectsIn = (places: readonly CallRequest[]): CallRequest[] =>
   places.filter(({ role }) => role === 'commit' || role === 'statement' || role === 'command');
@@ -163,3 +179,16 @@ export const stalePlacesIn = ({ requests }: CallProfile): CallRequest[] => {
 /** Those of `stalePlacesIn` at which the call has a lock that its requests show. */
 export const lockedPlacesIn = (calls: CallProfile): CallRequest[] =>
   stalePlacesIn(calls).filter(({ isLocked }) => isLocked);
+
+/**
+ * The places at which a kill is tried. All statements of a transaction vanish together, so its
+ * commit stands for them. A write to a cache gets a kill only if it is the first after an effect,
+ * since it may mark that work as done.
+ */
+export const killPlacesIn = ({ requests }: CallProfile): CallRequest[] => {
+  const writes = requests.filter(({ writes, role }) => writes && role !== 'write');
+  const places = writes.filter(
+    ({ role }, index) => role !== 'cache' || (writes[index - 1]?.role ?? 'cache') !== 'cache',
+  );
+  return places.length > 0 ? places : requests.slice(-1);
+};

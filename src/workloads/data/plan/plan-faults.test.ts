@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { type CallProfile, type DataFault, RACE_FIRST } from '../../../model/data.ts';
 import { namesOf, profileOf, SERVICE } from '../service.fixture.ts';
 import { caseOf } from './plan-data.ts';
-import { type FaultPlanning, INJECTED_FAULTS, planFault, sharedAmong } from './plan-faults.ts';
+import { type FaultPlanning, injectedFaultsOf, planFault, sharedAmong } from './plan-faults.ts';
 
 const CALLS = profileOf(['read', 'write', 'write', 'commit', 'cache', 'cache', 'command']);
 
@@ -28,7 +28,7 @@ const namesFor = (fault: DataFault, planning: FaultPlanning): string[] =>
 const firstTrialOf = (fault: DataFault, planning: FaultPlanning) =>
   planFault(fault, planning).cases[0]?.trial.data;
 const faultsTriedWith = (planning: FaultPlanning): DataFault[] =>
-  INJECTED_FAULTS.filter((fault) => planFault(fault, planning).skipped === undefined);
+  injectedFaultsOf(SERVICE).filter((fault) => planFault(fault, planning).skipped === undefined);
 
 it('kills a call before each effect, and before the first write to a cache after one', () => {
   expect(namesFor('kill', UNLOCKED)).toEqual([

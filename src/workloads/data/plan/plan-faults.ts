@@ -8,6 +8,9 @@
  * - Where something kept the second call out, the other faults hold the request until that lock
  *   must have ended.
  * - Where nothing did, they hold an effect until the application's own timeouts have passed.
+ * - A deploy is tried at the start and at the end of the writes.
+ *
+ * Each plan is for one role of the application: for a worker, or else for web.
  */
 
 import {
@@ -15,16 +18,28 @@ import {
   type CallRequest,
   DATA_FAULT_NAMES,
   type DataFault,
+  interruptsCall,
   isServerFault,
+  type JobFate,
   RACE_FIRST,
   type RaceLine,
 } from '../../../model/data.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { DataService } from '../data-service.ts';
 import { type FaultTargets, faultFor } from './fault-specs.ts';
-import { caseOf, type DataCase, effectsIn, stalePlacesIn } from './plan-data.ts';
+import {
+  caseOf,
+  type DataCase,
+  effectsIn,
+  killPlacesIn,
+  ofRole,
+  stalePlacesIn,
+} from './plan-data.ts';
+import { jobDeadlineOf, ownWorkFirst } from './plan-jobs.ts';
 
-export const INJECTED_FAULTS = DATA_FAULT_NAMES.filter((fault) => fault !== 'race');
+/** A single command gets its deploys in the test of its lock. */
+export const injectedFaultsOf = ({ source }: DataService): DataFault[] =>
+  DATA_FAULT_NAMES.filter((fault) => fault !== 'race' && (fault !== 'deploy' || source.roles));
 
 /** The time that the second call is given to notice that a lock has ended. */
 export const RIVAL_DELAY: Millis = 1_500;
@@ -43,6 +58,7 @@ const MOST_REQUESTS: Readonly<Record<DataFault, number>> = {
   restart: 4,
   'clock-jump': 4,
   failover: 2,
+  deploy: 2,
 };
 
 const TAKEOVER_LIMIT: Millis = 35_000;
@@ -90,6 +106,10 @@ export interface FaultPlanning extends FaultTargets {
   /** Some races broke the data, or were dropped after that, so `sound` is incomplete. */
   readonly areRacesCutShort?: boolean;
   readonly takeover: Takeover;
+  /** The role at which the faults aim. Undefined for web. */
+  readonly worker?: string | undefined;
+  /** What became of its job when it was killed. */
+  readonly job?: JobFate | undefined;
 }
 
 const whyNoTakeover = ({ locks }: CallProfile): string =>
@@ -109,44 +129,78 @@ const wellPast = (time: Millis, { gap }: CallProfile): Millis =>
 export const timeoutsOf = (calls: CallProfile, { ttl }: DataService): Millis =>
   wellPast(ttl, calls);
 
-/**
- * The places at which a kill is tried. All statements of a transaction vanish together, so its
- * commit stands for them. A write to a cache gets a kill only if it is the first after an effect,
- * since it may mark that work as done.
- */
-export const killPlacesIn = ({ requests }: CallProfile): CallRequest[] => {
-  const writes = requests.filter(({ writes, role }) => writes && role !== 'write');
-  const places = writes.filter(
-    ({ role }, index) => role !== 'cache' || (writes[index - 1]?.role ?? 'cache') !== 'cache',
-  );
-  return places.length > 0 ? places : requests.slice(-1);
+/** A trial's place, and how long its request is held back. */
+type Aim = Pick<
+  DataCase['trial']['data'],
+  'at' | 'patience' | 'repairTime' | 'holdsFor' | 'jobDeadline'
+>;
+
+const patienceOf = ({ calls, takeover }: FaultPlanning): Millis =>
+  wellPast(takeover.kind === 'after' ? takeover.delay : 0, calls);
+
+/** The places of `stalePlacesIn` without the commands of a queue, which no lock guards. */
+const ownStalePlacesIn = (calls: CallProfile): CallRequest[] =>
+  stalePlacesIn(calls).filter(({ isQueue }) => !isQueue);
+
+const placesToInterrupt = (fault: DataFault, calls: CallProfile): CallRequest[] => {
+  if (fault === 'lost-reply') return effectsIn(calls.requests);
+  const usual = ownStalePlacesIn(calls).filter(({ isFirstOnly }) => !isFirstOnly);
+  const places = fault === 'deploy' && usual.length > 0 ? usual : killPlacesIn(calls);
+  return fault === 'kill' ? places : [...new Set([...places.slice(0, 1), ...places.slice(-1)])];
 };
 
-/** A trial's place, and how long its request is held back. */
-type Aim = Pick<DataCase['trial']['data'], 'at' | 'patience' | 'repairTime' | 'holdsFor'>;
+/** @param job what became of the job after a kill at the first of these places */
+const usefulKillsAmong = (places: readonly CallRequest[], job: JobFate | undefined) => {
+  if (!job || job.doneAfter !== undefined) return places;
+  // Further kills would only wait as long for a job that stays stored. And a queue that forgets a
+  // job in the middle of its work cannot do worse at its own commands.
+  return places.filter(({ isQueue }, index) => index === 0 || !(job.storedIn || isQueue));
+};
 
-const aimsOf = (fault: DataFault, planning: FaultPlanning): Aim[] => {
-  const { calls, service, sound, hasRace, takeover } = planning;
-  const patience = wellPast(takeover.kind === 'after' ? takeover.delay : 0, calls);
+const aimsOfInterruption = (fault: DataFault, planning: FaultPlanning): Aim[] => {
+  const { calls, service, worker, job, areRacesCutShort } = planning;
+  const places = ownWorkFirst(placesToInterrupt(fault, ofRole(calls, worker)));
+  if (worker) {
+    const useful = fault === 'kill' ? usefulKillsAmong(places, job) : places;
+    return useful.map((at) => ({ at, jobDeadline: jobDeadlineOf(service) }));
+  }
   // A lock or a claim that no race has shown was not timed, and a retry may have to outlast it.
   const retry = {
-    patience,
-    ...(planning.areRacesCutShort && { repairTime: longestTakeoverOf(service) }),
+    patience: patienceOf(planning),
+    ...(areRacesCutShort && { repairTime: longestTakeoverOf(service) }),
   };
-  if (fault === 'kill') return killPlacesIn(calls).map((at) => ({ at, ...retry }));
-  if (fault === 'lost-reply') return effectsIn(calls.requests).map((at) => ({ at, ...retry }));
+  return places.map((at) => ({ at, ...retry }));
+};
 
+/**
+ * A queue that takes a job away from a dead worker may take it from a slow one too, which then does
+ * it a second time. Queues look for such jobs periodically, so that can take twice the measured time.
+ */
+const aimsAtStalledJob = (fault: DataFault, planning: FaultPlanning): Aim[] => {
+  const { calls, service, worker, job } = planning;
+  if (job?.doneAfter === undefined || isServerFault(fault)) return [];
+  const jobDeadline = Math.min(jobDeadlineOf(service), wellPast(2 * job.doneAfter, calls));
+  return ownStalePlacesIn(ofRole(calls, worker))
+    .slice(0, fault === 'pause' ? 2 : 1)
+    .map((at) => ({ at, jobDeadline }));
+};
+
+const aimsOfHold = (fault: DataFault, planning: FaultPlanning): Aim[] => {
+  const { service, sound, hasRace, worker } = planning;
+  const calls = ofRole(planning.calls, worker);
+  const patience = patienceOf(planning);
   const timeouts = timeoutsOf(calls, service);
-  const stalePlaces = stalePlacesIn(calls);
+  const stalePlaces = ownStalePlacesIn(calls);
   const guarded = sound
     .filter(({ at, keptOut }) => keptOut !== undefined && stalePlaces.includes(at))
     .map(({ at }) => ({
       at,
-      patience: fault === 'delay' ? Math.max(patience, timeouts) : patience,
+      // The takeover of a worker's lock is not timed, so its faults last for the timeouts too.
+      patience: fault === 'delay' || worker ? Math.max(patience, timeouts) : patience,
     }));
   // With a known race, a fault at an unguarded request could just show that race again.
   if (hasRace || isServerFault(fault)) return guarded;
-  const unguarded = effectsIn(calls.requests)
+  const unguarded = effectsIn(stalePlaces)
     .filter((at) => sound.some((request) => request.at === at && request.keptOut === undefined))
     .map((at) => ({ at, holdsFor: timeouts }))
     .toReversed();
@@ -154,8 +208,10 @@ const aimsOf = (fault: DataFault, planning: FaultPlanning): Aim[] => {
   return [...guarded, ...unguarded.slice(0, fault === 'delay' ? undefined : 1)];
 };
 
-/** These two faults need no second call at the same time, so they cannot just repeat a race. */
-const interruptsCall = (fault: DataFault): boolean => fault === 'kill' || fault === 'lost-reply';
+const aimsOf = (fault: DataFault, planning: FaultPlanning): Aim[] =>
+  interruptsCall(fault)
+    ? aimsOfInterruption(fault, planning)
+    : [...aimsAtStalledJob(fault, planning), ...aimsOfHold(fault, planning)];
 
 const whyNoAim = (fault: DataFault, hasRace: boolean): string => {
   if (interruptsCall(fault)) return 'the test saw no request that writes';

@@ -12,7 +12,7 @@ import type { CallProfile, CallRequest, RequestRole } from '../../../model/data.
 import type { Millis } from '../../../model/time.ts';
 import { quietTimeOf } from '../calls/calls.ts';
 import { concerns } from './pairs.ts';
-import { caseOf, type DataCase, effectsIn, lockedPlacesIn } from './plan-data.ts';
+import { caseOf, type DataCase, effectsIn, lockedPlacesIn, ofRole } from './plan-data.ts';
 
 /** The most places of a call that get a race. */
 const MOST_RACES = 200;
@@ -68,6 +68,10 @@ const placesInOneInstance = (
   );
 };
 
+/** Only a held race shows which job belongs to which request, so with jobs those come first. */
+const inOrder = (plain: DataCase[], held: DataCase[], { requests }: CallProfile): DataCase[] =>
+  requests.some(({ worker }) => worker) ? [...held, ...plain] : [...plain, ...held];
+
 /** Returns a function that makes the race at one query. An `essential` race is never dropped. */
 const racesOf =
   (calls: CallProfile, essential: readonly CallRequest[]) =>
@@ -76,12 +80,17 @@ const racesOf =
     ...(essential.includes(at) && { isEssential: true }),
   });
 
-/** After its last write, nothing that a call reads can change the data any more. */
-const placesUpToLastWrite = ({ requests }: CallProfile): CallRequest[] => {
-  const usual = requests.filter(({ isFirstOnly }) => !isFirstOnly);
-  const lastWrite = usual.findLastIndex(({ writes }) => writes);
-  return lastWrite === -1 ? usual : usual.slice(0, lastWrite + 1);
-};
+/** After its last write, nothing that a process reads can change the data any more. */
+const placesUpToLastWrite = (calls: CallProfile): CallRequest[] =>
+  [...new Set(calls.requests.map(({ worker }) => worker))].flatMap((worker) => {
+    const usual = ofRole(calls, worker).requests.filter(({ isFirstOnly }) => !isFirstOnly);
+    const lastWrite = usual.findLastIndex(({ writes }) => writes);
+    return lastWrite === -1 ? usual : usual.slice(0, lastWrite + 1);
+  });
+
+/** The test chooses the instance that gets a request, but not the one that gets a job. */
+const inWeb = (places: readonly CallRequest[]): CallRequest[] =>
+  places.filter(({ worker }) => worker === undefined);
 
 /**
  * The races of a request with itself.
@@ -108,7 +117,7 @@ export const planRaces = (calls: CallProfile, requestCount = 1): RacePlan => {
     ...commits.map(raceAt),
     ...withRole('write', 'command', 'lock').map(raceAt),
     ...withRole('statement').map((at) => caseOf({ fault: 'race', at, beforeCommit: true }, calls)),
-    ...(calls.loop ? [] : placesInOneInstance(places, calls)).map((at) =>
+    ...(calls.loop ? [] : placesInOneInstance(inWeb(places), calls)).map((at) =>
       caseOf({ fault: 'race', at, oneInstance: true }, calls),
     ),
     ...reads.toReversed().map(raceAt),
@@ -117,7 +126,7 @@ export const planRaces = (calls: CallProfile, requestCount = 1): RacePlan => {
   const fresh = calls.requests.filter(({ isFirstOnly }) => isFirstOnly).toReversed();
   const planned = [...all.slice(0, MOST_RACES), ...fresh.slice(0, MOST_FRESH_RACES).map(raceAt)];
   return {
-    first: [...plainRaces(calls, requestCount), ...planned.slice(0, commits.length)],
+    first: inOrder(plainRaces(calls, requestCount), planned.slice(0, commits.length), calls),
     later: planned.slice(commits.length),
     leftOut: all.length + fresh.length - planned.length,
   };
@@ -142,7 +151,9 @@ export const planRacesWith = (held: CallProfile, rival: CallProfile, heldSide: S
     ...effects
       .filter((at) => at.role === 'statement' && isShared(at))
       .map((at) => caseOf({ fault: 'race', at, beforeCommit: true }, held)),
-    ...effects.slice(-1).map((at) => caseOf({ fault: 'race', at, oneInstance: true }, held)),
+    ...inWeb(effects)
+      .slice(-1)
+      .map((at) => caseOf({ fault: 'race', at, oneInstance: true }, held)),
     ...others
       .filter(({ writes, role }) => !writes && role !== 'lock')
       .toReversed()
@@ -151,7 +162,7 @@ export const planRacesWith = (held: CallProfile, rival: CallProfile, heldSide: S
   const planned = all.slice(0, MOST_RACES);
   const plain = caseOf({ fault: 'race', rounds: PLAIN_ROUNDS_OF_PAIR }, held);
   return {
-    first: [...(heldSide === 1 ? [plain] : []), ...planned.slice(0, effects.length)],
+    first: inOrder(heldSide === 1 ? [plain] : [], planned.slice(0, effects.length), held),
     later: planned.slice(effects.length),
     leftOut: all.length - planned.length,
   };

@@ -13,9 +13,8 @@ import type { CallProfile, CallRequest, RaceLine } from '../../../model/data.ts'
 import type { Millis } from '../../../model/time.ts';
 import type { DataService } from '../data-service.ts';
 import { KILL_HOLDER } from './fault-specs.ts';
-import { caseOf, type DataCase } from './plan-data.ts';
+import { caseOf, type DataCase, killPlacesIn } from './plan-data.ts';
 import {
-  killPlacesIn,
   longestTakeoverOf,
   RIVAL_DELAY,
   type SoundRequest,
@@ -44,8 +43,8 @@ const placesToTime = (
   // A lock that the database has reported ends with the connection of its holder.
   const guarded = sound
     .filter(({ keptOut }) => keptOut !== undefined && keptOut !== 'blocked')
-    // The next call may leave such a request out.
-    .filter(({ at }) => at.role !== 'read' && !at.isShared);
+    // The next call may leave such a request out. A worker's kills are timed by plan-jobs.ts.
+    .filter(({ at }) => at.role !== 'read' && !at.isShared && !at.worker);
   // A kill is tried at these places anyway.
   const killPlaces = killPlacesIn(calls);
   const placeOf = (fitting: readonly SoundRequest[]) =>
@@ -124,4 +123,15 @@ const takeoverIn = (outcome: TimingOutcome): Takeover => {
   if (keptOut === undefined) return after(0);
   // The margin is half of the 1.5 s that a second call gets to notice a free lock.
   return enteredAfter === undefined ? { kind: 'never' } : after(enteredAfter + RIVAL_DELAY / 2);
+};
+
+/** The takeover of a lock that a worker takes in its job, as far as a server shows its lease. */
+export const takeoverInWorker = (
+  worker: string,
+  calls: CallProfile,
+  service: DataService,
+): Takeover => {
+  const hasLock = calls.requests.some((at) => at.worker === worker && at.isLocked && !at.isQueue);
+  if (!hasLock) return after(0);
+  return isLeaseTooLong(calls, service) ? { kind: 'never' } : after(calls.lease ?? 0);
 };

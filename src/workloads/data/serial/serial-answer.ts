@@ -5,7 +5,7 @@
  */
 
 import type { AppRequest, Side } from '../../../model/app-request.ts';
-import type { DataFault, InvariantReading } from '../../../model/data.ts';
+import { type DataFault, type InvariantReading, interruptsCall } from '../../../model/data.ts';
 import type { Difference } from '../../../model/duty.ts';
 import { hasInvariant, type ServiceOptions } from '../../../model/service.ts';
 import {
@@ -38,6 +38,8 @@ export interface SerialAnswer extends InvariantReading {
 export interface Evidence {
   readonly observation: Observation;
   readonly fault: DataFault;
+  /** The role of the worker that was held back, if one was. */
+  readonly worker?: string | undefined;
   readonly reference: Reference;
   /** That of side 1, and that of side 2. */
   readonly requests: readonly AppRequest[];
@@ -115,10 +117,13 @@ const isBookkeeping = (
 
 /** The warning, if the mismatch proves no bug. */
 export const warningOn = (evidence: Evidence, mismatch: Mismatch): string | undefined => {
-  const { observation, reference, fault, requests } = evidence;
+  const { observation, reference, fault, worker, requests } = evidence;
   const { serial, clientOf, resultOf } = reference;
   const { what } = described(evidence, mismatch);
-  if (fault === 'kill') return words.afterKill(nameOf(evidence, 1), what);
+  if (worker && interruptsCall(fault)) {
+    return words.afterJobInterruption(worker, fault, nameOf(evidence, 1), what);
+  }
+  if (fault === 'kill' || fault === 'deploy') return words.afterKill(nameOf(evidence, 1), what);
   const writer = unfinishedWriterOf(resultOf(observation), serial, mismatch, clientOf);
   if (writer) return words.leftBehind(nameOf(evidence, writer.side), writer, fault, what);
   if (isBookkeeping(evidence, mismatch)) return words.inQueue(namesOf(evidence), what);

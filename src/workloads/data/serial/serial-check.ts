@@ -74,6 +74,8 @@ interface Sighting {
 export interface EndedTrial {
   readonly pair: Pair;
   readonly fault: DataFault;
+  /** The role of the worker that was held back, if one was. */
+  readonly worker?: string | undefined;
   /** In milliseconds since 1970. */
   readonly beganAt: number;
   /** The work after a reply was still going on when the test stopped waiting for it. */
@@ -216,6 +218,7 @@ export class SerialCheck {
     const evidenceOf = (observation: Observation): Evidence => ({
       observation,
       fault,
+      worker: trial.worker,
       reference: this.#samples.referenceOf(pair),
       requests: this.#requestsOf(pair),
       options: this.#options,
@@ -227,7 +230,13 @@ export class SerialCheck {
     const mismatch = mismatchIn(evidenceOf(first));
     if (!mismatch) return answerOn(evidenceOf(first));
     const lasted = this.#now() - beganAt;
-    const kind = [pair, fault, mismatch.tables.toSorted(), mismatch.hasOtherReplies].join(';');
+    const kind = [
+      pair,
+      fault,
+      trial.worker,
+      mismatch.tables.toSorted(),
+      mismatch.hasOtherReplies,
+    ].join(';');
     const earlier = this.#unexplained.get(kind);
     let last = first;
     // There is no need to wait if the same mismatch has outlasted `--settle` before.

@@ -5,6 +5,7 @@
 
 import type { DataFault } from '../../../model/data.ts';
 import { list } from '../../../model/phrases.ts';
+import { anInstanceOf } from '../../../model/workers.ts';
 import type { ObservedCall } from './observation.ts';
 import { type Irregularity, THE_REPLIES } from './samples.ts';
 
@@ -41,6 +42,14 @@ export const interleaves = (names: readonly string[], what: string): string =>
 
 export const afterKill = (name: string, what: string): string =>
   `When an instance dies during "${name}" and its client retries, the request can be half done. That shows in ${what}. If nothing repairs that later, it is a bug, and an invariant would prove it.`;
+
+export const afterJobInterruption = (
+  worker: string,
+  fault: DataFault,
+  name: string,
+  what: string,
+): string =>
+  `When ${anInstanceOf(worker)} ${fault === 'lost-reply' ? 'loses a reply' : 'dies'} during the job of "${name}", that job can be lost, half done or done twice. That shows in ${what}. If nothing repairs that later, it is a bug, and an invariant would prove it.`;
 
 const failureInWords = ({ outcome, inShort }: ObservedCall): string => {
   if (outcome === 'refused') return 'be refused';

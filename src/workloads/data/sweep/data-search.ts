@@ -34,7 +34,7 @@ type Failure = Extract<PlayedTrial, { readonly result: 'broken' }>;
 export interface DataSuspicion extends Suspicion<DataCase> {
   /** The trial after which a check has failed. */
   readonly blamed: DataCase;
-  /** The name of its pair of requests. Each pair that races is a finding of its own. */
+  /** Its pair of requests, and the worker that its fault has hit. Each is a finding of its own. */
   readonly subject: string;
   readonly failure: Failure;
 }
@@ -63,6 +63,10 @@ export interface DataSearchOptions {
 /** A trial as it was played for a confirmation. */
 type Replayed = PlayedTrial & { readonly run: LiveRun };
 
+/** A race needs both of its calls and their jobs, so it belongs to no single role. */
+const subjectOf = ({ trial: { data } }: DataCase, isRace: boolean): string =>
+  [pairNameOf(data.pair), !isRace && data.at?.worker].filter(Boolean).join(' in ');
+
 export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, PlayedBatch> {
   readonly keepsRunsUp = true;
   /** The latest outcome of each trial, by its name. Repeats and controls are not among them. */
@@ -82,10 +86,11 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
 
   /**
    * The search drops the rest of a group after its first bug. One bug shows that the data of a pair
-   * of requests does not survive a fault.
+   * of requests does not survive a fault in one role.
    */
-  groupOf({ trial }: DataCase): string {
-    return `${trial.data.fault} ${pairNameOf(trial.data.pair)}`;
+  groupOf(dataCase: DataCase): string {
+    const { fault } = dataCase.trial.data;
+    return `${fault} ${subjectOf(dataCase, fault === 'race')}`;
   }
 
   /** Stops at the first failure, so that its repeat comes next. */
@@ -110,13 +115,18 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
       [...outcomes].flatMap(([dataCase, { result }]) => (results.includes(result) ? dataCase : []));
     return {
       judged: casesWith('holds', 'broken'),
-      absent: casesWith('absent'),
+      absent: casesWith('absent', 'unfinished-job'),
       failed: casesWith('open'),
       unreached: [],
       whyNoAnswer: [...outcomes.values()].findLast((outcome) => outcome.result === 'open')?.why,
       suspicions: [...outcomes].flatMap(([blamed, failure]) =>
         failure.result === 'broken' && failure.bug
-          ? { bug: failure.bug, subject: pairNameOf(blamed.trial.data.pair), blamed, failure }
+          ? {
+              bug: failure.bug,
+              subject: subjectOf(blamed, failure.bug === 'data:race'),
+              blamed,
+              failure,
+            }
           : [],
       ),
     };

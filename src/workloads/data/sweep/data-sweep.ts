@@ -5,7 +5,8 @@
  * rival, runs. Then they check the data. `test` takes three steps with this class:
  *
  * 1. `race` lets two calls overlap. That also shows where something keeps the rival out.
- * 2. `planFaults` measures how long that lasts after the first instance has died.
+ * 2. `planFaults` measures how long that lasts after the first instance has died, and how soon
+ *    the job of a dead worker is done again.
  * 3. `injectFaults` kills calls, loses their replies, and holds them for longer than that.
  *
  * Each pair of requests has its own plan (pair-sweep.ts). The search (src/search) runs the trials
@@ -13,18 +14,35 @@
  */
 
 import { availableParallelism } from 'node:os';
-import { DATA_FAULTS, type DataFault, profilesIn, profilesOfTrial } from '../../../model/data.ts';
+import {
+  DATA_FAULTS,
+  type DataFault,
+  type DataTrial,
+  interruptsCall,
+  profilesIn,
+  profilesOfTrial,
+} from '../../../model/data.ts';
 import type { OnInternalError } from '../../../model/errors.ts';
 import { plural } from '../../../model/phrases.ts';
 import type { QuestionId } from '../../../model/question.ts';
-import { type DataFacts, joinedFaults, type PairFacts } from '../../../model/test-facts.ts';
+import { rolesOf } from '../../../model/roles.ts';
+import {
+  type DataFacts,
+  faultsOfAllRoles,
+  joinedFaults,
+  type PairFacts,
+  type RoleFacts,
+} from '../../../model/test-facts.ts';
+import type { Millis } from '../../../model/time.ts';
 import { isInShard, type ShardPart } from '../../../search/planned-trial.ts';
 import { type RoundOptions, Search } from '../../../search/search.ts';
+import { quietTimeOf } from '../calls/calls.ts';
 import { pairNameOf, pairsOf } from '../plan/pairs.ts';
 import type { DataCase } from '../plan/plan-data.ts';
 import {
+  type FaultPlan,
   failedMeasurementInWords,
-  INJECTED_FAULTS,
+  injectedFaultsOf,
   type SoundRequest,
   sharedAmong,
   type Takeover,
@@ -38,7 +56,8 @@ import {
   type DataSuspicion,
   type PlayedBatch,
 } from './data-search.ts';
-import { PairSweep } from './pair-sweep.ts';
+import type { DataTally } from './data-tally.ts';
+import { PairSweep, type RoleFault } from './pair-sweep.ts';
 
 export interface DataSweepOptions extends DataSearchOptions {
   /** The bugs of `--ignore`. */
@@ -94,8 +113,9 @@ export class DataSweep {
       discard: (batch) => runs.giveBack(batch.runs, this.#hasMoreTrials),
       onDecision: (suspicion, decision) =>
         this.#pairs
-          .find(({ pair }) => pairNameOf(pair) === suspicion.subject)
-          ?.tally.addDecision(suspicion, decision),
+          .find(({ pair }) => pairNameOf(pair) === pairNameOf(suspicion.blamed.trial.data.pair))
+          ?.tallies.get(suspicion.blamed.trial.data.at?.worker)
+          ?.addDecision(suspicion, decision),
       onNoAnswer: ({ name }, reason) => {
         this.#doubts.set(name, reason);
         this.#doubt = reason && `In the trial ${name}, ${reason.replace(/\.$/, '')}.`;
@@ -112,14 +132,16 @@ export class DataSweep {
     const doubt = unmeasured
       ? `Some faults were not tried, since ${failedMeasurementInWords(unmeasured.cause)}.`
       : this.#doubt;
-    const faults = this.#pairs.map(({ tally }) => tally.faults).reduce(joinedFaults, {});
-    const leftOut = this.#pairs.reduce((sum, { tally }) => sum + tally.leftOut, 0);
+    const roles = this.#roleFacts;
+    const faults = faultsOfAllRoles(roles);
+    const leftOut = this.#tallies.reduce((sum, tally) => sum + tally.leftOut, 0);
     const [claimKeptFor] = takeovers.flatMap((takeover) => takeover.claimKeptFor ?? []);
     const { seenOnce, serialFacts } = this.#rules;
     const profiles = profilesIn(calls);
     return {
       requests: profiles.reduce((sum, { requests }) => sum + requests.length, 0),
       faults,
+      ...(rolesOf(service.source).length > 1 && { roles }),
       ...(calls.others && { pairs: this.#pairFacts }),
       ...(service.source.service?.verifySerial && { serial: serialFacts }),
       ...(!this.showsLock && { showsNoLock: true }),
@@ -129,6 +151,29 @@ export class DataSweep {
       ...(doubt !== undefined && { doubt }),
       ...(claimKeptFor !== undefined && { claimKeptFor }),
     };
+  }
+
+  get #tallies(): DataTally[] {
+    return this.#pairs.flatMap(({ tallies }) => [...tallies.values()]);
+  }
+
+  /** `undefined` for web, and then the workers that any request gives a job. */
+  get #workers(): (string | undefined)[] {
+    return [...new Set([undefined, ...this.#pairs.flatMap(({ tallies }) => [...tallies.keys()])])];
+  }
+
+  #nameOfRole(worker: string | undefined): string {
+    return worker ?? rolesOf(this.#options.service.source)[0]?.name ?? '';
+  }
+
+  get #roleFacts(): RoleFacts[] {
+    return this.#workers.map((worker) => ({
+      name: this.#nameOfRole(worker),
+      ...(worker !== undefined && { isWorker: true }),
+      faults: this.#pairs
+        .map(({ tallies }) => tallies.get(worker)?.faults ?? {})
+        .reduce(joinedFaults, {}),
+    }));
   }
 
   get #pairFacts(): PairFacts {
@@ -201,25 +246,48 @@ export class DataSweep {
     if (this.#options.signal.aborted) return [];
     // Correct data after a kill says nothing about a lock that stays with its dead holder.
     const isTakenOver = [...this.#takeovers.values()].every(({ kind }) => kind === 'after');
-    return INJECTED_FAULTS.flatMap((fault) => {
-      const isPlanned = this.#planFault(fault);
+    return this.#faultsBeforeDeploys.flatMap((fault) => {
+      const isPlanned = this.#workers
+        .map((worker) => this.#planFault({ fault, worker }))
+        .every(Boolean);
       // The table has the questions that each fault answers.
       return isPlanned && (fault !== 'kill' || isTakenOver) ? DATA_FAULTS[fault] : [];
     });
   }
 
+  /** A deploy may end in a kill, so it is planned when the kills have their answers. */
+  get #faultsBeforeDeploys(): DataFault[] {
+    return injectedFaultsOf(this.#options.service).filter((fault) => fault !== 'deploy');
+  }
+
+  /** Why a deploy of this role could show nothing that a kill does not. */
+  #whyNoDeploy(worker: string | undefined): string | undefined {
+    const name = this.#nameOfRole(worker);
+    const { deafRoles = {} } = this.#options.calls;
+    if (Object.hasOwn(deafRoles, name)) return `it ignores SIGTERM, because ${deafRoles[name]}`;
+    const kills = this.#roleFacts.find((role) => role.name === name)?.faults['kill'];
+    return kills?.isBroken && 'a kill already breaks the data';
+  }
+
   /** @returns whether the fault has any trial */
-  #planFault(fault: DataFault): boolean {
+  #planFault(aim: RoleFault): boolean {
+    const { fault, worker } = aim;
+    const skipped = fault === 'deploy' ? this.#whyNoDeploy(worker) : undefined;
+    const pairs = this.#pairs.filter(({ tallies }) => tallies.has(worker));
     const profiles = profilesIn(this.#options.calls);
     // Another part of `--shard` may have measured it.
     const takeoverOf = (index: number): Takeover =>
       this.#takeovers.get(index) ?? { kind: 'after', delay: profiles[index]?.lease ?? 0 };
+    const planOf = (pair: PairSweep): FaultPlan =>
+      skipped === undefined ? pair.plan(aim, takeoverOf) : { cases: [], skipped };
     const plans = sharedAmong(
       fault,
-      this.#pairs.map((pair) => ({ ...pair.plan(fault, takeoverOf), isLeased: pair.showsLease })),
+      pairs.map((pair) => ({ ...planOf(pair), isLeased: pair.showsLease })),
     );
-    for (const [index, plan] of plans.entries()) this.#pairs[index]?.tally.setPlan(fault, plan);
-    return plans.some(({ cases, skipped }) => cases.length > 0 && skipped === undefined);
+    for (const [index, plan] of plans.entries()) {
+      pairs[index]?.tallies.get(worker)?.setPlan(fault, plan);
+    }
+    return plans.some((plan) => plan.cases.length > 0 && plan.skipped === undefined);
   }
 
   async #measureTakeovers(): Promise<void> {
@@ -228,7 +296,10 @@ export class DataSweep {
       pair,
       ...planTakeover(pair.soundRequests(), pair.profile, service),
     }));
-    const trials = timings.flatMap(({ pair, cases }) => cases.map((one) => pair.aimed(one)));
+    const trials = timings.flatMap(({ pair, cases }) => [
+      ...cases.map((one) => pair.aimed(one)),
+      ...this.#workers.flatMap((worker) => pair.timingOf(worker) ?? []),
+    ]);
     if (trials.length > 0) doing("timing the takeover of a dead instance's work");
     await this.#tryAll(trials, { onProgress() {} });
     if (signal.aborted) return;
@@ -244,11 +315,25 @@ export class DataSweep {
 
   /** Call it after `planFaults`. */
   async injectFaults(): Promise<void> {
-    const cases = INJECTED_FAULTS.flatMap((fault) =>
-      this.#pairs.flatMap(({ tally }) => tally.casesToRun(fault)),
+    const faults = injectedFaultsOf(this.#options.service);
+    if (faults.includes('deploy')) {
+      // The kills decide which deploys are needed. With the pauses, they also give the best proofs.
+      await this.#inject(['pause', 'kill'], { isLast: false });
+      if (this.#options.signal.aborted) return;
+      for (const worker of this.#workers) this.#planFault({ fault: 'deploy', worker });
+    }
+    const remaining = faults.includes('deploy')
+      ? faults.filter((fault) => fault !== 'pause' && fault !== 'kill')
+      : faults;
+    await this.#inject(remaining, { isLast: true });
+  }
+
+  async #inject(faults: readonly DataFault[], { isLast }: { isLast: boolean }): Promise<void> {
+    const cases = faults.flatMap((fault) =>
+      this.#tallies.flatMap((tally) => tally.casesToRun(fault)),
     );
     const onProgress = (progress: { readonly waiting: number }): void => {
-      this.#hasMoreTrials = progress.waiting > 0;
+      this.#hasMoreTrials = progress.waiting > 0 || !isLast;
       this.#showProgress(progress);
     };
     await this.#tryAll(cases, { onProgress, mostRuns: availableParallelism() });
@@ -259,6 +344,13 @@ export class DataSweep {
       waiting > 0 ? plural(waiting, 'more trial') : 'waiting for its last trials',
     );
 
+  /** How long a trial is likely to wait for its job, from the longest such wait so far. */
+  #expectedJobTime({ fault, jobDeadline = 0 }: DataTrial): Millis {
+    if (!interruptsCall(fault)) return jobDeadline;
+    const waits = [...this.#rules.outcomes.values()].map(({ race }) => race?.job?.doneAfter ?? 0);
+    return fault === 'kill' ? Math.min(jobDeadline, Math.max(0, ...waits)) : 0;
+  }
+
   #tryAll(cases: readonly DataCase[], options: Partial<RoundOptions<DataCase>>): Promise<void> {
     const { calls, runs } = this.#options;
     const { startTime } = runs;
@@ -266,8 +358,10 @@ export class DataSweep {
     const timeOf = ({ trial: { data } }: DataCase): number => {
       const { held, rival } = profilesOfTrial(calls, data);
       const roundTime = (held.duration ?? 0) + (rival.duration ?? 0) + ROUND_OVERHEAD;
+      const jobTime = this.#expectedJobTime(data);
       return (
-        (data.rounds ?? 1) * roundTime +
+        (data.rounds ?? 1) * (roundTime + (held.isAsyncInWorkers ? 2 * quietTimeOf(held) : 0)) +
+        jobTime +
         (data.fault === 'kill' ? startTime / 2 : 0) +
         (data.holdsFor ?? (held.locks || data.fault === 'delay' ? (data.patience ?? 0) : 0))
       );

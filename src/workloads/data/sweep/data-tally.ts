@@ -1,5 +1,5 @@
 /**
- * Keeps count of the trials of one pair of requests: which were planned for each fault, and what
+ * Keeps count of the trials of one pair of requests and one role: which were planned for each fault, and what
  * the search decided about their failures. The report of `test` is made from the resulting
  * `DataFacts`.
  *
@@ -8,7 +8,7 @@
  * and so on.
  */
 
-import { DATA_FAULT_NAMES, type DataFault, RACE_FIRST } from '../../../model/data.ts';
+import { type DataFault, RACE_FIRST } from '../../../model/data.ts';
 import type { DataFacts, DataFaultFacts } from '../../../model/test-facts.ts';
 import { isInShard, type ShardPart } from '../../../search/planned-trial.ts';
 import type { Decision } from '../../../search/search.ts';
@@ -31,10 +31,23 @@ export class DataTally {
   readonly #ignoredBugs = new Set<string>();
   /** The bug that each trial has shown, by the name of the trial, whether or not it repeated. */
   readonly #bugsOfTrials = new Map<string, string>();
+  readonly #faults: readonly DataFault[];
+  /** The tally that counts the races, which belong to no single role. */
+  readonly #races: DataTally;
   #hasRace = false;
 
-  /** `outcomes` has the latest outcome of each trial by its name, and grows during the search. */
-  constructor(outcomes: ReadonlyMap<string, TrialOutcome>, shard: ShardPart | undefined) {
+  /**
+   * `outcomes` has the latest outcome of each trial by its name, and grows during the search.
+   * @param ofWeb the tally of web, if this is that of a worker
+   */
+  constructor(
+    outcomes: ReadonlyMap<string, TrialOutcome>,
+    shard: ShardPart | undefined,
+    injectedFaults: readonly DataFault[],
+    ofWeb?: DataTally,
+  ) {
+    this.#faults = ofWeb ? injectedFaults : ['race', ...injectedFaults];
+    this.#races = ofWeb ?? this;
     this.#outcomes = outcomes;
     this.#shard = shard;
   }
@@ -45,7 +58,7 @@ export class DataTally {
   }
 
   get faults(): DataFacts['faults'] {
-    return Object.fromEntries(DATA_FAULT_NAMES.map((fault) => [fault, this.#factsOf(fault)]));
+    return Object.fromEntries(this.#faults.map((fault) => [fault, this.#factsOf(fault)]));
   }
 
   setPlan(fault: DataFault, plan: FaultPlan): void {
@@ -75,15 +88,16 @@ export class DataTally {
     const fault = blamed.trial.data.fault as DataFault;
     // A race may show in any trial, and says nothing about that trial's fault.
     const culprit = bug === RACE ? 'race' : fault;
-    this.#bugsOfTrials.set(blamed.name, bug);
+    const owner = culprit === 'race' ? this.#races : this;
+    (fault === 'race' ? this.#races : this).#bugsOfTrials.set(blamed.name, bug);
     if (decision === 'bug') {
-      this.#faultsWithBug.add(culprit);
-      this.#hasRace ||= bug === RACE;
+      owner.#faultsWithBug.add(culprit);
+      owner.#hasRace ||= bug === RACE;
       // The race would hide what this trial's fault does, so that fault is skipped.
       if (culprit !== fault) this.setPlan(fault, { cases: [], skipped: RACE_FIRST });
     } else if (decision === 'ignored-bug') {
-      this.#faultsWithIgnoredBug.add(culprit);
-      this.#ignoredBugs.add(bug);
+      owner.#faultsWithIgnoredBug.add(culprit);
+      this.#races.#ignoredBugs.add(bug);
     } else if (decision === 'control-failed') {
       // The control injects the same fault between two calls, and the data broke even then.
       const skipped = 'this fault destroys data on its server, whatever the lock does';
@@ -105,20 +119,32 @@ export class DataTally {
     // A request that turned out not to be the call's needs no trial. But some request must have
     // been held back, or the fault was not tested at all.
     const isTested = cases.some(({ name, trial }) => trial.data.at && this.#hasHeld(name));
+    const [unfinishedJob] = cases.flatMap(({ name }) => this.#whyUnfinished(name) ?? []);
     const names = cases
       .map(({ name }) => name)
+      .filter((name) => this.#whyUnfinished(name) === undefined)
       .filter((name) => !isTested || this.#outcomes.get(name)?.result !== 'absent');
     const trials = names.length;
     if (plan.skipped !== undefined) return { trials, held: 0, skipped: plan.skipped };
 
     const held = names.filter((name) => this.#hasHeld(name)).length;
     const warned = names.filter((name) => 'hasWarning' in (this.#outcomes.get(name) ?? {})).length;
-    const counts = { trials, held, ...(warned > 0 && { warned }) };
+    const counts = {
+      trials,
+      held,
+      ...(warned > 0 && { warned }),
+      ...(unfinishedJob && { unfinishedJob }),
+    };
     if (this.#faultsWithBug.has(fault)) return { ...counts, isBroken: true };
     const ignored = names.filter((name) => this.#showedIgnoredBug(name)).length;
     const left = trials - held - ignored;
     if (this.#faultsWithIgnoredBug.has(fault)) return { ...counts, isBroken: true, left };
     return ignored > 0 ? { ...counts, left } : counts;
+  }
+
+  #whyUnfinished(trial: string): string | undefined {
+    const outcome = this.#outcomes.get(trial);
+    return outcome?.result === 'unfinished-job' ? outcome.why : undefined;
   }
 
   #hasHeld(trial: string): boolean {
@@ -128,7 +154,7 @@ export class DataTally {
   /** Such a trial has its answer, even if it was another trial that confirmed the bug. */
   #showedIgnoredBug(trial: string): boolean {
     const bug = this.#bugsOfTrials.get(trial);
-    return bug !== undefined && this.#ignoredBugs.has(bug);
+    return bug !== undefined && this.#races.#ignoredBugs.has(bug);
   }
 
   /**

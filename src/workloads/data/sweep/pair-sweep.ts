@@ -2,11 +2,17 @@
  * Plans the trials of one pair of `--request`s, and keeps their count. A request that is paired
  * with itself gets races and all faults. Two different requests get races in both directions, and a
  * pause wherever a lock with a lease keeps them apart. Their other faults need no second kind of
- * request.
+ * request. If the application has workers, each role has its own faults and its own count.
  */
 
 import type { Pair, Side } from '../../../model/app-request.ts';
-import { type CallProfile, type DataFault, profilesOfTrial } from '../../../model/data.ts';
+import {
+  type CallProfile,
+  type DataFault,
+  type JobFate,
+  profilesOfTrial,
+} from '../../../model/data.ts';
+import { rolesOf } from '../../../model/roles.ts';
 import { appRequestsOf } from '../../../model/service.ts';
 import { trialsLeftIn } from '../../../model/test-facts.ts';
 import type { ShardPart } from '../../../search/planned-trial.ts';
@@ -15,12 +21,15 @@ import { aimedAtPair } from '../plan/pairs.ts';
 import { type DataCase, topologyOfCases } from '../plan/plan-data.ts';
 import {
   type FaultPlan,
+  injectedFaultsOf,
   isLeased,
   planFault,
   type SoundRequest,
   type Takeover,
 } from '../plan/plan-faults.ts';
+import { timingOfJob } from '../plan/plan-jobs.ts';
 import { planRaces, planRacesWith, type RacePlan } from '../plan/plan-races.ts';
+import { takeoverInWorker } from '../plan/takeover.ts';
 import type { TrialOutcome } from '../trials/trial-outcome.ts';
 import { DataTally } from './data-tally.ts';
 
@@ -34,20 +43,40 @@ interface PairSweepOptions {
   readonly shard: ShardPart | undefined;
 }
 
+/** A fault, and the role at which it aims. `worker` is undefined for web. */
+export interface RoleFault {
+  readonly fault: DataFault;
+  readonly worker: string | undefined;
+}
+
 export class PairSweep {
   readonly pair: Pair;
+  /** It counts the races, and the faults that aim at web. */
   readonly tally: DataTally;
+  /** That tally under `undefined`, and one for each worker that a request of the pair gives a job. */
+  readonly tallies: ReadonlyMap<string | undefined, DataTally>;
   readonly races: RacePlan;
   /** The profile of side 1's request. */
   readonly profile: CallProfile;
   readonly #options: PairSweepOptions;
 
   constructor(options: PairSweepOptions) {
-    const { pair, outcomes, shard } = options;
+    const { pair, outcomes, shard, service } = options;
     this.#options = options;
     this.pair = pair;
     this.profile = this.#profilesOf(1).held;
-    this.tally = new DataTally(outcomes, shard);
+    const faults = injectedFaultsOf(service);
+    this.tally = new DataTally(outcomes, shard, faults);
+    const places = this.#sides.flatMap((side) => this.#profilesOf(side).held.requests);
+    const workers = rolesOf(service.source).filter(({ name }) =>
+      places.some(({ worker }) => worker === name),
+    );
+    this.tallies = new Map<string | undefined, DataTally>([
+      [undefined, this.tally],
+      ...workers.map(
+        ({ name }) => [name, new DataTally(outcomes, shard, faults, this.tally)] as const,
+      ),
+    ]);
     const plans = this.#sides.map((side) => ({ side, ...this.#racesOf(side) }));
     const casesOf = (stage: 'first' | 'later'): DataCase[] =>
       plans.flatMap((plan) => plan[stage].map((race) => this.aimed(race, plan.side)));
@@ -122,30 +151,54 @@ export class PairSweep {
     return this.profile.locks === true || this.soundRequests().some(isLeased);
   }
 
-  #planFor(fault: DataFault, side: Side, sound: SoundRequest[], takeover: Takeover): FaultPlan {
+  /** The kill that times how soon the job of this worker is done again. */
+  timingOf(worker: string | undefined): DataCase | undefined {
+    const timing =
+      worker && this.isSelf && timingOfJob(worker, this.profile, this.#options.service);
+    return timing ? this.aimed(timing) : undefined;
+  }
+
+  /** What that kill has shown. */
+  #jobOf(worker: string | undefined): JobFate | undefined {
+    const outcome = this.#options.outcomes.get(this.timingOf(worker)?.name ?? '');
+    return outcome?.result === 'unfinished-job' ? outcome.job : outcome?.race?.job;
+  }
+
+  #planFor(
+    { fault, worker }: RoleFault,
+    side: Side,
+    sound: SoundRequest[],
+    takeover: Takeover,
+  ): FaultPlan {
     const { service } = this.#options;
+    const calls = this.#profilesOf(side).held;
     const plan = planFault(fault, {
       service,
-      calls: this.#profilesOf(side).held,
+      calls,
+      worker,
+      job: this.#jobOf(worker),
       // One server, where that can stand in for a cluster.
       fewestServers: topologyOfCases([], service),
       barriers: sound.flatMap(({ barrier }) => barrier ?? []),
       sound,
       hasRace: this.tally.hasRace,
       areRacesCutShort: this.tally.faults['race']?.isBroken === true,
-      takeover,
+      takeover: worker ? takeoverInWorker(worker, calls, service) : takeover,
     });
     return { ...plan, cases: plan.cases.map((dataCase) => this.aimed(dataCase, side)) };
   }
 
   /** @param takeoverOf how soon a call gets in after an instance has died in this request */
-  plan(fault: DataFault, takeoverOf: (index: number) => Takeover): FaultPlan {
-    if (this.isSelf) return this.#planFor(fault, 1, this.soundRequests(), takeoverOf(this.pair[0]));
+  plan(aim: RoleFault, takeoverOf: (index: number) => Takeover): FaultPlan {
+    const { fault, worker } = aim;
+    const soundOn = (side: Side): SoundRequest[] =>
+      this.soundRequests(side).filter(({ at }) => at.worker === worker);
+    if (this.isSelf) return this.#planFor(aim, 1, soundOn(1), takeoverOf(this.pair[0]));
     const cases = this.#sides.flatMap((side) => {
-      const locked = this.soundRequests(side).filter(({ at, keptOut }) => at.isLocked && keptOut);
+      const locked = soundOn(side).filter(({ at, keptOut }) => at.isLocked && keptOut);
       const isUseful = fault === 'pause' && this.#profilesOf(side).rival.locks && locked.length > 0;
       if (!isUseful) return [];
-      const plan = this.#planFor(fault, side, locked, takeoverOf(this.pair[side - 1] as number));
+      const plan = this.#planFor(aim, side, locked, takeoverOf(this.pair[side - 1] as number));
       return plan.skipped === undefined ? plan.cases : [];
     });
     return { cases };

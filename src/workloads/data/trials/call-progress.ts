@@ -101,6 +101,9 @@ const askDatabase = async (
   return blocked ? { how: 'blocked', node: blocked.node } : 'running';
 };
 
+const areIdle = async (bed: DataBed, instances: readonly string[]): Promise<boolean> =>
+  (await Promise.all(instances.map((one) => isIdle(bed, one, IDLE_SAMPLE)))).every(Boolean);
+
 /** What keeps a call out that is not over yet. Undefined if it is getting on. */
 export const obstacleOf = async (
   bed: DataBed,
@@ -121,7 +124,7 @@ export const obstacleOf = async (
   if (stalledFor < silence) return undefined;
   const isStuck =
     stalledFor > silence + BUSY_LIMIT ||
-    (answer !== 'running' && (await isIdle(bed, call.copy, IDLE_SAMPLE)));
+    (answer !== 'running' && (await areIdle(bed, [call.copy, ...bed.workers])));
   const hasMovedOn = call.isOver() || lastProgressIn(call.requests(), profile).last !== last;
   if (!isStuck || hasMovedOn) return undefined;
   return { how: isUnusual || repeats.length > 0 ? 'refused' : 'silent', node };

@@ -7,6 +7,7 @@
 import type { FaultSpec } from '../../../model/fault-kinds.ts';
 import type { Millis } from '../../../model/time.ts';
 import { RIVAL, VICTIM } from '../../../model/trial.ts';
+import { WEB_INSTANCES } from '../../../model/workers.ts';
 import type { PlannedCall } from '../serial/observation.ts';
 import type { Hold, InstanceName, Script, ScriptStep } from './script.ts';
 
@@ -25,6 +26,7 @@ export interface Actions {
   retryLatest(patience: Millis): Promise<void>;
   repairWithLatest(limit: Millis): Promise<void>;
   insist(): Promise<void>;
+  awaitJob(limit: Millis, isNeeded: boolean): Promise<void>;
   wait(time: Millis): Promise<void>;
   inject(name: string, fault: FaultSpec): Promise<void>;
   heal(name: string): Promise<void>;
@@ -50,6 +52,8 @@ const act = (
       return actions.retryLatest(step.for);
     case 'repair':
       return actions.repairWithLatest(step.for);
+    case 'await-job':
+      return actions.awaitJob(step.for, step.isNeeded);
     case 'wait':
       return actions.wait(step.for);
     case 'heal':
@@ -88,17 +92,21 @@ const aimedAt = (instance: string, fault: FaultSpec): FaultSpec =>
 /** @returns false if the request to hold back did not come, which ends the script there */
 export const playScript = async (script: Script, actions: Actions): Promise<boolean> => {
   let held: string = VICTIM;
+  // Faults hit the held instance, but a call can only go to web, even if a worker is held.
+  let heldWeb: string = VICTIM;
   for (const step of script) {
     if (step.do === 'inject') {
       await actions.inject(step.name, aimedAt(held, step.fault));
     } else if (step.do !== 'start') {
       await act(step, actions);
     } else if (step.hold) {
-      const sender = await actions.startHeld(callOf(step, held), step.hold);
+      const call = callOf(step, heldWeb);
+      const sender = await actions.startHeld(call, step.hold);
       if (sender === undefined) return false;
       held = sender;
+      heldWeb = WEB_INSTANCES.includes(sender) ? sender : call.instance;
     } else {
-      await actions.start(callOf(step, held));
+      await actions.start(callOf(step, heldWeb));
     }
   }
   return true;

@@ -15,6 +15,7 @@ import type { Exchange } from '../../../history/traffic.ts';
 import { requestInWords } from '../../../judge/data/proof-lines.ts';
 import type { CallProfile } from '../../../model/data.ts';
 import type { ServiceOptions } from '../../../model/service.ts';
+import { WEB_INSTANCES } from '../../../model/workers.ts';
 import type { AppCall } from '../calls/calls.ts';
 import { noReply } from '../clients/reply.ts';
 import { namesIn } from '../learn/data-access.ts';
@@ -29,13 +30,21 @@ const MYSQL_ERRORS: Readonly<Record<string, string>> = {
 };
 const LONGEST_QUERY = 80;
 
-/** A call's instance goes on sending queries for later calls, and those are left out. */
+/**
+ * A call's instance and the workers go on sending queries for later calls, and those are left out.
+ * A call that has written nothing has no job either.
+ */
 const ownRequestsOf = (call: AppCall, made: readonly AppCall[]): Exchange[] => {
   const returnedAt = call.returned()?.at ?? Number.POSITIVE_INFINITY;
   const laterCalls = made.filter(({ from }) => from >= returnedAt);
-  return call
-    .possibleRequests()
-    .filter(({ by, at }) => !laterCalls.some(({ copy, from }) => copy === by && from <= at));
+  const requests = call.possibleRequests();
+  const mayHaveJob = lastingWrites(requests.filter(({ by }) => by === call.copy)).length > 0;
+  return requests.filter(({ by, at }) => {
+    const begun = laterCalls.filter(({ from }) => from <= at);
+    return WEB_INSTANCES.includes(by)
+      ? !begun.some(({ copy }) => copy === by)
+      : mayHaveJob && begun.length === 0;
+  });
 };
 
 const observedWriteOf = (write: Exchange): ObservedWrite => {

@@ -13,10 +13,11 @@ import { ONLY_PAIR } from '../../../model/app-request.ts';
 import { type CallProfile, profilesIn, profilesOfTrial } from '../../../model/data.ts';
 import type { Nanos } from '../../../model/time.ts';
 import { keyFamilyOf } from '../../../model/trap.ts';
+import { WEB_INSTANCES } from '../../../model/workers.ts';
 import type { TrialsOptions } from '../../../run/nemesis/trial-runner.ts';
 import type { SavedData } from '../../../testbed/stores.ts';
 import type { Calls } from '../calls/calls.ts';
-import { COPIES, type DataBed } from '../calls/data-bed.ts';
+import type { DataBed } from '../calls/data-bed.ts';
 import { restoreData } from '../calls/restore-data.ts';
 import { HOMES } from '../clients/clients.ts';
 import { PreparationError } from '../clients/preparation.ts';
@@ -35,7 +36,7 @@ export class RoundStarter {
   readonly #profile: CallProfile;
   readonly #nemesis: TrialsOptions;
   /**
-   * For each instance, the requests that it has handled, and the number that `DataBed.lifeOf` gave
+   * For each instance, the requests that it has handled, and the number that `#lifeOf` gave
    * at that time.
    */
   readonly #warm = new Map<string, { readonly life: number; readonly requests: Set<number> }>();
@@ -55,13 +56,18 @@ export class RoundStarter {
     this.#saved = saved;
     const profiles = profilesIn(profile);
     this.isCold = nemesis.settings.cold === true || !profiles.some(({ restores }) => restores);
-    for (const copy of saved && !profile.loop ? COPIES : []) {
-      this.#warm.set(copy, { life: bed.lifeOf(copy), requests: new Set(profiles.keys()) });
+    for (const copy of saved && !profile.loop ? WEB_INSTANCES : []) {
+      this.#warm.set(copy, { life: this.#lifeOf(copy), requests: new Set(profiles.keys()) });
     }
   }
 
+  /** Changes whenever this web instance or any worker has ended. Only jobs can warm a worker. */
+  #lifeOf(copy: string): number {
+    return [copy, ...this.#bed.workers].reduce((sum, one) => sum + this.#bed.lifeOf(one), 0);
+  }
+
   async #ready(): Promise<void> {
-    await Promise.all(COPIES.map((copy) => this.#calls.caller.ready(copy)));
+    await Promise.all(this.#bed.instances.map((copy) => this.#calls.caller.ready(copy)));
   }
 
   async #restore(): Promise<void> {
@@ -81,7 +87,7 @@ export class RoundStarter {
   async #warmUp(step: string, copy: string, index: number): Promise<void> {
     const calls = this.#calls;
     const known = this.#warm.get(copy);
-    const requests = known?.life === this.#bed.lifeOf(copy) ? known.requests : new Set<number>();
+    const requests = known?.life === this.#lifeOf(copy) ? known.requests : new Set<number>();
     if (requests.has(index)) return;
     await this.#restore();
     this.idleSince = undefined;
@@ -93,7 +99,7 @@ export class RoundStarter {
     // The first call after a restart of a server may meet a dead connection.
     if (!(await isWarm().catch(asUnprepared))) await isWarm();
     // A program that ends after each round of its loop never stays warm.
-    this.#warm.set(copy, { life: this.#bed.lifeOf(copy), requests: requests.add(index) });
+    this.#warm.set(copy, { life: this.#lifeOf(copy), requests: requests.add(index) });
   }
 
   /**
@@ -102,7 +108,10 @@ export class RoundStarter {
   #noticeLateWrites(): void {
     const bed = this.#bed;
     if (this.idleSince === undefined || this.#profile.loop) return;
-    const requests = withoutBackground(bed.requestsOf(COPIES, this.idleSince), this.#profile);
+    const requests = withoutBackground(
+      bed.requestsOf(bed.instances, this.idleSince),
+      this.#profile,
+    );
     const writes = requests.filter(
       (request) => useOf(request) === 'write' && hasSucceeded(request),
     );
@@ -125,7 +134,7 @@ export class RoundStarter {
     const { pair = ONLY_PAIR } = trial;
     await this.#ready();
     if (!this.isCold) {
-      for (const copy of COPIES) {
+      for (const copy of WEB_INSTANCES) {
         for (const index of pair) await this.#warmUp(step, copy, index);
       }
       await this.#restore();
@@ -142,7 +151,9 @@ export class RoundStarter {
       rivalProfile,
       nemesis: this.#nemesis,
       readChanges: bed.options.verifySerial ? await bed.comparedData.watch() : undefined,
-      onDisturbed: (instance: string): void => void this.#warm.delete(instance),
+      storedBefore: trial.jobDeadline === undefined ? undefined : await bed.stores.parts(),
+      onDisturbed: (instance: string): void =>
+        bed.workerOf(instance) ? this.#warm.clear() : void this.#warm.delete(instance),
     };
     this.#rounds += 1;
     return new Round(context, step, `${step}-${this.#rounds}`, trial);

@@ -13,19 +13,23 @@ import type { AimableFault } from '../../../faults/fault.ts';
 import { effectOf, lastingWrites } from '../../../history/call-effects.ts';
 import { doesWorkOf, signatureOf } from '../../../history/call-requests.ts';
 import type { Exchange } from '../../../history/traffic.ts';
-import type { CallProfile, DataFault, DataTrial, RaceLine } from '../../../model/data.ts';
+import type { CallProfile, DataFault, DataTrial, JobFate, RaceLine } from '../../../model/data.ts';
 import { abortedAfter, pause } from '../../../model/deadline.ts';
 import { TooLateError } from '../../../model/errors.ts';
 import type { FaultSpec } from '../../../model/fault-kinds.ts';
 import type { ReadChanges } from '../../../model/table-changes.ts';
 import type { Millis, Nanos } from '../../../model/time.ts';
+import { WEB_INSTANCES } from '../../../model/workers.ts';
 import type { TrialsOptions } from '../../../run/nemesis/trial-runner.ts';
+import type { StoredParts } from '../../../testbed/stores.ts';
 import { type AppCall, CALL_LIMIT, type Calls } from '../calls/calls.ts';
-import { COPIES, type DataBed } from '../calls/data-bed.ts';
+import type { DataBed } from '../calls/data-bed.ts';
 import { failureAmong, type InvariantAnswer } from '../calls/invariants.ts';
 import type { Observation, PlannedCall } from '../serial/observation.ts';
 import type { Actions } from './interpreter.ts';
+import { UnfinishedJobError, watchJob } from './job-watch.ts';
 import { hasWritten, observedCallsOf, whyVacuous } from './made-calls.ts';
+import { hasPrefetched } from './prefetch.ts';
 import { Rival } from './rival.ts';
 import type { Hold } from './script.ts';
 
@@ -45,12 +49,16 @@ export interface RoundContext {
   readonly rivalProfile: CallProfile;
   /** Lists the rows that have changed since the round began. Only the serial check needs it. */
   readonly readChanges: ReadChanges | undefined;
+  /** What the servers stored when the round began. Only a trial that waits for a job needs it. */
+  readonly storedBefore: StoredParts | undefined;
   readonly nemesis: Pick<TrialsOptions, 'inject' | 'heal'>;
   /** Is called when an instance has lost its connections. */
   readonly onDisturbed: (instance: string) => void;
 }
 
-export type RoundTrial = Pick<DataTrial, 'pair' | 'heldSide'> & { readonly fault: DataFault };
+export type RoundTrial = Pick<DataTrial, 'pair' | 'heldSide' | 'jobDeadline'> & {
+  readonly fault: DataFault;
+};
 
 type HeldRequest = SprungTrap & { readonly copy: string; readonly hold: Hold };
 
@@ -67,6 +75,8 @@ export class Round implements Actions {
   failure: InvariantAnswer | undefined;
   /** The trap has caught a request of background work, and the call was not held back. */
   hasCaughtBackground = false;
+  /** The held worker has taken the rival's job too, and has let it wait. So no jobs overlapped. */
+  hasPrefetched = false;
 
   readonly #context: RoundContext;
   /** The trial's name in the run's history. */
@@ -80,6 +90,7 @@ export class Round implements Actions {
   #rival: Rival | undefined;
   #releasedAt: Nanos | undefined;
   #isKilled = false;
+  #job: JobFate | undefined;
 
   constructor(context: RoundContext, step: string, name: string, trial: RoundTrial) {
     this.#context = context;
@@ -94,7 +105,9 @@ export class Round implements Actions {
 
   async start(call: PlannedCall): Promise<void> {
     this.#began ||= this.#context.bed.now;
-    this.made.push(await this.#context.calls.begin(this.#step, call, this.#held?.copy));
+    // Another thread or child of a held worker may do the job of this call.
+    const ignored = this.#held?.hold.at.worker ? undefined : this.#held?.copy;
+    this.made.push(await this.#context.calls.begin(this.#step, call, ignored));
   }
 
   #repeatLatest(): Promise<void> {
@@ -109,7 +122,11 @@ export class Round implements Actions {
   async startHeld(call: PlannedCall, hold: Hold): Promise<string | undefined> {
     const { bed, profile } = this.#context;
     // If work goes on after the reply, as with a queue, either instance may send the request.
-    const senders = profile.isAsync ? COPIES : [call.instance];
+    const { worker } = hold.at;
+    const isOnlyHome = !worker && (!profile.isAsync || profile.isAsyncInWorkers);
+    const senders = isOnlyHome
+      ? [call.instance]
+      : bed.instances.filter((instance) => bed.workerOf(instance) === worker);
     const traps = await Promise.all(
       senders.map(async (copy) => ({ copy, trap: await bed.setTrap(copy, hold.at, hold) })),
     );
@@ -153,6 +170,10 @@ export class Round implements Actions {
 
   async awaitLatest(): Promise<void> {
     await this.#rival?.await(this.#latest, this.made.length === 2);
+    const { bed, rivalProfile } = this.#context;
+    if (this.#trial.fault === 'race' && this.#held?.hold.at.worker && this.#rival?.facts.keptOut) {
+      this.hasPrefetched = hasPrefetched(bed, this.#held.copy, this.#latest, rivalProfile);
+    }
   }
 
   async retryLatest(patience: Millis): Promise<void> {
@@ -174,6 +195,26 @@ export class Round implements Actions {
       return false;
     };
     await bed.until(isMended, limit, REPAIR_INTERVAL);
+  }
+
+  /** @throws UnfinishedJobError */
+  async awaitJob(limit: Millis, isNeeded: boolean): Promise<void> {
+    const { bed, profile, storedBefore: before } = this.#context;
+    const { hold, request } = this.#held as HeldRequest;
+    const { worker } = hold.at;
+    if (!worker || !before) throw new Error(`${this.#step} holds no worker back`);
+    const call = this.#latest;
+    const heldAt = bed.run.traffic.exchange(request.id)?.at ?? this.#began;
+    const job = { call, profile, worker, before, heldAt, unanswered: this.#unanswered };
+    this.#job = await watchJob(bed, job, limit);
+    if (!isNeeded) return;
+    // A web process may wait for the result of its job, which never comes if that is lost.
+    if (!(await bed.until(() => call.returned() !== undefined, bed.invariants.settle))) {
+      call.abandon();
+    }
+    if (this.#job.storedIn && bed.options.jobDeadline === undefined) {
+      throw new UnfinishedJobError(this.#job.storedIn, limit);
+    }
   }
 
   async insist(): Promise<void> {
@@ -204,6 +245,7 @@ export class Round implements Actions {
     if (!(await this.#context.nemesis.heal(name))) {
       throw new UnprovedError(`the fault of ${name} could not be healed`);
     }
+    this.#context.calls.resume();
   }
 
   async #injectAtHeld(
@@ -228,10 +270,10 @@ export class Round implements Actions {
     await this.#inject(`-${name}`, checkFault(fault));
     if (fault.kind === 'kill-contender') {
       this.#isKilled = true;
-      this.made[0]?.abandon();
+      if (!this.#held?.hold.at.worker) this.made[0]?.abandon();
     }
     // Every instance loses its connections to a server that is killed.
-    if (fault.kind === 'kill') COPIES.forEach(this.#context.onDisturbed);
+    if (fault.kind === 'kill') WEB_INSTANCES.forEach(this.#context.onDisturbed);
   }
 
   heal(name: string): Promise<void> {
@@ -293,7 +335,9 @@ export class Round implements Actions {
       ...(held && { request: held.request.id }),
       ...(held?.request.hasRun && { beforeCommit: true }),
       first: held?.copy ?? first.copy,
+      ...(held?.hold.at.worker && { home: first.copy }),
       rival: second.copy,
+      ...(this.#job && { job: this.#job }),
       from: this.#began,
       releasedAt: this.#releasedAt ?? this.#began,
       ...this.#rival?.facts,
@@ -306,14 +350,14 @@ export class Round implements Actions {
     const { bed, calls, profile } = this.#context;
     const { invariants } = bed;
     // An instance that was killed may repair the data when it starts.
-    await Promise.all(COPIES.map((copy) => calls.caller.ready(copy)));
+    await Promise.all(bed.instances.map((copy) => calls.caller.ready(copy)));
     this.endedAt = bed.now;
     if (after === 'trial') this.#recordRace();
     // An application that works in a loop stands still between calls. It can mend its data only if
     // we let it do more rounds.
     const settleTime = abortedAfter(invariants.settle);
     while (profile.loop && !settleTime.aborted && failureAmong(await invariants.ask())) {
-      for (const copy of COPIES) await calls.make(this.#step, copy);
+      for (const copy of WEB_INSTANCES) await calls.make(this.#step, copy);
     }
     this.failure = await invariants.verify(this.#step, after, profile.loop ? 0 : invariants.settle);
   }

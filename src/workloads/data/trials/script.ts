@@ -40,7 +40,8 @@ export interface Hold extends Pick<TrapSpec, 'holds' | 'scope'> {
 /**
  * An instance by its name, or by its part in the trial. If work goes on after the reply, as with a
  * queue, either instance may send the request that is held. So `held` is the instance that has sent
- * it, and `other` is the one that has not.
+ * it, and `other` is the one that has not. If a worker has sent it, `held` is the web instance that
+ * got the call.
  */
 export type InstanceName = 'held' | 'other' | (string & {});
 
@@ -65,6 +66,11 @@ export type ScriptStep =
   /** Repeats the latest call a few times, if no call has written anything yet. */
   | { readonly do: 'insist' }
   | { readonly do: 'wait'; readonly for: Millis }
+  /**
+   * Waits until the job of the first call is done, if the servers still have it. With `isNeeded`,
+   * the data cannot be judged before that.
+   */
+  | { readonly do: 'await-job'; readonly for: Millis; readonly isNeeded: boolean }
   /** A fault that names an instance hits the held one. */
   | { readonly do: 'inject'; readonly name: string; readonly fault: FaultSpec }
   | { readonly do: 'heal'; readonly name: string }
@@ -90,6 +96,9 @@ export interface ScriptContext extends Pick<CallProfile, 'lease'> {
 
 type TrialWithSpec = DataTrial & { readonly spec: FaultSpec | undefined };
 
+/** Nothing shows when a program has begun to shut down, so its query stays held for this long. */
+const SIGNAL_HANDLING: Millis = 300;
+
 const FINISH = { do: 'finish' } as const;
 const RELEASE = { do: 'release' } as const;
 const CHECK = { do: 'check', after: 'trial' } as const;
@@ -107,6 +116,10 @@ const firstCall = ({ heldSide: side = 1 }: DataTrial, hold: Hold): ScriptStep =>
   side,
   hold,
 });
+
+/** A `cut` holds back all traffic of the instance. */
+const scopeOf = ({ fault }: DataTrial): Hold['scope'] =>
+  fault === 'cut' ? 'machine' : 'connection';
 
 /** The steps that inject and heal the trial's fault. They are empty if it has none. */
 const faultSteps = ({ fault: name, spec }: TrialWithSpec): { inject: Script; heal: Script } => {
@@ -152,6 +165,15 @@ const clientRetry = (trial: DataTrial): Script => [
   ...(trial.repairTime === undefined ? [] : [{ do: 'repair', for: trial.repairTime } as const]),
 ];
 
+/**
+ * What gets the work done after an interruption. If that has hit a worker, the client has its reply
+ * already, and only the queue can try again.
+ */
+const recovery = (trial: DataTrial): Script =>
+  trial.jobDeadline === undefined
+    ? [FINISH, ...clientRetry(trial)]
+    : [{ do: 'await-job', for: trial.jobDeadline, isNeeded: true }];
+
 /** The instance dies before its request arrives, and starts again as under a supervisor. */
 const kill = (trial: TrialWithSpec, at: CallRequest): Script => {
   const { inject, heal } = faultSteps(trial);
@@ -160,8 +182,7 @@ const kill = (trial: TrialWithSpec, at: CallRequest): Script => {
     ...inject,
     { do: 'drop' },
     ...heal,
-    ...clientRetry(trial),
-    RELEASE,
+    ...(at.worker ? [RELEASE, ...recovery(trial)] : [...clientRetry(trial), RELEASE]),
     FINISH,
     CHECK,
   ];
@@ -172,11 +193,39 @@ const lostReply = (trial: DataTrial, at: CallRequest): Script => [
   firstCall(trial, { at, holds: 'reply', scope: 'connection' }),
   { do: 'drop' },
   RELEASE,
-  FINISH,
-  ...clientRetry(trial),
+  ...recovery(trial),
   FINISH,
   CHECK,
 ];
+
+/** The instance gets SIGTERM in the middle of its work, and SIGKILL if it does not exit in time. */
+const deploy = (trial: TrialWithSpec, at: CallRequest): Script => {
+  const { inject, heal } = faultSteps(trial);
+  return [
+    firstCall(trial, { at, holds: 'request', scope: 'connection' }),
+    ...inject,
+    { do: 'wait', for: SIGNAL_HANDLING },
+    RELEASE,
+    ...heal,
+    ...recovery(trial),
+    FINISH,
+    CHECK,
+  ];
+};
+
+/** A worker stands still until its queue has given the job to another one, and then goes on. */
+const stalledJob = (trial: TrialWithSpec, at: CallRequest, limit: Millis): Script => {
+  const { inject, heal } = faultSteps(trial);
+  return [
+    firstCall(trial, { at, holds: 'request', scope: scopeOf(trial) }),
+    ...inject,
+    { do: 'await-job', for: limit, isNeeded: false },
+    RELEASE,
+    ...heal,
+    FINISH,
+    CHECK,
+  ];
+};
 
 /**
  * A second call runs while the request is held back. Its first try shows whether anything keeps it
@@ -185,8 +234,6 @@ const lostReply = (trial: DataTrial, at: CallRequest): Script => [
 const overlap = (trial: TrialWithSpec, at: CallRequest, { lease }: ScriptContext): Script => {
   const { fault, beforeCommit, oneInstance, holdsFor, heldSide } = trial;
   const { inject, heal } = faultSteps(trial);
-  // A `cut` holds back all traffic of the instance.
-  const scope = fault === 'cut' ? 'machine' : 'connection';
   const secondCall: Script = [
     { do: 'start', on: oneInstance ? 'held' : 'other', side: heldSide === 2 ? 1 : 2 },
     { do: 'await' },
@@ -197,7 +244,7 @@ const overlap = (trial: TrialWithSpec, at: CallRequest, { lease }: ScriptContext
   const longHold: Script =
     holdsFor === undefined ? [] : [{ do: 'wait', for: holdsFor }, ...secondCall];
   return [
-    firstCall(trial, { at, holds: beforeCommit ? 'commit' : 'request', scope }),
+    firstCall(trial, { at, holds: beforeCommit ? 'commit' : 'request', scope: scopeOf(trial) }),
     ...secondCall,
     ...inject,
     ...disconnect,
@@ -214,7 +261,7 @@ const overlap = (trial: TrialWithSpec, at: CallRequest, { lease }: ScriptContext
 };
 
 const mainSteps = (trial: TrialWithSpec, context: ScriptContext): Script => {
-  const { fault, at, inTurn, sides = [] } = trial;
+  const { fault, at, inTurn, jobDeadline, sides = [] } = trial;
   if (inTurn) {
     const calls = inTurn
       .map(callOn)
@@ -223,7 +270,11 @@ const mainSteps = (trial: TrialWithSpec, context: ScriptContext): Script => {
   }
   if (!at) return fault === 'race' ? plainRace(trial) : faultBetweenCalls(trial);
   if (fault === 'kill') return kill(trial, at);
-  return fault === 'lost-reply' ? lostReply(trial, at) : overlap(trial, at, context);
+  if (fault === 'lost-reply') return lostReply(trial, at);
+  if (fault === 'deploy') return deploy(trial, at);
+  return jobDeadline === undefined
+    ? overlap(trial, at, context)
+    : stalledJob(trial, at, jobDeadline);
 };
 
 /** A trial as a run stores it: `data` describes it, and `fault` is what it injects, if anything. */

@@ -1,6 +1,6 @@
 /** How a trial of the data has come out. */
 
-import type { RaceLine } from '../../../model/data.ts';
+import type { JobFate, RaceLine } from '../../../model/data.ts';
 import type { SerialFacts } from '../../../model/test-facts.ts';
 import type { PlannedCall } from '../serial/observation.ts';
 
@@ -30,6 +30,8 @@ export type TrialOutcome = {
     }
   /** The request is not one that every call sends, so there is nothing to try. */
   | { readonly result: 'absent'; readonly why: string }
+  /** The job was still waiting to be done again. Another try would only wait as long. */
+  | { readonly result: 'unfinished-job'; readonly why: string; readonly job: JobFate }
   /**
    * There is no answer. With `isVacuous`, the checks passed, but the calls have not tested them.
    * With `spoilsRun`, later trials need fresh servers and instances.

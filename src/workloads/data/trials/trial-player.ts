@@ -9,6 +9,7 @@ import { bugOfTrial } from '../../../judge/data/diagnosis.ts';
 import { ONLY_PAIR } from '../../../model/app-request.ts';
 import {
   type CallProfile,
+  type CallRequest,
   profilesIn,
   profilesOfTrial,
   SERIAL_CHECK,
@@ -27,6 +28,7 @@ import type { SerialCheck } from '../serial/serial-check.ts';
 import type { SerialChecks } from '../serial/serial-checks.ts';
 import { AS_IN_TURN, strayWrite } from '../serial/serial-words.ts';
 import { plannedCallsOf, playScript } from './interpreter.ts';
+import { UnfinishedJobError } from './job-watch.ts';
 import { failureInRace } from './made-calls.ts';
 import { type Round, UnprovedError } from './round.ts';
 import { RoundStarter } from './round-starter.ts';
@@ -40,6 +42,8 @@ import type { TrialOutcome } from './trial-outcome.ts';
 const MOST_BACKGROUND_CATCHES = 8;
 /** How often the rows are read while the serial check waits for `--settle`. */
 const SETTLE_INTERVAL = 200;
+
+const PREFETCHED = 'the held worker took the second job too, and let it wait';
 
 /** A trial while it is played. */
 interface Playing {
@@ -56,6 +60,14 @@ interface EndedRound {
   readonly round: Round;
   readonly serial: SerialAnswer | undefined;
 }
+
+/** The outcome if the request to hold back did not come. */
+const outcomeWithout = (at: CallRequest | undefined): TrialOutcome => {
+  // A cache may have saved a read, and the trial at the next write covers that place too.
+  const mayBeMissing = at?.isShared || at?.isQueue || at?.role === 'read' || at?.role === 'other';
+  const why = `the call sent no ${at?.followedBy ?? at?.shape}`;
+  return { result: mayBeMissing ? 'absent' : 'open', why };
+};
 
 export class TrialPlayer {
   readonly #bed: DataBed;
@@ -115,6 +127,9 @@ export class TrialPlayer {
       if (error instanceof PreparationError || error instanceof StateError) {
         return { result: 'open', why: error.message };
       }
+      if (error instanceof UnfinishedJobError) {
+        return { result: 'unfinished-job', why: error.message, job: error.job };
+      }
       if (!(error instanceof TooLateError || error instanceof UnprovedError)) throw error;
       return { result: 'open', why: error.message, spoilsRun: true, race: this.#latest?.race };
     } finally {
@@ -134,24 +149,22 @@ export class TrialPlayer {
   }
 
   /**
-   * Plays one round. It is repeated if the held request was not the call's, but a background job's.
+   * Plays one round. It is repeated if the held request was not the call's, but a background job's,
+   * or if the held worker has kept the rival's job waiting.
    */
   async #playOnCall(playing: Playing): Promise<TrialOutcome> {
-    const { at } = playing.data;
+    let whyWasted = '';
     for (let catches = 0; catches < MOST_BACKGROUND_CATCHES; catches += 1) {
       const ended = await this.#playWithoutStrays(playing);
-      if (!ended) {
-        // A cache may have saved a read, and the trial at the next write covers that place too.
-        const mayBeMissing = at?.isShared || at?.role === 'read' || at?.role === 'other';
-        const why = `the call sent no ${at?.followedBy ?? at?.shape}`;
-        return { result: mayBeMissing ? 'absent' : 'open', why };
-      }
+      if (!ended) return outcomeWithout(playing.data.at);
       const outcome = { ...this.#outcomeOf(ended), serial: this.#serialFactsOf(playing, ended) };
       if (outcome.result === 'holds') this.#warnOfFailedCalls(playing, ended.round);
-      const isWasted = ended.round.hasCaughtBackground && 'isVacuous' in outcome;
+      const { hasCaughtBackground, hasPrefetched } = ended.round;
+      const isWasted = (hasCaughtBackground || hasPrefetched) && 'isVacuous' in outcome;
       if (!isWasted || this.#starter.isCold) return outcome;
+      whyWasted = hasPrefetched ? PREFETCHED : 'only background work sends this request';
     }
-    return { result: 'absent', why: 'only background work sends this request' };
+    return { result: 'absent', why: whyWasted };
   }
 
   /**
@@ -166,7 +179,7 @@ export class TrialPlayer {
       ended = await this.#playRound(playing);
       if (ended?.serial?.result !== 'broken') this.#bed.warn(strayWrite(stray.tables ?? []));
     }
-    if (!ended || !this.#serialChecks) return ended;
+    if (!ended || !this.#serialChecks || (playing.check && !ended.serial)) return ended;
     // A control with calls in turn is a serial order itself.
     const { result = 'holds', output = AS_IN_TURN, difference, warning } = ended.serial ?? {};
     const after = ended.round.race ? 'trial' : 'control';
@@ -186,12 +199,17 @@ export class TrialPlayer {
     // After a fault, the application may rightly go on to repair its data.
     this.#starter.idleSince = data.fault === 'race' ? round.endedAt : undefined;
     if (!hasCome) return undefined;
+    // The serial check's experiments are slow with jobs, and a false invariant needs none of them.
+    if (round.failure?.result === 'broken' && bed.workers.length > 0) {
+      return { round, serial: undefined };
+    }
     // A failed invariant has waited for `--settle` already.
     const patience = round.failure ? 0 : bed.invariants.settle;
     const serial = await check?.judge(
       {
         pair: data.pair ?? ONLY_PAIR,
         fault: data.fault,
+        worker: data.at?.worker,
         beganAt,
         isUnfinished: round.made.some(({ isRestless }) => isRestless()),
         observe: () => round.observe(),
@@ -258,7 +276,7 @@ export class TrialPlayer {
     }
     const why = hasCaughtBackground
       ? 'the test held back a request of background work'
-      : round.whyVacuous;
+      : (round.hasPrefetched && PREFETCHED) || round.whyVacuous;
     return why === undefined
       ? { result: 'holds', race, ...(serial?.warning !== undefined && { hasWarning: true }) }
       : { result: 'open', race, why, isVacuous: true };

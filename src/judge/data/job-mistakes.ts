@@ -1,0 +1,163 @@
+/**
+ * Recognises the mistakes by which a job is lost or done twice, from the recorded queries of a
+ * trial. The `first` call includes its job, and `held` is the query at which the fault has hit. The
+ * *profile* describes a usual call, and its `queues` are the keys and tables in which jobs wait.
+ */
+
+import { doneAt, effectOf, lastingWrites, targetOf } from '../../history/call-effects.ts';
+import { isSqlWork, signatureOf } from '../../history/call-requests.ts';
+import type { Exchange } from '../../history/traffic.ts';
+import { interruptsCall } from '../../model/data.ts';
+import { BREACHES } from '../../model/failures.ts';
+import { list } from '../../model/phrases.ts';
+import { keyFamilyOf } from '../../model/trap.ts';
+import { workerOf } from '../../model/workers.ts';
+import type { CallMistake } from './call-mistake.ts';
+import type { Diagnosis } from './diagnosis.ts';
+import { type Interleaving, nameOf, type Race } from './interleaving.ts';
+import { requestInWords } from './proof-lines.ts';
+
+const USE_OUTBOX =
+  'A commit and an enqueue on another server cannot be atomic. Write the job into an outbox table in the same transaction, and let a worker take it from there. Or let a periodic task enqueue the jobs of unfinished rows.';
+
+const namesQueue = (request: Exchange, { profile }: Interleaving): boolean =>
+  [targetOf(request), ...(request.keys ?? []).map((key) => keyFamilyOf({ keys: [key] }))].some(
+    (name) => name !== undefined && profile?.queues?.includes(name),
+  );
+
+/** The writes of these requests that took effect. The server has carried out one without a reply. */
+const writesOf = (requests: readonly Exchange[], { fault }: Race, { held }: Interleaving) =>
+  lastingWrites(requests, fault === 'lost-reply' ? held : undefined);
+
+/** Web was interrupted after it had committed, and before it had enqueued its usual job. */
+export const missingJob = (race: Race, calls: Interleaving): CallMistake | undefined => {
+  const { first, held, profile, roles = [] } = calls;
+  const enqueues = profile?.requests.some(
+    ({ worker, writes, touches = [] }) =>
+      !worker && writes && touches.some((name) => profile.queues?.includes(name)),
+  );
+  const ofWeb = first.filter(({ by }) => !workerOf(roles, by));
+  const writes = writesOf(ofWeb, race, calls);
+  const write = writes.findLast(isSqlWork);
+  if (!held || !enqueues || !write || writes.some((one) => namesQueue(one, calls))) {
+    return undefined;
+  }
+  return {
+    title: 'The job is not enqueued if the request is cut short after its commit',
+    advice: USE_OUTBOX,
+    remarks: [[effectOf(write, ofWeb), 'no job follows']],
+  };
+};
+
+/** The wording if the write that web has repeated is the one that enqueues the job. */
+export const doubledJob = (held: Exchange, calls: Interleaving): Partial<CallMistake> =>
+  namesQueue(held, calls) && !isSqlWork(held)
+    ? {
+        title: 'The job is enqueued twice when a reply is lost, and is done twice',
+        advice: BREACHES['data:repeated-job'].advice,
+      }
+    : {};
+
+/** A write of the job that took effect more often than in a usual job, and its earlier twin. */
+const repeatOf = (writes: readonly Exchange[], calls: Interleaving) => {
+  const usualCountOf = ({ shape }: Exchange): number =>
+    calls.profile?.requests.filter(
+      (at) => at.worker && at.role !== 'commit' && (at.followedBy ?? at.shape) === shape,
+    ).length ?? 0;
+  const own = writes.filter((write) => isSqlWork(write) || !namesQueue(write, calls));
+  // A worker rightly claims its job's row once more, so the other tables are looked at first.
+  for (const write of own.toSorted(
+    (one, other) => Number(namesQueue(one, calls)) - Number(namesQueue(other, calls)),
+  )) {
+    const alike = own
+      .filter(({ shape }) => shape === write.shape)
+      .toSorted((one, other) => doneAt(one) - doneAt(other));
+    const repeat = usualCountOf(write) > 0 ? alike[usualCountOf(write)] : undefined;
+    if (repeat) return { write: alike[0] as Exchange, repeat };
+  }
+  return undefined;
+};
+
+const happenedTo = ({ fault }: Race, calls: Interleaving, held: Exchange): string => {
+  const worker = nameOf(held.by, calls);
+  const query = requestInWords(held);
+  if (fault === 'kill') return `${worker} was killed in a job, before ${query}`;
+  if (fault === 'deploy') return `${worker} got SIGTERM in a job, at ${query}`;
+  return fault === 'lost-reply'
+    ? `The reply to ${worker}'s ${query} was lost in a job`
+    : `${worker} was held up in a job, at ${query}`;
+};
+
+const lostJobWording = ({ fault }: Race): Pick<CallMistake, 'title' | 'advice'> => {
+  if (fault === 'kill') return {};
+  return fault === 'deploy'
+    ? {
+        title: 'A job is lost when a deploy stops its worker',
+        advice:
+          'On SIGTERM, stop fetching jobs and finish the current one before closing any connection. Acknowledge a job only if its work is done.',
+      }
+    : {
+        title: 'A job is given up when a query fails',
+        advice:
+          'Let the queue retry a job that has failed, and make the job idempotent, since the failed query may have taken effect.',
+      };
+};
+
+/** The bug of a trial in which a fault has hit a worker, and no second call was made. */
+export const jobDiagnosisOf = (race: Race, calls: Interleaving, held: Exchange): Diagnosis => {
+  const { first, profile, roles = [] } = calls;
+  const start = happenedTo(race, calls, held);
+  const worker = workerOf(roles, held.by);
+  const ofJob = first.filter(({ by }) => workerOf(roles, by) === worker);
+  const writes = writesOf(ofJob, race, calls);
+  const { storedIn, doneAfter } = race.job ?? {};
+  const { write, repeat } = repeatOf(writes, calls) ?? {};
+  if (write && repeat) {
+    return {
+      name: 'data:repeated-job',
+      happened: `${start}, and the job ran again.`,
+      remarks: [
+        [write, ''],
+        [repeat, 'the same write again'],
+      ],
+    };
+  }
+  if (!interruptsCall(race.fault)) {
+    const title = 'A job that is held up breaks the data';
+    return { name: 'data:slow-call', happened: `${start}, and then went on.`, title };
+  }
+  if (storedIn) {
+    return {
+      name: 'data:lost-job',
+      happened: `${start}, and no worker finished that job within --job-deadline.`,
+      title: 'An interrupted job is not done again in time',
+      advice: `The job may still be stored in ${list(storedIn)}. Requeue the jobs of dead workers, or shorten the timeout after which your queue does that.`,
+    };
+  }
+  const done = writes.map(signatureOf).join('\n');
+  const isIncomplete = profile?.requests.some(
+    (at) =>
+      at.worker === worker &&
+      at.writes &&
+      at.role !== 'commit' &&
+      !at.isQueue &&
+      !done.includes(` ${at.followedBy ?? at.shape}: `),
+  );
+  // After a kill, only a second try can have acknowledged the job.
+  if (isIncomplete && (doneAfter === undefined || race.fault !== 'kill')) {
+    const fetch = ofJob.findLast((query) => query.listens && doneAt(query) < held.at);
+    return {
+      name: 'data:lost-job',
+      happened: `${start}, and no worker finished that job.`,
+      ...lostJobWording(race),
+      ...(fetch && race.fault === 'kill' && { remarks: [[fetch, 'takes the job']] }),
+    };
+  }
+  return {
+    name: 'data:half-done',
+    happened: `${start}.`,
+    title: 'A job that is cut short leaves its work half done',
+    advice:
+      'Make the writes of a job in one transaction, and mark it as done only with its last write, so that a second try finishes it. If a repair only needs longer, raise --settle.',
+  };
+};

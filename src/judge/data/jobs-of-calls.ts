@@ -1,0 +1,54 @@
+/**
+ * Sorts the queries of an application's workers by the call whose job has sent them. Nothing on the
+ * wire says that, but a trial's timing does: while the first call or its job is held back, any
+ * further work must be that of the second call, the *rival*.
+ */
+
+import { doneAt } from '../../history/call-effects.ts';
+import type { Exchange } from '../../history/traffic.ts';
+import type { RaceLine } from '../../model/data.ts';
+
+/** Returns a function that tells whether a worker's query belongs to the rival's job. */
+const rivalTestOf = (
+  queries: readonly Exchange[],
+  { releasedAt, keptOut, job, fault }: RaceLine,
+  held: Exchange | undefined,
+): ((query: Exchange) => boolean) => {
+  if (job) return () => false;
+  // A blocking fetch is sent long before its job exists, so its reply says when it happened.
+  const timeOf = (query: Exchange): number => (query.listens ? doneAt(query) : query.at);
+  const earliest = (candidates: readonly Exchange[]): Exchange | undefined =>
+    candidates.toSorted((one, other) => timeOf(one) - timeOf(other))[0];
+  if (!held) {
+    const { by, connection } = earliest(queries.filter(({ listens }) => !listens)) ?? {};
+    const areInOneWorker = queries.every((query) => query.by === by);
+    return (query) => (areInOneWorker ? query.connection !== connection : query.by !== by);
+  }
+  const isBeforeHold = (query: Exchange): boolean => query === held || timeOf(query) < held.at;
+  // The client has retried, so the first call has no job from then on.
+  if (fault === 'kill') return (query) => !isBeforeHold(query);
+  const duringHold = queries.filter((query) => !isBeforeHold(query) && timeOf(query) < releasedAt);
+  if (queries.includes(held)) {
+    const rivalConnections = duringHold.map(({ connection }) => connection);
+    return (query) =>
+      !isBeforeHold(query) &&
+      query.connection !== held.connection &&
+      (query.by !== held.by ||
+        duringHold.includes(query) ||
+        (keptOut !== undefined && rivalConnections.includes(query.connection)));
+  }
+  // Web was held. If the rival had to wait for it, both jobs come after the release, in that order.
+  const firstWorker = earliest(queries.filter((query) => timeOf(query) >= releasedAt))?.by;
+  return (query) =>
+    duringHold.includes(query) ||
+    (keptOut !== undefined && !isBeforeHold(query) && query.by !== firstWorker);
+};
+
+export const jobsOfCalls = (
+  queries: readonly Exchange[],
+  race: RaceLine,
+  held: Exchange | undefined,
+): { first: Exchange[]; rival: Exchange[] } => {
+  const isOfRival = rivalTestOf(queries, race, held);
+  return { first: queries.filter((query) => !isOfRival(query)), rival: queries.filter(isOfRival) };
+};

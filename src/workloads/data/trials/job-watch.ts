@@ -1,0 +1,107 @@
+/**
+ * Follows the job of a request after a fault has hit its worker. The client has its reply and does
+ * not retry, so only the queue can have that job done again. Some queues need a minute for that,
+ * and others have already forgotten the job. The stored data tells which of the two to expect.
+ *
+ * For example, BRPOP leaves nothing on the server, so there is nothing to wait for. BLMOVE leaves
+ * the job in a second list, and the test waits until a worker has removed it from there.
+ */
+
+import { doneAt, lastingWrites } from '../../../history/call-effects.ts';
+import type { Exchange } from '../../../history/traffic.ts';
+import type { CallProfile, JobFate } from '../../../model/data.ts';
+import { duration, list } from '../../../model/phrases.ts';
+import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
+import { keyFamilyOf } from '../../../model/trap.ts';
+import type { StoredParts } from '../../../testbed/stores.ts';
+import type { AppCall } from '../calls/calls.ts';
+import type { DataBed } from '../calls/data-bed.ts';
+import { usualWritesOf } from '../calls/job-progress.ts';
+
+/** Each look reads all stored data. */
+const LOOK_INTERVAL: Millis = 250;
+const PLACES_NAMED = 3;
+
+/** The job is still stored after the wait, and the user has not said how long it may take. */
+export class UnfinishedJobError extends Error {
+  readonly job: JobFate;
+
+  constructor(storedIn: readonly string[], waited: Millis) {
+    super(
+      `the job was not done again within ${duration(waited)}, and may still be stored in ${list(storedIn)}. State with --job-deadline how long that may take`,
+    );
+    this.job = { storedIn };
+  }
+}
+
+/**
+ * The queues whose content differs from that before the request. A server that the test cannot
+ * read, such as RabbitMQ, may have the job too.
+ */
+export const tracesOfJob = (
+  before: StoredParts,
+  now: StoredParts,
+  queues: readonly string[],
+): string[] => [
+  ...[...now.checksums]
+    .filter(([name, checksum]) => before.checksums.get(name) !== checksum)
+    .map(([name]) => (queues.includes(name) ? name : keyFamilyOf({ keys: [name] })))
+    .filter((name) => queues.includes(name))
+    // A queue names the keys that matter most first, such as its list before its statistics.
+    .toSorted((one, other) => queues.indexOf(one) - queues.indexOf(other)),
+  ...now.unreadServers.map((server) => `the server "${server}"`),
+];
+
+/**
+ * The write with which a worker acknowledges its job: its last one to a queue, or else its last one
+ * of all. Undefined if that write has not taken effect as often as in a usual job.
+ * @param unanswered a query whose reply the test has dropped after the server had carried it out
+ */
+export const acknowledgementIn = (
+  sent: readonly Exchange[],
+  { requests, queues = [] }: CallProfile,
+  worker: string,
+  unanswered?: Exchange,
+): Exchange | undefined => {
+  const writes = usualWritesOf(requests, worker);
+  const last =
+    writes.findLast(({ touches = [] }) => touches.some((name) => queues.includes(name))) ??
+    writes.at(-1);
+  const isAlike = ({ node, shape }: Pick<Exchange, 'node' | 'shape'>): boolean =>
+    node === last?.node && shape === last.shape;
+  return lastingWrites(sent, unanswered).filter(isAlike)[writes.filter(isAlike).length - 1];
+};
+
+export interface WatchedJob {
+  /** The request that has enqueued the job, and its profile. */
+  readonly call: AppCall;
+  readonly profile: CallProfile;
+  readonly worker: string;
+  /** What was stored before that request. */
+  readonly before: StoredParts;
+  /** When the worker's query was held back. */
+  readonly heldAt: Nanos;
+  readonly unanswered: Exchange | undefined;
+}
+
+/** Resolves when the job is done, when the servers have no trace of it, or after `limit`. */
+export const watchJob = async (bed: DataBed, job: WatchedJob, limit: Millis): Promise<JobFate> => {
+  const { call, profile, worker, before, heldAt, unanswered } = job;
+  let fate: JobFate = {};
+  const isDecided = async (): Promise<boolean> => {
+    // The data is read first, so a job that ends meanwhile is not taken for a lost one.
+    const traces = tracesOfJob(before, await bed.stores.parts(), profile.queues ?? []);
+    const sent = call.requests().filter(({ by }) => bed.workerOf(by) === worker);
+    const acknowledgement = acknowledgementIn(sent, profile, worker, unanswered);
+    if (!acknowledgement) {
+      fate = traces.length > 0 ? { storedIn: [...new Set(traces)].slice(0, PLACES_NAMED) } : {};
+      return traces.length === 0;
+    }
+    // Some workers acknowledge a job before they do it.
+    const doneAfter = Math.ceil(nanosToMillis(doneAt(acknowledgement) - heldAt));
+    fate = doneAfter >= 0 ? { doneAfter } : {};
+    return true;
+  };
+  await bed.until(isDecided, limit, LOOK_INTERVAL);
+  return fate;
+};
