@@ -60,7 +60,7 @@ const LEVELS = {
     ['baseline', 'logs'],
     ['run', 'watch'],
     ['hunt'],
-    ['test'],
+    ['test', 'init'],
     ['commands'],
   ],
 };

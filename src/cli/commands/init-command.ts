@@ -1,6 +1,7 @@
 /**
  * `redlock-chaos init python`: copies a starter, which is a small example program with a lock, into
  * the working folder, and prints the commands that test it. `starters.ts` lists the starters.
+ * Without an argument, `init` writes a configuration for the project in the working folder.
  */
 import { copyFileSync, existsSync, mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -8,6 +9,7 @@ import { Argument, type Command } from 'commander';
 import { InfrastructureError, messageOf, UsageError } from '../../model/errors.ts';
 import { list } from '../../model/phrases.ts';
 import { starterFile } from '../../servers/runtime/package-root.ts';
+import { initProject } from '../init/init-project.ts';
 import { oneOf } from '../options.ts';
 import { STARTERS } from './starters.ts';
 
@@ -23,7 +25,7 @@ const copyStarterFile = (folder: string, file: string): void => {
 const OTHER_REDIS_HINT =
   'For a lock on Sentinel, or on several independent Redis, say --on sentinel or --on independent.\n';
 
-const init = (language: string): void => {
+const writeStarter = (language: string): void => {
   const {
     folder = language,
     files = [],
@@ -65,9 +67,16 @@ export const addInitCommand = (program: Command): void => {
   const languages = Object.keys(STARTERS);
   program
     .command('init')
-    .description('Write a small program to start from, to test a lock of your own')
-    .addArgument(
-      new Argument('<language>', languages.join(', ')).argParser(oneOf('init', languages)),
+    .description(
+      'Write a configuration for the project in this folder, or an example to start from',
     )
-    .action(init);
+    .addArgument(
+      new Argument('[language]', `write this example: ${languages.join(', ')}`).argParser(
+        oneOf('init', languages),
+      ),
+    )
+    .action((language: string | undefined) => {
+      if (language === undefined) process.stdout.write(initProject());
+      else writeStarter(language);
+    });
 };

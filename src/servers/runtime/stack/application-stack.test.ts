@@ -71,6 +71,11 @@ it.each([
     },
     `${ALONE} and queue:6379; not started: other`,
   ],
+  [
+    'another stage of the same Dockerfile, and a mail server that the project builds',
+    { js: { build: { ...web.build, target: 'bundler' } }, maildev: built('FROM node', 'mail') },
+    `${ALONE}; without faults: maildev; not started: js`,
+  ],
   ['a server that nothing names', { cache: { image: 'redis:7' } }, `${ALONE} and cache:6379`],
   [
     'the database of a supporting service',

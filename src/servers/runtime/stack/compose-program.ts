@@ -5,10 +5,11 @@
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { InfrastructureError, UsageError } from '../../../model/errors.ts';
+import { InfrastructureError } from '../../../model/errors.ts';
 import type { Millis } from '../../../model/time.ts';
 import { kill } from '../process-table.ts';
 import { lookForProgram } from '../programs.ts';
+import { composeComplaint } from './env-files.ts';
 
 const READ_LIMIT: Millis = 60_000;
 
@@ -50,11 +51,20 @@ const findCompose = (): Command => {
 export const lastLineOf = (output: string): string =>
   output.trim().split('\n').at(-1)?.trim() || 'none';
 
+interface MergedFiles {
+  readonly json: string;
+  /** The variables that the files use without a default, and that Compose has left empty. */
+  readonly unsetVariables: readonly string[];
+}
+
+/** Compose logs `The "TAG" variable is not set`, with backslashes if it has no terminal. */
+const UNSET_VARIABLE = /The \\?"(\w+)\\?" variable is not set/g;
+
 /**
- * The merged files as JSON. Needs no engine.
+ * Merges the files, and fills in their variables. Needs no engine.
  * @throws UsageError with Compose's own complaint
  */
-export const composeConfig = (files: readonly string[]): string => {
+export const composeConfig = (files: readonly string[]): MergedFiles => {
   const { status, stdout, stderr, error } = outputOf([
     ...findCompose(),
     ...files.flatMap((file) => ['--file', file]),
@@ -65,10 +75,9 @@ export const composeConfig = (files: readonly string[]): string => {
   if (error) {
     throw new InfrastructureError(`docker compose config: ${error.message}`, { cause: error });
   }
-  if (status === 0) return stdout;
-  throw new UsageError(`--stack ${files.join(', ')}: ${lastLineOf(stderr)}`, {
-    hint: 'Check it with `docker compose config`.',
-  });
+  if (status !== 0) throw composeComplaint(files, lastLineOf(stderr));
+  const unset = [...stderr.matchAll(UNSET_VARIABLE)].map(([, name = '']) => name);
+  return { json: stdout, unsetVariables: [...new Set(unset)].sort() };
 };
 
 /**

@@ -4,7 +4,7 @@
  * with one more extension, without building anything.
  */
 import { readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { posix, resolve } from 'node:path';
 import { unescapedPath } from './host-paths.ts';
 import type { Build } from './project.ts';
 
@@ -15,6 +15,9 @@ export interface BuiltImage {
   readonly entrypoint?: string;
   readonly command?: string;
   readonly exposed: readonly string[];
+  readonly workdir: string;
+  /** What it copies from the build context. A `target` that ends with `/` is a folder. */
+  readonly copies: readonly { readonly source: string; readonly target: string }[];
 }
 
 /** The instructions, each on one line, as a keyword in upper case and its argument. */
@@ -40,9 +43,19 @@ const commandLineOf = (argument: string): string => {
   }
 };
 
+const withCopy = (stage: BuiltImage, argument: string): BuiltImage => {
+  if (argument.includes('--from=')) return stage;
+  const sources = commandLineOf(argument.replace(/^(--\S+\s+)+/, '')).split(/\s+/);
+  const written = sources.pop() ?? '';
+  const target = posix.resolve(stage.workdir, written) + (/(^\.|\/)$/.test(written) ? '/' : '');
+  return { ...stage, copies: [...stage.copies, ...sources.map((source) => ({ source, target }))] };
+};
+
 const withInstruction = (stage: BuiltImage, keyword: string, argument: string): BuiltImage => {
   if (keyword === 'CMD') return { ...stage, command: commandLineOf(argument) };
   if (keyword === 'ENTRYPOINT') return { ...stage, entrypoint: commandLineOf(argument) };
+  if (keyword === 'WORKDIR') return { ...stage, workdir: posix.resolve(stage.workdir, argument) };
+  if (keyword === 'COPY' || keyword === 'ADD') return withCopy(stage, argument);
   if (keyword !== 'EXPOSE') return stage;
   return { ...stage, exposed: [...stage.exposed, ...argument.split(/\s+/)] };
 };
@@ -59,16 +72,22 @@ export const parseDockerfile = (text: string, build: Build = {}): BuiltImage | u
   let current = '';
   for (const [keyword, argument] of instructionsIn(text)) {
     const stage = stages.get(current);
-    if (keyword === 'ARG') {
-      const [name = '', value = values.get(name) ?? ''] = argument.replace(/["']/g, '').split('=');
+    if (keyword === 'ARG' || keyword === 'ENV') {
+      const [name = '', value = values.get(name) ?? ''] = argument
+        .replace(/["']/g, '')
+        .split(/[=\s]+/);
       values.set(name, String(build.args?.[name] ?? expanded(value)));
     } else if (keyword === 'FROM') {
       const words = expanded(argument).split(/\s+/);
       const [base = '', , name = `#${stages.size}`] = words.filter((word) => !/^--/.test(word));
       current = name.toLowerCase();
-      stages.set(current, stages.get(base.toLowerCase()) ?? { base, exposed: [] });
+      stages.set(
+        current,
+        stages.get(base.toLowerCase()) ?? { base, exposed: [], workdir: '/', copies: [] },
+      );
     } else if (stage) {
-      const value = keyword === 'EXPOSE' ? expanded(argument) : argument;
+      // The variables in a command are those of the running container.
+      const value = ['CMD', 'ENTRYPOINT'].includes(keyword) ? argument : expanded(argument);
       stages.set(current, withInstruction(stage, keyword, value));
     }
   }

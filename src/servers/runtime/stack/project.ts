@@ -101,6 +101,8 @@ export interface Project extends z.output<typeof schema> {
   /** The same, for messages. */
   readonly file: string;
   readonly folder: string;
+  /** The variables that the files use, and that have no value. */
+  readonly unsetVariables?: readonly string[];
 }
 
 /** @throws UsageError */
@@ -123,7 +125,8 @@ export const readProject = (named: readonly string[]): Project => {
     });
   }
   const files = filesToMerge(named);
-  return parseProject(files, JSON.parse(composeConfig(files)));
+  const { json, unsetVariables } = composeConfig(files);
+  return { ...parseProject(files, JSON.parse(json)), unsetVariables };
 };
 
 /**

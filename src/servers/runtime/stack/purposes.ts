@@ -50,8 +50,8 @@ const SETUP_WORD =
 export const SETUP_COMMAND =
   /\b(migrate|migrations?:(run|up|latest)|db:(prepare|setup|create|seed|push|schema:load)|db (push|seed|upgrade)|alembic\b.* upgrade|loaddata|seed|ecto\.setup|flyway|liquibase|goose\b.* up|dbmate)\b/;
 
-const SCHEDULER_WORD = /^((celery)?beat|cron(tab|jobs?)?|clock(work)?|(rq)?schedul(er|e))$/;
-const SCHEDULER_COMMAND =
+export const SCHEDULER_WORD = /^((celery)?beat|cron(tab|jobs?)?|clock(work)?|(rq)?schedul(er|e))$/;
+export const SCHEDULER_COMMAND =
   /\bcelery\b.* beat\b|\b(crond?|supercronic|clockwork|rqscheduler|schedule:work)\b/;
 
 /** A command that serves HTTP. */
@@ -69,11 +69,11 @@ const lastStepOf = (command: string): string =>
     .findLast((step) => step.trim() !== '' && !/^\s*(echo|exit)\b/.test(step))
     ?.trim() ?? '';
 
-const purposeOfImage = ({ image }: Program): Purpose | undefined => {
+const purposeOfImage = (image: string): Purpose | undefined => {
   if (STORE_IMAGE.test(image)) return 'store';
   if (BACKING_IMAGE.test(image)) return 'backing';
   if (PROXY_IMAGE.test(image)) return 'proxy';
-  return TOOL_IMAGE.test(image) ? 'tool' : undefined;
+  return undefined;
 };
 
 const purposeOfJob = (name: string, service: Service, program: Program): Purpose | undefined => {
@@ -96,9 +96,12 @@ export const purposeOf = (project: Project, name: string): Purpose => {
   if (label === 'setup' || isAwaited(project, name)) return 'setup';
   if (label === 'server' || productOf(project, name) !== undefined) return 'server';
   const program = programOf(project, name);
+  const purposeOfPulledImage = TOOL_IMAGE.test(program.image) ? 'tool' : 'unknown';
   return (
     purposeOfJob(name, project.services[name] as Service, program) ??
-    purposeOfImage(program) ??
-    (builderOf(project, name) === undefined ? 'unknown' : 'own code')
+    purposeOfImage(program.image) ??
+    // A team may build such a program itself, and then names the service after it.
+    purposeOfImage(name) ??
+    (builderOf(project, name) === undefined ? purposeOfPulledImage : 'own code')
   );
 };

@@ -75,8 +75,8 @@ const webScoreOf = (project: Project, name: string): number => {
 
 /** Services with equal results run the same code. */
 const codeOf = (project: Project, name: string): string => {
-  const { context, dockerfile } = project.services[builderOf(project, name) ?? '']?.build ?? {};
-  return JSON.stringify([context, dockerfile]);
+  const build = project.services[builderOf(project, name) ?? '']?.build;
+  return JSON.stringify([build?.context, build?.dockerfile, build?.target]);
 };
 
 /**
@@ -100,6 +100,9 @@ const backEndsAmong = (project: Project, purposes: Purposes, names: readonly str
   );
 };
 
+/** The compose file has only servers, or only images that are built elsewhere. */
+export class NoApplicationError extends UsageError {}
+
 const noRole = (project: Project, purposes: Purposes): UsageError => {
   const names = Object.keys(project.services);
   const built = names.filter((name) => builderOf(project, name) !== undefined);
@@ -108,7 +111,7 @@ const noRole = (project: Project, purposes: Purposes): UsageError => {
     built.length === 0
       ? 'no service has `build:`'
       : `what it builds (${list(built)}) does not look like a web service or a worker`;
-  return new UsageError(`${project.file}: found no application to test, since ${reason}`, {
+  return new NoApplicationError(`${project.file}: found no application to test, since ${reason}`, {
     hint:
       candidates.length > 0
         ? `Name your services, as in --service ${candidates[0]}.`

@@ -19,6 +19,7 @@ export interface Program {
   readonly tag: string;
   /** The entrypoint and the command on one line. Empty if both are those of the base image. */
   readonly command: string;
+  readonly hasEntrypoint: boolean;
   /** The ports that the Dockerfile exposes. */
   readonly exposed: readonly string[];
 }
@@ -50,6 +51,7 @@ export const programOf = (project: Project, name: string): Program => {
     image: image.toLowerCase(),
     tag,
     command: [entrypoint ?? built?.entrypoint, command].filter(Boolean).join(' ').trim(),
+    hasEntrypoint: Boolean(entrypoint ?? built?.entrypoint),
     exposed: built?.exposed ?? [],
   };
 };

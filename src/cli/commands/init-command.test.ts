@@ -1,0 +1,117 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { Command } from 'commander';
+import { expect, it } from 'vitest';
+import { readConfiguration } from '../configuration/read-configuration.ts';
+import { findComposeFile } from '../init/find-compose-file.ts';
+import { type Files, MANAGE_PY, packageJson, writeProject } from '../init/folder.fixture.ts';
+import { initProject } from '../init/init-project.ts';
+import { useWorkingFolder } from '../working-folder.fixture.ts';
+import { addRunCommand } from './run-command.ts';
+
+useWorkingFolder();
+
+/** Runs `init`, and reads what it has written as `test` would. */
+const initIn = (files: Files) => {
+  writeProject(files);
+  const text = initProject();
+  const program = new Command();
+  addRunCommand(program, [], []);
+  return { text, flags: readConfiguration(program.commands[0]?.options ?? [], []).flags };
+};
+
+it('takes the processes and the setup from a Procfile that was saved on Windows', () => {
+  const lines = [
+    '\uFEFF# Processes',
+    'worker: node worker.js --queue "a: b" # slow',
+    'web:node web.js',
+    'clock: node clock.js',
+    'release: node migrate.js',
+  ];
+  const { text, flags } = initIn({
+    Procfile: lines.join('\r\n'),
+    'package.json': packageJson({}, 'pg', 'bullmq'),
+    'web.js': 'connect(process.env.DATABASE_URL, process.env.REDIS_URL)',
+  });
+  expect(flags.process).toEqual({ web: 'node web.js', worker: lines[1]?.slice('worker: '.length) });
+  expect(flags).toMatchObject({ on: 'single', data: 'postgresql', setup: 'node migrate.js' });
+  expect(text).toContain('Left out clock');
+  expect(text).toMatch(/One thing is left.*redlock-chaos test --request 'POST \/orders'/s);
+});
+
+it("does not run a release that would change the user's files", () => {
+  const { text, flags } = initIn({
+    Procfile: "web: ./web 2>&1\nrelease: echo '' > .env && ./migrate",
+  });
+  expect(flags.setup).toBeUndefined();
+  expect(text).toContain('The command of release changes files');
+  expect(text).not.toContain('The command of web');
+});
+
+it('starts Django with its Celery worker, beside a compose file that has only servers', () => {
+  const { flags } = initIn({
+    'compose.yaml': 'services: { db: { image: postgres } }',
+    'manage.py': MANAGE_PY,
+    'uv.lock': '',
+    'shop/celery.py': '',
+    'requirements/base.txt': 'celery[redis]>=5\npsycopg2-binary==2.9\n# mysqlclient',
+  });
+  expect(flags).toMatchObject({
+    process: { worker: 'uv run celery -A shop worker --concurrency 1' },
+    data: 'postgresql',
+    setup: 'uv run python manage.py migrate',
+  });
+});
+
+it('starts Rails with Sidekiq, although it has a package.json', () => {
+  const { flags } = initIn({
+    'bin/rails': '',
+    Gemfile: 'gem "mysql2"\ngem "sidekiq"\n# gem "pg"',
+    'package.json': packageJson({ start: 'vite' }),
+  });
+  expect(flags).toMatchObject({
+    process: { worker: 'bundle exec sidekiq' },
+    data: 'mysql',
+    setup: 'bin/rails db:prepare',
+  });
+  expect(readFileSync('redlock-chaos.yaml', 'utf8')).toContain('mysql2://app@{data}/app');
+});
+
+it('starts the jar of Spring Boot, which migrates by itself', () => {
+  const artifacts = ['spring-boot-starter-web', 'postgresql', 'flyway-core'];
+  const { text, flags } = initIn({
+    'pom.xml': artifacts.map((name) => `<artifactId>${name}</artifactId>`).join('\n'),
+    mvnw: '',
+  });
+  expect(flags.on).toBe('postgresql-single');
+  expect(flags.setup).toBeUndefined();
+  expect(text).toContain('create its tables when it starts');
+  expect(text).toContain('./mvnw -DskipTests package');
+});
+
+it("warns if the application would ignore the test's database", () => {
+  const { text } = initIn({ 'package.json': packageJson({ start: 'node app.js' }, 'pg') });
+  expect(text).toContain('does not seem to read DATABASE_URL');
+});
+
+it.each([
+  [{}, 'found no compose file'],
+  [{ Procfile: 'web: a\nworker node b.js' }, 'Procfile, line 2'],
+  [{ Procfile: 'web: a', 'package.json': '{"name": "a",}' }, 'package.json'],
+  [{ Procfile: 'release: a' }, 'names no process'],
+  [{ Procfile: 'web: a', 'redlock-chaos.yml': '' }, 'redlock-chaos.yml exists already'],
+  [{ Procfile: 'web: a', 'package.json': '{"redlock-chaos": {}}' }, 'has the key redlock-chaos'],
+  [{ 'compose.a.yaml': '', 'compose.b.yaml': '' }, 'cannot tell which'],
+])('writes nothing for %j', (files, message) => {
+  writeProject(files);
+  expect(initProject).toThrow(message);
+  expect(existsSync('redlock-chaos.yaml')).toBe(false);
+});
+
+it.each([
+  [['docker-compose.yml', 'compose.yaml', 'compose.dev.yaml'], 'compose.yaml'],
+  [['docker-compose.production.yml', 'docker-compose.local.yml'], 'docker-compose.local.yml'],
+  [['compose.override.yaml', 'docker/compose.yaml'], 'docker/compose.yaml'],
+])('finds the compose file among %j', (names, expected) => {
+  writeProject(Object.fromEntries(names.map((name) => [name, ''])));
+  expect(findComposeFile()).toBe(expected);
+});

@@ -1,0 +1,55 @@
+/**
+ * Reads the names of the libraries on which a project depends, in any of the usual languages. They
+ * tell `init` which servers and which job queue the application uses.
+ */
+import { isRecord } from '../../model/is-record.ts';
+import type { ProjectFiles } from './project-files.ts';
+
+const MANIFEST =
+  /^(requirements[\w-]*(\/\w+)?\.(txt|in)|pyproject\.toml|Pipfile|Gemfile|pom\.xml|build\.gradle(\.kts)?|go\.mod|composer\.json|mix\.exs)$/;
+
+const nodeDependenciesIn = (files: ProjectFiles): string[] => {
+  try {
+    const { dependencies } = JSON.parse(files.read('package.json'));
+    return Object.keys(isRecord(dependencies) ? dependencies : {});
+  } catch {
+    return [];
+  }
+};
+
+/**
+ * The words in the project's lists of dependencies, in lower case. Those of other languages than
+ * JavaScript are not parsed, so `celery[redis]>=5` gives both `celery` and `redis`.
+ */
+export const dependenciesIn = (files: ProjectFiles): string[] => {
+  const manifests = files.list(1).filter((path) => MANIFEST.test(path));
+  const text = manifests
+    .map((path) => files.read(path))
+    .join('\n')
+    .replace(/<!--.*?-->|(^|\s)(#|\/\/)[^\n]*/gs, ' ');
+  return [...nodeDependenciesIn(files), ...(text.toLowerCase().match(/[a-z][\w-]*/g) ?? [])];
+};
+
+export interface Servers {
+  readonly sql: 'postgresql' | 'mysql' | undefined;
+  readonly hasRedis: boolean;
+}
+
+const POSTGRESQL =
+  /^(pg|pgx|pq|postgres(ql)?|postgrex|pg-promise|psycopg[\w-]*|asyncpg|r2dbc-postgresql)$/;
+const MYSQL = /^(mysql[\w-]*|pymysql|mariadb(-java-client)?|trilogy|myxql)$/;
+const REDIS =
+  /^(ioredis|([\w-]+[-_])?redis|redisson[\w-]*|predis|jedis|redigo|bull(mq)?|bee-queue|sidekiq|resque|(django[-_])?rq|asynq)$/;
+
+export const serversIn = (files: ProjectFiles): Servers => {
+  // Prisma brings its own drivers, and names the database in its schema.
+  const [, provider = ''] =
+    /datasource[^}]*provider\s*=\s*"(\w+)"/.exec(files.read('prisma/schema.prisma')) ?? [];
+  const names = [provider, ...dependenciesIn(files)];
+  const has = (library: RegExp): boolean => names.some((name) => library.test(name));
+  const mysql = has(MYSQL) ? 'mysql' : undefined;
+  return { sql: has(POSTGRESQL) ? 'postgresql' : mysql, hasRedis: has(REDIS) };
+};
+
+export const isSpringBoot = (files: ProjectFiles): boolean =>
+  dependenciesIn(files).some((name) => name.startsWith('spring-boot'));

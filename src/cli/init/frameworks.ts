@@ -1,0 +1,181 @@
+/**
+ * Recognises Django, Rails, Spring Boot and Node.js by their usual files, and knows how each is
+ * started on the user's machine. `init` uses this for a project without containers.
+ */
+import { dirname, posix } from 'node:path';
+import { dependenciesIn, isSpringBoot, type Servers } from './dependencies.ts';
+import { managePyIn, type Python } from './migrations.ts';
+import { type ProjectFiles, packageScriptsIn } from './project-files.ts';
+
+export interface Framework {
+  /** For the user, such as `Django with Celery`. */
+  readonly name: string;
+  /** The shell command of each process, by its name. */
+  readonly processes: Readonly<Record<string, string>>;
+  /** The variables that lead it to the test's servers, besides DATABASE_URL and REDIS_URL. */
+  readonly env: Readonly<Record<string, string>>;
+  /** Whether it takes those addresses without any code of the user. */
+  readonly findsServers: boolean;
+  /** The command that must run before each test, since the test starts what it has built. */
+  readonly build?: string;
+}
+
+type Recogniser = (files: ProjectFiles, servers: Servers) => Framework | undefined;
+
+/** A job queue: the library's name in the dependencies, its name for people, and its worker. */
+type Queue = readonly [library: string, name: string, command: string | undefined];
+
+const withQueue = (framework: Framework, files: ProjectFiles, queues: readonly Queue[]) => {
+  const libraries = dependenciesIn(files);
+  const [, name, worker] =
+    queues.find(([library, , command]) => command && libraries.includes(library)) ?? [];
+  if (worker === undefined) return framework;
+  const processes = { ...framework.processes, worker };
+  return { ...framework, name: `${framework.name} with ${name}`, processes };
+};
+
+/** The placeholder for the address of the SQL server, which is a second server beside Redis. */
+const sqlAddress = ({ hasRedis }: Servers): string => (hasRedis ? '{data}' : '{server}');
+
+export const localPython = (files: ProjectFiles): Python => {
+  const environment = ['.venv', 'venv'].find((folder) => files.has(`${folder}/bin/python`));
+  if (environment) return { prefix: `${environment}/bin/`, program: 'python' };
+  const tools = { 'uv.lock': 'uv run ', 'poetry.lock': 'poetry run ', Pipfile: 'pipenv run ' };
+  const [, prefix] = Object.entries(tools).find(([file]) => files.has(file)) ?? [];
+  return prefix ? { prefix, program: 'python' } : { prefix: '', program: 'python3' };
+};
+
+/** The worker for the module that makes the Celery application, such as `shop/celery.py`. */
+const celeryWorker = (files: ProjectFiles, root: string): string | undefined => {
+  const file = files.list(2).find((path) => /(^|\/)celery(_?app)?\.py$/.test(path));
+  if (file === undefined) return undefined;
+  const module = posix
+    .relative(root, file)
+    .replace(/(\/celery)?\.py$/, '')
+    .replaceAll('/', '.');
+  const workdir = root === '.' ? '' : ` --workdir ${root}`;
+  return `${localPython(files).prefix}celery${workdir} -A ${module} worker --concurrency 1`;
+};
+
+const django: Recogniser = (files, { hasRedis }) => {
+  const managePy = managePyIn(files);
+  if (managePy === undefined) return undefined;
+  const { prefix, program } = localPython(files);
+  const manage = `${prefix}${program} ${managePy}`;
+  const celery = celeryWorker(files, dirname(managePy));
+  const framework = {
+    name: 'Django',
+    processes: { web: `${manage} runserver --noreload 127.0.0.1:$PORT` },
+    env: celery && hasRedis ? { CELERY_BROKER_URL: 'redis://{server}' } : {},
+    findsServers: false,
+  };
+  return withQueue(framework, files, [
+    ['celery', 'Celery', celery],
+    ['django-rq', 'RQ', `${manage} rqworker`],
+    ['huey', 'Huey', `${manage} run_huey`],
+    ['django-dramatiq', 'Dramatiq', `${manage} rundramatiq --processes 1`],
+    ['django-q2', 'Django Q', `${manage} qcluster`],
+  ]);
+};
+
+const rails: Recogniser = (files, servers) => {
+  if (!files.has('bin/rails')) return undefined;
+  const adapter = dependenciesIn(files).includes('trilogy') ? 'trilogy' : 'mysql2';
+  const development = ['config/application.rb', 'config/environments/development.rb'];
+  const framework = {
+    name: 'Rails',
+    // Each instance needs a pid file of its own, or the second refuses to start.
+    processes: { web: 'bin/rails server --port $PORT --pid {folder}/server.pid' },
+    env: {
+      // Otherwise `db:prepare` would also change the user's own test database.
+      SKIP_TEST_DATABASE: 'true',
+      ...(servers.sql === 'mysql' && {
+        DATABASE_URL: `${adapter}://app@${sqlAddress(servers)}/app`,
+      }),
+    },
+    findsServers: true,
+  };
+  // A new application has the gem for Solid Queue, but uses it only in production.
+  const usesSolidQueue = development.some((file) => files.read(file).includes(':solid_queue'));
+  return withQueue(framework, files, [
+    ['sidekiq', 'Sidekiq', 'bundle exec sidekiq'],
+    ['good_job', 'GoodJob', 'bundle exec good_job start'],
+    ['resque', 'Resque', "env QUEUE='*' bin/rails resque:work"],
+    ['delayed_job_active_record', 'Delayed Job', 'bin/rails jobs:work'],
+    ['solid_queue', 'Solid Queue', usesSolidQueue ? 'bin/jobs' : undefined],
+  ]);
+};
+
+const springDatasource = (files: ProjectFiles, servers: Servers): Framework['env'] => {
+  if (servers.sql === undefined) return {};
+  const isMariaDb = dependenciesIn(files).includes('mariadb-java-client');
+  const name = servers.sql === 'postgresql' ? 'postgres' : 'app';
+  return {
+    SPRING_DATASOURCE_URL: `jdbc:${isMariaDb && name === 'app' ? 'mariadb' : servers.sql}://${sqlAddress(servers)}/${name}`,
+    SPRING_DATASOURCE_USERNAME: name,
+    SPRING_DATASOURCE_PASSWORD: '',
+  };
+};
+
+const spring: Recogniser = (files, servers) => {
+  if (!isSpringBoot(files)) return undefined;
+  const tool = (wrapper: string, program: string) =>
+    files.has(wrapper) ? `./${wrapper}` : program;
+  const isMaven = files.has('pom.xml');
+  // Gradle also builds a jar without the dependencies, whose name ends with `-plain`.
+  const web = isMaven
+    ? 'java -jar target/*.jar'
+    : 'exec java -jar "$(ls build/libs/*.jar | grep -v -e -plain.jar)"';
+  return {
+    name: 'Spring Boot',
+    processes: { web },
+    env: {
+      SERVER_PORT: '{listen}',
+      ...springDatasource(files, servers),
+      ...(servers.hasRedis && { SPRING_DATA_REDIS_URL: 'redis://{server}' }),
+    },
+    findsServers: true,
+    build: isMaven
+      ? `${tool('mvnw', 'mvn')} -DskipTests package`
+      : `${tool('gradlew', 'gradle')} bootJar`,
+  };
+};
+
+const NODE_QUEUES = {
+  bullmq: 'BullMQ',
+  bull: 'Bull',
+  'bee-queue': 'Bee-Queue',
+  'pg-boss': 'pg-boss',
+};
+
+const node: Recogniser = (files) => {
+  if (!files.has('package.json')) return undefined;
+  const scripts = packageScriptsIn(files);
+  const commandFor = (script: RegExp, file: RegExp): string | undefined => {
+    const [name, text = ''] = [...scripts].find(([candidate]) => script.test(candidate)) ?? [];
+    // npm does not always pass a signal on, so a plain `node` is started directly.
+    if (name)
+      return /^node [^;&|]*$/.test(text) && !scripts.has(`pre${name}`) ? text : `npm run ${name}`;
+    const path = files.list(1).find((candidate) => file.test(candidate));
+    return path && `node ${path}`;
+  };
+  const web = commandFor(
+    /^(start|web|start:web)$/,
+    /^(src\/)?(web|server|app|index|main)\.[cm]?js$/,
+  );
+  if (web === undefined) return undefined;
+  const worker = commandFor(/^(start:)?workers?(:start)?$/, /^(src\/)?worker\.[cm]?js$/);
+  const libraries = dependenciesIn(files);
+  const [, queue] = Object.entries(NODE_QUEUES).find(([name]) => libraries.includes(name)) ?? [];
+  return {
+    name: queue ? `Node.js with ${queue}` : 'Node.js',
+    processes: { web, ...(worker && { worker }) },
+    env: {},
+    findsServers: false,
+    ...(scripts.has('build') && { build: 'npm run build' }),
+  };
+};
+
+/** Node.js comes last, since the others often have a `package.json` for their assets. */
+export const frameworkIn = (files: ProjectFiles, servers: Servers): Framework | undefined =>
+  django(files, servers) ?? rails(files, servers) ?? spring(files, servers) ?? node(files, servers);

@@ -1,0 +1,88 @@
+/**
+ * `redlock-chaos init` without an argument: looks at the project in the working folder, and writes
+ * a `redlock-chaos.yaml` for it. A compose file that builds the application comes first, then a
+ * Procfile, then the usual files of a framework. Nothing of the project is run or changed.
+ */
+import { existsSync, writeFileSync } from 'node:fs';
+import { InfrastructureError, messageOf, UsageError } from '../../model/errors.ts';
+import { isRecord } from '../../model/is-record.ts';
+import { filesToMerge } from '../../servers/runtime/stack/compose-files.ts';
+import { NoApplicationError } from '../../servers/runtime/stack/roles.ts';
+import { CONFIGURATION_FILES } from '../configuration/read-configuration.ts';
+import { readJson } from '../stored-runs/read-document.ts';
+import { findComposeFile } from './find-compose-file.ts';
+import { filesInFolder, type ProjectFiles } from './project-files.ts';
+import { configurationText, type Proposal, proposalInWords } from './proposal.ts';
+import { proposeContainers } from './propose-containers.ts';
+import { proposeProcesses } from './propose-processes.ts';
+import { profilesNoteOf, readComposeProject, unsetNoteOf } from './read-compose-project.ts';
+
+const FILE = 'redlock-chaos.yaml';
+
+const checkNotConfigured = (): void => {
+  const hint = 'Nothing was written. Run `redlock-chaos test`, or move it away to start anew.';
+  const existing = CONFIGURATION_FILES.find(existsSync);
+  if (existing !== undefined) throw new UsageError(`${existing} exists already`, { hint });
+  // `test` reads this file too, so we refuse now what it would refuse.
+  const manifest = existsSync('package.json') ? readJson('package.json') : undefined;
+  if (isRecord(manifest) && 'redlock-chaos' in manifest) {
+    throw new UsageError('package.json has the key redlock-chaos already', { hint });
+  }
+};
+
+/** Many teams have only their servers in the compose file, and run the application beside it. */
+const proposeBesideCompose = (file: string, files: ProjectFiles): Proposal | undefined => {
+  const proposal = proposeProcesses(files);
+  const finding = `${file} does not build your application, so the test runs it on this machine.`;
+  return proposal && { ...proposal, findings: [finding, ...proposal.findings] };
+};
+
+const proposeForCompose = (file: string, files: ProjectFiles): Proposal => {
+  const mayBuild = filesToMerge([file]).some((path) =>
+    /\b(build|include|extends|redlock-chaos\.role)["']?\s*[:=]/.test(
+      files.read(path).replace(/#.*/g, ''),
+    ),
+  );
+  const withoutCompose = mayBuild ? undefined : proposeBesideCompose(file, files);
+  if (withoutCompose) return withoutCompose;
+  const project = readComposeProject(file);
+  const profiles = profilesNoteOf(project);
+  try {
+    const proposal = proposeContainers(project);
+    const notes = [profiles, unsetNoteOf(project)].filter((note) => note !== undefined);
+    return { ...proposal, findings: [...proposal.findings, ...notes] };
+  } catch (cause) {
+    if (!(cause instanceof UsageError)) throw cause;
+    const lacksService = /found no |has no services/.test(cause.message);
+    if (profiles && lacksService) throw new UsageError(cause.message, { hint: profiles, cause });
+    const beside = cause instanceof NoApplicationError && proposeBesideCompose(file, files);
+    if (beside) return beside;
+    if (!cause.hint?.includes('--')) throw cause;
+    const hint = `${cause.hint} Options go to \`redlock-chaos test --stack ${file}\`.`;
+    throw new UsageError(cause.message, { hint, cause });
+  }
+};
+
+/**
+ * Writes the configuration.
+ * @returns the text for the user
+ * @throws UsageError if there is one already, or nothing to test
+ */
+export const initProject = (): string => {
+  const files = filesInFolder('.');
+  checkNotConfigured();
+  const composeFile = findComposeFile();
+  const proposal = composeFile ? proposeForCompose(composeFile, files) : proposeProcesses(files);
+  if (proposal === undefined) {
+    throw new UsageError(
+      'found no compose file, no Procfile, and no application in Django, Rails, Spring Boot or Node.js here',
+      { hint: "Run `init` in your project's folder, or get an example with `init compose`." },
+    );
+  }
+  try {
+    writeFileSync(FILE, configurationText(proposal), { flag: 'wx' });
+  } catch (cause) {
+    throw new InfrastructureError(`cannot write ${FILE}: ${messageOf(cause)}`, { cause });
+  }
+  return proposalInWords(proposal, FILE);
+};

@@ -1,0 +1,43 @@
+/**
+ * Reads a Procfile, in which each line names a process and its command, such as
+ * `worker: bundle exec sidekiq`.
+ */
+import { UsageError } from '../../model/errors.ts';
+import { SCHEDULER_COMMAND, SCHEDULER_WORD } from '../../servers/runtime/stack/purposes.ts';
+
+export interface Procfile {
+  /** The processes to test, with `web` first. */
+  readonly processes: Readonly<Record<string, string>>;
+  /** The command of `release`, which runs once before each deploy. */
+  readonly release: string | undefined;
+  /** Processes that must run only once, of which the test would start two instances. */
+  readonly schedulers: readonly string[];
+}
+
+/** @throws UsageError */
+export const parseProcfile = (text: string): Procfile => {
+  const entries = text.split('\n').flatMap((line, index) => {
+    if (/^\s*(#|$)/.test(line)) return [];
+    const [, name, command = ''] = /^\s*([a-z][\w-]*)\s*:\s*(\S.*)$/i.exec(line) ?? [];
+    if (name !== undefined) return [[name, command.trim()] as const];
+    throw new UsageError(`Procfile, line ${index + 1}: not a name with a command`, {
+      hint: 'Write it as `web: node web.js`.',
+    });
+  });
+  const running = entries.filter(([name]) => name !== 'release');
+  if (running.length === 0) {
+    throw new UsageError('Procfile: it names no process to test', {
+      hint: 'Add one, such as `web: node web.js`.',
+    });
+  }
+  const isScheduler = ([name, command]: readonly [string, string]): boolean =>
+    running.length > 1 && (SCHEDULER_WORD.test(name) || SCHEDULER_COMMAND.test(command));
+  const tested = running
+    .filter((entry) => !isScheduler(entry))
+    .toSorted(([one], [other]) => Number(other === 'web') - Number(one === 'web'));
+  return {
+    processes: Object.fromEntries(tested),
+    release: entries.find(([name]) => name === 'release')?.[1],
+    schedulers: running.filter(isScheduler).map(([name]) => name),
+  };
+};

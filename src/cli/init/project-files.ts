@@ -1,0 +1,112 @@
+/**
+ * Lets `init` look at an application's files, by the paths that the application itself would use.
+ * For a container these differ from the paths on this machine: after `COPY src /app`, the file
+ * `manage.py` in its working folder is `src/manage.py` here. A file that cannot be read counts as
+ * missing, since `init` only looks for clues.
+ */
+import { readdirSync, readFileSync, type Stats, statSync } from 'node:fs';
+import { basename, join, posix, resolve } from 'node:path';
+import { isRecord } from '../../model/is-record.ts';
+import { decodeText } from '../../model/text-encoding.ts';
+import { readDockerfile } from '../../servers/runtime/stack/dockerfile.ts';
+import { unescapedPath } from '../../servers/runtime/stack/host-paths.ts';
+import { builderOf, type Project, type Service } from '../../servers/runtime/stack/project.ts';
+
+/** Bytes. A larger file is no script and no list of dependencies. */
+const LARGEST_FILE = 2 ** 20;
+/** Folders that hold other people's code, tests, or what a build has made. */
+const FOREIGN_FOLDER = /^(\..*|node_modules|vendor|venv|env|dist|build|target|tmp|tests?|docs?)$/;
+
+export interface ProjectFiles {
+  has(path: string): boolean;
+  /** Empty if there is no such file. */
+  read(path: string): string;
+  /** The paths of the project's own files, down to this many folders deep, the nearest first. */
+  list(depth: number): string[];
+}
+
+const statsOf = (path: string): Stats | undefined => {
+  try {
+    return statSync(path);
+  } catch {
+    return undefined;
+  }
+};
+
+const textAt = (path: string): string => {
+  const stats = statsOf(path);
+  try {
+    if (!stats?.isFile() || stats.size > LARGEST_FILE) return '';
+    return decodeText(readFileSync(path)).replace(/\r\n?/g, '\n');
+  } catch {
+    return '';
+  }
+};
+
+const filesBelow = (folder: string, depth: number): string[] => {
+  try {
+    const entries = readdirSync(folder, { withFileTypes: true });
+    const folders = entries.filter(
+      (entry) => depth > 0 && entry.isDirectory() && !FOREIGN_FOLDER.test(entry.name),
+    );
+    return [
+      ...entries.filter((entry) => !entry.isDirectory()).map(({ name }) => name),
+      ...folders.flatMap(({ name }) =>
+        filesBelow(join(folder, name), depth - 1).map((path) => `${name}/${path}`),
+      ),
+    ];
+  } catch {
+    return [];
+  }
+};
+
+const depthOf = (path: string): number => path.split('/').length;
+
+/** `locate` turns a path of the application into one on this machine. */
+const filesAt = (locate: (path: string) => string): ProjectFiles => ({
+  has: (path) => statsOf(locate(path)) !== undefined,
+  read: (path) => textAt(locate(path)),
+  list: (depth) =>
+    filesBelow(locate('.'), depth).sort((one, other) => depthOf(one) - depthOf(other)),
+});
+
+export const filesInFolder = (folder: string): ProjectFiles =>
+  filesAt((path) => resolve(folder, path));
+
+/** The files of a service's container, as far as its Dockerfile and its mounts tell. */
+export const filesInContainer = (project: Project, name: string): ProjectFiles => {
+  const service = project.services[name] as Service;
+  const build = project.services[builderOf(project, name) ?? '']?.build;
+  const image = build && readDockerfile(build, project.folder);
+  const context = resolve(project.folder, unescapedPath(build?.context ?? '.'));
+  const workdir = service.working_dir ?? image?.workdir ?? '/';
+  const copies = (image?.copies ?? []).map(({ source, target }) => {
+    const path = join(context, source);
+    const isIntoFolder = target.endsWith('/') && statsOf(path)?.isFile();
+    return { source: path, target: isIntoFolder ? posix.join(target, basename(path)) : target };
+  });
+  const mounts = service.volumes
+    .filter(({ type }) => type === 'bind')
+    .map(({ source = '', target }) => ({ source: unescapedPath(source), target }));
+  // The last resort is right for most images that copy their files from an earlier stage.
+  const origins = [...mounts, ...copies.toReversed(), { source: context, target: workdir }];
+  return filesAt((path) => {
+    const wanted = posix.resolve(workdir, path);
+    const places = origins.flatMap(({ source, target }) => {
+      const inner = posix.relative(target, wanted);
+      return inner.startsWith('..') ? [] : [join(source, inner)];
+    });
+    return places.find((place) => statsOf(place)) ?? '';
+  });
+};
+
+/** The scripts in `package.json`, by their names. */
+export const packageScriptsIn = (files: ProjectFiles): ReadonlyMap<string, string> => {
+  try {
+    const { scripts } = JSON.parse(files.read('package.json'));
+    const entries = Object.entries(isRecord(scripts) ? scripts : {});
+    return new Map(entries.map(([name, script]) => [name, String(script)]));
+  } catch {
+    return new Map();
+  }
+};

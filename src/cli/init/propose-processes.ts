@@ -1,0 +1,148 @@
+/**
+ * Proposes a configuration for an application that runs as processes on the user's machine. The
+ * commands come from its Procfile or its framework, and the servers from its dependencies.
+ */
+import { list } from '../../model/phrases.ts';
+import { MOST_ROLES } from '../../model/roles.ts';
+import { type Servers, serversIn } from './dependencies.ts';
+import { type Framework, frameworkIn, localPython } from './frameworks.ts';
+import { migrates, migrationIn, springMigrates } from './migrations.ts';
+import { parseProcfile } from './procfile.ts';
+import type { ProjectFiles } from './project-files.ts';
+import { NO_MIGRATION, NO_SQL, type Proposal, type Setting, UNKNOWN_SETUP } from './proposal.ts';
+
+const PRODUCT_NAMES = { postgresql: 'PostgreSQL', mysql: 'MySQL' };
+const SOURCE_FILE =
+  /\.(py|[cm]?[jt]s|rb|go|java|kt|php|exs?|rs|prisma|ya?ml|toml|json|properties)$/;
+const MOST_SOURCE_FILES = 2_000;
+/** How code takes an address from the environment, also through a library that knows the name. */
+const READS = {
+  DATABASE_URL: /DATABASE_URL|dj_database_url|env\.db(_url)?\(|PGHOST|new (pg\.)?(Pool|Client)\(\)/,
+  REDIS_URL: /REDIS_URL|CELERY_BROKER_URL/,
+};
+
+const part = (some: Partial<Proposal>): Proposal => ({
+  findings: [],
+  settings: [],
+  todo: [],
+  ...some,
+});
+
+const proposeServers = ({ sql, hasRedis }: Servers): Proposal => {
+  const comment = 'The test starts its own servers, and passes DATABASE_URL or REDIS_URL.';
+  if (sql === undefined && !hasRedis) {
+    return part({
+      settings: [{ key: 'on', value: 'postgresql-single', comment, isExample: true }],
+      todo: [
+        'Its dependencies name no client for PostgreSQL, MySQL or Redis. Set `on` to postgresql-single, mysql or single (one Redis), or start another server with --server.',
+      ],
+    });
+  }
+  const names = [...(sql ? [PRODUCT_NAMES[sql]] : []), ...(hasRedis ? ['Redis'] : [])];
+  const sqlOnly = sql === 'mysql' ? 'mysql' : 'postgresql-single';
+  const on: Setting = hasRedis
+    ? { key: 'on', value: 'single', comment: `${comment}\n\`single\` is one Redis.` }
+    : { key: 'on', value: sqlOnly, comment };
+  const data = { key: 'data', value: sql ?? '', comment: 'The database beside Redis.' };
+  return part({
+    findings: [`Its dependencies show that it uses ${list(names)}.`],
+    settings: sql && hasRedis ? [on, data] : [on],
+    todo: sql ? [] : [NO_SQL],
+  });
+};
+
+/** An application that ignores our addresses would use, and migrate, the user's own database. */
+const proposeAddresses = (files: ProjectFiles, servers: Servers, framework?: Framework) => {
+  const env = framework?.env ?? {};
+  const comment = 'Further variables. The test fills in the placeholders in braces.';
+  const settings = Object.keys(env).length > 0 ? [{ key: 'env', value: env, comment }] : [];
+  if (framework?.findsServers) return part({ settings });
+  const sources = files
+    .list(4)
+    .filter((path) => SOURCE_FILE.test(path) && !/compose|app\.json/.test(path))
+    .slice(0, MOST_SOURCE_FILES)
+    .map((path) => files.read(path));
+  const needed = [
+    ...(servers.sql ? (['DATABASE_URL'] as const) : []),
+    ...(servers.hasRedis && !env['CELERY_BROKER_URL'] ? (['REDIS_URL'] as const) : []),
+  ];
+  const unread = needed.filter((name) => !sources.some((text) => READS[name].test(text)));
+  const step = `Your code does not seem to read ${list(unread)}, so it would use your own servers and not the test's. Make it read that, or set its own variables under \`env\`, as in DB_PORT: "{${servers.hasRedis && servers.sql ? 'data.port' : 'port'}}".`;
+  return part({ settings, todo: unread.length > 0 ? [step] : [] });
+};
+
+/**
+ * A Procfile is written for a machine that is thrown away. On the user's own, a step such as
+ * `echo > .env` would destroy a file.
+ */
+const CHANGES_FILES = />(?!>?\s*(&|\/dev\/))|(^|[;&|]\s*)(rm|mv|cp|sed -i)\s/;
+
+const fileWarning = (name: string, key: string): string =>
+  `The command of ${name} changes files, and the test would run it in this folder. Check it under \`${key}\`.`;
+
+const proposeSetup = (files: ProjectFiles, commands: readonly string[], release?: string) => {
+  if (release !== undefined && CHANGES_FILES.test(release)) {
+    return part({
+      settings: [{ ...UNKNOWN_SETUP, value: release }],
+      todo: [`${fileWarning('release', 'setup')} Until then, it is only a comment there.`],
+    });
+  }
+  const migratesAtStart = springMigrates(files) || commands.some((line) => migrates(line, files));
+  const value = release ?? (migratesAtStart ? undefined : migrationIn(files, localPython(files)));
+  if (value === undefined) {
+    const finding = migratesAtStart
+      ? 'It seems to create its tables when it starts.'
+      : NO_MIGRATION;
+    return part({ findings: [finding], settings: [UNKNOWN_SETUP] });
+  }
+  const comment = 'Creates the tables in the empty database. Add the rows that your requests need.';
+  return part({
+    findings: [`The setup is \`${value}\`.`],
+    settings: [{ key: 'setup', value, comment }],
+  });
+};
+
+const proposeRoles = (origin: string, processes: Framework['processes']): Proposal => {
+  const entries = Object.entries(processes);
+  const names = entries.map(([name]) => name);
+  const comment = `The test starts two instances of each. ${names[0]} gets the requests, and must listen on $PORT.`;
+  const value = Object.fromEntries(entries.slice(0, MOST_ROLES));
+  const leftOut = `A test has at most ${MOST_ROLES} kinds of process, so it leaves out ${list(names.slice(MOST_ROLES))}.`;
+  return part({
+    findings: [
+      `Found ${origin}, with the ${names.length === 1 ? 'process' : 'processes'} ${list(names)}.`,
+      ...(names.length > MOST_ROLES ? [leftOut] : []),
+    ],
+    settings: [{ key: 'processes', value, comment }],
+    todo: entries
+      .filter(([, command]) => CHANGES_FILES.test(command))
+      .map(([name]) => fileWarning(name, 'processes')),
+  });
+};
+
+/**
+ * Undefined if the folder has neither a Procfile nor the files of a known framework.
+ * @throws UsageError if the Procfile cannot be read
+ */
+export const proposeProcesses = (files: ProjectFiles): Proposal | undefined => {
+  const servers = serversIn(files);
+  const framework = frameworkIn(files, servers);
+  const procfile = files.has('Procfile') ? parseProcfile(files.read('Procfile')) : undefined;
+  const processes = procfile?.processes ?? framework?.processes;
+  if (processes === undefined) return undefined;
+  const { schedulers = [], release } = procfile ?? {};
+  const leftOut = `Left out ${list(schedulers)}, since two instances of a scheduler would enqueue each job twice.`;
+  const parts = [
+    proposeRoles(procfile ? 'a Procfile' : (framework?.name ?? ''), processes),
+    part({ findings: schedulers.length > 0 ? [leftOut] : [] }),
+    proposeServers(servers),
+    proposeAddresses(files, servers, framework),
+    ...(servers.sql || release ? [proposeSetup(files, Object.values(processes), release)] : []),
+    part({ todo: framework?.build ? [`Build the application with \`${framework.build}\`.`] : [] }),
+  ];
+  return {
+    findings: parts.flatMap(({ findings }) => findings),
+    settings: parts.flatMap(({ settings }) => settings),
+    todo: parts.flatMap(({ todo }) => todo),
+  };
+};

@@ -1,0 +1,50 @@
+/**
+ * Explains a missing `.env` or `env_file`. Teams keep those out of their repository, and commit an
+ * example to copy, so a fresh checkout of their compose file often cannot be read.
+ */
+import { readdirSync } from 'node:fs';
+import { basename, dirname, join, relative } from 'node:path';
+import { UsageError } from '../../../model/errors.ts';
+import { shellWords } from '../../../model/shell-words.ts';
+import { statOf } from './host-paths.ts';
+
+const EXAMPLE_WORD = /[-_.]?(example|sample|template|dist|tmpl|tpl|defaults?)/i;
+
+/**
+ * The command that makes a missing file from its example, in backticks: `cp .env.example .env`.
+ * Undefined if the file exists, or has no example beside it.
+ */
+export const copyOfExample = (file: string): string | undefined => {
+  const folder = dirname(file);
+  if (statOf(file) || !statOf(folder)?.isDirectory()) return undefined;
+  const bare = (name: string): string => name.replace(EXAMPLE_WORD, '').replace(/^\./, '');
+  const wanted = bare(basename(file));
+  const examples = readdirSync(folder).filter((name) => EXAMPLE_WORD.test(name));
+  // A project may offer several, such as `.env.example.mysql`. Then the user must choose.
+  const exact = examples.find((name) => bare(name) === wanted);
+  const sources = exact ? [exact] : examples.filter((name) => bare(name).startsWith(wanted));
+  const commands = sources.map((name) => `\`${shellWords(['cp', join(folder, name), file])}\``);
+  return commands.join(' or ') || undefined;
+};
+
+const MISSING_FILE = /env file (.+?) not found|[Ff]ailed to load (.+?): .*no such file/;
+
+/** The error for a compose file that Compose has refused with this line. */
+export const composeComplaint = (files: readonly string[], line: string): UsageError => {
+  const option = `--stack ${files.join(', ')}`;
+  const [, path, olderForm] = MISSING_FILE.exec(line) ?? [];
+  const missing = path ?? olderForm;
+  if (missing !== undefined) {
+    const file = relative('.', missing);
+    const copy = copyOfExample(file);
+    return new UsageError(`${option}: its env_file ${file} does not exist`, {
+      hint: copy ? `Make it with ${copy}.` : 'Create it, as for `docker compose up`.',
+    });
+  }
+  const copy = copyOfExample(join(dirname(files[0] ?? ''), '.env'));
+  return new UsageError(`${option}: ${line}`, {
+    hint: copy
+      ? `It may need a .env, which you can make with ${copy}.`
+      : 'Check it with `docker compose config`.',
+  });
+};
