@@ -200,6 +200,23 @@ export const STARTERS: Readonly<Record<string, Starter>> = {
     lesson:
       'It can sell one unit twice. The test finds that by comparing two requests at once with\ntwo in turn. The comment in `buy` has the remedy.',
   },
+  compose: {
+    files: [
+      'compose.yaml',
+      'Dockerfile',
+      'package.json',
+      'web.js',
+      'worker.js',
+      'servers.js',
+      'migrate.js',
+      'redlock-chaos.yaml',
+    ],
+    uses: 'a worker, Redis and PostgreSQL, all in containers',
+    prepare: 'docker compose build',
+    run: '',
+    lesson:
+      'Two workers can ship two orders, and take only one unit from the stock. The test finds that by\ncomparing two requests at once, and their jobs, with two in turn. To mend it, add FOR UPDATE to\nthe end of `SELECT units FROM stock …` in worker.js, and run both commands again.',
+  },
   module: {
     files: ['lock.mjs'],
     uses: 'ioredis and @sesamecare-oss/redlock',
