@@ -1,23 +1,42 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { Command } from 'commander';
 import { expect, it } from 'vitest';
+import { after, built, projectOf } from '../../servers/runtime/stack/stack.fixture.ts';
 import { readConfiguration } from '../configuration/read-configuration.ts';
 import { findComposeFile } from '../init/find-compose-file.ts';
 import { type Files, MANAGE_PY, packageJson, writeProject } from '../init/folder.fixture.ts';
 import { initProject } from '../init/init-project.ts';
+import { configurationText } from '../init/proposal.ts';
+import { proposeContainers } from '../init/propose-containers.ts';
 import { useWorkingFolder } from '../working-folder.fixture.ts';
 import { addRunCommand } from './run-command.ts';
 
 useWorkingFolder();
 
+const configuredFlags = () => {
+  const program = new Command();
+  addRunCommand(program, [], []);
+  return readConfiguration(program.commands[0]?.options ?? [], []).flags;
+};
+
 /** Runs `init`, and reads what it has written as `test` would. */
 const initIn = (files: Files) => {
   writeProject(files);
   const text = initProject();
-  const program = new Command();
-  addRunCommand(program, [], []);
-  return { text, flags: readConfiguration(program.commands[0]?.options ?? [], []).flags };
+  return { text, flags: configuredFlags() };
 };
+
+it('writes the stack, the services and the setup of a compose project', () => {
+  const app = { ...built('FROM node'), ...after('db') };
+  writeProject({ 'migrate.js': '' });
+  const proposal = proposeContainers(projectOf({ worker: app, web: app, db: { image: 'mysql' } }));
+  writeProject({ 'redlock-chaos.yaml': configurationText(proposal) });
+  expect(configuredFlags()).toEqual({
+    servers: ['compose.yml'],
+    service: ['web', 'worker'],
+    setup: 'node migrate.js',
+  });
+});
 
 it('takes the processes and the setup from a Procfile that was saved on Windows', () => {
   const lines = [

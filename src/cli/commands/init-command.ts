@@ -48,8 +48,9 @@ const writeStarter = (language: string): void => {
   // A starter with a `lesson` is an application with a deliberate bug, which the lesson introduces.
   // Its options are in its configuration file, so `test` needs no arguments.
   if (lesson) {
+    const commands = [prepareCommand, 'npx redlock-chaos test'].filter(Boolean).join('\n  ');
     process.stdout.write(
-      `${list(files)}: a service with ${uses}. Then:\n\n  ${prepareCommand}\n  npx redlock-chaos test\n\n${lesson}\n`,
+      `${list(files)}: a service with ${uses}. Then:\n\n  ${commands}\n\n${lesson}\n`,
     );
     return;
   }

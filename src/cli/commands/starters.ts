@@ -11,7 +11,7 @@ export interface Starter {
   readonly files: readonly string[];
   /** The client library and lock that it uses, as a phrase for the message of `init`. */
   readonly uses: string;
-  /** The shell command that installs its dependencies or builds it. */
+  /** The shell command that installs its dependencies or builds it. May be empty. */
   readonly prepare: string;
   /** A note on where to get a server that Linux distributions do not package. */
   readonly servers?: string;
@@ -212,10 +212,10 @@ export const STARTERS: Readonly<Record<string, Starter>> = {
       'redlock-chaos.yaml',
     ],
     uses: 'a worker, Redis and PostgreSQL, all in containers',
-    prepare: 'docker compose build',
+    prepare: '',
     run: '',
     lesson:
-      'Two workers can ship two orders, and take only one unit from the stock. The test finds that by\ncomparing two requests at once, and their jobs, with two in turn. To mend it, add FOR UPDATE to\nthe end of `SELECT units FROM stock …` in worker.js, and run both commands again.',
+      'Two workers can ship two orders, and take only one unit from the stock. The test finds that by\ncomparing two requests at once, and their jobs, with two in turn. To mend it, add FOR UPDATE to\nthe end of `SELECT units FROM stock …` in worker.js, and test again.',
   },
   module: {
     files: ['lock.mjs'],
