@@ -59,6 +59,8 @@ export interface ApplicationTraits {
   readonly runsOnce?: true;
   /** Its work is done only once on the same servers, as a migration is. */
   readonly worksOnce?: true;
+  /** Why its container ignores SIGTERM, as a clause. Absent if it does not. */
+  readonly deafness?: string;
   /** Its client gives up a call to the work address after this time. */
   readonly hangsUpAfter?: Millis;
   /**

@@ -65,8 +65,6 @@ export interface ContenderControl {
   readonly trafficOf?: ((contender: string) => Promise<ClientTraffic>) | undefined;
   /** The process that the user's command or image has started. Undefined if none runs. */
   firstProcessOf?(contender: string): Promise<FirstProcess | undefined>;
-  /** `whyDeaf` of that process. Undefined if none runs. */
-  whyDeaf?(contender: string): Promise<string | undefined>;
   /** Sends SIGSTOP to all processes of the contender. */
   stop(contender: string): void;
   /** Sends SIGCONT to all processes of the contender. */

@@ -447,10 +447,6 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     return pid === undefined ? undefined : localProcess(pid);
   }
 
-  async whyDeaf(name: string): Promise<string | undefined> {
-    return (await this.firstProcessOf(name))?.whyDeaf();
-  }
-
   /** What the user's lock reports about its own abilities. */
   async traits(name: string): Promise<ReportedTraits> {
     const answer = this.#living(name)?.ask((id) => ({ type: 'traits', id }));

@@ -13,9 +13,10 @@ export interface FirstProcess {
   readonly name: string;
   /**
    * Why SIGTERM would not reach the application, as a clause. Undefined if it would, or if the
-   * system does not tell.
+   * system does not tell. Some programs show it only when they get the signal, so `mayEnd` allows to
+   * try that on an idle instance.
    */
-  whyDeaf(): Promise<string | undefined>;
+  whyDeaf(options?: { readonly mayEnd?: boolean }): Promise<string | undefined>;
   /** What to change if it is deaf, as a sentence. */
   readonly remedy: string;
   /** Sends SIGTERM, or the stop signal that a container names. */
@@ -55,7 +56,7 @@ export const containerProcess = (container: InstanceContainer): FirstProcess => 
   const start = container.starts;
   return {
     name: "its container's first process",
-    whyDeaf: () => container.whyDeaf(),
+    whyDeaf: ({ mayEnd = false } = {}) => container.whyDeaf(mayEnd),
     remedy:
       'Handle the signal in the application, and let a script start it with exec. `init: true` in the compose file makes it exit at once.',
     terminate: () => container.terminate(),

@@ -115,6 +115,7 @@ const service = z.object({
         .partial()
         .optional(),
       hangsUpAfter: z.number().optional(),
+      deafness: z.string().optional(),
     })
     .optional(),
 });

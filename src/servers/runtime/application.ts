@@ -53,8 +53,11 @@ export interface InstanceContainer {
   kill(): Promise<void>;
   /** Sends the stop signal of its service or image to its first process. */
   terminate(): Promise<void>;
-  /** Why that process drops the stop signal, as a clause. Undefined if it has a handler. */
-  whyDeaf(): Promise<string | undefined>;
+  /**
+   * Why that process drops the stop signal, as a clause. Undefined if it has a handler.
+   * @param mayEnd whether the signal may be sent to find out
+   */
+  whyDeaf(mayEnd: boolean): Promise<string | undefined>;
   /**
    * The processor time that it has used. The engine is asked only while somebody keeps reading
    * this, so the first reading after a while is old.

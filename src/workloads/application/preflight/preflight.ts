@@ -25,6 +25,7 @@ import {
 import { JOB } from '../../../model/delivery.ts';
 import { RedlockChaosError } from '../../../model/errors.ts';
 import { duration } from '../../../model/phrases.ts';
+import { runsInContainers } from '../../../model/roles.ts';
 import type { ServiceOptions, ServiceTraits } from '../../../model/service.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import { shortLockName } from '../../../report/text/lock-name.ts';
@@ -188,6 +189,27 @@ const findFacts = async (
   return { ...facts, service: { ...service, busiestKey: facts.word } };
 };
 
+/** Notes whether its container ignores SIGTERM. That may end an instance, so it comes last. */
+const withDeafness = async (
+  facts: LockFacts,
+  {
+    bed: { contenders },
+    name,
+    say,
+  }: Pick<PreflightOptions, 'say'> & { bed: PreflightBed; name: string },
+): Promise<LockFacts> => {
+  const firstProcess = await contenders.firstProcessOf(contenders.alive.at(-1) ?? '');
+  const reason = await firstProcess?.whyDeaf({ mayEnd: true });
+  if (!firstProcess || reason === undefined) return facts;
+  say(`${name} ignores SIGTERM, because ${reason}. ${firstProcess.remedy}`);
+  const { service } = facts;
+  if (!service?.application) return facts;
+  return {
+    ...facts,
+    service: { ...service, application: { ...service.application, deafness: reason } },
+  };
+};
+
 /**
  * One attempt at the preflight, on servers of its own.
  * @param on the kind of servers, such as `sentinel`. `other` stands for the user's own, of any
@@ -281,7 +303,9 @@ const observe = async (
     );
     await checkLinks(say);
     // With `undefined` for the key, a server counts as used if it has had any key.
-    return { customLock: lockWith(facts), servers: await bed.servers.serversInUse(undefined) };
+    const servers = await bed.servers.serversInUse(undefined);
+    const allFacts = runsInContainers(source) ? await withDeafness(facts, context) : facts;
+    return { customLock: lockWith(allFacts), servers };
   } catch (error) {
     const isRefusal = error instanceof RedlockChaosError && !(error instanceof StoppedWorkError);
     if (isRefusal && !signal.aborted) say(`Your program's output is in ${bed.keepLogs()}.`);

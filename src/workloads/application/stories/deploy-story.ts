@@ -43,6 +43,9 @@ export const deployStory = (
     callsWork,
     grace = DEFAULT_GRACE,
   } = application;
+  if (application.deafness !== undefined) {
+    return { why: `needs a service that hears SIGTERM, but ${application.deafness}` };
+  }
   // Without calls to WORK_URL, the test sees only what the application logs.
   if (isLeader && !callsWork) {
     return needsWorkAddress(

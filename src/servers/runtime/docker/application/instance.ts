@@ -6,6 +6,7 @@
 
 import { appendFileSync } from 'node:fs';
 import type { Container } from 'dockerode';
+import { pause } from '../../../../model/deadline.ts';
 import type { Millis } from '../../../../model/time.ts';
 import type { InstanceContainer, InstanceOptions, Variables } from '../../application.ts';
 import { call, callUnlessGone } from '../call.ts';
@@ -16,7 +17,10 @@ import { exitCodeOf } from './one-off.ts';
 import { ProcessorMeter } from './processor-meter.ts';
 import type { RelayContainer } from './relay-container.ts';
 import type { ServiceTemplate } from './service-template.ts';
-import { whyDeaf } from './stop-signal.ts';
+import { mayPretendIn, statusOfFirstProcess, whyDeafIn } from './stop-signal.ts';
+
+/** A handler from `process.once` is gone after the signal too, but an idle instance ends by then. */
+const IDLE_EXIT_LIMIT: Millis = 2_000;
 
 export class Instance implements InstanceContainer {
   readonly relay: RelayContainer;
@@ -147,15 +151,28 @@ export class Instance implements InstanceContainer {
     );
   }
 
-  async whyDeaf(): Promise<string | undefined> {
-    const life = this.#life;
-    if (!life || !this.#container) return undefined;
-    return whyDeaf(this.#engine, this.#container, this.#template.stopSignal, life.signal).catch(
-      (error: unknown) => {
-        if (!life.signal.aborted) throw error;
-        return undefined;
-      },
-    );
+  async whyDeaf(mayEnd: boolean): Promise<string | undefined> {
+    const { signal } = this.#life ?? {};
+    const container = this.#container;
+    if (!signal || !container) return undefined;
+    const { stopSignal } = this.#template;
+    const readStatus = (): Promise<string> => statusOfFirstProcess(this.#engine, container, signal);
+    try {
+      const status = await readStatus();
+      if (!mayEnd || !mayPretendIn(status)) return whyDeafIn(status, stopSignal);
+      await this.terminate();
+      await pause(IDLE_EXIT_LIMIT, signal);
+      const reason = whyDeafIn(await readStatus(), stopSignal);
+      if (reason !== undefined) return reason;
+      // It is in the middle of its shutdown, and of no further use.
+      await this.kill();
+      await this.#lastEnd;
+      return undefined;
+    } catch (error) {
+      // The signal aborts when the container has ended, as it should.
+      if (!signal.aborted) throw error;
+      return undefined;
+    }
   }
 
   cpu(): Millis {

@@ -35,13 +35,22 @@ export const whyDeafIn = (status: string, stopSignal: string): string | undefine
     : `${program} is the first process of its container, and has no handler for ${signal}`;
 };
 
-/** The image may have no shell, so a container of ours looks into its table of processes. */
-export const whyDeaf = async (
+/**
+ * Node.js always has a handler. Unless the application replaces it, that handler only removes itself
+ * and raises the signal again, which the kernel then drops. So only a try can tell.
+ */
+export const mayPretendIn = (status: string): boolean =>
+  /^Name:\s*(?:node|MainThread)$/m.test(status);
+
+/**
+ * The text of /proc/1/status in a container. Its image may have no shell, so a container of ours
+ * looks into its table of processes.
+ */
+export const statusOfFirstProcess = async (
   engine: EngineAccess,
   container: Container,
-  stopSignal: string,
   signal: AbortSignal,
-): Promise<string | undefined> => {
+): Promise<string> => {
   const options = nodeScriptOptions(engine, PRINT_STATUS, {
     NetworkMode: 'none',
     PidMode: `container:${container.id}`,
@@ -53,5 +62,5 @@ export const whyDeaf = async (
     },
     signal,
   });
-  return whyDeafIn(status, stopSignal);
+  return status;
 };
