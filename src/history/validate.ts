@@ -327,6 +327,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     output: text,
     betweenRounds: optional(list(fields({ result: oneOf(...VERIFY_RESULTS), output: text }))),
     atWork: optional(list(text)),
+    repeat: optional(fields({ route: text, effects: list(fields({ copy: text, at: number })) })),
     difference: optional(
       fields({
         rows: list(fields({ what: text, inTurn: text, atOnce: text })),

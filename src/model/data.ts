@@ -15,6 +15,7 @@ import type { Pair, Side } from './app-request.ts';
 import type { Difference } from './duty.ts';
 import type { QuestionId } from './question.ts';
 import type { Millis, Nanos } from './time.ts';
+import { type RepeatedCall, WORK_NODE } from './work-route.ts';
 
 /** The name of the server of `--data`. */
 export const DATA_NODE = 'data';
@@ -128,6 +129,8 @@ export interface DataTrial {
   readonly at?: CallRequest;
   /** The statement `at` runs, and only its commit is held back. */
   readonly beforeCommit?: true;
+  /** The request `at` arrives, and the instance is killed while its reply is held back. */
+  readonly beforeReply?: true;
   /** Both calls go to the same instance. */
   readonly oneInstance?: true;
   /** How long a rival that is kept out goes on trying. */
@@ -215,6 +218,8 @@ export interface CallProfile {
   readonly isSteady?: true;
   /** The call reaches the test's HTTP server, `WORK_URL`, which stands for protected work. */
   readonly callsWork?: true;
+  /** A second call has the same effect there as the first, such as another deposit to one account. */
+  readonly repeatsWork?: true;
   /** The call takes a lock that its requests show. */
   readonly locks?: true;
   /** The longest time to live of such a lock. */
@@ -242,6 +247,12 @@ export const profilesIn = (profile: CallProfile): CallProfile[] => {
   const { others = [], ...first } = profile;
   return [first, ...others];
 };
+
+/** Whether any request's usual call has an effect at the work address, such as a charge. */
+export const hasWorkEffects = (profile: CallProfile): boolean =>
+  profilesIn(profile).some(({ requests }) =>
+    requests.some(({ node, writes }) => node === WORK_NODE && writes),
+  );
 
 /** The profiles of the call that a trial holds back, and of its rival. */
 export const profilesOfTrial = (
@@ -291,6 +302,8 @@ export interface RaceLine extends Pick<DataTrial, 'pair' | 'heldSide'> {
   readonly request?: number;
   /** That statement had run, and only its commit was held back. */
   readonly beforeCommit?: true;
+  /** That request had arrived, and only its reply was held back. */
+  readonly beforeReply?: true;
   /** The instance that made the first call. Older versions leave it to the held request. */
   readonly first?: string;
   /** If `first` is a worker, this is the web instance that got the first call. */
@@ -350,6 +363,8 @@ export interface VerifyLine extends InvariantReading {
   readonly atWork?: readonly string[];
   /** What the serial check has found. Its `invariant` is `SERIAL_CHECK`. */
   readonly difference?: Difference;
+  /** The serial check has failed because of this call to the work address. */
+  readonly repeat?: RepeatedCall;
 }
 
 /** The serial check records its answers like those of an invariant with this text. */

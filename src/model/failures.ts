@@ -680,6 +680,14 @@ export const BREACHES = {
       'A broken connection does not say whether the write took effect. Store an id of the request with the write, under a unique index, and let a retry look for that id first.',
     endsLock: false,
   },
+  'data:repeated-call': {
+    harm: { text: 'a call to the API takes effect twice', risk: 'run twice' },
+    duty: 'keep the data right',
+    title: 'A call to the API takes effect twice',
+    advice:
+      'No lock or rollback undoes a call to an API. Send an idempotency key that is derived from the order, such as its id, so that every try has the same key.',
+    endsLock: false,
+  },
   'data:in-turn': {
     duty: 'keep the data right',
     title: 'The invariant fails even when calls run one after the other',

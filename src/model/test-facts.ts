@@ -52,6 +52,8 @@ export interface DataFaultFacts {
   readonly held: number;
   /** How many of those showed a difference from the serial orders that proves no bug. */
   readonly warned?: number;
+  /** In how many of those a call to the work address took effect again. */
+  readonly repeated?: number;
   /** A trial has broken an invariant, and did so again when it was repeated. */
   readonly isBroken?: true;
   /**
@@ -83,12 +85,14 @@ const joinedFault = (first: DataFaultFacts, second: DataFaultFacts): DataFaultFa
   const { skipped, ...counts } = { ...second, ...first };
   const isTried = [first, second].some((share) => share.skipped === undefined && share.trials > 0);
   const warned = (first.warned ?? 0) + (second.warned ?? 0);
+  const repeated = (first.repeated ?? 0) + (second.repeated ?? 0);
   const left = trialsLeftIn(first) + trialsLeftIn(second);
   const joined = {
     ...counts,
     trials: first.trials + second.trials,
     held: first.held + second.held,
     ...(warned > 0 && { warned }),
+    ...(repeated > 0 && { repeated }),
     ...(skipped !== undefined && !isTried && { skipped }),
   };
   return 'left' in counts || left !== trialsLeftIn(joined) ? { ...joined, left } : joined;

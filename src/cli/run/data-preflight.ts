@@ -45,7 +45,7 @@ export interface LearnedData extends AsyncDisposable {
   readonly firstRun: LiveRun;
   /** Makes further runs of the data. */
   readonly runner: StoryRunner;
-  /** Undefined if the serial check is off. */
+  /** Plays serial orders on fresh servers, and shares them among runs. */
   readonly serialChecks: SerialChecks | undefined;
   readonly deployment: Deployment;
   /** Remarks for the user, which fail nothing. Later runs add theirs. */

@@ -99,6 +99,8 @@ export interface DataShare {
   readonly calls?: CallProfile;
   /** The situations, such as `holder-paused`, that the test of the data covers. */
   readonly asked?: readonly QuestionId[];
+  /** Its trials already kill an instance after each call to the work address, and lose answers. */
+  readonly findsRepeats?: boolean;
 }
 
 /** Whether the situation that this scenario tests (its `question`) is among `asked`. */
@@ -119,7 +121,7 @@ export const chooseTestRuns = async (
   catalogue: readonly Scenario[],
   test: TestContext,
   signal: AbortSignal,
-  { calls, asked = [] }: DataShare,
+  { calls, asked = [], findsRepeats }: DataShare,
 ): Promise<{ readonly lock: LockDefinition; readonly selection: Selection }> => {
   const { context } = test;
   const { flags } = context;
@@ -131,7 +133,7 @@ export const chooseTestRuns = async (
   const application = applicationOf(lock.customLock?.traits);
   const scenariosOfApplication = [
     // For jobs, these let a call take effect without its instance learning of it.
-    ...unansweredWorkScenarios(application),
+    ...(findsRepeats ? [] : unansweredWorkScenarios(application)),
     // For a migration or a periodic job, these delay one instance just before it takes the lock.
     ...slowCopyScenarios(application),
   ];

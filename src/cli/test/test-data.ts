@@ -5,10 +5,11 @@
  * data after each, side by side with that test of the lock.
  */
 
-import { profilesIn, RACE_FIRST } from '../../model/data.ts';
+import { type CallProfile, hasWorkEffects, profilesIn, RACE_FIRST } from '../../model/data.ts';
 import { BypassError, UsageError } from '../../model/errors.ts';
 import { duration } from '../../model/phrases.ts';
 import { rolesOf } from '../../model/roles.ts';
+import { WORK_NODE } from '../../model/work-route.ts';
 import { databaseVariables } from '../../servers/data-server.ts';
 import { DataSweep } from '../../workloads/data/sweep/data-sweep.ts';
 import { LiveRun } from '../../workloads/data/sweep/live-run.ts';
@@ -22,6 +23,7 @@ import type { DataShare } from './choose-test-runs.ts';
 import type { TestContext } from './test-context.ts';
 
 const MOST_WARNINGS = 8;
+const HAS_NO_JOBS = 'its calls to {work} do not tell one job from the next (see --call-key)';
 const NEEDS_LOAD = 'the test of a lock needs --load';
 const NEEDS_ONE_ROLE = 'the test of a lock runs only one kind of process';
 
@@ -32,6 +34,13 @@ const firstOf = (warnings: readonly string[]): string[] =>
         `${warnings.length - MOST_WARNINGS} more warnings are not shown. Test fewer requests to see them.`,
       ]
     : [...warnings];
+
+const hasWorkPlaces = (calls: CallProfile): boolean =>
+  profilesIn(calls).some(({ requests }) => requests.some(({ node }) => node === WORK_NODE));
+
+/** If a queue makes the calls, only the scenarios wait for as long as its next try may take. */
+const trialsFindRepeats = (calls: CallProfile): boolean =>
+  hasWorkEffects(calls) && profilesIn(calls).every(({ loop, isAsync }) => !loop && !isAsync);
 
 interface DataTestSettings {
   /** Also aborts at the time limit. */
@@ -126,7 +135,9 @@ export const testData = async (
   // The scenarios of a lock run a command again and again, and cannot send a `--request`. This is
   // noted now, so that a test that runs out of time does not list them as still to do.
   const { load, requests } = service.source.service ?? {};
-  const lacksLoad = requests !== undefined && load === undefined && !flags.delivery;
+  // With `--delivery` they still run, unless the trials count the requests' calls to `{work}`.
+  const lacksLoad =
+    requests !== undefined && load === undefined && (!flags.delivery || hasWorkPlaces(calls));
   const hasWorkers = rolesOf(service.source).length > 1;
   if (hasWorkers || lacksLoad) skipLock(hasWorkers ? NEEDS_ONE_ROLE : NEEDS_LOAD);
   await sweep.race();
@@ -134,12 +145,17 @@ export const testData = async (
   const asked = await sweep.planFaults();
   if (signal.aborted) return;
 
+  const findsRepeats = trialsFindRepeats(calls);
+  const asksForDelivery = flags.delivery !== undefined && !lacksLoad;
+  // `--delivery` asks whether each job of a queue is done, and only scenarios check that. They take
+  // each key of a call for one job, and so would take a second deposit for a repeat.
+  const testDelivery = async (): Promise<void> =>
+    calls.repeatsWork ? skipLock(HAS_NO_JOBS) : await testLock(signal, { findsRepeats });
   const testLockIfUseful = async (): Promise<void> => {
     if (hasWorkers) return;
     // A race breaks the data without any fault, so the user must fix that first.
     if (sweep.hasRace) return skipLock(RACE_FIRST);
-    // `--delivery` asks whether each job of a queue is done, and only scenarios check that.
-    if (flags.delivery) return await testLock(signal, {});
+    if (asksForDelivery) return await testDelivery();
     if (sweep.tooLongLease !== undefined) {
       return skipLock(`its lease of ${duration(sweep.tooLongLease)} is too long to wait for`);
     }
@@ -152,7 +168,7 @@ export const testData = async (
     if (lacksLoad) return;
     // For a service that works in a loop of its own, each scenario checks the invariant too. For
     // any other, the scenarios of the situations in `asked` can be left out.
-    const share: DataShare = calls.loop ? { calls } : { asked };
+    const share: DataShare = calls.loop ? { calls } : { asked, findsRepeats };
     await testLock(signal, share).catch((error: unknown) => {
       // A usage error before any scenario was planned means that the lock could not be recognised.
       // The data still has its result then. Not so if the service bypasses the test's proxy, since

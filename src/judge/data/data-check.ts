@@ -129,10 +129,12 @@ const withDifferences = (failures: readonly Numbered<'verify'>[]): Numbered<'ver
     const broken = failures.filter(
       ({ step, result }) => step === failure.step && result === 'broken',
     );
+    // A repeated call has a remedy of its own.
+    if (failure.repeat) return failure;
     if (failure.invariant === SERIAL_CHECK) {
       return broken.every(({ invariant }) => invariant === SERIAL_CHECK) ? failure : [];
     }
-    const difference = broken.find((other) => other.difference)?.difference;
+    const difference = broken.find((other) => other.difference && !other.repeat)?.difference;
     // Ignoring a column would not make the invariant hold.
     return { ...failure, ...(difference && { difference: { ...difference, ignorable: [] } }) };
   });

@@ -28,6 +28,7 @@ import { changeLine } from '../duties/proof.ts';
 import { type DataBreach, diagnosisOf, titleOf } from './diagnosis.ts';
 import { bothCalls, interleavingOf, type Race } from './interleaving.ts';
 import { faultLines, REQUESTS_SHOWN, requestLines } from './proof-lines.ts';
+import { repeatedCallDiagnosisOf } from './repeated-call.ts';
 
 const LONGEST_INVARIANT = 100;
 
@@ -137,9 +138,12 @@ const startLines = ({ names }: Race, starts: TrialEvidence['starts']): ProofLine
         .slice(0, 2)
         .map(({ at, line, copy, request }) => ({ at, line, actor: copy, text: `gets ${request}` }));
 
-const holdInWords = ({ fault, beforeCommit, releasedAt }: Race, held: Exchange): string => {
+const holdInWords = (
+  { fault, beforeCommit, beforeReply, releasedAt }: Race,
+  held: Exchange,
+): string => {
+  if (fault === 'lost-reply' || beforeReply) return 'the server has carried it out';
   if (fault === 'kill') return 'never arrives';
-  if (fault === 'lost-reply') return 'the server has carried it out';
   return `${beforeCommit ? 'its commit ' : ''}held back for ${span(held.at, releasedAt)}`;
 };
 
@@ -155,7 +159,9 @@ export const raceFinding = (
   if (race.request !== undefined && !held) return undefined;
   const differing = answer.difference?.rows.filter((row) => row.inTurn !== row.atOnce) ?? [];
   const invariant = [answer.invariant, ...differing.map(({ what }) => what)].join(' ');
-  const diagnosis = diagnosisOf(race, calls, run, { invariant, inTurn });
+  const diagnosis = answer.repeat
+    ? repeatedCallDiagnosisOf(answer.repeat, race, calls, run)
+    : diagnosisOf(race, calls, run, { invariant, inTurn });
   const { name, happened, expiry, remarks: found, advice } = diagnosis;
   const title = titleOf(race, diagnosis);
   const remarks = new Map(found);

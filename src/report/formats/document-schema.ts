@@ -42,6 +42,9 @@ const dataFaults = z.record(
     warned: z.exactOptional(
       count.describe('those of them in which the serial check gave a warning'),
     ),
+    repeated: z.exactOptional(
+      count.describe('those with a warning that a call to the work address took effect again'),
+    ),
     isBroken: z.exactOptional(
       z.literal(true).describe('a trial has broken an invariant, and again in its repeat'),
     ),

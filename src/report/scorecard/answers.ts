@@ -10,7 +10,7 @@
 
 import { FAILURE_CLASSES, type FailureClass } from '../../judge/verdict/failure-class.ts';
 import { harmInWords } from '../../judge/verdict/mistakes.ts';
-import { CHECKS } from '../../model/failures.ts';
+import { BREACHES, CHECKS } from '../../model/failures.ts';
 import { grouped } from '../../model/grouped.ts';
 import { plural } from '../../model/phrases.ts';
 import {
@@ -168,12 +168,14 @@ const SURVIVES = {
  */
 const dataBugIn = (runs: readonly ScoredRun[]) => {
   const runsWithDataBug = runs.filter(({ mistakes }) => mistakes.some(isDataBug));
+  const bugs = runsWithDataBug.flatMap(({ mistakes }) => mistakes.filter(isDataBug));
+  const isOnlyRepeat = bugs.length > 0 && bugs.every(({ name }) => name === 'data:repeated-call');
   const bug = {
     outcome: 'bug',
     isAccepted: false,
     colour: 'red',
     label: LABELS.bug,
-    ...saying(CHECKS.data.harm.text),
+    ...saying((isOnlyRepeat ? BREACHES['data:repeated-call'] : CHECKS.data).harm.text),
   } as const;
   return runsWithDataBug.length > 0 && runsWithDataBug.every(({ isIgnored }) => isIgnored)
     ? ({ ...bug, colour: 'yellow', label: `${bug.label}, ignored` } as const)
@@ -185,7 +187,7 @@ const DATA_SURVIVES = { ...SURVIVES, label: PASS_LABELS['DATA SAFE'], isOfData: 
  * The answer if no trial has proved a bug. A difference that is only a warning is no clean pass.
  */
 const passOfData = (trials: DataFaultFacts | undefined): Conclusion => {
-  const { held = 0, warned = 0 } = trials ?? {};
+  const { held = 0, warned = 0, repeated = 0 } = trials ?? {};
   if (warned === 0) return { ...DATA_SURVIVES, ...saying(`checked in ${plural(held, 'trial')}`) };
   return {
     ...DATA_SURVIVES,
@@ -193,7 +195,9 @@ const passOfData = (trials: DataFaultFacts | undefined): Conclusion => {
     hasOnlyCaveats: true,
     colour: 'yellow',
     label: 'warning',
-    ...saying(`the data differs in ${warned} of ${plural(held, 'trial')}`),
+    ...saying(
+      `${repeated > 0 ? `a call to the API is repeated in ${repeated}` : `the data differs in ${warned}`} of ${plural(held, 'trial')}`,
+    ),
   };
 };
 const NOT_TESTED = {

@@ -36,6 +36,9 @@ const joinFaults = (first: DataFaultFacts, second: DataFaultFacts): DataFaultFac
     trials: first.trials + second.trials,
     held: first.held + second.held,
     ...((first.warned ?? second.warned) && { warned: (first.warned ?? 0) + (second.warned ?? 0) }),
+    ...((first.repeated ?? second.repeated) && {
+      repeated: (first.repeated ?? 0) + (second.repeated ?? 0),
+    }),
     ...(hasLeft && { left: trialsLeftIn(first) + trialsLeftIn(second) }),
   };
 };

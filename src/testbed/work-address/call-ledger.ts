@@ -41,8 +41,8 @@ export class CallLedger {
     });
   }
 
-  get isEmpty(): boolean {
-    return this.#calls.length === 0;
+  get all(): readonly WorkCall[] {
+    return this.#calls;
   }
 
   add(copy: string, request: ApiRequest, at: Nanos): void {

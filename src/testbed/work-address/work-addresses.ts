@@ -129,8 +129,9 @@ export class WorkAddresses implements Disposable {
     this.onCall(call);
   }
 
+  /** A proxy counts the traffic itself, and may keep its own connection after the caller's end. */
   trafficOf(copy: string): ClientTraffic {
-    return { openConnections: 0, sent: 0, ...this.#traffic.get(copy) };
+    return { openConnections: 0, sent: 0, ...(!this.proxyFor && this.#traffic.get(copy)) };
   }
 
   variablesOf(copy: string): Readonly<Record<string, string>> {

@@ -24,6 +24,7 @@ import { type Learned, learnCalls } from './learn/learn-calls.ts';
 import { learnLoop } from './learn/learn-loop.ts';
 import type { Observation, SerialOrder } from './serial/observation.ts';
 import type { SerialChecks } from './serial/serial-checks.ts';
+import { workTraitsOf } from './serial/work-traits.ts';
 import type { StoredTrial } from './trials/script.ts';
 import type { TrialOutcome } from './trials/trial-outcome.ts';
 import { TrialPlayer } from './trials/trial-player.ts';
@@ -54,7 +55,7 @@ export interface Director {
 export interface RunCompany {
   /** With it, a run plays the trials that it is given one by one, and not its own steps. */
   readonly director?: Director | undefined;
-  /** Undefined if the serial check is off. */
+  /** Undefined in a run that only plays a serial order for another run. */
   readonly serialChecks?: SerialChecks | undefined;
 }
 
@@ -114,7 +115,7 @@ class Instances implements AsyncDisposable {
     if (!learned) return undefined;
     const profile: CallProfile = {
       ...learned.profile,
-      ...(bed.hasCalledWork && { callsWork: true }),
+      ...workTraitsOf(bed.workCalls.all, learned.profile),
       ...(await learnDeafRoles(bed)),
     };
     return { ...learned, profile };
@@ -205,7 +206,7 @@ export const openDataStage = (
     const instances = open(new Instances(bed));
     // The service's own calls to the test's HTTP server, `WORK_URL`, are answered at once.
     context.bed.work.onCall = (call) => {
-      bed.hasCalledWork = true;
+      bed.workCalls.add(call.copy, call, bed.now);
       call.answer(bed.options.callAnswer ?? '{}');
     };
     return {

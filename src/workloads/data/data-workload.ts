@@ -78,12 +78,12 @@ export const dataWorkload = (service: DataService, company: RunCompany = {}): Wo
       };
     },
     open: async (context) => runOf(service, context, company),
-    // A director decides when its run ends, the serial check adds rounds as it needs them, and each
+    // A director decides when its run ends, serial orders are played as they are needed, and each
     // wait in a trial has a limit of its own.
     timeLimitOf: ({
       data: { rounds = 1, patience = 0, repairTime = 0, holdsFor = 0, jobDeadline = 0 } = {},
     }) =>
-      company.director || company.serialChecks
+      company.director || source.service?.verifySerial || calls?.callsWork
         ? LONGEST_TIMER
         : rounds * TRIAL_LIMIT +
           patience +
@@ -115,6 +115,9 @@ const runOf = (
   // running. The stage, which plays the trials, sends the requests itself. So those processes get
   // none of the service's options.
   const source = { ...service.source, service: {} };
+  // A call to the work address is recorded, and can be held back, like a query.
+  const { work, tap } = context.bed;
+  work.proxyFor = (copy, server) => tap.tapWork(copy, server, service.source.service?.call);
   return {
     assignment: {
       ...assignCustomLock({ source, on: onTopology.on }, context.bed.cluster, context),

@@ -32,6 +32,7 @@ import type { LiveHistory } from '../../../testbed/live-history.ts';
 import type { Shell } from '../../../testbed/shell.ts';
 import { Stores } from '../../../testbed/stores.ts';
 import type { Testbed } from '../../../testbed/testbed.ts';
+import { CallLedger } from '../../../testbed/work-address/call-ledger.ts';
 import { ComparedData } from '../serial/compared-data.ts';
 import { Invariants } from './invariants.ts';
 
@@ -70,8 +71,8 @@ export class DataBed implements AsyncDisposable {
   readonly comparedData: ComparedData;
   /** Passes a remark on to the user. It fails nothing. */
   readonly warn: (warning: string) => void;
-  /** Whether an instance has called the test's HTTP server, `WORK_URL`. */
-  hasCalledWork = false;
+  /** The calls that have arrived at the test's HTTP server, `WORK_URL`. */
+  readonly workCalls: CallLedger;
   readonly #history: LiveHistory;
   readonly #logs: string;
   readonly #progress: (text: string) => void;
@@ -89,6 +90,7 @@ export class DataBed implements AsyncDisposable {
     this.roles = rolesOf(source).map(({ name }) => name);
     this.instances = instancesOf(source);
     this.workers = this.instances.filter((instance) => this.workerOf(instance) !== undefined);
+    this.workCalls = new CallLedger(this.options);
     this.testbed = bed;
     this.signal = signal;
     this.#history = history;

@@ -78,7 +78,7 @@ const slugOf = ({ shape, followedBy = shape }: CallRequest): string =>
 
 /** A request's number in its call makes the name unique, as in `race-at-3-update-stock`. */
 const nameOf = (
-  { fault, at, beforeCommit, oneInstance, jobDeadline }: DataTrial,
+  { fault, at, beforeCommit, beforeReply, oneInstance, jobDeadline }: DataTrial,
   { requests }: CallProfile,
 ): string =>
   [
@@ -87,6 +87,7 @@ const nameOf = (
     at?.worker && `in-${at.worker}`,
     jobDeadline !== undefined && !interruptsCall(fault) && 'past-its-job-timeout',
     beforeCommit && 'before-its-commit',
+    beforeReply && 'before-its-reply',
     oneInstance && 'in-one-instance',
   ]
     .filter(Boolean)

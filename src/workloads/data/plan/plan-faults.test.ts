@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type CallProfile, type DataFault, RACE_FIRST } from '../../../model/data.ts';
-import { namesOf, profileOf, SERVICE } from '../service.fixture.ts';
+import { WORK_NODE } from '../../../model/work-route.ts';
+import { namesOf, place, profileOf, SERVICE } from '../service.fixture.ts';
 import { caseOf } from './plan-data.ts';
 import { type FaultPlanning, injectedFaultsOf, planFault, sharedAmong } from './plan-faults.ts';
 
@@ -35,6 +36,17 @@ it('kills a call before each effect, and before the first write to a cache after
     'kill-at-4-commit',
     'kill-at-5-cache',
     'kill-at-7-command',
+  ]);
+});
+
+it("kills a call with an API's answer held back, if no write follows that answer", () => {
+  const charge = place('command', { node: WORK_NODE, shape: 'POST /charges' });
+  expect([
+    namesFor('kill', locked(profileOf(['commit', charge]))),
+    namesFor('kill', locked(profileOf([charge, 'commit']))),
+  ]).toEqual([
+    ['kill-at-1-commit', 'kill-at-2-post-charges', 'kill-at-2-post-charges-before-its-reply'],
+    ['kill-at-1-post-charges', 'kill-at-2-commit'],
   ]);
 });
 

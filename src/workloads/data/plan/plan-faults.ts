@@ -25,6 +25,7 @@ import {
   type RaceLine,
 } from '../../../model/data.ts';
 import type { Millis } from '../../../model/time.ts';
+import { WORK_NODE } from '../../../model/work-route.ts';
 import type { DataService } from '../data-service.ts';
 import { type FaultTargets, faultFor } from './fault-specs.ts';
 import {
@@ -132,7 +133,7 @@ export const timeoutsOf = (calls: CallProfile, { ttl }: DataService): Millis =>
 /** A trial's place, and how long its request is held back. */
 type Aim = Pick<
   DataCase['trial']['data'],
-  'at' | 'patience' | 'repairTime' | 'holdsFor' | 'jobDeadline'
+  'at' | 'beforeReply' | 'patience' | 'repairTime' | 'holdsFor' | 'jobDeadline'
 >;
 
 const patienceOf = ({ calls, takeover }: FaultPlanning): Millis =>
@@ -159,17 +160,23 @@ const usefulKillsAmong = (places: readonly CallRequest[], job: JobFate | undefin
 
 const aimsOfInterruption = (fault: DataFault, planning: FaultPlanning): Aim[] => {
   const { calls, service, worker, job, areRacesCutShort } = planning;
-  const places = ownWorkFirst(placesToInterrupt(fault, ofRole(calls, worker)));
-  if (worker) {
-    const useful = fault === 'kill' ? usefulKillsAmong(places, job) : places;
-    return useful.map((at) => ({ at, jobDeadline: jobDeadlineOf(service) }));
+  const inOrder = placesToInterrupt(fault, ofRole(calls, worker));
+  const places = ownWorkFirst(inOrder);
+  const useful = worker && fault === 'kill' ? usefulKillsAmong(places, job) : places;
+  const aims: Aim[] = useful.map((at) => ({ at }));
+  // The kill at the next write comes after the answer of an API. If no write follows, the instance
+  // is killed while that answer is held back.
+  const last = inOrder.at(-1);
+  if (fault === 'kill' && last?.node === WORK_NODE && useful.includes(last)) {
+    aims.push({ at: last, beforeReply: true });
   }
+  if (worker) return aims.map((aim) => ({ ...aim, jobDeadline: jobDeadlineOf(service) }));
   // A lock or a claim that no race has shown was not timed, and a retry may have to outlast it.
   const retry = {
     patience: patienceOf(planning),
     ...(areRacesCutShort && { repairTime: longestTakeoverOf(service) }),
   };
-  return places.map((at) => ({ at, ...retry }));
+  return aims.map((aim) => ({ ...aim, ...retry }));
 };
 
 /**

@@ -63,17 +63,14 @@ export class ComparedData {
   /** @throws UsageError if the serial check is the only check, and has no data to compare */
   constructor(options: ComparedDataOptions) {
     this.#options = options;
-    const { verifySerial, state } = options.options;
-    if (
-      verifySerial &&
-      state === undefined &&
-      !options.stores.sql &&
-      !hasInvariant(options.options)
-    ) {
+    const { verifySerial, state, call, delivery } = options.options;
+    // With `--call` or `--delivery`, the calls to the work address are something to compare.
+    const hasData = options.stores.sql || (state ?? call ?? delivery) !== undefined;
+    if (verifySerial && !hasData && !hasInvariant(options.options)) {
       throw new UsageError(
         'the serial check compares rows, and the test has no PostgreSQL or MySQL',
         {
-          hint: 'Add --data postgresql or --data mysql. For another store, give --state a command that prints its data as JSON.',
+          hint: 'Add --data postgresql or --data mysql. For another store, give --state a command that prints its data as JSON. To compare only its calls to {work}, name them with --call.',
         },
       );
     }

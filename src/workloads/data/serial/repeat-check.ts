@@ -9,7 +9,7 @@
  */
 
 import type { Pair } from '../../../model/app-request.ts';
-import { type CallProfile, type DataFault, profilesIn } from '../../../model/data.ts';
+import { type CallProfile, type DataFault, hasWorkEffects } from '../../../model/data.ts';
 import type { ServiceOptions } from '../../../model/service.ts';
 import type { Millis } from '../../../model/time.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
@@ -69,10 +69,8 @@ export class RepeatCheck {
    */
   #countedCallsOf({ workCalls = [] }: Observation): WorkCall[] {
     const { delivery, call } = this.#options;
-    const hasEffects = profilesIn(this.#profile).some(({ requests }) =>
-      requests.some(({ node, writes }) => node === WORK_NODE && writes),
-    );
-    const countsReads = delivery !== undefined && call === undefined && !hasEffects;
+    const countsReads =
+      delivery !== undefined && call === undefined && !hasWorkEffects(this.#profile);
     const isBackground = ({ route }: WorkCall): boolean =>
       this.#profile.background.some((signature) => signature.includes(` ${WORK_NODE} ${route}: `));
     return workCalls

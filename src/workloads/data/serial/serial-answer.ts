@@ -8,6 +8,7 @@ import type { AppRequest, Side } from '../../../model/app-request.ts';
 import { type DataFault, type InvariantReading, interruptsCall } from '../../../model/data.ts';
 import type { Difference } from '../../../model/duty.ts';
 import { hasInvariant, type ServiceOptions } from '../../../model/service.ts';
+import { type RepeatedCall, WORK_NODE } from '../../../model/work-route.ts';
 import {
   type Mismatch,
   mayBeStray,
@@ -30,6 +31,9 @@ export interface SerialAnswer extends InvariantReading {
   readonly mayBeStray?: true;
   /** A difference that proves no bug. */
   readonly warning?: string;
+  /** A call to the work address has taken effect again, which is a bug, or else only a warning. */
+  readonly repeat?: RepeatedCall;
+  readonly repeatWarning?: string;
   /** Why this pair of requests cannot pass, although no bug is proved. */
   readonly unjudged?: string;
 }
@@ -40,6 +44,8 @@ export interface Evidence {
   readonly fault: DataFault;
   /** The role of the worker that was held back, if one was. */
   readonly worker?: string | undefined;
+  /** What was held back is a call to the work address, or its answer. */
+  readonly hitsWork?: boolean | undefined;
   readonly reference: Reference;
   /** That of side 1, and that of side 2. */
   readonly requests: readonly AppRequest[];
@@ -126,6 +132,12 @@ export const warningOn = (evidence: Evidence, mismatch: Mismatch): string | unde
   if (fault === 'kill' || fault === 'deploy') return words.afterKill(nameOf(evidence, 1), what);
   const writer = unfinishedWriterOf(resultOf(observation), serial, mismatch, clientOf);
   if (writer) return words.leftBehind(nameOf(evidence, writer.side), writer, fault, what);
+  // An application may rightly record that an API has failed it, and what a fault may do to its
+  // calls depends on `--delivery`.
+  const isAboutWork = evidence.hitsWork || mismatch.tables.join() === WORK_NODE;
+  if (fault !== 'race' && isAboutWork && !mismatch.hasOtherReplies) {
+    return words.aroundWorkCall(nameOf(evidence, 1), what);
+  }
   if (isBookkeeping(evidence, mismatch)) return words.inQueue(namesOf(evidence), what);
   // HTTP promises only that a repeated DELETE has no further effect, and not how it is answered.
   const areDeletions = requests.every((one) => 'http' in one && one.http.method === 'DELETE');
@@ -144,7 +156,7 @@ const answerIfUnexplained = (evidence: Evidence, mismatch: Mismatch): SerialAnsw
   if (unjudged) return unjudged;
 
   const warning = warningOn(evidence, mismatch);
-  if (warning !== undefined) return { result: 'holds', output: warning, warning };
+  if (warning !== undefined) return { result: 'holds', output: warning, warning, tables };
   const { difference, what } = described(evidence, mismatch);
   const hasSeveralSteps = observation.calls.some(({ steps }) => steps.length > 1);
   if (hasSeveralSteps && interleavingsOf(observation.calls).length > MOST_ORDERS) {

@@ -76,6 +76,8 @@ export interface EndedTrial {
   readonly fault: DataFault;
   /** The role of the worker that was held back, if one was. */
   readonly worker?: string | undefined;
+  /** What was held back is a call to the work address, or its answer. */
+  readonly hitsWork?: boolean;
   /** In milliseconds since 1970. */
   readonly beganAt: number;
   /** The work after a reply was still going on when the test stopped waiting for it. */
@@ -219,6 +221,7 @@ export class SerialCheck {
       observation,
       fault,
       worker: trial.worker,
+      hitsWork: trial.hitsWork,
       reference: this.#samples.referenceOf(pair),
       requests: this.#requestsOf(pair),
       options: this.#options,

@@ -25,6 +25,7 @@ export class SerialChecks {
   }
 
   /**
+   * Call it only if the serial check is on.
    * @param fingerprint that of the data which the run restores. Undefined on fresh servers.
    * @param now gives the milliseconds since 1970
    */

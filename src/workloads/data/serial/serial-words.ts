@@ -5,6 +5,7 @@
 
 import type { DataFault } from '../../../model/data.ts';
 import { list } from '../../../model/phrases.ts';
+import { WORK_NODE } from '../../../model/work-route.ts';
 import { anInstanceOf } from '../../../model/workers.ts';
 import type { ObservedCall } from './observation.ts';
 import { type Irregularity, THE_REPLIES } from './samples.ts';
@@ -63,6 +64,9 @@ export const leftBehind = (
   what: string,
 ): string =>
   `When ${fault === 'race' ? 'it overlaps another request' : 'a fault hits it'}, "${name}" can ${failureInWords(call)} after some of its writes. That shows in ${what}. If that is wrong, an invariant would prove it.`;
+
+export const aroundWorkCall = (name: string, what: string): string =>
+  `When a fault hits "${name}" around its call to ${WORK_NODE}, it can end as no serial order does. That shows in ${what}. If that is wrong, an invariant would prove it.`;
 
 export const inQueue = (names: readonly string[], what: string): string =>
   `The jobs of ${pairInWords(names)} can leave other rows in their queue than they do one after the other. That shows in ${what}, and all other data is the same. If that is wrong, an invariant would prove it.`;

@@ -67,6 +67,13 @@ type Replayed = PlayedTrial & { readonly run: LiveRun };
 const subjectOf = ({ trial: { data } }: DataCase, isRace: boolean): string =>
   [pairNameOf(data.pair), !isRace && data.at?.worker].filter(Boolean).join(' in ');
 
+/** A crash is the plainest cause of a repeated call, so no other fault's proof stands for it. */
+const subjectOfBug = (bug: string, blamed: DataCase): string => {
+  const subject = subjectOf(blamed, bug === 'data:race');
+  const isAfterCrash = bug === 'data:repeated-call' && blamed.trial.data.fault === 'kill';
+  return isAfterCrash ? `${subject} after a crash` : subject;
+};
+
 export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, PlayedBatch> {
   readonly keepsRunsUp = true;
   /** The latest outcome of each trial, by its name. Repeats and controls are not among them. */
@@ -123,7 +130,7 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
         failure.result === 'broken' && failure.bug
           ? {
               bug: failure.bug,
-              subject: subjectOf(blamed, failure.bug === 'data:race'),
+              subject: subjectOfBug(failure.bug, blamed),
               blamed,
               failure,
             }

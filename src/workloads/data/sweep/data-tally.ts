@@ -128,11 +128,15 @@ export class DataTally {
     if (plan.skipped !== undefined) return { trials, held: 0, skipped: plan.skipped };
 
     const held = names.filter((name) => this.#hasHeld(name)).length;
-    const warned = names.filter((name) => 'hasWarning' in (this.#outcomes.get(name) ?? {})).length;
+    const countWith = (mark: 'hasWarning' | 'hasRepeat'): number =>
+      names.filter((name) => mark in (this.#outcomes.get(name) ?? {})).length;
+    const warned = countWith('hasWarning');
+    const repeated = countWith('hasRepeat');
     const counts = {
       trials,
       held,
       ...(warned > 0 && { warned }),
+      ...(repeated > 0 && { repeated }),
       ...(unfinishedJob && { unfinishedJob }),
     };
     if (this.#faultsWithBug.has(fault)) return { ...counts, isBroken: true };

@@ -17,15 +17,11 @@ export interface FreshRuns {
   readonly seed: string;
 }
 
-/**
- * Undefined if the serial check is off.
- * @param freshRuns is called whenever a run is needed
- */
+/** @param freshRuns is called whenever a run is needed */
 export const serialChecksOf = (
-  { source: { service: options } }: DataService,
+  { source: { service: options = {} } }: DataService,
   freshRuns: () => FreshRuns | Promise<FreshRuns>,
-): SerialChecks | undefined => {
-  if (!options?.verifySerial) return undefined;
+): SerialChecks => {
   let started = 0;
   return new SerialChecks(options, async (order, signal) => {
     const { runner, service, seed } = await freshRuns();

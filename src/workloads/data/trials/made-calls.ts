@@ -15,6 +15,7 @@ import type { Exchange } from '../../../history/traffic.ts';
 import { requestInWords } from '../../../judge/data/proof-lines.ts';
 import type { CallProfile } from '../../../model/data.ts';
 import type { ServiceOptions } from '../../../model/service.ts';
+import { WORK_NODE } from '../../../model/work-route.ts';
 import { WEB_INSTANCES } from '../../../model/workers.ts';
 import type { AppCall } from '../calls/calls.ts';
 import { noReply } from '../clients/reply.ts';
@@ -47,12 +48,14 @@ const ownRequestsOf = (call: AppCall, made: readonly AppCall[]): Exchange[] => {
   });
 };
 
+const isCompared = (write: Exchange): boolean => isSqlWork(write) || write.node === WORK_NODE;
+
 const observedWriteOf = (write: Exchange): ObservedWrite => {
-  const namesItsTable = isSqlWork(write) && useOf(write) === 'write' && !callsFunction(write);
+  const namesItsTable = isCompared(write) && useOf(write) === 'write' && !callsFunction(write);
   return { shape: write.shape, table: namesItsTable ? targetOf(write) : undefined };
 };
 
-/** Without `--state`, only the writes to an SQL database matter to the serial check. */
+/** Without `--state`, the serial check compares only SQL databases and the work address. */
 export const observedCallsOf = (
   made: readonly AppCall[],
   unanswered: Exchange | undefined,
@@ -65,7 +68,7 @@ export const observedCallsOf = (
       namesIn(request).slice(request.shape.startsWith('INSERT') && hasSucceeded(request) ? 1 : 0),
     );
     const writes = lastingWrites(requests, unanswered)
-      .filter((write) => state !== undefined || isSqlWork(write))
+      .filter((write) => state !== undefined || isCompared(write))
       .map(observedWriteOf);
     return { side: call.side, instance: call.copy, outcome, inShort, steps, writes, reads };
   });

@@ -152,6 +152,7 @@ export class RoundStarter {
       nemesis: this.#nemesis,
       readChanges: bed.options.verifySerial ? await bed.comparedData.watch() : undefined,
       storedBefore: trial.jobDeadline === undefined ? undefined : await bed.stores.parts(),
+      readWorkCalls: bed.workCalls.watch(),
       onDisturbed: (instance: string): void =>
         bed.workerOf(instance) ? this.#warm.clear() : void this.#warm.delete(instance),
     };

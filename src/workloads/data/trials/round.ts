@@ -22,10 +22,12 @@ import type { Millis, Nanos } from '../../../model/time.ts';
 import { WEB_INSTANCES } from '../../../model/workers.ts';
 import type { TrialsOptions } from '../../../run/nemesis/trial-runner.ts';
 import type { StoredParts } from '../../../testbed/stores.ts';
+import type { WorkCall } from '../../../testbed/work-address/call-ledger.ts';
 import { type AppCall, CALL_LIMIT, type Calls } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { failureAmong, type InvariantAnswer } from '../calls/invariants.ts';
 import type { Observation, PlannedCall } from '../serial/observation.ts';
+import { tableOfEffects } from '../serial/work-effects.ts';
 import type { Actions } from './interpreter.ts';
 import { UnfinishedJobError, watchJob } from './job-watch.ts';
 import { hasWritten, observedCallsOf, whyVacuous } from './made-calls.ts';
@@ -51,6 +53,8 @@ export interface RoundContext {
   readonly readChanges: ReadChanges | undefined;
   /** What the servers stored when the round began. Only a trial that waits for a job needs it. */
   readonly storedBefore: StoredParts | undefined;
+  /** Lists the calls that have arrived at the work address since the round began. */
+  readonly readWorkCalls: () => WorkCall[];
   readonly nemesis: Pick<TrialsOptions, 'inject' | 'heal'>;
   /** Is called when an instance has lost its connections. */
   readonly onDisturbed: (instance: string) => void;
@@ -334,6 +338,7 @@ export class Round implements Actions {
       ...(name && rivalName && { names: [name, rivalName] }),
       ...(held && { request: held.request.id }),
       ...(held?.request.hasRun && { beforeCommit: true }),
+      ...(this.#isKilled && held?.hold.holds === 'reply' && { beforeReply: true }),
       first: held?.copy ?? first.copy,
       ...(held?.hold.at.worker && { home: first.copy }),
       rival: second.copy,
@@ -364,10 +369,19 @@ export class Round implements Actions {
 
   async observe(): Promise<Observation> {
     const { bed, readChanges } = this.#context;
-    const changes = (await readChanges?.()) ?? [];
+    const rows = (await readChanges?.()) ?? [];
+    const { workCalls } = this;
+    const changes = [...rows, ...tableOfEffects(workCalls)];
     const calls = observedCallsOf(this.made, this.#unanswered, bed.options);
-    this.observations.push({ calls, changes });
-    return { calls, changes };
+    this.observations.push({ calls, changes, workCalls });
+    return { calls, changes, workCalls };
+  }
+
+  /** The calls to the work address. Those of a loop's later rounds belong to no call of ours. */
+  get workCalls(): WorkCall[] {
+    const { profile, readWorkCalls } = this.#context;
+    const until = profile.loop && this.endedAt;
+    return readWorkCalls().filter(({ at }) => at <= (until ?? at));
   }
 
   /** The request whose reply the test has dropped, after the server had carried it out. */

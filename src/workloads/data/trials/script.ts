@@ -174,11 +174,11 @@ const recovery = (trial: DataTrial): Script =>
     ? [FINISH, ...clientRetry(trial)]
     : [{ do: 'await-job', for: trial.jobDeadline, isNeeded: true }];
 
-/** The instance dies before its request arrives, and starts again as under a supervisor. */
+/** The instance dies before its request or its reply arrives, and is started again. */
 const kill = (trial: TrialWithSpec, at: CallRequest): Script => {
   const { inject, heal } = faultSteps(trial);
   return [
-    firstCall(trial, { at, holds: 'request', scope: 'connection' }),
+    firstCall(trial, { at, holds: trial.beforeReply ? 'reply' : 'request', scope: 'connection' }),
     ...inject,
     { do: 'drop' },
     ...heal,

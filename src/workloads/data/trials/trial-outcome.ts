@@ -14,6 +14,8 @@ export type TrialOutcome = {
       readonly result: 'holds';
       /** The serial check has seen a difference that proves no bug. */
       readonly hasWarning?: true;
+      /** That difference is a call to the work address which has taken effect again. */
+      readonly hasRepeat?: true;
     }
   | {
       readonly result: 'broken';

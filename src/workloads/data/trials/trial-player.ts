@@ -6,6 +6,7 @@
  */
 
 import { bugOfTrial } from '../../../judge/data/diagnosis.ts';
+import { bugOfRepeat } from '../../../judge/data/repeated-call.ts';
 import { ONLY_PAIR } from '../../../model/app-request.ts';
 import {
   type CallProfile,
@@ -16,19 +17,23 @@ import {
 } from '../../../model/data.ts';
 import { TooLateError } from '../../../model/errors.ts';
 import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
+import { WORK_NODE } from '../../../model/work-route.ts';
 import type { TrialsOptions } from '../../../run/nemesis/trial-runner.ts';
 import type { Calls } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { PreparationError } from '../clients/preparation.ts';
 import type { Learned } from '../learn/learn-calls.ts';
 import { StateError } from '../serial/compared-data.ts';
-import type { Observation, PlannedCall, SerialOrder } from '../serial/observation.ts';
+import type { Observation, PlannedCall, PlayOrder, SerialOrder } from '../serial/observation.ts';
+import { withRepeat } from '../serial/repeat-answer.ts';
+import { RepeatCheck } from '../serial/repeat-check.ts';
 import type { SerialAnswer } from '../serial/serial-answer.ts';
 import type { SerialCheck } from '../serial/serial-check.ts';
 import type { SerialChecks } from '../serial/serial-checks.ts';
 import { AS_IN_TURN, strayWrite } from '../serial/serial-words.ts';
 import { plannedCallsOf, playScript } from './interpreter.ts';
 import { UnfinishedJobError } from './job-watch.ts';
+import { awaitLateCalls } from './late-calls.ts';
 import { failureInRace } from './made-calls.ts';
 import { type Round, UnprovedError } from './round.ts';
 import { RoundStarter } from './round-starter.ts';
@@ -69,12 +74,16 @@ const outcomeWithout = (at: CallRequest | undefined): TrialOutcome => {
   return { result: mayBeMissing ? 'absent' : 'open', why };
 };
 
+const warningsOf = (answer: SerialAnswer | undefined): string[] =>
+  [answer?.repeatWarning, answer?.warning].filter((warning) => warning !== undefined);
+
 export class TrialPlayer {
   readonly #bed: DataBed;
   readonly #profile: CallProfile;
   readonly #nemesis: TrialsOptions;
   readonly #starter: RoundStarter;
   readonly #serialChecks: SerialChecks | undefined;
+  readonly #repeatCheck: RepeatCheck;
   /** The calls of earlier rounds, on data that is never restored. */
   #earlierCalls: readonly PlannedCall[] = [];
   /** The round that is being played. */
@@ -91,6 +100,7 @@ export class TrialPlayer {
     this.#nemesis = nemesis;
     this.#starter = new RoundStarter(bed, calls, learned, nemesis);
     this.#serialChecks = serialChecks;
+    this.#repeatCheck = new RepeatCheck(bed.options, learned.profile);
   }
 
   /** Plays a serial order on this run's servers. */
@@ -117,7 +127,8 @@ export class TrialPlayer {
       hasReplication: hasAbility(this.#nemesis.begin.topology as TopologyKind, 'replication'),
     });
     try {
-      const checks = data.inTurn ? undefined : this.#serialChecks;
+      const checks =
+        data.inTurn || !this.#bed.options.verifySerial ? undefined : this.#serialChecks;
       const check = checks?.checkFor(await this.#starter.fingerprint(), this.#bed.wallClock);
       await check?.prepare(pair, plannedCallsOf(script), this.#profile, (order) =>
         this.#playOrder(step, order),
@@ -179,13 +190,14 @@ export class TrialPlayer {
       ended = await this.#playRound(playing);
       if (ended?.serial?.result !== 'broken') this.#bed.warn(strayWrite(stray.tables ?? []));
     }
-    if (!ended || !this.#serialChecks || (playing.check && !ended.serial)) return ended;
     // A control with calls in turn is a serial order itself.
-    const { result = 'holds', output = AS_IN_TURN, difference, warning } = ended.serial ?? {};
+    const isSerialOrder = playing.data.inTurn && this.#bed.options.verifySerial;
+    if (!ended || !(ended.serial || isSerialOrder)) return ended;
+    const { result = 'holds', output = AS_IN_TURN, difference, repeat } = ended.serial ?? {};
     const after = ended.round.race ? 'trial' : 'control';
     const answer = { invariant: SERIAL_CHECK, result, output, ...(difference && { difference }) };
-    this.#bed.invariants.record(step, after, [answer]);
-    if (warning !== undefined) this.#bed.warn(warning);
+    this.#bed.invariants.record(step, after, [{ ...answer, ...(repeat && { repeat }) }]);
+    for (const warning of warningsOf(ended.serial)) this.#bed.warn(warning);
     return ended;
   }
 
@@ -203,12 +215,17 @@ export class TrialPlayer {
     if (round.failure?.result === 'broken' && bed.workers.length > 0) {
       return { round, serial: undefined };
     }
+    await awaitLateCalls(bed, round, profilesOfTrial(this.#profile, data).held);
+    const trial = { pair: data.pair ?? ONLY_PAIR, fault: data.fault };
+    const hitsWork = data.at?.node === WORK_NODE;
+    const play: PlayOrder = (order) => this.#playOrder(step, order);
+    const lasted = bed.wallClock() - beganAt;
     // A failed invariant has waited for `--settle` already.
     const patience = round.failure ? 0 : bed.invariants.settle;
     const serial = await check?.judge(
       {
-        pair: data.pair ?? ONLY_PAIR,
-        fault: data.fault,
+        ...trial,
+        hitsWork,
         worker: data.at?.worker,
         beganAt,
         isUnfinished: round.made.some(({ isRestless }) => isRestless()),
@@ -216,9 +233,18 @@ export class TrialPlayer {
         settle: (passes) => bed.until(passes, patience, SETTLE_INTERVAL),
       },
       this.#profile,
-      (order) => this.#playOrder(step, order),
+      play,
     );
-    return { round, serial };
+    if (!round.race) return { round, serial };
+
+    // The serial check may have played other rounds since it last observed this one.
+    const observation = round.observations.at(-1) ?? (await round.observe());
+    const counted = { ...trial, observation, lasted, isCold: this.#starter.isCold };
+    const repeat = await this.#repeatCheck.judge(counted, play);
+    if (!repeat) return { round, serial };
+    const hasFailedInvariant = round.failure?.result === 'broken';
+    const evidence = { repeat, trial: counted, hitsWork, hasFailedInvariant, options: bed.options };
+    return { round, serial: withRepeat(serial, evidence) };
   }
 
   #serialFactsOf({ check, data }: Playing, { serial }: EndedRound): TrialOutcome['serial'] {
@@ -264,7 +290,8 @@ export class TrialPlayer {
       return broken(this.#bed.invariants.inWords(failure), words);
     }
     if (serial?.result === 'broken') {
-      return { ...broken(serial.output, serial.tables ?? []), isSerial: true };
+      const bug = race && serial.repeat && { bug: bugOfRepeat(race.fault) };
+      return { ...broken(serial.output, serial.tables ?? []), ...bug, isSerial: true };
     }
     if (failure) {
       const why = `the invariant "${failure.invariant}" could not run: ${failure.output}`;
@@ -278,7 +305,12 @@ export class TrialPlayer {
       ? 'the test held back a request of background work'
       : (round.hasPrefetched && PREFETCHED) || round.whyVacuous;
     return why === undefined
-      ? { result: 'holds', race, ...(serial?.warning !== undefined && { hasWarning: true }) }
+      ? {
+          result: 'holds',
+          race,
+          ...(warningsOf(serial).length > 0 && { hasWarning: true }),
+          ...(serial?.repeatWarning !== undefined && { hasRepeat: true }),
+        }
       : { result: 'open', race, why, isVacuous: true };
   }
 }

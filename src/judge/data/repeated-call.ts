@@ -1,0 +1,73 @@
+/**
+ * Explains a trial in which a call to the work address (`{work}`, the test's stand-in for an API)
+ * took effect more often than when the same requests run one after the other. For example, an
+ * instance charges a card and dies before its COMMIT, and the retry charges the card again.
+ */
+
+import type { RunState } from '../../history/run-state.ts';
+import type { Exchange } from '../../history/traffic.ts';
+import type { DataFault } from '../../model/data.ts';
+import { REPEAT_AFTER_CRASH } from '../../model/delivery.ts';
+import { BREACHES } from '../../model/failures.ts';
+import { type RepeatedCall, WORK_NODE } from '../../model/work-route.ts';
+import type { DataBreach, Diagnosis } from './diagnosis.ts';
+import { type Interleaving, nameOf, type Race } from './interleaving.ts';
+import { requestInWords } from './proof-lines.ts';
+
+const CHANGING_KEY =
+  'Each try sends a new idempotency key, as some client libraries do by default, so the API takes it for a new call. Derive the key from the order, so that every try has the same one.';
+
+/** Two requests that only had to overlap are a race, whatever they have broken. */
+export const bugOfRepeat = (fault: DataFault): DataBreach =>
+  fault === 'race' ? 'data:race' : 'data:repeated-call';
+
+/** The recorded calls that took effect. A call is recorded just before it arrives. */
+const effectsIn = ({ route, effects }: RepeatedCall, { from }: Race, run: RunState): Exchange[] => {
+  const found: Exchange[] = [];
+  for (const { copy, at } of effects) {
+    const call = run.traffic
+      .sentBy(copy, from, at)
+      .findLast((one) => one.node === WORK_NODE && one.shape === route && !found.includes(one));
+    if (call) found.push(call);
+  }
+  return found;
+};
+
+const causeInWords = ({ fault }: Race, calls: Interleaving): string => {
+  const { held } = calls;
+  if (!held || fault === 'race') return 'Two requests overlapped';
+  const instance = nameOf(held.by, calls);
+  const request = requestInWords(held);
+  if (fault === 'lost-reply') return `The reply to ${instance}'s ${request} was lost`;
+  if (fault === 'deploy') return `${instance} got SIGTERM at ${request}`;
+  return `${instance} was ${fault === 'kill' ? 'killed' : 'held up'} at ${request}`;
+};
+
+const titleOfRepeat = (fault: DataFault): string | undefined => {
+  if (fault === 'race') return 'Two requests at once both make a call to the API';
+  return fault === 'kill' ? REPEAT_AFTER_CRASH : undefined;
+};
+
+export const repeatedCallDiagnosisOf = (
+  repeat: RepeatedCall,
+  race: Race,
+  calls: Interleaving,
+  run: RunState,
+): Diagnosis => {
+  const { route, hasChangingKey } = repeat;
+  const effects = effectsIn(repeat, race, run);
+  const again = hasChangingKey ? 'takes effect again, with another key' : 'takes effect again';
+  const remarkOn = (call: Exchange): string => {
+    if (call === effects.at(-1)) return again;
+    // The proof already says of a call whose answer was lost that it has been carried out.
+    return call === calls.held && !call.reply ? '' : 'takes effect';
+  };
+  const title = titleOfRepeat(race.fault);
+  return {
+    name: bugOfRepeat(race.fault),
+    happened: `${causeInWords(race, calls)}, and the call "${route}" to ${WORK_NODE} was repeated.`,
+    remarks: effects.map((call) => [call, remarkOn(call)]),
+    advice: hasChangingKey ? CHANGING_KEY : BREACHES['data:repeated-call'].advice,
+    ...(title && { title }),
+  };
+};

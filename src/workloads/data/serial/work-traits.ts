@@ -1,0 +1,24 @@
+/**
+ * Concludes from the first run's calls to the work address (`{work}`, the test's stand-in for an
+ * API) what the application does there. That decides whether the scenarios of a lock can judge it.
+ */
+
+import { type CallProfile, profilesIn } from '../../../model/data.ts';
+import { WORK_NODE } from '../../../model/work-route.ts';
+import type { WorkCall } from '../../../testbed/work-address/call-ledger.ts';
+import { effectsAmong } from './work-effects.ts';
+
+export const workTraitsOf = (
+  calls: readonly WorkCall[],
+  profile: CallProfile,
+): Pick<CallProfile, 'callsWork' | 'repeatsWork'> => {
+  const subjects = effectsAmong(calls).map(({ subject }) => subject);
+  // The same subject also recurs after each restore of the data, so that alone says nothing.
+  const callsAgain = profilesIn(profile).some(({ second }) =>
+    second.some((signature) => signature.startsWith(`write ${WORK_NODE} `)),
+  );
+  return {
+    ...(calls.length > 0 && { callsWork: true }),
+    ...(callsAgain && new Set(subjects).size < subjects.length && { repeatsWork: true }),
+  };
+};

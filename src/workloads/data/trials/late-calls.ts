@@ -1,0 +1,33 @@
+/**
+ * Waits for a job to call the work address (`{work}`) again, after a fault has cut it short. This is
+ * for an application that runs its jobs in the process that gets the requests, where nothing shows
+ * whether its queue will try again. job-watch.ts follows the jobs of separate workers.
+ */
+
+import { type CallProfile, interruptsCall } from '../../../model/data.ts';
+import { timeIn } from '../../../model/service.ts';
+import { WORK_NODE } from '../../../model/work-route.ts';
+import type { DataBed } from '../calls/data-bed.ts';
+import { effectsAmong } from '../serial/work-effects.ts';
+import type { Round } from './round.ts';
+
+/** Resolves when a call has come again, or after `--job-deadline` or else `--settle`. */
+export const awaitLateCalls = async (
+  bed: DataBed,
+  round: Round,
+  { isAsync, requests }: CallProfile,
+): Promise<void> => {
+  const { race, made } = round;
+  const held = bed.run.traffic.exchange(race?.request);
+  if (!race || !held || !isAsync || race.home || !interruptsCall(race.fault)) return;
+  const calls = () => round.workCalls.filter(({ isEffect }) => isEffect);
+  const hasHeldAnswer = held.isEffect && (race.fault === 'lost-reply' || race.beforeReply);
+  if (!hasHeldAnswer && calls().every(({ at }) => at > held.at)) return;
+
+  const usualCount = requests.filter(({ node, writes }) => node === WORK_NODE && writes).length;
+  const most = Math.min(calls().length, made.length * usualCount);
+  const hasComeAgain = (): boolean =>
+    calls().length > most || effectsAmong(calls()).length < calls().length;
+  const limit = timeIn('--job-deadline', bed.options.jobDeadline) ?? bed.invariants.settle;
+  if (await bed.until(hasComeAgain, limit)) await round.finish();
+};

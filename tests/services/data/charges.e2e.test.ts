@@ -1,0 +1,78 @@
+// @module-tag long
+/** Calls to a payment API count as effects, from the command line, on the routes of billing.mjs. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { RunningCommand } from '../../../src/cli/command.fixture.ts';
+import type { TestFacts } from '../../../src/model/test-facts.ts';
+import { pathOf } from '../service.fixture.ts';
+import { proofOf, stopAtProof } from './hotel.fixture.ts';
+
+const BILLING = pathOf('data/billing.mjs');
+const EXACTLY_ONCE = ['--delivery', 'exactly-once'];
+const LIMIT = { timeout: 240_000 };
+
+const start = (path: string, keying: string, more: readonly string[] = []): RunningCommand =>
+  new RunningCommand([
+    ...['test', '--json', '--infra', 'local', '--settle', '100ms', '--ttl', '1000'],
+    ...['--on', 'postgresql-single', '--setup', `node '${BILLING}' migrate`],
+    ...['--env', 'PROVIDER_URL={work}', '--request', `POST ${path}`, ...more],
+    ...['--', 'node', BILLING, keying],
+  ]);
+
+const answerOf = async (command: RunningCommand) => {
+  const { code, stdout, stderr } = await command.finished;
+  if (stdout === '') throw new Error(stderr);
+  const report: { groups?: { bugs: { title: string }[] }; test: TestFacts } = JSON.parse(stdout);
+  return {
+    code,
+    bugs: report.groups?.bugs.map(({ title }) => title).toSorted() ?? [],
+    warnings: report.test.data?.warnings ?? [],
+  };
+};
+
+it('finds the second charge after a crash and after a lost answer', LIMIT, async () => {
+  using command = start('/settle', 'none', EXACTLY_ONCE);
+  expect(await answerOf(command)).toMatchObject({
+    code: 1,
+    bugs: [
+      'POST /settle: a call to the API takes effect twice',
+      "POST /settle: a crash after the API's answer repeats the call",
+    ],
+  });
+  const { folder } = await proofOf(command);
+  const history = readFileSync(join(folder, 'history.jsonl'), 'utf8');
+  expect(history).toContain('POST /sessions/{id}/charges');
+  expect(history).not.toContain('private-');
+});
+
+it('only warns without a promise, and names a key that changes', LIMIT, async () => {
+  using command = start('/settle', 'fresh');
+  expect(await answerOf(command)).toMatchObject({
+    code: 0,
+    warnings: expect.arrayContaining([
+      expect.stringMatching(/instance dies.*another idempotency key.*--delivery exactly-once/),
+    ]),
+  });
+});
+
+it('passes the same service with a key from its invoice', LIMIT, async () => {
+  using command = start('/settle', 'invoice', EXACTLY_ONCE);
+  expect(await answerOf(command)).toEqual({ code: 0, bugs: [], warnings: [] });
+});
+
+it('takes no retry of a request that is meant to charge again for a repeat', LIMIT, async () => {
+  using command = start('/top-up', 'none', EXACTLY_ONCE);
+  expect(await answerOf(command)).toMatchObject({ code: 0, bugs: [] });
+});
+
+it('finds a race that only the charges show', LIMIT, async () => {
+  using command = start('/settle-unlocked', 'none');
+  const { bug, difference } = await stopAtProof(command);
+  expect(bug).toBe('data:race');
+  expect(difference?.rows).toContainEqual({
+    what: 'POST /sessions/{id}/charges',
+    inTurn: '1 call',
+    atOnce: '2 calls',
+  });
+});
