@@ -58,12 +58,9 @@ export interface InstanceContainer {
    * @param mayEnd whether the signal may be sent to find out
    */
   whyDeaf(mayEnd: boolean): Promise<string | undefined>;
-  /**
-   * The processor time that it has used. The engine is asked only while somebody keeps reading
-   * this, so the first reading after a while is old.
-   */
+  /** The processor time that it has used since its start. It lags about a second behind. */
   cpu(): Millis;
-  /** Whether it has used a processor between the last two of those readings. */
+  /** Whether it was at work during the last second. */
   isBusy(): boolean;
 }
 

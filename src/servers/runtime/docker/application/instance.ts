@@ -98,7 +98,10 @@ export class Instance implements InstanceContainer {
     });
     this.starts += 1;
     const end = new AbortController();
-    this.#life = { meter: new ProcessorMeter(container, end.signal), signal: end.signal };
+    const meter = new ProcessorMeter();
+    this.#life = { meter, signal: end.signal };
+    // If the engine sends no more samples, the meter keeps its speed. It ends with the container.
+    meter.follow(container, end.signal).catch(() => {});
     this.relay.follow(entrance);
     const ended = Promise.all([exitCodeOf(container, this.#name), printed])
       .then(([code]) => code)
@@ -181,6 +184,6 @@ export class Instance implements InstanceContainer {
 
   /** A container that does not run yet is about to start. */
   isBusy(): boolean {
-    return this.#life?.meter.isBusy() ?? true;
+    return this.#life?.meter.isBusy ?? true;
   }
 }

@@ -1,67 +1,56 @@
 /**
  * Follows how much processor time a container uses. The test compares two readings to see whether
- * an instance is still starting. Asking the engine costs time too, so that is done only while
- * somebody reads the meter.
+ * an instance is still at work. The engine sends a sample about once a second, and two readings may
+ * be closer together than that, so the meter runs on at the speed of the last second.
  */
 
-import type { Container } from 'dockerode';
-import { pause } from '../../../../model/deadline.ts';
-import { clockFrom, type Millis, nanosToMillis } from '../../../../model/time.ts';
-import { call } from '../call.ts';
+import { createInterface } from 'node:readline';
+import type { Container, ContainerStats } from 'dockerode';
+import { clockFrom, type Millis, type Nanos, nanosToMillis } from '../../../../model/time.ts';
 
-const INTERVAL: Millis = 100;
-/** The engine is asked for this long after the last reading. */
-const INTEREST: Millis = 1_000;
-/** A container that has used more than this between two samples is at work. */
-const BUSY: Millis = 5;
-
-const { now } = clockFrom('0');
+/** A container that uses more than this share of one processor is at work. */
+const BUSY_SHARE = 0.05;
 
 export class ProcessorMeter {
-  readonly #container: Container;
-  readonly #signal: AbortSignal;
-  #used: Millis = 0;
-  /** Undefined until two samples in a row have been taken. */
-  #growth: Millis | undefined;
-  #readAt = 0;
-  #isSampling = false;
+  readonly #now: () => Nanos;
+  #sample: { readonly at: Nanos; readonly used: Nanos } | undefined;
+  /** The share of one processor between the last two samples. Undefined before the second. */
+  #share: number | undefined;
+  #reading = { at: 0, used: 0 };
 
-  /** It measures one start of the container, and stops when the signal aborts. */
-  constructor(container: Container, signal: AbortSignal) {
-    this.#container = container;
-    this.#signal = signal;
+  constructor(now = clockFrom('0').now) {
+    this.#now = now;
+  }
+
+  /** @param used the processor time since the container's start */
+  add(used: Nanos): void {
+    this.read();
+    const at = this.#now();
+    const earlier = this.#sample;
+    if (earlier) this.#share = Math.max(0, used - earlier.used) / (at - earlier.at);
+    this.#sample = { at, used };
+    // What it had used before its speed was known.
+    if (this.#reading.used < (earlier?.used ?? 0)) this.#reading.used = earlier?.used ?? 0;
   }
 
   read(): Millis {
-    this.#readAt = now();
-    // A container that has ended gives no samples, and its reading stays as it is.
-    if (!this.#isSampling) this.#sample().catch(() => {});
-    return this.#used;
+    const at = this.#now();
+    const used = this.#reading.used + (this.#share ?? 0) * (at - this.#reading.at);
+    this.#reading = { at, used };
+    return nanosToMillis(used);
   }
 
-  /** Without a recent sample, it must be taken for busy. */
-  isBusy(): boolean {
-    this.read();
-    return this.#growth === undefined || this.#growth > BUSY;
+  /** A container that has only just started must be taken for busy. */
+  get isBusy(): boolean {
+    return this.#share === undefined || this.#share > BUSY_SHARE;
   }
 
-  async #sample(): Promise<void> {
-    this.#isSampling = true;
-    try {
-      for (let count = 0; nanosToMillis(now() - this.#readAt) < INTEREST; count += 1) {
-        const { cpu_stats } = await call('asking for processor time', (abortSignal) => {
-          // dockerode accepts the signal, though its types do not say so.
-          const options = { stream: false, 'one-shot': true, abortSignal } as const;
-          return this.#container.stats(options);
-        });
-        const used = Math.max(this.#used, nanosToMillis(cpu_stats.cpu_usage.total_usage));
-        this.#growth = count === 0 ? undefined : used - this.#used;
-        this.#used = used;
-        await pause(INTERVAL, this.#signal);
-      }
-    } finally {
-      this.#isSampling = false;
-      this.#growth = undefined;
+  /** Takes the engine's samples of a container until the signal aborts. */
+  async follow(container: Container, abortSignal: AbortSignal): Promise<void> {
+    // dockerode accepts the signal, though its types do not say so.
+    const options = { stream: true, abortSignal } as const;
+    for await (const line of createInterface({ input: await container.stats(options) })) {
+      this.add((JSON.parse(line) as ContainerStats).cpu_stats.cpu_usage.total_usage);
     }
   }
 }
