@@ -13,7 +13,7 @@ import { BREACHES, type BreachName } from '../../model/failures.ts';
 import type { CallMistake } from './call-mistake.ts';
 import { type ConflictEvidence, decidingRequests, hasUsualConflict } from './conflict.ts';
 import { bothCalls, type Interleaving, interleavingOf, nameOf, type Race } from './interleaving.ts';
-import { doubledJob, jobDiagnosisOf, missingJob } from './job-mistakes.ts';
+import { doubledJob, jobDiagnosisOf, missingJob, repeatedJob } from './job-mistakes.ts';
 import { ignoredRefusal, isSurelyData, lateWrite, mistakeOfLock } from './lock-mistakes.ts';
 import { requestInWords } from './proof-lines.ts';
 import {
@@ -197,6 +197,8 @@ export const diagnosisOf = (
   evidence: ConflictEvidence,
 ): Diagnosis => {
   const { held } = calls;
+  const repeat = held && race.home && race.fault !== 'race' && repeatedJob(race, calls, held);
+  if (repeat) return repeat;
   if (held && race.job) return jobDiagnosisOf(race, calls, held);
   if (held && interruptsCall(race.fault)) return interruptedCall(race, calls, held);
   const delayed = held && !calls.isOneInstance && delayedCall(race, calls, held, run);
@@ -219,7 +221,8 @@ const inLowerCase = (title: string): string =>
 export const titleOf = (race: Race, diagnosis: Diagnosis): string | undefined => {
   const { name } = diagnosis;
   // Web and a worker may have the same bug, and each needs a finding of its own.
-  const isInJob = race.home !== undefined && !race.job && name !== 'data:race';
+  const isInJob =
+    race.home !== undefined && !race.job && !['data:race', 'data:repeated-job'].includes(name);
   const title = isInJob
     ? `In a job, ${inLowerCase(diagnosis.title ?? BREACHES[name].title)}`
     : diagnosis.title;

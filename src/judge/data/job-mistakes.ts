@@ -9,12 +9,13 @@ import { isSqlWork, signatureOf } from '../../history/call-requests.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import { interruptsCall } from '../../model/data.ts';
 import { BREACHES } from '../../model/failures.ts';
+import { grouped } from '../../model/grouped.ts';
 import { list } from '../../model/phrases.ts';
 import { keyFamilyOf } from '../../model/trap.ts';
 import { workerOf } from '../../model/workers.ts';
 import type { CallMistake } from './call-mistake.ts';
 import type { Diagnosis } from './diagnosis.ts';
-import { type Interleaving, nameOf, type Race } from './interleaving.ts';
+import { bothCalls, type Interleaving, nameOf, type Race } from './interleaving.ts';
 import { requestInWords } from './proof-lines.ts';
 
 const USE_OUTBOX =
@@ -58,22 +59,42 @@ export const doubledJob = (held: Exchange, calls: Interleaving): Partial<CallMis
       }
     : {};
 
-/** A write of the job that took effect more often than in a usual job, and its earlier twin. */
-const repeatOf = (writes: readonly Exchange[], calls: Interleaving) => {
-  const usualCountOf = ({ shape }: Exchange): number =>
-    calls.profile?.requests.filter(
-      (at) => at.worker && at.role !== 'commit' && (at.followedBy ?? at.shape) === shape,
-    ).length ?? 0;
-  const own = writes.filter((write) => isSqlWork(write) || !namesQueue(write, calls));
-  // A worker rightly claims its job's row once more, so the other tables are looked at first.
-  for (const write of own.toSorted(
-    (one, other) => Number(namesQueue(one, calls)) - Number(namesQueue(other, calls)),
-  )) {
-    const alike = own
-      .filter(({ shape }) => shape === write.shape)
-      .toSorted((one, other) => doneAt(one) - doneAt(other));
-    const repeat = usualCountOf(write) > 0 ? alike[usualCountOf(write)] : undefined;
-    if (repeat) return { write: alike[0] as Exchange, repeat };
+/** How often a usual job of this worker makes this write, apart from managing its queue. */
+const usualCountOf = (shape: string, worker: string | undefined, { profile }: Interleaving) =>
+  profile?.requests.filter(
+    (at) =>
+      at.worker === worker &&
+      at.role !== 'commit' &&
+      !at.isQueue &&
+      (at.followedBy ?? at.shape) === shape,
+  ).length ?? 0;
+
+/** The held worker's role has made one of its writes more often than all jobs together should. */
+export const repeatedJob = (
+  race: Race,
+  calls: Interleaving,
+  held: Exchange,
+): Diagnosis | undefined => {
+  const { roles = [] } = calls;
+  const worker = workerOf(roles, held.by);
+  const writes = writesOf(bothCalls(calls), race, calls);
+  const enqueues = writes.filter((one) => !workerOf(roles, one.by) && namesQueue(one, calls));
+  const jobs = race.job ? 1 : enqueues.length;
+  const ofJobs = writes
+    .filter(({ by }) => workerOf(roles, by) === worker)
+    .toSorted((one, other) => doneAt(one) - doneAt(other));
+  for (const [shape, alike] of grouped(ofJobs, (write) => write.shape)) {
+    const expected = jobs * usualCountOf(shape, worker, calls);
+    const repeat = alike.at(-1);
+    if (!repeat || expected === 0 || alike.length <= expected) continue;
+    return {
+      name: 'data:repeated-job',
+      happened: `${happenedTo(race, calls, held)}, and a job ran again.`,
+      remarks: [
+        ...alike.map((write) => [write, ''] as const),
+        [repeat, jobs === 1 ? 'the same write again' : `${alike.length} times for ${jobs} jobs`],
+      ],
+    };
   }
   return undefined;
 };
@@ -111,17 +132,6 @@ export const jobDiagnosisOf = (race: Race, calls: Interleaving, held: Exchange):
   const ofJob = first.filter(({ by }) => workerOf(roles, by) === worker);
   const writes = writesOf(ofJob, race, calls);
   const { storedIn, doneAfter } = race.job ?? {};
-  const { write, repeat } = repeatOf(writes, calls) ?? {};
-  if (write && repeat) {
-    return {
-      name: 'data:repeated-job',
-      happened: `${start}, and the job ran again.`,
-      remarks: [
-        [write, ''],
-        [repeat, 'the same write again'],
-      ],
-    };
-  }
   if (!interruptsCall(race.fault)) {
     const title = 'A job that is held up breaks the data';
     return { name: 'data:slow-call', happened: `${start}, and then went on.`, title };

@@ -12,11 +12,12 @@ import {
   withoutBackground,
 } from '../../../history/background.ts';
 import { lastingWrites } from '../../../history/call-effects.ts';
-import { isSqlWork } from '../../../history/call-requests.ts';
+import { isSqlWork, signatureOf, useOf } from '../../../history/call-requests.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { pause } from '../../../model/deadline.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
+import { keyFamilyOf } from '../../../model/trap.ts';
 import type { AppCall, Calls, Rhythm } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 
@@ -67,6 +68,16 @@ const writingRhythmOf = (
   return { writesEvery: Math.max(...periods) };
 };
 
+/**
+ * The scripts that the workers have run before there was any job. With such a script, a queue like
+ * BullMQ looks for jobs, and its reply looks the same whether it has found one or not.
+ */
+const pollingScriptsOf = (bed: DataBed, calls: Calls): Exchange[] =>
+  bed
+    .requestsOf(bed.workers, 0)
+    .filter(({ at, reply }) => at < calls.busySince && reply !== undefined)
+    .filter((request) => useOf(request) === 'unknown' && !isSqlWork(request));
+
 /** Call it right after `first` has returned. Its work may begin until `--settle` is over. */
 export const learnRhythm = async (bed: DataBed, calls: Calls, first: AppCall): Promise<Rhythm> => {
   // The background that an earlier `--request` has shown.
@@ -77,11 +88,14 @@ export const learnRhythm = async (bed: DataBed, calls: Calls, first: AppCall): P
   // Earlier calls, and their work after the reply, say nothing about the background.
   const idleRequests = (): Exchange[] =>
     bed.requestsOf(bed.instances, 0).filter(({ at }) => at >= first.from || at < calls.busySince);
+  const scripts = pollingScriptsOf(bed, calls);
   const backgroundSoFar = (): Background => {
     const { background, idleKeys = [] } = backgroundOf(idleRequests(), times);
     return {
-      background: [...new Set([...known.background, ...background])],
-      idleKeys: [...new Set([...(known.idleKeys ?? []), ...idleKeys])],
+      background: [...new Set([...known.background, ...background, ...scripts.map(signatureOf)])],
+      idleKeys: [
+        ...new Set([...(known.idleKeys ?? []), ...idleKeys, ...scripts.map(keyFamilyOf)]),
+      ].filter(Boolean),
     };
   };
   // What is not known to be background: requests after the reply, by the other instance, or by a

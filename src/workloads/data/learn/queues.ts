@@ -6,10 +6,10 @@
  */
 
 import { withoutBackground } from '../../../history/background.ts';
-import { lastingWrites } from '../../../history/call-effects.ts';
+import { lastingWrites, mayWrite } from '../../../history/call-effects.ts';
 import { isSqlWork, isWork, locksIn } from '../../../history/call-requests.ts';
 import type { Exchange } from '../../../history/traffic.ts';
-import type { CallProfile } from '../../../model/data.ts';
+import type { CallProfile, CallRequest } from '../../../model/data.ts';
 import type { Nanos } from '../../../model/time.ts';
 import { keyFamilyOf } from '../../../model/trap.ts';
 import { namesIn } from './data-access.ts';
@@ -59,15 +59,38 @@ const tableQueuesIn = ({ sent, isByWorker, busySince }: QueueEvidence, profile: 
     .filter((table) => written.includes(table));
 };
 
-/** Adds the queues to a profile, and marks the commands with which a worker manages them. */
+/** The writes that take effect together with this query: those of its transaction, or itself. */
+const writesWith = (query: Exchange, sent: readonly Exchange[]): Exchange[] => {
+  const transaction = sent.filter(
+    ({ connection, segment }) => connection === query.connection && segment === query.segment,
+  );
+  return (transaction.some(({ commits }) => commits) ? transaction : [query]).filter(mayWrite);
+};
+
+/**
+ * Adds the queues to a profile, and marks the queries with which a worker only manages them. If it
+ * sends no others, the table that it polls has the application's own data, and nothing is marked.
+ */
 export const withQueues = (profile: CallProfile, evidence: QueueEvidence): CallProfile => {
   const keys = keyQueuesIn(evidence);
-  const requests = profile.requests.map((place, index) => {
-    // An EXEC names no key, so the last command of its transaction stands for it.
-    const { touches = [] } = (place.role === 'commit' && profile.requests[index - 1]) || place;
-    const isQueue = place.worker !== undefined && touches.some((name) => keys.includes(name));
-    return isQueue ? { ...place, isQueue } : place;
-  });
   const queues = [...new Set([...keys, ...tableQueuesIn(evidence, profile)])];
+  const ofWorkers = evidence.sent.filter(evidence.isByWorker);
+  const ofJobs = withoutBackground(ofWorkers.filter(isWork), profile);
+  const isAboutQueue = (query: Exchange): boolean =>
+    namesIn(query).some((name) => queues.includes(name));
+  const hasOtherData = lastingWrites(ofJobs).some(
+    (write) => write.at >= evidence.busySince && isSqlWork(write) && !isAboutQueue(write),
+  );
+  // The `shape` of a commit's place is that of a statement in its transaction.
+  const managesQueue = ({ worker, shape, touches }: CallRequest): boolean => {
+    const query = ofJobs.findLast(
+      (one) => one.shape === shape && (!touches || namesIn(one).join() === touches.join()),
+    );
+    if (!worker || !query || !isAboutQueue(query)) return false;
+    return !isSqlWork(query) || (hasOtherData && writesWith(query, ofWorkers).every(isAboutQueue));
+  };
+  const requests = profile.requests.map((place) =>
+    managesQueue(place) ? { ...place, isQueue: true as const } : place,
+  );
   return { ...profile, requests, queues };
 };

@@ -78,11 +78,12 @@ const verdictOf = (...parts: DataFacts[]) => {
       data: { ...data, withoutLock: 'no lock' },
     },
   }));
-  const { test, answers } = scorecardOf(mergeParts(JSON.parse(JSON.stringify(reports))));
+  const { test, answers, table } = scorecardOf(mergeParts(JSON.parse(JSON.stringify(reports))));
   return {
     exitCode: test?.exitCode,
     headline: test?.headline.parts.join(),
     objections: test?.objections.map(({ text }) => text).join('\n'),
+    rows: Object.fromEntries(table.map(({ question, label, effect }) => [question, `${label}: ${effect}`])),
     whenPaused: answers.find(({ question }) => question === 'the holder is paused'),
   };
 };
@@ -537,5 +538,71 @@ describe('several requests', () => {
       ),
     );
     expect(verdictOf(...parts.map(({ facts }) => facts)).exitCode).toBe(exitCode);
+  });
+});
+
+describe('an application with a worker', () => {
+  const service = {
+    ...SERVICE,
+    source: { ...SERVICE.source, roles: [{ name: 'web' }, { name: 'worker' }] },
+  };
+  const worker = 'worker';
+  const calls = profileOf([
+    place('command', { shape: 'enqueue' }),
+    place('statement', { shape: 'bill', worker }),
+    place('command', { shape: 'acknowledge', worker, isQueue: true }),
+  ]);
+  const sweepOfRoles = (play: Play, options = {}) => sweepWith(play, { service, calls, ...options });
+  const killsWorker = ({ fault, at }: DataTrial): boolean => fault === 'kill' && at?.worker === worker;
+
+  it('reports the same bug for each role, and skips the deploys of both', async () => {
+    const { finds, trialsOf } = await sweepOfRoles(({ fault }) =>
+      fault === 'kill' ? breaking('data:half-done') : HOLDS,
+    );
+    expect(finds.toSorted()).toEqual(['kill-at-1-enqueue', 'kill-at-2-bill-in-worker']);
+    expect(trialsOf('deploy')).toEqual([]);
+  });
+
+  it('gives each role its own row, and its own deploy', async () => {
+    const { facts, trialsOf } = await sweepOfRoles((trial) =>
+      killsWorker(trial) ? breaking('data:lost-job') : HOLDS,
+    );
+    expect(verdictOf(facts).rows).toMatchObject({
+      'a web instance dies': 'the data survives: checked in 1 trial',
+      'a worker dies': 'bug: the data goes wrong',
+      'a deploy stops a worker': 'not tested: a kill already breaks the data',
+    });
+    expect(trialsOf('deploy')).toEqual(['deploy-at-1-enqueue']);
+  });
+
+  it('waits only once for a job that stays stored, and does not call that a pass', async () => {
+    const unfinished = { result: 'unfinished-job', why: 'it is stored', job: { storedIn: ['running'] } } as const;
+    const { facts, trialsOf } = await sweepOfRoles((trial) => (killsWorker(trial) ? unfinished : HOLDS));
+    expect(trialsOf('kill').filter((name) => name.endsWith(worker))).toHaveLength(1);
+    expect(verdictOf(facts)).toMatchObject({
+      exitCode: 0,
+      rows: { 'a worker dies': 'not tested: it is stored' },
+    });
+  });
+
+  it('holds a worker past the time after which its queue has recovered a job', async () => {
+    const recovered = { ...HOLDS, race: { job: { doneAfter: 5_000 } } as RaceLine };
+    const { played } = await sweepOfRoles((trial) => (killsWorker(trial) ? recovered : HOLDS));
+    const pause = played.find(({ trial }) => trial.fault === 'pause' && trial.jobDeadline);
+    expect(pause?.trial.at?.shape).toBe('bill');
+    expect(pause?.trial.jobDeadline).toBeGreaterThan(10_000);
+  });
+
+  it('has no answer for a deploy of the whole if one role ignores SIGTERM', async () => {
+    const deaf = { ...calls, deafRoles: { worker: 'sh swallows it' } };
+    const { facts, trialsOf } = await sweepOfRoles(() => HOLDS, { calls: deaf });
+    expect(trialsOf('deploy')).toEqual(['deploy-at-1-enqueue']);
+    expect(facts.faults['deploy']?.skipped).toBe('it ignores SIGTERM, because sh swallows it');
+  });
+
+  it('holds a worker only in races of two instances', async () => {
+    const { played } = await sweepOfRoles(() => HOLDS);
+    const inWorker = played.filter(({ trial }) => trial.fault === 'race' && trial.at?.worker);
+    expect(inWorker.map(({ trial }) => trial.oneInstance)).toEqual(Array(3).fill(undefined));
   });
 });

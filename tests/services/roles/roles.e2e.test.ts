@@ -1,0 +1,66 @@
+// @module-tag long
+/** The test of a web process and its worker, on the forms of the bicycle rental (stores.mjs). */
+import { afterAll, expect, it } from 'vitest';
+import { leftBehind, RunningCommand, redlockChaos } from '../../../src/cli/command.fixture.ts';
+import type { JsonDocument } from '../../../src/report/formats/json.ts';
+import { pathOf } from '../service.fixture.ts';
+
+afterAll(async () => expect(await leftBehind()).toEqual([]));
+
+const commandOf = (script: string): string => `node '${pathOf(`roles/${script}.mjs`)}'`;
+
+const testOf = (form: string): RunningCommand =>
+  new RunningCommand([
+    ...['test', '--json', '--infra', 'local', '--on', 'single', '--data', 'postgresql'],
+    ...['--process', `web=${commandOf('web')}`, '--process', `worker=${commandOf('worker')}`],
+    ...['--setup', commandOf('migrate'), '--env', `FORM=${form}`, '--request', 'POST /rentals'],
+    ...['--verify-sql', 'SELECT bicycles + (SELECT count(*) FROM rentals) = 100 FROM stations'],
+    ...['--verify-sql', 'SELECT (SELECT count(*) FROM bills) = (SELECT count(*) FROM rentals)'],
+    ...['--settle', '1s', '--ttl', '1000'],
+  ]);
+
+const answerOf = async (command: RunningCommand) => {
+  const { code, stdout, stderr } = await command.finished;
+  if (stdout === '') throw new Error(stderr);
+  const { groups, questions = [], runs }: JsonDocument = JSON.parse(stdout);
+  const rows = questions.flatMap(({ roles = [] }) => roles);
+  return {
+    code,
+    runs,
+    said: stderr,
+    bugs: groups?.bugs.map(({ title }) => title).sort(),
+    outcomes: Object.fromEntries(rows.map(({ question, outcome }) => [question, outcome])),
+  };
+};
+
+it('finds the bugs of each role, and replays that of the worker', async () => {
+  using command = testOf('careless');
+  const { code, bugs, outcomes, runs, said } = await answerOf(command);
+  expect({ code, bugs }, said).toEqual({
+    code: 1,
+    bugs: [
+      'POST /rentals: a job is lost when its worker dies',
+      'POST /rentals: it writes after its lock has ended',
+      'POST /rentals: the job is not enqueued if the request is cut short after its commit',
+    ],
+  });
+  expect(outcomes).toMatchObject({
+    'a web instance dies': 'bug',
+    'a worker dies': 'bug',
+    'a web instance is paused': 'bug',
+    'a worker is paused': 'survives',
+    'a deploy stops a worker': 'not-tested',
+  });
+
+  const folder = runs.find(({ asked }) => asked?.worker)?.folder ?? '';
+  const replay = await redlockChaos('run', '--replay', folder);
+  expect(replay.code, replay.stderr + replay.stdout).toBe(1);
+  expect(replay.stdout).toContain('a job is lost when its worker dies');
+});
+
+it('passes a queue that keeps each job until it is done', async () => {
+  using command = testOf('reliable-queue');
+  const { code, outcomes, said } = await answerOf(command);
+  expect(code, said).toBe(0);
+  expect(Object.values(outcomes), said).toEqual(Array(8).fill('survives'));
+});
