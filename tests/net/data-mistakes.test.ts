@@ -58,6 +58,27 @@ const MISTAKES: Readonly<Record<string, Mistake>> = {
       ['COMMIT', 'too late'],
     ],
   },
+  'missing-job': {
+    title: 'POST /rentals: the job is not enqueued if the request is cut short after its commit',
+    advice: 'Write the job into an outbox table',
+    marks: [
+      ['COMMIT', 'no job follows'],
+      ['LPUSH billing', 'never arrives'],
+    ],
+  },
+  'lost-job': {
+    title: 'POST /rentals: a job is lost when its worker dies',
+    advice: 'Keep the job on the server',
+    marks: [
+      ['BRPOP billing', 'takes the job'],
+      ['COMMIT', 'never arrives'],
+    ],
+  },
+  'repeated-job': {
+    title: 'POST /rentals: a job that runs again repeats its writes',
+    advice: 'make the job idempotent',
+    marks: [['INSERT INTO bills', 'the same write again']],
+  },
   'repeated-write': {
     title: 'A write is repeated when its reply is lost',
     advice: 'Store an id of the request',
@@ -171,6 +192,15 @@ it.each(Object.entries(MISTAKES))('%s is named and marked', async (name, expecte
     const starts = marked.map(({ text }) => text.slice(0, request.length));
     expect(starts, mark).toEqual([request]);
   }
+});
+
+it("a job's proof names instances by their roles, and has no idle poll", async () => {
+  const proof = (await findingsIn('lost-job'))[0]?.breach?.proof ?? [];
+  const lines = proof.map(({ actor, text }) => `${actor} ${text}`);
+  expect(lines.filter((line) => /\bc\d\b/.test(line))).toEqual([]);
+  expect(lines.filter((line) => line.includes('BRPOP'))).toEqual([
+    expect.stringMatching(/^worker-\d BRPOP/),
+  ]);
 });
 
 it('a failure that was seen once names no bug', async () => {

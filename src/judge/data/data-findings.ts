@@ -83,7 +83,10 @@ const findingFor = (
   };
 };
 
-/** With workers, a proof names each instance by its role, as in `worker-1`. */
+/** The scripts of a job queue name a dozen keys each, of which the first two are shown. */
+const SCRIPT_WITH_MANY_KEYS = /^(script \w+ \S+ \S+) .+/;
+
+/** With roles, a proof names each instance by its role, as in `worker-1`. */
 const withRoleNames = (finding: Finding, { begin }: RunState): Finding => {
   const roles = begin.data?.roles;
   if (!roles || !finding.breach) return finding;
@@ -92,6 +95,7 @@ const withRoleNames = (finding: Finding, { begin }: RunState): Finding => {
   const proof = finding.breach.proof.map((line) => ({
     ...line,
     actor: nameOf(line.actor),
+    text: line.text.replace(SCRIPT_WITH_MANY_KEYS, '$1 …'),
     // The lines of faults have no outcome. That of the user's invariant stays as it is.
     ...(line.actor === 'test' &&
       line.outcome === undefined && {

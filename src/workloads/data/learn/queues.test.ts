@@ -27,7 +27,10 @@ const learned = (idle: Sent[], ofWeb: Sent[], ofJob: Sent[]) => {
   );
   const places = requests
     .filter(({ worker }) => worker)
-    .map(({ shape, followedBy = shape, isQueue }) => `${followedBy.split(' ')[0]}${isQueue ? ' of the queue' : ''}`);
+    .map(
+      ({ shape, followedBy = shape, isQueue }) =>
+        `${followedBy.split(' ')[0]}${isQueue ? ' of the queue' : ''}`,
+    );
   return { queues, places };
 };
 

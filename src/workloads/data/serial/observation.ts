@@ -5,6 +5,7 @@
  */
 
 import type { Pair, Side } from '../../../model/app-request.ts';
+import type { CallRequest } from '../../../model/data.ts';
 import type { TableChanges } from '../../../model/table-changes.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { WorkCall } from '../../../testbed/work-address/call-ledger.ts';
@@ -47,6 +48,8 @@ export interface SerialOrder {
    * other. This has the position in `calls` of the sender of each request.
    */
   readonly turns?: readonly number[];
+  /** The job of the first of two calls waits at this query, its first, until the second is over. */
+  readonly lateJob?: CallRequest;
   /**
    * The instances get no request for this long after the first call, or at all if there is none.
    */

@@ -44,7 +44,7 @@ export interface Irregularity {
 export interface Reference {
   /** The results of whole calls one after the other. */
   readonly serial: readonly Result[];
-  /** The results of commands whose HTTP requests took turns. */
+  /** The results of commands whose HTTP requests took turns, and of calls whose job came late. */
   readonly interleaved: readonly Result[];
   readonly irregularities: readonly Irregularity[];
   /** The columns whose values are not compared, such as `orders.id`. */
@@ -118,14 +118,20 @@ export class Samples {
   }
 
   #kindOf(
-    { pair, turns = [], idleFor, isIdleAtEnd }: SerialOrder,
+    { pair, turns = [], lateJob, idleFor, isIdleAtEnd }: SerialOrder,
     calls: readonly PlannedCall[],
   ): string {
     // An instance with a cache may treat a second call differently than the other instance does.
     const sameInstance = calls.map(({ instance }) => instance === calls[0]?.instance);
-    return [pair, calls.map(this.clientsOf(pair)), sameInstance, turns, idleFor, isIdleAtEnd].join(
-      ';',
-    );
+    return [
+      pair,
+      calls.map(this.clientsOf(pair)),
+      sameInstance,
+      turns,
+      lateJob?.worker,
+      idleFor,
+      isIdleAtEnd,
+    ].join(';');
   }
 
   /** How often this order has been played. */
@@ -173,10 +179,10 @@ export class Samples {
     ];
     const mask = maskOf(columns);
     const masked = own.map((sample) => ({ ...sample, changes: mask(sample.changes) }));
-    const serial = masked.filter(({ order }) => !order.turns);
+    const serial = masked.filter(({ order }) => !order.turns && !order.lateJob);
     return {
       serial,
-      interleaved: masked.filter(({ order }) => order.turns),
+      interleaved: masked.filter((sample) => !serial.includes(sample)),
       irregularities: [...grouped(serial, ({ kind }) => kind).values()].flatMap(irregularitiesIn),
       varying: [...new Set(columns.map(({ table, column }) => `${table}.${column}`))],
       hasChanges: own.some(

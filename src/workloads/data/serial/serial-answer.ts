@@ -99,7 +99,9 @@ const answerIfExplained = (evidence: Evidence): SerialAnswer => {
   const withWholeCalls = mismatchOf(resultOf(evidence.observation), serial, clientOf);
   if (!withWholeCalls) return passed;
   const { what } = described(evidence, withWholeCalls);
-  return { ...passed, warning: words.interleaves(namesOf(evidence), what) };
+  const hasSeveralSteps = evidence.observation.calls.some(({ steps }) => steps.length > 1);
+  const inWords = hasSeveralSteps ? words.interleaves : words.overtakesJob;
+  return { ...passed, warning: inWords(namesOf(evidence), what) };
 };
 
 /**

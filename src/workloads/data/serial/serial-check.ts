@@ -7,6 +7,7 @@
  * differently, it first looks for an innocent reason, each time by an experiment:
  * - The application may still be at work, so it waits for `--settle`.
  * - A command may send several HTTP requests, so it lets those take turns.
+ * - A job may have waited in its queue, so it lets the other request come first.
  * - A value may depend on the clock or on chance, so it plays the orders again. The more
  *   rounds it took to see the difference twice, the more often it does that.
  * - Data may expire during a long trial, so it plays them with as long a pause.
@@ -21,6 +22,7 @@ import { type CallProfile, type DataFault, profilesIn } from '../../../model/dat
 import { appRequestsOf, type ServiceOptions } from '../../../model/service.ts';
 import type { Millis } from '../../../model/time.ts';
 import { HOMES } from '../clients/clients.ts';
+import { ordersWithLateJob } from './late-jobs.ts';
 import type {
   Observation,
   ObservedCall,
@@ -180,18 +182,21 @@ export class SerialCheck {
     pair: Pair,
     calls: readonly ObservedCall[],
     { samples, pauseFor, period }: Effort,
-    jobTime: Millis,
+    profile: CallProfile,
     play: PlayOrder,
   ): Generator<Promise<void>> {
+    const jobTime = jobTimeOf(profile);
     const orders = this.#ordersOf(pair, withoutRepeatedRefusals(calls));
     const countOf = (order: SerialOrder): number => this.#samples.countOf(order);
     const playAgain = (order: SerialOrder): Promise<void> =>
       this.#playUntil(Math.max(SAMPLES_OF_ORDER, countOf(order) + 1), order, play);
     for (const order of orders) yield playAgain(order);
     const interleavings = calls.some(({ steps }) => steps.length > 1) ? interleavingsOf(calls) : [];
-    for (const turns of interleavings.slice(0, MOST_ORDERS)) {
-      yield this.#playUntil(1, { pair, calls, turns }, play);
-    }
+    const interleaved = [
+      ...interleavings.slice(0, MOST_ORDERS).map((turns) => ({ pair, calls, turns })),
+      ...ordersWithLateJob(pair, orders, profile),
+    ];
+    for (const order of interleaved) yield this.#playUntil(1, order, play);
     const deadline = this.#now() + LONGEST_SAMPLING;
     const lacksSamples = (order: SerialOrder): boolean =>
       countOf(order) * orders.length < samples && this.#now() < deadline;
@@ -256,7 +261,7 @@ export class SerialCheck {
     const jobTime = jobTimeOf(profile);
     const isWarning = warningOn(evidenceOf(last), remaining) !== undefined;
     const effort = isWarning ? NO_EFFORT : this.#effortFor(kind, fault, lasted, sighting);
-    const experiments = this.#experimentsOn(pair, first.calls, effort, jobTime, play);
+    const experiments = this.#experimentsOn(pair, first.calls, effort, profile, play);
     for (const experiment of isWarning && earlier ? [] : experiments) {
       await experiment;
       if ([first, last].some(isExplained)) break;

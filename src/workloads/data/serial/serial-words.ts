@@ -41,6 +41,9 @@ export const tooManySteps = (what: string): string =>
 export const interleaves = (names: readonly string[], what: string): string =>
   `The result of ${pairInWords(names)} depends on how the HTTP requests of two clients alternate. The difference is in ${what}. Only a single HTTP request is expected to be atomic, so it takes an invariant to call this a bug.`;
 
+export const overtakesJob = (names: readonly string[], what: string): string =>
+  `The result of ${pairInWords(names)} depends on whether one request comes while the job of the other is still in its queue. The difference is in ${what}. A job may always begin late, so it takes an invariant to call this a bug.`;
+
 export const afterKill = (name: string, what: string): string =>
   `When an instance dies during "${name}" and its client retries, the request can be half done. That shows in ${what}. If nothing repairs that later, it is a bug, and an invariant would prove it.`;
 

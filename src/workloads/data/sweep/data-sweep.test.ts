@@ -83,7 +83,9 @@ const verdictOf = (...parts: DataFacts[]) => {
     exitCode: test?.exitCode,
     headline: test?.headline.parts.join(),
     objections: test?.objections.map(({ text }) => text).join('\n'),
-    rows: Object.fromEntries(table.map(({ question, label, effect }) => [question, `${label}: ${effect}`])),
+    rows: Object.fromEntries(
+      table.map(({ question, label, effect }) => [question, `${label}: ${effect}`]),
+    ),
     whenPaused: answers.find(({ question }) => question === 'the holder is paused'),
   };
 };
@@ -552,8 +554,10 @@ describe('an application with a worker', () => {
     place('statement', { shape: 'bill', worker }),
     place('command', { shape: 'acknowledge', worker, isQueue: true }),
   ]);
-  const sweepOfRoles = (play: Play, options = {}) => sweepWith(play, { service, calls, ...options });
-  const killsWorker = ({ fault, at }: DataTrial): boolean => fault === 'kill' && at?.worker === worker;
+  const sweepOfRoles = (play: Play, options = {}) =>
+    sweepWith(play, { service, calls, ...options });
+  const killsWorker = ({ fault, at }: DataTrial): boolean =>
+    fault === 'kill' && at?.worker === worker;
 
   it('reports the same bug for each role, and skips the deploys of both', async () => {
     const { finds, trialsOf } = await sweepOfRoles(({ fault }) =>
@@ -576,8 +580,14 @@ describe('an application with a worker', () => {
   });
 
   it('waits only once for a job that stays stored, and does not call that a pass', async () => {
-    const unfinished = { result: 'unfinished-job', why: 'it is stored', job: { storedIn: ['running'] } } as const;
-    const { facts, trialsOf } = await sweepOfRoles((trial) => (killsWorker(trial) ? unfinished : HOLDS));
+    const unfinished = {
+      result: 'unfinished-job',
+      why: 'it is stored',
+      job: { storedIn: ['running'] },
+    } as const;
+    const { facts, trialsOf } = await sweepOfRoles((trial) =>
+      killsWorker(trial) ? unfinished : HOLDS,
+    );
     expect(trialsOf('kill').filter((name) => name.endsWith(worker))).toHaveLength(1);
     expect(verdictOf(facts)).toMatchObject({
       exitCode: 0,

@@ -31,7 +31,12 @@ describe('the acknowledgement of a job', () => {
   const bill = place('statement', { shape: 'INSERT bills 0a0a0a', touches: ['bills'], worker });
 
   it('is the last write to a queue, even if other writes follow it', () => {
-    const removal = place('command', { node: 'redis-1', shape: 'LREM', touches: ['running'], worker });
+    const removal = place('command', {
+      node: 'redis-1',
+      shape: 'LREM',
+      touches: ['running'],
+      worker,
+    });
     const profile = profileOf([removal, bill], { queues: ['running'] });
     expect(acknowledgementIn(recorded(sql('INSERT bills')), profile, worker)).toBeUndefined();
     expect(acknowledgementIn(recorded(redis('LREM', 'running')), profile, worker)).toBeDefined();

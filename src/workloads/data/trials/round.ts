@@ -175,8 +175,10 @@ export class Round implements Actions {
   async awaitLatest(): Promise<void> {
     await this.#rival?.await(this.#latest, this.made.length === 2);
     const { bed, rivalProfile } = this.#context;
-    if (this.#trial.fault === 'race' && this.#held?.hold.at.worker && this.#rival?.facts.keptOut) {
-      this.hasPrefetched = hasPrefetched(bed, this.#held.copy, this.#latest, rivalProfile);
+    const held = this.#held;
+    const isJobHeld = held?.hold.at.worker && !held.hold.at.isQueue;
+    if (isJobHeld && this.#trial.fault === 'race' && this.#rival?.facts.keptOut) {
+      this.hasPrefetched = hasPrefetched(bed, held.copy, this.#latest, rivalProfile);
     }
   }
 

@@ -293,7 +293,16 @@ export const scriptOf = ({ data, fault }: StoredTrial, context: ScriptContext): 
 };
 
 /** Plays a serial order for the serial check. */
-export const scriptOfOrder = ({ calls, turns, idleFor, isIdleAtEnd }: SerialOrder): Script => {
+export const scriptOfOrder = (order: SerialOrder): Script => {
+  const { calls, turns, lateJob, idleFor, isIdleAtEnd } = order;
+  if (lateJob) {
+    const hold = { at: lateJob, holds: 'request', scope: 'connection' } as const;
+    const starts = calls.map(
+      ({ instance: on, side }, index) =>
+        ({ do: 'start', on, side, ...(index === 0 && { hold }) }) as const,
+    );
+    return [...starts, { do: 'await' }, RELEASE, FINISH, OBSERVE];
+  }
   if (turns) return [{ do: 'start-together', calls, turns }, FINISH, OBSERVE];
   const idle: Script = idleFor === undefined ? [] : [{ do: 'wait', for: idleFor }];
   if (isIdleAtEnd) return [...callsInTurn(calls, OBSERVE), ...idle, OBSERVE];

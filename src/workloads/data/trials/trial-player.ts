@@ -106,7 +106,11 @@ export class TrialPlayer {
   /** Plays a serial order on this run's servers. */
   async observe(step: string, order: SerialOrder): Promise<Observation[]> {
     const script = scriptOfOrder(order);
-    const round = await this.#starter.start(step, script, { fault: 'race', pair: order.pair });
+    const round = await this.#starter.start(step, script, {
+      fault: 'race',
+      pair: order.pair,
+      heldSide: order.calls[0]?.side ?? 1,
+    });
     await playScript(script, round);
     this.#starter.idleSince = this.#bed.now;
     return round.observations;

@@ -1,0 +1,38 @@
+/**
+ * Lists the orders in which a job waits in its queue while another request comes. No application
+ * can prevent that: an order may be cancelled after its payment was requested, and before the job
+ * has charged it. The result may differ from every serial order of whole calls, and proves no bug.
+ */
+
+import type { Pair } from '../../../model/app-request.ts';
+import { type CallProfile, type CallRequest, profilesOfTrial } from '../../../model/data.ts';
+import { grouped } from '../../../model/grouped.ts';
+import type { SerialOrder } from './observation.ts';
+
+/** The first query of each worker's job, after those that have fetched it. */
+const startsOfJobs = ({ requests }: CallProfile): CallRequest[] => {
+  const work = requests.filter(({ worker, isQueue }) => worker && !isQueue);
+  return [...grouped(work, ({ worker }) => worker).values()].map(([first]) => first);
+};
+
+/** A poll of a table that requests change is itself a read of the data, so its job has begun. */
+const changesPolledRows = ({ requests }: CallProfile, { queues = [] }: CallProfile): boolean =>
+  requests.some(
+    ({ worker, shape, touches = [] }) =>
+      !worker && shape.startsWith('UPDATE') && touches.some((table) => queues.includes(table)),
+  );
+
+/** For each of these orders of two calls: the same, but the first job begins after the second call. */
+export const ordersWithLateJob = (
+  pair: Pair,
+  orders: readonly SerialOrder[],
+  profile: CallProfile,
+): SerialOrder[] =>
+  orders
+    .filter(({ calls }) => calls.length === 2)
+    .flatMap((order) => {
+      const heldSide = order.calls[0]?.side ?? 1;
+      const { held, rival } = profilesOfTrial(profile, { pair, heldSide });
+      if (changesPolledRows(rival, held)) return [];
+      return startsOfJobs(held).map((lateJob) => ({ ...order, lateJob }));
+    });
