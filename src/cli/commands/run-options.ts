@@ -143,7 +143,7 @@ export const addServiceOptions = (command: Command): Command =>
     )
     .option(
       '--grace <time>',
-      'the time from SIGTERM to SIGKILL, for work that outlasts it; default: 2s',
+      'the time from SIGTERM to SIGKILL, for work that outlasts it; default: 2s, or 10s in a test of the data',
     )
     .option(
       '--start-timeout <time>',
@@ -162,7 +162,7 @@ const addOwnServerOptions = (run: Command): void => {
   addRenamedOption(run, 'servers', {
     value: '<compose file>',
     description:
-      'your compose file; may be repeated. Each run starts a copy of the services that --env names: URL=http://{service}',
+      'your compose file; may be repeated. Without a program, its application is tested in its own containers. With one, each run starts the services that --env names: URL=http://{service}',
     parse: repeated,
   });
   addRenamedOption(run, 'nodes', {

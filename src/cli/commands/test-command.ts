@@ -17,7 +17,8 @@ import { type TestFlags, testOptions } from '../test-options.ts';
 const DESCRIPTION = `Ask every question of your lock, and try each fault at each of its requests.
 Exit code 0: no bugs found. 1 or 2: something to fix. 3: no full answer.
 
-  redlock-chaos test --on sentinel -- python worker.py`;
+  redlock-chaos test --on sentinel -- python worker.py
+  redlock-chaos test --stack compose.yaml --request 'POST /orders'`;
 
 /**
  * The options that `test --help` shows, with shorter texts. The other shared options work, but are
@@ -26,6 +27,8 @@ Exit code 0: no bugs found. 1 or 2: something to fix. 3: no full answer.
 const SHORT_HELP: Readonly<Record<string, string>> = {
   '--on': 'single (one Redis), sentinel, etcd, postgresql…',
   '--server': 'a server of your own, in place of --on',
+  '--stack': 'your compose file, whose services are tested',
+  '--process': "'worker=COMMAND', for each process of an application",
   '--lock': 'a module (./lock.mjs), in place of a program',
   '--env': 'a variable for your lock',
   '--setup': 'prepares the servers, such as a migration',
@@ -38,7 +41,7 @@ const SHORT_HELP: Readonly<Record<string, string>> = {
 
 const HELP_FOOTER = `
 \`run --help\` explains the others, such as --permits, --read-write, --leader,
---once-per, --ttl, --stack, --skip, --shard and --verbose.`;
+--once-per, --ttl, --service, --skip, --shard and --verbose.`;
 
 /**
  * Options that select or repeat single runs, or decide what passes. `test` does not have them, and

@@ -118,7 +118,13 @@ export class ServiceProcess implements AsyncDisposable {
     while (!(await accepts(port, '127.0.0.1')) && !(await accepts(port, '::1'))) {
       if (deadline.aborted) {
         // The instance's name is put in front of the message by the process that receives it.
-        const { sentence, choices } = lateStartError({ instance: 'it', port, limit, output });
+        const { sentence, choices } = lateStartError({
+          instance: 'it',
+          port,
+          inContainer: this.#options.containerDefaults && 'the port of its container',
+          limit,
+          output,
+        });
         throw new EndedError(sentence, false, choices);
       }
       await pause(LISTEN_INTERVAL, signal);

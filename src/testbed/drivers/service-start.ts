@@ -48,6 +48,8 @@ interface LateStart {
   readonly instance: string;
   /** The value of `{listen}`, if the test has waited for that port. */
   readonly port?: number | string | undefined;
+  /** Where that port leads if the instance is a container, such as `port 8000 of its container`. */
+  readonly inContainer?: string | undefined;
   /** What it has failed to do. Default: `listen on port N`, or else `finish starting`. */
   readonly goal?: string;
   readonly limit: Millis;
@@ -57,13 +59,16 @@ interface LateStart {
 
 /** The error for an instance that still runs, but did not get ready in time. */
 export const lateStartError = (start: LateStart): CrashError => {
-  const { instance, port, limit, output } = start;
+  const { instance, port, inContainer, limit, output } = start;
   const printed = endOfOutput(output);
-  const goal = start.goal ?? (port ? `listen on port ${port}` : 'finish starting');
-  const advice = 'If it needs longer, raise --start-timeout.';
+  const goal =
+    start.goal ?? (port ? `listen on ${inContainer ?? `port ${port}`}` : 'finish starting');
+  const aboutPort = inContainer
+    ? 'If it has another port, name that, as in --service web:8000. '
+    : 'It must listen on that port, which it gets as {listen}. ';
   return new CrashError(
     `${instance} did not ${goal} within ${duration(limit)}; ${lastLineInWords(printed)}`,
     lastLinesIn(printed),
-    port ? `It must listen on that port, which it gets as {listen}. ${advice}` : advice,
+    `${port ? aboutPort : ''}If it needs longer, raise --start-timeout.`,
   );
 };

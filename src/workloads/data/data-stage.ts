@@ -108,17 +108,28 @@ class Instances implements AsyncDisposable {
         hint: "Add one that enqueues a job, as in --request 'POST /orders'.",
       });
     }
-    // `learnLoop` starts one instance alone.
-    const learned = await (bed.isSelfDriven
-      ? learnLoop(bed, step)
-      : learnCalls(bed, await this.#start(), step, index));
+    const { learned, deaf } = await (bed.isSelfDriven
+      ? this.#learnLoop(step)
+      : this.#learnRequests(step, index));
     if (!learned) return undefined;
-    const profile: CallProfile = {
-      ...learned.profile,
-      ...workTraitsOf(bed.workCalls.all, learned.profile),
-      ...(await learnDeafRoles(bed)),
-    };
-    return { ...learned, profile };
+    const workTraits = workTraitsOf(bed.workCalls.all, learned.profile);
+    return { ...learned, profile: { ...learned.profile, ...workTraits, ...deaf } };
+  }
+
+  /** `learnLoop` starts one instance alone. It is never idle, so no signal is tried on it. */
+  async #learnLoop(step: string) {
+    const learned = await learnLoop(this.#bed, step);
+    return { learned, deaf: await learnDeafRoles(this.#bed, { mayEnd: false }) };
+  }
+
+  /** The instances are tried with SIGTERM first, so that those which then learn stay warm. */
+  async #learnRequests(step: string, index: number | undefined) {
+    const bed = this.#bed;
+    const caller = await this.#start();
+    const deaf = await learnDeafRoles(bed, { mayEnd: true });
+    const restarted = bed.instances.filter((instance) => bed.lifeOf(instance) > 0);
+    await Promise.all(restarted.map((instance) => caller.ready(instance)));
+    return { learned: await learnCalls(bed, caller, step, index), deaf };
   }
 
   async playerFor(

@@ -92,6 +92,7 @@ export const requestCaller = (bed: DataBed): Promise<Caller> =>
           throw lateStartError({
             instance: bed.nameOf(copy),
             port,
+            inContainer: testbed.containers?.of(copy)?.portInWords,
             limit,
             output: bed.outputOf(copy),
           });
