@@ -151,18 +151,23 @@ const placesToInterrupt = (fault: DataFault, calls: CallProfile): CallRequest[] 
 };
 
 /** @param job what became of the job after a kill at the first of these places */
-const usefulKillsAmong = (places: readonly CallRequest[], job: JobFate | undefined) => {
+const usefulPlacesAmong = (
+  places: readonly CallRequest[],
+  fault: DataFault,
+  job: JobFate | undefined,
+): readonly CallRequest[] => {
   if (!job || job.doneAfter !== undefined) return places;
-  // Further kills would only wait as long for a job that stays stored. And a queue that forgets a
-  // job in the middle of its work cannot do worse at its own commands.
-  return places.filter(({ isQueue }, index) => index === 0 || !(job.storedIn || isQueue));
+  // Further kills would only wait as long for a job that stays stored. And a queue that does not
+  // recover a job in the middle of its work cannot do worse at its own commands.
+  if (fault === 'kill' && job.storedIn) return places.slice(0, 1);
+  return places.filter(({ isQueue }, index) => index === 0 || !isQueue);
 };
 
 const aimsOfInterruption = (fault: DataFault, planning: FaultPlanning): Aim[] => {
   const { calls, service, worker, job, areRacesCutShort } = planning;
   const inOrder = placesToInterrupt(fault, ofRole(calls, worker));
   const places = ownWorkFirst(inOrder);
-  const useful = worker && fault === 'kill' ? usefulKillsAmong(places, job) : places;
+  const useful = usefulPlacesAmong(places, fault, job);
   const aims: Aim[] = useful.map((at) => ({ at }));
   // The kill at the next write comes after the answer of an API. If no write follows, the instance
   // is killed while that answer is held back.

@@ -148,7 +148,9 @@ export class PairSweep {
 
   /** Whether a lock other than the database's own keeps the two calls apart. */
   get showsLease(): boolean {
-    return this.profile.locks === true || this.soundRequests().some(isLeased);
+    // A held command of a queue keeps other jobs waiting without any lock.
+    const sound = this.soundRequests().filter(({ at }) => !at.isQueue);
+    return this.profile.locks === true || sound.some(isLeased);
   }
 
   /** The kill that times how soon the job of this worker is done again. */

@@ -9,20 +9,24 @@ const stored = (checksums: Record<string, string>, ...unreadServers: string[]) =
 });
 
 describe('the traces of a job', () => {
-  const before = stored({ rentals: 'a', jobs: 'a' });
-  const queues = ['billing', 'running:*', 'jobs'];
+  const before = stored({ rentals: 'a', jobs: 'a', heartbeats: 'a' });
+  const profile = profileOf([place('write', { touches: ['jobs'] })], {
+    queues: ['billing', 'running:*', 'jobs', 'heartbeats'],
+  });
 
-  it("are none if only the application's own data has changed", () => {
-    expect(tracesOfJob(before, stored({ rentals: 'b', jobs: 'a' }), queues)).toEqual([]);
+  it("are none if only the application's own data and the heartbeats have changed", () => {
+    expect(
+      tracesOfJob(before, stored({ rentals: 'b', jobs: 'a', heartbeats: 'b' }), profile),
+    ).toEqual([]);
   });
 
   it("include a changed job table, and a list with a worker's number in its name", () => {
     const now = stored({ jobs: 'b', 'running:17': 'a' });
-    expect(tracesOfJob(before, now, queues)).toEqual(['running:*', 'jobs']);
+    expect(tracesOfJob(before, now, profile)).toEqual(['running:*', 'jobs']);
   });
 
   it('may be on a server that the test cannot read', () => {
-    expect(tracesOfJob(before, stored({}, 'rabbit'), queues)).toEqual(['the server "rabbit"']);
+    expect(tracesOfJob(before, stored({}, 'rabbit'), profile)).toEqual(['the server "rabbit"']);
   });
 });
 

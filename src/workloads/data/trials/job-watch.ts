@@ -35,22 +35,28 @@ export class UnfinishedJobError extends Error {
 }
 
 /**
- * The queues whose content differs from that before the request. A server that the test cannot
- * read, such as RabbitMQ, may have the job too.
+ * The queues whose content differs from that before the request. A key that was there before, and
+ * that no usual call names, is taken for the workers' own, such as a list of their heartbeats. A
+ * server that the test cannot read, such as RabbitMQ, may have the job too.
  */
 export const tracesOfJob = (
   before: StoredParts,
   now: StoredParts,
-  queues: readonly string[],
-): string[] => [
-  ...[...now.checksums]
-    .filter(([name, checksum]) => before.checksums.get(name) !== checksum)
-    .map(([name]) => (queues.includes(name) ? name : keyFamilyOf({ keys: [name] })))
-    .filter((name) => queues.includes(name))
-    // A queue names the keys that matter most first, such as its list before its statistics.
-    .toSorted((one, other) => queues.indexOf(one) - queues.indexOf(other)),
-  ...now.unreadServers.map((server) => `the server "${server}"`),
-];
+  { queues = [], requests }: Pick<CallProfile, 'queues' | 'requests'>,
+): string[] => {
+  const usualNames = requests.flatMap(({ touches = [], isFirstOnly }) =>
+    isFirstOnly ? [] : touches,
+  );
+  const changed = [...now.checksums].flatMap(([part, checksum]) => {
+    const name = queues.includes(part) ? part : keyFamilyOf({ keys: [part] });
+    const earlier = before.checksums.get(part);
+    return earlier !== checksum && (earlier === undefined || usualNames.includes(name)) ? name : [];
+  });
+  return [
+    ...queues.filter((name) => changed.includes(name)),
+    ...now.unreadServers.map((server) => `the server "${server}"`),
+  ];
+};
 
 /**
  * The write with which a worker acknowledges its job: its last one to a queue, or else its last one
@@ -90,11 +96,11 @@ export const watchJob = async (bed: DataBed, job: WatchedJob, limit: Millis): Pr
   let fate: JobFate = {};
   const isDecided = async (): Promise<boolean> => {
     // The data is read first, so a job that ends meanwhile is not taken for a lost one.
-    const traces = tracesOfJob(before, await bed.stores.parts(), profile.queues ?? []);
+    const traces = tracesOfJob(before, await bed.stores.parts(), profile);
     const sent = call.requests().filter(({ by }) => bed.workerOf(by) === worker);
     const acknowledgement = acknowledgementIn(sent, profile, worker, unanswered);
     if (!acknowledgement) {
-      fate = traces.length > 0 ? { storedIn: [...new Set(traces)].slice(0, PLACES_NAMED) } : {};
+      fate = traces.length > 0 ? { storedIn: traces.slice(0, PLACES_NAMED) } : {};
       return traces.length === 0;
     }
     // Some workers acknowledge a job before they do it.

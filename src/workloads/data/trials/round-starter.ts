@@ -9,6 +9,7 @@
 import { withoutBackground } from '../../../history/background.ts';
 import { targetOf } from '../../../history/call-effects.ts';
 import { doesWorkOf, hasSucceeded, useOf } from '../../../history/call-requests.ts';
+import type { Exchange } from '../../../history/traffic.ts';
 import { ONLY_PAIR } from '../../../model/app-request.ts';
 import { type CallProfile, profilesIn, profilesOfTrial } from '../../../model/data.ts';
 import type { Nanos } from '../../../model/time.ts';
@@ -112,8 +113,11 @@ export class RoundStarter {
       bed.requestsOf(bed.instances, this.idleSince),
       this.#profile,
     );
+    // Idle workers take a lock now and then, as Celery's do to look for overdue jobs.
+    const isLockOfWorker = ({ by, shape }: Exchange): boolean =>
+      bed.workers.includes(by) && /^SET ?NX/.test(shape);
     const writes = requests.filter(
-      (request) => useOf(request) === 'write' && hasSucceeded(request),
+      (request) => useOf(request) === 'write' && hasSucceeded(request) && !isLockOfWorker(request),
     );
     this.idleSince = undefined;
     for (const write of writes) {
