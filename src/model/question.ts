@@ -3,8 +3,6 @@
  * their results by them, and asked-by.ts decides which question a test answers.
  */
 
-import { anInstanceOf } from './workers.ts';
-
 /** By their ids, which are stable, and in the order of a report. Each text follows "What if". */
 export const QUESTIONS = {
   'long-work': 'the work outlasts the lease',
@@ -30,6 +28,10 @@ export const QUESTIONS_WITHOUT_LOCK: Readonly<Record<QuestionId, string>> = {
   'holder-cut-off': 'an instance is cut off',
   deploy: 'a deploy stops an instance',
 };
+
+/** One instance of a role, as the subject of a sentence: `a worker`, or `an api instance`. */
+export const anInstanceOf = (role: string): string =>
+  `${/^[aeiou]/i.test(role) ? 'an' : 'a'} ${role}${/worker$/i.test(role) ? '' : ' instance'}`;
 
 /** The questions that each role of an application answers by itself, without their subject. */
 const QUESTIONS_OF_ROLE: Readonly<Partial<Record<QuestionId, (subject: string) => string>>> = {

@@ -27,7 +27,3 @@ export const instanceInWords = (roles: RoleNames, instance: string): string => {
   const role = roles.length > 1 && /^c\d+$/.test(instance) && roles[roleIndexOf(instance)];
   return role ? `${role}-${(positionOf(instance) % INSTANCES_PER_ROLE) + 1}` : instance;
 };
-
-/** One instance of a role, as the subject of a sentence: `a worker`, or `an api instance`. */
-export const anInstanceOf = (role: string): string =>
-  `${/^[aeiou]/i.test(role) ? 'an' : 'a'} ${role}${/worker$/i.test(role) ? '' : ' instance'}`;

@@ -7,10 +7,10 @@
 
 import { isSqlWork, useOf } from '../../history/call-requests.ts';
 import type { RunState } from '../../history/run-state.ts';
-import type { Change, Exchange } from '../../history/traffic.ts';
+import type { Exchange } from '../../history/traffic.ts';
 import { type CallProfile, interruptsCall } from '../../model/data.ts';
-import { BREACHES, type BreachName } from '../../model/failures.ts';
-import type { CallMistake } from './call-mistake.ts';
+import { BREACHES } from '../../model/failures.ts';
+import type { CallMistake, DataBreach, Diagnosis } from './call-mistake.ts';
 import { type ConflictEvidence, decidingRequests, hasUsualConflict } from './conflict.ts';
 import { bothCalls, type Interleaving, interleavingOf, nameOf, type Race } from './interleaving.ts';
 import { doubledJob, jobDiagnosisOf, missingJob, repeatedJob } from './job-mistakes.ts';
@@ -25,16 +25,7 @@ import {
   sharedConnection,
 } from './transaction-mistakes.ts';
 
-/** The name of a bug in the handling of data. `BREACHES` has the usual advice for each name. */
-export type DataBreach = Extract<BreachName, `data:${string}`>;
-
-export interface Diagnosis extends Partial<CallMistake> {
-  readonly name: DataBreach;
-  /** What the test did, as a sentence. */
-  readonly happened: string;
-  /** The expiry of the first call's lock, if that came while its request was held back. */
-  readonly expiry?: Change | undefined;
-}
+export type { DataBreach, Diagnosis };
 
 const TOKEN_FROM_DATA =
   " Count the tokens in the data's own database: a counter beside the lock can repeat after this fault.";

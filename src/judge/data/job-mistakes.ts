@@ -13,8 +13,7 @@ import { grouped } from '../../model/grouped.ts';
 import { list } from '../../model/phrases.ts';
 import { keyFamilyOf } from '../../model/trap.ts';
 import { workerOf } from '../../model/workers.ts';
-import type { CallMistake } from './call-mistake.ts';
-import type { Diagnosis } from './diagnosis.ts';
+import type { CallMistake, Diagnosis } from './call-mistake.ts';
 import { bothCalls, type Interleaving, nameOf, type Race } from './interleaving.ts';
 import { requestInWords } from './proof-lines.ts';
 

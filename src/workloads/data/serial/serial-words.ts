@@ -5,8 +5,8 @@
 
 import type { DataFault } from '../../../model/data.ts';
 import { list } from '../../../model/phrases.ts';
+import { anInstanceOf } from '../../../model/question.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
-import { anInstanceOf } from '../../../model/workers.ts';
 import type { ObservedCall } from './observation.ts';
 import { type Irregularity, THE_REPLIES } from './samples.ts';
 
