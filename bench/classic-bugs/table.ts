@@ -151,10 +151,9 @@ export const CELLS: readonly Cell[] = [
 export const answerIn = (report: string, exitCode: number, { expected }: Cell): Answer => {
   const { groups } = JSON.parse(report || '{}');
   const bugs: readonly { name?: string; causeUnknown?: boolean }[] = groups?.bugs ?? [];
-  return {
-    exitCode,
-    causes:
-      expected.causes &&
-      bugs.map(({ name, causeUnknown }) => (causeUnknown || !name ? 'cause unknown' : name)),
-  };
+  const names = bugs.map(({ name, causeUnknown }) =>
+    causeUnknown || !name ? 'cause unknown' : name,
+  );
+  // One bug may be reported with several proofs, such as a repeat after a crash and after a pause.
+  return { exitCode, causes: expected.causes && [...new Set(names)] };
 };

@@ -67,6 +67,18 @@ describe('the search for a repeat', () => {
     expect((await judged(TWICE, once)).repeat).toMatchObject({ effects: { length: 2 }, inTurn: 1 });
   });
 
+  it('plays each order once on fresh servers, and not again for the next trial', async () => {
+    const check = new RepeatCheck({}, CHARGES);
+    const played: string[] = [];
+    const play = async ({ calls }: SerialOrder) => {
+      played.push(calls.map(({ instance }) => instance).join());
+      return [once()];
+    };
+    await check.judge({ ...TWICE, isCold: true }, play);
+    expect(await check.judge({ ...TWICE, isCold: true }, play)).toBeDefined();
+    expect(played).toEqual(['c1,c2', 'c2,c1']);
+  });
+
   it('excuses one that chance gives in a later order', async () => {
     const { repeat } = await judged(TWICE, (_, played) => observationOf(played === 5 ? 2 : 1));
     expect(repeat).toBeUndefined();

@@ -8,6 +8,7 @@
  * counts their effects. It does that only if the trial has two effects of one route.
  */
 
+import { isDeepStrictEqual } from 'node:util';
 import type { Pair } from '../../../model/app-request.ts';
 import { type CallProfile, type DataFault, hasWorkEffects } from '../../../model/data.ts';
 import type { ServiceOptions } from '../../../model/service.ts';
@@ -48,7 +49,7 @@ export interface Repeat extends Surplus {
 
 interface Sample {
   readonly observation: Observation;
-  readonly idleFor: Millis;
+  readonly order: SerialOrder;
 }
 
 export class RepeatCheck {
@@ -85,17 +86,19 @@ export class RepeatCheck {
     samples: readonly Sample[],
   ): SerialOrder[] {
     const { fault, lasted, isCold } = trial;
-    const wanted = Math.max(orders.length, isCold ? 0 : LEAST_SAMPLES);
-    const plain = Array.from({ length: wanted }, (_, index) => orders[index % orders.length] ?? [])
-      .flat()
-      .slice(samples.filter(({ idleFor }) => idleFor === 0).length);
+    const countOf = (order: SerialOrder): number =>
+      samples.filter(({ order: played }) => isDeepStrictEqual(played, order)).length;
+    const rounds = isCold ? 1 : Math.ceil(LEAST_SAMPLES / orders.length);
+    const plain = Array.from({ length: rounds }, (_, round) =>
+      orders.filter((order) => countOf(order) <= round),
+    ).flat();
     // Whole seconds let similar trials share their samples.
     const idleFor = Math.min(1_000 * Math.ceil(lasted / 1_000), LONGEST_PAUSE);
     const needsPause =
       fault !== 'race' &&
       lasted >= SHORT_TRIAL &&
       trial.observation.calls.length > 1 &&
-      !samples.some((sample) => sample.idleFor >= idleFor);
+      !samples.some(({ order }) => (order.idleFor ?? 0) >= idleFor);
     return [
       ...plain,
       ...(needsPause ? orders.slice(0, 1).map((order) => ({ ...order, idleFor })) : []),
@@ -130,7 +133,7 @@ export class RepeatCheck {
     for (const order of this.#ordersToPlay(trial, orders, samples)) {
       if (samples.length > 0 && !surplusIn(workCalls, callsInTurn())) return undefined;
       const last = (await play(order)).at(-1);
-      if (last) samples.push({ observation: last, idleFor: order.idleFor ?? 0 });
+      if (last) samples.push({ observation: last, order });
     }
     const surplus = surplusIn(workCalls, callsInTurn());
     if (!surplus) return undefined;

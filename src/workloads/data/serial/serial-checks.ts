@@ -3,8 +3,10 @@
  * in every run. Runs can share a check only if their trials begin with the same data.
  */
 
+import type { CallProfile } from '../../../model/data.ts';
 import type { ServiceOptions } from '../../../model/service.ts';
 import type { Observation, SerialOrder } from './observation.ts';
+import { RepeatCheck } from './repeat-check.ts';
 import { SerialCheck } from './serial-check.ts';
 
 /** Starts new servers and instances, and plays an order on them. */
@@ -18,10 +20,17 @@ export class SerialChecks {
   readonly playOnFreshServers: PlayOnFreshServers;
   readonly #options: ServiceOptions;
   readonly #checks = new Map<string | undefined, SerialCheck>();
+  #repeatCheck: RepeatCheck | undefined;
 
   constructor(options: ServiceOptions, playOnFreshServers: PlayOnFreshServers) {
     this.#options = options;
     this.playOnFreshServers = playOnFreshServers;
+  }
+
+  /** The search for repeated calls that all runs share whose data cannot be restored. */
+  repeatCheckOnFreshServers(profile: CallProfile): RepeatCheck {
+    this.#repeatCheck ??= new RepeatCheck(this.#options, profile);
+    return this.#repeatCheck;
   }
 
   /**

@@ -100,7 +100,10 @@ export class TrialPlayer {
     this.#nemesis = nemesis;
     this.#starter = new RoundStarter(bed, calls, learned, nemesis);
     this.#serialChecks = serialChecks;
-    this.#repeatCheck = new RepeatCheck(bed.options, learned.profile);
+    this.#repeatCheck =
+      this.#starter.isCold && serialChecks
+        ? serialChecks.repeatCheckOnFreshServers(learned.profile)
+        : new RepeatCheck(bed.options, learned.profile);
   }
 
   /** Plays a serial order on this run's servers. */
