@@ -27,6 +27,8 @@ interface SetupContext {
   /** The file that gets its output. */
   readonly log: string;
   readonly limit: Millis;
+  /** What to try if it fails, in place of the usual advice. */
+  readonly hint: string | undefined;
   /** Shows the wait to the user. */
   readonly doing: ((text: string) => void) | undefined;
   readonly signal: AbortSignal;
@@ -40,7 +42,7 @@ interface SetupContext {
 const runCommand = async (
   script: string,
   shell: Shell,
-  { log, limit, doing, signal }: SetupContext,
+  { log, limit, hint, doing, signal }: SetupContext,
 ): Promise<void> => {
   const stop = new AbortController();
   let output = '';
@@ -63,7 +65,7 @@ const runCommand = async (
     stop.abort();
     appendFileSync(log, output);
   });
-  if (codeOrSignal !== 0) throw setupFailure(codeOrSignal, output);
+  if (codeOrSignal !== 0) throw setupFailure(codeOrSignal, output, hint);
 };
 
 /**

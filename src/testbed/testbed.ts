@@ -91,19 +91,22 @@ const setUp = async (
   if (!resources || program?.source.setup === undefined) return;
   const { source } = program;
   doing?.('waiting for the end of --setup');
+  const { script, hint } = containers
+    ? setupInService(program.source.setup, source)
+    : { script: program.source.setup, hint: undefined };
   const context = {
     cluster,
     servers: cluster.serversFor(contenders[0] ?? ''),
     copy: await resources.create('setup'),
     log: join(logs, 'setup.log'),
     limit: setupLimitOf(source),
+    hint,
     doing,
     signal,
     // With an invariant or the serial check, the test needs only the data that `--setup` leaves. A
     // dump from an earlier run may then replace the command.
     dump: checksData(serviceOptionsOf(source)) ? pool?.setupDump : undefined,
   };
-  const script = containers ? setupInService(program.source.setup, source) : program.source.setup;
   const environment = { ...program.environment, ...containers?.commandVariables() };
   const setup = setupOf(script, { ...program, environment }, context);
   await setup.run();

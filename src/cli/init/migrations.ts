@@ -120,15 +120,15 @@ export interface ComposeCall {
 }
 
 /**
- * The migration that the team has written down for this service, in a line such as
- * `docker compose run --rm web ./shop migrate`. `files` are those in its container.
+ * The commands that the team has written down for this service, in lines such as
+ * `docker compose run --rm web ./shop migrate`. Those that destroy data are left out.
  */
-export const documentedMigration = (
-  text: string,
-  service: string,
-  files: ProjectFiles,
-): ComposeCall | undefined =>
+export const documentedCalls = (text: string, service: string): ComposeCall[] =>
   [...text.matchAll(COMPOSE_CALL)]
     .filter(([, , name]) => name === service)
     .map(([, verb = '', , command = '']) => ({ verb, command: command.trim() }))
-    .find(({ command }) => migrates(command, files) && !UNDOES.test(command));
+    .filter(({ command }) => !UNDOES.test(command));
+
+/** Whether this command adds example rows. Making a seed file does not. */
+export const seeds = (command: string): boolean =>
+  /\b(seed|loaddata|fixtures:load)\b/.test(command) && !/\b(make|create|generate)\b/.test(command);

@@ -46,6 +46,22 @@ it.each<[string, Files]>([
       Dockerfile: `${DOCKERFILE}ENTRYPOINT ["./run"]`,
     },
   ],
+  [
+    'python manage.py migrate && python manage.py loaddata demo',
+    {
+      'manage.py': MANAGE_PY,
+      'README.md': 'docker compose exec web python manage.py loaddata demo',
+    },
+  ],
+  [
+    'docker compose run --rm web migrate && docker compose run --rm web seed',
+    {
+      'README.md': ['seed:make cars', 'seed', 'migrate']
+        .map((word) => `docker compose run web ${word}`)
+        .join('\n'),
+      Dockerfile: `${DOCKERFILE}ENTRYPOINT ["/shop"]`,
+    },
+  ],
 ])('finds the setup `%s`', (setup, files) => {
   expect(setupFor(files)).toBe(setup);
 });
@@ -77,6 +93,20 @@ it('follows npm to the script that migrates', () => {
 it('adds no setup if a service migrates', () => {
   const tables = { ...web, command: ['node', 'migrate.js'] };
   expect(setupFor({ 'migrate.js': '' }, { tables })).toBe('tables prepares the database.');
+});
+
+it('adds only the rows if a service migrates', () => {
+  const tables = { ...web, command: ['node', 'migrate.js'] };
+  const files = { 'migrate.js': '', 'README.md': '`docker compose run web npm run seed`' };
+  expect(setupFor(files, { tables })).toBe('npm run seed');
+});
+
+it('adds no rows to tables that exist only after the start', () => {
+  const files = {
+    ...withEntrypoint('python manage.py migrate'),
+    Makefile: 'docker compose run web seed',
+  };
+  expect(setupFor(files)).toMatch(/^web seems to create/);
 });
 
 it('says so if it finds no migration', () => {

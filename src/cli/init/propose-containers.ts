@@ -1,7 +1,7 @@
 /**
  * Proposes a configuration for an application that runs from a compose file. The services are
  * chosen as `test --stack` would choose them. This file adds what the compose file usually lacks,
- * which is the command that creates the tables.
+ * which is the command that creates the tables and their rows.
  */
 import { list } from '../../model/phrases.ts';
 import { MOST_ROLES } from '../../model/roles.ts';
@@ -10,9 +10,16 @@ import { chooseApplicationStack } from '../../servers/runtime/stack/application-
 import type { Project } from '../../servers/runtime/stack/project.ts';
 import { programOf } from '../../servers/runtime/stack/service-program.ts';
 import { type Stack, stackInWords } from '../../servers/runtime/stack/stack.ts';
-import { documentedMigration, migrates, migrationIn, springMigrates } from './migrations.ts';
+import {
+  type ComposeCall,
+  documentedCalls,
+  migrates,
+  migrationIn,
+  seeds,
+  springMigrates,
+} from './migrations.ts';
 import { filesInContainer, filesInFolder } from './project-files.ts';
-import { NO_MIGRATION, NO_SQL, type Proposal, UNKNOWN_SETUP } from './proposal.ts';
+import { NO_MIGRATION, NO_SQL, type Proposal, type Setting, UNKNOWN_SETUP } from './proposal.ts';
 
 /** The official images of PostgreSQL and MySQL run the scripts in this folder on a new database. */
 const INIT_FOLDER = '/docker-entrypoint-initdb.d';
@@ -22,23 +29,28 @@ const NOTES = /^(Makefile|justfile|(readme|contributing|develop\w*)\.(md|rst))$/
 const sqlServersOf = ({ servers }: Stack): string[] =>
   servers.filter(({ product }) => product && product !== 'redis').map(({ name }) => name);
 
-/** Says which service creates the tables by itself, if one does. */
-const builtInMigration = (stack: Stack): string | undefined => {
-  const { project, application, setups } = stack;
-  const runsMigration = (name: string): boolean =>
-    migrates(programOf(project, name).command, filesInContainer(project, name));
+const runsMigration = (project: Project, name: string): boolean =>
+  migrates(programOf(project, name).command, filesInContainer(project, name));
+
+/** Says which one-off service creates the tables, if one does. */
+const migratingSetup = (stack: Stack): string | undefined => {
+  const { project, setups } = stack;
   const usesDatabase = (name: string): boolean =>
     servicesUsedBy(project, name).some((used) => sqlServersOf(stack).includes(used));
   const setup = setups.find(
     (name) =>
-      runsMigration(name) ||
+      runsMigration(project, name) ||
       /migrat|flyway|liquibase/.test(`${name} ${programOf(project, name).image}`) ||
       (usesDatabase(name) && !/seed|fixtures/.test(name)),
   );
-  if (setup !== undefined) return `${setup} prepares the database.`;
+  return setup && `${setup} prepares the database.`;
+};
+
+/** Says which service of the application creates the tables when it starts, if one does. */
+const migratingRole = ({ project, application }: Stack): string | undefined => {
   const role = application.find(
     ({ name }) =>
-      runsMigration(name) ||
+      runsMigration(project, name) ||
       springMigrates(filesInContainer(project, name), project.services[name]?.environment),
   );
   return role && `${role.name} seems to create its tables when it starts.`;
@@ -57,42 +69,70 @@ const initScripts = (stack: Stack): string | undefined => {
   return server && `The scripts that ${server} runs at its first start create the tables.`;
 };
 
-/** The command that creates the tables, in a container of the first role. */
-const migrationOf = ({ project, application }: Stack): string | undefined => {
+/** The command that creates the tables by the conventions of the first role's framework. */
+const usualMigration = ({ project, application }: Stack): ComposeCall | undefined => {
   const roles = application.map(({ name }) => name);
   const commands = roles.map((name) => programOf(project, name).command).join('\n');
-  const python = {
+  const command = migrationIn(filesInContainer(project, roles[0] ?? ''), {
     prefix: /\b(uv|poetry|pipenv|pdm) run /.exec(commands)?.[0] ?? '',
     program: /\bpython3\b/.test(commands) ? 'python3' : 'python',
-  };
-  const [first = ''] = roles;
-  const files = filesInContainer(project, first);
-  const here = filesInFolder('.');
-  const notes = [...project.files, ...here.list(0).filter((path) => NOTES.test(path))];
-  const documented = documentedMigration(notes.map(here.read).join('\n'), first, files);
-  if (documented === undefined) return migrationIn(files, python);
-  // The command may be a word that only the entrypoint understands.
-  const needsEntrypoint = documented.verb === 'run' && programOf(project, first).hasEntrypoint;
-  return `${needsEntrypoint ? `docker compose run --rm ${first} ` : ''}${documented.command}`;
+  });
+  return command === undefined ? undefined : { verb: 'exec', command };
+};
+
+/** A command may be a word that only the service's entrypoint understands. */
+const scriptOf = (calls: readonly ComposeCall[], project: Project, service: string): string => {
+  const needsEntrypoint =
+    calls.some(({ verb }) => verb === 'run') && programOf(project, service).hasEntrypoint;
+  const prefixOf = (verb: string): string =>
+    needsEntrypoint ? `docker compose ${verb === 'run' ? 'run --rm' : verb} ${service} ` : '';
+  return calls.map(({ verb, command }) => prefixOf(verb) + command).join(' && ');
+};
+
+/** The tables do not exist yet during `setup`, so the rows must come later. */
+const PREPARATION: Setting = {
+  key: 'prepare',
+  value: 'curl -fsS -X POST http://127.0.0.1:{listen}/products',
+  comment: 'Adds the rows that requests need, before each trial.',
+  isExample: true,
 };
 
 const proposeSetup = (stack: Stack): Omit<Proposal, 'todo'> => {
   if (sqlServersOf(stack).length === 0) return { findings: [], settings: [] };
-  const place = `It runs in a container of ${stack.application[0]?.name}.`;
-  const builtIn = builtInMigration(stack) ?? initScripts(stack);
-  const value = builtIn === undefined ? migrationOf(stack) : undefined;
-  if (value !== undefined) {
-    const comment = `Creates the tables in the empty database. ${place}\nAdd the rows that your requests need.`;
-    return {
-      findings: [`Found no service that creates the tables, so the setup is \`${value}\`.`],
-      settings: [{ key: 'setup', value, comment }],
-    };
+  const { project, application } = stack;
+  const first = application[0]?.name ?? '';
+  const atStart = migratingSetup(stack) === undefined ? migratingRole(stack) : undefined;
+  if (atStart !== undefined) return { findings: [atStart], settings: [PREPARATION] };
+
+  const here = filesInFolder('.');
+  const notes = [...project.files, ...here.list(0).filter((path) => NOTES.test(path))];
+  const documented = documentedCalls(notes.map(here.read).join('\n'), first);
+  const files = filesInContainer(project, first);
+  const builtIn = migratingSetup(stack) ?? initScripts(stack);
+  const migration = builtIn
+    ? undefined
+    : (documented.find(({ command }) => migrates(command, files)) ?? usualMigration(stack));
+  const place = `Write it as you would after \`docker compose run ${first}\`.`;
+  if (builtIn === undefined && migration === undefined) {
+    const comment = `${UNKNOWN_SETUP.comment}\n${place}`;
+    return { findings: [NO_MIGRATION], settings: [{ ...UNKNOWN_SETUP, comment }] };
   }
-  const seed = { ...UNKNOWN_SETUP, value: './seed', comment: 'Adds the rows that requests need.' };
-  const example = builtIn === undefined ? UNKNOWN_SETUP : seed;
+
+  const seed = documented.find((call) => call !== migration && seeds(call.command));
+  const calls = [migration, seed].filter((call) => call !== undefined);
+  const task = migration
+    ? 'Creates the tables in the empty database, and should add the rows that your requests need.'
+    : 'Adds the rows that your requests need.';
+  const value = scriptOf(calls, project, first) || 'seed';
   return {
-    findings: [builtIn ?? NO_MIGRATION],
-    settings: [{ ...example, comment: `${example.comment}\n${place}` }],
+    findings: [
+      builtIn ??
+        `Found no service that creates the tables, so the setup runs \`${migration?.command}\`.`,
+      ...(seed ? [`The setup adds your example rows with \`${seed.command}\`.`] : []),
+    ],
+    settings: [
+      { key: 'setup', value, comment: `${task}\n${place}`, isExample: calls.length === 0 },
+    ],
   };
 };
 

@@ -39,5 +39,5 @@ it.each([
   ['docker compose exec db psql < seed.sql', 'docker compose exec db psql < seed.sql'],
 ])('runs the setup %j as %j', (setup, script) => {
   const roles = [{ name: 'web' }, { name: 'worker' }];
-  expect(setupInService(setup, { kind: 'program', command: ['web'], roles })).toBe(script);
+  expect(setupInService(setup, { kind: 'program', command: ['web'], roles }).script).toBe(script);
 });

@@ -29,11 +29,23 @@ const NEEDS_SHELL = /[;&|<>$`(*\n]|^\s*\w+=/;
 /**
  * A setup needs the application's runtime, so it runs in the first service unless it says where to
  * run. An image may have no shell, so a simple command gets none.
+ * @returns the script for this machine, and the advice for a failure if that differs from the user's
  */
-export const setupInService = (script: string, source: Source): string => {
-  if (CALLS_COMPOSE.test(script)) return script;
-  const command = NEEDS_SHELL.test(script.trim()) ? shellWords(['sh', '-c', script]) : script;
-  return `docker compose run ${rolesOf(source)[0]?.name} ${command.trim()}`;
+export const setupInService = (
+  setup: string,
+  source: Source,
+): { script: string; hint: string | undefined } => {
+  if (CALLS_COMPOSE.test(setup)) return { script: setup, hint: undefined };
+  const run = `docker compose run ${rolesOf(source)[0]?.name}`;
+  const needsShell = NEEDS_SHELL.test(setup.trim());
+  const command = needsShell ? shellWords(['sh', '-c', setup]) : setup;
+  const advice = needsShell
+    ? `If that takes no \`sh -c\`, put \`${run}\` before each command`
+    : 'If that is your program, give only its arguments';
+  return {
+    script: `${run} ${command.trim()}`,
+    hint: `It ran as after \`${run}\`, through the image's entry point. ${advice}.`,
+  };
 };
 
 /** What an instance would get if it were a process. */

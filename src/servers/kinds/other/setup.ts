@@ -34,6 +34,7 @@ const TRACE_LINE = /^\s*$|^\s+\S|^[}\]]$|^Node\.js v/;
 export const setupFailure = (
   end: string | number | undefined,
   output: string,
+  hint = 'It must end with code 0 once the servers are prepared.',
 ): InfrastructureError => {
   const lines = output.trimEnd().split('\n');
   const line = (lines.findLast((candidate) => !TRACE_LINE.test(candidate)) ?? lines.at(-1))
@@ -42,9 +43,7 @@ export const setupFailure = (
   const how = end ? ` with ${String(end).startsWith('SIG') ? '' : 'code '}${end}` : '';
   return new InfrastructureError(
     `--setup failed${how}; ${line ? `its last line: ${line}` : 'it printed nothing'}`,
-    {
-      hint: 'It must end with code 0 once the servers are prepared.',
-    },
+    { hint },
   );
 };
 
