@@ -32,6 +32,13 @@ it('tries plain calls and commits first, then writes, and then reads from the la
   expect(leftOut).toBe(0);
 });
 
+it("races a request's own commit before that of its job", () => {
+  const calls = profileOf(['commit', place('commit', { worker: 'worker' })]);
+  const expected = ['race-at-1-commit', 'race-at-2-commit-in-worker'];
+  expect(namesOf(planRaces(calls).first).slice(0, 2)).toEqual(expected);
+  expect(namesOf(planRacesWith(calls, calls, 2).first)).toEqual(expected);
+});
+
 it('holds nothing back after the last write', () => {
   const withLaterReads = racesOf(profileOf(['read', 'command', 'read', 'lock']));
   expect(withLaterReads).toEqual(racesOf(profileOf(['read', 'command'])));

@@ -88,6 +88,10 @@ const placesUpToLastWrite = (calls: CallProfile): CallRequest[] =>
     return lastWrite === -1 ? usual : usual.slice(0, lastWrite + 1);
   });
 
+/** A race in the request itself is quicker to play, since it need not wait for a job to begin. */
+const webFirst = (places: readonly CallRequest[]): CallRequest[] =>
+  places.toSorted((one, other) => Number(!!one.worker) - Number(!!other.worker));
+
 /** The test chooses the instance that gets a request, but not the one that gets a job. */
 const inWeb = (places: readonly CallRequest[]): CallRequest[] =>
   places.filter(({ worker }) => worker === undefined);
@@ -104,7 +108,10 @@ export const planRaces = (calls: CallProfile, requestCount = 1): RacePlan => {
   const essential = lockedPlacesIn(calls);
   const raceAt = racesOf(calls, essential);
 
-  const commits = [...withRole('commit').toReversed(), ...withRole('statement').toReversed()];
+  const commits = webFirst([
+    ...withRole('commit').toReversed(),
+    ...withRole('statement').toReversed(),
+  ]);
   // A view or a trigger can hide that a read depends on the call's writes. It matters most right
   // after a commit, so a read there gets a race in any case.
   const effects = effectsIn(places);
@@ -146,7 +153,7 @@ export const planRacesWith = (held: CallProfile, rival: CallProfile, heldSide: S
   const raceAt = racesOf(held, essential);
   const others = places.slice(1).filter((at) => !effects.includes(at) && isShared(at));
   const all = [
-    ...effects.toReversed().map(raceAt),
+    ...webFirst(effects.toReversed()).map(raceAt),
     ...others.filter(({ writes, role }) => writes || role === 'lock').map(raceAt),
     ...effects
       .filter((at) => at.role === 'statement' && isShared(at))
