@@ -27,6 +27,14 @@ const MISTAKES: Readonly<Record<string, Mistake>> = {
       ['UPDATE hotels', 'the conflicting write'],
     ],
   },
+  'race-before-locked-jobs': {
+    title: 'POST /v1/orders/1/cancel races with itself',
+    advice: 'Read it with SELECT … FOR UPDATE',
+    marks: [
+      ['SELECT id, email, sku, quantity, status FROM orders', "does not see api-1's write"],
+      ['UPDATE orders', 'the conflicting write'],
+    ],
+  },
   'check-then-insert': {
     title: RACE,
     advice: 'Add a unique index',

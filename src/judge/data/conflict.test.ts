@@ -63,6 +63,38 @@ it.each<[string, Interleaving]>([
   expect([marked(calls), hasUsualConflict(calls)]).toEqual([undefined, false]);
 });
 
+it('finds no conflict on rows that were locked from their read to their write', () => {
+  const claim = sql('SELECT jobs', { text: 'SELECT id FROM jobs FOR UPDATE SKIP LOCKED' });
+  const calls = overtaken([claim], [inTransaction('UPDATE jobs'), commit()]);
+  expect([marked(calls), hasUsualConflict(calls)]).toEqual([undefined, false]);
+});
+
+describe('of a conflict in the requests and another in their jobs', () => {
+  const by = (instance: string, ...sent: Sent[]): Sent[] =>
+    sent.map((request) => ({ ...request, by: instance, connection: Number(instance[1]) }));
+  const readOrder = sql('SELECT orders');
+  const writeOrder = sql('UPDATE orders');
+  const requests = recorded(
+    ...[readOrder, ...by('c2', readOrder, writeOrder), writeOrder],
+    ...[...by('c3', READ), ...by('c4', READ, WRITE), ...by('c3', WRITE)],
+  );
+  const calls: Interleaving = {
+    ...interleaving(),
+    first: requests.filter((request) => ['c1', 'c3'].includes(request.by)),
+    rival: requests.filter((request) => ['c2', 'c4'].includes(request.by)),
+    roles: ['web', 'worker'],
+  };
+
+  it('the first is named if a second request gets no job in turn', () => {
+    expect(marked(calls, 'stock', [readOrder])?.[1]).toBe('c1 UPDATE orders');
+  });
+
+  it('the second is named if it gets one, and the evidence points there', () => {
+    const inTurn = [readOrder, writeOrder, ...by('c3', READ, WRITE)];
+    expect(marked(calls, 'stock', inTurn)?.[1]).toBe('c3 UPDATE stock');
+  });
+});
+
 describe('of two conflicts', () => {
   const reads = [sql('SELECT sessions'), sql('SELECT orders')];
   const touchSession = sql('UPDATE sessions');

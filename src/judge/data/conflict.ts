@@ -20,6 +20,7 @@ import {
 } from '../../history/call-effects.ts';
 import { hasSucceeded, isSqlWork, useOf } from '../../history/call-requests.ts';
 import type { Exchange } from '../../history/traffic.ts';
+import { workerOf } from '../../model/workers.ts';
 import type { CallMistake } from './call-mistake.ts';
 import { type Interleaving, isUsual, nameOf } from './interleaving.ts';
 
@@ -33,6 +34,7 @@ export interface ConflictEvidence {
 }
 
 const AGGREGATE = /\b(?:count|sum|exists|max) ?\(/i;
+const LOCKS_ROWS = /\bfor (?:no key )?update\b/i;
 
 interface Conflict {
   readonly target: string | undefined;
@@ -51,6 +53,17 @@ const preferring = <Item>(
   fits: (item: Item) => boolean,
 ): readonly Item[] => (items.some(fits) ? items.filter(fits) : items);
 
+/**
+ * Whether the rows of a read stayed locked until a write that changes them. Another call that wrote
+ * the table meanwhile has then written other rows, as two workers do with `SKIP LOCKED`.
+ */
+const guards = (read: Exchange, write: Exchange): boolean =>
+  LOCKS_ROWS.test(read.text) &&
+  !write.shape.startsWith('INSERT') &&
+  write.reply?.deferred === true &&
+  read.connection === write.connection &&
+  read.segment === write.segment;
+
 const conflictsOf = (call: readonly Exchange[], otherCall: readonly Exchange[]): Conflict[] => {
   const otherWrites = lastingWrites(otherCall);
   const writes = lastingWrites(call).filter((write) => !writesCache(write, call));
@@ -61,7 +74,8 @@ const conflictsOf = (call: readonly Exchange[], otherCall: readonly Exchange[]):
         useOf(read) === 'read' &&
         read.node === write.node &&
         touches(read, target) &&
-        read.line < write.line,
+        read.line < write.line &&
+        !guards(read, write),
     );
     const conflicts = otherWrites
       .filter((otherWrite) => target !== undefined && targetOf(otherWrite) === target)
@@ -85,7 +99,7 @@ export const hasUsualConflict = (calls: Interleaving): boolean =>
   );
 
 const decisiveConflict = (
-  { first, rival }: Interleaving,
+  { first, rival, roles = [] }: Interleaving,
   { invariant, inTurn }: ConflictEvidence,
 ): Conflict | undefined => {
   const words = invariant.toLowerCase().split(/[^\w:.-]+|\./);
@@ -94,7 +108,13 @@ const decisiveConflict = (
   const writesInTurn = lastingWrites(inTurn);
   const isLeftOutInTurn = ({ write }: Conflict): boolean =>
     inTurn.length > 0 && !writesInTurn.some(({ shape }) => shape === write.shape);
-  const all = [...conflictsOf(first, rival), ...conflictsOf(rival, first)];
+  // If a second call has no job in turn, then its request has gone wrong before any job began.
+  const isInJob = ({ by }: Exchange): boolean => workerOf(roles, by) !== undefined;
+  const hasJobInTurn = inTurn.length === 0 || writesInTurn.some(isInJob);
+  const all = preferring(
+    [...conflictsOf(first, rival), ...conflictsOf(rival, first)],
+    ({ write }) => hasJobInTurn || !isInJob(write),
+  );
   const candidates = preferring(all, isNamed);
   // From its first missing write on, a second call takes another path, so that write decides.
   const leftOut = candidates.find(isLeftOutInTurn);
@@ -140,7 +160,7 @@ const adviceOn = (write: Exchange, read: Exchange): string | undefined => {
   if (AGGREGATE.test(read.text)) {
     return 'Both calls counted or summed rows before either had written, and such a query cannot lock its result. First lock a row that both calls need, such as the parent row, or add a constraint.';
   }
-  return /\bfor update\b/i.test(read.text)
+  return LOCKS_ROWS.test(read.text)
     ? 'The read locks its rows, but that lock had ended before the write. Make both in one transaction.'
     : 'Both calls read the row before either had changed it. Read it with SELECT … FOR UPDATE in the same transaction as the write. Or let the write depend on the value that was read, and check that it has changed a row.';
 };
