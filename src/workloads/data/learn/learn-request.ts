@@ -12,7 +12,6 @@
 import { isPollWithWork, withoutBackground } from '../../../history/background.ts';
 import { lastingWrites } from '../../../history/call-effects.ts';
 import { signatureOf } from '../../../history/call-requests.ts';
-import type { CallRequest } from '../../../model/data.ts';
 import { startLimitOf } from '../../../model/service.ts';
 import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import { RIVAL, VICTIM } from '../../../model/trial.ts';
@@ -29,7 +28,7 @@ import { refuseIfOnlyRequest } from './check-effects.ts';
 import { learnRestore, NoRestoreError, type WarmCalls } from './learn-restore.ts';
 import { learnRhythm, longestGap } from './learn-rhythm.ts';
 import type { LearnedRequest, Learning } from './learning.ts';
-import { beginOf, profileOfCall, requestsOfEveryCall } from './places.ts';
+import { beginOf, firstOnlyPlaces, profileOfCall, requestsOfEveryCall } from './places.ts';
 
 /** The instances that make the first calls on fresh data. The invariants are checked after each. */
 export const FIRST_CALLERS = [VICTIM, RIVAL, VICTIM] as const;
@@ -58,20 +57,6 @@ const timesOf = ({ from, returnedAt, requests }: FinishedCall, rhythm: Rhythm) =
   };
 };
 
-/** The places in the very first call at which it makes writes that later calls leave out. */
-const firstOnlyPlaces = (
-  first: FinishedCall,
-  warm: WarmCalls,
-  rhythm: Rhythm,
-  roles: RoleNames,
-): CallRequest[] =>
-  profileOfCall(first.requests, rhythm, roles)
-    .requests.filter(
-      ({ writes, shape, worker }) =>
-        writes && !worker && warm.firstOnly.some((write) => write.shape === shape),
-    )
-    .map((place) => ({ ...place, isFirstOnly: true }));
-
 const profileOfWarmCalls = (
   first: FinishedCall,
   warm: WarmCalls,
@@ -95,7 +80,10 @@ const profileOfWarmCalls = (
     ...usual,
     ...timesOf(latest, warmRhythm),
     ...(earlier.begin && beginOf(latest, rhythm)),
-    requests: [...usual.requests, ...firstOnlyPlaces(first, warm, rhythm, roles)],
+    requests: [
+      ...usual.requests,
+      ...firstOnlyPlaces(first.requests, warm.firstOnly, rhythm, roles),
+    ],
     second: warm.second.requests.map(signatureOf),
     restores: true,
     ...(warm.remembered.length > 0 && { remembered: warm.remembered }),

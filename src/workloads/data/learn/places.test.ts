@@ -14,7 +14,7 @@ import {
 } from '../../../history/exchanges.fixture.ts';
 import type { FinishedCall } from '../calls/calls.ts';
 import { noReply } from '../clients/reply.ts';
-import { profileOfCall, requestsOfEveryCall } from './places.ts';
+import { firstOnlyPlaces, profileOfCall, requestsOfEveryCall } from './places.ts';
 
 const READ = sql('SELECT stock');
 const WRITE = inTransaction('UPDATE stock');
@@ -124,4 +124,15 @@ describe('the requests of every call', () => {
       'COMMIT',
     ]);
   });
+});
+
+it.each<[string, Sent[], string[]]>([
+  ['declares a queue', [redis('SADD', 'queues')], []],
+  ['checks a set first', [redis('SISMEMBER', 'seeded'), redis('SADD', 'seeded')], ['SADD']],
+  ['adds to a set and seeds', [redis('SADD', 'seeded'), redis('SET', 'stock')], ['SADD', 'SET']],
+])('finds the places to race in a first call that %s', (_, sent, shapes) => {
+  const requests = recorded(...sent, redis('LPUSH', 'jobs'));
+  const firstOnly = requests.filter(({ shape }) => ['SADD', 'SET'].includes(shape));
+  const places = firstOnlyPlaces(requests, firstOnly, { background: [] });
+  expect(places.map(({ shape }) => shape)).toEqual(shapes);
 });

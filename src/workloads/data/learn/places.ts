@@ -163,6 +163,32 @@ export const profileOfCall = (
   };
 };
 
+/**
+ * The places in an instance's very first call at which it makes `firstOnly`, the writes that later
+ * calls leave out. A race there needs fresh servers for each of its orders, which is slow. So there
+ * are none if those writes only add to sets that the call has not read, as when a client declares
+ * its queue. Such additions have the same result in any order.
+ */
+export const firstOnlyPlaces = (
+  requests: readonly Exchange[],
+  firstOnly: readonly Exchange[],
+  background: Background,
+  roles: RoleNames = [],
+): CallRequest[] => {
+  const wasRead = (write: Exchange): boolean =>
+    requests.some(
+      (read) => read.line < write.line && useOf(read) === 'read' && touches(read, targetOf(write)),
+    );
+  const ofWeb = firstOnly.filter(({ by }) => !workerOf(roles, by));
+  if (ofWeb.every((write) => write.shape === 'SADD' && !wasRead(write))) return [];
+  return profileOfCall(requests, background, roles)
+    .requests.filter(
+      ({ writes, shape, worker }) =>
+        writes && !worker && ofWeb.some((write) => write.shape === shape),
+    )
+    .map((place) => ({ ...place, isFirstOnly: true }));
+};
+
 /** The place at which the call begins its first transaction. Background work may begin one too. */
 export const beginOf = (
   { begin }: FinishedCall,
