@@ -157,7 +157,7 @@ describe.skipIf(missing)(
       using command = startCommand();
       const { stdout, stderr } = await command.finished;
       expect(stderr).toContain(
-        'compose.yml: faults hit store:7379; setup: format and store-init; not started: app.',
+        'compose.yml: faults hit store:7379; run first: format and store-init; not started: app.',
       );
       expectRuns(command.results, [
         { topology: 'other', infra: 'docker', verdict: 'holds', doubts: [] },

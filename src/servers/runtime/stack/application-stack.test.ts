@@ -35,7 +35,7 @@ it.each([
   [
     'a migration that nothing waits for',
     { tables: app('python manage.py migrate') },
-    `${ALONE}; setup: tables`,
+    `${ALONE}; run first: tables`,
   ],
   [
     'a web service that migrates first',

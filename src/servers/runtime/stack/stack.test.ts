@@ -43,7 +43,7 @@ it.each([
   [
     'labels',
     { a: role('support'), b: role('setup'), init: { ...after('db'), ...role('unused') } },
-    'without faults: a; setup: b; not started: init',
+    'without faults: a; run first: b; not started: init',
   ],
 ])('chooses services: %s', (_, services, words) => {
   expect(chosen(services)).toBe(`compose.yml: faults hit db:5432; ${words}.`);

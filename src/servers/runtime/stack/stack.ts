@@ -169,7 +169,7 @@ export const chooseStack = (userProject: Project, servers: readonly string[]): S
 };
 
 /**
- * Describes the choice to the user: `compose.yml: faults hit db:5432; setup: migrate; not started:
+ * Describes the choice to the user: `compose.yml: faults hit db:5432; run first: migrate; not started:
  * app.` Each caveat follows on a line of its own.
  */
 export const stackInWords = (stack: Stack): string => {
@@ -186,7 +186,7 @@ export const stackInWords = (stack: Stack): string => {
         : `${server.name}:${portOf(stack, server)}`,
     ),
     'without faults:': support,
-    'setup:': setups,
+    'run first:': setups,
     'not started:': Object.keys(project.services).filter((name) => !started.has(name)),
   };
   const parts = Object.entries(groups).flatMap(([title, names]) =>

@@ -44,7 +44,7 @@ const noEffectError = (bed: DataBed, attempt: Attempt): UsageError => {
   const { name } = appRequestsOf(bed.options)[index] as AppRequest;
   if (first.reply.outcome !== 'accepted') {
     return new UsageError(`"${name}" does not succeed even by itself (${inFull})`, {
-      hint: 'Check its path and body, its login (--prepare, --header), and the rows that --setup leaves for it.',
+      hint: "Check its path and body, its login (--prepare, --header), and the rows that --setup leaves for it. If another request must create its row, send that first with --prepare 'curl -sSf -X POST http://127.0.0.1:{listen}/PATH'.",
     });
   }
   const idle = first.sent.length === 0 ? "sent no query to the test's servers" : what;
