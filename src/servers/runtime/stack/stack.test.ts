@@ -23,12 +23,12 @@ it.each([
   [
     'a setup that is awaited',
     { tables: after('db'), app: after('tables', 'service_completed_successfully') },
-    'setup: tables; not started: app',
+    'run first: tables; not started: app',
   ],
   [
     'a setup by its name',
     { 'db-init': after('db'), infinity: after('db') },
-    'setup: db-init; not started: infinity',
+    'run first: db-init; not started: infinity',
   ],
   [
     'the setup of another server',
@@ -96,7 +96,7 @@ it('accepts settings that stay inside the run', () => {
     'x-note': 'a',
   };
   expect(chosen({ db, 'db-init': { ...after('db'), pid: 'service:db' } })).toContain(
-    'setup: db-init',
+    'run first: db-init',
   );
 });
 
