@@ -24,7 +24,7 @@ import { Turns } from '../clients/turns.ts';
 import type { PlannedCall } from '../serial/observation.ts';
 import type { Caller } from './callers.ts';
 import type { DataBed } from './data-bed.ts';
-import { areJobsDone, isJobDue } from './job-progress.ts';
+import { areJobsDone, isJobDue, isJobUnacknowledged } from './job-progress.ts';
 
 /** How long a call may take. It may have to wait for the lease of a dead lock holder. */
 export const CALL_LIMIT: Millis = WORK_LIMIT;
@@ -303,9 +303,9 @@ export class Calls implements Disposable {
     const { requests: places = [] } = rhythm;
     const ofRound = withoutBackground(bed.requestsOf(bed.instances, this.#round.from), rhythm);
     if (rhythm.isAsyncInWorkers && areJobsDone(ofRound, places)) return true;
-    // A worker that is slow to begin, as on a busy machine, gets all the time of `--settle`.
-    const limit = isJobDue(requests, places) ? Math.max(quiet, bed.invariants.settle) : quiet;
-    return silence > limit;
+    // A worker that is slow, as on a busy machine, gets all the time of `--settle`.
+    const isAwaited = isJobDue(requests, places) || isJobUnacknowledged(requests, places);
+    return silence > (isAwaited ? Math.max(quiet, bed.invariants.settle) : quiet);
   }
 
   /** For how long nothing has happened. It is negative while the last request lacks its reply. */

@@ -50,3 +50,17 @@ export const areJobsDone = (sent: readonly Exchange[], places: readonly CallRequ
   const done = workersIn(places).map((worker) => endsOf(worker, sent, places));
   return enqueued > 0 && done.length > 0 && done.every((count) => count === enqueued);
 };
+
+/**
+ * Whether a worker has yet to acknowledge a job that web has enqueued. A job may leave out any of
+ * its own writes, but its last command to the queue comes in any case.
+ */
+export const isJobUnacknowledged = (
+  sent: readonly Exchange[],
+  places: readonly CallRequest[],
+): boolean =>
+  workersIn(places).some(
+    (worker) =>
+      usualWritesOf(places, worker).at(-1)?.isQueue &&
+      endsOf(worker, sent, places) < endsOf(undefined, sent, places),
+  );
