@@ -27,6 +27,10 @@ it.each<[string, Sent[], boolean[]]>([
   expect(questions.map((ask) => ask(recorded(...sent), PLACES))).toEqual(expected);
 });
 
+it('does not take earlier work for the job that was enqueued after it', () => {
+  expect(areJobsDone(recorded(WORK, ENQUEUE), WITHOUT_ACKNOWLEDGEMENT)).toBe(false);
+});
+
 it('expects no acknowledgement from a worker that never sends one', () => {
   expect(isJobUnacknowledged(recorded(ENQUEUE), WITHOUT_ACKNOWLEDGEMENT)).toBe(false);
 });

@@ -22,18 +22,19 @@ export const usualWritesOf = (
     (at) => at.worker === worker && at.writes && at.role !== 'commit' && !at.isFirstOnly,
   );
 
-/** How often a role has come to the end of its usual writes. It is 0 if it has none. */
+/** The writes with which a role has come to the end of its usual writes, one for each time. */
 const endsOf = (
   worker: string | undefined,
   sent: readonly Exchange[],
   places: readonly CallRequest[],
-): number => {
+): Exchange[] => {
   const shapes = usualWritesOf(places, worker).map(({ shape, followedBy = shape }) => followedBy);
   const last = shapes.at(-1);
-  const made = lastingWrites(sent).filter(
-    (write) => write.shape === last && isByWeb(write) === (worker === undefined),
-  );
-  return made.length && Math.floor(made.length / shapes.filter((shape) => shape === last).length);
+  const perCall = shapes.filter((shape) => shape === last).length;
+  return lastingWrites(sent)
+    .filter((write) => write.shape === last && isByWeb(write) === (worker === undefined))
+    .toSorted((one, other) => one.line - other.line)
+    .filter((_, index) => (index + 1) % perCall === 0);
 };
 
 const workersIn = (places: readonly CallRequest[]): string[] => [
@@ -42,13 +43,21 @@ const workersIn = (places: readonly CallRequest[]): string[] => [
 
 /** Whether web has enqueued a job, and no worker has sent anything yet. */
 export const isJobDue = (sent: readonly Exchange[], places: readonly CallRequest[]): boolean =>
-  workersIn(places).length > 0 && sent.every(isByWeb) && endsOf(undefined, sent, places) > 0;
+  workersIn(places).length > 0 && sent.every(isByWeb) && endsOf(undefined, sent, places).length > 0;
 
-/** Whether web has enqueued jobs, and every worker has done its part of exactly that many. */
+/**
+ * Whether web has enqueued jobs, and every worker has done its part of exactly that many. A worker
+ * may also find work that nobody has enqueued, so the last job must have ended after it was enqueued.
+ */
 export const areJobsDone = (sent: readonly Exchange[], places: readonly CallRequest[]): boolean => {
   const enqueued = endsOf(undefined, sent, places);
+  const last = enqueued.at(-1);
   const done = workersIn(places).map((worker) => endsOf(worker, sent, places));
-  return enqueued > 0 && done.length > 0 && done.every((count) => count === enqueued);
+  return (
+    last !== undefined &&
+    done.length > 0 &&
+    done.every((ends) => ends.length === enqueued.length && (ends.at(-1)?.line ?? 0) > last.line)
+  );
 };
 
 /**
@@ -62,5 +71,5 @@ export const isJobUnacknowledged = (
   workersIn(places).some(
     (worker) =>
       usualWritesOf(places, worker).at(-1)?.isQueue &&
-      endsOf(worker, sent, places) < endsOf(undefined, sent, places),
+      endsOf(worker, sent, places).length < endsOf(undefined, sent, places).length,
   );
