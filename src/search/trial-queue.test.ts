@@ -116,3 +116,11 @@ it('starts plain trials and lone ones in turn, and then also gives a long series
   expect(firsts.slice(0, 4)).toEqual(['plain', 'long', 'plain', 'alone']);
   expect(firsts.slice(8, 14)).toEqual(['plain', 'alone', 'long', 'alone', 'long', 'alone']);
 });
+
+it('uses the runs that are still up, however long they took to start', () => {
+  let idleRuns = 3;
+  const hasIdleRun = () => idleRuns > 0;
+  const queue = new TrialQueue(trialsOf(9), { timeOf: () => 2_000, startTime: 60_000, hasIdleRun });
+  for (; queue.needsRun; idleRuns -= 1) open(queue);
+  expect(idleRuns).toBe(0);
+});

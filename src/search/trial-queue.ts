@@ -18,6 +18,8 @@ export interface TimeEstimates<Trial> {
   readonly timeOf: (trial: Trial) => Millis;
   /** How long a run takes to start. */
   readonly startTime: Millis;
+  /** Whether a run of an earlier round is still up and free. It saves the start for plain trials. */
+  readonly hasIdleRun?: () => boolean;
   /** How long it then waits before its first trial. */
   readonly warmUp?: Millis;
   /** The most runs that work on the same trials, for trials that keep a processor busy. */
@@ -160,7 +162,9 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
    * from all other runs, so the gain must be larger than that cost.
    */
   #groupsInNeed(): Group<Trial>[] {
-    const { startTime, warmUp = 0, processors = availableParallelism() } = this.#options;
+    const { hasIdleRun, warmUp = 0, processors = availableParallelism() } = this.#options;
+    const startTimeOf = ([first]: readonly [Trial, ...Trial[]]): Millis =>
+      isPlain(first) && hasIdleRun?.() ? 0 : this.#options.startTime;
     const { mostRuns = Number.POSITIVE_INFINITY } = this.#options;
     const groups: [Trial, ...Trial[]][] = [];
     for (const trial of this.#trials.filter((candidate) => this.#waiting.has(candidate))) {
@@ -188,12 +192,13 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
         // For example, 60 s of work take 30 s on two runs. If a third needs 6 s to get ready, they
         // take (60 + 6) / 3 = 22 s, which gains 8 s.
         const timeNow = work / runs;
-        const timeWithAnotherRun = (work + startTime + warmUp) / (runs + 1);
+        const timeWithAnotherRun = (work + startTimeOf(trials) + warmUp) / (runs + 1);
         return { trials, runs, gain: timeNow - timeWithAnotherRun };
       })
       .filter(
-        ({ runs, gain }) =>
-          runs === 0 || (runs < mostRuns && gain > (startTime * STARTING_PROCESSORS) / processors),
+        ({ trials, runs, gain }) =>
+          runs === 0 ||
+          (runs < mostRuns && gain > (startTimeOf(trials) * STARTING_PROCESSORS) / processors),
       );
   }
 

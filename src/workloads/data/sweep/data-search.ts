@@ -52,7 +52,7 @@ export interface DataSearchOptions {
   readonly service: DataService;
   /** The requests that one call sends. */
   readonly calls: CallProfile;
-  readonly runs: Pick<LiveRuns, 'admit' | 'take' | 'giveBack' | 'startTime'>;
+  readonly runs: Pick<LiveRuns, 'admit' | 'take' | 'giveBack' | 'startTime' | 'hasIdleRun'>;
   readonly signal: AbortSignal;
   /** A check has failed, and that is yet to be confirmed. */
   readonly onSighting: (sighting: Sighting) => void;

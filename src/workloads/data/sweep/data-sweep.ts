@@ -369,6 +369,7 @@ export class DataSweep {
     return this.#search.tryAll(cases, {
       timeOf,
       startTime,
+      hasIdleRun: () => runs.hasIdleRun,
       onProgress: this.#showProgress,
       ...options,
     });

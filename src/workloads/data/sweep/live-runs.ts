@@ -42,6 +42,10 @@ export class LiveRuns implements AsyncDisposable {
     return times.length > 0 ? Math.min(...times) : 0;
   }
 
+  get hasIdleRun(): boolean {
+    return this.#idle.some(({ isReusable }) => isReusable);
+  }
+
   /** Waits for a place for a batch: that of an idle run, or else a new one. */
   readonly admit: Admit = async () => {
     const place =
