@@ -57,6 +57,8 @@ interface Model {
 
 interface Trial {
   readonly fault?: DataFault;
+  /** The fault has hit a worker that polls this table for its jobs. */
+  readonly polled?: string;
   /** Runs when both calls have ended. */
   readonly afterCalls?: (database: Database) => void;
   /** Runs while the check waits for `--settle`. */
@@ -202,7 +204,7 @@ export class Application {
 
   /** Holds side 1 back at its first `yield` while side 2 runs, and has the result judged. */
   async race(trial: Trial = {}): Promise<SerialAnswer> {
-    const { fault = 'race', afterCalls, whileSettling, isUnfinished = false } = trial;
+    const { fault = 'race', afterCalls, whileSettling, polled, isUnfinished = false } = trial;
     await this.prepare();
     this.#tables = SETUP;
     const beganAt = this.now;
@@ -216,6 +218,9 @@ export class Application {
     };
     const observe = async () => this.#observe(calls);
     const ended = { pair: this.pair, fault, beganAt, isUnfinished, observe, settle };
-    return await this.check.judge(ended, this.#profile, this.#play);
+    if (polled === undefined) return await this.check.judge(ended, this.#profile, this.#play);
+    const background = [`read data SELECT ${polled} 0a0a0a: empty`];
+    const profile = { ...this.#profile, background, isAsync: true };
+    return await this.check.judge({ ...ended, worker: 'worker' }, profile, this.#play);
   }
 }

@@ -128,8 +128,9 @@ export const warningOn = (evidence: Evidence, mismatch: Mismatch): string | unde
   const { observation, reference, fault, worker, requests } = evidence;
   const { serial, clientOf, resultOf } = reference;
   const { what } = described(evidence, mismatch);
+  const inQueue = isBookkeeping(evidence, mismatch) && words.inQueue(namesOf(evidence), what);
   if (worker && interruptsCall(fault)) {
-    return words.afterJobInterruption(worker, fault, nameOf(evidence, 1), what);
+    return inQueue || words.afterJobInterruption(worker, fault, nameOf(evidence, 1), what);
   }
   if (fault === 'kill' || fault === 'deploy') return words.afterKill(nameOf(evidence, 1), what);
   const writer = unfinishedWriterOf(resultOf(observation), serial, mismatch, clientOf);
@@ -138,9 +139,9 @@ export const warningOn = (evidence: Evidence, mismatch: Mismatch): string | unde
   // calls depends on `--delivery`.
   const isAboutWork = evidence.hitsWork || mismatch.tables.join() === WORK_NODE;
   if (fault !== 'race' && isAboutWork && !mismatch.hasOtherReplies) {
-    return words.aroundWorkCall(nameOf(evidence, 1), what);
+    return inQueue || words.aroundWorkCall(nameOf(evidence, 1), what);
   }
-  if (isBookkeeping(evidence, mismatch)) return words.inQueue(namesOf(evidence), what);
+  if (inQueue) return inQueue;
   // HTTP promises only that a repeated DELETE has no further effect, and not how it is answered.
   const areDeletions = requests.every((one) => 'http' in one && one.http.method === 'DELETE');
   return areDeletions && mismatch.tables.length === 0

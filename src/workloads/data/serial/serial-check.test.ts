@@ -448,3 +448,11 @@ it('plays more orders if a difference took many rounds to show again', async () 
   picked.add(calls + 1).add(calls + 60);
   expect((await shop.race()).result).toBe('holds');
 });
+
+it.each([
+  ['shop', 'other rows in their queue'],
+  ['jobs', 'lost, half done or done twice'],
+])("words a difference in shop after a worker's death, if it polls %s", async (polled, words) => {
+  const shop = new Application({ handlers: [buying(true)] });
+  expect((await shop.race({ fault: 'kill', polled })).warning).toContain(words);
+});
