@@ -11,7 +11,9 @@ const stack = chooseStack(projectOf({ db: { ports: [{ target: 5432, published: '
   'db',
 ]);
 const addressesAt = (ip: string) =>
-  StackAddresses.of([{ stack } as NodePlan], { ipAddressOf: async () => ip });
+  StackAddresses.of([{ name: 'db', stack, stackService: 'db' } as NodePlan], {
+    ipAddressOf: async () => ip,
+  });
 
 it("counts the container and the user's own stack as past the link", async () => {
   expect((await addressesAt('172.18.0.3')).direct('db')).toEqual(

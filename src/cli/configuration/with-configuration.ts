@@ -125,8 +125,10 @@ export const withConfiguration = (
   if (asksForSerialCheck(ofTest) && !hasInvariant({ ...remaining, ...typed.flags })) {
     delete remaining.settle;
   }
-  // With a compose file and no program, `setup` belongs to the application in that file.
+  // With a compose file and no program, `setup` belongs to the application in that file, unless it
+  // was written for the servers of `--server`.
   const isStackTested =
+    flags.server === undefined &&
     (typed.flags.servers ?? remaining.servers) !== undefined &&
     [typed, { flags, command }].every((one) => one.command.length === 0 && !one.flags.lock);
   if (!isStackTested && isSetupObsolete(typed.flags, flags, remaining)) delete remaining.setup;

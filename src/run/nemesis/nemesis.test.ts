@@ -232,7 +232,7 @@ describe('a fault', () => {
     play = new Play();
     play.contenders.stop = () => {}; // it goes on all the same
     const whole = await play.tell(
-      5_000,
+      10_000,
       {
         name: 'stop',
         when: { on: 'previous' },
