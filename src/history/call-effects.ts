@@ -80,6 +80,12 @@ export const effectOf = (write: Exchange, requests: readonly Exchange[]): Exchan
 export const lockRequestsIn = (requests: readonly Exchange[]): Exchange[] =>
   locksIn(requests).flatMap(({ acquire, release }) => (release ? [acquire, release] : [acquire]));
 
+/** Whether an earlier one of these requests has read the table or key that this one writes. */
+export const followsRead = (write: Exchange, requests: readonly Exchange[]): boolean =>
+  requests.some(
+    (read) => read.line < write.line && useOf(read) === 'read' && touches(read, targetOf(write)),
+  );
+
 /**
  * Whether the write fills a cache: it stores a key with a time to live, after a read has missed
  * that key.
@@ -88,12 +94,7 @@ const fillsCache = (write: Exchange, requests: readonly Exchange[]): boolean => 
   if (!/^(?:P?SETEX|SET)$/.test(write.shape)) return false;
   const expires =
     /^P?SETEX/.test(write.shape) || write.changes.some(({ ttl }) => ttl !== undefined);
-  return (
-    expires &&
-    requests.some(
-      (read) => read.line < write.line && useOf(read) === 'read' && touches(read, targetOf(write)),
-    )
-  );
+  return expires && followsRead(write, requests);
 };
 
 /** Whether the write fills a cache, or removes a key with which the same call fills one. */

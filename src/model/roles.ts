@@ -39,14 +39,19 @@ export const instancesOf = (source: HasRoles): string[] =>
     (_, index) => `c${index + 1}`,
   );
 
+/** Counts from 0, so it is 2 for `c3`. */
+export const positionOf = (instance: string): number => Number.parseInt(instance.slice(1), 10) - 1;
+
+export const roleIndexOf = (instance: string): number =>
+  Math.floor(positionOf(instance) / INSTANCES_PER_ROLE);
+
 /**
  * The role of an instance such as `c3`, or undefined for a single command. A scenario of the lock
  * may start more than two instances, and then there is only one role.
  */
 export const roleOf = (source: HasRoles, instance: string): Role | undefined => {
   const roles = rolesOf(source);
-  const index = Math.floor((Number.parseInt(instance.slice(1), 10) - 1) / INSTANCES_PER_ROLE);
-  return roles[index] ?? roles[0];
+  return roles[roleIndexOf(instance)] ?? roles[0];
 };
 
 /** Matches a command that is more than one program, or that has its own `exec`. */

@@ -6,17 +6,12 @@
  * empty for a single command, whose two instances both count as web.
  */
 
-import { INSTANCES_PER_ROLE } from './roles.ts';
+import { INSTANCES_PER_ROLE, positionOf, roleIndexOf } from './roles.ts';
 import { RIVAL, VICTIM } from './trial.ts';
 
 export type RoleNames = readonly string[];
 
 export const WEB_INSTANCES: readonly string[] = [VICTIM, RIVAL];
-
-const positionOf = (instance: string): number => Number.parseInt(instance.slice(1), 10) - 1;
-
-const roleIndexOf = (instance: string): number =>
-  Math.floor(positionOf(instance) / INSTANCES_PER_ROLE);
 
 /** The name of the instance's role, or undefined if that role is web. */
 export const workerOf = (roles: RoleNames, instance: string): string | undefined =>

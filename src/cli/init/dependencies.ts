@@ -2,20 +2,10 @@
  * Reads the names of the libraries on which a project depends, in any of the usual languages. They
  * tell `init` which servers and which job queue the application uses.
  */
-import { isRecord } from '../../model/is-record.ts';
-import type { ProjectFiles } from './project-files.ts';
+import { type ProjectFiles, packageSectionIn } from './project-files.ts';
 
 const MANIFEST =
   /^(requirements[\w-]*(\/\w+)?\.(txt|in)|pyproject\.toml|Pipfile|Gemfile|pom\.xml|build\.gradle(\.kts)?|go\.mod|composer\.json|mix\.exs)$/;
-
-const nodeDependenciesIn = (files: ProjectFiles): string[] => {
-  try {
-    const { dependencies } = JSON.parse(files.read('package.json'));
-    return Object.keys(isRecord(dependencies) ? dependencies : {});
-  } catch {
-    return [];
-  }
-};
 
 /**
  * The words in the project's lists of dependencies, in lower case. Those of other languages than
@@ -27,7 +17,10 @@ export const dependenciesIn = (files: ProjectFiles): string[] => {
     .map((path) => files.read(path))
     .join('\n')
     .replace(/<!--.*?-->|(^|\s)(#|\/\/)[^\n]*/gs, ' ');
-  return [...nodeDependenciesIn(files), ...(text.toLowerCase().match(/[a-z][\w-]*/g) ?? [])];
+  return [
+    ...packageSectionIn(files, 'dependencies').keys(),
+    ...(text.toLowerCase().match(/[a-z][\w-]*/g) ?? []),
+  ];
 };
 
 export interface Servers {

@@ -5,7 +5,7 @@
 import { dirname, posix } from 'node:path';
 import { dependenciesIn, isSpringBoot, type Servers } from './dependencies.ts';
 import { managePyIn, type Python } from './migrations.ts';
-import { type ProjectFiles, packageScriptsIn } from './project-files.ts';
+import { type ProjectFiles, packageSectionIn } from './project-files.ts';
 
 export interface Framework {
   /** For the user, such as `Django with Celery`. */
@@ -150,7 +150,7 @@ const NODE_QUEUES = {
 
 const node: Recogniser = (files) => {
   if (!files.has('package.json')) return undefined;
-  const scripts = packageScriptsIn(files);
+  const scripts = packageSectionIn(files, 'scripts');
   const commandFor = (script: RegExp, file: RegExp): string | undefined => {
     const [name, text = ''] = [...scripts].find(([candidate]) => script.test(candidate)) ?? [];
     // npm does not always pass a signal on, so a plain `node` is started directly.

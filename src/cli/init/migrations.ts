@@ -4,7 +4,7 @@
  * starts.
  */
 import { dependenciesIn, isSpringBoot } from './dependencies.ts';
-import { type ProjectFiles, packageScriptsIn } from './project-files.ts';
+import { type ProjectFiles, packageSectionIn } from './project-files.ts';
 
 /** A step that creates tables. Making a migration file, or seeding, is none. */
 const MIGRATES =
@@ -22,7 +22,7 @@ const OPTIONAL_PART = /^\s*case\b.*?^\s*esac\b|^(function +)?[\w:-]+ *(\(\))? *\
  * process manager such as uWSGI.
  */
 const scriptsCalledBy = (command: string, files: ProjectFiles): string[] => {
-  const packageScripts = packageScriptsIn(files);
+  const packageScripts = packageSectionIn(files, 'scripts');
   const ofPackage = [...command.matchAll(PACKAGE_SCRIPT)].flatMap(([, name = '']) => [
     packageScripts.get(`pre${name}`) ?? '',
     packageScripts.get(name) ?? '',
@@ -69,7 +69,7 @@ const MIGRATION_FILE = /^((scripts?|bin|db|src)\/)?migrate\.([cm]?js|py|rb|sh)$/
 const nodeMigration = (files: ProjectFiles): string | undefined => {
   // `prisma migrate dev` may ask questions, and writes new migrations.
   const [script] =
-    [...packageScriptsIn(files)].find(
+    [...packageSectionIn(files, 'scripts')].find(
       ([name, text]) => MIGRATION_SCRIPT.test(name) && !/migrate dev\b/.test(text),
     ) ?? [];
   if (script !== undefined) return `npm run ${script}`;

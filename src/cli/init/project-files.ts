@@ -9,8 +9,8 @@ import { basename, join, posix, resolve } from 'node:path';
 import { isRecord } from '../../model/is-record.ts';
 import { decodeText } from '../../model/text-encoding.ts';
 import { readDockerfile } from '../../servers/runtime/stack/dockerfile.ts';
-import { unescapedPath } from '../../servers/runtime/stack/host-paths.ts';
-import { builderOf, type Project, type Service } from '../../servers/runtime/stack/project.ts';
+import { unescaped } from '../../servers/runtime/stack/host-paths.ts';
+import { buildOf, type Project, type Service } from '../../servers/runtime/stack/project.ts';
 
 /** Bytes. A larger file is no script and no list of dependencies. */
 const LARGEST_FILE = 2 ** 20;
@@ -76,9 +76,9 @@ export const filesInFolder = (folder: string): ProjectFiles =>
 /** The files of a service's container, as far as its Dockerfile and its mounts tell. */
 export const filesInContainer = (project: Project, name: string): ProjectFiles => {
   const service = project.services[name] as Service;
-  const build = project.services[builderOf(project, name) ?? '']?.build;
+  const build = buildOf(project, name);
   const image = build && readDockerfile(build, project.folder);
-  const context = resolve(project.folder, unescapedPath(build?.context ?? '.'));
+  const context = resolve(project.folder, unescaped(build?.context ?? '.'));
   const workdir = service.working_dir ?? image?.workdir ?? '/';
   const copies = (image?.copies ?? []).map(({ source, target }) => {
     const path = join(context, source);
@@ -87,7 +87,7 @@ export const filesInContainer = (project: Project, name: string): ProjectFiles =
   });
   const mounts = service.volumes
     .filter(({ type }) => type === 'bind')
-    .map(({ source = '', target }) => ({ source: unescapedPath(source), target }));
+    .map(({ source = '', target }) => ({ source: unescaped(source), target }));
   // The last resort is right for most images that copy their files from an earlier stage.
   const origins = [...mounts, ...copies.toReversed(), { source: context, target: workdir }];
   return filesAt((path) => {
@@ -100,12 +100,15 @@ export const filesInContainer = (project: Project, name: string): ProjectFiles =
   });
 };
 
-/** The scripts in `package.json`, by their names. */
-export const packageScriptsIn = (files: ProjectFiles): ReadonlyMap<string, string> => {
+/** The scripts or the dependencies in `package.json`, by their names. */
+export const packageSectionIn = (
+  files: ProjectFiles,
+  key: 'scripts' | 'dependencies',
+): ReadonlyMap<string, string> => {
   try {
-    const { scripts } = JSON.parse(files.read('package.json'));
-    const entries = Object.entries(isRecord(scripts) ? scripts : {});
-    return new Map(entries.map(([name, script]) => [name, String(script)]));
+    const section: unknown = JSON.parse(files.read('package.json'))[key];
+    const entries = Object.entries(isRecord(section) ? section : {});
+    return new Map(entries.map(([name, value]) => [name, String(value)]));
   } catch {
     return new Map();
   }

@@ -101,14 +101,15 @@ const proposeSetup = (stack: Stack): Omit<Proposal, 'todo'> => {
   if (sqlServersOf(stack).length === 0) return { findings: [], settings: [] };
   const { project, application } = stack;
   const first = application[0]?.name ?? '';
-  const atStart = migratingSetup(stack) === undefined ? migratingRole(stack) : undefined;
+  const inSetupService = migratingSetup(stack);
+  const atStart = inSetupService === undefined ? migratingRole(stack) : undefined;
   if (atStart !== undefined) return { findings: [atStart], settings: [PREPARATION] };
 
   const here = filesInFolder('.');
   const notes = [...project.files, ...here.list(0).filter((path) => NOTES.test(path))];
   const documented = documentedCalls(notes.map(here.read).join('\n'), first);
   const files = filesInContainer(project, first);
-  const builtIn = migratingSetup(stack) ?? initScripts(stack);
+  const builtIn = inSetupService ?? initScripts(stack);
   const migration = builtIn
     ? undefined
     : (documented.find(({ command }) => migrates(command, files)) ?? usualMigration(stack));

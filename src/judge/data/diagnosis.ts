@@ -25,8 +25,6 @@ import {
   sharedConnection,
 } from './transaction-mistakes.ts';
 
-export type { DataBreach, Diagnosis };
-
 const TOKEN_FROM_DATA =
   " Count the tokens in the data's own database: a counter beside the lock can repeat after this fault.";
 const HEED_REFUSAL =

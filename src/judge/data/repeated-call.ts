@@ -10,7 +10,7 @@ import type { DataFault } from '../../model/data.ts';
 import { REPEAT_AFTER_CRASH } from '../../model/delivery.ts';
 import { BREACHES } from '../../model/failures.ts';
 import { type RepeatedCall, WORK_NODE } from '../../model/work-route.ts';
-import type { DataBreach, Diagnosis } from './diagnosis.ts';
+import type { DataBreach, Diagnosis } from './call-mistake.ts';
 import { type Interleaving, nameOf, type Race } from './interleaving.ts';
 import { requestInWords } from './proof-lines.ts';
 

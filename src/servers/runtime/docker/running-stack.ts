@@ -28,7 +28,7 @@ import {
 } from '../stack/isolate.ts';
 import { type Copy, inlineFilesOf } from '../stack/mounts.ts';
 import { dependenciesOf } from '../stack/project.ts';
-import { type SetupWait, type Stack, servicesOf } from '../stack/stack.ts';
+import { isRole, type SetupWait, type Stack, servicesOf } from '../stack/stack.ts';
 import { call, callUnlessGone } from './call.ts';
 import { readLog } from './logs.ts';
 import { StackCopier } from './stack-copies.ts';
@@ -213,9 +213,7 @@ export class RunningStack implements AsyncDisposable {
     const unfilled = this.services.filter(
       (service) => services.includes(service) && !this.#filled.services.has(service),
     );
-    const started = services.filter(
-      (service) => !this.#stack.application.some(({ name }) => name === service),
-    );
+    const started = services.filter((service) => !isRole(this.#stack, service));
     const hasCopies = unfilled.some((service) => this.#copies.get(service)?.length);
     if (hasCopies || started.length < services.length) await up('--no-start', services);
     for (const service of unfilled) await this.#copyUserFiles(service, signal);

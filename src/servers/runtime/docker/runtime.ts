@@ -28,7 +28,7 @@ import {
 } from '../runtime.ts';
 import { closedNetworkOf } from '../stack/isolate.ts';
 import { imageOf } from '../stack/project.ts';
-import type { Stack } from '../stack/stack.ts';
+import { isRole, type Stack } from '../stack/stack.ts';
 import { type EngineAccess, RELAY_IMAGE } from './application/engine-access.ts';
 import { RunningApplication } from './application/running-application.ts';
 import { call, callUnlessGone } from './call.ts';
@@ -300,8 +300,7 @@ export class DockerRuntime implements Runtime {
     );
     for (const name of this.#stack.services) {
       // Compose creates a container for each role too, but only copies of it are started.
-      const isRole = stack.application.some((role) => role.name === name);
-      if (!isRole) this.#members.set(name, this.#stack.container(name));
+      if (!isRole(stack, name)) this.#members.set(name, this.#stack.container(name));
       await this.#image({ image: imageOf(stack.project, name) }, signal);
     }
     if (stack.application.length > 0) {

@@ -6,9 +6,9 @@
 import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { addressesIn } from './addresses.ts';
-import { statOf, unescapedPath } from './host-paths.ts';
+import { statOf, unescaped } from './host-paths.ts';
 import type { Project, Service } from './project.ts';
-import { unescaped, type Variables, variablesOf } from './service-program.ts';
+import { type Variables, variablesOf } from './service-program.ts';
 import type { Stack, StackServer } from './stack.ts';
 
 /** It holds a secret, so it must not be stored or shown. */
@@ -30,7 +30,7 @@ type ReadFile = (path: string) => string | undefined;
 const textOf = (written: string | undefined): string | undefined => {
   try {
     if (written === undefined || !statOf(written)?.isFile()) return undefined;
-    return readFileSync(unescapedPath(written), 'utf8');
+    return readFileSync(unescaped(written), 'utf8');
   } catch {
     return undefined; // The server then refuses our login, and that error is shown.
   }

@@ -6,7 +6,7 @@
  * of the Docker socket.
  */
 import { UsageError } from '../../../model/errors.ts';
-import { kindAt, unescapedPath } from './host-paths.ts';
+import { kindAt, unescaped } from './host-paths.ts';
 import { type Mount, type Project, replicasOf, type Service } from './project.ts';
 import { unsafeSettingOf } from './service-keys.ts';
 
@@ -57,7 +57,7 @@ const mountObstacle = ({ type, source = '', target }: Mount): string | undefined
   const kind = kindAt(source);
   return ['file', 'folder', 'missing'].includes(kind)
     ? undefined
-    : `mounts the ${kind} ${unescapedPath(source)}, ${CANNOT_ISOLATE}`;
+    : `mounts the ${kind} ${unescaped(source)}, ${CANNOT_ISOLATE}`;
 };
 
 /**
@@ -71,7 +71,7 @@ const fileObstacles = (project: Project, service: Service): string[] =>
       const isSafe = file === undefined || ['file', 'missing'].includes(kindAt(file));
       return isSafe
         ? []
-        : `has the ${kindAt(file)} ${unescapedPath(file)} among its ${key}, ${CANNOT_ISOLATE}`;
+        : `has the ${kindAt(file)} ${unescaped(file)} among its ${key}, ${CANNOT_ISOLATE}`;
     }),
   );
 

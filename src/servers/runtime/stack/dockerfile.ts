@@ -5,7 +5,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { posix, resolve } from 'node:path';
-import { unescapedPath } from './host-paths.ts';
+import { unescaped } from './host-paths.ts';
 import type { Build } from './project.ts';
 
 /** One stage of a Dockerfile, with all that it inherits from earlier stages. */
@@ -97,9 +97,9 @@ export const parseDockerfile = (text: string, build: Build = {}): BuiltImage | u
 /** Undefined if the Dockerfile cannot be read, as when the context is the URL of a repository. */
 export const readDockerfile = (build: Build, folder: string): BuiltImage | undefined => {
   const { context = '.', dockerfile = 'Dockerfile', dockerfile_inline: inline } = build;
-  if (inline !== undefined) return parseDockerfile(inline.replaceAll('$$', '$'), build);
+  if (inline !== undefined) return parseDockerfile(unescaped(inline), build);
   try {
-    const path = resolve(folder, unescapedPath(context), unescapedPath(dockerfile));
+    const path = resolve(folder, unescaped(context), unescaped(dockerfile));
     return parseDockerfile(readFileSync(path, 'utf8'), build);
   } catch {
     return undefined;

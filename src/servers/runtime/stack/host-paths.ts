@@ -6,7 +6,7 @@
 import { readdirSync, realpathSync, type Stats, statSync } from 'node:fs';
 
 /** Compose writes a literal `$` as `$$`. */
-export const unescapedPath = (written: string): string => written.replaceAll('$$', '$');
+export const unescaped = (written: string): string => written.replaceAll('$$', '$');
 
 /** Every container has these devices anyway, so they count as harmless files. */
 const COMMON_DEVICE = /^\/dev\/(null|zero|u?random)$/;
@@ -15,7 +15,7 @@ const KERNEL_PATH = /^\/((proc|sys)(\/|$)|dev$|$)/;
 
 export const statOf = (written: string): Stats | undefined => {
   try {
-    return statSync(unescapedPath(written));
+    return statSync(unescaped(written));
   } catch {
     return undefined;
   }
@@ -29,7 +29,7 @@ export const kindAt = (
   if (!stats) return 'missing';
   if (stats.isSocket()) return 'socket';
   if (stats.isFIFO()) return 'pipe';
-  const path = realpathSync(unescapedPath(written));
+  const path = realpathSync(unescaped(written));
   if (KERNEL_PATH.test(path)) return 'system path';
   if (stats.isDirectory()) return 'folder';
   return stats.isFile() || COMMON_DEVICE.test(path) ? 'file' : 'device';
@@ -38,7 +38,7 @@ export const kindAt = (
 /** Whether we can list this folder, and it has anything besides hidden files. */
 export const hasReadableFiles = (written: string): boolean => {
   try {
-    return readdirSync(unescapedPath(written)).some((name) => !name.startsWith('.'));
+    return readdirSync(unescaped(written)).some((name) => !name.startsWith('.'));
   } catch {
     return false; // it is missing, or belongs to the user of a server
   }

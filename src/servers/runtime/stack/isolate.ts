@@ -11,7 +11,7 @@ import { hasOpenNetwork } from './check-isolable.ts';
 import { type Copy, isolateMounts, namedVolumesIn } from './mounts.ts';
 import { hostNamesOf, imageOf, type Mount, type Service } from './project.ts';
 import { isCopiedKey, NETWORK_KEYS } from './service-keys.ts';
-import { portOf, type Stack, type StackServer, servicesOf } from './stack.ts';
+import { isRole, portOf, type Stack, type StackServer, servicesOf } from './stack.ts';
 
 export interface IsolateOptions {
   /** The name of the run, and of its ordinary network, which has a way out. */
@@ -58,7 +58,6 @@ export const isolateStack = (
   const { project, servers } = stack;
   const startedServices = servicesOf(stack);
   const isServer = (name: string): boolean => servers.some((server) => server.name === name);
-  const isRole = (name: string): boolean => stack.application.some((role) => role.name === name);
   // Mounts of the user's files and folders become volumes, copies, or read-only mounts of single
   // files.
   const mounts = new Map(startedServices.map(([name]) => [name, isolateMounts(stack, name)]));
@@ -74,7 +73,7 @@ export const isolateStack = (
    */
   const networkSettingsOf = (name: string, service: Service): Settings => {
     // A role's container is only a template. Each copy of it gets the network of its relay.
-    if (isRole(name)) return { network_mode: 'none' };
+    if (isRole(stack, name)) return { network_mode: 'none' };
     const { network_mode: mode = 'bridge' } = service;
     const settings = withKeys(service, (key) => NETWORK_KEYS.includes(key));
     const networks = {
@@ -103,7 +102,7 @@ export const isolateStack = (
     image: imageOf(project, name),
     depends_on: withKeys(
       service.depends_on,
-      (dependency) => dependency in project.services && !isRole(dependency),
+      (dependency) => dependency in project.services && !isRole(stack, dependency),
     ),
     // A killed server must stay dead. Other services may rely on restarts to wait for a server.
     restart: isServer(name)

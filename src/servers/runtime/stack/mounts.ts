@@ -10,7 +10,7 @@
  */
 import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
-import { hasReadableFiles, kindAt, statOf, unescapedPath } from './host-paths.ts';
+import { hasReadableFiles, kindAt, statOf, unescaped } from './host-paths.ts';
 import type { Mount, Project, Service } from './project.ts';
 import { type Stack, servicesOf } from './stack.ts';
 
@@ -97,7 +97,7 @@ export const isolateMounts = (stack: Stack, name: string): IsolatedMounts => {
           volume: { nocopy: true },
         },
       ],
-      copies: [{ source: unescapedPath(source), volume }],
+      copies: [{ source: unescaped(source), volume }],
     };
   };
 
@@ -129,7 +129,7 @@ export const isolateMounts = (stack: Stack, name: string): IsolatedMounts => {
     if (needsCopy && stats?.isFile() && stats.size <= LARGEST_COPIED_FILE && canHoldFile(target)) {
       return {
         volumes: [],
-        copies: [{ source: unescapedPath(source), target: unescapedPath(target) }],
+        copies: [{ source: unescaped(source), target: unescaped(target) }],
       };
     }
     // Any other file is mounted read-only. SELinux's shared label (`z`) is kept. The private one

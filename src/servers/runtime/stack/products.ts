@@ -7,7 +7,7 @@
  * server, and one that is built `FROM postgres` is.
  */
 import { isAwaited, type Project, type Service } from './project.ts';
-import { type Program, programOf, variablesOf, wordsOf } from './service-program.ts';
+import { hasWord, type Program, programOf, variablesOf, wordsOf } from './service-program.ts';
 
 export type Product = 'redis' | 'postgresql' | 'mysql';
 
@@ -79,9 +79,8 @@ export const isIntermediary = (project: Project, name: string): boolean => {
 };
 
 const productOfImage = (image: string): Product | undefined => {
-  const words = wordsOf(image);
-  if (words.some((word) => ACCESSORY.test(word))) return undefined;
-  const last = words.findLast((word) => !EDITION.test(word)) ?? '';
+  if (hasWord(image, ACCESSORY)) return undefined;
+  const last = wordsOf(image).findLast((word) => !EDITION.test(word)) ?? '';
   return PRODUCTS.find((product) => SIGNS[product].image.test(last));
 };
 
@@ -106,7 +105,7 @@ const runsServer = (project: Project, name: string, product: Product, program: P
   const { command, entrypoint, build } = project.services[name] as Service;
   // A script of the user may do anything, so the name of the service has to tell.
   const runsScript = Boolean(command ?? entrypoint ?? build);
-  return !(runsScript && wordsOf(name).some((word) => ACCESSORY.test(word)));
+  return !(runsScript && hasWord(name, ACCESSORY));
 };
 
 /** The product of which this service is a server, if the test knows it. */

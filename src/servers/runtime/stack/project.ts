@@ -159,6 +159,10 @@ export const builderOf = (project: Project, name: string): string | undefined =>
   );
 };
 
+/** How this service's image is built, also if another service does that. */
+export const buildOf = (project: Project, name: string): Build | undefined =>
+  project.services[builderOf(project, name) ?? '']?.build;
+
 /** Whether another service waits for this one to exit, so that it is meant to run once. */
 export const isAwaited = ({ services }: Project, name: string): boolean =>
   Object.values(services).some(

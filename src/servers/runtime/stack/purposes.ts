@@ -6,7 +6,7 @@
 import { labelledRoleOf } from './labels.ts';
 import { productOf } from './products.ts';
 import { builderOf, isAwaited, type Project, type Service } from './project.ts';
-import { type Program, programOf, wordsOf } from './service-program.ts';
+import { hasWord, type Program, programOf } from './service-program.ts';
 
 export type Purpose =
   /** Redis, PostgreSQL or MySQL, or a service that the user has labelled as a server. */
@@ -78,16 +78,15 @@ const purposeOfImage = (image: string): Purpose | undefined => {
 
 const purposeOfJob = (name: string, service: Service, program: Program): Purpose | undefined => {
   const step = lastStepOf(program.command);
-  const isNamed = (word: RegExp): boolean => wordsOf(name).some((part) => word.test(part));
-  if (isNamed(TOOL_WORD) || TOOL_COMMAND.test(step)) return 'tool';
+  if (hasWord(name, TOOL_WORD) || TOOL_COMMAND.test(step)) return 'tool';
   // What the command plainly does counts for more than the name.
   if (SCHEDULER_COMMAND.test(step)) return 'scheduler';
   if (WEB_COMMAND.test(step) || WORKER_COMMAND.test(step)) return undefined;
   // An application may migrate and then serve, as in `./shop --migrate`.
   const migrates = SETUP_COMMAND.test(step.replace(/\s--?\S+/g, '')) && service.ports.length === 0;
-  if (migrates || (isNamed(SETUP_WORD) && service.ports.length === 0)) return 'setup';
+  if (migrates || (hasWord(name, SETUP_WORD) && service.ports.length === 0)) return 'setup';
   if (IDLE_COMMAND.test(step)) return 'tool';
-  return isNamed(SCHEDULER_WORD) ? 'scheduler' : undefined;
+  return hasWord(name, SCHEDULER_WORD) ? 'scheduler' : undefined;
 };
 
 /** @throws UsageError for a label that is not known */

@@ -8,9 +8,9 @@ import { list } from '../../../model/phrases.ts';
 import { servicesDeclaredBy, servicesUsedBy } from './addresses.ts';
 import { isPort, labelledPortOf, labelledRoleOf } from './labels.ts';
 import { isIntermediary } from './products.ts';
-import { builderOf, type Project, replicasOf, type Service } from './project.ts';
+import { builderOf, buildOf, type Project, replicasOf, type Service } from './project.ts';
 import { type Purpose, WEB_COMMAND, WORKER_COMMAND, WORKER_WORD } from './purposes.ts';
-import { programOf, variablesOf, wordsOf } from './service-program.ts';
+import { hasWord, programOf, variablesOf } from './service-program.ts';
 import { type StackRole, tcpPortsIn } from './stack.ts';
 
 export type Purposes = ReadonlyMap<string, Purpose>;
@@ -25,9 +25,6 @@ const PORT_OPTION = /(?:--port[ =]|\s-p |(?:0\.0\.0\.0|\[::\]|\s0?):)(\d{2,5})\b
 
 const WEB_WORD = /^(web(app)?|api|app|backend|server|django|rails|http|gateway)$/;
 const FRONT_WORD = /^(front(end)?|client|ui|spa|www|website|landing|react|vue|angular|next(js)?)$/;
-
-const isNamed = (name: string, word: RegExp): boolean =>
-  wordsOf(name).some((part) => word.test(part));
 
 const portsOf = (project: Project, name: string): number[] => {
   const labelled = labelledPortOf(project, name);
@@ -55,7 +52,7 @@ const portsOf = (project: Project, name: string): number[] => {
 const isWorker = (project: Project, name: string): boolean => {
   const { command } = programOf(project, name);
   // Gunicorn has the option `--workers`.
-  return isNamed(name, WORKER_WORD) || (WORKER_COMMAND.test(command) && !WEB_COMMAND.test(command));
+  return hasWord(name, WORKER_WORD) || (WORKER_COMMAND.test(command) && !WEB_COMMAND.test(command));
 };
 
 /** How much a service looks like the one that serves HTTP. */
@@ -66,7 +63,7 @@ const webScoreOf = (project: Project, name: string): number => {
     [isWorker(project, name), -8],
     [service.ports.some(({ target }) => portsOf(project, name).includes(target)), 3],
     [WEB_COMMAND.test(programOf(project, name).command), 2],
-    [isNamed(name, WEB_WORD), 2],
+    [hasWord(name, WEB_WORD), 2],
     [WEB_WORD.test(name), 1],
     [portsOf(project, name).length > 0, 1],
   ];
@@ -75,7 +72,7 @@ const webScoreOf = (project: Project, name: string): number => {
 
 /** Services with equal results run the same code. */
 const codeOf = (project: Project, name: string): string => {
-  const build = project.services[builderOf(project, name) ?? '']?.build;
+  const build = buildOf(project, name);
   return JSON.stringify([build?.context, build?.dockerfile, build?.target]);
 };
 
@@ -87,7 +84,7 @@ const backEndsAmong = (project: Project, purposes: Purposes, names: readonly str
   const holdsData = (name: string): boolean =>
     ['server', 'store'].includes(purposes.get(name) ?? '') || isIntermediary(project, name);
   const looksLikeFront = (name: string): boolean =>
-    isNamed(name, FRONT_WORD) && !servicesDeclaredBy(project, name).some(holdsData);
+    hasWord(name, FRONT_WORD) && !servicesDeclaredBy(project, name).some(holdsData);
   const candidates = names.filter((name) => !looksLikeFront(name));
   const users = candidates.filter((name) => servicesUsedBy(project, name).some(holdsData));
   // The addresses may all be in the application's own configuration files.

@@ -4,7 +4,8 @@
  * stack draw their conclusions from this.
  */
 import { readDockerfile } from './dockerfile.ts';
-import { builderOf, type Project, type Service } from './project.ts';
+import { unescaped } from './host-paths.ts';
+import { buildOf, type Project, type Service } from './project.ts';
 
 export type Variables = Readonly<Record<string, string>>;
 
@@ -24,9 +25,6 @@ export interface Program {
   readonly exposed: readonly string[];
 }
 
-/** Compose writes a literal `$` as `$$`. */
-export const unescaped = (written: string): string => written.replaceAll('$$', '$');
-
 /** The variables as the container gets them. They may be secrets, and must not be shown. */
 export const variablesOf = ({ environment = {} }: Service): Variables =>
   Object.fromEntries(
@@ -40,7 +38,7 @@ const lineOf = (words: Service['command']): string | undefined =>
 
 export const programOf = (project: Project, name: string): Program => {
   const service = project.services[name] as Service;
-  const build = project.services[builderOf(project, name) ?? '']?.build;
+  const build = buildOf(project, name);
   const built = build && readDockerfile(build, project.folder);
   const reference = (build ? built?.base : service.image) ?? '';
   const [image = '', tag = ''] = reference.replace(/@.*/, '').replace(/.*\//, '').split(':');
@@ -58,3 +56,6 @@ export const programOf = (project: Project, name: string): Program => {
 
 /** The words of a name or an image: `celery_worker-2` has `celery`, `worker` and `2`. */
 export const wordsOf = (name: string): string[] => name.toLowerCase().split(/[-_.]+/);
+
+export const hasWord = (name: string, word: RegExp): boolean =>
+  wordsOf(name).some((part) => word.test(part));

@@ -84,6 +84,10 @@ export const servicesOf = ({
 export const tcpPortsIn = (exposed: readonly string[]): number[] =>
   exposed.filter((port) => !port.endsWith('/udp')).map((port) => Number.parseInt(port, 10));
 
+/** Whether this service is under test, so that the test starts its instances and Compose does not. */
+export const isRole = ({ application }: Stack, service: string): boolean =>
+  application.some(({ name }) => name === service);
+
 /** @throws UsageError for a label that is no port */
 export const serverOf = (project: Project, name: string): StackServer => {
   const { ports, expose } = project.services[name] as Service;

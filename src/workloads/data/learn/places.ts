@@ -11,6 +11,7 @@ import { type Background, isPollWithWork, withoutBackground } from '../../../his
 import {
   callsFunction,
   commitAfter,
+  followsRead,
   lockRequestsIn,
   mayWrite,
   targetOf,
@@ -175,12 +176,8 @@ export const firstOnlyPlaces = (
   background: Background,
   roles: RoleNames = [],
 ): CallRequest[] => {
-  const wasRead = (write: Exchange): boolean =>
-    requests.some(
-      (read) => read.line < write.line && useOf(read) === 'read' && touches(read, targetOf(write)),
-    );
   const ofWeb = firstOnly.filter(({ by }) => !workerOf(roles, by));
-  if (ofWeb.every((write) => write.shape === 'SADD' && !wasRead(write))) return [];
+  if (ofWeb.every((write) => write.shape === 'SADD' && !followsRead(write, requests))) return [];
   return profileOfCall(requests, background, roles)
     .requests.filter(
       ({ writes, shape, worker }) =>

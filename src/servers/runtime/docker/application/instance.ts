@@ -126,15 +126,13 @@ export class Instance implements InstanceContainer {
   }
 
   resume(): Promise<void> {
-    return this.#whileRunning((container) => this.#thaw(container));
-  }
-
-  async #thaw(container: Container): Promise<void> {
-    if (!this.#isPaused) return;
-    await callUnlessGone(`resuming ${this.#name}`, (abortSignal) =>
-      container.unpause({ abortSignal }),
-    );
-    this.#isPaused = false;
+    return this.#whileRunning(async (container) => {
+      if (!this.#isPaused) return;
+      await callUnlessGone(`resuming ${this.#name}`, (abortSignal) =>
+        container.unpause({ abortSignal }),
+      );
+      this.#isPaused = false;
+    });
   }
 
   /** Docker thaws a paused container after the signal, so that it does nothing more. */
