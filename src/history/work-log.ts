@@ -39,7 +39,7 @@ interface LineDetails {
    * old.
    */
   readonly rejected?: Exit['rejected'];
-  /** For an `exit`: the work took effect, and its caller was never told so. */
+  /** For an `exit`: the call to the work address took effect, but the instance got no answer. */
   readonly unanswered?: true;
   /** Default: now. */
   readonly at?: Nanos | undefined;

@@ -228,7 +228,7 @@ export interface DataFacts {
   readonly requests: number;
   /** By the name of the fault, such as `race` or `pause`. */
   readonly faults: Readonly<Record<string, DataFaultFacts>>;
-  /** Present if the application has workers. It lacks those that no request gives a job. */
+  /** Present if the application has workers. A worker role that never got a job is left out. */
   readonly roles?: readonly RoleFacts[];
   /** Present with several `--request`s. */
   readonly pairs?: PairFacts;

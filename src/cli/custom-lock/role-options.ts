@@ -48,7 +48,7 @@ export const addRoleOptions = (command: Command): Command =>
     )
     .option(
       '--service <name[:port]>',
-      'a service of --stack to test in its own containers; may be repeated. The first gets the requests. Default: those that the file builds',
+      'a service of --stack to test in its own containers; may be repeated. The first service gets the requests. Default: the services that have `build:` in the compose file',
       names,
     );
 
@@ -62,7 +62,7 @@ const checkSeveralRoles = (roles: readonly Role[], flags: RunFlags): void => {
   const all = list(roles.map(({ name }) => name));
   if (roles.length > MOST_ROLES) {
     throw new UsageError(`a test starts at most ${MOST_ROLES} kinds of process, and has ${all}`, {
-      hint: 'Name only those that your requests need.',
+      hint: 'Name only the processes or services that handle your requests and their jobs.',
     });
   }
   const hasRequests = flags.request !== undefined || flags.load !== undefined;
@@ -88,7 +88,7 @@ const checkOneSubject = (flags: RunFlags, command: readonly string[]): void => {
   if (!flags.service) return;
   if (flags.process || flags.lock || command.length > 0) {
     throw new UsageError('--service tests containers, and a command or a lock is named too', {
-      hint: 'Leave out one of them.',
+      hint: 'To test the containers, name no command, --process or --lock. Otherwise leave out --service.',
     });
   }
   if (!flags.servers) {

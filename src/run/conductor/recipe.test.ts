@@ -24,7 +24,8 @@ it('gives a replay the requests and the options of the serial check', () => {
     showValues: true,
   };
   const source = { kind: 'program', command: ['shop'], service };
-  // `run.json` calls a custom lock `brought`, and its traits `manners`, as it did when released.
+  // The released format of `run.json` stores a custom lock under the key `brought`, and the lock's
+  // traits under the key `manners`.
   const traits = { word: '', key: '', extends: false, sameValue: false, fenced: false };
   const folder = mkdtempSync(join(tmpdir(), 'recipe-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));

@@ -40,11 +40,11 @@ export const setupInService = (
   const needsShell = NEEDS_SHELL.test(setup.trim());
   const command = needsShell ? shellWords(['sh', '-c', setup]) : setup;
   const advice = needsShell
-    ? `If that takes no \`sh -c\`, put \`${run}\` before each command`
-    : 'If that is your program, give only its arguments';
+    ? `Several commands run through \`sh -c\`. If the entry point does not accept that, put \`${run}\` before each command`
+    : 'If the entry point is your program already, leave out its name and give only its arguments';
   return {
     script: `${run} ${command.trim()}`,
-    hint: `It ran as after \`${run}\`, through the image's entry point. ${advice}.`,
+    hint: `The test runs the setup with \`${run}\`, which passes it to the image's entry point. ${advice}.`,
   };
 };
 
@@ -135,7 +135,7 @@ export class Containers implements Disposable {
     const position = rolesOf(source).indexOf(role);
     const variables = variablesOf(this.#program, access, this.#application);
     const port = Number(copy.values['listen']);
-    // With `--env`, the user may have told the application to listen elsewhere.
+    // `--env` can change the port in the container, as with `PORT=9000` or `HTTP_PORT={listen}`.
     const usesListen = Object.values(environment).some((value) => value.includes(LISTEN));
     const inside = (usesListen ? port : Number(variables['PORT'])) || undefined;
     const container = await this.#application.openInstance(

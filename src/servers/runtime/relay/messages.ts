@@ -1,6 +1,6 @@
 /**
- * The messages between this machine and a relay. Connections that the relay opens have odd numbers,
- * and those that this machine opens have even ones.
+ * The messages between this machine and a relay. Both ends number new connections, so
+ * the relay uses odd numbers and this machine even ones, and no number is given out twice.
  */
 
 import type { Address } from '../../../model/topology.ts';

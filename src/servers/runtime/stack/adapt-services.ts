@@ -41,8 +41,8 @@ const withOneContainer = ({ scale: _, deploy, ...service }: Service): Service =>
 });
 
 /**
- * The project as the test runs it. A service waits only for those that are started. Only a role
- * waits for another role, since the roles start last.
+ * The project as the test runs it. `depends_on` keeps only the services that the test starts. The
+ * roles start last, so a dependency on a role is kept only for another role.
  */
 export const adaptServices = (
   project: Project,

@@ -92,7 +92,7 @@ const fastCgiCaveats = ({ project, application: [first] }: Stack): string[] => {
 };
 
 /**
- * `namedServers` are those that the user's `--env` leads to.
+ * @param namedServers the servers that a placeholder in `--env` names, such as `db` for `{db}`
  * @throws UsageError if the test could see nothing of a server's traffic
  */
 export const caveatsOf = (stack: Stack, namedServers: readonly string[]): string[] => [

@@ -26,8 +26,8 @@ const CANNOT_ISOLATE = 'which a run cannot keep apart from your own stack';
  */
 const networkObstacle = (service: Service, needsOwnNetwork: boolean): string | undefined => {
   const { network_mode: mode = 'bridge', networks, labels } = service;
-  // A server or a role must be on the run's network. Any other service may also have no network, or share
-  // that of another service.
+  // A server or a role must be on the run's network. Any other service may also have no
+  // network, or share that of another service.
   const staysInStack = mode === 'none' || mode.startsWith('service:');
   if (mode !== 'bridge' && (needsOwnNetwork || !staysInStack)) {
     return `has network_mode ${mode}, and must be on the network of the run`;

@@ -155,8 +155,8 @@ export const namedVolumesIn = (mounts: readonly Mount[]): string[] =>
   mounts.flatMap(({ type, source }) => (type === 'volume' && source ? [source] : []));
 
 /**
- * The paths of a service's configs and secrets that come from a text or a variable. Compose writes
- * these into the container, and mounts only those that come from a file.
+ * The paths of a service's configs and secrets that come from a text or a variable. Compose copies
+ * such content into the container. It mounts a config or a secret only if its source is a file.
  */
 export const inlineFilesOf = (project: Project, name: string): string[] =>
   (['configs', 'secrets'] as const).flatMap((key) =>

@@ -153,7 +153,7 @@ const namedRole = (project: Project, text: string): StackRole => {
 };
 
 /**
- * The roles that the user has named with `--service`, or else those that the file suggests.
+ * The services to test. Without `--service`, they are guessed from the compose file.
  * @throws UsageError
  */
 export const chooseRoles = (

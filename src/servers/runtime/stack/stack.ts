@@ -173,8 +173,8 @@ export const chooseStack = (userProject: Project, servers: readonly string[]): S
 };
 
 /**
- * Describes the choice to the user: `compose.yml: faults hit db:5432; run first: migrate; not started:
- * app.` Each caveat follows on a line of its own.
+ * Describes the choice to the user: `compose.yml: faults hit db:5432; run first: migrate; not
+ * started: app.` Each caveat follows on a line of its own.
  */
 export const stackInWords = (stack: Stack): string => {
   const { project, application, servers, setups, support, caveats = [] } = stack;

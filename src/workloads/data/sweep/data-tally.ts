@@ -1,7 +1,7 @@
 /**
- * Keeps count of the trials of one pair of requests and one role: which were planned for each fault, and what
- * the search decided about their failures. The report of `test` is made from the resulting
- * `DataFacts`.
+ * Keeps count of the trials of one pair of requests and one role: which were planned for each
+ * fault, and what the search decided about their failures. The report of `test` is made from the
+ * resulting `DataFacts`.
  *
  * A trial (or case) holds back one request while a second instance makes a call too, and then
  * checks the data. The fault `race` does only that. Other faults add a pause, a kill
