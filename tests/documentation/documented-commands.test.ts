@@ -220,6 +220,11 @@ it.each(COMMANDS)('%s', async (documented) => {
   // Only a bare command relies on the `init` before it. Others may be from another page, and must
   // not inherit a starter's options.
   if (words.length > 1) rmSync('redlock-chaos.yaml', { force: true });
+  // A test that names only requests follows a bare `init`, which cannot write its file without
+  // Compose.
+  if (/ test(?: --request '[^']*')+$/.test(documented)) {
+    writeFileSync('redlock-chaos.yaml', 'stack: compose.yml\n');
+  }
   await expectAccepted(words);
 });
 
