@@ -1,7 +1,7 @@
 /**
  * Refuses the values of the configuration file that YAML would silently change. In a shell command
- * or in SQL, `: `, a leading `!` and brackets are ordinary text. To YAML they make a map, a tag and
- * a list, and an invariant that has lost one of them may always hold.
+ * or in SQL, `: `, a leading `!`, brackets and ` #` can be ordinary text. To YAML they make a map,
+ * a tag, a list and a comment, and an invariant that has lost one of them may always hold.
  */
 import {
   type Document,
@@ -50,8 +50,9 @@ export const endsInCode = (lines: readonly string[]): boolean => {
   return OPTIONS_WITH_CODE.includes(option ?? '');
 };
 
-/** Matches a condition of the shell's `[ … ]`, such as `-e file` or `$STOCK -ge 0`. */
-const SHELL_TEST = /^-[a-zA-Z] |^\S+ (?:==?|!=|-eq|-ne|-[lg][te]) \S+(?: -[ao] .*)?$/;
+/** Matches a condition of the shell's `[ … ]`, such as `-e file` or `$(./stock now) -ge 0`. */
+const SHELL_TEST =
+  /^-[a-zA-Z] |^(?:\$\(.*\)|\S+) (?:==?|!=|-eq|-ne|-[lg][te]) (?:\$\(.*\)|\S+)(?: -[ao] .*)?$/;
 
 const isShellTest = (node: Node): boolean => {
   const [item, ...others] = isSeq(node) && node.flow ? node.items : [];
@@ -65,14 +66,35 @@ const isSplitText = (option: string, node: Node): boolean =>
   (CODE_OPTIONS.includes(option) ||
     (option === 'server' && node.items.some(({ key }) => /\s/.test(String(key)))));
 
+/** Matches an escaped character, or a text with both of its quotes. */
+const QUOTED = /\\.|'[^']*'|"(?:\\.|[^"\\])*"/g;
+
+/** Whether the comment after an unquoted value was meant as the rest of that value. */
+const isCutAtComment = (option: string, node: Node, source: string): boolean => {
+  if (!isScalar(node) || node.type !== Scalar.PLAIN) return false;
+  const comment = /^[ \t]+(#.*)/.exec(source.slice(node.range?.[1]))?.[1];
+  if (comment === undefined) return false;
+  // PostgreSQL has the JSON operators `#>` and `#>>`, and a pattern may look for `#\d+`.
+  if (option === 'verify-sql' && comment.startsWith('#>')) return true;
+  if (option === 'refused-if' && /^#\S/.test(comment)) return true;
+  const openQuote = /["']/.exec(String(node.value).replace(QUOTED, ''))?.[0];
+  return openQuote !== undefined && comment.includes(openQuote);
+};
+
 /** What YAML has made of the text. Undefined if it has read the value as it was meant. */
-const misreadingOf = (option: string, node: Node, document: Document): string | undefined => {
+const misreadingOf = (
+  option: string,
+  node: Node,
+  document: Document,
+  source: string,
+): string | undefined => {
   if (isAlias(node)) {
     return node.resolve(document) ? undefined : 'YAML reads the * at its start as an alias';
   }
   if (node.tag?.startsWith('!')) return 'YAML reads the ! at its start as a tag, and drops it';
   if (isSplitText(option, node)) return 'YAML reads it as a map, because of its ": " or its braces';
   if (option === 'refused-if' && isSeq(node)) return 'YAML reads it as a list';
+  if (isCutAtComment(option, node, source)) return 'YAML reads its # as the start of a comment';
   return isShellTest(node) ? 'YAML reads its brackets as a list, and drops them' : undefined;
 };
 
@@ -93,7 +115,7 @@ export const checkNotMisread = (
     if (!isNode(node) || node === pair?.key || !OPTIONS_WITH_CODE.includes(option)) return;
     // `restoreTexts` turns a lone placeholder back into text.
     if (node.tag === undefined && isPlaceholder(sourceOf(node, source))) return;
-    const misreading = misreadingOf(option, node, document);
+    const misreading = misreadingOf(option, node, document, source);
     if (misreading === undefined) return;
     const { line } = lines.linePos(node.range?.[0] ?? 0);
     throw new UsageError(`${file}, line ${line}: ${option}: ${misreading}`, {

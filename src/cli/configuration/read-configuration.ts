@@ -172,6 +172,12 @@ const textsOf = (name: string, value: unknown): string[] => {
   // A command, a query and the body of an HTTP response are never split into names and values.
   const takesNoMap = name === 'call-answer' || CODE_OPTIONS.includes(name);
   if (!isRecord(value) || takesNoMap) return [textOf(`--${name}`, value)];
+  // No name contains `=`. This is a text such as `web=./shop -H 'A: b'`, split at its colon.
+  if (Object.entries(value).some(([key, item]) => key.includes('=') && item !== null)) {
+    throw new UsageError(`${name}: YAML reads it as a map, because of its ": "`, {
+      hint: 'Put it in quotes.',
+    });
+  }
   // `--accept` is written `scenario: reason`. A key without a value stands alone, as in
   // `--env NAME`.
   const separator = name === 'accept' ? ': ' : '=';
