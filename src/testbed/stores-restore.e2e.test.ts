@@ -193,6 +193,22 @@ describe('on mysql', () => {
     expect(await query(look)).toEqual(before);
   });
 
+  // MariaDB refuses this write by default since 11.6.2, which would hide the bug.
+  it('allows a lost update, as MySQL does', async ({ signal }) => {
+    await using bed = await startStores('mysql', signal);
+    const other = await bed.connect();
+    await bed.query('create table stock (units int); insert into stock values (10)');
+    await bed.query('begin; select units from stock');
+    await other('update stock set units = 8');
+    await bed.query('update stock set units = 9; commit');
+    expect(await other('select units from stock')).toEqual([[9]]);
+  });
+
+  it('offers no TLS, which would hide the queries from the proxy', async ({ signal }) => {
+    await using bed = await startStores('mysql', signal);
+    expect(await firstValue(bed.query, 'select @@have_ssl')).not.toBe('YES');
+  });
+
   it('leaves the database empty if a dump ends its connection', async ({ signal }) => {
     await using bed = await startStores('mysql', signal);
     const sql = bed.stores.sql as SqlStore;
