@@ -71,8 +71,16 @@ const startsServersForSetup = (
   return !servers || source.data !== undefined || checksData(serviceOptionsOf(source));
 };
 
-/** @throws UsageError if `--setup` has nothing to prepare, or two options name the servers */
+/**
+ * @throws UsageError if `--setup` is empty or has nothing to prepare, or if two options name the
+ *   servers
+ */
 const checkServerFlags = (flags: ServerFlags, source: Source | undefined): void => {
+  if (flags.setup?.trim() === '') {
+    throw new UsageError('--setup: it names no command', {
+      hint: 'If it comes from a variable, check that the variable is set. To skip the setup of the configuration file, pass --setup true.',
+    });
+  }
   const hasSetup = (flags.setup ?? source?.setup) !== undefined;
   if (hasSetup && !startsServersForSetup(flags, source)) {
     throw new UsageError(
