@@ -19,6 +19,8 @@ const sideSchema = z.tuple([z.string()], z.string());
 
 const reportSchema = z.strictObject({
   name: z.string(),
+  /** Undefined if the report guided the work on the product, and so counts in no list. */
+  list: z.int().positive().optional(),
   report: z.url(),
   /** A failure whose name begins with one of `names`. Without `scenario`, any run may show it. */
   symptom: z.strictObject({ names: z.array(z.string()), scenario: z.string().optional() }),
@@ -46,6 +48,7 @@ const main = async (
   const chosen = choose(reports.flatMap(subjectsOf), names, ({ report, subject }) => [
     report.name,
     subject,
+    ...(report.list ? [`list-${report.list}`] : []),
   ]);
   await each(chosen, 1, async ({ report, subject, side: [version, ...variants] }) => {
     const { path } = buildWorker(report.worker, version);
@@ -98,7 +101,7 @@ const main = async (
 
 await exitOnError(
   new Command('npm run bench:production --')
-    .argument('[names...]', 'a report, NAME.buggy or NAME.control; default: all')
+    .argument('[names...]', 'list-1, list-2, a report, NAME.buggy or NAME.control; default: all')
     .option('--for <time>', 'how long a test lasts at most', '10m')
     .option('--build-only', 'build the workers, and end')
     .action(main)

@@ -1,5 +1,9 @@
-# Two reports for each symptom. The list, with what counts as each symptom, was fixed before any run.
+# Each list has two reports for each symptom. A list, with what counts as each symptom, was fixed
+# before any of its reports was run.
+
+# The first list.
 - name: pgqueuer-stuck-job
+  list: 1
   report: https://github.com/janbjorge/pgqueuer/issues/475
   symptom: { names: [delivery:overdue, liveness], scenario: kill-holder }
   options:
@@ -22,6 +26,7 @@
       with: { asyncpg: "0.30.0", aiohttp: "3.9.5" },
     }
 - name: bull-stuck-after-reconnect
+  list: 1
   report: https://github.com/OptimalBits/bull/issues/1873
   symptom: { names: [liveness] }
   options: &redis-queue [--on, single, --delivery, at-least-once, --job-deadline, 20s]
@@ -30,6 +35,7 @@
   worker: { sources: [bull-app.mjs, work-address.mjs], package: bull, with: { ioredis: "4.27.9" } }
 
 - name: taskiq-lost-job
+  list: 1
   report: https://github.com/taskiq-python/taskiq-redis/pull/82
   symptom: { names: [delivery:overdue], scenario: kill-holder }
   options: *redis-queue
@@ -42,6 +48,7 @@
       with: { taskiq: "0.11.17", aiohttp: "3.9.5" },
     }
 - name: dramatiq-lost-job
+  list: 1
   report: https://github.com/Bogdanp/dramatiq/issues/64
   symptom: { names: [delivery:overdue], scenario: kill-holder }
   options: *redis-queue
@@ -51,6 +58,7 @@
     { sources: [dramatiq_app.py, work_address.py], package: dramatiq, with: { redis: "2.10.6" } }
 
 - name: arq-cron-twice
+  list: 1
   report: https://github.com/python-arq/arq/issues/196
   symptom: { names: [once-per] }
   options: [--on, single, --once-per, 5s]
@@ -62,6 +70,7 @@
     with: { aioredis: "1.3.1", pydantic: "1.10.13", aiohttp: "3.8.6" }
     runtime: python-3.7
 - name: pgqueuer-long-job-twice
+  list: 1
   report: https://github.com/janbjorge/pgqueuer/issues/430
   symptom: { names: [mutual-exclusion, continuity], scenario: long-work }
   options: *postgres-queue
@@ -70,6 +79,7 @@
   worker: *pgqueuer
 
 - name: pg-boss-early-stop
+  list: 1
   report: https://github.com/timgit/pg-boss/issues/421
   symptom: { names: [delivery:overdue], scenario: deploy }
   options: *postgres-queue
@@ -77,6 +87,7 @@
   control: ["9.0.3", await-stopped]
   worker: { sources: [pg-boss-app.mjs, work-address.mjs], package: pg-boss }
 - name: graphile-locked-after-deploy
+  list: 1
   report: https://github.com/graphile/worker/issues/526
   symptom: { names: [delivery:overdue], scenario: deploy-timeout }
   options: *postgres-queue
@@ -85,6 +96,7 @@
   worker: { sources: [graphile-app.mjs, work-address.mjs], package: graphile-worker }
 
 - name: coredis-kept-after-error
+  list: 1
   report: https://github.com/alisaifee/coredis/pull/370
   symptom: { names: [residue, liveness], scenario: work-fails }
   options: [--on, single]
@@ -93,6 +105,7 @@
   worker:
     { sources: [coredis_app.py, work_address.py], package: coredis, with: { aiohttp: "3.9.5" } }
 - name: pglocks-kept-after-error
+  list: 1
   report: https://github.com/Xof/django-pglocks/issues/21
   symptom: { names: [residue, liveness], scenario: work-fails }
   options: [--on, postgresql-single, --setup, "{worker} setup"]
@@ -103,7 +116,122 @@
     package: django-pglocks
     with: { django: "4.2.16", dj-database-url: "2.2.0", psycopg2-binary: "2.9.10", six: "1.17.0" }
 
-# These guided the work on the product, and are not among the ten.
+# The second list. Each symptom was reproduced without redlock-chaos, and its control lacked it.
+# An instance stops working, while its process lives.
+- name: bullmq-stops
+  list: 2
+  report: https://github.com/taskforcesh/bullmq/issues/2466
+  symptom: { names: [liveness] }
+  options: *redis-queue
+  buggy: ["5.7.12"]
+  control: ["5.7.14"]
+  worker: { sources: [bullmq-app.mjs, work-address.mjs], package: bullmq }
+- name: celery-stops
+  list: 2
+  report: https://github.com/celery/celery/issues/8030
+  symptom: { names: [liveness] }
+  options: [--on, single]
+  buggy: ["5.2.7"]
+  control: ["5.2.7", alone]
+  worker:
+    sources: [celery_app.py, work_address.py]
+    package: celery
+    with: { kombu: "5.2.4", redis: "4.3.6" }
+
+# A job is lost or stuck.
+- name: arq-stuck-job
+  list: 2
+  report: https://github.com/python-arq/arq/issues/402
+  symptom: { names: [delivery:overdue] }
+  options: &patient-redis-queue [--on, single, --delivery, at-least-once, --job-deadline, 30s]
+  buggy: ["0.25.0", backups]
+  control: ["0.25.0"]
+  worker:
+    sources: [arq_queue_app.py, work_address.py]
+    package: arq
+    with: { redis: "4.6.0", aiohttp: "3.9.5" }
+- name: kombu-stuck-job
+  list: 2
+  report: https://github.com/celery/kombu/issues/1190
+  symptom: { names: [delivery:overdue, residue:no-expiry] }
+  options: *patient-redis-queue
+  buggy: ["4.6.8"]
+  control: ["4.6.11"]
+  worker:
+    sources: [kombu_app.py, work_address.py]
+    package: kombu
+    with: { redis: "3.5.3", importlib-metadata: "4.13.0" }
+    runtime: python-3.7
+
+# A job or a scheduled tick runs twice.
+- name: bullmq-twice
+  list: 2
+  report: https://github.com/taskforcesh/bullmq/issues/2876
+  symptom: { names: [once-per] }
+  options: [--on, single, --once-per, 5s]
+  buggy: ["5.21.2"]
+  control: ["5.58.7"]
+  worker: { sources: [bullmq-scheduler-app.mjs, work-address.mjs], package: bullmq }
+- name: apscheduler-twice
+  list: 2
+  report: https://github.com/agronholm/apscheduler/issues/864
+  symptom: { names: [mutual-exclusion, continuity], scenario: long-work }
+  options: [--on, postgresql-single, --setup, "{worker} setup"]
+  buggy: ["4.0.0a4"]
+  control: ["4.0.0a6"]
+  worker:
+    sources: [apscheduler_app.py, work_address.py]
+    package: apscheduler
+    with:
+      { "sqlalchemy[asyncio]": "2.0.36", asyncpg: "0.30.0", anyio: "4.6.2.post1", aiohttp: "3.9.5" }
+
+# A lock is never released, or blocks the others for far too long.
+- name: redis-lock-blocked
+  list: 2
+  report: https://github.com/errorception/redis-lock/pull/4
+  symptom: { names: [residue, liveness] }
+  options: [--on, single]
+  buggy: ["0.0.2"]
+  control: ["0.0.4"]
+  worker:
+    sources: [redis-lock-app.mjs, work-address.mjs]
+    package: redis-lock
+    with: { redis: "3.1.2" }
+- name: node-resque-blocked
+  list: 2
+  report: https://github.com/actionhero/node-resque/pull/285
+  symptom: { names: [residue, liveness] }
+  options: [--on, single]
+  buggy: ["5.5.4"]
+  control: ["5.5.5"]
+  worker:
+    sources: [node-resque-app.mjs, work-address.mjs]
+    package: node-resque
+    with: { ioredis: "4.27.9" }
+
+# Two instances hold a lock, or lead, at once.
+- name: single-beat-two-leaders
+  list: 2
+  report: https://github.com/ybrs/single-beat/pull/18
+  symptom: { names: [mutual-exclusion, release:foreign-overwrite, release:foreign-renewal] }
+  options: [--on, single]
+  buggy: ["0.2.1"]
+  control: ["0.4.1"]
+  worker:
+    sources: [single_beat_app.py, work_address.py]
+    package: single-beat
+    with: { tornado: "4.5.3", redis: "3.5.3" }
+    runtime: python-3.7
+- name: redis-py-two-holders
+  list: 2
+  report: https://github.com/redis/redis-py/issues/621
+  symptom: { names: [mutual-exclusion, grant:no-grant] }
+  options: [--on, single]
+  buggy: ["2.10.6"]
+  control: ["3.0.1"]
+  worker: { sources: [redis_py_app.py, work_address.py], package: redis, runtime: python-3.7 }
+
+# These guided the work on the product, and belong to no list.
 - name: bullmq-closing-unrenewed
   report: https://github.com/taskforcesh/bullmq/issues/2258
   symptom: { names: [continuity:dropped-at-shutdown] }

@@ -1,6 +1,7 @@
 """The work of an application: one call to the test's work address. It raises if the call fails."""
 import asyncio
 import os
+import time
 import urllib.request
 import uuid
 
@@ -24,3 +25,13 @@ async def supply(enqueue):
         except Exception as error:
             print(error, flush=True)
         await asyncio.sleep(1)
+
+
+def supply_forever(enqueue):
+    """Submits a job each second, and blocks its thread."""
+    while True:
+        try:
+            enqueue(uuid.uuid4().hex)
+        except Exception as error:
+            print(error, flush=True)
+        time.sleep(1)
