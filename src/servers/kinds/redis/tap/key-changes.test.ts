@@ -81,6 +81,16 @@ describe.each([true, false])('where events come before their command: %s', (even
     ).toEqual(['c1 created', 'overwritten', 'deleted', 'c1 created']);
   });
 
+  it('follows the pop of a blocked client from a sorted set with one member', () => {
+    expect(
+      changesOf([
+        ['c1', 'ZADD orders 0 marker', 'zadd'],
+        ['', '', 'zpopmin del'],
+        ['c1', 'PING'],
+      ]),
+    ).toEqual(['c1 created marker', 'deleted marker']);
+  });
+
   it('asks for a snapshot where it cannot tell which entry has gone', () => {
     expect(
       changesOf([

@@ -127,7 +127,7 @@ export class TrackedKey {
       return [{ ...this.#put(undefined, {}, 'overwritten'), adds: true }];
     }
     if (event === 'hexpired') return this.#fieldExpired();
-    if (!command) return undefined;
+    if (!command) return this.#blockedPop(event);
     if (event === 'hexpire' || event === 'hpersist') return this.#expireFields(command);
     if (event === 'hset' && upper(command.words[0]) === 'HSETEX') return this.#setFields(command);
     if (event === 'set') return this.#set(key, command);
@@ -194,6 +194,15 @@ export class TrackedKey {
     return fields.map((field) =>
       this.#put(field, { ...this.entries.get(field), deadline: deadlineIn(command) }),
     );
+  }
+
+  /**
+   * A client that was blocked in BZPOPMIN pops without a line in MONITOR. If the set has only one
+   * member, it is still clear which one has gone.
+   */
+  #blockedPop(event: string): EntryChange[] | undefined {
+    const isPop = event === 'zpopmin' || event === 'zpopmax';
+    return isPop && this.entries.size === 1 ? this.remove('deleted') : undefined;
   }
 
   /** The event names no field, so it can be followed only while one field has an expiry. */
