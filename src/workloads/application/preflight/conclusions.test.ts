@@ -18,6 +18,7 @@ const seen: SeenLock = {
   lease: 2_000,
   expiredAt: millisToNanos(2_000),
   endsWithConnection: false,
+  guardsWork: true,
 };
 
 it.each<[string, Partial<Results>, object]>([

@@ -205,6 +205,11 @@ const TENURE_WORDS: Readonly<Record<Tenure, string>> = {
   term: ' A copy keeps it from one piece of work to the next.',
 };
 
+const lockInWords = ({ name, lock, guardsWork }: SeenLock, worksOnce: boolean): string =>
+  guardsWork
+    ? `Its lock is ${name}.${worksOnce ? '' : TENURE_WORDS[lock.tenure]}`
+    : `It takes ${name} for each piece of work, but that key did not keep a second instance out.`;
+
 /**
  * @param askedTtl the lease that the preflight asked for, which decided how long it waited for a
  *   takeover
@@ -214,7 +219,7 @@ export const measuredInWords = (
   { seen, service, worksOnce }: Results,
   askedTtl: Millis,
 ): string[] => [
-  ...(seen ? [`Its lock is ${seen.name}.${worksOnce ? '' : TENURE_WORDS[seen.lock.tenure]}`] : []),
+  ...(seen ? [lockInWords(seen, worksOnce)] : []),
   ...takeoverInWords(measured, service, askedTtl),
 ];
 

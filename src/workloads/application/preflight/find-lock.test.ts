@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { CREATED, DELETED, Talk } from '../../../judge/duties/talk.fixture.ts';
 import { findLock } from './find-lock.ts';
 
@@ -25,7 +25,8 @@ const lockOf = (
 ) => {
   const talk = new Copies({ work: true });
   for (const [round, copy] of copies.entries()) turn(talk, copy, round);
-  return findLock(talk.run);
+  // These records have no experiment, so only the choice among the keys is tested.
+  return findLock(talk.run, { isAlone: true });
 };
 const job = (talk: Copies, copy: string, key: string, work?: string) =>
   talk.create(copy, key).work(copy, work).remove(copy, key);
@@ -114,7 +115,7 @@ it.each([[['c1-0']], [['c1-0', 'c1-1']]])(
   (orders) => {
     const talk = new Copies({ work: true });
     for (const order of orders) job(talk, 'c1', `lock:${order}`, order);
-    expect(findLock(talk.run, { trustsNames: true })?.lock).toMatchObject({
+    expect(findLock(talk.run, { isAlone: true, trustsNames: true })?.lock).toMatchObject({
       pattern: 'lock:*',
       tenure: 'work',
     });
@@ -139,7 +140,7 @@ it("takes no queue's timer for the lock of one copy", () => {
       .change({ what: 'expired', key: 'check' })
       .wait(100);
   }
-  expect(findLock(talk.run, { trustsNames: true })).toBeUndefined();
+  expect(findLock(talk.run, { isAlone: true, trustsNames: true })).toBeUndefined();
 });
 
 it.each<[string, (talk: Copies, copy: string) => Copies]>([
@@ -161,7 +162,7 @@ it('prefers the lock to a marker that is set under it, and is named after the wo
       .work('c1', order)
       .remove('c1', 'mutex');
   }
-  expect(findLock(talk.run, { trustsNames: true })?.name).toBe('mutex');
+  expect(findLock(talk.run, { isAlone: true, trustsNames: true })?.name).toBe('mutex');
 });
 
 it("takes no finished job's record for the lock of later jobs", () => {
@@ -183,4 +184,91 @@ it("takes no job's record for its lock", () => {
     talk.send(copy, 'SETEX', 'OK', { what: 'overwritten', ttl: 600_000, key });
   };
   expect(lockOf(record)).toBeUndefined();
+});
+
+describe('with two copies', () => {
+  class Experiment extends Copies {
+    /** The copy begins the work, and is killed. */
+    killAt(copy: string, key: string): this {
+      this.line(`${copy}/1`, { type: 'enter', op: this.events.length, key }).wait(50);
+      return this.line('conductor', {
+        type: 'death',
+        contender: copy,
+        of: 1,
+        code: null,
+        signal: 'SIGKILL',
+      }).wait(900);
+    }
+
+    /** A request about the key that changes nothing. */
+    askFor(copy: string, key: string, shape = 'SET NX'): this {
+      return this.send(copy, shape, 'nil', undefined, { text: `${shape} ${key}` });
+    }
+  }
+  const found = (play: (talk: Experiment) => unknown) => {
+    const talk = new Experiment({ work: true });
+    play(talk);
+    return findLock(talk.run);
+  };
+
+  it('takes no key of a clean-up task for the lock, under which the last copy goes on', () => {
+    const seen = found((talk) =>
+      talk.killAt('c2', 'a').create('c1', 'cleanup').work('c1', 'b').work('c1', 'c'),
+    );
+    expect(seen).toBeUndefined();
+  });
+
+  it('takes no key for the lock that nobody had to wait for', () => {
+    expect(found((talk) => job(job(talk, 'c1', 'mutex'), 'c2', 'mutex'))).toBeUndefined();
+  });
+
+  it.each(['SET NX', 'EXISTS'])(
+    'finds a key that a rival asked for with %s, and awaited',
+    (shape) => {
+      const seen = found((talk) => {
+        talk.create('c1', 'mutex').askFor('c2', 'mutex', shape).work('c1').remove('c1', 'mutex');
+        job(talk, 'c2', 'mutex');
+      });
+      expect(seen).toMatchObject({ name: 'mutex', guardsWork: true });
+    },
+  );
+
+  it('finds a key of a dead holder that keeps the rival out for ever', () => {
+    const seen = found((talk) => {
+      job(talk, 'c1', 'mutex');
+      talk.create('c1', 'mutex').killAt('c1', 'report').askFor('c2', 'mutex');
+    });
+    expect(seen?.name).toBe('mutex');
+  });
+
+  it.each([
+    ['has expired', 'job:*'],
+    ['is written over', undefined],
+  ])("names the key of a dead worker's job only if the job waited: the key %s", (end, name) => {
+    const seen = found((talk) => {
+      job(talk, 'c2', 'job:1', 'a');
+      talk.create('c1', 'job:2', 'script 3f').killAt('c1', 'b');
+      if (end === 'has expired') {
+        talk.change({ what: 'expired', key: 'job:2' }).create('c2', 'job:2', 'script 3f');
+      } else {
+        talk.askFor('c2', 'job:2', 'GET');
+        talk.send('c2', 'script 3f', 'OK', { ...CREATED, what: 'overwritten', key: 'job:2' });
+      }
+      talk.work('c2', 'b').remove('c2', 'job:2');
+    });
+    expect(seen?.name).toBe(name);
+  });
+
+  it('keeps a key that is released too early, without saying that it guards the work', () => {
+    const seen = found((talk) => {
+      for (const [op, copy] of ['c1', 'c2'].entries()) {
+        talk.create(copy, 'mutex').line(`${copy}/1`, { type: 'enter', op, key: 'report' });
+        talk.wait(10).remove(copy, 'mutex');
+      }
+      for (const [op, copy] of ['c1', 'c2'].entries()) {
+        talk.line(`${copy}/1`, { type: 'exit', op, key: 'report' });
+      }
+    });
+    expect(seen).toMatchObject({ name: 'mutex', guardsWork: false });
+  });
 });

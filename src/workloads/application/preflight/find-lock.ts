@@ -9,17 +9,16 @@
  * hold of `order-7`, the lock is `lock:*`.
  *
  * `findLock`, at the end, pairs each hold with its holder's entries, groups these "sightings" into
- * candidates by the form of their keys, drops those that the holds do not confirm, and ranks the
- * rest.
+ * candidates by the form of their keys, drops those that the holds do not confirm or that no work
+ * has waited for (key-guards-work.ts), and ranks the rest.
  */
 
 import { type Entry, releaseOf, renewalsOf } from '../../../history/entries.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { NEVER } from '../../../history/time-span.ts';
-import type { Change, Exchange } from '../../../history/traffic.ts';
+import type { Change } from '../../../history/traffic.ts';
 import type { HeldTurn } from '../../../history/turns.ts';
-import { namesKey } from '../../../model/conversation.ts';
-import type { FoundLock, Tenure } from '../../../model/found-lock.ts';
+import { type FoundLock, hasPhases, type Tenure } from '../../../model/found-lock.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { namingsIn } from '../../../model/job-lock.ts';
 import { list } from '../../../model/phrases.ts';
@@ -33,7 +32,7 @@ import {
   RECORDING_LAG,
   ROUND_TRIP,
 } from '../../../model/tolerances.ts';
-import { FIRST_COPY, SECOND_COPY } from '../../lock/preflight/preflight-bed.ts';
+import { guardsWork, rivalRequestsFor, type Sighting } from './key-guards-work.ts';
 import { commonPatternOf, mayExclude } from './lock-forms.ts';
 
 /** The sightings of keys of one form, such as `order:*`. */
@@ -44,16 +43,6 @@ interface Candidate {
    * if the search has the option `trustsNames`.
    */
   readonly naming: string | undefined;
-}
-
-/**
- * An entry that a holder had at the start of its hold. Both last `from` one time `to` another. The
- * changes of an entry are `created`, `updates` and `ended`. A change has the request that caused it
- * in `exchange`, and that request's `shape` is its command without values, such as `SET NX`.
- */
-interface Sighting {
-  readonly hold: HeldTurn;
-  readonly entry: Entry;
 }
 
 export interface SeenLock {
@@ -71,6 +60,8 @@ export interface SeenLock {
    */
   readonly expiredAt: Nanos | undefined;
   readonly endsWithConnection: boolean;
+  /** Work was seen to wait for it. */
+  readonly guardsWork: boolean;
 }
 
 /**
@@ -120,6 +111,13 @@ const lastsThroughWork = ({ hold, entry }: Sighting): boolean =>
   entry.ended?.what === 'expired' ||
   entry.to >= hold.from + Math.min((hold.to - hold.from) / 2, BUSY_DELAY);
 
+/** Whether the same work was done twice at once during this hold. */
+const overlaps = ({ hold }: Sighting, { turns }: RunState): boolean =>
+  turns.held.some(
+    (other) =>
+      other !== hold && other.key === hold.key && other.from < hold.to && hold.from < other.to,
+  );
+
 /**
  * Drops the entries that do not guard their work. An entry that lasts through the work is kept.
  *
@@ -127,17 +125,9 @@ const lastsThroughWork = ({ hold, entry }: Sighting): boolean =>
  * do, and if its key has lasted or caused an overlap for at least half of the work that it was seen
  * with. Otherwise the key guards something else.
  */
-const guardingAmong = (
-  sightings: readonly Sighting[],
-  { turns: { held } }: RunState,
-): Sighting[] => {
-  const overlaps = ({ hold }: Sighting): boolean =>
-    held.some(
-      (other) =>
-        other !== hold && other.key === hold.key && other.from < hold.to && hold.from < other.to,
-    );
+const guardingAmong = (sightings: readonly Sighting[], run: RunState): Sighting[] => {
   const plausible = sightings.filter(
-    (sighting) => lastsThroughWork(sighting) || overlaps(sighting),
+    (sighting) => lastsThroughWork(sighting) || overlaps(sighting, run),
   );
   // With how many different pieces of work the sighting's key was seen.
   const countWork = ({ entry: { key } }: Sighting, among: readonly Sighting[]): number =>
@@ -235,27 +225,11 @@ const isConfirmed = (candidate: Candidate, { turns: { held }, entries }: RunStat
   return agreeing.size >= needed && !holdsWithoutKey.some(({ contradicts }) => contradicts);
 };
 
-/**
- * The word that each statement about this lock on PostgreSQL contains: the name of its table, or
- * `advisory`. Undefined for a key of another server.
- */
-export const wordOfLock = (key: string): string | undefined => {
-  const lock = lockNameOf(key);
-  return (
-    lock && ('table' in lock ? lock.table.replaceAll(/^.*\.|"/g, '').toLowerCase() : 'advisory')
-  );
-};
-
 /** Whether a rival asked for the key during the hold, and did not get it. */
-const isContested = ({ hold, entry: { key } }: Sighting, { traffic }: RunState): boolean => {
-  const word = wordOfLock(key);
-  const asks = (request: Exchange): boolean =>
-    word ? request.shape.toLowerCase().includes(word) : namesKey(request, key);
-  const rival = hold.process === FIRST_COPY ? SECOND_COPY : FIRST_COPY;
-  return traffic
-    .lockRequestsOf(rival, hold.from, hold.to)
-    .some((request) => asks(request) && request.changes.length === 0);
-};
+const isContested = (sighting: Sighting, run: RunState): boolean =>
+  rivalRequestsFor(sighting, sighting.hold.from, sighting.hold.to, run).some(
+    ({ changes }) => changes.length === 0,
+  );
 
 /**
  * The first change that gave the entry a time to live. An `ephemeral` entry has none: it ends with
@@ -423,6 +397,7 @@ const describeLock = (candidate: Candidate, run: RunState): SeenLock => {
       ({ hold, entry }) => hold.died && entry.ended?.what === 'expired' && firstExpiryOf(entry),
     )?.entry.to,
     endsWithConnection: postgresLock !== undefined && belongsToSession(postgresLock),
+    guardsWork: guardsWork(sightings, run),
   };
 };
 
@@ -434,9 +409,19 @@ const compareScores = (a: readonly number[], b: readonly number[]): number =>
 export const hasLeftLock = (copy: string, { entries }: RunState): boolean =>
   entries.open.some((entry) => entry.owner === copy && isTakenAsLock({ entry }));
 
+/**
+ * Whether the key is used as a lock is, and has failed: each holder takes it for one piece of work,
+ * and yet that work was done twice at once. No work waits for such a key, but its requests explain
+ * the overlap. A queue's keys are left out, since the record of a job is used in the same way.
+ */
+const isBrokenLock = ({ sightings }: Candidate, { lock }: SeenLock, run: RunState): boolean =>
+  hasPhases(lock) && sightings.some((sighting) => overlaps(sighting, run));
+
 interface Search {
   /** The keys that the user has named. */
   readonly pattern?: string | undefined;
+  /** The record is of a single copy, so no work can have waited for a key. */
+  readonly isAlone?: boolean;
   /**
    * Is set for a record of a single copy. A key that is named after its work then needs no second
    * hold, and shows how other copies name theirs.
@@ -447,7 +432,7 @@ interface Search {
 /** @returns undefined if no entry qualifies as the lock */
 export const findLock = (
   run: RunState,
-  { pattern = '*', trustsNames = false }: Search = {},
+  { pattern = '*', isAlone = false, trustsNames = false }: Search = {},
 ): SeenLock | undefined => {
   const seen = run.turns.held
     .flatMap((hold) => sightingsOf(hold, run))
@@ -476,7 +461,11 @@ export const findLock = (
         !candidate.sightings.some(({ entry }) => records.has(entry.key)),
     )
     .filter(({ sightings }) => sightings.some((sighting) => mayBeLock(sighting, run)))
-    .map((candidate) => ({ candidate, scores: scoresOf(candidate, run) }))
+    .map((candidate) => ({ candidate, found: describeLock(candidate, run) }))
+    .filter(
+      ({ candidate, found }) => isAlone || found.guardsWork || isBrokenLock(candidate, found, run),
+    )
+    .map(({ candidate, found }) => ({ found, scores: scoresOf(candidate, run) }))
     .toSorted((a, b) => compareScores(a.scores, b.scores));
-  return best && describeLock(best.candidate, run);
+  return best?.found;
 };

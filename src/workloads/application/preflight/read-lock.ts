@@ -153,6 +153,7 @@ const findLockAfter = async (
   await bed.catchUp();
   const lock = findLock(bed.history.watch.run, {
     pattern: options.key,
+    isAlone: true,
     // Only one copy is running, so no rival can confirm a key. On Redis, a key that is named after
     // the work, such as `lock:order-7` for `order-7`, is accepted without that.
     trustsNames: hasAbility(topology, 'redis'),

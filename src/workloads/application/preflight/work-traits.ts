@@ -16,7 +16,7 @@ import { exactKeysOf, type FoundLock, hasPhases } from '../../../model/found-loc
 import { timeIn } from '../../../model/service.ts';
 import { BUSY_DELAY } from '../../../model/tolerances.ts';
 import type { Results } from './conclusions.ts';
-import { wordOfLock } from './find-lock.ts';
+import { wordOfLock } from './key-guards-work.ts';
 import type { ServiceContext } from './watch-service.ts';
 
 /**

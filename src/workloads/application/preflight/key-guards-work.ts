@@ -1,0 +1,130 @@
+/**
+ * Decides from the record of a preflight whether a key guards an application's work. find-lock.ts
+ * calls a key the lock only if it does.
+ *
+ * It is not enough that an instance has a key while it works. A queue's worker may also have the
+ * key of a clean-up task, or the record of its job. The work must wait for the key: while one
+ * instance has it, the other one (the rival) wants that work and does not do it. The preflight's
+ * experiments bring this about, by killing a holder and by keeping one in its critical section.
+ */
+
+import type { Entry } from '../../../history/entries.ts';
+import type { RunState } from '../../../history/run-state.ts';
+import { NEVER } from '../../../history/time-span.ts';
+import type { Exchange } from '../../../history/traffic.ts';
+import type { HeldTurn } from '../../../history/turns.ts';
+import { namesKey } from '../../../model/conversation.ts';
+import { lockNameOf } from '../../../model/postgres-lock.ts';
+import type { Nanos } from '../../../model/time.ts';
+import { BACKOFF, RECORDING_LAG, ROUND_TRIP } from '../../../model/tolerances.ts';
+import { FIRST_COPY, SECOND_COPY } from '../../lock/preflight/preflight-bed.ts';
+
+/**
+ * An entry (a key, field or row) that a holder had at the start of its hold. Both last `from` one
+ * time `to` another. The changes of an entry are `created`, `updates` and `ended`. A change has the
+ * request that caused it in `exchange`, and that request's `shape` is its command without values,
+ * such as `SET NX`.
+ */
+export interface Sighting {
+  readonly hold: HeldTurn;
+  readonly entry: Entry;
+}
+
+/**
+ * The word that each statement about this lock on PostgreSQL contains: the name of its table, or
+ * `advisory`. Undefined for a key of another server.
+ */
+export const wordOfLock = (key: string): string | undefined => {
+  const lock = lockNameOf(key);
+  return (
+    lock && ('table' in lock ? lock.table.replaceAll(/^.*\.|"/g, '').toLowerCase() : 'advisory')
+  );
+};
+
+const rivalOf = ({ process }: HeldTurn): string =>
+  process === FIRST_COPY ? SECOND_COPY : FIRST_COPY;
+
+/** The requests about the sighting's key that the holder's rival has sent in this time. */
+export const rivalRequestsFor = (
+  { hold, entry: { key } }: Sighting,
+  from: Nanos,
+  to: Nanos,
+  { traffic }: RunState,
+): Exchange[] => {
+  const word = wordOfLock(key);
+  return traffic
+    .lockRequestsOf(rivalOf(hold), from, to)
+    .filter((request) =>
+      word ? request.shape.toLowerCase().includes(word) : namesKey(request, key),
+    );
+};
+
+/**
+ * Whether the request did not get the key when it was sent. It has changed nothing, has only joined
+ * the queue, or was blocked until the key was free.
+ */
+const wasTurnedAway = ({ at, changes }: Exchange, key: string): boolean =>
+  changes.every(
+    (change) =>
+      change.key !== key ||
+      change.queued ||
+      (change.what === 'created' && change.at - at > ROUND_TRIP),
+  );
+
+/** The holder's last entry of the key. A recording that was restarted lists it anew. */
+const lastEntryOf = ({ hold, entry }: Sighting, { entries }: RunState): Entry =>
+  entries
+    .ofKey(entry.key, hold.from, hold.to)
+    .findLast(({ owner }) => owner === undefined || owner === hold.process) ?? entry;
+
+/** What the sightings of one form of key have in common. */
+interface Keys {
+  /** The holds that had such a key. */
+  readonly holds: ReadonlySet<HeldTurn>;
+  /** The shapes of the requests with which holders have taken it. */
+  readonly acquires: ReadonlySet<string>;
+  /** All work has had the same key, so that key must guard all work. */
+  readonly isCommon: boolean;
+}
+
+/** Whether the rival's work has waited for the key of this hold. */
+const hasRivalWaited = (sighting: Sighting, keys: Keys, run: RunState): boolean => {
+  const { hold, entry } = sighting;
+  const { ended, to: freedAt } = lastEntryOf(sighting, run);
+  // A request that blocks may have been sent before the holder got the key.
+  const requests = rivalRequestsFor(sighting, entry.from - BACKOFF, freedAt, run).filter(
+    (request) => (request.reply?.at ?? NEVER) > entry.from && wasTurnedAway(request, entry.key),
+  );
+  const wasRefused = requests.some(({ shape }) => keys.acquires.has(shape));
+  const rivalsHold = run.turns.held.find(
+    ({ process, key, from }) =>
+      process !== hold.process && from > hold.from && (keys.isCommon || key === hold.key),
+  );
+  // The key is never freed, and the rival is still waiting.
+  if (!rivalsHold) return wasRefused && !ended;
+  const hasWorkedOnlyWithKey =
+    keys.holds.has(rivalsHold) && rivalsHold.from > freedAt - RECORDING_LAG;
+  if (!hasWorkedOnlyWithKey) return false;
+  if (wasRefused) return true;
+  // A rival that simply writes over the key of unfinished work has not waited for that key. This is
+  // how the record of a job passes from a dead worker to the next one.
+  const wasFreed = ended !== undefined && ended.by !== rivalsHold.process;
+  // The rival may look at the key before it tries to take it.
+  if (requests.length > 0 && (wasFreed || hold.exited?.how === 'done')) return true;
+  // A queue's worker asks for no key in particular. It gets the job of a dead worker only when that
+  // worker's key has ended.
+  return hold.died !== undefined && wasFreed && freedAt > hold.to - RECORDING_LAG;
+};
+
+/** Whether the work has waited for one of these keys, which have the same form. */
+export const guardsWork = (sightings: readonly Sighting[], run: RunState): boolean => {
+  const countOf = (names: readonly string[]): number => new Set(names).size;
+  const keys: Keys = {
+    holds: new Set(sightings.map(({ hold }) => hold)),
+    acquires: new Set(sightings.flatMap(({ entry }) => entry.created.exchange?.shape ?? [])),
+    isCommon:
+      countOf(sightings.map(({ entry }) => entry.key)) === 1 &&
+      countOf(sightings.map(({ hold }) => hold.key)) > 1,
+  };
+  return sightings.some((sighting) => hasRivalWaited(sighting, keys, run));
+};
