@@ -129,7 +129,7 @@ export class Turns {
   }
 
   /** The turn that contains this hold. */
-  of({ enterLine }: Hold): HeldTurn {
+  of({ enterLine }: Pick<Hold, 'enterLine'>): HeldTurn {
     return this.#byEnterLine.get(enterLine) as HeldTurn;
   }
 

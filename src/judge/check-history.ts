@@ -26,6 +26,7 @@ import type { LossFinding, StallFinding } from './checkers/hold-findings.ts';
 import { DataCheck, discountedFailuresIn } from './data/data-check.ts';
 import { breachesIn, withBreaches } from './duties/breaches.ts';
 import { DeliveryCheck } from './duties/delivery.ts';
+import { Evidence } from './evidence/evidence.ts';
 import { type Remedy, remedyOf } from './explain/advice.ts';
 import { Narrator } from './explain/narrator.ts';
 import { PassFacts } from './explain/pass-facts.ts';
@@ -75,8 +76,10 @@ const readersOf = (begin: Begin | undefined) => {
   const inconclusiveReasons = new InconclusiveReasons(run);
   // Notices when the test's proxy stops recording requests. Findings after that are unreliable.
   const blindSpot = new BlindSpot(run);
+  const evidence = new Evidence(run);
   for (const { on } of [
     blindSpot,
+    evidence,
     facts.ungrantedEntries,
     passFacts,
     passFacts.survivedFaults,
@@ -87,7 +90,7 @@ const readersOf = (begin: Begin | undefined) => {
   const checkers = begin
     ? checkersOf(run).map((checker) => new GuardedChecker(checker, dispatcher))
     : [];
-  return { dispatcher, checkers, facts, passFacts, inconclusiveReasons, blindSpot };
+  return { dispatcher, checkers, facts, passFacts, inconclusiveReasons, blindSpot, evidence };
 };
 
 /** `expectation` overrides the one in the history. The history is read once, line by line. */
@@ -106,7 +109,8 @@ export const checkHistory = async (
     }
     readers.dispatcher.dispatch(event, line);
   });
-  const { dispatcher, checkers, facts, passFacts, inconclusiveReasons, blindSpot } = readers;
+  const { dispatcher, checkers, facts, passFacts, inconclusiveReasons, blindSpot, evidence } =
+    readers;
   dispatcher.end(reader.count);
   // A breach may be proved by the absence of a line, such as a release that never came. So breaches
   // are sought only if the file is undamaged, or merely ends early (`no-end`) or in the middle of a
@@ -153,14 +157,16 @@ export const checkHistory = async (
   const explanation = overlap
     ? explainOverlap(overlap, judged, narrator)
     : { outcome: explainWithoutOverlap(judged, passFacts, narrator) };
+  const publish = (findings: readonly Finding[]): Finding[] =>
+    evidence.addTo(findings, narrator.start).map((finding) => published(finding, narrator));
   return {
     ...(begin && { begin }),
     ...judged,
     checks: checks.map((check) => ({
       ...check,
-      findings: check.findings.map((finding) => published(finding, narrator)),
+      findings: publish(check.findings),
     })),
-    unexpected: judgement.unexpected.map((finding) => published(finding, narrator)),
+    unexpected: publish(judgement.unexpected),
     ...explanation,
     outcome: [
       ...explanation.outcome,

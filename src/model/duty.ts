@@ -48,8 +48,16 @@ export interface Difference {
   readonly ignorable: readonly string[];
 }
 
+/** The requests and events that show a finding. */
+export interface Proof {
+  /** Sorted by time, and short enough to be shown in full. */
+  readonly proof: readonly ProofLine[];
+  /** The start of the workload, from which reports count the proof's times. */
+  readonly zero?: Nanos;
+}
+
 /** A broken duty, as it is stored in a finding. */
-export interface Breach {
+export interface Breach extends Proof {
   readonly name: BreachName;
   /** Replaces the usual title where the proof names the mistake more closely. */
   readonly title?: string;
@@ -57,8 +65,4 @@ export interface Breach {
   readonly advice: string;
   /** Set if the serial check has found it. Reports show this before the proof. */
   readonly difference?: Difference;
-  /** Sorted by time, and short enough to be shown in full. */
-  readonly proof: readonly ProofLine[];
-  /** The start of the workload, from which reports count the proof's times. */
-  readonly zero?: Nanos;
 }

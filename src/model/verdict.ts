@@ -5,7 +5,7 @@
  * `--json`, so their field names are a public format.
  */
 
-import type { Breach } from './duty.ts';
+import type { Breach, Proof, ProofLine } from './duty.ts';
 import type { ViolationClass } from './expectation.ts';
 import type { CheckName, PrecautionName } from './failures.ts';
 import type { Asked } from './question.ts';
@@ -38,6 +38,21 @@ export interface Quote {
   readonly line: number;
   /** Empty if the line cannot be read again. */
   readonly text: string;
+}
+
+/** An error that a server kept returning. */
+export interface RepeatedError {
+  /** As the history has it, such as `NOSCRIPT` or `25006 read_only_sql_transaction`. */
+  readonly error: string;
+  readonly count: number;
+  /** Only some of these requests were recorded, so the error came more often than `count`. */
+  readonly isSample?: true;
+  /** Those that got it. */
+  readonly contenders: readonly string[];
+  readonly from: Nanos;
+  readonly to: Nanos;
+  /** The first request of the kind that got it most often. */
+  readonly example: ProofLine;
 }
 
 /** One thing that a check found, with its place in the history. */
@@ -77,6 +92,13 @@ export interface Finding {
    * limit that all locks of its kind have.
    */
   readonly breach?: Breach;
+  /**
+   * The requests with which instances claimed the job, and those that kept failing. A finding with a
+   * `breach` has them in its proof instead.
+   */
+  readonly evidence?: Proof;
+  /** The errors that a server kept returning during a stall, or while a job was stuck or repeated. */
+  readonly repeatedErrors?: readonly RepeatedError[];
 }
 
 /** The findings that have a `caveat`. */

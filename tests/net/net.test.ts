@@ -24,6 +24,8 @@ const FIELDS = [
   'withoutFault',
   'caveat',
   'breach',
+  'evidence',
+  'repeatedErrors',
 ];
 
 const names = historyNames();

@@ -50,13 +50,13 @@ const OUTCOME_VERBS = {
 } as const;
 
 /** The beginning and the end of one attempt at a job, as lines of a proof. */
-const linesOf = (attempt: JobAttempt): ProofLine[] => {
+export const attemptLines = (attempt: JobAttempt, noun = 'job'): ProofLine[] => {
   const { copy: actor, key, began, ended, outcome, isUnanswered } = attempt;
   const text = isUnanswered
     ? 'does not learn that its call has taken effect'
-    : `${OUTCOME_VERBS[outcome]} job ${key}`;
+    : `${OUTCOME_VERBS[outcome]} ${noun} ${key}`;
   return [
-    { ...began, actor, text: `begins job ${key}` },
+    { ...began, actor, text: `begins ${noun} ${key}` },
     ...(ended ? [{ ...ended, actor, text }] : []),
   ];
 };
@@ -104,7 +104,7 @@ const overdueViolations = (job: QueuedJob, run: RunState): DeliveryViolation[] =
       text: `${fate} within ${limit}, while ${plural(jobsDoneMeanwhile.length, 'other')} ran.`,
       proof: [
         ...(lastTry
-          ? linesOf(lastTry)
+          ? attemptLines(lastTry)
           : [{ at: known.at, line: known.line, actor: 'test', text: `submits job ${key}` }]),
         ...(fault ? [faultLine(fault)] : []),
         { ...work.drained, actor: 'test', text: 'stops waiting' },
@@ -139,7 +139,7 @@ const repeatViolations = ({ key, tries }: QueuedJob, run: RunState): DeliveryVio
       dataLoss: dataLossIn(first.began.at, second.began.at, run),
       contenders: [first.copy, second.copy],
       text: `Job ${key} was done by ${first.copy}${aside}, and again by ${second.copy} ${span(first.began.at, second.began.at)} later${hasKeys ? ', with another Idempotency-Key' : ''}.`,
-      proof: [...causes.map(faultLine), ...linesOf(first), ...linesOf(second)],
+      proof: [...causes.map(faultLine), ...attemptLines(first), ...attemptLines(second)],
       ...(first.isUnanswered && { isUnanswered: true }),
       ...(first.isUnanswered && !hasKeys && { advice: UNANSWERED_ADVICE }),
       ...(isAfterCrash && !hasKeys && { title: REPEAT_AFTER_CRASH }),
@@ -165,7 +165,7 @@ const sharedKeyViolations = ({ work }: RunState): DeliveryViolation[] => {
             key: other.key,
             contenders: [other.copy],
             text: `Jobs ${first.key} and ${other.key} had the same Idempotency-Key, so the second took no effect.`,
-            proof: [...linesOf(first), ...linesOf(other)],
+            proof: [...attemptLines(first), ...attemptLines(other)],
           }),
         ),
   );

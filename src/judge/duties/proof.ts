@@ -55,7 +55,8 @@ export const exchangeLine = (
     text,
     outcome: [replyInWords(reply), arrival ?? delivery, remark]
       .filter((part) => part !== undefined)
-      .join(', '),
+      .join(', ')
+      .replace('answered, answered after', 'answered after'),
     ...(change && { arrivedAt: change.at }),
     ...(reply && { answeredAt: reply.at }),
   };

@@ -7,7 +7,7 @@
  * `mistakesAmong` finds the mistakes while a run is judged, and the result stores their names.
  * `mistakesOf` and `harmOf` later choose from a stored result what the reports show.
  */
-import type { Breach } from '../../model/duty.ts';
+import type { Breach, Proof } from '../../model/duty.ts';
 import type { Expectation } from '../../model/expectation.ts';
 import {
   BREACHES,
@@ -182,6 +182,10 @@ export interface Mistake {
   /** Absent if the cause is not known. */
   readonly advice?: string;
   readonly breach?: Breach;
+  /** Without a breach: the claims of a job, and the requests that kept failing. */
+  readonly evidence?: Proof;
+  /** Its proof or evidence shows an error that a server kept returning. */
+  readonly hasRepeatedError?: true;
   /** What happened, unless the report already explains it as the run's overlap. */
   readonly text?: string;
 }
@@ -195,7 +199,7 @@ const breachesAmong = (findings: readonly Finding[], mistakes: readonly string[]
   const rank = ({ name }: Mistake): number =>
     mistakes.includes(name) ? mistakes.indexOf(name) : mistakes.length;
   return findings
-    .flatMap(({ breach, text }): Mistake[] =>
+    .flatMap(({ breach, text, repeatedErrors }): Mistake[] =>
       breach
         ? [
             {
@@ -205,12 +209,21 @@ const breachesAmong = (findings: readonly Finding[], mistakes: readonly string[]
               advice: breach.advice,
               breach,
               text,
+              ...(repeatedErrors && { hasRepeatedError: true }),
             },
           ]
         : [],
     )
     .filter(({ name }, index, all) => all.findIndex((other) => other.name === name) === index)
     .toSorted((one, other) => rank(one) - rank(other));
+};
+
+/** The evidence of the first of these findings that has any. */
+const evidenceAmong = (
+  findings: readonly Finding[],
+): Pick<Mistake, 'evidence' | 'hasRepeatedError'> => {
+  const { evidence, repeatedErrors } = findings.find((finding) => finding.evidence) ?? {};
+  return { ...(evidence && { evidence }), ...(repeatedErrors && { hasRepeatedError: true }) };
 };
 
 /**
@@ -229,6 +242,7 @@ export const mistakesOf = (result: RunResult): readonly Mistake[] => {
         name: precaution,
         title: PRECAUTIONS[precaution]?.title ?? precaution,
         ...remedy,
+        ...evidenceAmong(counting),
       },
     ];
   }
@@ -253,6 +267,7 @@ export const mistakesOf = (result: RunResult): readonly Mistake[] => {
       title,
       ...remedy,
       ...(found && { text: found.text }),
+      ...evidenceAmong(counting.filter((finding) => violationInWords(finding) === name)),
     },
   ];
 };

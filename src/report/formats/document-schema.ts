@@ -211,6 +211,18 @@ const breach = z.looseObject({
   ),
 });
 
+const repeatedError = z.looseObject({
+  error: z.string().describe('such as NOSCRIPT or 25006 read_only_sql_transaction'),
+  count,
+  isSample: z.exactOptional(
+    z.literal(true).describe('only some of these requests were recorded, so count is too low'),
+  ),
+  contenders: z.array(z.string()).describe('those that got it'),
+  from: nanos,
+  to: nanos,
+  example: proofLine.describe('the first request of the kind that got it most often'),
+});
+
 const finding = z.looseObject({
   check: nameOf<CheckName>('the check that found it'),
   class: z.exactOptional(
@@ -248,6 +260,16 @@ const finding = z.looseObject({
   withoutFault: z.exactOptional(z.literal(true).describe('no fault brought it about')),
   breach: z.exactOptional(
     breach.describe('the duty that the lock broke, and the lines that prove it'),
+  ),
+  evidence: z.exactOptional(
+    breach
+      .pick({ proof: true, zero: true })
+      .describe(
+        'without a breach: the requests with which instances claimed the job, and those that kept failing',
+      ),
+  ),
+  repeatedErrors: z.exactOptional(
+    z.array(repeatedError).describe('the errors that a server kept returning meanwhile'),
   ),
 });
 

@@ -171,7 +171,15 @@ const prose = (text: string): string =>
  * A bug or a missing safeguard: its title, the requests that prove it (`breach`), and the advice.
  * `shownBy` are the runs in which it appeared.
  */
-const mistakeBlocks = ({ kind, title, breach, advice, shownBy }: SharedMistake): string[] => {
+const mistakeBlocks = ({
+  kind,
+  title,
+  breach,
+  evidence,
+  advice,
+  shownBy,
+}: SharedMistake): string[] => {
+  const proof = breach ?? evidence;
   const difference = breach?.difference;
   const ignoreOption = ignoreOptionOf(difference);
   return [
@@ -179,10 +187,10 @@ const mistakeBlocks = ({ kind, title, breach, advice, shownBy }: SharedMistake):
     ...(difference
       ? [codeBlock(differenceTable(difference)), ...orderInWords(difference).map(prose)]
       : []),
-    ...(breach
+    ...(proof
       ? [
           `In ${[...new Set(shownBy.map(nameOf))].slice(0, MAX_DETAILED_RUNS).join(', ')}:`,
-          codeBlock(proofInWords(breach)),
+          codeBlock(proofInWords(proof)),
         ]
       : []),
     ...advice.map((text) => `**${remedyLabelOf({ kind })}:** ${prose(text)}`),

@@ -14,7 +14,7 @@ import { differenceHtml } from './difference.ts';
 import { sequenceDiagram } from './sequence-diagram.ts';
 import { html, prose } from './text.ts';
 
-interface ShownMistake extends Pick<Mistake, 'kind' | 'title'> {
+interface ShownMistake extends Pick<Mistake, 'kind' | 'title' | 'evidence'> {
   /** The broken rule with its proof, if there is one. */
   readonly breach?: Breach | undefined;
   readonly advice: readonly string[];
@@ -26,17 +26,18 @@ interface ShownMistake extends Pick<Mistake, 'kind' | 'title'> {
  * mistake too, but are listed under another bug.
  */
 export const mistakeOf = (
-  { kind, title, breach, advice }: ShownMistake,
+  { kind, title, breach, evidence, advice }: ShownMistake,
   elsewhere: readonly ScoredRun[] = [],
 ): string => {
   const links = elsewhere.map(
     ({ index, result }) => `<a href="#run-${index}">${html(runNameOf(result))}</a>`,
   );
+  const proof = breach ?? evidence;
   const ignoreOption = ignoreOptionOf(breach?.difference);
   return [
     `<div class="mistake ${kind}"><h3>${html(title)}</h3>`,
     breach?.difference ? differenceHtml(breach.difference) : '',
-    breach ? sequenceDiagram(breach) : '',
+    proof ? sequenceDiagram(proof) : '',
     ...advice.map(
       (text) => `<p class="change"><b>${remedyLabelOf({ kind })}:</b> ${prose(text)}</p>`,
     ),

@@ -19,6 +19,7 @@ import { timelineOf } from '../timeline/excerpt.ts';
 import { icon } from './icons.ts';
 import { mistakeOf } from './mistake.ts';
 import { pictureOf } from './picture.ts';
+import { sequenceDiagram } from './sequence-diagram.ts';
 import { dataIn, html } from './text.ts';
 
 const CHECK_ICONS: Readonly<Record<CheckVerdict, string>> = {
@@ -43,7 +44,7 @@ const quoteOf = ({ file, line, text }: Quote): string =>
  * it is undefined if there is no timeline.
  */
 const findingOf = (
-  { text, from, to, lines, quotes, counts, why }: Finding,
+  { text, from, to, lines, quotes, counts, why, evidence }: Finding,
   zero: number | undefined,
 ): string => {
   // The history has nanoseconds, and the page's timeline counts in milliseconds.
@@ -62,7 +63,7 @@ const findingOf = (
     quotes || lines.length === 0
       ? ''
       : ` <small>History, ${lines.length === 1 ? 'line' : 'lines'} ${lines.join(', ')}</small>`;
-  return `<li>${html(text)}${excuse}${historyLines}${timelineButton}${quotes?.length ? `<div class="quotes">${quotes.map(quoteOf).join('')}</div>` : ''}</li>`;
+  return `<li>${html(text)}${excuse}${historyLines}${timelineButton}${quotes?.length ? `<div class="quotes">${quotes.map(quoteOf).join('')}</div>` : ''}${evidence ? sequenceDiagram(evidence) : ''}</li>`;
 };
 
 const findingsOf = (findings: readonly Finding[], zero: number | undefined): string => {

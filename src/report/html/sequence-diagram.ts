@@ -4,7 +4,7 @@
  * that competes for the lock, a server, or the test) gets a vertical lifeline. A request is an
  * arrow with its reply, and an event is a box.
  */
-import type { Breach, ProofLine } from '../../model/duty.ts';
+import type { Proof, ProofLine } from '../../model/duty.ts';
 import { isContenderName } from '../../model/scenario.ts';
 import { proofInWords, proofTime } from '../outcome/proof-in-words.ts';
 import { widthOf } from '../text/columns.ts';
@@ -118,8 +118,8 @@ const requestRow = (
   return { svg: request + reply, height: replyY + 3 + replyLines.length * LINE_HEIGHT - top };
 };
 
-export const sequenceDiagram = (breach: Breach): string => {
-  const parties = partiesOf(breach.proof);
+export const sequenceDiagram = (shown: Proof): string => {
+  const parties = partiesOf(shown.proof);
   if (parties.length === 0) return '';
   const characters = labelWidth(parties.length);
   const laneWidth = Math.round(characters * CHARACTER_WIDTH) + 24;
@@ -128,12 +128,12 @@ export const sequenceDiagram = (breach: Breach): string => {
     linesOf: (text) => wrap(escapeControls(text), characters, ''),
   };
   let top = HEADER_HEIGHT + ROW_GAP;
-  const rows = breach.proof.map((line) => {
+  const rows = shown.proof.map((line) => {
     const { svg, height } =
       line.node === undefined
         ? eventRow(line, top, layout)
         : requestRow(line, line.node, top, layout);
-    const time = label([proofTime(line.at, breach)], TIME_COLUMN - 8, top + 3, 'moment');
+    const time = label([proofTime(line.at, shown)], TIME_COLUMN - 8, top + 3, 'moment');
     top += height + ROW_GAP;
     return `<g>${time}${svg}</g>`;
   });
@@ -143,6 +143,6 @@ export const sequenceDiagram = (breach: Breach): string => {
     return `<path class="lifeline" d="M${x} ${HEADER_HEIGHT}V${top}"/>${box(name, x, 1, HEADER_HEIGHT - 1, 'party')}${label(name, x, 6, 'title')}`;
   });
   const width = TIME_COLUMN + laneWidth * parties.length;
-  const inWords = html(proofInWords(breach).join('; ').replace(/ +/g, ' '));
+  const inWords = html(proofInWords(shown).join('; ').replace(/ +/g, ' '));
   return `<div class="sequence"><svg role="img" aria-label="${inWords}" width="${width}" viewBox="0 0 ${width} ${top}">${lifelines.join('')}\n${rows.join('\n')}</svg></div>`;
 };

@@ -24,18 +24,19 @@ export const remedyLabelOf = ({ kind }: Pick<Mistake, 'kind'>): string =>
   kind === 'precaution' ? 'To be safer' : 'To fix';
 
 /** For formats without columns or colours, which escape the lines themselves. */
-export const mistakeInWords = ({ kind, title, breach, advice }: Mistake): string[] => {
+export const mistakeInWords = ({ kind, title, breach, evidence, advice }: Mistake): string[] => {
   // `breach` is the rule that was broken. The rules of the check `data` are about the application.
   const isInApplication = breach && checkOf(breach.name) === 'data';
   const difference = breach?.difference;
-  const evidence = [
+  const proof = breach ?? evidence;
+  const details = [
     ...(difference ? [...differenceTable(difference), ...orderInWords(difference)] : []),
-    ...(breach ? proofInWords(breach) : []),
+    ...(proof ? proofInWords(proof) : []),
   ];
   const ignoreOption = ignoreOptionOf(difference);
   return [
     `${isInApplication ? 'Bug in the application' : MISTAKE_LABELS[kind]}: ${title}`,
-    ...evidence.map((line) => `  ${line}`),
+    ...details.map((line) => `  ${line}`),
     ...(advice === undefined ? [] : [`${remedyLabelOf({ kind })}: ${advice}`]),
     ...(ignoreOption === undefined ? [] : [`${IGNORE_OFFER} ${ignoreOption}`]),
   ];

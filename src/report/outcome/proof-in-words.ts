@@ -5,7 +5,7 @@
  *   3.05 s  c2 → redis-1  SET orders c2-91be NX PX 3000  OK
  *   3.51 s  c1 → redis-1  DEL orders                     1, and the key was c2's
  */
-import type { Breach } from '../../model/duty.ts';
+import type { Proof } from '../../model/duty.ts';
 import type { Nanos } from '../../model/time.ts';
 import { padLeft, padTo, widthOf } from '../text/columns.ts';
 import { escapeControls } from '../text/escape.ts';
@@ -21,7 +21,7 @@ export interface ProofRow {
 }
 
 /** Counted from the start of the workload, as in the explanation and the timeline. */
-export const proofTime = (at: Nanos, { zero = 0 }: Breach): string =>
+export const proofTime = (at: Nanos, { zero = 0 }: Proof): string =>
   `${(Math.max(0, at - zero) / 1e9).toFixed(2)} s`;
 
 /**
@@ -31,9 +31,9 @@ export const proofTime = (at: Nanos, { zero = 0 }: Breach): string =>
 const WIDEST_TEXT = 40;
 
 /** The rows, padded to columns. `escapeCell` is applied before the widths are measured. */
-export const proofRows = (breach: Breach, escapeCell: (text: string) => string): ProofRow[] => {
-  const rows = breach.proof.map(({ at, actor, node, text, outcome = '' }) => ({
-    time: proofTime(at, breach),
+export const proofRows = (shown: Proof, escapeCell: (text: string) => string): ProofRow[] => {
+  const rows = shown.proof.map(({ at, actor, node, text, outcome = '' }) => ({
+    time: proofTime(at, shown),
     parties: escapeCell(node === undefined ? actor : `${actor} → ${node}`),
     text: escapeCell(text),
     outcome: escapeCell(outcome),
@@ -55,7 +55,7 @@ export const proofRows = (breach: Breach, escapeCell: (text: string) => string):
 };
 
 /** One line for each row, for formats without a width. */
-export const proofInWords = (breach: Breach): string[] =>
-  proofRows(breach, escapeControls).map(({ time, parties, text, outcome }) =>
+export const proofInWords = (shown: Proof): string[] =>
+  proofRows(shown, escapeControls).map(({ time, parties, text, outcome }) =>
     [time, parties, text, outcome].join('  ').trimEnd(),
   );

@@ -10,10 +10,10 @@ import { grouped } from '../../model/grouped.ts';
 import type { ScoredRun } from './scored-run.ts';
 
 /** A mistake of the lock, with all runs that show it. */
-export interface SharedMistake extends Pick<Mistake, 'kind' | 'name' | 'title'> {
+export interface SharedMistake extends Pick<Mistake, 'kind' | 'name' | 'title' | 'evidence'> {
   /** Empty if the cause is not known. */
   readonly advice: readonly string[];
-  /** The broken rule with its proof, taken from the first of the runs. */
+  /** The broken rule with its proof, taken from one of the runs. */
   readonly breach?: Breach;
   readonly shownBy: readonly ScoredRun[];
 }
@@ -35,16 +35,26 @@ export const entriesByMistake = (runs: readonly ScoredRun[]): ScorecardEntry[] =
   const entries = [...grouped(sightings, ({ mistake }) => mistake.title).values()].flatMap(
     (sameMistake): ScorecardEntry[] => {
       if (!sameMistake[0]) return [];
-      const { kind, name, title, breach } = sameMistake[0].mistake;
+      // An error that a server kept returning often explains the mistake, so its run is preferred.
+      const shown = sameMistake.find(({ mistake }) => mistake.hasRepeatedError) ?? sameMistake[0];
+      const { kind, name, title, breach, evidence } = shown.mistake;
       // Take only the advice that belongs to the proof that is shown.
       const advice = breach
         ? [breach.advice]
         : [...new Set(sameMistake.flatMap(({ mistake }) => mistake.advice ?? []))];
-      const shownBy = sameMistake.map(({ run }) => run);
+      const shownBy = [...new Set([shown, ...sameMistake])].map(({ run }) => run);
       const ownRuns = shownBy.filter(({ mistakes }) => mistakes[0]?.title === title);
       return [
         {
-          mistake: { kind, name, title, advice, ...(breach && { breach }), shownBy },
+          mistake: {
+            kind,
+            name,
+            title,
+            advice,
+            ...(breach && { breach }),
+            ...(evidence && { evidence }),
+            shownBy,
+          },
           runs: ownRuns,
         },
       ];

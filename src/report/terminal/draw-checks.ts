@@ -8,6 +8,7 @@ import type { CheckResult, Finding } from '../../model/verdict.ts';
 import { padTo, widthOf } from '../text/columns.ts';
 import type { Style } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
+import { drawProof } from './proof.ts';
 
 const FINDINGS_SHOWN = 3;
 const INDENT = '     ';
@@ -32,6 +33,15 @@ const drawRows = (checks: readonly CheckResult[], style: Style): string[] => {
     what: style.text(check.measured.what),
     value: style.text(check.measured.value),
   }));
+  // The findings of a run are much alike, so only one about the work and one about a stall are
+  // shown with their requests.
+  const withEvidence = checks.flatMap(({ findings }) =>
+    findings.slice(0, FINDINGS_SHOWN).filter(({ evidence }) => evidence),
+  );
+  const proved = new Set([
+    withEvidence.find(({ check }) => check !== 'liveness'),
+    withEvidence.find(({ check }) => check === 'liveness'),
+  ]);
   const widest = (textOf: (row: (typeof rows)[number]) => string): number =>
     Math.max(...rows.map((row) => widthOf(textOf(row))));
   const nameWidth = widest(({ name }) => name);
@@ -47,7 +57,7 @@ const drawRows = (checks: readonly CheckResult[], style: Style): string[] => {
     return [
       ` ${sign(check, style)} ${padTo(name, nameWidth)}  ${measured[0] ?? ''}`.trimEnd(),
       ...measured.slice(1).map((line) => ' '.repeat(margin) + line),
-      ...findingLines(check, style),
+      ...findingLines(check, proved, style),
     ];
   });
 };
@@ -65,13 +75,24 @@ const sign = ({ verdict, findings }: CheckResult, style: Style): string => {
   }
 };
 
-const findingLines = ({ verdict, findings: all }: CheckResult, style: Style): string[] => {
-  if (verdict === 'pass' || verdict === 'info') return [];
+/** `proved`: the findings that are shown with their requests, even under a check that has passed. */
+const findingLines = (
+  { verdict, findings: all }: CheckResult,
+  proved: ReadonlySet<Finding | undefined>,
+  style: Style,
+): string[] => {
+  const linesOf = (finding: Finding): string[] => [
+    ...wrap(style.text(findingInWords(finding)), style.width, INDENT),
+    ...(finding.evidence && proved.has(finding)
+      ? drawProof(finding.evidence, style, `${INDENT}  `)
+      : []),
+  ];
+  if (verdict === 'pass' || verdict === 'info') {
+    return all.filter((finding) => proved.has(finding)).flatMap(linesOf);
+  }
   const hiddenCount = all.length - FINDINGS_SHOWN;
   return [
-    ...all
-      .slice(0, FINDINGS_SHOWN)
-      .flatMap((finding) => wrap(style.text(findingInWords(finding)), style.width, INDENT)),
+    ...all.slice(0, FINDINGS_SHOWN).flatMap(linesOf),
     ...(hiddenCount > 0
       ? [`${INDENT}and ${plural(hiddenCount, 'more finding')} in result.json`]
       : []),

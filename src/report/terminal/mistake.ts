@@ -15,7 +15,7 @@ import { drawDifference } from './difference.ts';
 import { offerLines } from './offer.ts';
 import { drawProof } from './proof.ts';
 
-export interface DrawnMistake extends Pick<Mistake, 'kind' | 'title'> {
+export interface DrawnMistake extends Pick<Mistake, 'kind' | 'title' | 'evidence'> {
   /** The broken rule with its proof, if there is one. */
   readonly breach?: Breach | undefined;
   readonly advice: readonly string[];
@@ -40,7 +40,7 @@ const heading = ({ kind, title, scenarios = [] }: DrawnMistake, style: Style): s
 };
 
 export const drawMistake = (mistake: DrawnMistake, style: Style): string[] => {
-  const { breach, seen = [], advice } = mistake;
+  const { breach, evidence, seen = [], advice } = mistake;
   const ignoreOption = ignoreOptionOf(breach?.difference);
   return [
     ...heading(mistake, style),
@@ -48,6 +48,7 @@ export const drawMistake = (mistake: DrawnMistake, style: Style): string[] => {
     ...(breach?.difference ? [...drawDifference(breach.difference, style), ''] : []),
     ...(breach ? drawProof(breach, style) : []),
     ...seen,
+    ...(evidence ? drawProof(evidence, style) : []),
     ...advice.flatMap((sentence) =>
       wrap(`${remedyLabelOf(mistake)}: ${style.text(sentence)}`, style.width, '   '),
     ),

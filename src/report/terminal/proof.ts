@@ -3,7 +3,7 @@
  * the few requests and events that show it. Each gets a line with the time, the parties, the
  * request and its outcome, wrapped to the terminal's width.
  */
-import type { Breach } from '../../model/duty.ts';
+import type { Proof } from '../../model/duty.ts';
 import { type ProofRow, proofRows } from '../outcome/proof-in-words.ts';
 import { widthOf } from '../text/columns.ts';
 import type { Style } from '../text/style.ts';
@@ -34,5 +34,5 @@ const rowLines = (
 };
 
 /** Escaped, and wrapped to the style's width. The title and the advice are not included. */
-export const drawProof = (breach: Breach, style: Style, indent = '     '): string[] =>
-  proofRows(breach, style.text).flatMap((row) => rowLines(row, style, indent));
+export const drawProof = (shown: Proof, style: Style, indent = '     '): string[] =>
+  proofRows(shown, style.text).flatMap((row) => rowLines(row, style, indent));

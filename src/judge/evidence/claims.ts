@@ -1,0 +1,67 @@
+/**
+ * Finds the requests with which an instance claimed a job, so that a report can show how a job came
+ * to run twice, or who had it when it got stuck.
+ *
+ * If the lock of the job is known, the claim is the request that took it. Otherwise the history does
+ * not say which reply had the job, because it has none of the user's values. The claim is then
+ * among the last requests that got an answer before the work began, and those are shown.
+ */
+
+import type { RunState } from '../../history/run-state.ts';
+import type { Exchange } from '../../history/traffic.ts';
+import type { JobAttempt } from '../../history/work-record.ts';
+import type { ProofLine } from '../../model/duty.ts';
+import { keyInWords } from '../../model/postgres-lock.ts';
+import type { Nanos } from '../../model/time.ts';
+import { BUSY_DELAY } from '../../model/tolerances.ts';
+import { exchangeLine } from '../duties/proof.ts';
+
+/** A claim may need several requests, such as a SELECT … FOR UPDATE and an UPDATE. */
+const MOST_REQUESTS = 3;
+/** These commands frame a claim, and say nothing about it. */
+const FRAMING =
+  /^(?:BEGIN|START|COMMIT|ROLLBACK|SAVEPOINT|RELEASE|MULTI|SCRIPT LOAD|connect|prepare)\b/;
+
+const answeredAt = ({ reply }: Exchange): Nanos => reply?.at ?? Number.POSITIVE_INFINITY;
+
+/** The request that took the lock for this attempt. Empty if the lock is not known. */
+const grantOf = ({ began }: JobAttempt, { begin, turns, entries }: RunState): ProofLine[] => {
+  if (!begin.foundLock) return [];
+  const turn = turns.of({ enterLine: began.line });
+  const entry = entries
+    .ofTurn(turn, turn.from - BUSY_DELAY, began.at + BUSY_DELAY)
+    .findLast(({ created }) => created.exchange && created.earliestAt <= began.at);
+  const request = entry?.created.exchange;
+  return request ? [exchangeLine(request, `and it has ${keyInWords(entry.created.key)}`)] : [];
+};
+
+/** Whether the request can have brought a job. */
+const mayClaim = ({ topic, text, reply }: Exchange): boolean =>
+  (topic === 'lock' || topic === 'other') && !FRAMING.test(text) && !reply?.error;
+
+/** The last requests that were answered before the attempt began, one of each shape. */
+const lastAnsweredBefore = ({ copy, began }: JobAttempt, { traffic }: RunState): ProofLine[] => {
+  // A request that blocks until there is a job may have been sent long before its reply.
+  const answered = traffic
+    .sentBy(copy, 0, began.at)
+    .filter((request) => mayClaim(request) && answeredAt(request) <= began.at)
+    .toSorted((one, other) => answeredAt(other) - answeredAt(one));
+  // An empty reply (`refused`) usually says that there was no job.
+  const granted = answered.filter(({ reply }) => !reply?.refused);
+  const latestAt = granted[0]?.reply?.at ?? Number.NEGATIVE_INFINITY;
+  return [
+    // Some claims succeed with an empty reply, as GETSET does. So if no other reply is recent, the
+    // very last one is shown too.
+    ...(began.at - latestAt > BUSY_DELAY ? answered.slice(0, 1) : []),
+    ...granted.filter((request) => latestAt - answeredAt(request) < BUSY_DELAY),
+  ]
+    .filter(({ shape }, index, all) => all.findIndex((other) => other.shape === shape) === index)
+    .slice(0, MOST_REQUESTS)
+    .map((request) => exchangeLine(request));
+};
+
+/** Empty if the test cannot read the requests to these servers. */
+export const claimOf = (attempt: JobAttempt, run: RunState): ProofLine[] => {
+  const grant = grantOf(attempt, run);
+  return grant.length > 0 ? grant : lastAnsweredBefore(attempt, run);
+};

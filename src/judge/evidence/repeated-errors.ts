@@ -1,0 +1,131 @@
+/**
+ * Finds the errors that a server kept returning during a stall, or while a job was stuck. Such an
+ * error is often the whole explanation: after a restart of Redis, a worker that does not load its
+ * scripts again gets NOSCRIPT for ever.
+ *
+ * A streak is a series of errors that one instance got for one kind of request, without a success
+ * in between. So a client that answers each NOSCRIPT by sending the script has no streak.
+ */
+
+import type { RunState } from '../../history/run-state.ts';
+import type { Exchange } from '../../history/traffic.ts';
+import type { EventOf } from '../../model/event.ts';
+import { grouped } from '../../model/grouped.ts';
+import type { Nanos } from '../../model/time.ts';
+import { BUSY_DELAY } from '../../model/tolerances.ts';
+import type { RepeatedError } from '../../model/verdict.ts';
+import type { Handlers } from '../checkers/checker.ts';
+
+/** Fewer errors than this are an ordinary retry. */
+const FEWEST_ERRORS = 3;
+const MOST_SHOWN = 2;
+
+interface ErrorReply {
+  readonly reply: EventOf<'reply'>;
+  readonly line: number;
+  /** Undefined if the server has refused the connection itself. */
+  readonly request: Exchange | undefined;
+  readonly streak: Streak;
+}
+
+interface Streak {
+  readonly from: Nanos;
+  /** When the same kind of request first succeeded again. */
+  endedAt?: Nanos;
+}
+
+/** A short streak that a success has ended did no harm, such as a burst of pipelined requests. */
+const wasLong = ({ from, endedAt = from }: Streak): boolean => endedAt - from > BUSY_DELAY;
+
+const kindOf = ({ text }: EventOf<'reply'>, request: Exchange | undefined): string =>
+  `${request?.shape} ${text}`;
+
+const summaryOf = (errors: readonly [ErrorReply, ...ErrorReply[]]): RepeatedError => {
+  const [{ reply: first }] = errors;
+  const byShape = [...grouped(errors, ({ request }) => request?.shape).values()];
+  const [{ request, reply, line }] = byShape.reduce((most, ofShape) =>
+    ofShape.length > most.length ? ofShape : most,
+  );
+  return {
+    error: first.text,
+    count: errors.length,
+    // The test records only a sample of frequent requests that do not concern the lock.
+    ...(errors.some(({ request }) => request?.omitted) && { isSample: true }),
+    contenders: [...new Set(errors.map(({ reply }) => reply.by))],
+    from: first.at,
+    to: errors.at(-1)?.reply.at ?? first.at,
+    example: {
+      at: request?.at ?? reply.at,
+      line: request?.line ?? line,
+      actor: reply.by,
+      node: reply.node,
+      text: request?.text ?? 'connects',
+    },
+  };
+};
+
+export class RepeatedErrors {
+  readonly on: Handlers = { reply: (reply, line) => this.#see(reply, line) };
+  readonly #run: RunState;
+  readonly #errors: ErrorReply[] = [];
+  /** The streaks that have not ended, by instance, server and shape of the request. */
+  readonly #streaks = new Map<string, Streak>();
+
+  constructor(run: RunState) {
+    this.#run = run;
+  }
+
+  #see(reply: EventOf<'reply'>, line: number): void {
+    // With some errors a server only says that the lock is taken (`refused`).
+    const isError = reply.error && !reply.refused;
+    if (reply.injected || (!isError && this.#streaks.size === 0)) return;
+    const request = this.#run.traffic.exchange(reply.request);
+    const streakName = `${reply.by} ${reply.node} ${request?.shape}`;
+    const streak = this.#streaks.get(streakName) ?? { from: reply.at };
+    if (isError) {
+      this.#streaks.set(streakName, streak);
+      this.#errors.push({ reply, line, request, streak });
+    } else {
+      streak.endedAt = reply.at;
+      this.#streaks.delete(streakName);
+    }
+  }
+
+  /**
+   * The kinds of error that a healthy client gets whenever it connects, such as that of a command
+   * which only newer servers know. They came before the first hold, never gave way to a success, and
+   * do not recur on one connection.
+   */
+  #errorsOfGreetings(): Set<string> {
+    const firstHoldAt = this.#run.holds.all[0]?.enterAt ?? 0;
+    const byKind = grouped(this.#errors, ({ reply, request }) => kindOf(reply, request));
+    const isOfGreeting = (errors: readonly [ErrorReply, ...ErrorReply[]]): boolean =>
+      errors[0].reply.at < firstHoldAt &&
+      errors[0].streak.endedAt === undefined &&
+      [...grouped(errors, ({ reply }) => reply.connection).values()].every(
+        ({ length }) => length < FEWEST_ERRORS,
+      );
+    return new Set([...byKind].filter(([, errors]) => isOfGreeting(errors)).map(([kind]) => kind));
+  }
+
+  /**
+   * The errors that came again and again in this time. Those that lasted to its end come first, and
+   * then the most frequent.
+   */
+  between(from: Nanos, to: Nanos): RepeatedError[] {
+    const lasts = ({ streak }: ErrorReply): boolean => (streak.endedAt ?? to) >= to;
+    const greetings = this.#errorsOfGreetings();
+    const errors = this.#errors
+      .filter(({ reply: { at } }) => from <= at && at <= to)
+      .filter(({ reply, request }) => !greetings.has(kindOf(reply, request)))
+      .filter((error) => lasts(error) || wasLong(error.streak));
+    return [...grouped(errors, ({ reply }) => reply.text).values()]
+      .filter(({ length }) => length >= FEWEST_ERRORS)
+      .toSorted(
+        (one, other) =>
+          Number(other.some(lasts)) - Number(one.some(lasts)) || other.length - one.length,
+      )
+      .slice(0, MOST_SHOWN)
+      .map(summaryOf);
+  }
+}

@@ -1,0 +1,61 @@
+/** The claims of jobs and the repeated errors that recorded runs show beside their findings. */
+import { expect, it } from 'vitest';
+import type { CheckName } from '../../src/model/failures.ts';
+import { mistakeOf } from '../../src/report/html/mistake.ts';
+import { proofInWords } from '../../src/report/outcome/proof-in-words.ts';
+import { drawChecks } from '../../src/report/terminal/draw-checks.ts';
+import { styleOf } from '../../src/report/text/style.ts';
+import { judgeHistory } from './histories.ts';
+
+const findingIn = async (history: string, check: CheckName) => {
+  const { checks } = await judgeHistory(history);
+  const finding = checks.find(({ name }) => name === check)?.findings[0];
+  const proof = finding?.breach ?? finding?.evidence;
+  const lines = proof ? proofInWords(proof).map((line) => line.replaceAll(/ +/g, ' ')) : [];
+  return { checks, finding, lines };
+};
+
+it('shows the error behind a stall, and not that of a command which is sent at each connection', async () => {
+  const { checks, finding } = await findingIn('mended/workers-lose-their-scripts', 'liveness');
+  expect(finding?.repeatedErrors).toMatchObject([
+    { error: 'NOSCRIPT', count: 1511, contenders: ['c1', 'c2'] },
+  ]);
+  const sentence = 'c1 and c2 got this error 1,511 times in 75 s';
+  const style = styleOf({ width: 200, color: false, unicode: true });
+  expect(drawChecks(checks, style).join('\n')).toContain(sentence);
+  expect(mistakeOf({ kind: 'bug', title: '', advice: [], ...finding })).toContain(sentence);
+});
+
+it('says "at least" if only a sample of the failed requests was recorded', async () => {
+  const { lines } = await findingIn('mended/queue-stuck-with-unknown-lease', 'liveness');
+  expect(lines).toEqual([
+    '2.24 s c1 → redis-1 XREADGROUP NOGROUP; c1 and c2 got this error at least 1,602 times in 75 s',
+  ]);
+});
+
+it('shows no error from which the client has recovered at once', async () => {
+  const { finding } = await findingIn('custom/bull-stuck-after-outage', 'liveness');
+  expect(finding?.counts).toBe(true);
+  expect(finding?.repeatedErrors).toBeUndefined();
+});
+
+it.each<[string, CheckName, RegExp]>([
+  [
+    'custom/bullmq-closing-unrenewed',
+    'mutual-exclusion',
+    /b4cd4b answered, and it has \S+:5:lock$/,
+  ],
+  ['custom/job-done-twice', 'delivery', /script 878b56/],
+  ['custom/job-repeated-after-crash', 'delivery', /FOR UPDATE SKIP LOCKED/],
+  ['mended/late-copy-repeats-the-job', 'once-per', /script a08c9c/],
+])('shows how both instances claimed the job in %s, for %s', async (history, check, claim) => {
+  const { lines } = await findingIn(history, check);
+  const claimants = lines.filter((line) => claim.test(line)).map((line) => /c\d/.exec(line)?.[0]);
+  expect(new Set(claimants).size).toBe(2);
+});
+
+it("shows the claim of a lost job without the job's data", async () => {
+  const { lines } = await findingIn('custom/saq-killed-job-lost', 'delivery');
+  expect(lines[0]).toContain('c1 → redis-1');
+  expect(lines.join()).not.toContain('render');
+});
