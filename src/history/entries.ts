@@ -77,6 +77,10 @@ export const renewalsOf = ({ updates, owner }: Entry): Change[] =>
 export const releaseOf = ({ ended, owner }: Entry): Change | undefined =>
   ended?.what === 'deleted' && ended.by === owner ? ended : undefined;
 
+/** Whether another contender's request has replaced or removed the entry. */
+export const wasTakenOver = ({ ended, owner }: Entry): boolean =>
+  ended?.by !== undefined && ended.by !== owner;
+
 /** The latest change that its owner made to the entry before this time. */
 export const lastWrite = (entry: Entry, before: Nanos): Change =>
   entry.updates.findLast(({ by, at }) => by === entry.owner && at <= before) ?? entry.created;

@@ -23,9 +23,11 @@ import { inferTurns } from './inferred/infer-turns.ts';
 import { type LockModel, lockModelOf } from './lock-model.ts';
 import { Pauses } from './pauses.ts';
 import { type AcquireWait, PendingAcquires } from './pending-acquires.ts';
+import { RollCallRecord } from './roll-call.ts';
 import { Rounds } from './rounds.ts';
 import { ServerState } from './server-state.ts';
 import { Snapshots } from './snapshots.ts';
+import { StallWaits } from './stall-waits.ts';
 import { Traffic } from './traffic.ts';
 import { Turns } from './turns.ts';
 import { WorkRecord } from './work-record.ts';
@@ -76,6 +78,10 @@ export class RunState {
   readonly traffic = new Traffic();
   readonly entries: Entries;
   readonly snapshots = new Snapshots();
+  /** Whether the test gave up on a stall, or the lock came late. */
+  readonly stallWaits: StallWaits;
+  /** Which instances have worked again after the faults. */
+  readonly rollCall: RollCallRecord;
   /** Contenders that the test killed at the end of the run. Their deaths explain no finding. */
   readonly killedAtEnd = new Set<string>();
   /** When all instances of an application had started. */
@@ -97,6 +103,8 @@ export class RunState {
     this.servers = new ServerState(begin, this.faults);
     this.acquires = new PendingAcquires(begin.ttl);
     this.entries = new Entries(begin, this.traffic, this.pauses);
+    this.stallWaits = new StallWaits(begin);
+    this.rollCall = new RollCallRecord(begin);
     this.holds = new Holds(begin, this.faults, this.servers);
   }
 
@@ -116,6 +124,8 @@ export class RunState {
     if (event.type === 'milestone' && event.what === 'ready') this.readyAt = event.at;
     if (event.type === 'milestone') this.rounds.see(event);
     this.turns.see(event, line);
+    this.stallWaits.see(event);
+    this.rollCall.see(event, line);
     const mayHaveJobs = this.begin.work || this.begin === UNKNOWN_RUN;
     if (mayHaveJobs) this.work.see(event, line);
     // `entries` looks up the request behind each change, so `traffic` comes first.

@@ -13,7 +13,13 @@ import { CHANGES, ERROR_KINDS, TOPICS } from '../model/conversation.ts';
 import { DATA_FAULT_NAMES, KEPT_OUT, VERIFY_MOMENTS, VERIFY_RESULTS } from '../model/data.ts';
 import { callProfileSchema } from '../model/data-schema.ts';
 import { DELIVERIES } from '../model/delivery.ts';
-import { type Body, type HistoryEvent, MILESTONES, SIGNS_OF_WORK } from '../model/event.ts';
+import {
+  type Body,
+  type HistoryEvent,
+  MILESTONES,
+  ROLL_CALL_STEPS,
+  SIGNS_OF_WORK,
+} from '../model/event.ts';
 import { expectationSchema, referenceSchema } from '../model/expectation-schema.ts';
 import { foundLockSchema } from '../model/found-lock-schema.ts';
 import { QUESTION_IDS } from '../model/question.ts';
@@ -135,6 +141,7 @@ const begin = z.object({
   unwatched: z.literal(true).optional(),
   allGaps: z.literal(true).optional(),
   longWork: z.literal(true).optional(),
+  overtime: z.number().optional(),
   askedTtl: z.number().positive().optional(),
   hiddenTtl: z.number().positive().optional(),
   nodes: z.array(z.string()),
@@ -237,6 +244,12 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     round: optional(oneOf(...ROUNDS)),
     node: optional(text),
     detail: text,
+  }),
+  overtime: fields({}),
+  'roll-call': fields({
+    step: oneOf(...ROLL_CALL_STEPS),
+    instances: list(text),
+    why: optional(text),
   }),
   observed: fields({
     on: text,

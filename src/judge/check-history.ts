@@ -26,6 +26,7 @@ import type { LossFinding, StallFinding } from './checkers/hold-findings.ts';
 import { DataCheck, discountedFailuresIn } from './data/data-check.ts';
 import { breachesIn, withBreaches } from './duties/breaches.ts';
 import { DeliveryCheck } from './duties/delivery.ts';
+import { withRollCall } from './duties/hung-instance.ts';
 import { Evidence } from './evidence/evidence.ts';
 import { type Remedy, remedyOf } from './explain/advice.ts';
 import { Narrator } from './explain/narrator.ts';
@@ -107,7 +108,11 @@ export const checkHistory = async (
       begin = event;
       readers = readersOf(begin);
     }
-    readers.dispatcher.dispatch(event, line);
+    // The experiment of the roll call kills instances, which is no part of the scenario. So its
+    // lines are evidence for the roll call alone.
+    const { rollCall } = readers.facts.run;
+    if (rollCall.step('experiment')) rollCall.see(event, line);
+    else readers.dispatcher.dispatch(event, line);
   });
   const { dispatcher, checkers, facts, passFacts, inconclusiveReasons, blindSpot, evidence } =
     readers;
@@ -124,7 +129,7 @@ export const checkHistory = async (
   const checks = observed.map((result) => {
     // Discount the findings that a missing line or an unrecorded request could refute.
     const reliable = blindSpot.limit(withoutRefutableFindings(result, reader.holes));
-    const check = withBreaches(reliable, breaches);
+    const check = withRollCall(withBreaches(reliable, breaches), facts.run.rollCall);
     return {
       ...check,
       // What a failure of this check means for the run, such as `safety` or `availability`.

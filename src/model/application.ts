@@ -151,7 +151,7 @@ export const endsWithHolder = ({
   lease === undefined && typeof takeover === 'number';
 
 /** Work that is rarer than this is not waited for twice. */
-const RARE_WORK: Millis = 10_000;
+export const RARE_WORK: Millis = 10_000;
 
 /**
  * Whether the copies start only when the story begins. If their work is rare or happens only once,

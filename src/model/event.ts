@@ -151,6 +151,11 @@ export interface Begin {
   readonly allGaps?: true;
   /** There was no fault, and holders were to work for longer than their lease. */
   readonly longWork?: true;
+  /**
+   * The run waits this much longer when the lock misses a deadline, and a lock that comes in that
+   * time is only slow. Absent if the deadlines are final.
+   */
+  readonly overtime?: Millis;
   /** Older histories have this in place of `askedTtl`, and only in a run with `longWork`. */
   readonly hiddenTtl?: Millis;
   /**
@@ -529,6 +534,29 @@ export interface Milestone {
   readonly detail: string;
 }
 
+/** The lock has missed a deadline, and the test goes on waiting for it. */
+interface OvertimeLine {
+  readonly type: 'overtime';
+}
+
+/**
+ * The steps of the roll call, in which every instance must work again after the faults.
+ * - `begin`: from now on, these instances must work or exit.
+ * - `skipped`: the workload cannot be made to work again, for the reason in `why`.
+ * - `experiment`: these are still idle. The following lines are evidence for the roll call only.
+ * - `alone`: all other instances have been killed.
+ * - `fresh`: a new process of this instance is started.
+ * - `end`: the experiment is over.
+ */
+export const ROLL_CALL_STEPS = ['begin', 'skipped', 'experiment', 'alone', 'fresh', 'end'] as const;
+
+export interface RollCallLine {
+  readonly type: 'roll-call';
+  readonly step: (typeof ROLL_CALL_STEPS)[number];
+  readonly instances: readonly string[];
+  readonly why?: string;
+}
+
 /** A snapshot of the lock's key on every node, read over the test's own connections. */
 export interface Observed {
   readonly type: 'observed';
@@ -621,6 +649,8 @@ export type Body =
   | Death
   | FaultLine
   | Milestone
+  | OvertimeLine
+  | RollCallLine
   | Observed
   | ClockMoved
   | ConversationLine

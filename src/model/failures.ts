@@ -602,6 +602,14 @@ export const BREACHES = {
     advice: 'Recover from the error, instead of sending the same request again.',
     endsLock: false,
   },
+  'liveness:hung-instance': {
+    harm: { text: 'an instance stops working until it is restarted', risk: 'stall' },
+    duty: 'wake up',
+    title: 'An instance stays alive, but never works again',
+    advice:
+      'Look for the last error in its output. Catch errors in the loop that asks for work, replace a broken connection, and put a time limit on each request. If the loop ends, let the process exit, so that it is restarted.',
+    endsLock: false,
+  },
   'delivery:overdue': {
     harm: { text: 'a job is lost, or late', risk: 'be lost' },
     duty: 'deliver as promised',

@@ -302,6 +302,11 @@ export interface Recovery {
   readonly within: Millis;
   /** These grants must come before the faults are healed. */
   readonly unhealed?: true;
+  /**
+   * The time limits of this story are no requirement. If the user's lock misses one, the run waits
+   * well past it, and reports a lock that comes late as slow.
+   */
+  readonly mayBeLate?: true;
 }
 
 /**

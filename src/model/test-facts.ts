@@ -40,6 +40,8 @@ export interface TestFacts {
     readonly tried: number;
     /** Why the sweep did not begin, or why its last trial without an answer has none. */
     readonly doubt?: string;
+    /** The slowest recovery of a trial, if the lock has missed a deadline and then come back. */
+    readonly slowest?: SlowestRecovery;
     /** Why the sweep does not apply to this lock. */
     readonly skipped?: string;
   };
@@ -270,3 +272,14 @@ export const hasEndedEarly = (facts: TestFacts | undefined): boolean =>
 export const SWEEP_PREFIX = 'sweep/';
 /** The same for a finding in the data. */
 export const DATA_PREFIX = 'data/';
+
+export interface SlowestRecovery {
+  readonly millis: number;
+  /** What was slow, and after which fault. */
+  readonly text: string;
+}
+
+export const slowestOf = (
+  recoveries: readonly (SlowestRecovery | undefined)[],
+): SlowestRecovery | undefined =>
+  recoveries.filter((one) => one !== undefined).toSorted((a, b) => b.millis - a.millis)[0];

@@ -6,7 +6,7 @@
  * runs.
  */
 
-import { millisToNanos, type Nanos } from './time.ts';
+import { type Millis, millisToNanos, type Nanos } from './time.ts';
 
 // How exact the history is.
 
@@ -67,6 +67,11 @@ export const BUSY_DELAY: Nanos = millisToNanos(1_500);
 export const SERVER_DELAY: Nanos = millisToNanos(2_000);
 /** A waiter may sleep this long between two attempts. */
 export const BACKOFF: Nanos = millisToNanos(5_000);
+/**
+ * The test waits this long past a deadline before it gives up on a lock or an instance. A client
+ * that doubles its sleep after each refusal comes back within that time.
+ */
+export const OVERTIME: Millis = 30_000;
 /**
  * Clients may notice a promotion late, and then back off before they connect to the new primary.
  */

@@ -101,6 +101,9 @@ export interface Finding {
   readonly repeatedErrors?: readonly RepeatedError[];
 }
 
+/** The caveat of a lock or an instance that recovers, but only after its deadline. */
+export const SLOW = 'slow';
+
 /** The findings that have a `caveat`. */
 export const caveatsIn = (checks: readonly CheckResult[]): Finding[] =>
   checks.flatMap(({ findings }) => findings.filter(({ caveat }) => caveat));

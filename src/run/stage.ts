@@ -35,6 +35,11 @@ export interface Stage {
    * request, such as delaying a release. This is called only if the scenario has such a step.
    */
   readonly trialsOf: (options: TrialsOptions) => TrialRunner;
+  /**
+   * Why the instances cannot be made to work again after the faults, such as "its work is done only
+   * once". The run then does not wait for each of them.
+   */
+  readonly whyNoRollCall?: string | undefined;
   /** Called when the contenders have been told to begin, before the first step. */
   go?(): Promise<void>;
   /**

@@ -42,15 +42,22 @@ it.each([
   'mended/abandoned-advisory-lock',
 ])('has every cause of %s when its trial gets stuck', async (name) => {
   const { whole, untilStuck, began } = stuckRun(name);
-  expect(await hasProvedStandstill(bytesOf(untilStuck), began)).toBe(true);
+  expect(await hasProvedStandstill(bytesOf(untilStuck), began, true)).toBe(true);
   expect(new Set(await breachesIn(untilStuck))).toEqual(new Set(await breachesIn(whole)));
 });
 
 it('waits for the recovery if no duty is broken, or only before the trial', async () => {
   const unexplained = stuckRun('custom/hanging-lock.closed-while-waiting');
   const explained = stuckRun('custom/go-zookeeper-1.0.4.closed-after-the-create');
-  expect(await hasProvedStandstill(bytesOf(unexplained.untilStuck), unexplained.began)).toBe(false);
-  expect(await hasProvedStandstill(bytesOf(explained.untilStuck), explained.stuckAt + 1)).toBe(
+  expect(await hasProvedStandstill(bytesOf(unexplained.untilStuck), unexplained.began, true)).toBe(
     false,
   );
+  expect(
+    await hasProvedStandstill(bytesOf(explained.untilStuck), explained.stuckAt + 1, true),
+  ).toBe(false);
+});
+
+it('does not take a key without an expiry for proof before the overtime is used up', async () => {
+  const { untilStuck, began } = stuckRun('custom/redis-py-2.10.6.closed-before-the-expiry');
+  expect(await hasProvedStandstill(bytesOf(untilStuck), began, false)).toBe(false);
 });

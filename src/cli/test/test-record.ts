@@ -195,6 +195,7 @@ export class TestRecord {
       ...(sweep?.leftOut && { leftOut: sweep.leftOut }),
       trials,
       tried,
+      ...(sweep?.slowest && { slowest: sweep.slowest }),
       ...(doubt !== undefined && isIncomplete && { doubt }),
     };
   }

@@ -9,7 +9,7 @@
 
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
-import { BREACHES } from '../../model/failures.ts';
+import { BREACHES, isSafetyCheck } from '../../model/failures.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import type { CheckResult, Finding } from '../../model/verdict.ts';
 import { stayHealthy } from './behaviour/healthy-holder.ts';
@@ -19,6 +19,7 @@ import { keptByConnection, sharedSession } from './connection-locks.ts';
 import { enterOnlyOnGrant } from './enter-on-grant.ts';
 import { letGoAfterFailure } from './failed-work.ts';
 import { heedRefusal } from './heed-refusal.ts';
+import { hungInstance } from './hung-instance.ts';
 import { keepIt } from './keep.ts';
 import { letGo } from './let-go.ts';
 import { lossesIn } from './losses.ts';
@@ -83,7 +84,11 @@ export const breachesIn = (run: RunState): Finding[] => {
     // Bugs that are inferred from behaviour, where the servers' record shows no request at fault.
     [sharedSession(run), stayHealthy(run)],
   ];
-  return tiers.map((duties) => findingsOf(duties, run)).find(({ length }) => length > 0) ?? [];
+  const breaches =
+    tiers.map((duties) => findingsOf(duties, run)).find(({ length }) => length > 0) ?? [];
+  // A hung instance is only a symptom, so it is not reported beside a bug that blocks the lock.
+  const isBlockedByBug = breaches.some(({ check }) => !isSafetyCheck(check));
+  return isBlockedByBug ? breaches : [...breaches, ...findingsOf([[hungInstance(run)]], run)];
 };
 
 /** The first finding of each kind of breach, the earliest first: it may have caused the others. */

@@ -15,27 +15,20 @@ import {
   type Entry,
   endedWithoutRequest,
   lastWrite,
-  releaseOf,
   renewalsOf,
   storesOf,
+  wasTakenOver,
 } from '../../history/entries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
-import { type Exchange, shapesOf } from '../../history/traffic.ts';
+import type { Exchange } from '../../history/traffic.ts';
 import { type HeldTurn, type Turn, wasHeld } from '../../history/turns.ts';
 import { hasOneHolder } from '../../model/contract.ts';
 import type { ProofLine } from '../../model/duty.ts';
-import { effectsOf, type FaultEffects } from '../../model/fault-kinds.ts';
 import { span } from '../../model/phrases.ts';
 import { millisToNanos, type Nanos } from '../../model/time.ts';
-import {
-  BACKOFF,
-  BUSY_DELAY,
-  CLEANUP_TIME,
-  REACTION_TIME,
-  RECORDING_LAG,
-  ROUND_TRIP,
-} from '../../model/tolerances.ts';
+import { BUSY_DELAY, CLEANUP_TIME, RECORDING_LAG, ROUND_TRIP } from '../../model/tolerances.ts';
+import { missingRelease } from './missing-release.ts';
 import { type Accusation, askLine, changeLine, endLine, exchangeLine } from './proof.ts';
 import { orphanLifetimeOf, type Stall } from './stalls.ts';
 
@@ -174,6 +167,18 @@ const blockingEntryOf = (stall: Stall, run: RunState): Entry | undefined => {
 };
 
 /**
+ * Whether the entry would have blocked the lock for ever. That it has no expiry does not prove it,
+ * since some waiters take over a key that has not changed for a while. So the waiter must have been
+ * kept out for as long as the test waited, and must not have taken the key over afterwards.
+ */
+const isEndless = (entry: Entry, { from, to, turns: [waiter] }: Stall, run: RunState): boolean => {
+  if (entry.created.ephemeral || lastWrite(entry, to).ttl !== undefined) return false;
+  // An application may go on with other keys, so that the test never has to give up on it.
+  const mayBeSlow = !waiter.isInferred && run.stallWaits.mayBeSlow(waiter.process, from);
+  return !mayBeSlow && !wasTakenOver(entry);
+};
+
+/**
  * A stall was caused by an entry that never expires, or that a live session keeps although nobody
  * uses it.
  */
@@ -184,7 +189,7 @@ const blockingLeftover = (stall: Stall, run: RunState): Accusation | undefined =
   // A lock for work that is due once in each period (`oncePer`) leaves its key behind on purpose.
   if (entry?.owner === undefined || run.contract.oncePer) return undefined;
   const { owner, key, created } = entry;
-  const neverExpires = !created.ephemeral && lastWrite(entry, to).ttl === undefined;
+  const neverExpires = isEndless(entry, stall, run);
   const [turn] = creatingTurnsOf(entry, run);
   const isKeptAlive = created.ephemeral && !turn?.died && !hasTimedOut(entry, stall, run);
   if (!(neverExpires || (isKeptAlive && isAbandoned(entry, stall, run)))) return undefined;
@@ -209,93 +214,6 @@ const blockingLeftover = (stall: Stall, run: RunState): Accusation | undefined =
         name: 'residue:abandoned-entry',
         text: `${owner} left its entry in ${key} behind, and its session keeps that alive. ${harm}`,
       };
-};
-
-/**
- * Whether an application may still release the lock: it worked on this key again before any
- * release, or the record ends too soon to tell.
- */
-const mayReleaseLater = (turn: HeldTurn, { turns, entries }: RunState): boolean => {
-  const next = turns
-    .ofOwner({ owner: turn.process, key: turn.key }, turn.to, NEVER)
-    .find((other) => other !== turn && wasHeld(other));
-  // A next hold without an attempt of its own (`asked`) ran under the same grant.
-  return next ? !next.asked : turn.to + BACKOFF > entries.end;
-};
-
-/**
- * The holder left and sent no release, so its key stayed until it expired. `releaseShapes` are the
- * forms of the requests that released the lock in other holds.
- */
-const neverReleased = (
-  turn: HeldTurn,
-  releaseShapes: ReadonlySet<string>,
-  run: RunState,
-): Accusation | undefined => {
-  const { asker, process, key, entered, exited } = turn;
-  // The holder must have finished its work, and the test must not have cancelled its release.
-  if (exited?.how !== 'done' || turn.gaveUpRelease) return undefined;
-  // The entries of its grant must still have been there when it left, and all must have expired.
-  const own = run.entries
-    .ofTurn(turn, exited.at)
-    .filter(({ from }) => from < entered.at + RECORDING_LAG);
-  const [entry] = own;
-  if (
-    !entry ||
-    storesOf(own).size < run.servers.grantsNeeded ||
-    own.some(({ ended }) => ended?.what !== 'expired')
-  ) {
-    return undefined;
-  }
-  // A lock that is left to expire after SIGTERM, or after failed work, is not judged here.
-  if (run.faults.shutdownOf(process, exited.at) || run.work.failures.length > 0) return undefined;
-  // An application owes a release only if it is known to release its lock after each piece of work.
-  // Even then, it may still be busy under the lock after the work that the test sees.
-  const releasesAfterEachHold = run.begin.foundLock?.tenure === 'work';
-  if (turn.isInferred && (turn.release || !releasesAfterEachHold || mayReleaseLater(turn, run))) {
-    return undefined;
-  }
-  const write = lastWrite(entry, exited.at);
-  const timeLeft = entry.to - exited.at;
-  // A lock may skip its release when its lease is nearly over by its own clock.
-  const minTimeLeft = Math.max(REACTION_TIME, (entry.to - write.earliestAt) / 3);
-  if (timeLeft - run.pauses.timePausedWithProxy(process, exited.at, entry.to) < minTimeLeft) {
-    return undefined;
-  }
-  const sent = run.traffic.lockRequestsOf(
-    process,
-    turn.asked ? exited.at : Math.max(entry.from, exited.at - RECORDING_LAG),
-    entry.to,
-  );
-  const isLinkWorking = sent.some(
-    ({ at, reply }) =>
-      at > exited.at && reply && !reply.error && reply.at + REACTION_TIME < entry.to,
-  );
-  // Two kinds of fault do not excuse a missing release: a cancellation, after which the program
-  // repeats its release, and a slow link that has carried a later request in time.
-  const hinders = ({ cancels, delaysLinks }: FaultEffects): boolean =>
-    !cancels && !(delaysLinks && isLinkWorking);
-  // Any other fault excuses it, as does a closed connection or the death of the process.
-  const isDisturbed =
-    run.faults
-      .disturbing(process, 'servers', exited.at, exited.at + REACTION_TIME)
-      .some(({ kind }) => hinders(effectsOf(kind))) ||
-    run.traffic.disconnectsOf(process, Math.min(entry.from, entered.at), entry.to).length > 0 ||
-    run.turns.ofOwner(entry, exited.at, entry.to).some(({ died }) => died && died.at < entry.to);
-  const sentRelease = sent.some(({ shape }) => releaseShapes.has(shape));
-  if (isDisturbed || sentRelease || !entry.ended) return undefined;
-  return {
-    name: 'residue:never-released',
-    contenders: [asker],
-    key,
-    text: `${asker} left, and sent no release. Its key kept everybody out for ${span(exited.at, entry.to)}, until it expired.`,
-    proof: [
-      changeLine(entry.created),
-      ...endLine(turn),
-      changeLine(entry.ended, 'no release was sent'),
-    ],
-    faultsSince: entry.from - BUSY_DELAY,
-  };
 };
 
 /**
@@ -445,9 +363,5 @@ export function* letGo(run: RunState, stalls: readonly Stall[]): Generator<Accus
   yield refusedReleases(run);
   for (const turn of run.turns.held) yield revivedKey(turn, run);
   for (const stall of stalls) yield blockingLeftover(stall, run);
-  // A missing release can be recognised only if some hold has shown what a release looks like.
-  const releaseShapes = shapesOf(run.entries.all.map(releaseOf));
-  if (releaseShapes.size > 0) {
-    for (const turn of run.turns.held) yield neverReleased(turn, releaseShapes, run);
-  }
+  yield missingRelease(run);
 }

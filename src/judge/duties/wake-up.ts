@@ -16,7 +16,7 @@ import { awaitsHandshake } from '../../history/ignored-handshake.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { TimeSpan } from '../../history/time-span.ts';
 import { NEVER } from '../../history/time-span.ts';
-import type { Exchange } from '../../history/traffic.ts';
+import type { Change, Exchange } from '../../history/traffic.ts';
 import type { Turn } from '../../history/turns.ts';
 import { hasOneHolder } from '../../model/contract.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
@@ -183,6 +183,7 @@ const neverGranted = (
     ? 2 * BUSY_DELAY + run.pauses.timePausedWithProxy(process, from, to)
     : allowedWait;
   if (to - from < limit) return undefined;
+  if (!lacksScript && run.stallWaits.mayBeSlow(process, from)) return undefined;
   return {
     name: 'liveness:never-granted',
     contenders: [asker],
@@ -268,6 +269,20 @@ const adviceOnSleep = (
 const mayHaveGivenUp = ({ isInferred }: Turn, { place }: Opening): boolean =>
   isInferred === true && !place;
 
+/** The end of the last entry in the waiter's way. It may have come while a fault was still on. */
+const changeThatFreed = (
+  { key, process, from: askedAt }: Turn,
+  { from, lastBlocker }: Opening,
+  { entries }: RunState,
+): Change | undefined =>
+  (lastBlocker ?? entries.ofKey(key, askedAt, from).findLast(({ owner }) => owner !== process))
+    ?.ended;
+
+/** Whether the waiter has asked to be told of a release, and has stayed connected until `to`. */
+const isListening = ({ process, from }: Turn, to: Nanos, { traffic }: RunState): boolean =>
+  traffic.disconnectsOf(process, from, to - RECORDING_LAG).length === 0 &&
+  traffic.sentBy(process, from, to).some(({ listens }) => listens);
+
 /** The waiter slept for longer than `allowedWait` while the lock was free. */
 const lostWakeUp = (
   stall: Stall,
@@ -276,7 +291,7 @@ const lostWakeUp = (
   run: RunState,
 ): Accusation | undefined => {
   const { to, turns } = stall;
-  const { from, lastBlocker, place } = opening;
+  const { from, place } = opening;
   const turn = turns.findLast((attempt) => attempt.from <= from + RECORDING_LAG) ?? turns[0];
   const { asker, process, key } = turn;
   // After a lost connection, the waiter's sleep counts only from its first answered request.
@@ -300,13 +315,14 @@ const lostWakeUp = (
   ) {
     return undefined;
   }
+  const freed = changeThatFreed(turn, opening, run);
+  const listens = isListening(turn, to, run);
+  // A waiter that listens for a release must not sleep through one. Any other may be backing off,
+  // and only a long wait can show that it never comes back.
+  const missedRelease = listens && freed?.what === 'deleted';
+  if (!missedRelease && run.stallWaits.mayBeSlow(process, from)) return undefined;
   if (connectedAt === undefined) return neverReconnects(turn, { from, to }, allowedWait, run);
   const lastRequests = run.traffic.lockRequestsOf(process, turn.from, to - RECORDING_LAG).slice(-2);
-  // The lock may have become free while a fault was still on.
-  const freed = (
-    lastBlocker ??
-    run.entries.ofKey(key, turn.from, from).findLast(({ owner }) => owner !== process)
-  )?.ended;
   // A request with which the waiter took back the key of a failed attempt.
   const undoing = lastRequests.find(
     ({ changes }) => !place && changes.some(({ what }) => what === 'deleted'),
@@ -321,9 +337,7 @@ const lostWakeUp = (
         cutOffAt !== undefined &&
         run.traffic.lockRequestsOf(process, cutOffAt, to - RECORDING_LAG).length === 0,
       hasUndone: undoing !== undefined,
-      listens:
-        cutOffAt === undefined &&
-        run.traffic.sentBy(process, turn.from, to).some(({ listens }) => listens),
+      listens,
     }),
     proof: [
       ...askLine(turn),

@@ -159,6 +159,11 @@ export const testFactsSchema = z.object({
     ),
     trials: count,
     tried: count,
+    slowest: z.exactOptional(
+      z
+        .object({ millis: z.number(), text: z.string() })
+        .describe('the slowest recovery, if the lock missed a deadline and then came back'),
+    ),
     doubt: z.exactOptional(
       z
         .string()

@@ -18,6 +18,7 @@ import {
   joinedRoles,
   joinedSerialFacts,
   SWEEP_PREFIX,
+  slowestOf,
   type TestFacts,
 } from '../../model/test-facts.ts';
 import type { Runs } from '../report.ts';
@@ -141,9 +142,11 @@ const missingRunsInWords = (
  */
 const joinSweeps = (first: TestFacts['sweep'], second: TestFacts['sweep']): TestFacts['sweep'] => {
   const leftOut = Math.max(first.leftOut ?? 0, second.leftOut ?? 0);
+  const slowest = slowestOf([first.slowest, second.slowest]);
   return {
     ...first,
     ...second,
+    ...(slowest && { slowest }),
     // A part whose sweep did not begin has no requests, and its share is missing.
     requests: Math.min(first.requests, second.requests),
     ...(leftOut > 0 && { leftOut }),

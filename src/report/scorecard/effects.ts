@@ -8,6 +8,7 @@ import { harmOf, isSemaphore, UNPROTECTED } from '../../judge/verdict/mistakes.t
 import { CHECKS, type CheckName, type Harm, type Risk } from '../../model/failures.ts';
 import { duration } from '../../model/phrases.ts';
 import type { QuestionId } from '../../model/question.ts';
+import { SLOW } from '../../model/verdict.ts';
 import { caveatsOf, jobCountOf } from './job-notes.ts';
 import type { ScoredRun } from './scored-run.ts';
 
@@ -20,6 +21,7 @@ const CAVEAT_HARMS: Readonly<Record<string, Harm>> = {
   'wrong idempotency key': { text: 'it protects no job', risk: 'go wrong' },
   'job overdue': { text: 'it is lost, or late', risk: 'be lost' },
   'job repeated': { text: 'it takes effect twice', risk: 'run twice' },
+  [SLOW]: { text: 'the work goes on, but late', risk: 'stall' },
   'token repeated': CHECKS.fencing.harm,
 };
 

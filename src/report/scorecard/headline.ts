@@ -11,6 +11,7 @@
 import type { FailureClass } from '../../judge/verdict/failure-class.ts';
 import { plural } from '../../model/phrases.ts';
 import { QUESTION_IDS } from '../../model/question.ts';
+import { SLOW } from '../../model/verdict.ts';
 import { isCustomLock } from '../outcome/limits.ts';
 import { shortTitleOf } from '../outcome/run-in-words.ts';
 import type { Colour } from '../outcome/verdict-in-words.ts';
@@ -183,7 +184,11 @@ const noBugHeadline = (
     ...(precautions > 0 ? [`it lacks ${plural(precautions, 'precaution')}`] : []),
     ...(limits.length > 0 ? [`${share(limits)} hit a limit of this kind of lock`] : []),
     // A caveat is a finding that fails no run, such as a job that ran twice.
-    ...(caveatsOf(runs).length > 0 ? ['work may be lost or repeated'] : []),
+    ...new Set(
+      caveatsOf(runs).map(({ caveat }) =>
+        caveat === SLOW ? 'it can be slow to recover' : 'work may be lost or repeated',
+      ),
+    ),
     ...gapsIn(facts),
   ];
   const questionCount = QUESTION_IDS.length;

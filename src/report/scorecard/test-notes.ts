@@ -49,7 +49,7 @@ const jobNoteOf = (runs: readonly ScoredRun[], rows: readonly Answer[]): string 
 export const remediesOf = (
   runs: readonly ScoredRun[],
   rows: readonly Answer[],
-  { data }: TestFacts,
+  { data, sweep }: TestFacts,
 ): string[] => {
   const tolerated = runs.filter(({ status, isIgnored }) => status === 'passed' && !isIgnored);
   const precautions = new Set(
@@ -69,6 +69,7 @@ export const remediesOf = (
   return [
     ...(data?.warnings ?? []).map((warning) => `Warning: ${warning}`),
     jobNoteOf(runs, rows),
+    sweep.slowest ? `Slow, but no bug: ${sweep.slowest.text}` : '',
     [hasLimit && LIMIT_IN_WORDS, runsTwice && IDEMPOTENCY_ADVICE].filter(Boolean).join(' '),
     precautions.size > 0 ? `Optional precautions: ${[...precautions].join('; ')}.` : '',
   ].filter(Boolean);
@@ -157,10 +158,14 @@ export const untestedInWords = (
   // service, and are 0 if the test had no call to make.
   const sawOnlyLockTraffic = runs.some(({ witness }) => witness === 'requests');
   const unverified = data ? withoutInvariants(rows).map(({ question }) => question) : [];
+  const [whyNotAllAtWork] = runs.flatMap(({ checks }) =>
+    checks.flatMap(({ values }) => values['whyNotAllAtWork'] ?? []),
+  );
   const gaps = [
     unverified.length > 0 &&
       `your data ${unverified.length > SITUATIONS_NAMED ? `in ${unverified.length} of these situations` : `when ${unverified.join(' or ')}`}`,
     !data && hasUncheckedData(runs) && 'your data (add --verify-serial, --verify-sql or --verify)',
+    whyNotAllAtWork && `whether every instance works again (${whyNotAllAtWork})`,
     missesUnbegunJobs(runs) &&
       'jobs that are lost before they begin (submit them with {job} in --load)',
     ...(data ? gapsOfTrials(data) : []),

@@ -4,12 +4,15 @@
  */
 
 import { type Begin, HISTORY_VERSION } from '../../model/event.ts';
+import type { Expectation } from '../../model/expectation.ts';
 import { askerNames, isLongWork } from '../../model/scenario.ts';
 import type { Clock, Origin } from '../../model/time.ts';
+import { OVERTIME } from '../../model/tolerances.ts';
 import { ARRANGEMENTS } from '../../model/topology.ts';
 import { hasProcessorTime } from '../../servers/runtime/processor-time.ts';
 import { type Deployment, infraOf } from '../../testbed/deployment.ts';
 import type { RunPlan } from '../planning/plan-run.ts';
+import { orphanedSessionLimit } from './recovery.ts';
 
 interface RunContext {
   readonly plan: RunPlan;
@@ -18,6 +21,12 @@ interface RunContext {
   readonly origin: Origin;
   readonly clock: Clock;
 }
+
+/** Whether the run is meant to show a stall, or the user has accepted one. */
+const allowsStall = (expectation: Expectation): boolean =>
+  expectation.kind !== 'violations' ||
+  expectation.orUnavailable === true ||
+  expectation.accepted?.unavailable === true;
 
 export const beginLineOf = (
   { plan, deployment, seed, origin, clock }: RunContext,
@@ -31,7 +40,7 @@ export const beginLineOf = (
   // A program runs in a process of its own, whose pauses show only in its processor time. Not every
   // system lets us read that.
   const recordsAllPauses = workload.program?.source.kind !== 'program' || hasProcessorTime();
-  return {
+  const begin: Begin = {
     type: 'begin',
     version: HISTORY_VERSION,
     scenario: scenario.name,
@@ -58,4 +67,8 @@ export const beginLineOf = (
     origin,
     startedAt: clock.date().toISOString(),
   };
+  const hasOvertime = workload.program && story.recovery.mayBeLate && !allowsStall(expectation);
+  return hasOvertime
+    ? { ...begin, overtime: Math.max(OVERTIME, orphanedSessionLimit(begin)) }
+    : begin;
 };

@@ -46,8 +46,9 @@ import type { RunFolder } from './folder.ts';
 import { Observer } from './observer.ts';
 import { checkPatiently, harnessOf, serversOf } from './patience.ts';
 import { RunHistory } from './run-history.ts';
-import { runStory, type StoryContext } from './run-story.ts';
+import { runStory } from './run-story.ts';
 import type { Schedule } from './schedule.ts';
+import type { StoryContext } from './story-context.ts';
 import { watchWallClock } from './wall-clock.ts';
 import { watchHarness } from './watch-harness.ts';
 
@@ -201,29 +202,33 @@ export class Conductor implements Disposable {
    */
   async #play(workload: WorkloadRun, bed: Testbed, observer: Observer): Promise<Nanos> {
     const { plan, clock, seed, signal, progress, isWanted, onStarted } = this.#options;
-    let start = clock.now();
+    const start = clock.now();
+    const afterStory = async (): Promise<void> => workload.afterStory?.();
     const stage = await workload.stage(onStarted);
-    if (stage) {
-      onStarted();
-      start = await runStory({
-        story: plan.story,
-        stage,
-        key: this.#mainKey,
-        cluster: bed.cluster,
-        contenders: bed.contenders,
-        tap: bed.tap,
-        history: this.#history,
-        clock,
-        seed,
-        signal,
-        progress: progress.doing,
-        observationsWritten: () => observer.observationsWritten(),
-        isWanted,
-        onBypass: (error) => this.#failure.abort(error),
-      });
+    if (!stage) {
+      await afterStory();
+      return start;
     }
-    await workload.afterStory?.();
-    return start;
+    onStarted();
+    return runStory({
+      story: plan.story,
+      stage,
+      key: this.#mainKey,
+      cluster: bed.cluster,
+      contenders: bed.contenders,
+      tap: bed.tap,
+      history: this.#history,
+      clock,
+      seed,
+      signal,
+      progress: progress.doing,
+      observationsWritten: () => observer.observationsWritten(),
+      isWanted,
+      // The trials of the data record no work that could answer a roll call.
+      hasRollCall: plan.workload.program !== undefined && !this.#history.begin.data?.trials,
+      afterStory,
+      onBypass: (error) => this.#failure.abort(error),
+    });
   }
 
   /**

@@ -1,8 +1,7 @@
 /**
- * Saves a pointless wait at the end of a run. Normally a run waits for the lock to work again. But
- * a trial (one fault at one request) after which the lock was stuck has already waited for that. If
- * the events so far (the history) prove a bug that blocks the lock, such as a key that never
- * expires, more waiting would show nothing new.
+ * Saves pointless waits at the end of a run. If the events so far (the history) prove a bug that
+ * blocks the lock, such as a queue entry that a live session keeps, more waiting would show nothing
+ * new.
  */
 
 import type { HistorySource } from '../../history/read-history.ts';
@@ -11,12 +10,15 @@ import { isSafetyCheck } from '../../model/failures.ts';
 import type { Nanos } from '../../model/time.ts';
 
 /**
- * @param since the start of the trial that got stuck. A violation whose proof is older may be
- *   another bug, and does not count.
+ * @param since the start of the step that waits in vain. A bug whose proof is older may be another
+ *   one, and does not count.
+ * @param hasWaitedLong the run has no overtime left. Until then, a key without an expiry may yet be
+ *   taken over.
  */
 export const hasProvedStandstill = async (
   history: HistorySource,
   since: Nanos,
+  hasWaitedLong: boolean,
 ): Promise<boolean> => {
   const { checks } = await checkHistory(history);
   // A finding `counts` unless something excuses it. Safety checks are about harm such as two
@@ -25,5 +27,9 @@ export const hasProvedStandstill = async (
     findings.filter(({ check, counts }) => counts && !isSafetyCheck(check)),
   );
   // A `breach` is a proved bug, and its `proof` lists the events that show it.
-  return blockages.some(({ breach }) => breach?.proof.some(({ at }) => at >= since));
+  return blockages.some(
+    ({ breach }) =>
+      breach?.proof.some(({ at }) => at >= since) &&
+      (hasWaitedLong || breach.name !== 'residue:no-expiry'),
+  );
 };

@@ -15,6 +15,7 @@ import type { ContenderControl } from '../../testbed/contender-control.ts';
 import { unlessLate } from '../../testbed/unless-late.ts';
 import type { Watch } from '../../testbed/watch.ts';
 import type { NemesisLog } from '../nemesis/nemesis-log.ts';
+import type { Overtime } from '../nemesis/overtime.ts';
 import type { LiveContention } from './live-contention.ts';
 
 /** Long enough for a program to be started again, and to ask for the lock. */
@@ -28,7 +29,7 @@ const HANDOVER_LIMIT: Millis = 8_000;
  * vanished owner may still block the lock. Only a run that outlasts that session can tell this from
  * a lock that is stuck. The result is 0 if no such wait is needed.
  */
-const orphanedSessionLimit = (begin: Begin): Millis => {
+export const orphanedSessionLimit = (begin: Begin): Millis => {
   const { session, evidence, outlivesOwner } = lockModelOf(begin);
   // With any other evidence, the servers do not show the lock, or the attempts are not recorded.
   const isVisibleSessionLock = session !== undefined && evidence === 'grants';
@@ -43,6 +44,7 @@ export interface RecoveryOptions {
   readonly contenders: Pick<ContenderControl, 'recover'>;
   /** Tells whether a contender has yet asked for the lock while another held it. */
   readonly contention: LiveContention;
+  readonly overtime: Overtime;
   readonly watch: Watch;
   readonly log: NemesisLog;
   readonly signal: AbortSignal;
@@ -57,6 +59,7 @@ export const awaitRecovery = async ({
   begin,
   contenders,
   contention,
+  overtime,
   watch,
   log,
   signal,
@@ -67,35 +70,32 @@ export const awaitRecovery = async ({
   // A scenario asks for no grants if its work does not come again.
   if (grants === 0) return true;
   const when = unhealed ? 'while the faults last' : 'after everything was healed';
-  /** Waits for `until - from`. Both times count from the start of the recovery. */
-  const awaitGrants = async (from: Millis, until: Millis): Promise<boolean> => {
+  let waited: Millis = 0;
+  let seen = 0;
+  const awaitGrants = async (limit: Millis): Promise<boolean> => {
     // `watch.next` replays all events since the mark, so a second wait counts from 0 again.
-    let grantCount = 0;
+    seen = 0;
     const isLastWantedGrant = (event: HistoryEvent): boolean => {
       if (!isGrant(event, begin)) return false;
-      grantCount += 1;
-      return grantCount === grants;
+      seen += 1;
+      return seen === grants;
     };
-    const lastGrant = await unlessLate(
-      watch.next(isLastWantedGrant, until - from, signal),
-      undefined,
-      signal,
-    );
-    if (lastGrant) {
-      log.milestone(RECOVERY, 'recovered', `${grants} more grants ${when}`);
-    } else {
-      log.milestone(
-        RECOVERY,
-        'missed',
-        `${missedInWords({ seen: grantCount, wanted: grants, within: until })} ${when}`,
-      );
-    }
-    return lastGrant !== undefined;
+    waited += limit;
+    const lastGrant = watch.next(isLastWantedGrant, limit, signal);
+    return (await unlessLate(lastGrant, undefined, signal)) !== undefined;
   };
-  const extendedLimit = unhealed ? 0 : orphanedSessionLimit(begin);
+  // The overtime outlasts an orphaned session too.
+  const sessionTime = unhealed || begin.overtime ? 0 : orphanedSessionLimit(begin) - within;
   const recovered =
-    (await awaitGrants(0, within)) ||
-    (extendedLimit > within && (await awaitGrants(within, extendedLimit)));
+    (await awaitGrants(within)) ||
+    (await overtime.extend(awaitGrants)) ||
+    (sessionTime > 0 && (await awaitGrants(sessionTime)));
+  if (recovered) {
+    log.milestone(RECOVERY, 'recovered', `${grants} more grants ${when}`);
+  } else {
+    const missed = missedInWords({ seen, wanted: grants, within: waited });
+    log.milestone(RECOVERY, 'missed', `${missed} ${when}`);
+  }
   // Programs that a fault has ended come back one by one. The first may take all these grants
   // alone, which would prove nothing. So wait until another has competed with it.
   if (recovered && contention.isMissing) {

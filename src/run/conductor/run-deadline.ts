@@ -10,6 +10,7 @@ import type { Trigger } from '../../model/scenario.ts';
 import { DEFAULT_LIMIT, inMillis, type Step, type Story } from '../../model/scenario.ts';
 import { startLimitOf } from '../../model/service.ts';
 import { LONGEST_TIMER, type Millis } from '../../model/time.ts';
+import { OVERTIME } from '../../model/tolerances.ts';
 import type { Trial } from '../../model/trial.ts';
 import type { Workload } from '../workload.ts';
 
@@ -68,7 +69,7 @@ const timeForUsersCode = ({ program }: Pick<Workload, 'program'>): Millis => {
  * wait for the session of a dead holder, which can last twice its `ttl`.
  */
 export const deadlineOf = (
-  { steps, recovery, workload: { ttl } }: Story,
+  { steps, recovery, workload: { ttl, contenders } }: Story,
   workload: Pick<Workload, 'timeLimitOf' | 'program'> = {},
 ): Millis => {
   const limitOf = (step: Step): Millis => {
@@ -76,8 +77,15 @@ export const deadlineOf = (
     return ownLimit ?? longestStep(step, ttl);
   };
   const timeOfSteps = steps.reduce((sum, step) => sum + limitOf(step), 0);
+  const timeToRecover = recovery.within + 2 * ttl;
+  // The user's own lock also gets overtime, and a roll call with an experiment on each instance.
+  const timeForLateWork = workload.program ? (contenders + 3) * (timeToRecover + 2 * OVERTIME) : 0;
   return (
-    START_AND_STOP_LIMIT + timeForUsersCode(workload) + recovery.within + 2 * ttl + timeOfSteps
+    START_AND_STOP_LIMIT +
+    timeForUsersCode(workload) +
+    timeOfSteps +
+    timeToRecover +
+    timeForLateWork
   );
 };
 

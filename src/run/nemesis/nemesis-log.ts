@@ -6,7 +6,7 @@
 
 import type { AimedFault, Proof } from '../../faults/fault.ts';
 import type { HistoryWriter } from '../../history/writer.ts';
-import type { Body, FaultLine, FaultPhase, Milestone } from '../../model/event.ts';
+import type { Body, FaultLine, FaultPhase, Milestone, RollCallLine } from '../../model/event.ts';
 import type { Clock, Millis } from '../../model/time.ts';
 import type { RoundKind } from '../../model/trial.ts';
 
@@ -76,6 +76,15 @@ export class NemesisLog {
       round,
       detail: round.replaceAll('-', ' '),
     });
+  }
+
+  /** The lock has missed a deadline, and the test goes on waiting. */
+  overtime(): void {
+    this.#write({ type: 'overtime' });
+  }
+
+  rollCall(line: Omit<RollCallLine, 'type'>): void {
+    this.#write({ type: 'roll-call', ...line });
   }
 
   #write(body: Body): void {

@@ -49,9 +49,10 @@ import { type Detainer, Detention } from './detention.ts';
 import type { InjectedFaults } from './injected-faults.ts';
 import { whyLate } from './late-faults.ts';
 import type { NemesisLog } from './nemesis-log.ts';
+import type { Overtime } from './overtime.ts';
 import { Promotions } from './promotions.ts';
 import type { TrialRunner, TrialsOptions } from './trial-runner.ts';
-import { waitFor } from './triggers.ts';
+import { type TriggerContext, waitFor } from './triggers.ts';
 
 type InjectStep = Extract<Step, { readonly inject: unknown }>;
 /**
@@ -84,6 +85,8 @@ export interface NemesisOptions {
   readonly trialsOf: (options: TrialsOptions) => TrialRunner;
   readonly log: NemesisLog;
   readonly injectedFaults: InjectedFaults;
+  /** Extends a wait for the lock that has timed out. */
+  readonly overtime: Overtime;
   readonly clock: Clock;
   /** Draws from the run's seed. */
   readonly random: () => number;
@@ -104,6 +107,14 @@ const REFUSALS = 3;
 const SETTLE_LIMIT: Millis = 2_000;
 
 const PROMOTION_LIMIT: Millis = 30_000;
+
+/** Whether the story can only go on when a contender gets the lock. */
+const needsGrant = ({ when, atLatest, refusable, leftOut }: Step): boolean => {
+  const hasOtherOutcome = atLatest !== undefined || refusable || leftOut !== undefined;
+  const followsGrant =
+    when.on === 'gate' || (when.on === 'event' && ['ok', 'enter', 'exit'].includes(when.type));
+  return followsGrant && !hasOtherOutcome;
+};
 
 export class Nemesis {
   readonly #options: NemesisOptions;
@@ -281,7 +292,7 @@ export class Nemesis {
   }
 
   async #awaitTrigger(step: Step, start: Nanos): Promise<StepStart> {
-    const { log, onWait, signal, watch, story, key } = this.#options;
+    const { log, onWait, watch, story, key } = this.#options;
     onWait(step);
     const context = {
       ...this.#faultContext,
@@ -297,14 +308,8 @@ export class Nemesis {
     };
     const entersBefore = this.#enters;
     // `presentHolder` lets a holder that is already inside trigger the step, without a new event.
-
     const trigger =
-      this.#detention.presentHolder?.(step) ??
-      (await unlessLate(
-        waitFor(step.when, step.atLatest ?? step.limit ?? DEFAULT_LIMIT, context),
-        'late',
-        signal,
-      ));
+      this.#detention.presentHolder?.(step) ?? (await this.#waitForTrigger(step, context));
     this.#detention.stopClosingGates?.();
     if (trigger === 'late') return this.#withoutTrigger(step, this.#enters > entersBefore);
     log.milestone(
@@ -313,6 +318,24 @@ export class Nemesis {
       trigger ? `${trigger.writer} ${trigger.type}` : 'its moment had come',
     );
     return { kind: 'begins', event: trigger };
+  }
+
+  async #waitForTrigger(
+    step: Step,
+    context: TriggerContext,
+  ): Promise<HistoryEvent | 'late' | undefined> {
+    const { begin, overtime, signal } = this.#options;
+    const waitUpTo = (limit: Millis) =>
+      unlessLate(waitFor(step.when, limit, context), 'late', signal);
+    let trigger = await waitUpTo(step.atLatest ?? step.limit ?? DEFAULT_LIMIT);
+    // The steps for a program with work of its own have long limits already.
+    if (trigger === 'late' && needsGrant(step) && !begin.work) {
+      await overtime.extend(async (limit) => {
+        trigger = await waitUpTo(limit);
+        return trigger !== 'late';
+      });
+    }
+    return trigger;
   }
 
   /**

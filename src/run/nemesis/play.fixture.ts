@@ -16,6 +16,7 @@ import { Watch } from '../../testbed/watch.ts';
 import { InjectedFaults } from './injected-faults.ts';
 import { Nemesis } from './nemesis.ts';
 import { NemesisLog } from './nemesis-log.ts';
+import { Overtime } from './overtime.ts';
 import type { TriggerContext } from './triggers.ts';
 
 const NODE = { name: 'redis-1' };
@@ -161,6 +162,7 @@ export class Play implements AsyncDisposable {
       begin: {} as never,
       log,
       injectedFaults,
+      overtime: new Overtime({ begin: {}, isStallProved: async () => false, log, progress() {} }),
       progress: () => {},
       onWait: () => {},
       trialsOf: () => {

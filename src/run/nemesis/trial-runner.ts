@@ -14,6 +14,7 @@ import type { Trial } from '../../model/trial.ts';
 import type { ContenderControl } from '../../testbed/contender-control.ts';
 import type { Watch } from '../../testbed/watch.ts';
 import type { NemesisLog } from './nemesis-log.ts';
+import type { Overtime } from './overtime.ts';
 
 export interface TrialsOptions {
   /** The first line of the history (the run's event log), which describes the lock. */
@@ -25,6 +26,8 @@ export interface TrialsOptions {
   /** Follows the events of the history, and waits for them. */
   readonly watch: Watch;
   readonly log: NemesisLog;
+  /** Extends a wait for the lock that has timed out. */
+  readonly overtime: Overtime;
   readonly clock: Clock;
   readonly signal: AbortSignal;
   /**

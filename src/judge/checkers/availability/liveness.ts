@@ -2,6 +2,7 @@
  * The check `liveness`: contenders that want the lock must get it. It collects these findings:
  * - A missed recovery: after healing its faults, the test waited for new grants, and too few came.
  * - A standstill or a hanging attempt, from stalls.ts.
+ * - A slow recovery, which fails nothing, from slow-recovery.ts.
  * - A semaphore that has lost permits, or a lease that failed work left to expire.
  *
  * A finding with another possible cause, such as a slow machine, has `counts: false` and gives that
@@ -26,6 +27,7 @@ import { GrantTimes } from './grant-times.ts';
 import { waitedOutLease } from './left-lease.ts';
 import { LostPermits } from './lost-permits.ts';
 import { SilentServers } from './silent-servers.ts';
+import { SlowRecovery } from './slow-recovery.ts';
 import { HANGING_LEASES, Stalls } from './stalls.ts';
 import { stoppedWork } from './stopped-work.ts';
 
@@ -77,6 +79,7 @@ export class Liveness implements Checker {
   readonly #stalls: Stalls;
   readonly #grantTimes: GrantTimes;
   readonly #lostPermits: LostPermits;
+  readonly #slowRecovery: SlowRecovery;
   /**
    * The lines of the scenario's steps that timed out since the last grant. A failed recovery
    * explains them.
@@ -99,12 +102,14 @@ export class Liveness implements Checker {
     this.#stalls = new Stalls(run, this.#silentServers, this.#blockingKeys);
     this.#grantTimes = new GrantTimes(run);
     this.#lostPermits = new LostPermits(run, this.#blockingKeys);
+    this.#slowRecovery = new SlowRecovery(run, this.#blockingKeys);
     this.on = inOrder(
       this.#blockingKeys.on,
       this.#silentServers.on,
       this.#stalls.on,
       this.#grantTimes.on,
       this.#lostPermits.on,
+      this.#slowRecovery.on,
       {
         granted: ({ okAt }) => {
           this.#workedAt = okAt;
@@ -215,7 +220,7 @@ export class Liveness implements Checker {
   }
 
   conclude(lastAt: Nanos) {
-    const { hanging, standstills } = this.#stalls.conclude(lastAt);
+    const { hanging, standstills, slow } = this.#stalls.conclude(lastAt);
     const { measured, values, by } = this.#grantTimes.conclude(lastAt);
     const leftLease = waitedOutLease(this.#run);
     const findings = [
@@ -225,6 +230,7 @@ export class Liveness implements Checker {
       ...standstills.slice(0, MOST_FINDINGS),
       this.#lostPermits.finding,
     ].filter((finding) => finding !== undefined);
+    const slowest = this.#slowRecovery.conclude(slow);
     const standstillLengths = standstills
       .filter(({ counts }) => counts)
       .map(({ from, to }) => to - from);
@@ -236,7 +242,7 @@ export class Liveness implements Checker {
         (leftLease ? { what: 'the lock after failed work', value: 'left to expire' } : measured),
       values: { hanging: hanging.length, standstills: standstillLengths.length, ...values },
       by,
-      findings,
+      findings: slowest ? [...findings, slowest] : findings,
     } as const;
   }
 

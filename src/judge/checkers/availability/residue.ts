@@ -10,6 +10,7 @@
  * A "stray" key, which nobody was ever granted, is reported but does not fail the check.
  */
 
+import { type Entry, lastWrite, wasTakenOver } from '../../../history/entries.ts';
 import { grantingNodes } from '../../../history/grant.ts';
 import type { Grant } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
@@ -270,6 +271,11 @@ export class Residue implements Checker {
    * that reading is left out, since it may be gone by now.
    */
   #neverFreedFindings(): Finding[] {
+    // The judged part of such a run ends while its contenders are at work, without a last reading.
+    if (this.#run.rollCall.step('experiment')) return [];
+    // Some waiters take over a key that has not changed for a while, so that it needs no TTL.
+    const hasNoTtl = (entry: Entry): boolean => lastWrite(entry, entry.to).ttl === undefined;
+    if (this.#run.entries.all.some((entry) => wasTakenOver(entry) && hasNoTtl(entry))) return [];
     return [...this.#lastObserved].flatMap(([key, { copies, from, line }]) =>
       copies
         .filter((copy) => copy.pttl === FOR_EVER && !this.#isReported(key, copy))
@@ -312,7 +318,7 @@ export class Residue implements Checker {
 
 const remainingLifeInWords = (pttl: Millis | undefined): string => {
   if (pttl === undefined) return 'until its lease ends';
-  return pttl === FOR_EVER ? 'for ever' : `for another ${pttl} ms`;
+  return pttl === FOR_EVER ? 'without an expiry' : `for another ${pttl} ms`;
 };
 
 /** The copies of the key on the servers that answered and have it. */

@@ -26,6 +26,7 @@ import type { BlockingKeys } from './blocking-keys.ts';
 import { DeadWaiters } from './dead-waiters.ts';
 import { NewPrimary, type UnusedPrimary } from './new-primary.ts';
 import type { SilentServers } from './silent-servers.ts';
+import type { SlowWait } from './slow-recovery.ts';
 
 /** An attempt hangs if it is pending for more than this many leases while the lock is free. */
 export const HANGING_LEASES = 3;
@@ -101,6 +102,8 @@ export interface StallSummary {
   readonly hanging: readonly Finding[];
   /** A standstill that a slow machine may have caused does not count. */
   readonly standstills: readonly Standstill[];
+  /** The stalls that ended before the test gave up on them. They are in neither list above. */
+  readonly slow: readonly SlowWait[];
 }
 
 export class Stalls {
@@ -128,6 +131,7 @@ export class Stalls {
    */
   readonly #openStalls = new Map<string | UnusedPrimary, Stall>();
   readonly #standstills: Standstill[] = [];
+  readonly #slow: SlowWait[] = [];
   readonly #hanging: Finding[] = [];
   /** The acquires that had no outcome when the history ended. */
   readonly #unanswered: InvokedOperation[] = [];
@@ -254,6 +258,13 @@ export class Stalls {
       ),
     ];
     const why = this.#silentServers.excuse(stall.from, stall.to);
+    const { from, to, contenders, firstLine, lastLine } = stall;
+    if ([...contenders].every((waiter) => this.#run.stallWaits.mayBeSlow(waiter, from))) {
+      const text = `${waitersIn(stall)} left the free lock alone for ${span(from, to)}.`;
+      const lines = [firstLine, lastLine];
+      if (!lasts && !why) this.#slow.push({ text, contenders: [...contenders], from, to, lines });
+      return;
+    }
     this.#standstills.push({
       ...findingOf(stall, sentences.filter(Boolean).join(' '), missed),
       lasts,
@@ -321,6 +332,14 @@ export class Stalls {
     );
     if (!isTooLong(freeSince)) return;
     const text = `${writer}'s attempt on ${key} took ${span(at, until)}, ${span(freeSince, until)} of it while nobody else held it.`;
+    if (this.#run.stallWaits.mayBeSlow(writer, freeSince)) {
+      // An attempt that is still pending at the end is left to the roll call.
+      const wasAnswered = lastLine !== line;
+      const lines = [line, lastLine];
+      if (wasAnswered)
+        this.#slow.push({ text, contenders: [writer], from: freeSince, to: until, lines });
+      return;
+    }
     this.#hanging.push({
       check: 'liveness',
       text,
@@ -345,6 +364,6 @@ export class Stalls {
     const standstills = unused
       ? [unused, ...this.#standstills.filter(({ to }) => to < unused.from)]
       : this.#standstills;
-    return { hanging: this.#hanging, standstills };
+    return { hanging: this.#hanging, standstills, slow: this.#slow };
   }
 }

@@ -234,6 +234,10 @@ const recovery = z.strictObject({
     ),
   within: millis.describe('Milliseconds.'),
   unhealed: z.literal(true).optional().describe('The grants must come while the faults last.'),
+  mayBeLate: z
+    .literal(true)
+    .optional()
+    .describe('A lock of your own that misses a time limit gets 30 s more, and is then only slow.'),
 });
 const coverage = z.strictObject({
   faultsMeetLiveLock: z

@@ -6,7 +6,7 @@
  * without a fault (a "standstill").
  */
 
-import { startsWithStory } from '../../../model/application.ts';
+import { type ApplicationTraits, RARE_WORK, startsWithStory } from '../../../model/application.ts';
 import { pause } from '../../../model/deadline.ts';
 import type { ServiceTraits } from '../../../model/service.ts';
 import { type Millis, nanosToMillis } from '../../../model/time.ts';
@@ -52,6 +52,15 @@ interface StageOptions {
   readonly startLimit: Millis;
   readonly signal: AbortSignal;
 }
+
+/** Why an idle instance cannot be given work at the end of a run. Undefined if it can. */
+const whyNoRollCall = (application: ApplicationTraits, isLeader: boolean): string | undefined => {
+  if (application.worksOnce) return 'its work is done only once';
+  if (application.interval > RARE_WORK) return 'its work is too rare';
+  return isLeader && application.takeover === null
+    ? 'no standby takes over from a dead leader'
+    : undefined;
+};
 
 /** Must be called before the copies start. */
 export const applicationStage = ({
@@ -113,7 +122,13 @@ export const applicationStage = ({
         return settleWork({ history: { watch, clock, writer }, contenders, isTrial, signal });
       };
       // The steps aim at whichever key the next holder has, so none is named.
-      return { key: '', detainer, settle, failWork: witness.failWork };
+      return {
+        key: '',
+        detainer,
+        settle,
+        failWork: witness.failWork,
+        whyNoRollCall: application && whyNoRollCall(application, log?.leader !== undefined),
+      };
     },
     async noteStandstill() {
       // Without a standstill, nothing is overdue. Otherwise two usual pauses between holds are

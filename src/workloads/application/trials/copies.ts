@@ -106,8 +106,16 @@ export class Copies {
     const limit = suspectKeys.some(staysForGood)
       ? proofTime + nanosToMillis(BUSY_DELAY)
       : Math.max(proofTime, this.patience);
-    const hold = promptHold ?? (await this.keepEntering(limit - proofTime));
-    if (hold === undefined) throw new StuckError(`no copy entered within ${duration(limit)}`);
+    let hold = promptHold ?? (await this.keepEntering(limit - proofTime));
+    let waited = limit;
+    if (hold === undefined) {
+      await aftermath.overtime.extend(async (overtime) => {
+        waited += overtime;
+        hold = await this.keepEntering(overtime);
+        return hold !== undefined;
+      });
+    }
+    if (hold === undefined) throw new StuckError(`no copy entered within ${duration(waited)}`);
     return hold;
   }
 

@@ -29,6 +29,8 @@ const sweepSchema = z.object({
   further: stageSchema,
   /** The names of the trials that were judged, or that do not fit their request. */
   done: z.array(z.string()).default([]),
+  /** The slowest recovery of a lock that missed a deadline and then came back. */
+  slowest: z.exactOptional(z.object({ millis: z.number(), text: z.string() })),
   /** The bugs that were reported. */
   found: z.array(z.string()).default([]),
 });

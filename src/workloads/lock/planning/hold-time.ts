@@ -6,14 +6,17 @@
  * outlasts the lease needs longer work if the lease is longer, as with `--ttl`.
  */
 
+import type { LockProfile } from '../../../model/lock-profile.ts';
 import {
   askerNames,
   type Extension,
   isLongWork,
+  longestHold,
   type Role,
   type Story,
 } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
+import { OVERTIME } from '../../../model/tolerances.ts';
 import { mapRoles } from '../../../run/planning/story-steps.ts';
 import { withLongerLimits } from './limits.ts';
 
@@ -83,4 +86,24 @@ export const withHoldTime = (story: Story, holdTime: Millis, renewable: boolean)
     }),
     workload: { ...workload, roles: Object.fromEntries(roles) },
   };
+};
+
+/**
+ * Lets long work last until a rival has entered, if the lock is known not to renew its lease. A
+ * rival that backs off may be asleep when the lease ends, and the run would then prove nothing.
+ */
+export const withLateRival = (story: Story, lock: LockProfile): Story => {
+  const { steering, renewal, hasLease, isObserved } = lock;
+  const losesLease = steering === 'orders' && renewal === 'none' && hasLease && isObserved;
+  if (!losesLease || !isLongWork(story) || story.workload.contract) return story;
+  const atMost = longestHold(story) + OVERTIME;
+  const steps = story.steps.map((step, index) =>
+    index === 0 && step.when.on === 'event' && step.when.type === 'enter'
+      ? {
+          ...step,
+          detain: step.detain ?? ({ gate: 'exit', until: 'another-exit', atMost } as const),
+        }
+      : step,
+  );
+  return withLongerLimits({ ...story, steps }, { forStep: () => OVERTIME });
 };

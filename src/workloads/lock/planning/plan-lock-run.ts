@@ -9,6 +9,7 @@
 
 import { UsageError } from '../../../model/errors.ts';
 import type { LockDefinition } from '../../../model/lock.ts';
+import { profileOf } from '../../../model/lock-profile.ts';
 import { type Scenario, type Story, testsData } from '../../../model/scenario.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import { withDrawnFaults } from '../../../run/planning/drawn-faults.ts';
@@ -32,7 +33,7 @@ import {
   withRequestedLease,
 } from './for-custom-lock.ts';
 import { forServerCount } from './for-server-count.ts';
-import { withHoldTime, withTtl } from './hold-time.ts';
+import { withHoldTime, withLateRival, withTtl } from './hold-time.ts';
 import { forKeptLock } from './kept-lock.ts';
 
 export interface LockRunRequest {
@@ -105,6 +106,7 @@ export const planLockRun = (namedLock: LockDefinition, request: LockRunRequest):
     story = withHoldTime(story, holdTime, renewsOnDemand);
   }
   story = forContract(story, contract, lock);
+  if (customLock && !isReplay(overrides)) story = withLateRival(story, profileOf(customLock));
   story = withThresholds(story, overrides.thresholds);
 
   const expectation = overrides.expect ?? expectationOf(scenario, story, lock);

@@ -88,7 +88,10 @@ export const outcomeOfBatch = async (
     // A bug may show only when the next trial has begun. It still belongs to the latest fault, if
     // that is in its proof.
     const latestFault = faultLines.findLast((line) => line <= lastLine);
-    const blamedLine = proof.find((line) => line === latestFault) ?? lastLine;
+    // A hung instance shows only at the end of the run, and its proof has the fault that it met.
+    const isToBlame = (line: number): boolean =>
+      cause.breach === 'liveness:hung-instance' ? faultLines.includes(line) : line === latestFault;
+    const blamedLine = proof.find(isToBlame) ?? lastLine;
     const begunBy = (line: number): PlannedTrial[] =>
       reached.filter(({ name }) => (firstLines.get(name) ?? 0) <= line);
     return {

@@ -11,8 +11,9 @@
 import { join } from 'node:path';
 import { reportingTo } from '../../../model/errors.ts';
 import type { Story } from '../../../model/scenario.ts';
+import { slowestOf } from '../../../model/test-facts.ts';
 import { type Clock, type Millis, nanosToMillis } from '../../../model/time.ts';
-import type { RunResult } from '../../../model/verdict.ts';
+import { caveatsIn, type RunResult, SLOW } from '../../../model/verdict.ts';
 import { isInShard, type PlannedTrial } from '../../../search/planned-trial.ts';
 import { Repeats } from '../../../search/repeats.ts';
 import type { Admit } from '../../../search/run-batches.ts';
@@ -247,6 +248,7 @@ export class Sweep {
     trials: readonly PlannedTrial[],
   ): Promise<BatchOutcome<PlannedTrial, LockSuspicion>> {
     const { isWarm, suspicions, ...outcome } = await outcomeOfBatch(result, trials);
+    this.#noteSlowRecovery(result);
     // Each run begins with a warm-up without a fault, and `isWarm` says that the lock has passed
     // it. If not, later runs go back to Sentinel: the program may need Sentinel's variables,
     // although it asks no sentinel.
@@ -264,6 +266,15 @@ export class Sweep {
       whyNoAnswer: result.failure ?? result.doubts[0],
       isOverloaded: !isWarm,
     };
+  }
+
+  /** A run without a bug is discarded, so only the tally can tell the user that it was slow. */
+  #noteSlowRecovery({ checks }: RunResult): void {
+    const recoveries = caveatsIn(checks).flatMap(({ caveat, text, from = 0, to = 0 }) =>
+      caveat === SLOW ? { millis: Math.round(nanosToMillis(to - from)), text } : [],
+    );
+    const slowest = slowestOf([this.#sweepTally.slowest, ...recoveries]);
+    if (slowest) this.#updateSweepTally({ slowest });
   }
 
   /** False for a cause that `hunt --ignore` leaves out. */

@@ -157,7 +157,7 @@ export const storyOfTrials = (
     },
     steps,
     // After the last trial, one more grant must show that the lock works.
-    recovery: { grants: 1, within: Math.min(ttl, profile.ttl) + 2_000 },
+    recovery: { grants: 1, within: Math.min(ttl, profile.ttl) + 2_000, mayBeLate: true },
     // The run counts even if a fault comes while nobody holds the lock.
     coverage: { faultsMeetLiveLock: false },
     // A fault on the servers may also lose a lease that is still running (`split-brain`).

@@ -14,11 +14,12 @@
 
 import { lockModelOf } from '../../../history/lock-model.ts';
 import { pause } from '../../../model/deadline.ts';
-import type { Begin } from '../../../model/event.ts';
 import { duration, list } from '../../../model/phrases.ts';
 import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import { BACKOFF, BUSY_DELAY, ROUND_TRIP } from '../../../model/tolerances.ts';
 import { RIVAL, rivalOf, type Trial, victimOf } from '../../../model/trial.ts';
+import type { Overtime } from '../../../run/nemesis/overtime.ts';
+import type { TrialsOptions } from '../../../run/nemesis/trial-runner.ts';
 import type { Cast } from './cast.ts';
 
 /** A correct waiter takes a free lock within this time, even if it backs off on a busy machine. */
@@ -60,6 +61,8 @@ export class Aftermath {
   readonly expiry: Millis;
   /** The lock has a lease or a session. */
   readonly expires: boolean;
+  /** Extends a wait for the lock that has timed out. */
+  readonly overtime: Overtime;
   readonly #cast: Cast;
   readonly #names: readonly string[];
   readonly #companions: readonly string[];
@@ -67,12 +70,16 @@ export class Aftermath {
   readonly #signal: AbortSignal;
   readonly #isKnownToRenew: boolean;
 
-  /** @param begin the first line of the history, which describes the lock */
-  constructor(cast: Cast, begin: Begin, { names, companions, ttl, signal }: TrialSettings) {
+  constructor(
+    cast: Cast,
+    { begin, overtime }: Pick<TrialsOptions, 'begin' | 'overtime'>,
+    { names, companions, ttl, signal }: TrialSettings,
+  ) {
     // `outlivesOwner` is 0 for a lock that ends with its connection, or never.
     this.expiry = nanosToMillis(lockModelOf(begin).outlivesOwner) || ttl;
     this.expires = (begin.ttl ?? begin.session ?? begin.askedTtl) !== undefined;
     this.patience = this.expiry + LONGEST_SLEEP;
+    this.overtime = overtime;
     this.#cast = cast;
     this.#names = names;
     this.#companions = companions;
@@ -108,9 +115,25 @@ export class Aftermath {
       throw new StuckError(`${name} did not ask for the lock again within ${duration(askLimit)}`);
     }
     await cast.ask(name, 'until-inside', atMost);
-    if (!(await cast.until(() => cast.is(name, 'inside'), this.patience))) {
-      throw new StuckError(`${name} did not get the lock within ${duration(this.patience)}`);
-    }
+    await this.#awaitGrant(
+      () => cast.is(name, 'inside'),
+      () => name,
+    );
+  }
+
+  /**
+   * Waits for as long as a correct lock may need, and then well beyond that. No other contender is
+   * let in meanwhile, since its release could wake a waiter that would otherwise sleep for ever.
+   * @throws StuckError
+   */
+  async #awaitGrant(hasCome: () => boolean, waiters: () => string): Promise<void> {
+    let waited: Millis = 0;
+    const comesWithin = (limit: Millis): Promise<boolean> => {
+      waited += limit;
+      return this.#cast.until(hasCome, limit);
+    };
+    if ((await comesWithin(this.patience)) || (await this.overtime.extend(comesWithin))) return;
+    throw new StuckError(`${waiters()} did not get the lock within ${duration(waited)}`);
   }
 
   /**
@@ -153,11 +176,10 @@ export class Aftermath {
       const before = active().length;
       // A program that has ended must start again, before it can ask.
       await cast.until(() => !active().some((name) => cast.is(name, 'busy')), START_LIMIT);
-      if (!(await cast.until(() => active().length < before, this.patience))) {
-        throw new StuckError(
-          `${list(active())} did not get the lock within ${duration(this.patience)}`,
-        );
-      }
+      await this.#awaitGrant(
+        () => active().length < before,
+        () => list(active()),
+      );
     }
   }
 

@@ -49,7 +49,7 @@ export class Trials implements TrialRunner {
 
   /** @param movesOf says how the contenders are brought into the phases of a trial */
   constructor(options: TrialsOptions, movesOf: (stage: TrialStage) => Moves) {
-    const { begin, settings, contenders, watch, signal } = options;
+    const { settings, contenders, watch, signal } = options;
     const { companions = [], ttl } = settings;
     // Companions only hold the other permits of a semaphore, and take no part in the trials.
     const trialSettings = {
@@ -63,7 +63,7 @@ export class Trials implements TrialRunner {
     const stage = {
       ...trialSettings,
       cast: this.#cast,
-      aftermath: new Aftermath(this.#cast, begin, trialSettings),
+      aftermath: new Aftermath(this.#cast, options, trialSettings),
     };
     this.#stage = stage;
     this.#moves = movesOf(stage);

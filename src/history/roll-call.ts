@@ -1,0 +1,122 @@
+/**
+ * Follows the roll call of a run through its history. In the roll call, the test waits until each
+ * instance that has survived the faults works again. The run uses this record to know who is still
+ * idle (run/conductor/roll-call.ts), and the judge uses it to find a hung instance
+ * (judge/duties/hung-instance.ts).
+ *
+ * An instance that stays idle may be a standby, or may just have got no job. So the test makes an
+ * experiment, in which it kills the other instances. Those kills are no part of the scenario, so
+ * the judge's other checks stop reading at the line `experiment`.
+ */
+
+import { patienceOf } from '../model/application.ts';
+import type { Begin, EventOf, HistoryEvent } from '../model/event.ts';
+import { processOf } from '../model/life.ts';
+import { type Millis, nanosToMillis } from '../model/time.ts';
+import { BUSY_DELAY } from '../model/tolerances.ts';
+import { isGrant } from './is-grant.ts';
+import type { LockModel } from './lock-model.ts';
+import type { RunPeriods } from './run-periods.ts';
+import type { Moment } from './time-span.ts';
+
+/** The parts of a run's state that say what can be expected of its instances. */
+interface RollCallSubject {
+  readonly begin: Begin;
+  readonly lock: LockModel;
+  readonly holds: { readonly periods?: RunPeriods | undefined };
+}
+
+/** A line of the roll call, with its place in the history. */
+export type RollCallStep = EventOf<'roll-call'> & Moment;
+
+/** An instance has got the lock, or has begun a job. */
+export interface SeenWork extends Moment {
+  readonly instance: string;
+}
+
+/** A request that an idle instance has sent, with the text of the error that it got, if any. */
+export interface IdleRequest extends Moment {
+  readonly text: string;
+  error?: string;
+}
+
+/** The length of the period in which the work is due once. It is 0 for other work. */
+export const periodLengthOf = ({ holds: { periods } }: RollCallSubject): Millis =>
+  periods ? nanosToMillis(periods.startOf(1) - periods.startOf(0)) : 0;
+
+/** How soon a healthy instance gets to work after the others were killed. */
+export const takeoverTimeOf = (run: RollCallSubject): Millis => {
+  const { application, session } = run.begin;
+  const forLock = application
+    ? patienceOf({ ...application, lease: session })
+    : nanosToMillis(run.lock.longestWait + BUSY_DELAY);
+  return forLock + periodLengthOf(run);
+};
+
+/** Whether the holds are those of a leader's log, which shows nothing more while it leads. */
+export const showsOnlyElections = ({ begin }: RollCallSubject): boolean =>
+  begin.application?.leads === true && begin.witness !== 'work';
+
+export class RollCallRecord {
+  /** The instances that were called, and have neither worked nor ended since. */
+  readonly idle = new Set<string>();
+  /** The instances that the test has killed while they were idle. */
+  readonly killedIdle = new Set<string>();
+  readonly steps: RollCallStep[] = [];
+  /** The work of all instances since the roll call began. */
+  readonly work: SeenWork[] = [];
+  /** By instance: its requests while it was idle, by their ids. */
+  readonly #requests = new Map<string, Map<number, IdleRequest>>();
+  readonly #begin: Pick<Begin, 'work'>;
+
+  constructor(begin: Pick<Begin, 'work'>) {
+    this.#begin = begin;
+  }
+
+  /** The first line with this step. */
+  step(name: RollCallStep['step']): RollCallStep | undefined {
+    return this.steps.find(({ step }) => step === name);
+  }
+
+  requestsOf(instance: string): IdleRequest[] {
+    return [...(this.#requests.get(instance)?.values() ?? [])];
+  }
+
+  /** Must be called with every event of the history. */
+  see(event: HistoryEvent, line: number): void {
+    if (event.type === 'roll-call') {
+      this.steps.push({ ...event, line });
+      if (event.step === 'begin') this.#call(event.instances);
+    } else if (this.steps.length > 0) {
+      this.#follow(event, line);
+    }
+  }
+
+  #call(instances: readonly string[]): void {
+    for (const instance of instances) {
+      this.idle.add(instance);
+      this.#requests.set(instance, new Map());
+    }
+  }
+
+  #follow(event: HistoryEvent, line: number): void {
+    const { at } = event;
+    if (isGrant(event, this.#begin)) {
+      this.work.push({ instance: processOf(event.writer), at, line });
+      this.idle.delete(processOf(event.writer));
+    } else if (event.type === 'enter' || event.type === 'rerun') {
+      // It has entered without a grant, or is a command that has ended. Neither is a hang.
+      this.idle.delete(processOf(event.writer));
+    } else if (event.type === 'kill') {
+      if (this.idle.delete(event.contender)) this.killedIdle.add(event.contender);
+    } else if (event.type === 'death') {
+      // An instance that exits is not hung, since a supervisor can replace it.
+      this.idle.delete(event.contender);
+    } else if (event.type === 'request' && this.idle.has(event.by)) {
+      this.#requests.get(event.by)?.set(event.id, { text: event.text, at, line });
+    } else if (event.type === 'reply' && event.error && event.request !== undefined) {
+      const request = this.#requests.get(event.by)?.get(event.request);
+      if (request) request.error = event.text;
+    }
+  }
+}

@@ -1,0 +1,47 @@
+/**
+ * Records how long the test waited for a lock that did not come. In a run with `overtime`, it waits
+ * well past each deadline before it gives up (run/nemesis/overtime.ts). A stall that ends before
+ * that was only slow, so the rules that accuse a lock of "never" ask this record first.
+ */
+
+import type { Begin, HistoryEvent } from '../model/event.ts';
+import { processOf } from '../model/life.ts';
+import type { Nanos } from '../model/time.ts';
+import { isGrant } from './is-grant.ts';
+
+export class StallWaits {
+  readonly #begin: Pick<Begin, 'overtime' | 'work'>;
+  /** When the test gave up a wait. */
+  readonly #gaveUpAt: Nanos[] = [];
+  /** By process: when it got the lock. Only kept in a run with overtime. */
+  readonly #grantedAt = new Map<string, Nanos[]>();
+
+  constructor(begin: Pick<Begin, 'overtime' | 'work'>) {
+    this.#begin = begin;
+  }
+
+  /** Must be called with every event of the history. */
+  see(event: HistoryEvent): void {
+    if (this.#begin.overtime === undefined) return;
+    if (event.type === 'milestone' && (event.what === 'missed' || event.what === 'stuck')) {
+      this.#gaveUpAt.push(event.at);
+    } else if (isGrant(event, this.#begin)) {
+      const process = processOf(event.writer);
+      const times = this.#grantedAt.get(process) ?? [];
+      times.push(event.at);
+      this.#grantedAt.set(process, times);
+    }
+  }
+
+  /**
+   * Whether this waiter, which has been kept out since `from`, may have been merely slow: the test
+   * did not give up on the lock before the waiter got it. That is never so in a run without
+   * overtime, whose deadlines are final.
+   */
+  mayBeSlow(waiter: string, from: Nanos): boolean {
+    if (this.#begin.overtime === undefined) return false;
+    const gaveUpAt = this.#gaveUpAt.find((at) => at > from);
+    const grantedAt = this.#grantedAt.get(processOf(waiter)) ?? [];
+    return gaveUpAt === undefined || grantedAt.some((at) => at > from && at <= gaveUpAt);
+  }
+}

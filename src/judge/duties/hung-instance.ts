@@ -1,0 +1,128 @@
+/**
+ * Judges the roll call of a run: whether every instance that has survived the faults worked again.
+ * run/conductor/roll-call.ts describes the experiment that an idle instance gets. The instance is
+ * hung if all of this is true:
+ *
+ * - It neither worked nor exited, although it was alone twice.
+ * - A fresh instance worked between those two times, so there was work to do.
+ * - A fresh instance of its own name then kept working.
+ * - That one took over in less time than the survivor had at first. So no lock of a killed instance
+ *   can have kept the survivor out.
+ */
+
+import {
+  type RollCallRecord,
+  type RollCallStep,
+  type SeenWork,
+  showsOnlyElections,
+} from '../../history/roll-call.ts';
+import type { RunState } from '../../history/run-state.ts';
+import type { ProofLine } from '../../model/duty.ts';
+import { grouped } from '../../model/grouped.ts';
+import { list, plural, span } from '../../model/phrases.ts';
+import { BACKOFF } from '../../model/tolerances.ts';
+import type { CheckResult } from '../../model/verdict.ts';
+import { type Accusation, enterLine, faultLine } from './proof.ts';
+
+const testLine = ({ at, line }: RollCallStep, text: string): ProofLine => ({
+  at,
+  line,
+  actor: 'test',
+  text,
+});
+
+const freshWorkLine = ({ instance, at, line }: SeenWork): ProofLine => ({
+  at,
+  line,
+  actor: instance,
+  text: 'enters',
+  outcome: 'as a fresh instance',
+});
+
+/** What the instance sent while it was idle, as a sentence and as lines of the proof. */
+const trafficOf = (instance: string, record: RollCallRecord) => {
+  const requests = record.requestsOf(instance);
+  const failed = grouped(
+    requests.filter(({ error }) => error !== undefined),
+    ({ error }) => error,
+  );
+  const [commonest = []] = [...failed.values()].toSorted((one, other) => other.length - one.length);
+  const shown = commonest.length > 1 ? commonest.at(-1) : requests.at(-1);
+  if (!shown) return { sentence: 'It sent no request meanwhile.', lines: [] };
+  const { at, line, text, error } = shown;
+  const errors =
+    commonest.length > 1 ? `, and got the error "${error}" ${commonest.length} times` : '';
+  return {
+    sentence: `It sent ${plural(requests.length, 'request')} meanwhile${errors}.`,
+    lines: [{ at, line, actor: instance, text, outcome: error ?? 'its last request' }],
+  };
+};
+
+export const hungInstance = (run: RunState): Accusation | undefined => {
+  // Only this record includes the experiment. The rest of `run` ends before it.
+  const record = run.rollCall;
+  const [other, successor] = record.steps.filter(({ step }) => step === 'fresh');
+  const [instance] = successor?.instances ?? [];
+  if (!other || !successor || instance === undefined) return undefined;
+  const aloneBefore = (fresh: RollCallStep): RollCallStep | undefined =>
+    record.steps.findLast(({ step, line }) => step === 'alone' && line < fresh.line);
+  const workOf = (fresh: RollCallStep) =>
+    record.work.filter((work) => fresh.instances.includes(work.instance) && work.line > fresh.line);
+  const firstChance = aloneBefore(other);
+  const secondChance = aloneBefore(successor);
+  const [otherWork] = workOf(other);
+  const [first, ...later] = workOf(successor);
+  if (!firstChance || !secondChance || !otherWork || !first) return undefined;
+  const keepsWorking = showsOnlyElections(run) || later.some(({ at }) => at - first.at >= BACKOFF);
+  const hadTimeEnough = other.at - firstChance.at > first.at - secondChance.at;
+  if (!record.killedIdle.has(instance) || !keepsWorking || !hadTimeEnough) return undefined;
+
+  const lastHold = run.turns.held.findLast(({ process }) => process === instance);
+  // The first fault that can have reached the instance since it last began to work.
+  const [fault] = run.faults.disturbing(instance, 'servers', lastHold?.from);
+  const traffic = trafficOf(instance, record);
+  const since = fault ? ` after "${fault.words}"` : '';
+  return {
+    name: 'liveness:hung-instance',
+    contenders: [instance],
+    key: lastHold?.key ?? run.begin.keys[0] ?? '',
+    text: `${instance} stayed alive and did no more work${since}, even when it was the only instance for ${span(firstChance.at, other.at)}. ${traffic.sentence} When it was restarted, it began to work after ${span(successor.at, first.at)}.`,
+    proof: [
+      ...(lastHold ? enterLine(lastHold) : []).map((line) => ({
+        ...line,
+        outcome: 'for the last time',
+      })),
+      ...(fault ? [faultLine(fault)] : []),
+      testLine(firstChance, `kills the other instances, and ${instance} stays idle`),
+      ...traffic.lines,
+      freshWorkLine(otherWork),
+      testLine(successor, `restarts ${instance}`),
+      freshWorkLine(first),
+    ],
+    // The proof has its fault already. Later ones met an instance that was idle by then.
+    faultsSince: Number.POSITIVE_INFINITY,
+  };
+};
+
+/** Why it is not known that every instance worked again. Undefined if all did, or none had to. */
+const whyUnanswered = (record: RollCallRecord): string | undefined => {
+  const unanswered = [...record.idle, ...record.killedIdle];
+  if (unanswered.length === 0) return record.step('skipped')?.why;
+  return `${list(unanswered.toSorted())} stayed idle, and the test could not show that there was work`;
+};
+
+/**
+ * Adds the outcome of the roll call to the figures of the check `liveness`: `instancesAtWork` if
+ * every instance has worked again, and otherwise `whyNotAllAtWork`.
+ */
+export const withRollCall = <C extends CheckResult>(check: C, record: RollCallRecord): C => {
+  if (check.name !== 'liveness' || check.verdict === 'fail' || record.steps.length === 0) {
+    return check;
+  }
+  const why = whyUnanswered(record);
+  const figure =
+    why === undefined
+      ? { instancesAtWork: record.step('begin')?.instances.length ?? 0 }
+      : { whyNotAllAtWork: why };
+  return { ...check, values: { ...check.values, ...figure } };
+};

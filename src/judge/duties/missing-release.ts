@@ -1,0 +1,147 @@
+/**
+ * Finds a holder that finished its work and sent no release, so that the others had to wait out its
+ * lease. That breaks the duty "let go", whose other rules are in let-go.ts.
+ *
+ * An entry is what a contender has stored on a server, such as a key or a row. A turn is one attempt
+ * at the lock with its hold (from `entered` to `exited`) and release. For an application, turns are
+ * inferred from its requests (`isInferred`).
+ */
+
+import { type Entry, lastWrite, releaseOf, storesOf, wasTakenOver } from '../../history/entries.ts';
+import type { RunState } from '../../history/run-state.ts';
+import { NEVER } from '../../history/time-span.ts';
+import { type Exchange, shapesOf } from '../../history/traffic.ts';
+import { type HeldTurn, wasHeld } from '../../history/turns.ts';
+import { effectsOf, type FaultEffects } from '../../model/fault-kinds.ts';
+import { span } from '../../model/phrases.ts';
+import type { Nanos } from '../../model/time.ts';
+import { BACKOFF, BUSY_DELAY, REACTION_TIME, RECORDING_LAG } from '../../model/tolerances.ts';
+import { type Accusation, changeLine, endLine } from './proof.ts';
+
+/**
+ * Whether the entry stayed until its lease was over. Either the server ended it, or the lease has no
+ * stored end, and a waiter took over the entry after it had not changed for a while.
+ */
+const wasWaitedOut = (entry: Entry, leftAt: Nanos, { begin, contract }: RunState): boolean => {
+  if (entry.ended?.what === 'expired') return true;
+  // These locks leave their entry for the next holder to overwrite.
+  if (begin.staysWhenFree || contract.oncePer) return false;
+  return wasTakenOver(entry) && entry.to - leftAt > BUSY_DELAY;
+};
+
+/**
+ * Whether an application may still release the lock: it worked on this key again before any
+ * release, or the record ends too soon to tell.
+ */
+const mayReleaseLater = (turn: HeldTurn, { turns, entries }: RunState): boolean => {
+  const next = turns
+    .ofOwner({ owner: turn.process, key: turn.key }, turn.to, NEVER)
+    .find((other) => other !== turn && wasHeld(other));
+  // A next hold without an attempt of its own (`asked`) ran under the same grant.
+  return next ? !next.asked : turn.to + BACKOFF > entries.end;
+};
+
+/** Whether something may have kept the holder from its release. `sent` are its requests since. */
+const wasHindered = (
+  { process, entered, exited }: HeldTurn,
+  entry: Entry,
+  sent: readonly Exchange[],
+  run: RunState,
+): boolean => {
+  const leftAt = exited?.at ?? entry.to;
+  const isLinkWorking = sent.some(
+    ({ at, reply }) => at > leftAt && reply && !reply.error && reply.at + REACTION_TIME < entry.to,
+  );
+  // Two kinds of fault do not excuse a missing release: a cancellation, after which the program
+  // repeats its release, and a slow link that has carried a later request in time.
+  const hinders = ({ cancels, delaysLinks }: FaultEffects): boolean =>
+    !cancels && !(delaysLinks && isLinkWorking);
+  // A connection that the client has closed by itself, without any fault, is no excuse.
+  const heldSince = Math.min(entry.from, entered.at);
+  const lostConnection =
+    run.traffic.disconnectsOf(process, heldSince, entry.to).length > 0 &&
+    run.faults.disturbing(process, 'servers', heldSince - BUSY_DELAY, entry.to).length > 0;
+  // Any other fault excuses it, as does a lost connection or the death of the process.
+  return (
+    run.faults
+      .disturbing(process, 'servers', leftAt, leftAt + REACTION_TIME)
+      .some(({ kind }) => hinders(effectsOf(kind))) ||
+    lostConnection ||
+    run.turns.ofOwner(entry, leftAt, entry.to).some(({ died }) => died && died.at < entry.to)
+  );
+};
+
+/**
+ * The holder left and sent no release, so its key stayed until its lease was over. `releaseShapes` are the
+ * forms of the requests that released the lock in other holds.
+ */
+const neverReleased = (
+  turn: HeldTurn,
+  releaseShapes: ReadonlySet<string>,
+  run: RunState,
+): Accusation | undefined => {
+  const { asker, process, key, entered, exited } = turn;
+  // The holder must have finished its work, and the test must not have cancelled its release.
+  if (exited?.how !== 'done' || turn.gaveUpRelease) return undefined;
+  // The entries of its grant must still have been there when it left, and all must have been
+  // waited out.
+  const own = run.entries
+    .ofTurn(turn, exited.at)
+    .filter(({ from }) => from < entered.at + RECORDING_LAG);
+  const [entry] = own;
+  if (
+    !entry ||
+    storesOf(own).size < run.servers.grantsNeeded ||
+    !own.every((ownEntry) => wasWaitedOut(ownEntry, exited.at, run))
+  ) {
+    return undefined;
+  }
+  // A lock that is left to expire after SIGTERM, or after failed work, is not judged here.
+  if (run.faults.shutdownOf(process, exited.at) || run.work.failures.length > 0) return undefined;
+  // An application owes a release only if it is known to release its lock after each piece of work.
+  // Even then, it may still be busy under the lock after the work that the test sees.
+  const releasesAfterEachHold = run.begin.foundLock?.tenure === 'work';
+  if (turn.isInferred && (turn.release || !releasesAfterEachHold || mayReleaseLater(turn, run))) {
+    return undefined;
+  }
+  const write = lastWrite(entry, exited.at);
+  const timeLeft = entry.to - exited.at;
+  // A lock may skip its release when its lease is nearly over by its own clock.
+  const minTimeLeft = Math.max(REACTION_TIME, (entry.to - write.earliestAt) / 3);
+  if (timeLeft - run.pauses.timePausedWithProxy(process, exited.at, entry.to) < minTimeLeft) {
+    return undefined;
+  }
+  const sent = run.traffic.lockRequestsOf(
+    process,
+    turn.asked ? exited.at : Math.max(entry.from, exited.at - RECORDING_LAG),
+    entry.to,
+  );
+  const sentRelease = sent.some(({ shape }) => releaseShapes.has(shape));
+  if (sentRelease || !entry.ended || wasHindered(turn, entry, sent, run)) return undefined;
+  return {
+    name: 'residue:never-released',
+    contenders: [asker],
+    key,
+    text: `${asker} left, and sent no release. Its key kept everybody out for ${span(exited.at, entry.to)}, until ${entry.ended.what === 'expired' ? 'it expired' : `${entry.ended.by} took it over`}.`,
+    proof: [
+      changeLine(entry.created),
+      ...endLine(turn),
+      changeLine(entry.ended, 'no release was sent'),
+    ],
+    faultsSince: entry.from - BUSY_DELAY,
+  };
+};
+
+/** The first hold without a release. Its text says how many others there were. */
+export const missingRelease = (run: RunState): Accusation | undefined => {
+  // A missing release can be recognised only if some hold has shown what a release looks like.
+  const releaseShapes = shapesOf(run.entries.all.map(releaseOf));
+  if (releaseShapes.size === 0) return undefined;
+  const { held } = run.turns;
+  const [first, ...others] = held.flatMap((turn) => neverReleased(turn, releaseShapes, run) ?? []);
+  if (!first || others.length === 0) return first;
+  return {
+    ...first,
+    text: `${first.text} ${others.length + 1} of ${held.length} holds sent no release.`,
+  };
+};

@@ -1,0 +1,118 @@
+/**
+ * The last phase of a run, in which the code under test must work again. It has two parts, because
+ * the workload makes its last observations between them:
+ *
+ * 1. `observe` waits for further grants, for unfinished jobs, for all permits of a semaphore, and
+ *    for each instance to answer the roll call.
+ * 2. `examineIdle` makes the roll call's experiment if an instance is still idle. That kills
+ *    instances, so nothing else can be observed afterwards.
+ */
+
+import { MUTEX } from '../../model/contract.ts';
+import { plural } from '../../model/phrases.ts';
+import { millisToNanos } from '../../model/time.ts';
+import type { NemesisLog } from '../nemesis/nemesis-log.ts';
+import { Overtime } from '../nemesis/overtime.ts';
+import { fillPermits } from './fill-permits.ts';
+import { LiveContention } from './live-contention.ts';
+import { hasProvedStandstill } from './proved-standstill.ts';
+import { awaitRecovery } from './recovery.ts';
+import { RollCall } from './roll-call.ts';
+import type { StoryContext } from './story-context.ts';
+
+export class RecoveryPhase {
+  /** The story's steps share it with the recovery, so that a run waits in vain only once. */
+  readonly overtime: Overtime;
+  readonly #context: StoryContext;
+  readonly #log: NemesisLog;
+  readonly #contention: LiveContention;
+  readonly #rollCall: RollCall | undefined;
+  #hasRecovered = false;
+  #hasIdleInstance = false;
+
+  /** Must be created before the story begins. */
+  constructor(context: StoryContext, log: NemesisLog) {
+    const { story, stage, history, contenders, hasRollCall, progress, signal } = context;
+    const { begin, watch } = history;
+    this.#context = context;
+    this.#log = log;
+    this.#contention = new LiveContention(begin);
+    watch.onEvent((event) => this.#contention.observe(event, watch.run.turns));
+    this.overtime = new Overtime({
+      begin,
+      isStallProved: () => this.#isStallProved({ hasWaitedLong: false }),
+      log,
+      progress,
+    });
+    this.#rollCall = hasRollCall
+      ? new RollCall({
+          recovery: story.recovery,
+          whyNoRollCall: stage.whyNoRollCall,
+          contenders: stage.contenders ?? contenders,
+          watch,
+          log,
+          progress,
+          signal,
+        })
+      : undefined;
+  }
+
+  async observe(): Promise<void> {
+    const { story, stage, history, contenders, progress, signal } = this.#context;
+    const { begin, watch, schedule } = history;
+    // A step that is `stuck` has already waited for the lock in vain. If the history proves a bug
+    // that blocks the lock, more waiting would show nothing new.
+    const isStuck = schedule.entries.some(({ at }) => 'stuck' in at);
+    if (isStuck && (await this.#isStallProved({ hasWaitedLong: !this.overtime.isLeft }))) return;
+
+    this.#rollCall?.begin();
+    progress(`waiting for ${plural(story.recovery.grants, 'more grant')}`);
+    this.#hasRecovered = await awaitRecovery({
+      recovery: story.recovery,
+      begin,
+      contenders: stage.contenders ?? contenders,
+      contention: this.#contention,
+      overtime: this.overtime,
+      watch,
+      log: this.#log,
+      signal,
+    });
+    await stage.settle?.();
+    if (this.#hasRecovered) await this.#fillPermits();
+    this.#hasIdleInstance = await this.#needsExperiment();
+  }
+
+  async examineIdle(): Promise<void> {
+    if (this.#hasIdleInstance) await this.#rollCall?.experiment(this.#hasRecovered);
+  }
+
+  /** A semaphore must also show that it has lost no permit. */
+  async #fillPermits(): Promise<void> {
+    const { story, history, contenders, progress, signal } = this.#context;
+    const { begin, watch } = history;
+    const { permits } = begin.contract ?? MUTEX;
+    if (!permits) return;
+    progress(`waiting for ${permits} holders at once`);
+    // The test cannot keep the holders waiting if they take their locks by themselves.
+    const directed = begin.work ? undefined : contenders;
+    await fillPermits({ story, contenders: directed, watch, log: this.#log, signal });
+  }
+
+  /** Whether an instance is idle for a reason that only an experiment can show. */
+  async #needsExperiment(): Promise<boolean> {
+    if (!this.#rollCall) return false;
+    if (this.#hasRecovered) return !(await this.#rollCall.awaitAnswers());
+    // A run has no overtime if its stall is expected, or breaks a limit that the user has stated.
+    const needsExplanation = this.#context.history.begin.overtime !== undefined;
+    return needsExplanation && !(await this.#isStallProved({ hasWaitedLong: true }));
+  }
+
+  /** Whether the history since the latest step began proves a bug that blocks the lock. */
+  async #isStallProved({ hasWaitedLong }: { readonly hasWaitedLong: boolean }): Promise<boolean> {
+    const { history, observationsWritten } = this.#context;
+    const latestStep = history.schedule.entries.findLast(({ at }) => 'triggered' in at);
+    const since = millisToNanos(latestStep?.at['triggered'] ?? 0);
+    await observationsWritten();
+    return hasProvedStandstill(history.file, since, hasWaitedLong);
+  }
+}

@@ -1,0 +1,44 @@
+/** What the conductor gives to the steps of a scenario, and to the recovery that follows them. */
+
+import type { BypassError } from '../../model/errors.ts';
+import type { RunProgress } from '../../model/run-progress.ts';
+import type { Story } from '../../model/scenario.ts';
+import type { Clock } from '../../model/time.ts';
+import type { TapControl } from '../../model/trap.ts';
+import type { Cluster } from '../../servers/cluster.ts';
+import type { Contenders } from '../../testbed/contenders.ts';
+import type { Stage } from '../stage.ts';
+import type { RunHistory } from './run-history.ts';
+
+export interface StoryContext {
+  readonly story: Story;
+  /** The lock's key. */
+  readonly key: string;
+  readonly cluster: Cluster;
+  readonly contenders: Contenders;
+  /** Controls the proxy that records the contenders' requests, and can hold one back. */
+  readonly tap: TapControl;
+  readonly history: RunHistory;
+  /**
+   * Overrides and hooks for the kind of program under test, such as a whole application. If it has
+   * a key or contenders, they replace those above.
+   */
+  readonly stage: Stage;
+  readonly clock: Clock;
+  readonly seed: string;
+  readonly signal: AbortSignal;
+  /** Reports what the story is waiting for. */
+  readonly progress: RunProgress['doing'];
+  /** Resolves when all pending observations of the servers have been written to the history. */
+  readonly observationsWritten: () => Promise<void>;
+  /** Asked before each step. If it says no, that step is skipped. */
+  readonly isWanted?: ((step: string) => Promise<boolean>) | undefined;
+  /** Whether every instance must be seen to work again. That is not asked of a built-in lock. */
+  readonly hasRollCall: boolean;
+  /** Makes the workload's last observations. Every fault is healed by then. */
+  readonly afterStory: () => Promise<void>;
+  /**
+   * Called if a contender connects directly to a server, and so escapes a fault. Must end the run.
+   */
+  readonly onBypass: (error: BypassError) => void;
+}
