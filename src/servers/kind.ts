@@ -78,9 +78,7 @@ export interface ClientSupport {
   readonly sessions?: true;
   /** Clients consider a server silent if it does not answer within this time. */
   readonly answerLimit: Millis;
-  /**
-   * A hint for the user if the preflight (the first run, which looks for the lock) finds no lock.
-   */
+  /** A further hint for a user whose program takes its lock without asking these servers. */
   readonly unseenHint?: string;
   /** True if locks on this kind are mostly leader elections, whose winners do not release. */
   readonly hasElections?: true;

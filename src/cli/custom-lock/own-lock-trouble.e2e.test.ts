@@ -81,6 +81,12 @@ it.concurrent.each([
     /no key on any server.*REDIS_URL has the right address/,
   ],
   [
+    'talks to our server only before it asks for the lock',
+    'redis-cli -u "$REDIS_URL" ping; echo "try orders"; read x; echo "enter orders"; read x; sleep 7531',
+    64,
+    /no key on any server.*REDIS_URL has the right address/,
+  ],
+  [
     'does not wait for a line before its release',
     `echo "try orders"; read x; while ${SET}; do echo "enter orders"; redis-cli -u "$REDIS_URL" del orders; done`,
     64,

@@ -29,9 +29,6 @@ export const kubernetesClients: ClientSupport = {
   variable: 'KUBECONFIG',
   leaseStep: SECOND, // a Lease lasts whole seconds
   answerLimit: 1_000, // a server that takes more milliseconds than this counts as silent
-  // Shown if the test cannot find the program's lock.
-  unseenHint:
-    'Only a Lease with a holderIdentity counts as a lock: for any other object, use --server.',
   hasElections: true, // most locks here are leader elections, whose winners never release
   async addresses({ nodes: [node] }) {
     if (!node) throw new UsageError('there is no API server for this lock');

@@ -22,9 +22,6 @@ import { ZookeeperProbe, ZookeeperServer } from './server.ts';
 const zookeeperClients: ClientSupport = {
   defaultAddress: 'localhost:2181',
   variable: 'ZOOKEEPER_CONNECT',
-  // Added to the error message if the test cannot find the user's lock.
-  unseenHint:
-    'Or is its node not ephemeral? Then it stays when its owner dies, and nobody gets the lock.',
   leaseStep: 1, // leases are multiples of 1 ms
   sessions: true, // a lock lasts as long as its owner's session
   answerLimit: 500, // after this many ms, a client considers the server silent

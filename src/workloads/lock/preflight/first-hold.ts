@@ -10,7 +10,7 @@
 
 import { UsageError } from '../../../model/errors.ts';
 import type { EventOf } from '../../../model/event.ts';
-import { type Millis, nanosToMillis } from '../../../model/time.ts';
+import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import { clientsOf } from '../../../servers/kinds.ts';
 import {
@@ -22,7 +22,7 @@ import {
   type StatedTraits,
   UNGATED_HOLD,
 } from './first-copy.ts';
-import { handTo, keepsLockInWords } from './lease-experiments.ts';
+import { awaitEntry, handTo, keepsLockInWords } from './lease-experiments.ts';
 import {
   changedKeys,
   hasExpired,
@@ -43,7 +43,7 @@ import {
 } from './preflight-bed.ts';
 import { checkSecondCopyAsks } from './second-copy.ts';
 import { shortLeaseOn } from './seen-lease.ts';
-import type { Keys } from './server-inspector.ts';
+import type { EventsByNode, Keys } from './server-inspector.ts';
 
 export interface FirstHold {
   /** What the program and the user state about the lock. */
@@ -93,11 +93,11 @@ export const inspectFirstHold = async (
   const heldKeys = await findCandidates(bed, name, reported, keysBefore, keysAtEntry);
   const { held, candidates } = heldKeys;
 
-  if (candidates.length > 0) bed.startSecondCopy(leaseOfSecondCopy(on, word, heldKeys, ttl));
-  await endHold(bed, name, word);
   if (candidates.length === 0) {
-    throw keyGoneBeforeEnter(name, word, keyEventsAtEntry) ?? noKeyFound(name, on);
+    throw await whyNoKey(bed, name, on, { word, invokedAt, acquireTime, keyEventsAtEntry });
   }
+  bed.startSecondCopy(leaseOfSecondCopy(on, word, heldKeys, ttl));
+  await endHold(bed, name, word);
 
   let released = mayKeepKey(reported) ? candidates : await awaitRelease(bed, word, heldKeys);
   if (released.length === 0) {
@@ -110,9 +110,9 @@ export const inspectFirstHold = async (
       const key = keyOfLock(word, held, candidates);
       return { reported, key, keysDuringHold: held, acquireTime, keepsLock: true };
     }
-    // In a database, the real lock may be some other row. The caller then measures the lock by its
-    // behaviour.
-    if (servers.hasRecords) throw new UnseenLock();
+    // The second copy got the lock although the keys have stayed, so they are other data, such as a
+    // counter. In a database, the real lock may also be some other row.
+    if (servers.hasRecords || (!hasElections && hasReleased(bed))) throw new UnseenLock();
     if (!hasElections) throw keyStays(name, candidates[0]);
     say(`${name} does not release its record, so it is tested as an election (--leader).`);
     reported = { ...reported, contract: { ...reported.contract, leader: true } };
@@ -120,6 +120,48 @@ export const inspectFirstHold = async (
   }
   await checkWaitsForOrders(bed, name, word, acquireTime);
   return { reported, key: keyOfLock(word, held, released), keysDuringHold: held, acquireTime };
+};
+
+interface HoldWithoutKey {
+  readonly word: string;
+  /** When the copy was told to acquire the lock. */
+  readonly invokedAt: Nanos;
+  readonly acquireTime: Millis;
+  readonly keyEventsAtEntry: EventsByNode;
+}
+
+/**
+ * The first copy has the lock, and no key shows that. A lock need not be a key: it can be a
+ * subscription, for example. So this returns UnseenLock, unless the program has a mistake that
+ * explains the missing key.
+ */
+const whyNoKey = async (
+  bed: PreflightBed,
+  name: string,
+  on: TopologyKind,
+  { word, invokedAt, acquireTime, keyEventsAtEntry }: HoldWithoutKey,
+): Promise<Error> => {
+  const hasAskedServers = bed.events.some(({ type, at }) => type === 'request' && at >= invokedAt);
+  const isElsewhere = !hasAskedServers || (await bed.servers.hasKeysOnOtherShards());
+  const keyGone = keyGoneBeforeEnter(name, word, keyEventsAtEntry);
+  // The key that is gone was not the lock if the lock still keeps others out.
+  const wasLockLost = keyGone && (await admitsSecondCopy(bed, name, word, acquireTime));
+  await endHold(bed, name, word);
+  if (wasLockLost) return keyGone;
+  return isElsewhere ? noKeyFound(name, on) : new UnseenLock();
+};
+
+/** Starts the second copy, and tells whether it enters while the first one is inside. */
+const admitsSecondCopy = async (
+  bed: PreflightBed,
+  name: string,
+  word: string,
+  acquireTime: Millis,
+): Promise<boolean> => {
+  bed.startSecondCopy();
+  await checkSecondCopyAsks(bed, name, word);
+  const limit = FREE_GRANT + 2 * acquireTime;
+  return (await awaitEntry(bed, 'a second copy to be kept out', SECOND_COPY, limit)) !== undefined;
 };
 
 /**
@@ -222,6 +264,9 @@ const checkWaitsForOrders = async (
   if ((await bed.contenders.traits(FIRST_COPY)).entersUnasked) throw didNotWait(name, word);
 };
 
+const hasReleased = ({ events }: PreflightBed): boolean =>
+  events.some((event) => event.type === 'ok' && event.f === 'release');
+
 /** A copy gets a free lock within this time. */
 const FREE_GRANT: Millis = 1_000;
 
@@ -234,7 +279,7 @@ const blocksSecondCopy = async (
   name: string,
   word: string,
 ): Promise<boolean> => {
-  if (!bed.events.some((event) => event.type === 'ok' && event.f === 'release')) return false;
+  if (!hasReleased(bed)) return false;
   await checkSecondCopyAsks(bed, name, word);
   const secondEnteredAt = await handTo(bed, SECOND_COPY, FREE_GRANT);
   return secondEnteredAt === undefined || hasExpired(word, await bed.servers.keyEvents());

@@ -57,7 +57,7 @@ const otherCopy = (copy: string): string => (copy === FIRST_COPY ? SECOND_COPY :
  * @param what completes the progress message "waiting for"
  * @returns when it entered, or undefined if it did not within the limit
  */
-const awaitEntry = async (
+export const awaitEntry = async (
   bed: PreflightBed,
   what: string,
   copy: string,

@@ -45,6 +45,7 @@ export const expires = (keys: Keys, key: string): boolean => (keys.get(key)?.[0]
  */
 export class UnseenLock extends Error {}
 
+/** The error for a program whose lock is not on the servers that the faults would hit. */
 export const noKeyFound = (name: string, on: TopologyKind): UsageError => {
   const { defaultAddress, variable, unseenHint } = clientsOf(on) ?? {};
   return new UsageError(
