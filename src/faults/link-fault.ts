@@ -19,7 +19,7 @@ import { contenderSelector, findContenders, findNodes, selector } from './target
 /** Parameters of every fault on links. `from`: all contenders, or some by name. */
 export const linkParameters = {
   nodes: selector,
-  from: contenderSelector('contenders').default('contenders'),
+  from: contenderSelector('contenders', 'its rivals').default('contenders'),
 };
 export const direction = z
   .enum(['upstream', 'downstream', 'both'])

@@ -23,7 +23,7 @@ const STOPPED = 'T';
 
 const parameters = z.strictObject({
   kind: z.literal('stop-contender'),
-  contender: contenderSelector(),
+  contender: contenderSelector('its rivals'),
 });
 
 const statesInWords = (name: string, states: readonly string[]): string =>

@@ -55,6 +55,10 @@ export interface ApplicationTraits {
   readonly takeover?: Millis | null;
   /** In the preflight, which runs two copies, each got work without any fault. */
   readonly takesTurns?: true;
+  /** An instance that waited for the lock had a place in a queue, or a blocked request. */
+  readonly waitsOnServer?: true;
+  /** Its work has several keys, so an instance that waits for one may hold another. */
+  readonly hasSeveralKeys?: true;
   /** Its command ends after its work, and is started again. */
   readonly runsOnce?: true;
   /** Its work is done only once on the same servers, as a migration is. */

@@ -30,8 +30,10 @@ interface Injection {
   readonly effects: FaultEffects;
   /** The fault hits a contender that is in the critical section. */
   readonly hitsHolder: boolean;
+  /** The fault hits all contenders but the holder. */
+  readonly hitsWaiters: boolean;
   /**
-   * That contender stays inside even without the fault, because the story keeps it there or its
+   * The holder that it hits stays inside even without the fault, because the story keeps it there or its
    * work is long.
    */
   readonly holderStays: boolean;
@@ -89,6 +91,7 @@ const injectionsOf = (story: Story): Injection[] =>
       fault,
       effects: effectsOf(fault.kind),
       hitsHolder: hold !== undefined,
+      hitsWaiters: targets.includes('its rivals'),
       holderStays: isDetainedBeyondStep || longestHold(story) > story.workload.ttl,
       isBrief: typeof length === 'number' && length < story.workload.ttl,
       isHealed: length !== undefined,
@@ -163,6 +166,8 @@ const RULES: readonly (readonly [QuestionId | undefined, Rule])[] = [
         ? 'mild'
         : undefined,
   ],
+  // A fault of the waiters is none of the questions, even if the story then kills the holder.
+  [undefined, ({ hitsWaiters }) => (hitsWaiters ? 'full' : undefined)],
   // A deploy sends SIGTERM.
   ['deploy', ({ effects }) => effects.terminates && 'full'],
   ['work-fails', ({ effects }) => effects.failsWork && 'full'],

@@ -108,6 +108,8 @@ const service = z.object({
       isLeaseSeen: flag,
       takeover: z.number().nullish(),
       takesTurns: flag,
+      waitsOnServer: flag,
+      hasSeveralKeys: flag,
       runsOnce: flag,
       worksOnce: flag,
       jobs: z
@@ -155,6 +157,7 @@ const manners = z.object({
   otherKeys: texts.optional(),
   keepsLock: flag,
   unseen: flag,
+  endsWithConnection: flag,
   ownTtl: z.number().positive().nullable().optional(),
   leaseInValue: z.literal(true).optional(),
   askedTtl: z.number().positive().optional(),

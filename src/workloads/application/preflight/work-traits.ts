@@ -1,9 +1,9 @@
 /**
  * Concludes from an application's preflight what its work is like, so that the right scenarios can
- * be run. It answers three questions: Does the work consist of jobs, each of which should be done
- * once? Which requests lead up to it? And which SQL statement belongs to it, so that a scenario can
- * make that fail? A copy is one instance of the application, and a request's "shape" is its command
- * or statement without the values.
+ * be run. It answers four questions: Does the work consist of jobs, each of which should be done
+ * once? Which requests lead up to it? Does an instance wait for its turn on the servers? And which
+ * SQL statement belongs to the work, so that a scenario can make that fail? A copy is one instance
+ * of the application, and a request's "shape" is its command or statement without the values.
  */
 
 import { releaseOf } from '../../../history/entries.ts';
@@ -14,7 +14,7 @@ import { UsageError } from '../../../model/errors.ts';
 import type { HistoryEvent } from '../../../model/event.ts';
 import { exactKeysOf, type FoundLock, hasPhases } from '../../../model/found-lock.ts';
 import { timeIn } from '../../../model/service.ts';
-import { BUSY_DELAY } from '../../../model/tolerances.ts';
+import { BUSY_DELAY, OUTPUT_DELAY, ROUND_TRIP } from '../../../model/tolerances.ts';
 import type { Results } from './conclusions.ts';
 import { wordOfLock } from './key-guards-work.ts';
 import type { ServiceContext } from './watch-service.ts';
@@ -105,6 +105,29 @@ const workStatementOf = (
   return earlier.find((shape) => later.includes(shape));
 };
 
+/**
+ * Whether some copy has waited for the lock on the servers, as opposed to asking again and again.
+ * It then had an entry or an unanswered request there from the previous holder's time until its own.
+ */
+const waitsOnServer = ({ turns: { held }, entries, traffic }: RunState): boolean =>
+  held.some(({ process, key, from }) => {
+    const previous = held.findLast((hold) => hold.key === key && hold.from < from);
+    if (!previous || previous.process === process) return false;
+    const waitingAt = previous.to - ROUND_TRIP;
+    const hasPlace = entries
+      .ofProcess(process, waitingAt)
+      .some(({ created, to }) => created.at > previous.from && to > previous.to);
+    const isBlocked = traffic
+      .lockRequestsOf(process, 0, waitingAt)
+      .some(({ reply }) => reply && reply.at > previous.to - OUTPUT_DELAY && reply.at <= from);
+    return hasPlace || isBlocked;
+  });
+
+const waiterTraitsOf = (run: RunState): Partial<ApplicationTraits> => ({
+  ...(waitsOnServer(run) && { waitsOnServer: true }),
+  ...(new Set(run.turns.held.map(({ key }) => key)).size > 1 && { hasSeveralKeys: true }),
+});
+
 /** @throws UsageError if the jobs of `--load` cannot be recognised in its work */
 export const workTraitsOf = (
   { worksOnce, pace, period, seen }: Results,
@@ -140,9 +163,10 @@ export const workTraitsOf = (
   // `seen` is the lock as found on the servers. A statement can be tied to the work only if that
   // lock is acquired and released around each piece of work (`hasPhases`).
   const workStatement = seen && hasPhases(seen.lock) && workStatementOf(seen.lock, run, events);
+  const jobs = { ...(promise && { promise }), ...(deadline && { deadline }) };
   const isPeriodic = !worksOnce && period !== undefined;
   return {
-    ...(hasJobs && { jobs: { ...(promise && { promise }), ...(deadline && { deadline }) } }),
+    ...(hasJobs ? { jobs } : waiterTraitsOf(run)),
     ...(grace && { grace }),
     ...(workStatement && { workStatement }),
     ...((worksOnce || isPeriodic) && { approach: approachOf(run, events, isPeriodic) }),

@@ -16,6 +16,8 @@ import {
   USUAL_WORK,
 } from '../../../model/application.ts';
 import type { Expectation } from '../../../model/expectation.ts';
+import { needsWorkAddress, type Objection } from '../../../model/objection.ts';
+import { duration } from '../../../model/phrases.ts';
 import type { FaultSpec, Step, Story } from '../../../model/scenario.ts';
 
 /**
@@ -42,6 +44,24 @@ export const safeHoldTimeOf = (application: Application): number => {
   const holdTime =
     renews || period !== undefined ? patienceOf(application) : 0.9 * certainLeaseOf(application);
   return Math.round(Math.min(holdTime, 0.8 * hangsUpAfter));
+};
+
+/** The reason why a holder cannot be kept inside for this long, or undefined if it can. */
+export const whyCannotHold = (
+  { longestHold, hangsUpAfter = Number.POSITIVE_INFINITY }: Application,
+  time: number,
+): Objection | undefined => {
+  if (hangsUpAfter < time) {
+    return {
+      why: `needs work of ${duration(time)}, and the client gives up its call to the work address after ${duration(hangsUpAfter)}. Raise that timeout`,
+      inShort: `needs a timeout above ${duration(time)} for the call to $WORK_URL`,
+    };
+  }
+  return longestHold < time
+    ? needsWorkAddress(
+        `needs work of ${duration(time)}, and its holds take ${duration(longestHold)}`,
+      )
+    : undefined;
 };
 
 /** Triggers a step as soon as the previous one is done. */

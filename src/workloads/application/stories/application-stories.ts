@@ -27,8 +27,7 @@ import {
   mayViolate,
   violates,
 } from '../../../model/expectation.ts';
-import { needsWorkAddress, type Objection } from '../../../model/objection.ts';
-import { duration } from '../../../model/phrases.ts';
+import type { Objection } from '../../../model/objection.ts';
 import type { FaultSpec, Step, Story } from '../../../model/scenario.ts';
 import { millisToNanos, nanosToMillis } from '../../../model/time.ts';
 import { BUSY_DELAY, leastRemaining, timeToStepDown } from '../../../model/tolerances.ts';
@@ -50,11 +49,13 @@ import {
   safeHoldTimeOf,
   storyOf,
   watchForRival,
+  whyCannotHold,
   withLateCopies,
 } from './application-steps.ts';
 import { deployStory } from './deploy-story.ts';
 import { failingWorkStory } from './failing-work-story.ts';
 import { outageStory } from './outage-story.ts';
+import { waiterStory } from './waiter-story.ts';
 
 /**
  * Builds one scenario's story.
@@ -71,24 +72,6 @@ type ForApplication = (
  * the servers.
  */
 const USEFUL_HOLD = 1_500;
-
-/** The reason why a holder cannot be kept inside for this long, or undefined if it can. */
-const whyCannotHold = (
-  { longestHold, hangsUpAfter = Number.POSITIVE_INFINITY }: Application,
-  time: number,
-): Objection | undefined => {
-  if (hangsUpAfter < time) {
-    return {
-      why: `needs work of ${duration(time)}, and the client gives up its call to the work address after ${duration(hangsUpAfter)}. Raise that timeout`,
-      inShort: `needs a timeout above ${duration(time)} for the call to $WORK_URL`,
-    };
-  }
-  return longestHold < time
-    ? needsWorkAddress(
-        `needs work of ${duration(time)}, and its holds take ${duration(longestHold)}`,
-      )
-    : undefined;
-};
 
 /**
  * No fault. A holder stays inside until a rival must have asked, and twice the usual number of
@@ -631,4 +614,5 @@ export const APPLICATION_STORIES: Readonly<Record<string, ForApplication>> = {
   'deploy-timeout': (application) =>
     whyCannotHold(application, USEFUL_HOLD) ?? deployStory(application, 'past-grace'),
   'work-fails': failingWorkStory,
+  'late-turn': waiterStory,
 };

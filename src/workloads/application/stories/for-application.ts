@@ -22,6 +22,7 @@ import { lockOn } from '../../lock/planning/plan-lock-run.ts';
 import { APPLICATION_STORIES } from './application-stories.ts';
 import { slowCopyStory } from './slow-copy.ts';
 import { unansweredWorkStory } from './unanswered-work.ts';
+import { waiterStoryOfReadLock } from './waiter-story.ts';
 
 interface ApplicationStory {
   readonly topology: TopologyKind;
@@ -44,12 +45,15 @@ const ownStoryOf = (
 ): ApplicationStory | Objection | undefined => {
   // What the preflight has measured. Undefined if the lock is no such application.
   const application = applicationOf(lock.customLock?.traits);
+  // The usual story of this scenario decides who waits, so no self-driven program can play it.
+  const ofReadLock =
+    name === 'late-turn' && lock.customLock ? waiterStoryOfReadLock(lock.customLock) : undefined;
   for (const topology of lock.topologies.toReversed()) {
-    const story =
-      application &&
-      (APPLICATION_STORIES[name]?.(application, topology) ??
+    const story = application
+      ? (APPLICATION_STORIES[name]?.(application, topology) ??
         slowCopyStory(name, application) ??
-        unansweredWorkStory(name, application));
+        unansweredWorkStory(name, application))
+      : ofReadLock;
     // An object with `why` is an objection: the reason why the story cannot be run.
     if (story !== undefined) return 'why' in story ? story : { topology, story };
   }
@@ -74,9 +78,11 @@ const applicationStoryOf = (
   chosen: Overrides['chosen'],
 ): ApplicationStory | undefined => {
   const application = applicationOf(lock.customLock?.traits);
-  if (!application || chosen === undefined) return undefined;
+  if (chosen === undefined) return undefined;
   const own = ownStoryOf(scenario, lock);
   if (own && 'story' in own) return own;
+  if (!application && own) throw new UnfitError(scenario.name, own);
+  if (!application) return undefined;
   // The usual story is the fallback if there is no story for applications. It also is if that story
   // was refused for an application that does not call WORK_URL.
   const canFallBack = own === undefined || !application.callsWork;

@@ -1,0 +1,167 @@
+/**
+ * The story (list of steps) of the scenario `late-turn` for an application. It aims at the
+ * instances that wait for the lock, such as the candidates of an election.
+ *
+ * While a holder is kept inside, two waiters are paused until their sessions have expired, and
+ * their places in the queue with them. Then the holder is killed. A correct waiter has noticed the
+ * loss and queued again. A faulty one takes the end of the holder's lock for its own grant, or
+ * waits for ever.
+ */
+
+import {
+  type Application,
+  endsWithHolder,
+  patienceOf,
+  SHORTEST_LEASE,
+  takeoverLimitOf,
+} from '../../../model/application.ts';
+import { hasOneHolder } from '../../../model/contract.ts';
+import { applicationOf, type CustomLock, fixedLease } from '../../../model/custom-lock.ts';
+import { holds, mayViolate } from '../../../model/expectation.ts';
+import type { Objection } from '../../../model/objection.ts';
+import type { Step, Story } from '../../../model/scenario.ts';
+import type { Millis } from '../../../model/time.ts';
+import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
+import { clientsOf } from '../../../servers/kinds.ts';
+import {
+  after,
+  keepInside,
+  LET_OVERLAP_SHOW,
+  onHolder,
+  RIVAL_ENTERS,
+  SLACK,
+  storyOf,
+  watchForRival,
+  whyCannotHold,
+} from './application-steps.ts';
+
+/** The time for an instance to join the queue, or to notice that it has lost its place. */
+const REACTION: Millis = 2_000;
+/** How long the connections of the waiters are refused. */
+const REFUSAL: Millis = 600;
+
+/** On etcd, ZooKeeper and Consul, a client opens a session or a lease before it waits. */
+const hasSessions = (topology: TopologyKind): boolean =>
+  hasAbility(topology, 'queues') || clientsOf(topology)?.sessions === true;
+
+/**
+ * Whether a waiter has something on the servers that it can lose: a session, a place in a queue or
+ * a blocked request. That cannot be ruled out on a server of an unknown kind (`other`).
+ */
+const waitersHaveState = ({ waitsOnServer }: Application, topology: TopologyKind): boolean =>
+  waitsOnServer === true || topology === 'other' || hasSessions(topology);
+
+/** The reason why the story does not fit how the application works, or undefined if it does. */
+const whyUnfit = (application: Application, topology: TopologyKind): Objection | undefined => {
+  const { jobs, period, takeover, callsWork, renews } = application;
+  if (jobs || period !== undefined) {
+    return {
+      why: 'needs instances that wait for the same lock, and this work is done once for each job or period',
+      inShort: 'needs instances that wait for one lock',
+    };
+  }
+  if (!waitersHaveState(application, topology)) {
+    return {
+      why: 'ends the session of a waiter, and its waiters keep nothing on the servers',
+      inShort: 'its waiters keep nothing on the servers',
+    };
+  }
+  if (typeof takeover !== 'number' || (callsWork && !renews)) {
+    return {
+      why: 'needs a lock that lasts while its holder works, and ends when its holder dies',
+      inShort: 'needs a lock that is renewed, and ends with its holder',
+    };
+  }
+  return undefined;
+};
+
+/** A pause does not end a session that belongs to a connection, so the connection is reset. */
+const lossOfSessions = (application: Application) =>
+  endsWithHolder(application)
+    ? ({ inject: { kind: 'refuse', nodes: 'all', from: 'its rivals' }, length: REFUSAL } as const)
+    : ({
+        inject: { kind: 'stop-contender', contender: 'its rivals' },
+        length: patienceOf(application),
+      } as const);
+
+/**
+ * The steps after the kill. The next holder is kept inside, so that a second waiter that enters
+ * overlaps with it. A leader stays inside by itself.
+ */
+const takeoverSteps = (application: Application): Step[] => {
+  const { isLeader, callsWork, takeoverLimit, interval } = application;
+  const watchTime = interval + REACTION;
+  const next: Step = {
+    name: 'next',
+    when: RIVAL_ENTERS,
+    atLatest: takeoverLimit,
+    limit: takeoverLimit + SLACK,
+    let: [],
+    ...(callsWork && !isLeader && { detain: keepInside(2 * watchTime) }),
+  };
+  return [next, watchForRival(watchTime), LET_OVERLAP_SHOW];
+};
+
+export const waiterStory = (
+  application: Application,
+  topology: TopologyKind,
+): Story | Objection => {
+  const { interval, hasSeveralKeys, longestHold } = application;
+  const { inject, length } = lossOfSessions(application);
+  const holdTime = interval + length + 2 * REACTION;
+  const steps: Step[] = [
+    { ...onHolder(application, 'inside', holdTime + SLACK), let: [] },
+    { name: 'waiters', when: after(interval + REACTION), limit: interval + SLACK, inject },
+    { name: 'back', when: after(length), limit: length + SLACK, heal: ['waiters'] },
+    {
+      name: 'kill',
+      when: after(REACTION),
+      inject: { kind: 'kill-contender', contender: 'the holder' },
+    },
+    ...takeoverSteps(application),
+  ];
+  // A waiter may have another key, or get this one if work that the test cannot prolong ends early.
+  // It is then a paused holder, whose overlap is no bug. Entering without a place still is one.
+  const mayHitHolder = hasSeveralKeys || Number.isFinite(longestHold);
+  const expect = mayHitHolder
+    ? mayViolate('mutual-exclusion', 'a waiter may have got a lock when its session ends')
+    : holds('a waiter whose session has ended joins the queue again');
+  return (
+    whyUnfit(application, topology) ??
+    whyCannotHold(application, holdTime) ??
+    storyOf(application, { steps, expect, copies: 3, meeting: ['kill'], unhealed: true })
+  );
+};
+
+/** The lease to ask for, if a program takes it from LOCK_TTL_MS. */
+const REQUESTED_LEASE: Millis = 4_000;
+
+/**
+ * The story for a program whose lock was read from the servers, and not measured, such as one that
+ * writes the events file. The test cannot keep its holder inside, so its work must be long enough.
+ * Undefined for any other program, and if its waiters are not known to have sessions.
+ */
+export const waiterStoryOfReadLock = (customLock: CustomLock): Story | Objection | undefined => {
+  const { on, traits } = customLock;
+  const { jobDuration, contract, isQueue } = traits;
+  if (jobDuration === undefined || applicationOf(traits) || !hasOneHolder(contract))
+    return undefined;
+  if (!hasSessions(on)) return undefined;
+  const lease = fixedLease(traits) ?? REQUESTED_LEASE;
+  const application: Application = {
+    callsWork: false,
+    interval: SHORTEST_LEASE,
+    lease,
+    takeover: lease,
+    takeoverLimit: takeoverLimitOf(lease) + jobDuration,
+    renews: true,
+    longestHold: jobDuration,
+    isLeader: false,
+    handsOver: true,
+    period: contract?.oncePer?.length,
+    ...(isQueue && { jobs: {} }),
+  };
+  const story = waiterStory(application, on);
+  if ('why' in story) return story;
+  return { ...story, steps: story.steps.map(({ detain: _, ...step }) => step) };
+};
