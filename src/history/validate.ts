@@ -109,6 +109,7 @@ const begin = z.object({
   session: z.number().positive().optional(),
   lockDelay: z.number().nonnegative().optional(),
   notFound: z.literal(true).optional(),
+  endsWithConnection: z.literal(true).optional(),
   unseen: z.literal(true).optional(),
   renewed: z.literal(true).optional(),
   fenced: z.literal(true).optional(),

@@ -139,6 +139,8 @@ export interface LockTraits extends Omit<ReportedTraits, 'asks' | 'entersUnasked
   readonly sharesLinks?: true;
   /** It renews its lease or its session during a hold. */
   readonly renews?: true;
+  /** It was measured to end when its holder's connection closes. It may have a lease too. */
+  readonly endsWithConnection?: true;
   /** How long its lock stays blocked after its session has ended. */
   readonly delay?: Millis;
   /** Its key stays on the servers when the lock is free. Only the value changes. */

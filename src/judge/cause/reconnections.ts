@@ -18,15 +18,17 @@ export interface Reconnection {
 }
 
 /**
- * Undefined if the lock has a lease or session, or if the holder did not reconnect. Also undefined
- * if it left the critical section soon after reconnecting, since a correct holder needs a moment to
- * react. `certainAt` is the last time at which it was certainly inside.
+ * Undefined if the lock outlasts its connection, as a lease or a session does, or if the holder did
+ * not reconnect. Also undefined if it left the critical section soon after reconnecting, since a
+ * correct holder needs a moment to react. `certainAt` is the last time at which it was certainly
+ * inside.
  */
 export const reconnectionOf = (
   { contender, enterAt, certainAt }: Hold,
-  { lock, traffic, pauses }: RunState,
+  { begin, lock, traffic, pauses }: RunState,
 ): Reconnection | undefined => {
-  if (lock.timeout !== undefined || lock.hiddenLease !== undefined) return undefined;
+  const hasLease = lock.timeout !== undefined || lock.hiddenLease !== undefined;
+  if (hasLease && !begin.endsWithConnection) return undefined;
   const process = processOf(contender);
   const [closedAt] = traffic.disconnectsOf(process, enterAt, certainAt);
   const reopenedAt = traffic

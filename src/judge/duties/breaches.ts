@@ -53,7 +53,9 @@ type DutyResults = Iterable<Accusation | undefined>;
  * at fault.
  */
 const recordedDuties = (run: RunState): DutyResults[] => {
-  if (!run.entries.wereWatched) return [];
+  // If a program's lock was not found on the servers, the keys that change there are other data.
+  const isLockElsewhere = run.begin.notFound && !run.begin.work;
+  if (!run.entries.wereWatched || isLockElsewhere) return [];
   // The holders whose key ended while they were in the critical section.
   const losses = lossesIn(run);
   // The times in which a contender waited although the lock had room and no fault was active.

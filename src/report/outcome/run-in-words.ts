@@ -45,6 +45,8 @@ export const shortTitleOf = (
 const ONLY_KEY =
   'Only the key was judged, not the work: requests do not show what the service does without its lock. To judge the work, let it call $WORK_URL/KEY, or name its log messages with --enter and --exit.';
 const ONLY_BEHAVIOUR =
+  'Only the behaviour was judged, not the requests: nothing that the servers store showed the holder.';
+const ONLY_BEHAVIOUR_ON_POSTGRESQL =
   'Only the behaviour was judged, not the statements: no advisory lock and no single row showed the holder. Outside a transaction, FOR UPDATE and pg_advisory_xact_lock hold nothing.';
 const ONLY_WORK =
   'The test did not find the lock on the servers. It judged the work, and not the releases and renewals.';
@@ -59,7 +61,12 @@ const ONLY_WORK =
  */
 export const witnessInWords = (runs: readonly RunResult[]): string[] => [
   ...(runs.some(({ witness }) => witness === 'requests') ? [ONLY_KEY] : []),
-  ...(runs.some(({ lockNotFound, witness }) => lockNotFound && !witness) ? [ONLY_BEHAVIOUR] : []),
+  ...runs
+    .filter(({ lockNotFound, witness }) => lockNotFound && !witness)
+    .slice(0, 1)
+    .map(({ topology }) =>
+      topology.startsWith('postgresql') ? ONLY_BEHAVIOUR_ON_POSTGRESQL : ONLY_BEHAVIOUR,
+    ),
   ...(runs.some(({ lockNotFound, witness }) => lockNotFound && witness) ? [ONLY_WORK] : []),
 ];
 

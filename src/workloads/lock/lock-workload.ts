@@ -62,6 +62,7 @@ const traitsOf = (lock: LockDefinition, plan: ScenarioPlan): WorkloadTraits => {
     // The test could read these servers, and did not find the user's lock there.
     ...(traits?.unseen && { notFound: true }),
     ...(isUnseen && { unseen: true }),
+    ...(traits?.endsWithConnection && { endsWithConnection: true }),
   };
 };
 

@@ -8,9 +8,15 @@
  */
 
 import { SOUND_LOCKS } from '../../../locks/built-in/catalogue.ts';
-import type { Expectation, Reference } from '../../../model/expectation.ts';
+import {
+  allowsViolation,
+  type Expectation,
+  mayViolate,
+  type Reference,
+} from '../../../model/expectation.ts';
+import { effectsOf } from '../../../model/fault-kinds.ts';
 import type { LockDefinition } from '../../../model/lock.ts';
-import type { LockKind, Scenario, Story } from '../../../model/scenario.ts';
+import { faultsOf, type LockKind, type Scenario, type Story } from '../../../model/scenario.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import { losesLockInFailover } from '../../../run/planning/story-steps.ts';
 
@@ -69,6 +75,11 @@ const expectationOfKind = (
   return (kind && expectOf?.[kind]) ?? defaultExpectation;
 };
 
+const ENDS_WITH_CONNECTION = mayViolate(
+  'mutual-exclusion',
+  'a lock that belongs to a connection ends with it',
+);
+
 /**
  * The most similar correct built-in lock on these servers, and what is expected of such a lock.
  * @param story as it was before it was adapted to a custom lock
@@ -81,5 +92,13 @@ export const referenceOf = (
   const locksOnTopology = SOUND_LOCKS.filter(({ topologies }) => topologies.includes(topology));
   const { name } =
     locksOnTopology.find(({ lease }) => lease === lock.lease) ?? locksOnTopology[0] ?? lock;
-  return { lock: name, expectation: withRepeatedWork(story, lock) };
+  const expectation = withRepeatedWork(story, lock);
+  // A lock may belong to its connection even on servers whose built-in lock has a lease.
+  const losesLock =
+    lock.customLock?.traits.endsWithConnection &&
+    faultsOf(story).some(({ kind }) => effectsOf(kind).closesConnections);
+  return {
+    lock: name,
+    expectation: losesLock && !allowsViolation(expectation) ? ENDS_WITH_CONNECTION : expectation,
+  };
 };

@@ -14,7 +14,12 @@ import { FOR_EVER } from '../../../model/event.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { faultsOf, hasTrials, isLongWork } from '../../../model/scenario.ts';
 import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
-import { CLOCK_ERROR, leastRemaining, REACTION_TIME } from '../../../model/tolerances.ts';
+import {
+  BUSY_DELAY,
+  CLOCK_ERROR,
+  leastRemaining,
+  REACTION_TIME,
+} from '../../../model/tolerances.ts';
 import { isExtended } from '../../../run/planning/story-steps.ts';
 import { contentIn, RELEASE_LIMIT } from './observed-keys.ts';
 import {
@@ -119,6 +124,8 @@ export type LockEnd =
       readonly minLease: Millis;
       readonly maxLease: Millis;
       readonly renews: boolean;
+      /** Beside its lease, it ends at once when its holder's connection closes. */
+      readonly endsWithConnection?: boolean;
     };
 
 interface Experiment {
@@ -258,19 +265,39 @@ export const measureEnd = async (
   // The lock outlasted a lease while its holder lived, and ended some time after its holder died.
   if (!endsWithHolder) return { ...leaseAfterKill, renews: true };
 
-  // The lock ends with its holder's connection. A server may also close a connection that is silent
-  // for too long, which acts like a lease. Stopping the holder shows that.
-  contenders.stop(SECOND_COPY);
+  return measureWithStoppedHolder(bed, workedFrom, nanosToMillis(takenAt - killedAt));
+};
+
+/**
+ * The third experiment, for a lock that ends with its holder's connection. A connection that is
+ * silent for too long may be closed too, which acts like a lease. Stopping the holder shows that.
+ * The second copy must have had the lock since `workedFrom`, while the first one waits.
+ * @param afterKill how soon the lock of a killed holder was taken over
+ */
+const measureWithStoppedHolder = async (
+  bed: PreflightBed,
+  workedFrom: Nanos,
+  afterKill: Millis,
+): Promise<LockEnd> => {
+  const stoppedAt = bed.now;
+  // A holder that sent requests during its work has kept its lock alive, until it was stopped.
+  const renews = bed.events.some(
+    (event) =>
+      event.type === 'request' && event.by === SECOND_COPY && event.at > workedFrom + BUSY_DELAY,
+  );
+  bed.contenders.stop(SECOND_COPY);
   const closedAt = await awaitEntry(
     bed,
     'the lock of a stopped holder to end',
     FIRST_COPY,
     CONNECTION_LIMIT,
   );
-  contenders.resume(SECOND_COPY);
-  return closedAt === undefined
-    ? { by: 'connection' }
-    : { ...leaseBetween(bed, FIRST_COPY, workedFrom, closedAt), renews: false };
+  bed.contenders.resume(SECOND_COPY);
+  if (closedAt === undefined) return { by: 'connection' };
+  const lease = leaseBetween(bed, FIRST_COPY, renews ? stoppedAt : workedFrom, closedAt);
+  // A very short lease ends as soon after a kill as after a stop, whatever the connection does.
+  const endsWithConnection = lease.maxLease > Math.max(CONNECTION_CLOSE_TIME, 2 * afterKill);
+  return { ...lease, renews, endsWithConnection };
 };
 
 interface ShownLease {

@@ -58,7 +58,9 @@ const HOLD_LIMIT: Millis = 300_000;
  * How the lock ends without its holder. `ownTtl` is its measured lease, or `null` if it has none
  * that a test could wait for.
  */
-type LeaseBehaviour = Pick<LockTraits, 'renews' | 'keepsLock'> & { readonly ownTtl: Millis | null };
+type LeaseBehaviour = Pick<LockTraits, 'renews' | 'keepsLock' | 'endsWithConnection'> & {
+  readonly ownTtl: Millis | null;
+};
 
 const NO_LEASE: LeaseBehaviour = { ownTtl: null };
 
@@ -275,14 +277,17 @@ const measureLease = async (
     case 'connection':
       return announce(
         `The lock of ${name} ends when its holder dies, and stays with a holder that is stopped: it belongs to a connection.`,
+        { ...NO_LEASE, endsWithConnection: true },
       );
     case 'lease': {
       const ownTtl = roundedUp(end.maxLease);
       const renewal = end.renews
         ? ' without a sign of its holder, which renews it'
         : ', and its holder does not renew it';
-      return announce(`The lock of ${name} ends within ${duration(ownTtl)}${renewal}.`, {
+      const closing = end.endsWithConnection ? " It also ends with its holder's connection." : '';
+      return announce(`The lock of ${name} ends within ${duration(ownTtl)}${renewal}.${closing}`, {
         ownTtl,
+        ...(end.endsWithConnection && { endsWithConnection: true }),
         ...(end.renews && { renews: true }),
       });
     }
