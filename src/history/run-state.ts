@@ -86,6 +86,13 @@ export class RunState {
   readonly killedAtEnd = new Set<string>();
   /** When all instances of an application had started. */
   readyAt: Nanos = 0;
+  /** The latest time at which the servers held no data yet. Undefined if none is known. */
+  emptyAt: Nanos | undefined;
+  /**
+   * The line from which on the test provoked failures: by a fault, by a trial or a probe, or by
+   * work that outlasts the lease. Infinite if it has not done so.
+   */
+  provokedLine: number;
   /**
    * For each hold of an application: when a server had last answered its process. The lock cannot
    * have been granted later than that.
@@ -96,6 +103,8 @@ export class RunState {
 
   constructor(begin: Begin = UNKNOWN_RUN) {
     this.begin = begin;
+    // Only an application works normally until the test keeps one of its holders inside.
+    this.provokedLine = begin.longWork && !begin.application ? 0 : Number.POSITIVE_INFINITY;
     this.lock = lockModelOf(begin);
     this.contract = begin.contract ?? MUTEX;
     this.faults = new FaultSpans(begin.nodes);
@@ -113,7 +122,7 @@ export class RunState {
     if (event.type === 'fault') {
       this.servers.fault(event, this.faults.see(event, line));
     } else if (event.type === 'milestone') {
-      this.servers.milestone(event, line);
+      this.#seeMilestone(event, line);
     } else if (event.type === 'gap') {
       this.pauses.add(event);
     } else if (event.type === 'observed') {
@@ -121,8 +130,7 @@ export class RunState {
     } else if (event.type === 'kill' && this.#isFinalKill(event)) {
       this.killedAtEnd.add(event.contender);
     }
-    if (event.type === 'milestone' && event.what === 'ready') this.readyAt = event.at;
-    if (event.type === 'milestone') this.rounds.see(event);
+    if (this.#provokes(event)) this.provokedLine = Math.min(this.provokedLine, line);
     this.turns.see(event, line);
     this.stallWaits.see(event);
     this.rollCall.see(event, line);
@@ -136,6 +144,19 @@ export class RunState {
     if (this.begin.application) this.#followAnswers(event, change?.opened);
     const waited = this.acquires.observe(event);
     return waited ? { ...change, waited } : change;
+  }
+
+  #seeMilestone(event: EventOf<'milestone'>, line: number): void {
+    this.servers.milestone(event, line);
+    this.rounds.see(event);
+    if (event.what === 'ready') this.readyAt = event.at;
+    if (event.what === 'empty') this.emptyAt = event.at;
+  }
+
+  #provokes(event: HistoryEvent): boolean {
+    if (event.type === 'kept') return this.begin.longWork === true;
+    if (event.type === 'milestone') return ['entered-phase', 'probing'].includes(event.what);
+    return event.type === 'fault';
   }
 
   /** Call it after the last line. */

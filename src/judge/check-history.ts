@@ -17,6 +17,7 @@ import { CHECKS } from '../model/failures.ts';
 import { type CheckResult, caveatsIn, type Finding, type RunResult } from '../model/verdict.ts';
 import { type DiagnosedOverlap, isDiagnosed } from './cause/cause.ts';
 import { Facts } from './cause/facts.ts';
+import { withTiming } from './cause/fault-timing.ts';
 import { diagnose } from './cause/without-fault.ts';
 import { createCheckers } from './checkers/catalogue.ts';
 import type { Checker } from './checkers/checker.ts';
@@ -135,7 +136,7 @@ export const checkHistory = async (
       // What a failure of this check means for the run, such as `safety` or `availability`.
       decides: CHECKS[check.name].decides,
       // Adds the cause of each overlap (two holders at once), and marks what no fault caused.
-      findings: check.findings.map((finding) => diagnose(finding, facts)),
+      findings: check.findings.map((finding) => withTiming(diagnose(finding, facts), facts.run)),
     };
   });
   const input = { checks, damage: reader.damage, ...inconclusiveReasons.conclude() };

@@ -85,6 +85,8 @@ export interface Begin {
   readonly unseen?: true;
   /** The preflight could read the servers, and did not find the lock there. */
   readonly notFound?: true;
+  /** The lock was measured to end with its holder's connection, even before its `session` does. */
+  readonly endsWithConnection?: true;
   /** Holders renew the lock or its session by themselves. */
   readonly renewed?: true;
   /**
@@ -504,6 +506,7 @@ export interface FaultLine {
  * - `recovered`: the lock was granted again after the faults.
  * - A trial (one fault at one request) has `entered-phase`, then `left-phase` if it has no fault,
  *   and ends as `settled`, `stuck` or `missed`.
+ * - `empty`: the servers run, and hold no data yet. Only for work that is due once per period.
  * - `ready`: the copies of an application have started.
  * - `probing`: a round of an experiment begins, and lasts until the next milestone.
  * - `drained`: the test waits for no more jobs.
@@ -519,6 +522,7 @@ export const MILESTONES = [
   'left-phase',
   'settled',
   'stuck',
+  'empty',
   'ready',
   'probing',
   'drained',

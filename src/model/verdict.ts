@@ -55,6 +55,8 @@ export interface RepeatedError {
   readonly example: ProofLine;
 }
 
+export type FaultTiming = 'before-faults' | 'after-faults';
+
 /** One thing that a check found, with its place in the history. */
 export interface Finding {
   readonly check: CheckName;
@@ -87,6 +89,12 @@ export interface Finding {
    * the program treated an error as a grant.
    */
   readonly withoutFault?: true;
+  /**
+   * Set if no fault acted while it came about.
+   * - `before-faults`: it was complete before the test provoked anything, if the test ever did.
+   * - `after-faults`: it began when the faults were over. It may still be a late effect of one.
+   */
+  readonly timing?: FaultTiming;
   /**
    * The rule that the lock broke, and the lines that prove it. This is always a bug, and never a
    * limit that all locks of its kind have.

@@ -14,6 +14,8 @@ import type { Cluster } from '../servers/cluster.ts';
 import { setupFailure, setupTimeout } from '../servers/kinds/other/setup.ts';
 import type { Setup } from '../servers/runtime/runtime.ts';
 import type { UsersProgram } from './copy-resources.ts';
+import { noteWhileEmpty } from './empty-servers.ts';
+import type { LiveHistory } from './live-history.ts';
 import type { SetupDump } from './setup-dump.ts';
 import { openShell, type Shell, withoutLinks } from './shell.ts';
 import { Stores } from './stores.ts';
@@ -37,6 +39,8 @@ interface SetupContext {
    * runs.
    */
   readonly dump: SetupDump | undefined;
+  /** The history in which to note until when the database stays empty. */
+  readonly emptinessTo: LiveHistory | undefined;
 }
 
 const runCommand = async (
@@ -75,14 +79,22 @@ const runCommand = async (
 export const setupOf = (script: string, program: UsersProgram, context: SetupContext): Setup => ({
   limit: context.limit,
   async run() {
-    const { cluster, servers, copy, dump } = context;
+    const { cluster, servers, copy, dump, emptinessTo } = context;
     // `withoutLinks` gives addresses that bypass the proxies in which faults act.
     await using shell = await openShell(program, copy, (open) =>
       withoutLinks(cluster, servers, open),
     );
     const command = (): Promise<void> => runCommand(script, shell, context);
     await using stores = new Stores(shell, program.on);
-    // `fill` loads an earlier dump through these database clients, or else runs the command.
-    await (dump ? dump.fill(stores, command) : command());
+    const end = new AbortController();
+    const watching =
+      emptinessTo && stores.sql && noteWhileEmpty(emptinessTo, stores.sql, end.signal);
+    try {
+      // `fill` loads an earlier dump through these database clients, or else runs the command.
+      await (dump ? dump.fill(stores, command) : command());
+    } finally {
+      end.abort();
+      await watching;
+    }
   },
 });

@@ -32,6 +32,7 @@ import type { Assignment } from './contender/protocol.ts';
 import { Contenders, type ContendersOptions } from './contenders.ts';
 import { CopyResources, type UsersProgram } from './copy-resources.ts';
 import { showStart } from './drivers/service-start.ts';
+import { noteEmptyServers, shouldNoteEmptyServers } from './empty-servers.ts';
 import type { LiveHistory } from './live-history.ts';
 import { setupOf } from './setup-command.ts';
 import { openShell, type Shell, withoutLinks } from './shell.ts';
@@ -85,15 +86,21 @@ interface Parts {
 
 /** Runs `--setup`, if there is one. */
 const setUp = async (
-  { program, logs, contenders, pool, doing, signal }: TestbedOptions,
+  { program, logs, contenders, pool, doing, signal, history }: TestbedOptions,
   { cluster, resources, containers }: Pick<Parts, 'cluster' | 'resources' | 'containers'>,
 ): Promise<void> => {
-  if (!resources || program?.source.setup === undefined) return;
+  if (!resources || !program) return;
   const { source } = program;
+  // With an invariant or the serial check, the test needs only the data that `--setup` leaves. A
+  // dump from an earlier run may then replace the command. A schedule in it would be of any age.
+  const dump = checksData(serviceOptionsOf(source)) ? pool?.setupDump : undefined;
+  const notesEmpty = !dump && shouldNoteEmptyServers(history, program);
+  if (notesEmpty) noteEmptyServers(history, history.clock.now());
+  if (source.setup === undefined) return;
   doing?.('waiting for the end of --setup');
   const { script, hint } = containers
-    ? setupInService(program.source.setup, source)
-    : { script: program.source.setup, hint: undefined };
+    ? setupInService(source.setup, source)
+    : { script: source.setup, hint: undefined };
   const context = {
     cluster,
     servers: cluster.serversFor(contenders[0] ?? ''),
@@ -103,16 +110,16 @@ const setUp = async (
     hint,
     doing,
     signal,
-    // With an invariant or the serial check, the test needs only the data that `--setup` leaves. A
-    // dump from an earlier run may then replace the command.
-    dump: checksData(serviceOptionsOf(source)) ? pool?.setupDump : undefined,
+    dump,
   };
   const environment = { ...program.environment, ...containers?.commandVariables() };
-  const setup = setupOf(script, { ...program, environment }, context);
-  await setup.run();
+  const setupWith = (emptinessTo: LiveHistory | undefined) =>
+    setupOf(script, { ...program, environment }, { ...context, emptinessTo });
+  // With `--data`, the schedule may be on either of two servers.
+  await setupWith(notesEmpty && source.data === undefined ? history : undefined).run();
   // The cluster repeats the setup if a fault wipes all servers. With `--data`, the setup fills a
   // separate database, which no fault wipes.
-  if (source.data === undefined) cluster.setup = setup;
+  if (source.data === undefined) cluster.setup = setupWith(undefined);
 };
 
 export class Testbed implements AsyncDisposable {

@@ -22,6 +22,7 @@ const FIELDS = [
   'why',
   'ofOverlap',
   'withoutFault',
+  'timing',
   'caveat',
   'breach',
   'evidence',

@@ -15,7 +15,7 @@ import type { BreachName, CheckName, OverlapClass, PrecautionName } from '../../
 import { QUESTION_IDS, type QuestionId } from '../../model/question.ts';
 import type { Witness } from '../../model/service.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
-import type { RunResult } from '../../model/verdict.ts';
+import type { FaultTiming, RunResult } from '../../model/verdict.ts';
 import { type AnswerOutcome, OUTCOMES } from '../scorecard/answers.ts';
 import { DOCUMENT_VERSION, type JsonDocument } from './json.ts';
 
@@ -263,6 +263,9 @@ const finding = z.looseObject({
       .describe('a label, such as `job overdue`, if it fails nothing and yet rules out "survives"'),
   ),
   withoutFault: z.exactOptional(z.literal(true).describe('no fault brought it about')),
+  timing: z.exactOptional(
+    nameOf<FaultTiming>('if no fault acted while it came about: before-faults or after-faults'),
+  ),
   breach: z.exactOptional(
     breach.describe('the duty that the lock broke, and the lines that prove it'),
   ),
@@ -524,6 +527,11 @@ export const documentSchema: z.ZodType<JsonDocument> = z
     groups: z.exactOptional(groups.describe('the failures of custom locks, as on the scorecard')),
     questions: z.exactOptional(
       z.array(answer).describe('the answers for each custom lock, as on the scorecard'),
+    ),
+    withoutFault: z.exactOptional(
+      z
+        .array(answer.pick({ lock: true, outcome: true, text: true, runs: true }))
+        .describe('the failures of each custom lock that need no fault, as on the scorecard'),
     ),
     trials: z.array(trials).describe('all runs of one scenario and lock as one'),
     failure: z.exactOptional(z.string().describe('why the command could not make all runs')),

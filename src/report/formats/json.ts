@@ -103,20 +103,26 @@ const wordsOf = ({ question, outcome, label, parts }: Answer) => ({
   text: `${label}: ${partsInWords(parts)}`,
 });
 
-/** The answers for each of the user's own locks. Built-in locks get none. */
-const questionsOf = ({ runs, skipped, failure, test }: Omit<Runs, 'version'>): QuestionEntry[] => {
+/** The rows of the scorecard for each of the user's own locks. Built-in locks get none. */
+const rowsByLock = ({ runs, skipped, failure, test }: Omit<Runs, 'version'>) => {
   const scoredRuns = scoredRunsOf({ runs, ...(test && { test }) });
-  const runsByLock = grouped(scoredRuns, ({ result }) => result.lock);
-  return [...runsByLock].flatMap(([lock, ownRuns]) => {
-    if (!isCustomLock({ lock })) return [];
-    const { answers } = answersOf({
-      runs: ownRuns,
-      skipped: skipped.filter((run) => run.lock === lock),
-      // An error, the time limit or an early bug kept some scenarios from running.
-      isIncomplete: failure !== undefined || hasEndedEarly(test),
-      data: test?.data,
-    });
-    return answers.map((answer) => ({
+  return [...grouped(scoredRuns, ({ result }) => result.lock)]
+    .filter(([lock]) => isCustomLock({ lock }))
+    .map(([lock, ownRuns]) => ({
+      lock,
+      ...answersOf({
+        runs: ownRuns,
+        skipped: skipped.filter((run) => run.lock === lock),
+        // An error, the time limit or an early bug kept some scenarios from running.
+        isIncomplete: failure !== undefined || hasEndedEarly(test),
+        data: test?.data,
+      }),
+    }));
+};
+
+const questionsOf = (commandRuns: Omit<Runs, 'version'>): QuestionEntry[] =>
+  rowsByLock(commandRuns).flatMap(({ lock, answers }) =>
+    answers.map((answer) => ({
       lock,
       id: answer.id,
       question: answer.question,
@@ -128,8 +134,16 @@ const questionsOf = ({ runs, skipped, failure, test }: Omit<Runs, 'version'>): Q
       ...(answer.ofRoles && {
         roles: answer.ofRoles.map((ofRole) => ({ role: ofRole.role, ...wordsOf(ofRole) })),
       }),
-    }));
+    })),
+  );
+
+const withoutFaultOf = (commandRuns: Runs): Pick<JsonDocument, 'withoutFault'> => {
+  const withoutFault = rowsByLock(commandRuns).flatMap(({ lock, withoutFault: row }) => {
+    if (!row) return [];
+    const runs = row.runs.map(({ index }) => index);
+    return { lock, outcome: row.outcome, text: wordsOf(row).text, runs };
   });
+  return withoutFault.length > 0 ? { withoutFault } : {};
 };
 
 /** The overall verdict, which only the command `test` has. */
@@ -161,6 +175,8 @@ export interface JsonDocument extends Runs {
   readonly groups?: Groups;
   /** The answers for each custom lock. Absent in documents of older versions. */
   readonly questions?: readonly QuestionEntry[];
+  /** The failures of each custom lock that need no fault. Absent if there are none. */
+  readonly withoutFault?: readonly Pick<QuestionEntry, 'lock' | 'outcome' | 'text' | 'runs'>[];
   /** A summary of the runs of each scenario and lock, in order of first appearance. */
   readonly trials: readonly TrialSummary[];
 }
@@ -186,6 +202,7 @@ export const renderJson = (commandRuns: Runs): string => {
     skipped,
     groups: groupsOf(card),
     questions: questionsOf(commandRuns),
+    ...withoutFaultOf(commandRuns),
     trials: asTrials(runs),
     ...(failure !== undefined && { failure }),
     ...(shard && { shard }),

@@ -1,6 +1,7 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import type { CheckName } from '../../model/failures.ts';
 import type { QuestionId } from '../../model/question.ts';
-import type { RunResult } from '../../model/verdict.ts';
+import type { FaultTiming, RunResult } from '../../model/verdict.ts';
 import type { SkippedRun } from '../report.ts';
 import { check, result } from '../result.fixture.ts';
 import { partsInWords } from './answer-parts.ts';
@@ -190,10 +191,63 @@ it("does not blame a question for an application's overlap before the fault", ()
   const runs = [
     failed('work-fails', { witness: 'work', mistakes: ['mutual-exclusion:split-brain'], checks }),
   ].map(scoredRun);
-  const { answers, others } = answersOf({ runs, skipped: [], isIncomplete: false });
+  const { answers, withoutFault } = answersOf({ runs, skipped: [], isIncomplete: false });
   expect(answers.find(({ id }) => id === 'work-fails')).toMatchObject({
     outcome: 'not-tested',
     effect: 'the lock failed before the fault',
   });
-  expect(others).toMatchObject({ outcome: 'bug', runs });
+  expect(withoutFault).toMatchObject({ outcome: 'bug', runs });
+});
+
+describe('a failure is blamed only on a fault that came first', () => {
+  const failedWith = (scenario: string, name: CheckName, timing?: FaultTiming) => {
+    const finding = { check: name, text: '', counts: true, contenders: [], lines: [] };
+    const checks = [check(name, 'fail', '', '', [{ ...finding, ...(timing && { timing }) }])];
+    return failed(scenario, { mistakes: [name], checks });
+  };
+  const rowsOf = (...results: RunResult[]) => {
+    const rows = answersOf({ runs: results.map(scoredRun), skipped: [], isIncomplete: false });
+    const outcomeOf = (id: string) => rows.answers.find((row) => row.id === id)?.outcome;
+    return {
+      withoutFault: rows.withoutFault?.runs.map(({ result }) => result.scenario),
+      others: rows.others?.outcome,
+      dies: outcomeOf('holder-dies'),
+      paused: outcomeOf('holder-paused'),
+    };
+  };
+
+  it.each(['once-per', 'ledger', 'liveness'] as const)(
+    'lists %s once, and leaves open the questions in which it recurs',
+    (name) => {
+      expect(
+        rowsOf(
+          failedWith('baseline', name, 'before-faults'),
+          failedWith('kill-holder', name, 'before-faults'),
+          failedWith('pause-holder', name),
+        ),
+      ).toEqual({
+        withoutFault: ['baseline', 'kill-holder'],
+        dies: 'not-tested',
+        paused: 'not-tested',
+      });
+    },
+  );
+
+  it('still blames a fault for another bug', () => {
+    expect(
+      rowsOf(
+        failedWith('kill-holder', 'once-per', 'before-faults'),
+        failedWith('pause-holder', 'ledger'),
+      ),
+    ).toMatchObject({ dies: 'not-tested', paused: 'bug' });
+  });
+
+  it('blames a fault that was over only if no other run explains the bug', () => {
+    const late = failedWith('kill-holder', 'once-per', 'after-faults');
+    expect(rowsOf(late)).toEqual({ dies: 'bug', paused: 'not-tested' });
+    expect(rowsOf(late, failedWith('pause-holder', 'once-per'))).toEqual({
+      dies: 'not-tested',
+      paused: 'bug',
+    });
+  });
 });

@@ -26,12 +26,12 @@ import { testStatusOf } from '../outcome/test-status.ts';
 import { type Colour, isToleratedMistake } from '../outcome/verdict-in-words.ts';
 import type { SkippedRun } from '../report.ts';
 import { type AnswerPart, joined, namesOf, saying, titled } from './answer-parts.ts';
+import { type Blame, blameAmong } from './blame.ts';
 import { dataSurvives, dataTrialsOf, isDataBug, whyDataIsOpen } from './data-answers.ts';
 import { effectOfPass, harmOfCaveat } from './effects.ts';
 import { caveatsOf, jobNotesOf } from './job-notes.ts';
 import {
   type EvidenceIndex,
-  failedBeforeFault,
   hasPassed,
   indexEvidence,
   type QuestionRuns,
@@ -235,10 +235,22 @@ interface CommandResults {
   readonly data?: DataFacts | undefined;
 }
 
+interface BlamedResults extends CommandResults {
+  readonly blame: Blame;
+}
+
+/** The answer to a question whose runs failed for reasons other than their faults. */
+const leftOpenBy = (unrelated: readonly ScoredRun[], { withoutFault }: Blame): Conclusion => {
+  const reason = unrelated.some((run) => withoutFault.includes(run))
+    ? 'failed before the fault'
+    : 'failed for a reason other than this fault';
+  return { ...NOT_TESTED, effect: `the lock ${reason}`, parts: titled(reason, unrelated) };
+};
+
 /** Answers one question. The first case that applies decides. */
 const answerTo = (
   id: QuestionId,
-  { runs, data, isIncomplete }: CommandResults,
+  { runs, data, isIncomplete, blame }: BlamedResults,
   index: EvidenceIndex,
 ): Answer & { readonly id: QuestionId } => {
   const evidence = index.evidenceOf(id);
@@ -246,22 +258,14 @@ const answerTo = (
     data?.showsNoLock &&
     runs.every(({ result }) => result.checks.every(({ name }) => name === 'data'));
   const row = { id, question: (hasNoLock ? QUESTIONS_WITHOUT_LOCK : QUESTIONS)[id], ...evidence };
-  // A run that failed before its fault began says nothing about this question. Its failure is
-  // shown in the row "other scenarios".
-  const earlyFailures = evidence.runs.filter(failedBeforeFault);
-  const failure = failureIn(evidence.runs.filter((run) => !earlyFailures.includes(run)));
+  // A failure that this fault did not cause says nothing about this question.
+  const unrelated = evidence.runs.filter((run) => blame.unrelated.includes(run));
+  const failure = failureIn(evidence.runs.filter((run) => !unrelated.includes(run)));
   const trials = dataTrialsOf(data, id);
   // A broken invariant decides, unless the runs already show a bug.
   if (trials?.isBroken && failure?.outcome !== 'bug') return { ...row, ...dataBugIn(runs) };
   if (failure) return { ...row, ...failure, parts: withOtherScenarios(failure.parts, evidence) };
-  if (earlyFailures.length > 0) {
-    return {
-      ...row,
-      ...NOT_TESTED,
-      effect: 'the lock failed before the fault',
-      parts: titled('failed before the fault', earlyFailures),
-    };
-  }
+  if (unrelated.length > 0) return { ...row, ...leftOpenBy(unrelated, blame) };
   const answerOfData = answerFromData(id, data, evidence, index);
   if (answerOfData) return { ...row, ...answerOfData };
   // A pass is not always enough: its fault may have been too mild, or another scenario is needed.
@@ -307,7 +311,7 @@ const answerFromData = (
 };
 
 /** Answers a question about one instance for each role, from the trials and runs that aim at it. */
-const answersOfRoles = (id: QuestionId, results: CommandResults): Pick<Answer, 'ofRoles'> => {
+const answersOfRoles = (id: QuestionId, results: BlamedResults): Pick<Answer, 'ofRoles'> => {
   const { data, skipped } = results;
   const ofRoles = (data?.roles ?? []).flatMap(({ name, isWorker, faults }) => {
     const question = questionOfRole(id, name);
@@ -322,16 +326,20 @@ const answersOfRoles = (id: QuestionId, results: CommandResults): Pick<Answer, '
 
 /**
  * @returns an answer for each question, a row for two calls at once if the data was tested that
- *   way, and a row for the runs that belong to no question
+ *   way, a row for the failures that need no fault, and a row for the runs that belong to no
+ *   question
  */
 export const answersOf = (
-  results: CommandResults,
+  commandResults: CommandResults,
 ): {
   answers: (Answer & { readonly id: QuestionId })[];
   others?: Answer;
   race?: Answer;
+  withoutFault?: Answer;
 } => {
-  const { runs, skipped, data } = results;
+  const { runs, skipped, data } = commandResults;
+  const blame = blameAmong(runs);
+  const results = { ...commandResults, blame };
   const index = indexEvidence(runs, skipped);
   const answers = QUESTION_IDS.map((id) => ({
     ...answerTo(id, results, index),
@@ -346,13 +354,15 @@ export const answersOf = (
       )
     : [];
   const race = raceRuns.length > 0 && raceAnswer(raceRuns, data);
-  const otherRuns = runs.filter((run) =>
-    withoutQuestion.runs.includes(run) ? !raceRuns.includes(run) : failedBeforeFault(run),
+  const otherRuns = withoutQuestion.runs.filter(
+    (run) => !raceRuns.includes(run) && !blame.unrelated.includes(run),
   );
+  const withoutFault = faultlessAnswer(blame.withoutFault);
   const others = otherScenarios({ ...withoutQuestion, runs: otherRuns });
   return {
     answers: answers.map(withJobNotes),
     ...(race && { race }),
+    ...(withoutFault && { withoutFault }),
     ...(others && { others: withJobNotes(others) }),
   };
 };
@@ -370,6 +380,12 @@ const raceAnswer = (runs: readonly ScoredRun[], data: DataFacts | undefined): An
     return { ...row, ...NOT_TESTED, ...saying(whyDataIsOpen(data, undefined)) };
   }
   return { ...row, ...passOfData(trials) };
+};
+
+/** The row for the failures that need no fault. Undefined if there are none. */
+const faultlessAnswer = (runs: readonly ScoredRun[]): Answer | undefined => {
+  const failure = failureIn(runs);
+  return failure && { question: 'without any fault', runs, skipped: [], notRun: [], ...failure };
 };
 
 /** The row for scenarios that ask no question. Undefined if there are none. */

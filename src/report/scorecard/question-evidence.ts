@@ -8,7 +8,6 @@
  * have passed, because no other built-in one can stand in for it.
  */
 
-import { decisiveOverlap } from '../../judge/verdict/decisive-overlap.ts';
 import type { Asked, QuestionId } from '../../model/question.ts';
 import { luckOf, openFindingOf, sawOverlap } from '../outcome/open-finding.ts';
 import type { SkippedRun } from '../report.ts';
@@ -51,22 +50,6 @@ const DECIDING_SCENARIOS: readonly string[] = [
 /** The question that a run asked. Results of earlier releases do not store it. */
 const askedIn = ({ result: { asked, scenario, topology } }: ScoredRun): Asked | undefined =>
   asked ?? builtInQuestionsOn([topology]).find((row) => row.scenario === scenario);
-
-/**
- * Whether two holders overlapped before the scenario's fault came. That is a bug, but says nothing
- * about the fault.
- */
-export const failedBeforeFault = (run: ScoredRun): boolean => {
-  if (run.failureClass !== 'bug') return false;
-  // It can happen only in an application, which starts to work by itself. Only an application's run
-  // has a `witness`: the evidence of its holds, such as its log.
-  if (run.result.witness === undefined) return false;
-  // This question is about work that outlasts the lease, and has no fault to wait for.
-  if (askedIn(run)?.question === 'long-work') return false;
-  // A breach is a bug that the recorded requests prove, so the overlap is not the only failure.
-  if (run.mistakes.some(({ breach }) => breach)) return false;
-  return decisiveOverlap(run.result.checks)?.withoutFault === true;
-};
 
 /**
  * Whether the run passed with a real verdict, and not merely by luck, as when the holder left

@@ -129,17 +129,17 @@ const onlyLockOf = (results: readonly RunResult[]): Scorecard['lock'] => {
 };
 
 /**
- * The rows in order: two calls at once without a fault (`race`), the questions, and the other
- * scenarios.
+ * The rows in order: the failures that need no fault, two calls at once (`race`), the questions,
+ * and the other scenarios.
  */
 const tableOf = (
-  { race, answers, others }: ReturnType<typeof answersOf>,
+  { withoutFault, race, answers, others }: ReturnType<typeof answersOf>,
   isTest: boolean,
 ): Answer[] => {
   // The headline of `test` counts the rows that survive as situations. "Other scenarios" is not a
   // situation, so there it is shown only if it failed.
   const showsOthers = others && !(isTest && ['survives', 'not-tested'].includes(others.outcome));
-  return [...(race ? [race] : []), ...rowsOfAnswers(answers), ...(showsOthers ? [others] : [])];
+  return [withoutFault ?? [], race ?? [], rowsOfAnswers(answers), showsOthers ? others : []].flat();
 };
 
 export const scorecardOf = (commandRuns: Omit<Runs, 'version'>): Scorecard => {

@@ -24,6 +24,7 @@ import { BUSY_DELAY, ROUND_TRIP, SHORTEST_GAP } from '../../../model/tolerances.
 import type { Finding } from '../../../model/verdict.ts';
 import type { Checker, Handlers } from '../checker.ts';
 import { faultsHoldingUp } from '../hold-ups.ts';
+import { firstCaughtUpPeriod, openingJobsOf } from './catch-up.ts';
 
 const FINDINGS_KEPT = 100;
 
@@ -67,20 +68,28 @@ export class OncePer implements Checker {
 
   /**
    * The earliest period that an application's jobs of this key may belong to. That is usually the
-   * period of the first job.
+   * period of the first job, unless the scheduler begins by catching up (catch-up.ts).
    *
    * It is one period earlier if the timer fires in the second half of a period, and the first two
-   * jobs are more than half a period apart. For example, a timer fires at 0:55, the first job
-   * begins only at 1:02, and the second at 1:55. The first job then belongs to minute 0.
+   * regular jobs are more than half a period apart. For example, a timer fires at 0:55, the first
+   * job begins only at 1:02, and the second at 1:55. The first job then belongs to minute 0.
    */
   #firstPeriodOf(holdsOfKey: readonly Hold[]): number {
-    const [first = 0, second = first] = holdsOfKey.map(({ enterAt }) => enterAt);
-    const half = millisToNanos(this.#periods.period.length) / 2;
-    const firesLate = this.#holds.some(
-      ({ enterAt }) => enterAt - this.#periods.startOf(this.#periods.numberAt(enterAt)) > half,
+    const periods = this.#periods;
+    const opening = openingJobsOf(holdsOfKey, this.#run, periods);
+    const later = holdsOfKey.slice(opening.length);
+    // A single job that came after the start is a regular one.
+    const hasBacklog = opening.length > 1 || (opening[0]?.enterAt ?? 0) < this.#run.readyAt;
+    const regular = hasBacklog ? later : holdsOfKey;
+    const [first = 0, second = first] = regular.map(({ enterAt }) => enterAt);
+    const half = millisToNanos(periods.period.length) / 2;
+    const firesLate = regular.some(
+      ({ enterAt }) => enterAt - periods.startOf(periods.numberAt(enterAt)) > half,
     );
-    const mayHaveSlipped = firesLate && second - first > half;
-    return this.#periods.numberAt(first) - (mayHaveSlipped ? 1 : 0);
+    const slip = firesLate && second - first > half ? 1 : 0;
+    const ofFirstJob = periods.numberAt(holdsOfKey[0]?.enterAt ?? 0);
+    if (!hasBacklog) return ofFirstJob - slip;
+    return Math.min(ofFirstJob, firstCaughtUpPeriod(opening, later, this.#run, periods)) - slip;
   }
 
   /**
@@ -131,17 +140,16 @@ export class OncePer implements Checker {
     for (const { hold, earliest, latest } of finishedJobs) {
       let period = earliest;
       while (period < latest && byPeriod.has(`${period} ${hold.key}`)) period += 1;
-      // Jobs may pile up while an application starts, which lasts until `readyAt`. Such a job may
-      // belong to a period before the first one, so a later job does not repeat it.
-      const others =
-        byPeriod
-          .get(`${period} ${hold.key}`)
-          ?.filter(({ enterAt }) => enterAt >= this.#run.readyAt) ?? [];
-      byPeriod.set(`${period} ${hold.key}`, [...others, hold]);
+      const slot = `${period} ${hold.key}`;
+      byPeriod.set(slot, [...(byPeriod.get(slot) ?? []), hold]);
     }
     return [...byPeriod.values()].flatMap((jobs) => {
       const [first, second] = jobs;
       if (!first || !second) return [];
+      const ofKey = this.#holds.filter(({ key }) => key === first.key);
+      const opening = openingJobsOf(ofKey, this.#run, this.#periods);
+      const isInBacklog = this.#run.begin.application && opening.includes(second);
+      if (isInBacklog && opening[0] !== first) return this.#surplusFinding(opening, jobs);
       const contenders = [...new Set(jobs.map(({ contender }) => processOf(contender)))];
       const times = jobs.length === 2 ? 'twice' : `${jobs.length} times`;
       return {
@@ -155,6 +163,30 @@ export class OncePer implements Checker {
         counts: true,
       };
     });
+  }
+
+  /**
+   * The instances have caught up with more jobs than were due. Nothing shows which of them is the
+   * repeat, so the finding is about all of them.
+   * @param sharing the jobs for which only one period was left
+   */
+  #surplusFinding(opening: readonly Hold[], sharing: readonly Hold[]): Finding {
+    const last = sharing.findLast((hold) => opening.includes(hold));
+    const jobs = opening.slice(0, last && opening.indexOf(last) + 1);
+    const due = jobs.length - sharing.filter((hold) => jobs.includes(hold)).length + 1;
+    const contenders = [...new Set(jobs.map(({ contender }) => processOf(contender)))];
+    const { key = '', enterAt: from = 0 } = jobs[0] ?? {};
+    const to = last?.enterAt ?? from;
+    return {
+      check: this.name,
+      text: `${key} was done ${jobs.length} times within ${span(from, to)} as ${list(contenders)} started, although it had been due at most ${plural(due, 'time')} since the servers were empty. So one tick was fired twice.`,
+      key,
+      contenders,
+      from,
+      to,
+      lines: jobs.map(({ enterLine }) => enterLine),
+      counts: true,
+    };
   }
 
   /**

@@ -1,0 +1,79 @@
+/**
+ * Recognises the jobs with which a scheduler catches up when it starts. A scheduler such as Quartz
+ * stores its schedule, and runs every tick that has passed while no instance was up. Those jobs
+ * follow each other within one period, on any of the instances, and none of them is a repeat.
+ *
+ * Only their number tells them from a tick that was fired twice. For example, if the servers were
+ * still empty three ticks ago, and two instances begin with four jobs, one tick has run twice.
+ */
+
+import type { Hold } from '../../../history/holds.ts';
+import type { RunPeriods } from '../../../history/run-periods.ts';
+import type { RunState } from '../../../history/run-state.ts';
+import { processOf } from '../../../model/life.ts';
+import { millisToNanos, type Nanos } from '../../../model/time.ts';
+import { BACKOFF } from '../../../model/tolerances.ts';
+
+/** A cron schedule counts in whole seconds, so it may begin with a tick that has just passed. */
+const CRON_RESOLUTION: Nanos = millisToNanos(1_000);
+
+/**
+ * The jobs of one key up to the first time that the scheduler was idle with all its instances
+ * running. An idle scheduler has no backlog.
+ */
+export const openingJobsOf = (
+  holds: readonly Hold[],
+  { readyAt }: RunState,
+  { period }: RunPeriods,
+): readonly Hold[] => {
+  const idleTime = Math.min(millisToNanos(period.length) / 2, BACKOFF);
+  const end = holds.findIndex(
+    ({ enterAt }, index) =>
+      enterAt >= readyAt && enterAt - (holds[index - 1]?.enterAt ?? enterAt) > idleTime,
+  );
+  return end < 0 ? holds : holds.slice(0, end);
+};
+
+/**
+ * The first period whose tick can have been due: no schedule existed while the servers were empty.
+ * `laterJobs` show when in a period the timer fires. A delay only moves that towards its end.
+ */
+const firstDuePeriod = (
+  emptyAt: Nanos,
+  laterJobs: readonly Hold[],
+  periods: RunPeriods,
+): number => {
+  const offsetOf = (at: Nanos): Nanos => at - periods.startOf(periods.numberAt(at));
+  const offsets = laterJobs.map(({ enterAt }) => offsetOf(enterAt)).toSorted((a, b) => a - b);
+  const tickOffset = offsets[offsets.length >> 1] ?? Number.POSITIVE_INFINITY;
+  const since = emptyAt - CRON_RESOLUTION;
+  return periods.numberAt(since) + (offsetOf(since) > tickOffset ? 1 : 0);
+};
+
+/**
+ * The earliest period that the opening jobs may make up for. They get just as many periods as they
+ * need, so that none is left over to excuse a later repeat.
+ */
+export const firstCaughtUpPeriod = (
+  openingJobs: readonly Hold[],
+  laterJobs: readonly Hold[],
+  { emptyAt, readyAt }: RunState,
+  periods: RunPeriods,
+): number => {
+  // If the timer fires late in a period, the next regular job shares the period of the backlog.
+  const needed = Math.min(
+    ...[...openingJobs, ...laterJobs.slice(0, 1)].map(
+      ({ enterAt }, index) => periods.numberAt(enterAt) - index,
+    ),
+  );
+  // A backlog ends. Jobs that follow each other closely throughout a run are something else.
+  const hasEnded =
+    (readyAt > 0 && laterJobs.length > 0) || openingJobs.every(({ enterAt }) => enterAt < readyAt);
+  const isOneInstance =
+    new Set(openingJobs.map(({ contender }) => processOf(contender))).size === 1;
+  // One instance may also run a job when it starts. And nothing can be counted on servers that may
+  // have brought an older schedule with them.
+  if (hasEnded && (isOneInstance || emptyAt === undefined)) return needed;
+  if (emptyAt === undefined) return Number.POSITIVE_INFINITY;
+  return Math.max(needed, firstDuePeriod(emptyAt, laterJobs, periods));
+};

@@ -1,0 +1,67 @@
+/**
+ * Decides whether the failure of a run may be blamed on its fault, and so answers a question such
+ * as "what if a server restarts?". It may not in two cases, and the question then stays open:
+ *
+ * - The same failure happens without any fault, in this run or in another one.
+ * - The failure came when this run's fault was over, and another run has shown what causes it.
+ */
+
+import { violationInWords } from '../../judge/verdict/expectation-in-words.ts';
+import type { Mistake } from '../../judge/verdict/mistakes.ts';
+import type { Finding, RunResult } from '../../model/verdict.ts';
+import { isDataBug } from './data-answers.ts';
+import type { ScoredRun } from './scored-run.ts';
+
+/** A precaution is not named after a finding, so all findings of the run stand for it. */
+const findingsBehind = ({ name }: Mistake, { checks }: RunResult): Finding[] => {
+  const counting = checks.flatMap(({ findings }) => findings.filter(({ counts }) => counts));
+  const named = counting.filter((finding) => violationInWords(finding) === name);
+  return named.length > 0 ? named : counting;
+};
+
+/**
+ * Whether the run shows that this mistake needs no fault. The data has a row of its own for that,
+ * so its bugs are left out.
+ */
+const needsNoFault = (mistake: Mistake, result: RunResult): boolean => {
+  if (isDataBug(mistake)) return false;
+  // An application, whose run has a `witness`, works by itself all the time. So its holders can also
+  // overlap later in the run, for a reason that the judge has told from the fault.
+  const worksByItself = result.witness !== undefined && result.asked?.question !== 'long-work';
+  const isUnprovokedOverlap = ({ check, withoutFault }: Finding): boolean =>
+    worksByItself && mistake.kind === 'bug' && check === 'mutual-exclusion' && !!withoutFault;
+  return findingsBehind(mistake, result).some(
+    (finding) => finding.timing === 'before-faults' || isUnprovokedOverlap(finding),
+  );
+};
+
+const cameAfterFaults = (mistake: Mistake, result: RunResult): boolean =>
+  findingsBehind(mistake, result).every(({ timing }) => timing === 'after-faults');
+
+export interface Blame {
+  /** The runs that show a failure without any fault. */
+  readonly withoutFault: readonly ScoredRun[];
+  /** The runs that failed, but whose faults are to blame for none of their failures. */
+  readonly unrelated: readonly ScoredRun[];
+}
+
+/** @param runs all runs of one lock */
+export const blameAmong = (runs: readonly ScoredRun[]): Blame => {
+  const sightings = runs.flatMap((run) => run.mistakes.map((mistake) => ({ run, mistake })));
+  const faultless = sightings.filter(({ run, mistake }) => needsNoFault(mistake, run.result));
+  const provoked = sightings.filter(({ run, mistake }) => !cameAfterFaults(mistake, run.result));
+  const isUnrelated = (mistake: Mistake, { result }: ScoredRun): boolean => {
+    const isSame = (other: (typeof sightings)[number]) => other.mistake.name === mistake.name;
+    return (
+      faultless.some(isSame) ||
+      (!isDataBug(mistake) && cameAfterFaults(mistake, result) && provoked.some(isSame))
+    );
+  };
+  return {
+    withoutFault: [...new Set(faultless.map(({ run }) => run))],
+    unrelated: runs.filter(
+      (run) =>
+        run.mistakes.length > 0 && run.mistakes.every((mistake) => isUnrelated(mistake, run)),
+    ),
+  };
+};
