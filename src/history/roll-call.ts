@@ -18,6 +18,7 @@ import { isGrant } from './is-grant.ts';
 import type { LockModel } from './lock-model.ts';
 import type { RunPeriods } from './run-periods.ts';
 import type { Moment } from './time-span.ts';
+import { Traffic } from './traffic.ts';
 
 /** The parts of a run's state that say what can be expected of its instances. */
 interface RollCallSubject {
@@ -32,12 +33,6 @@ export type RollCallStep = EventOf<'roll-call'> & Moment;
 /** An instance has got the lock, or has begun a job. */
 export interface SeenWork extends Moment {
   readonly instance: string;
-}
-
-/** A request that an idle instance has sent, with the text of the error that it got, if any. */
-export interface IdleRequest extends Moment {
-  readonly text: string;
-  error?: string;
 }
 
 /** The length of the period in which the work is due once. It is 0 for other work. */
@@ -65,12 +60,17 @@ export class RollCallRecord {
   readonly steps: RollCallStep[] = [];
   /** The work of all instances since the roll call began. */
   readonly work: SeenWork[] = [];
-  /** By instance: its requests while it was idle, by their ids. */
-  readonly #requests = new Map<string, Map<number, IdleRequest>>();
+  /** The requests since the experiment began. The rest of the run's state ends before them. */
+  readonly traffic = new Traffic();
   readonly #begin: Pick<Begin, 'work'>;
 
   constructor(begin: Pick<Begin, 'work'>) {
     this.#begin = begin;
+  }
+
+  /** Whether the experiment has begun. That stays true after its end. */
+  get isExperimenting(): boolean {
+    return this.step('experiment') !== undefined;
   }
 
   /** The first line with this step. */
@@ -78,24 +78,14 @@ export class RollCallRecord {
     return this.steps.find(({ step }) => step === name);
   }
 
-  requestsOf(instance: string): IdleRequest[] {
-    return [...(this.#requests.get(instance)?.values() ?? [])];
-  }
-
   /** Must be called with every event of the history. */
   see(event: HistoryEvent, line: number): void {
     if (event.type === 'roll-call') {
       this.steps.push({ ...event, line });
-      if (event.step === 'begin') this.#call(event.instances);
+      if (event.step === 'begin') for (const name of event.instances) this.idle.add(name);
     } else if (this.steps.length > 0) {
       this.#follow(event, line);
-    }
-  }
-
-  #call(instances: readonly string[]): void {
-    for (const instance of instances) {
-      this.idle.add(instance);
-      this.#requests.set(instance, new Map());
+      if (this.isExperimenting) this.traffic.see(event, line);
     }
   }
 
@@ -112,11 +102,6 @@ export class RollCallRecord {
     } else if (event.type === 'death') {
       // An instance that exits is not hung, since a supervisor can replace it.
       this.idle.delete(event.contender);
-    } else if (event.type === 'request' && this.idle.has(event.by)) {
-      this.#requests.get(event.by)?.set(event.id, { text: event.text, at, line });
-    } else if (event.type === 'reply' && event.error && event.request !== undefined) {
-      const request = this.#requests.get(event.by)?.get(event.request);
-      if (request) request.error = event.text;
     }
   }
 }

@@ -112,8 +112,12 @@ export const checkHistory = async (
     // The experiment of the roll call kills instances, which is no part of the scenario. So its
     // lines are evidence for the roll call alone.
     const { rollCall } = readers.facts.run;
-    if (rollCall.step('experiment')) rollCall.see(event, line);
-    else readers.dispatcher.dispatch(event, line);
+    if (!rollCall.isExperimenting) {
+      readers.dispatcher.dispatch(event, line);
+      return;
+    }
+    rollCall.see(event, line);
+    if (event.type === 'reply') readers.evidence.on.reply?.(event, line);
   });
   const { dispatcher, checkers, facts, passFacts, inconclusiveReasons, blindSpot, evidence } =
     readers;

@@ -18,11 +18,10 @@ import {
 } from '../../history/roll-call.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { ProofLine } from '../../model/duty.ts';
-import { grouped } from '../../model/grouped.ts';
 import { list, plural, span } from '../../model/phrases.ts';
 import { BACKOFF } from '../../model/tolerances.ts';
 import type { CheckResult } from '../../model/verdict.ts';
-import { type Accusation, enterLine, faultLine } from './proof.ts';
+import { type Accusation, enterLine, exchangeLine, faultLine } from './proof.ts';
 
 const testLine = ({ at, line }: RollCallStep, text: string): ProofLine => ({
   at,
@@ -38,25 +37,6 @@ const freshWorkLine = ({ instance, at, line }: SeenWork): ProofLine => ({
   text: 'enters',
   outcome: 'as a fresh instance',
 });
-
-/** What the instance sent while it was idle, as a sentence and as lines of the proof. */
-const trafficOf = (instance: string, record: RollCallRecord) => {
-  const requests = record.requestsOf(instance);
-  const failed = grouped(
-    requests.filter(({ error }) => error !== undefined),
-    ({ error }) => error,
-  );
-  const [commonest = []] = [...failed.values()].toSorted((one, other) => other.length - one.length);
-  const shown = commonest.length > 1 ? commonest.at(-1) : requests.at(-1);
-  if (!shown) return { sentence: 'It sent no request meanwhile.', lines: [] };
-  const { at, line, text, error } = shown;
-  const errors =
-    commonest.length > 1 ? `, and got the error "${error}" ${commonest.length} times` : '';
-  return {
-    sentence: `It sent ${plural(requests.length, 'request')} meanwhile${errors}.`,
-    lines: [{ at, line, actor: instance, text, outcome: error ?? 'its last request' }],
-  };
-};
 
 export const hungInstance = (run: RunState): Accusation | undefined => {
   // Only this record includes the experiment. The rest of `run` ends before it.
@@ -80,21 +60,22 @@ export const hungInstance = (run: RunState): Accusation | undefined => {
   const lastHold = run.turns.held.findLast(({ process }) => process === instance);
   // The first fault that can have reached the instance since it last began to work.
   const [fault] = run.faults.disturbing(instance, 'servers', lastHold?.from);
-  const traffic = trafficOf(instance, record);
+  const requests = record.traffic.sentBy(instance, firstChance.at, other.at);
+  const sent = requests.length > 0 ? plural(requests.length, 'request') : 'no request';
   const since = fault ? ` after "${fault.words}"` : '';
   return {
     name: 'liveness:hung-instance',
     contenders: [instance],
     key: lastHold?.key ?? run.begin.keys[0] ?? '',
-    text: `${instance} stayed alive and did no more work${since}, even when it was the only instance for ${span(firstChance.at, other.at)}. ${traffic.sentence} When it was restarted, it began to work after ${span(successor.at, first.at)}.`,
+    text: `${instance} stayed alive and did no more work${since}, even when it was the only instance for ${span(firstChance.at, other.at)}. It sent ${sent} in that time. When it was restarted, it began to work after ${span(successor.at, first.at)}.`,
     proof: [
       ...(lastHold ? enterLine(lastHold) : []).map((line) => ({
         ...line,
         outcome: 'for the last time',
       })),
       ...(fault ? [faultLine(fault)] : []),
-      testLine(firstChance, `kills the other instances, and ${instance} stays idle`),
-      ...traffic.lines,
+      testLine(firstChance, `has killed the other instances, and ${instance} stays idle`),
+      ...requests.slice(-1).map((last) => exchangeLine(last, `the last of ${sent} in that time`)),
       freshWorkLine(otherWork),
       testLine(successor, `restarts ${instance}`),
       freshWorkLine(first),

@@ -79,7 +79,8 @@ export class RepeatedErrors {
     // With some errors a server only says that the lock is taken (`refused`).
     const isError = reply.error && !reply.refused;
     if (reply.injected || (!isError && this.#streaks.size === 0)) return;
-    const request = this.#run.traffic.exchange(reply.request);
+    const { traffic, rollCall } = this.#run;
+    const request = traffic.exchange(reply.request) ?? rollCall.traffic.exchange(reply.request);
     const streakName = `${reply.by} ${reply.node} ${request?.shape}`;
     const streak = this.#streaks.get(streakName) ?? { from: reply.at };
     if (isError) {

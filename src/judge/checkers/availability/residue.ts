@@ -272,7 +272,7 @@ export class Residue implements Checker {
    */
   #neverFreedFindings(): Finding[] {
     // The judged part of such a run ends while its contenders are at work, without a last reading.
-    if (this.#run.rollCall.step('experiment')) return [];
+    if (this.#run.rollCall.isExperimenting) return [];
     // Some waiters take over a key that has not changed for a while, so that it needs no TTL.
     const hasNoTtl = (entry: Entry): boolean => lastWrite(entry, entry.to).ttl === undefined;
     if (this.#run.entries.all.some((entry) => wasTakenOver(entry) && hasNoTtl(entry))) return [];
