@@ -8,11 +8,14 @@ import type { Begin, HistoryEvent } from '../model/event.ts';
 import { processOf } from '../model/life.ts';
 import type { Nanos } from '../model/time.ts';
 import { isGrant } from './is-grant.ts';
+import type { TimeSpan } from './time-span.ts';
 
 export class StallWaits {
   readonly #begin: Pick<Begin, 'overtime' | 'work'>;
   /** When the test gave up a wait. */
   readonly #gaveUpAt: Nanos[] = [];
+  /** The test is waiting past a deadline. The next milestone says how that ended. */
+  #isOverdue = false;
   /** By process: when it got the lock. Only kept in a run with overtime. */
   readonly #grantedAt = new Map<string, Nanos[]>();
 
@@ -23,14 +26,24 @@ export class StallWaits {
   /** Must be called with every event of the history. */
   see(event: HistoryEvent): void {
     if (this.#begin.overtime === undefined) return;
-    if (event.type === 'milestone' && (event.what === 'missed' || event.what === 'stuck')) {
-      this.#gaveUpAt.push(event.at);
+    if (event.type === 'overtime') {
+      this.#isOverdue = true;
+    } else if (event.type === 'milestone') {
+      // A run waits in vain only once. After that, each missed deadline is final.
+      const isFinal = this.#isOverdue || this.#gaveUpAt.length > 0;
+      if (isFinal && ['missed', 'stuck'].includes(event.what)) this.#gaveUpAt.push(event.at);
+      this.#isOverdue = false;
     } else if (isGrant(event, this.#begin)) {
       const process = processOf(event.writer);
       const times = this.#grantedAt.get(process) ?? [];
       times.push(event.at);
       this.#grantedAt.set(process, times);
     }
+  }
+
+  /** Whether all work had stopped at some time in this span, for as long as the test waited. */
+  gaveUpDuring({ from, to }: TimeSpan): boolean {
+    return this.#gaveUpAt.some((at) => from <= at && at <= to);
   }
 
   /**

@@ -41,6 +41,9 @@ const HARMS = {
 const UNANSWERED_ADVICE =
   "No lock or rollback undoes a call. Send an idempotency key that is derived from the job's data, such as the id of its order, so that every try has the same key.";
 
+const STANDSTILL_ADVICE =
+  'No instance took any job for a long time, so this job may not be lost. Find out first why the workers stood still: look for the last errors in their output.';
+
 const OUTCOME_VERBS = {
   open: 'works on',
   done: 'finishes',
@@ -102,6 +105,7 @@ const overdueViolations = (job: QueuedJob, run: RunState): DeliveryViolation[] =
       key,
       contenders: [lastTry?.copy ?? begin.contenders[0] ?? ''],
       text: `${fate} within ${limit}, while ${plural(jobsDoneMeanwhile.length, 'other')} ran.`,
+      ...(run.stallWaits.gaveUpDuring(wait) && { advice: STANDSTILL_ADVICE }),
       proof: [
         ...(lastTry
           ? attemptLines(lastTry)

@@ -54,6 +54,7 @@ const openRun = async (customLock: CustomLock, context: WorkloadContext): Promis
   const ownPauses = callsWork
     ? watchOwnPauses(history.clock, (gap) => history.writer.append(gap, gap.to))
     : undefined;
+  const takesTurns = customLock.traits.service?.application?.takesTurns === true;
   let hasStoryBegun = false;
   return {
     assignment: assignmentOf(customLock, context),
@@ -61,7 +62,7 @@ const openRun = async (customLock: CustomLock, context: WorkloadContext): Promis
       try {
         const stage = await service?.stage(onStarted);
         hasStoryBegun = true;
-        return withTrials(stage ?? {}, callsWork);
+        return withTrials(stage ?? {}, { callsWork, takesTurns });
       } catch (error) {
         // An application that stops working without any fault may never get ready for its story. If
         // `noteStandstill` confirms and records that, the story is left out and the judge reports
@@ -92,14 +93,17 @@ const openRun = async (customLock: CustomLock, context: WorkloadContext): Promis
  * section by delaying the answer. Otherwise a trial just waits for the application to take its
  * lock.
  */
-const withTrials = (stage: ServiceStage, callsWork: boolean): Stage => ({
+const withTrials = (
+  stage: ServiceStage,
+  { callsWork, takesTurns }: { readonly callsWork: boolean; readonly takesTurns: boolean },
+): Stage => ({
   ...stage,
   trialsOf: (options) =>
     new Trials(options, (trialStage) => {
       const { detainer } = stage;
       const { tap, watch } = options;
       return detainer && callsWork
-        ? new ApplicationMoves({ ...trialStage, detainer, tap, watch })
+        ? new ApplicationMoves({ ...trialStage, detainer, tap, watch, takesTurns })
         : selfDrivenMoves(trialStage);
     }),
 });

@@ -34,6 +34,8 @@ import { type ApplicationTrialStage, Copies } from './copies.ts';
 
 /** A copy that gets any work at all gets some within this many holds of all copies. */
 const MOST_HOLDS_UNTIL_TURN = 8;
+/** A copy that takes turns with the others is suspect after missing this many of its turns. */
+const MOST_MISSED_TURNS = 5;
 
 /**
  * Whether the victim is a copy that waits for the lock, rather than its holder. In the phase
@@ -50,6 +52,8 @@ export class ApplicationMoves implements Moves {
   /** The lock has a lease, and its holder renews it. */
   readonly #renewsLease: boolean;
   #victim = VICTIM;
+  /** The victims of all trials so far. */
+  readonly #victims = new Set<string>();
   /** The hold that the trial keeps open. It is named after its copy, as in `c1/1`. */
   #hold = '';
 
@@ -64,11 +68,18 @@ export class ApplicationMoves implements Moves {
     return this.#victim;
   }
 
+  suspectsHang(): boolean {
+    const { cast, names, takesTurns } = this.#stage;
+    const limit = MOST_MISSED_TURNS * names.length;
+    return takesTurns && [...this.#victims].some((victim) => cast.holdsMissedBy(victim) > limit);
+  }
+
   /** Keeps the next holder inside, and chooses the victim. */
   async prepare(trial: Trial): Promise<void> {
     this.#hold = await this.#copies.keepNext();
     const waiter = victimWaits(trial) ? this.#mostActiveWaiter() : undefined;
     this.#victim = waiter ?? processOf(this.#hold);
+    this.#victims.add(this.#victim);
     // The victim must find the lock free, so the holder is let go while the rivals are held back.
     if (trial.phase === 'acquiring') await this.#copies.freeFor(this.#victim, this.#hold);
   }

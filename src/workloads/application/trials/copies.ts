@@ -25,6 +25,8 @@ import { MOMENT, type TrialStage } from '../../lock/trials/moves.ts';
 export interface ApplicationTrialStage extends TrialStage {
   /** Keeps holders inside, and lets them go. */
   readonly detainer: Detainer;
+  /** Without a fault, every copy gets some of the work. A leader's standby does not. */
+  readonly takesTurns: boolean;
   /** The proxy. */
   readonly tap: TapControl;
   /**

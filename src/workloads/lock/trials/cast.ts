@@ -50,6 +50,8 @@ export class Cast {
   readonly #openGates = new Map<string, 'once' | 'until-inside'>();
   /** When each process sent its latest request. */
   readonly #requestedAt = new Map<string, Nanos>();
+  /** By process: how many holds there had been in all when it last entered. */
+  readonly #holdsAtLastEnter = new Map<string, number>();
   /** How often each thing has happened, by the name of the process. */
   readonly #counts: Record<Counted, Map<string, number>> = {
     enters: new Map(),
@@ -112,10 +114,13 @@ export class Cast {
     this.#activities.set(name, 'inside');
     this.lastHold = name;
     this.#increment('enters', processOf(name));
+    this.#holdsAtLastEnter.set(processOf(name), this.count('enters'));
     if (this.#openGates.has(name)) this.#closeGate(name);
   }
 
   #seeDeath(contender: string): void {
+    // A process that is starting has missed nothing until it has worked once.
+    this.#holdsAtLastEnter.delete(contender);
     for (const name of this.#activities.keys()) {
       if (processOf(name) === contender) this.#activities.set(name, 'busy');
     }
@@ -166,6 +171,12 @@ export class Cast {
     return name === undefined
       ? [...counts.values()].reduce((sum, count) => sum + count, 0)
       : (counts.get(name) ?? 0);
+  }
+
+  /** How many holds other processes have had since this one last entered. 0 if it never has. */
+  holdsMissedBy(process: string): number {
+    const total = this.count('enters');
+    return total - (this.#holdsAtLastEnter.get(process) ?? total);
   }
 
   #closeGate(name: string): void {

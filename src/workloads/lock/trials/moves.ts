@@ -67,6 +67,11 @@ export interface Moves {
   afterFault(trial: Trial): Promise<void>;
   /** Checks that the lock still works. */
   aftermath(trial: Trial): Promise<void>;
+  /**
+   * Whether the victim of an earlier trial seems to have stopped working. Further trials would then
+   * test less and less, so the run goes on to its roll call, which finds out.
+   */
+  suspectsHang?(): boolean;
 }
 
 /** What moves work with. `names` lists the contenders, and `ttl` is their lease. */

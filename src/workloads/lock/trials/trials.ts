@@ -104,7 +104,7 @@ export class Trials implements TrialRunner {
         whyUntested === undefined ? 'settled' : 'missed',
         whyUntested ?? 'the lock works again',
       );
-      return true;
+      return !this.#moves.suspectsHang?.();
     } catch (error) {
       if (!(error instanceof StuckError)) throw error;
       log.milestone(step, 'stuck', error.message);
