@@ -77,8 +77,12 @@ class TurnInference {
 
   /** Infers all turns of one process for one key. */
   add(activity: KeyActivity): void {
+    // A client of PostgreSQL announces the end of its connection with the request `disconnect`.
     const mayAsk = ({ shape, unlocks }: Exchange): boolean =>
-      !unlocks && !this.#releases.has(shape) && !this.#renewals.has(shape);
+      !unlocks &&
+      shape !== 'disconnect' &&
+      !this.#releases.has(shape) &&
+      !this.#renewals.has(shape);
     const attempts = attemptsIn(activity, mayAsk, this.#evidence.traffic);
     const held = this.#addHeldTurns(attempts, activity);
     this.#addTurnsWithoutHold(attempts, held, activity);
