@@ -91,7 +91,7 @@ export interface Finding {
   readonly withoutFault?: true;
   /**
    * Set if no fault acted while it came about.
-   * - `before-faults`: it was complete before the test provoked anything, if the test ever did.
+   * - `before-faults`: it had happened before the test provoked anything, if the test ever did.
    * - `after-faults`: it began when the faults were over. It may still be a late effect of one.
    */
   readonly timing?: FaultTiming;

@@ -9,16 +9,20 @@ import type { Finding } from '../../model/verdict.ts';
 import { isOverlap } from '../checkers/hold-findings.ts';
 import { attemptedAt } from './disturbances.ts';
 
-/** Whether the failure was complete before the test did anything to provoke one. */
-const cameFirst = ({ lines, withoutFault }: Finding, { provokedLine }: RunState): boolean =>
-  withoutFault === true && Math.max(0, ...lines) < provokedLine;
+/** The line from which on the failure is a fact. An overlap is one as soon as it begins. */
+const decidingLineOf = (finding: Finding): number =>
+  isOverlap(finding) ? finding.overlap.entering.enterLine : Math.max(0, ...finding.lines);
+
+/** Whether the failure was a fact before the test did anything to provoke one. */
+const cameFirst = (finding: Finding, { provokedLine }: RunState): boolean =>
+  finding.withoutFault === true && decidingLineOf(finding) < provokedLine;
 
 /** Whether all faults were over before the failure began, and its proof needs none of them. */
 const cameApart = (finding: Finding, { begin, faults }: RunState): boolean => {
   // An overlap begins when its first holder asks for the lock.
   const from = isOverlap(finding) ? attemptedAt(finding.overlap.inside) : finding.from;
   if (begin.longWork || from === undefined) return false;
-  const earlier = faults.all.filter(({ injectLine }) => injectLine < Math.max(...finding.lines));
+  const earlier = faults.all.filter(({ injectLine }) => injectLine < decidingLineOf(finding));
   return (
     earlier.length > 0 &&
     earlier.every(

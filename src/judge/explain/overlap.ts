@@ -249,8 +249,20 @@ const describeCause = (
         `No server had the key ${at(cause.observedAt)}, so nothing kept the others out.`,
       ];
     case 'unexplained':
-      return [...detention, gotItToo, 'The history does not show why the lock was free.'];
+      return [...detention, gotItToo, whyFreeWithoutCause(cause, narrator)];
   }
+};
+
+/** No server showed how the earlier lock ended. It may have been measured to need its connection. */
+const whyFreeWithoutCause = ({ earlier, later }: Holders, { facts }: Narrator): string => {
+  const { begin, faults } = facts.run;
+  const { contender, okAt } = earlier.grant;
+  const closing = faults
+    .disturbing(contender, 'links', okAt, later.grant.okAt)
+    .find(({ kind }) => effectsOf(kind).closesConnections);
+  return begin.endsWithConnection && closing
+    ? `The lock of ${contender} had ended with its connection, after "${closing.words}".`
+    : 'The history does not show why the lock was free.';
 };
 
 const describeServerFreeze = (

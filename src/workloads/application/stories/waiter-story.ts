@@ -122,14 +122,21 @@ export const waiterStory = (
   ];
   // A waiter may have another key, or get this one if work that the test cannot prolong ends early.
   // It is then a paused holder, whose overlap is no bug. Entering without a place still is one.
-  const mayHitHolder = hasSeveralKeys || Number.isFinite(longestHold);
+  const mayEndEarly = Number.isFinite(longestHold);
+  const mayHitHolder = hasSeveralKeys || mayEndEarly;
   const expect = mayHitHolder
     ? mayViolate('mutual-exclusion', 'a waiter may have got a lock when its session ends')
     : holds('a waiter whose session has ended joins the queue again');
   return (
     whyUnfit(application, topology) ??
     whyCannotHold(application, holdTime) ??
-    storyOf(application, { steps, expect, copies: 3, meeting: ['kill'], unhealed: true })
+    storyOf(application, {
+      steps,
+      expect,
+      copies: 3,
+      meeting: mayEndEarly ? [] : ['kill'],
+      unhealed: true,
+    })
   );
 };
 
