@@ -16,6 +16,7 @@ import {
   entriesInWords,
   waitersOf,
 } from '../checkers/availability/dead-waiters.ts';
+import { endedWithConnection } from '../checkers/coverage/ended-with-connection.ts';
 import { describeApplicationPass } from './application.ts';
 import { describeKeptPromise } from './kept-promise.ts';
 import type { Narrator } from './narrator.ts';
@@ -113,6 +114,15 @@ const describeSurvival = (passFacts: PassFacts, narrator: Narrator): string[] =>
   if (leftInTime) {
     sentences.push(
       `${leftInTime.contender}'s lock reported a possible loss, and ${leftInTime.contender} left ${at(leftInTime.endAt)}.`,
+    );
+  }
+  const { run } = facts;
+  const [fault] = run.faults.all;
+  const ended =
+    fault && run.holds.all.find((hold) => endedWithConnection(hold, fault.injectAt, run));
+  if (ended) {
+    sentences.push(
+      `The process of ${ended.contender} ended ${at(ended.endAt)}, as soon as its connection broke, so it did not work on without its lock.`,
     );
   }
   if (kills) sentences.push(...describeSurvivedKills(kills, passFacts, facts));

@@ -243,6 +243,11 @@ export class FaultOnLock {
     );
   }
 
+  /** The holds that the fault hit, and that no other contender has challenged. */
+  get hitHolds(): readonly Hold[] {
+    return this.#hitHolds.map(({ hold }) => hold);
+  }
+
   /** The holders that the fault hit, and that no other contender has challenged. */
   get unchallenged(): readonly string[] {
     return [...new Set(this.#hitHolds.map(({ hold }) => hold.contender))];

@@ -35,6 +35,7 @@ import {
   hasCheckFailed,
   mustMeet,
 } from './coverage-rule.ts';
+import { endedWithConnection } from './ended-with-connection.ts';
 import { FaultOnLock } from './fault-on-lock.ts';
 import { OutlivedLeases } from './outlived-leases.ts';
 import { SharedReads } from './shared-reads.ts';
@@ -225,7 +226,7 @@ export class LockCoverage implements CoverageRule {
   }
 
   #whyUntested(
-    { fault, met, bystanders, tested, unchallenged }: FaultOnLock,
+    { fault, met, bystanders, tested, unchallenged, hitHolds }: FaultOnLock,
     before: readonly CheckResult[],
   ): string | undefined {
     // A fault cannot meet a lock that refuses everybody, so that is no gap.
@@ -234,6 +235,8 @@ export class LockCoverage implements CoverageRule {
     if (hasCheckFailed(before, 'liveness') || !Number.isFinite(fault.provedAt)) return undefined;
     // After a SIGTERM, a holder may die at once, before any rival has asked.
     if (effectsOf(fault.kind).terminates) return undefined;
+    const hasEnded = (hold: Hold): boolean => endedWithConnection(hold, fault.injectAt, this.#run);
+    if (hitHolds.length > 0 && hitHolds.every(hasEnded)) return undefined;
     const early = this.#unreadyServers.releasedEarly(fault);
     if (early !== undefined) return unreadyInWords(fault.words, early);
     const during =
