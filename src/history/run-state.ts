@@ -82,8 +82,11 @@ export class RunState {
   readonly stallWaits: StallWaits;
   /** Which instances have worked again after the faults. */
   readonly rollCall: RollCallRecord;
-  /** Contenders that the test killed at the end of the run. Their deaths explain no finding. */
-  readonly killedAtEnd = new Set<string>();
+  /**
+   * Contenders that the test killed at the end of the run, with the time of that kill. Their deaths
+   * explain no finding.
+   */
+  readonly killedAtEnd = new Map<string, Nanos>();
   /** When all instances of an application had started. */
   readyAt: Nanos = 0;
   /** The latest time at which the servers held no data yet. Undefined if none is known. */
@@ -128,7 +131,7 @@ export class RunState {
     } else if (event.type === 'observed') {
       this.holds.attach(this.snapshots.add(event, line));
     } else if (event.type === 'kill' && this.#isFinalKill(event)) {
-      this.killedAtEnd.add(event.contender);
+      this.killedAtEnd.set(event.contender, event.at);
     }
     if (this.#provokes(event)) this.provokedLine = Math.min(this.provokedLine, line);
     this.turns.see(event, line);

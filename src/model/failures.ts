@@ -559,7 +559,7 @@ export const BREACHES = {
     duty: 'let go',
     title: 'It sends no release, although it can reach the server',
     advice:
-      'Keep the token with each hold until its release has succeeded. No other thread, task or late reply may clear it.',
+      'Send a release after every hold. Look for what can skip it: a cancelled context or task, a failed renewal that marks the lock as lost, or another thread that clears its token.',
     endsLock: false,
   },
   'residue:wrong-connection': {

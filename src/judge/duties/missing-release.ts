@@ -118,15 +118,19 @@ const neverReleased = (
   );
   const sentRelease = sent.some(({ shape }) => releaseShapes.has(shape));
   if (sentRelease || !entry.ended || wasHindered(turn, entry, sent, run)) return undefined;
+  const hasExpired = entry.ended.what === 'expired';
   return {
     name: 'residue:never-released',
     contenders: [asker],
     key,
-    text: `${asker} left, and sent no release. Its key kept everybody out for ${span(exited.at, entry.to)}, until ${entry.ended.what === 'expired' ? 'it expired' : `${entry.ended.by} took it over`}.`,
+    text: `${asker} left, and sent no release. Its key kept everybody out for ${span(exited.at, entry.to)}, until ${hasExpired ? 'it expired' : `${entry.ended.by} took it over`}.`,
     proof: [
       changeLine(entry.created),
       ...endLine(turn),
-      changeLine(entry.ended, 'no release was sent'),
+      changeLine(
+        entry.ended,
+        hasExpired ? 'no release was sent' : 'takes over the unreleased lock',
+      ),
     ],
     faultsSince: entry.from - BUSY_DELAY,
   };

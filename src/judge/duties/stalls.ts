@@ -10,7 +10,7 @@
 
 import type { RunState } from '../../history/run-state.ts';
 import { SpanIndex } from '../../history/span-index.ts';
-import type { TimeSpan } from '../../history/time-span.ts';
+import { NEVER, type TimeSpan } from '../../history/time-span.ts';
 import type { Turn } from '../../history/turns.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { grouped } from '../../model/grouped.ts';
@@ -80,7 +80,10 @@ const fullTimes = ({ turns, entries, contract: { permits = 1 } }: RunState): Tim
 };
 
 export const stallsIn = (run: RunState): Stall[] => {
-  const { end } = run.entries;
+  // A waiter that is killed at the end of the run loses its connections before it is seen to be
+  // dead. That is no part of its stall.
+  const endOf = ({ asker }: Turn): Nanos =>
+    Math.min(run.entries.end, run.killedAtEnd.get(asker) ?? NEVER);
   // A killed contender hinders nobody, so that fault takes no time here.
   const faults = run.faults.all.map(({ kind, injectAt, healedAt }) => ({
     from: injectAt,
@@ -101,7 +104,7 @@ export const stallsIn = (run: RunState): Stall[] => {
     ({ asker }) => asker,
   );
   return [...turnsByAsker.values()]
-    .flatMap((ofAsker) => waitsOf(ofAsker, end))
+    .flatMap((ofAsker) => waitsOf(ofAsker, endOf(ofAsker[0])))
     .filter(({ from, to }) => to - from > BUSY_DELAY)
     .flatMap((wait) => withoutBusyTimes(wait, busy.touching('', wait.from, wait.to)));
 };
