@@ -46,15 +46,18 @@ export class StallWaits {
     return this.#gaveUpAt.some((at) => from <= at && at <= to);
   }
 
-  /**
-   * Whether this waiter, which has been kept out since `from`, may have been merely slow: the test
-   * did not give up on the lock before the waiter got it. That is never so in a run without
-   * overtime, whose deadlines are final.
-   */
-  mayBeSlow(waiter: string, from: Nanos): boolean {
-    if (this.#begin.overtime === undefined) return false;
+  /** Whether the test gave up on the lock before this waiter, kept out since `from`, got it. */
+  gaveUpOn(waiter: string, from: Nanos): boolean {
     const gaveUpAt = this.#gaveUpAt.find((at) => at > from);
     const grantedAt = this.#grantedAt.get(processOf(waiter)) ?? [];
-    return gaveUpAt === undefined || grantedAt.some((at) => at > from && at <= gaveUpAt);
+    return gaveUpAt !== undefined && !grantedAt.some((at) => at > from && at <= gaveUpAt);
+  }
+
+  /**
+   * Whether this waiter may have been merely slow. That is never so in a run without overtime, whose
+   * deadlines are final.
+   */
+  mayBeSlow(waiter: string, from: Nanos): boolean {
+    return this.#begin.overtime !== undefined && !this.gaveUpOn(waiter, from);
   }
 }

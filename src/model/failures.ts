@@ -602,6 +602,13 @@ export const BREACHES = {
     advice: 'Recover from the error, instead of sending the same request again.',
     endsLock: false,
   },
+  'liveness:unused-majority': {
+    duty: 'wake up',
+    title: 'It lets the grants of a majority expire while the other servers are silent',
+    advice:
+      'Give each request a timeout that is far below the lease, and check that your client applies it. Or enter as soon as a majority has granted the lock.',
+    endsLock: false,
+  },
   'liveness:hung-instance': {
     harm: { text: 'an instance stops working until it is restarted', risk: 'stall' },
     duty: 'wake up',

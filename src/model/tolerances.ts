@@ -15,6 +15,8 @@ import { type Millis, millisToNanos, type Nanos } from './time.ts';
  * late job of one period would count for the next.
  */
 export const TIMER_ERROR: Nanos = millisToNanos(20);
+/** A cron schedule counts in whole seconds, so it may begin with a tick that has just passed. */
+export const CRON_RESOLUTION: Nanos = millisToNanos(1_000);
 /** Two readings of a key's expiry agree to this much, since servers count by their wall clocks. */
 export const CLOCK_ERROR: Nanos = millisToNanos(50);
 /** The history records no shorter pause of a process. */

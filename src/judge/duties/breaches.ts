@@ -27,6 +27,7 @@ import { type Accusation, findingOf } from './proof.ts';
 import { keepThroughShutdown } from './shutdown.ts';
 import { stallsIn } from './stalls.ts';
 import { touchOnlyYourOwn } from './touch-own.ts';
+import { useMajority } from './unused-majority.ts';
 import { wakeUp } from './wake-up.ts';
 
 /**
@@ -49,7 +50,7 @@ const hasWrongClock = (
 type DutyResults = Iterable<Accusation | undefined>;
 
 /**
- * The six duties that need a record of the changes on the servers. Their breaches name the request
+ * The duties that need a record of the changes on the servers. Their breaches name the request
  * at fault.
  */
 const recordedDuties = (run: RunState): DutyResults[] => {
@@ -70,6 +71,7 @@ const recordedDuties = (run: RunState): DutyResults[] => {
     keepIt(run, losses.watched),
     connectionLeak ? [connectionLeak] : letGo(run, stalls),
     wakeUp(run, stalls),
+    useMajority(run),
   ];
 };
 

@@ -12,10 +12,7 @@ import type { RunPeriods } from '../../../history/run-periods.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { processOf } from '../../../model/life.ts';
 import { millisToNanos, type Nanos } from '../../../model/time.ts';
-import { BACKOFF } from '../../../model/tolerances.ts';
-
-/** A cron schedule counts in whole seconds, so it may begin with a tick that has just passed. */
-const CRON_RESOLUTION: Nanos = millisToNanos(1_000);
+import { BACKOFF, CRON_RESOLUTION } from '../../../model/tolerances.ts';
 
 /**
  * The jobs of one key up to the first time that the scheduler was idle with all its instances
