@@ -150,7 +150,10 @@
     }
   usage: "`createRedlock()`, `acquire()` and `release()`"
   rows:
-    - { on: independent }
+    - on: independent
+      examined:
+        "liveness:unused-majority":
+          { is: bug, section: redsync-and-redlock-universal-a-silent-minority-blocks-the-lock }
     - on: independent
       variant: using
       setting: "`using()`, and its signal"
@@ -184,7 +187,10 @@
     }
   usage: "`Lock()` and `Unlock()`"
   rows:
-    - { on: independent }
+    - on: independent
+      examined:
+        "liveness:unused-majority":
+          { is: bug, section: redsync-and-redlock-universal-a-silent-minority-blocks-the-lock }
     - {
         on: independent,
         variant: renewing,

@@ -230,7 +230,9 @@ export class Liveness implements Checker {
       ...standstills.slice(0, MOST_FINDINGS),
       this.#lostPermits.finding,
     ].filter((finding) => finding !== undefined);
-    const slowest = this.#slowRecovery.conclude(slow);
+    // Beside a stall that lasted, one that ended is not worth a word.
+    const hasFailed = findings.some(({ counts }) => counts);
+    const slowest = hasFailed ? undefined : this.#slowRecovery.conclude(slow);
     const standstillLengths = standstills
       .filter(({ counts }) => counts)
       .map(({ from, to }) => to - from);
