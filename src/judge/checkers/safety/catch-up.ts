@@ -7,12 +7,28 @@
  * still empty three ticks ago, and two instances begin with four jobs, one tick has run twice.
  */
 
+import { longestOf } from '../../../history/fault-spans.ts';
 import type { Hold } from '../../../history/holds.ts';
 import type { RunPeriods } from '../../../history/run-periods.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { processOf } from '../../../model/life.ts';
 import { millisToNanos, type Nanos } from '../../../model/time.ts';
 import { BACKOFF, CRON_RESOLUTION } from '../../../model/tolerances.ts';
+
+/** The jobs up to the first gap in which the scheduler was idle for long, after its start. */
+const jobsUntilIdle = (
+  holds: readonly Hold[],
+  readyAt: Nanos,
+  { period }: RunPeriods,
+  idleTimeIn: (from: Nanos, to: Nanos) => Nanos,
+): readonly Hold[] => {
+  const long = Math.min(millisToNanos(period.length) / 2, BACKOFF);
+  const end = holds.findIndex(
+    ({ enterAt }, index) =>
+      enterAt >= readyAt && idleTimeIn(holds[index - 1]?.enterAt ?? enterAt, enterAt) > long,
+  );
+  return end < 0 ? holds : holds.slice(0, end);
+};
 
 /**
  * The jobs of one key up to the first time that the scheduler was idle with all its instances
@@ -21,15 +37,12 @@ import { BACKOFF, CRON_RESOLUTION } from '../../../model/tolerances.ts';
 export const openingJobsOf = (
   holds: readonly Hold[],
   { readyAt }: RunState,
-  { period }: RunPeriods,
-): readonly Hold[] => {
-  const idleTime = Math.min(millisToNanos(period.length) / 2, BACKOFF);
-  const end = holds.findIndex(
-    ({ enterAt }, index) =>
-      enterAt >= readyAt && enterAt - (holds[index - 1]?.enterAt ?? enterAt) > idleTime,
-  );
-  return end < 0 ? holds : holds.slice(0, end);
-};
+  periods: RunPeriods,
+): readonly Hold[] => jobsUntilIdle(holds, readyAt, periods, (from, to) => to - from);
+
+/** The latest period in which these jobs can have started, if each has a period of its own. */
+const firstNeededPeriod = (jobs: readonly Hold[], periods: RunPeriods): number =>
+  Math.min(...jobs.map(({ enterAt }, index) => periods.numberAt(enterAt) - index));
 
 /**
  * The first period whose tick can have been due: no schedule existed while the servers were empty.
@@ -58,11 +71,7 @@ export const firstCaughtUpPeriod = (
   periods: RunPeriods,
 ): number => {
   // If the timer fires late in a period, the next regular job shares the period of the backlog.
-  const needed = Math.min(
-    ...[...openingJobs, ...laterJobs.slice(0, 1)].map(
-      ({ enterAt }, index) => periods.numberAt(enterAt) - index,
-    ),
-  );
+  const needed = firstNeededPeriod([...openingJobs, ...laterJobs.slice(0, 1)], periods);
   // A backlog ends. Jobs that follow each other closely throughout a run are something else.
   const hasEnded =
     (readyAt > 0 && laterJobs.length > 0) || openingJobs.every(({ enterAt }) => enterAt < readyAt);
@@ -73,4 +82,33 @@ export const firstCaughtUpPeriod = (
   if (hasEnded && (isOneInstance || emptyAt === undefined)) return needed;
   if (emptyAt === undefined) return Number.POSITIVE_INFINITY;
   return Math.max(needed, firstDuePeriod(emptyAt, laterJobs, periods));
+};
+
+/**
+ * The earliest period that the jobs may make up for, if a fault came before the scheduler was ever
+ * idle. The jobs that follow the fault closely may then be the rest of a backlog. A fault may also
+ * cause a repeat, so only ticks that can have been due are counted. Infinite if there is no such
+ * fault.
+ */
+export const firstPeriodOfInterruptedBacklog = (
+  holds: readonly Hold[],
+  run: RunState,
+  periods: RunPeriods,
+): number => {
+  const { emptyAt, readyAt, faults } = run;
+  const jobs = jobsUntilIdle(
+    holds,
+    readyAt,
+    periods,
+    (from, to) => to - from - longestOf(faults.all, from, to),
+  );
+  if (emptyAt === undefined || jobs.length === openingJobsOf(holds, run, periods).length) {
+    return Number.POSITIVE_INFINITY;
+  }
+  // If the faults never left the scheduler idle, its last job is the likeliest to be a regular one.
+  const laterJobs = holds.slice(Math.min(jobs.length, holds.length - 1));
+  return Math.max(
+    firstNeededPeriod(holds.slice(0, jobs.length + 1), periods),
+    firstDuePeriod(emptyAt, laterJobs, periods),
+  );
 };

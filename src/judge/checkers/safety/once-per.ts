@@ -24,7 +24,7 @@ import { BUSY_DELAY, ROUND_TRIP, SHORTEST_GAP } from '../../../model/tolerances.
 import type { Finding } from '../../../model/verdict.ts';
 import type { Checker, Handlers } from '../checker.ts';
 import { faultsHoldingUp } from '../hold-ups.ts';
-import { firstCaughtUpPeriod, openingJobsOf } from './catch-up.ts';
+import { firstCaughtUpPeriod, firstPeriodOfInterruptedBacklog, openingJobsOf } from './catch-up.ts';
 
 const FINDINGS_KEPT = 100;
 
@@ -312,7 +312,10 @@ export class OncePer implements Checker {
     const firstPeriods = new Map(
       [...grouped(this.#holds, ({ key }) => key)].map(([key, holds]) => [
         key,
-        this.#firstPeriodOf(holds),
+        Math.min(
+          this.#firstPeriodOf(holds),
+          firstPeriodOfInterruptedBacklog(holds, this.#run, this.#periods),
+        ),
       ]),
     );
     const jobs = this.#holds.map((hold) => this.#jobOf(hold, firstPeriods.get(hold.key) ?? 0));
