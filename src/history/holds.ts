@@ -7,11 +7,12 @@
  * process that competes for the lock. A self-driven program takes its locks by itself and reports
  * only `enter` and `exit`, so its holds have no grants.
  *
- * An `enter` opens a hold. It is closed in one of four ways:
+ * An `enter` opens a hold. It is closed in one of five ways:
  * - `#exit`: its contender writes `exit`. This is the only regular end.
  * - `#death`: the test records the death of its contender.
  * - `#closeAfterMissingLine`: a line of its contender is missing, which may have been the `exit`.
  * - `#closeSuperseded`: its contender enters the same key again, so the `exit` is missing.
+ * - `#abandonAll`: the roll call begins its experiment, and the judge reads no further.
  */
 
 import { blockersOf, type Claim, type Contract, hasOneHolder, MUTEX } from '../model/contract.ts';
@@ -276,6 +277,8 @@ export class Holds {
         // A pause of the program itself does not delay its contender, which talks to the servers.
         if (!event.program) this.#gap(state, event);
         return undefined;
+      case 'roll-call':
+        return event.step === 'experiment' ? this.#abandonAll({ at: event.at, line }) : undefined;
       case 'change':
         this.#keys.get(event.key)?.owners.changed(event);
         return undefined;
@@ -568,6 +571,22 @@ export class Holds {
     const keyState = this.#key(hold.key);
     // Search from the end: holds without an `exit` pile up at the beginning.
     keyState.open.splice(keyState.open.lastIndexOf(hold), 1);
+  }
+
+  /**
+   * Ends the holds of self-driven programs as the end of a run does: at an unknown time. Such a
+   * hold may last for the whole run, as the term of a leader does.
+   */
+  #abandonAll(where: Moment): HoldChange {
+    const closed: Hold[] = [];
+    for (const state of this.#selfDriven ? this.#contenders.values() : []) {
+      for (const hold of state.holds.values()) {
+        hold.abandoned = 'left';
+        this.#close(state, hold, 'exit', where);
+        closed.push(hold);
+      }
+    }
+    return { closed };
   }
 
   /**

@@ -117,9 +117,11 @@ export const applicationStage = ({
           clock.now(),
         );
       }
-      const settle = (): Promise<void> => {
+      const settle = async (): Promise<void> => {
         if (watch.run.begin.jobs) showProgress('waiting for unfinished jobs');
-        return settleWork({ history: { watch, clock, writer }, contenders, isTrial, signal });
+        await settleWork({ history: { watch, clock, writer }, contenders, isTrial, signal });
+        // The roll call may kill a leader next, which would leave its term without any proof.
+        witness.confirmLeaders();
       };
       // The steps aim at whichever key the next holder has, so none is named.
       return {

@@ -45,6 +45,8 @@ export interface ServiceWitness extends Disposable {
   readonly holds: ServiceHolds;
   /** Brings the history up to date. */
   look(): void;
+  /** Records that the leaders who log nothing during their terms are still leading. */
+  confirmLeaders(): void;
   /**
    * Marks the hold as the one under test. If it is a call to the work address, that is not answered
    * until `finish`.
@@ -113,11 +115,21 @@ export const openWitness = async ({
     // Node.js runs timers before it reads sockets, so a caller's hang-up may still be unread here.
     if (seesEveryEnd) setImmediate(() => isOpen && holds.confirmOverlaps(lookedAt));
   };
+  const confirmLeaders = (): void => {
+    look();
+    if (!hasSilentLeader) return;
+    // The leader has not logged an end. A line is read at most `RECORDING_LAG` late, so the leader
+    // was still inside that long ago.
+    for (const hold of holds.all) {
+      holds.confirm(hold, Math.max(hold.since, clock.now() - RECORDING_LAG));
+    }
+  };
   const needsPolling = !workWitness || logWitness !== undefined;
   const timer = needsPolling ? every(POLL_INTERVAL, look) : undefined;
   return {
     holds,
     look,
+    confirmLeaders,
     keep({ writer, key }) {
       history.workLog.note({ who: writer, key }, 'kept', clock.now());
       const hold = holds.named(writer);
@@ -132,14 +144,7 @@ export const openWitness = async ({
     isUnannounced: (copy) => logWitness?.isUnannounced(copy) ?? false,
     [Symbol.dispose]() {
       if (!isOpen) return;
-      look();
-      // The leader has not logged an end. A line is read at most `RECORDING_LAG` late, so the
-      // leader was still inside that long ago.
-      if (hasSilentLeader) {
-        for (const hold of holds.all) {
-          holds.confirm(hold, Math.max(hold.since, clock.now() - RECORDING_LAG));
-        }
-      }
+      confirmLeaders();
       isOpen = false;
       timer?.[Symbol.dispose]();
       stopListening();
