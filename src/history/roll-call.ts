@@ -13,7 +13,7 @@ import { patienceOf } from '../model/application.ts';
 import type { Begin, EventOf, HistoryEvent } from '../model/event.ts';
 import { processOf } from '../model/life.ts';
 import { type Millis, nanosToMillis } from '../model/time.ts';
-import { BUSY_DELAY } from '../model/tolerances.ts';
+import { BACKOFF, BUSY_DELAY } from '../model/tolerances.ts';
 import { isGrant } from './is-grant.ts';
 import type { LockModel } from './lock-model.ts';
 import type { RunPeriods } from './run-periods.ts';
@@ -62,9 +62,11 @@ export class RollCallRecord {
   readonly work: SeenWork[] = [];
   /** The requests since the experiment began. The rest of the run's state ends before them. */
   readonly traffic = new Traffic();
-  readonly #begin: Pick<Begin, 'work'>;
+  readonly #begin: Pick<Begin, 'work' | 'application'>;
+  /** By instance: how many pieces of work its present process did before the experiment. */
+  readonly #workCounts = new Map<string, number>();
 
-  constructor(begin: Pick<Begin, 'work'>) {
+  constructor(begin: Pick<Begin, 'work' | 'application'>) {
     this.#begin = begin;
   }
 
@@ -78,8 +80,20 @@ export class RollCallRecord {
     return this.steps.find(({ step }) => step === name);
   }
 
+  /**
+   * Whether this work of a fresh instance shows that the idle one of that name had work to do. It
+   * must go on for a while. An application may also give itself some jobs at each start, and the
+   * idle instance may simply have finished those. So the fresh one must do more than it ever did.
+   */
+  outworks(instance: string, work: readonly Moment[]): boolean {
+    const ownJobs = this.#begin.application ? (this.#workCounts.get(instance) ?? 0) : 0;
+    // One more job may have been left over by the kill.
+    return work.length > ownJobs + 1 && (work.at(-1)?.at ?? 0) - (work[0]?.at ?? 0) >= BACKOFF;
+  }
+
   /** Must be called with every event of the history. */
   see(event: HistoryEvent, line: number): void {
+    if (!this.isExperimenting) this.#count(event);
     if (event.type === 'roll-call') {
       this.steps.push({ ...event, line });
       if (event.step === 'begin') for (const name of event.instances) this.idle.add(name);
@@ -87,6 +101,13 @@ export class RollCallRecord {
       this.#follow(event, line);
       if (this.isExperimenting) this.traffic.see(event, line);
     }
+  }
+
+  #count(event: HistoryEvent): void {
+    if (event.type === 'death') this.#workCounts.delete(event.contender);
+    if (!isGrant(event, this.#begin)) return;
+    const instance = processOf(event.writer);
+    this.#workCounts.set(instance, (this.#workCounts.get(instance) ?? 0) + 1);
   }
 
   #follow(event: HistoryEvent, line: number): void {

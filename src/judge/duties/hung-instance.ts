@@ -5,7 +5,7 @@
  *
  * - It neither worked nor exited, although it was alone twice.
  * - A fresh instance worked between those two times, so there was work to do.
- * - A fresh instance of its own name then kept working.
+ * - A fresh instance of its own name then kept working, and did more than the survivor ever had.
  * - That one took over in less time than the survivor had at first. So no lock of a killed instance
  *   can have kept the survivor out.
  */
@@ -19,9 +19,10 @@ import {
 import type { RunState } from '../../history/run-state.ts';
 import type { ProofLine } from '../../model/duty.ts';
 import { list, plural, span } from '../../model/phrases.ts';
-import { BACKOFF } from '../../model/tolerances.ts';
 import type { CheckResult } from '../../model/verdict.ts';
 import { type Accusation, enterLine, exchangeLine, faultLine } from './proof.ts';
+
+const FAULTS_SHOWN = 3;
 
 const testLine = ({ at, line }: RollCallStep, text: string): ProofLine => ({
   at,
@@ -51,18 +52,18 @@ export const hungInstance = (run: RunState): Accusation | undefined => {
   const firstChance = aloneBefore(other);
   const secondChance = aloneBefore(successor);
   const [otherWork] = workOf(other);
-  const [first, ...later] = workOf(successor);
+  const [first] = workOf(successor);
   if (!firstChance || !secondChance || !otherWork || !first) return undefined;
-  const keepsWorking = showsOnlyElections(run) || later.some(({ at }) => at - first.at >= BACKOFF);
+  const keepsWorking = showsOnlyElections(run) || record.outworks(instance, workOf(successor));
   const hadTimeEnough = other.at - firstChance.at > first.at - secondChance.at;
   if (!record.killedIdle.has(instance) || !keepsWorking || !hadTimeEnough) return undefined;
 
   const lastHold = run.turns.held.findLast(({ process }) => process === instance);
-  // The first fault that can have reached the instance since it last began to work.
-  const [fault] = run.faults.disturbing(instance, 'servers', lastHold?.from);
+  // Any fault that can have reached the instance since it last began to work may be the cause.
+  const faults = run.faults.disturbing(instance, 'servers', lastHold?.from).slice(0, FAULTS_SHOWN);
   const requests = record.traffic.sentBy(instance, firstChance.at, other.at);
   const sent = requests.length > 0 ? plural(requests.length, 'request') : 'no request';
-  const since = fault ? ` after "${fault.words}"` : '';
+  const since = faults.length > 0 ? ` after ${list(faults.map(({ words }) => `"${words}"`))}` : '';
   return {
     name: 'liveness:hung-instance',
     contenders: [instance],
@@ -73,14 +74,14 @@ export const hungInstance = (run: RunState): Accusation | undefined => {
         ...line,
         outcome: 'for the last time',
       })),
-      ...(fault ? [faultLine(fault)] : []),
+      ...faults.map((fault) => faultLine(fault)),
       testLine(firstChance, `has killed the other instances, and ${instance} stays idle`),
       ...requests.slice(-1).map((last) => exchangeLine(last, `the last of ${sent} in that time`)),
       freshWorkLine(otherWork),
       testLine(successor, `restarts ${instance}`),
       freshWorkLine(first),
     ],
-    // The proof has its fault already. Later ones met an instance that was idle by then.
+    // The proof has its faults already. Later ones met an instance that was idle by then.
     faultsSince: Number.POSITIVE_INFINITY,
   };
 };

@@ -37,7 +37,7 @@ describe('figures', () => {
       '   c1 waited   p50 5 ms, p95 90 ms, p99 1.6 s, max 1.6 s',
       '   c2 waited   p50 5 ms, p95 90 ms, p99 1.6 s, max 1.6 s',
       '   granted     24.2 % of attempts; after the first, 2.1 a second; at most 2.7 s without a grant',
-      '   next grant  105 ms after cut was healed, never after kill was healed',
+      '   next grant  105 ms after cut was healed, none seen after kill was healed',
     ]);
   });
 

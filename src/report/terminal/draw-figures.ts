@@ -30,7 +30,7 @@ export const drawFigures = (checks: readonly CheckResult[], style: Style): strin
   const hidden = waited.length - CONTENDERS_SHOWN;
   const healed = Object.entries(healings).map(
     ([step, { firstGrantAfterHealingMillis: took }]) =>
-      `${took == null ? 'never' : time(took)} after ${step} was healed`,
+      `${took == null ? 'none seen' : time(took)} after ${step} was healed`,
   );
   const rows = [
     ...waited

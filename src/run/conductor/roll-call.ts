@@ -10,13 +10,19 @@
  * 2. If it stays idle for long, a fresh instance is started, does one piece of work, and is killed.
  *    This shows that there is work. It also restores what instances set up at their start, such as
  *    a schedule that a server has lost. The survivor then gets a second chance.
- * 3. If it is still idle, it is replaced by a fresh instance of the same name. That one must keep
- *    working, since a few jobs that each instance submits at its start would prove nothing.
+ * 3. If it is still idle, it is replaced by a fresh instance of the same name. That one must do
+ *    more work than the survivor ever did, since jobs that each instance submits at its start would
+ *    prove nothing.
  *
  * This file only makes things happen. judge/duties/hung-instance.ts decides what they prove.
  */
 
-import { periodLengthOf, showsOnlyElections, takeoverTimeOf } from '../../history/roll-call.ts';
+import {
+  periodLengthOf,
+  type SeenWork,
+  showsOnlyElections,
+  takeoverTimeOf,
+} from '../../history/roll-call.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { RARE_WORK, USUAL_WORK } from '../../model/application.ts';
 import { pause } from '../../model/deadline.ts';
@@ -194,19 +200,21 @@ export class RollCall {
     const hasWorked = (): boolean => successorWorks().length > 0;
     if (!(await this.#until(hasWorked, takeoverTime + START_LIMIT))) return;
     if (showsOnlyElections(this.#run)) return;
-    const keepsWorking = (): boolean =>
-      (successorWorks().at(-1) ?? 0) - (successorWorks()[0] ?? 0) >= BACKOFF;
-    await this.#until(keepsWorking, nanosToMillis(BACKOFF) + takeoverTime);
+    // Wait for as long as its work goes on.
+    while (!this.#run.rollCall.outworks(survivor, successorWorks())) {
+      const count = successorWorks().length;
+      if (!(await this.#until(() => successorWorks().length > count, takeoverTime))) return;
+    }
   }
 
-  /** @returns a function that gives the times at which the new instance has worked so far */
-  async #startFresh(name: string): Promise<() => Nanos[]> {
+  /** @returns a function that gives the work that the new instance has done so far */
+  async #startFresh(name: string): Promise<() => SeenWork[]> {
     const { work } = this.#run.rollCall;
     this.#record({ step: 'fresh', instances: [name] });
     const earlier = work.length;
     await this.#setGates(name, 'open');
     await this.#options.contenders.restart(name);
-    return () => work.slice(earlier).flatMap(({ instance, at }) => (instance === name ? at : []));
+    return () => work.slice(earlier).filter(({ instance }) => instance === name);
   }
 
   /**

@@ -13,8 +13,10 @@ import { type Finding, SLOW } from '../../../model/verdict.ts';
 import type { Handlers } from '../checker.ts';
 import type { BlockingKeys } from './blocking-keys.ts';
 
+const RECOVERS = 'it is slow, but it recovers';
+
 /** A wait that was too long, and has ended by itself. Its `text` continues a sentence. */
-export interface SlowWait extends Pick<Finding, 'text' | 'contenders' | 'lines'> {
+export interface SlowWait extends Pick<Finding, 'text' | 'why' | 'contenders' | 'lines'> {
   readonly from: Nanos;
   readonly to: Nanos;
 }
@@ -28,8 +30,10 @@ const slowInstances = (run: RunState): SlowWait[] => {
     if (answer.at - from <= millisToNanos(takeoverTimeOf(run))) return [];
     const neededHelp = steps.some((other) => other.step === 'fresh' && other.line < answer.line);
     const help = neededHelp ? ', when a fresh instance had been started' : '';
+    const why = neededHelp ? 'it may have needed what that instance set up at its start' : RECOVERS;
     const text = `${answer.instance} worked again only ${span(from, answer.at)} after the other instances were killed${help}.`;
-    return { text, contenders: [answer.instance], from, to: answer.at, lines: [line, answer.line] };
+    const lines = [line, answer.line];
+    return { text, why, contenders: [answer.instance], from, to: answer.at, lines };
   });
 };
 
@@ -85,7 +89,7 @@ export class SlowRecovery {
         ? `After the fault "${fault.words}", ${slowest.text}`
         : `Without any fault, ${slowest.text}`,
       counts: false,
-      why: 'it is slow, but it recovers',
+      why: slowest.why ?? RECOVERS,
       caveat: SLOW,
     };
   }

@@ -15,14 +15,18 @@ import { processOf } from '../../../model/life.ts';
 import { millisToNanos, type Nanos } from '../../../model/time.ts';
 import { BACKOFF, CRON_RESOLUTION } from '../../../model/tolerances.ts';
 
+/** A scheduler that leaves this much time between two jobs has no backlog. */
+const longIdleTime = ({ period }: RunPeriods): Nanos =>
+  Math.min(millisToNanos(period.length) / 2, BACKOFF);
+
 /** The jobs up to the first gap in which the scheduler was idle for long, after its start. */
 const jobsUntilIdle = (
   holds: readonly Hold[],
   readyAt: Nanos,
-  { period }: RunPeriods,
+  periods: RunPeriods,
   idleTimeIn: (from: Nanos, to: Nanos) => Nanos,
 ): readonly Hold[] => {
-  const long = Math.min(millisToNanos(period.length) / 2, BACKOFF);
+  const long = longIdleTime(periods);
   const end = holds.findIndex(
     ({ enterAt }, index) =>
       enterAt >= readyAt && idleTimeIn(holds[index - 1]?.enterAt ?? enterAt, enterAt) > long,
@@ -39,6 +43,9 @@ export const openingJobsOf = (
   { readyAt }: RunState,
   periods: RunPeriods,
 ): readonly Hold[] => jobsUntilIdle(holds, readyAt, periods, (from, to) => to - from);
+
+const isOfOneInstance = (jobs: readonly Hold[]): boolean =>
+  new Set(jobs.map(({ contender }) => processOf(contender))).size === 1;
 
 /** The latest period in which these jobs can have started, if each has a period of its own. */
 const firstNeededPeriod = (jobs: readonly Hold[], periods: RunPeriods): number =>
@@ -75,11 +82,9 @@ export const firstCaughtUpPeriod = (
   // A backlog ends. Jobs that follow each other closely throughout a run are something else.
   const hasEnded =
     (readyAt > 0 && laterJobs.length > 0) || openingJobs.every(({ enterAt }) => enterAt < readyAt);
-  const isOneInstance =
-    new Set(openingJobs.map(({ contender }) => processOf(contender))).size === 1;
   // One instance may also run a job when it starts. And nothing can be counted on servers that may
   // have brought an older schedule with them.
-  if (hasEnded && (isOneInstance || emptyAt === undefined)) return needed;
+  if (hasEnded && (isOfOneInstance(openingJobs) || emptyAt === undefined)) return needed;
   if (emptyAt === undefined) return Number.POSITIVE_INFINITY;
   return Math.max(needed, firstDuePeriod(emptyAt, laterJobs, periods));
 };
@@ -111,4 +116,28 @@ export const firstPeriodOfInterruptedBacklog = (
     firstNeededPeriod(holds.slice(0, jobs.length + 1), periods),
     firstDuePeriod(emptyAt, laterJobs, periods),
   );
+};
+
+/**
+ * For a program whose jobs otherwise belong to the period in which they begin: the earlier periods
+ * that the jobs of one key may make up for. One instance that does three jobs right after each other
+ * may be catching up on the two periods before.
+ */
+export const caughtUpPeriodsOf = (
+  holds: readonly Hold[],
+  periods: RunPeriods,
+): [Hold, number][] => {
+  const bursts: Hold[][] = [];
+  for (const hold of holds) {
+    const burst = bursts.at(-1) ?? [];
+    const previousAt = burst.at(-1)?.enterAt ?? Number.NEGATIVE_INFINITY;
+    if (hold.enterAt - previousAt > longIdleTime(periods)) bursts.push([hold]);
+    else burst.push(hold);
+  }
+  // A backlog ends. Jobs that follow each other closely throughout a run are something else.
+  if (bursts.length < 2) return [];
+  return bursts.filter(isOfOneInstance).flatMap((burst) => {
+    const first = firstNeededPeriod(burst, periods);
+    return burst.map((hold, index): [Hold, number] => [hold, first + index]);
+  });
 };

@@ -24,7 +24,12 @@ import { BUSY_DELAY, ROUND_TRIP, SHORTEST_GAP } from '../../../model/tolerances.
 import type { Finding } from '../../../model/verdict.ts';
 import type { Checker, Handlers } from '../checker.ts';
 import { faultsHoldingUp } from '../hold-ups.ts';
-import { firstCaughtUpPeriod, firstPeriodOfInterruptedBacklog, openingJobsOf } from './catch-up.ts';
+import {
+  caughtUpPeriodsOf,
+  firstCaughtUpPeriod,
+  firstPeriodOfInterruptedBacklog,
+  openingJobsOf,
+} from './catch-up.ts';
 
 const FINDINGS_KEPT = 100;
 
@@ -179,7 +184,7 @@ export class OncePer implements Checker {
     const to = last?.enterAt ?? from;
     return {
       check: this.name,
-      text: `${key} was done ${jobs.length} times within ${span(from, to)} as ${list(contenders)} started, although it had been due at most ${plural(due, 'time')} since the servers were empty. So one tick was fired twice.`,
+      text: `${key} was done ${jobs.length} times within ${span(from, to)} as ${list(contenders)} started, although it had been due at most ${plural(due, 'time')} since the servers were empty. So one tick was fired twice, unless the schedule begins in the past.`,
       key,
       contenders,
       from,
@@ -309,8 +314,9 @@ export class OncePer implements Checker {
   }
 
   conclude() {
+    const byKey = grouped(this.#holds, ({ key }) => key);
     const firstPeriods = new Map(
-      [...grouped(this.#holds, ({ key }) => key)].map(([key, holds]) => [
+      [...byKey].map(([key, holds]) => [
         key,
         Math.min(
           this.#firstPeriodOf(holds),
@@ -318,7 +324,17 @@ export class OncePer implements Checker {
         ),
       ]),
     );
-    const jobs = this.#holds.map((hold) => this.#jobOf(hold, firstPeriods.get(hold.key) ?? 0));
+    // Only a program with a timer of its own can catch up. Otherwise the test makes the attempts.
+    const { work, application } = this.#run.begin;
+    const caughtUp = new Map(
+      work && !application
+        ? [...byKey.values()].flatMap((holds) => caughtUpPeriodsOf(holds, this.#periods))
+        : [],
+    );
+    const jobs = this.#holds.map((hold) => {
+      const job = this.#jobOf(hold, firstPeriods.get(hold.key) ?? 0);
+      return { ...job, earliest: Math.min(job.earliest, caughtUp.get(hold) ?? job.earliest) };
+    });
     const finishedJobs = this.#finished(jobs);
     const lost = this.#lostJobFindings(jobs, finishedJobs);
     const repeats = this.#repeatFindings(finishedJobs);

@@ -97,8 +97,11 @@ export const referenceOf = (
   const losesLock =
     lock.customLock?.traits.endsWithConnection &&
     faultsOf(story).some(({ kind }) => effectsOf(kind).closesConnections);
+  // Such a holder cannot leave in time, as the holder of a lease could.
+  const isAvoidable = expectation.kind === 'violations' && expectation.avoidable;
+  const isKnownLimit = allowsViolation(expectation) && !isAvoidable;
   return {
     lock: name,
-    expectation: losesLock && !allowsViolation(expectation) ? ENDS_WITH_CONNECTION : expectation,
+    expectation: losesLock && !isKnownLimit ? ENDS_WITH_CONNECTION : expectation,
   };
 };
