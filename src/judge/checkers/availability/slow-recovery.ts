@@ -9,6 +9,7 @@ import type { RunState } from '../../../history/run-state.ts';
 import type { Moment } from '../../../history/time-span.ts';
 import { span } from '../../../model/phrases.ts';
 import { millisToNanos, type Nanos } from '../../../model/time.ts';
+import { BACKOFF } from '../../../model/tolerances.ts';
 import { type Finding, SLOW } from '../../../model/verdict.ts';
 import type { Handlers } from '../checker.ts';
 import type { BlockingKeys } from './blocking-keys.ts';
@@ -68,7 +69,10 @@ export class SlowRecovery {
       if (!this.#overdue) return;
       const { at: from, line: firstLine } = this.#overdue;
       const text = `nobody worked for ${span(from, to)}, until ${writer} took the lock.`;
-      this.#lateGrants.push({ text, contenders: [writer], from, to, lines: [firstLine, line] });
+      // A step also misses its deadline if the lock is in use, and just never goes to the right one.
+      if (to - from > BACKOFF) {
+        this.#lateGrants.push({ text, contenders: [writer], from, to, lines: [firstLine, line] });
+      }
       this.#overdue = undefined;
     },
   };

@@ -40,6 +40,7 @@ it.each([
   ['two instances share the backlog', 'empty@7 c1@21 ready@21.1 c2@21.3 c1@21.6 c2@25.1 c1@30.1'],
   ['the age of the schedule is unknown', 'c1@21 ready@21.1 c2@21.3 c1@21.6 c2@21.9 c1@25.1'],
   ['one instance also works at its start', 'empty@17 c1@21 ready@21.1 c1@21.3 c1@25.1'],
+  ['a busy machine slows the backlog', 'empty@7 c1@21 ready@21.1 c1@21.3 c1@24.3 c1@25.1 c1@30.1'],
   ['the timer fires late in a period', 'empty@12 c1@21 ready@21.1 c2@21.3 c1@24 c1@29'],
 ])('finds no repeat if %s', async (_, script) => {
   expect(await repeatsIn(script)).toEqual([]);
@@ -56,8 +57,12 @@ it('finds a backlog with more jobs than ticks, and does not blame the later faul
 });
 
 it('lets no tick that was missed at the start excuse a later repeat', async () => {
-  const script = 'empty@2 c1@21 c1@21.3 ready@22 c1@25.1 fault@26 c1@30.1 c2@30.2';
+  const script = 'empty@2 c1@21 c1@21.3 ready@22 c1@25.1 c1@30.1 fault@31 c1@35.1 c2@35.2';
   const findings = await repeatsIn(script);
   expect(findings).toMatchObject([{ text: expect.stringContaining('twice in one 5-second') }]);
   expect(findings?.[0]?.timing).toBeUndefined();
+});
+
+it('finds the repeat of a scheduler that does not catch up, if a fault meets its first job', async () => {
+  expect(await repeatsIn('empty@2 ready@19 c1@20.1 fault@20.2 c1@25.1 c2@25.2')).toHaveLength(1);
 });

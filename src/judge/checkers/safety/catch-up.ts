@@ -15,21 +15,34 @@ import { processOf } from '../../../model/life.ts';
 import { millisToNanos, type Nanos } from '../../../model/time.ts';
 import { BACKOFF, CRON_RESOLUTION } from '../../../model/tolerances.ts';
 
-/** A scheduler that leaves this much time between two jobs has no backlog. */
+/** Two regular jobs are at least this part of a period apart. */
+const REGULAR_REST = 0.8;
+
+/** A scheduler that leaves this much time between two jobs has most likely no backlog. */
 const longIdleTime = ({ period }: RunPeriods): Nanos =>
   Math.min(millisToNanos(period.length) / 2, BACKOFF);
 
-/** The jobs up to the first gap in which the scheduler was idle for long, after its start. */
+/** Splits the jobs into groups that follow each other closely. */
+const burstsOf = (holds: readonly Hold[], periods: RunPeriods): Hold[][] => {
+  const bursts: Hold[][] = [];
+  for (const hold of holds) {
+    const burst = bursts.at(-1) ?? [];
+    const previousAt = burst.at(-1)?.enterAt ?? Number.NEGATIVE_INFINITY;
+    if (hold.enterAt - previousAt > longIdleTime(periods)) bursts.push([hold]);
+    else burst.push(hold);
+  }
+  return bursts;
+};
+
+/** The jobs up to the first gap after the start in which the scheduler was idle. */
 const jobsUntilIdle = (
   holds: readonly Hold[],
   readyAt: Nanos,
-  periods: RunPeriods,
-  idleTimeIn: (from: Nanos, to: Nanos) => Nanos,
+  wasIdle: (from: Nanos, to: Nanos) => boolean,
 ): readonly Hold[] => {
-  const long = longIdleTime(periods);
   const end = holds.findIndex(
     ({ enterAt }, index) =>
-      enterAt >= readyAt && idleTimeIn(holds[index - 1]?.enterAt ?? enterAt, enterAt) > long,
+      enterAt >= readyAt && wasIdle(holds[index - 1]?.enterAt ?? enterAt, enterAt),
   );
   return end < 0 ? holds : holds.slice(0, end);
 };
@@ -42,7 +55,8 @@ export const openingJobsOf = (
   holds: readonly Hold[],
   { readyAt }: RunState,
   periods: RunPeriods,
-): readonly Hold[] => jobsUntilIdle(holds, readyAt, periods, (from, to) => to - from);
+): readonly Hold[] =>
+  jobsUntilIdle(holds, readyAt, (from, to) => to - from > longIdleTime(periods));
 
 const isOfOneInstance = (jobs: readonly Hold[]): boolean =>
   new Set(jobs.map(({ contender }) => processOf(contender))).size === 1;
@@ -90,27 +104,30 @@ export const firstCaughtUpPeriod = (
 };
 
 /**
- * The earliest period that the jobs may make up for, if a fault came before the scheduler was ever
- * idle. The jobs that follow the fault closely may then be the rest of a backlog. A fault may also
- * cause a repeat, so only ticks that can have been due are counted. Infinite if there is no such
- * fault.
+ * The earliest period that the jobs may make up for, if a fault or a busy machine has slowed the
+ * backlog down. It has certainly ended only when the scheduler rests for almost a period. A later
+ * job may also be a repeat, so only ticks that can have been due are counted. Infinite if the
+ * opening jobs are all that the backlog can have had.
  */
-export const firstPeriodOfInterruptedBacklog = (
+export const firstPeriodOfSlowBacklog = (
   holds: readonly Hold[],
   run: RunState,
   periods: RunPeriods,
 ): number => {
   const { emptyAt, readyAt, faults } = run;
+  const regularRest = REGULAR_REST * millisToNanos(periods.period.length);
   const jobs = jobsUntilIdle(
     holds,
     readyAt,
-    periods,
-    (from, to) => to - from - longestOf(faults.all, from, to),
+    (from, to) => to - from - longestOf(faults.all, from, to) > regularRest,
   );
-  if (emptyAt === undefined || jobs.length === openingJobsOf(holds, run, periods).length) {
+  const opening = openingJobsOf(holds, run, periods);
+  // Many schedulers never catch up. A repeat of theirs must not count for a tick before their start.
+  const catchesUp = burstsOf(opening, periods).some((burst) => burst.length > 1);
+  if (emptyAt === undefined || !catchesUp || jobs.length <= opening.length) {
     return Number.POSITIVE_INFINITY;
   }
-  // If the faults never left the scheduler idle, its last job is the likeliest to be a regular one.
+  // If the scheduler never rested, its last job is the likeliest to be a regular one.
   const laterJobs = holds.slice(Math.min(jobs.length, holds.length - 1));
   return Math.max(
     firstNeededPeriod(holds.slice(0, jobs.length + 1), periods),
@@ -127,13 +144,7 @@ export const caughtUpPeriodsOf = (
   holds: readonly Hold[],
   periods: RunPeriods,
 ): [Hold, number][] => {
-  const bursts: Hold[][] = [];
-  for (const hold of holds) {
-    const burst = bursts.at(-1) ?? [];
-    const previousAt = burst.at(-1)?.enterAt ?? Number.NEGATIVE_INFINITY;
-    if (hold.enterAt - previousAt > longIdleTime(periods)) bursts.push([hold]);
-    else burst.push(hold);
-  }
+  const bursts = burstsOf(holds, periods);
   // A backlog ends. Jobs that follow each other closely throughout a run are something else.
   if (bursts.length < 2) return [];
   return bursts.filter(isOfOneInstance).flatMap((burst) => {

@@ -27,7 +27,7 @@ import { faultsHoldingUp } from '../hold-ups.ts';
 import {
   caughtUpPeriodsOf,
   firstCaughtUpPeriod,
-  firstPeriodOfInterruptedBacklog,
+  firstPeriodOfSlowBacklog,
   openingJobsOf,
 } from './catch-up.ts';
 
@@ -320,7 +320,7 @@ export class OncePer implements Checker {
         key,
         Math.min(
           this.#firstPeriodOf(holds),
-          firstPeriodOfInterruptedBacklog(holds, this.#run, this.#periods),
+          firstPeriodOfSlowBacklog(holds, this.#run, this.#periods),
         ),
       ]),
     );
