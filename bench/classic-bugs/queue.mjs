@@ -10,7 +10,7 @@ const FORMS = {
   'no-key': {},
   'key-per-try': { keyOf: () => randomUUID() },
   'one-key': { keyOf: () => 'invoice' },
-  'early-ack': { acksEarly: true },
+  'early-ack': { keyOf: (job) => job, acksEarly: true },
 };
 const { keyOf, acksEarly } = FORMS[process.argv[2]];
 
