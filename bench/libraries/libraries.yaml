@@ -152,7 +152,7 @@
   rows:
     - on: independent
       examined:
-        "liveness:unused-majority":
+        cause unknown:
           { is: bug, section: redsync-and-redlock-universal-a-silent-minority-blocks-the-lock }
     - on: independent
       variant: using
@@ -189,7 +189,7 @@
   rows:
     - on: independent
       examined:
-        "liveness:unused-majority":
+        cause unknown:
           { is: bug, section: redsync-and-redlock-universal-a-silent-minority-blocks-the-lock }
     - {
         on: independent,
