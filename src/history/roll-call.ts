@@ -37,7 +37,7 @@ export interface SeenWork extends Moment {
 
 /** The length of the period in which the work is due once. It is 0 for other work. */
 export const periodLengthOf = ({ holds: { periods } }: RollCallSubject): Millis =>
-  periods ? nanosToMillis(periods.startOf(1) - periods.startOf(0)) : 0;
+  periods?.period.length ?? 0;
 
 /** How soon a healthy instance gets to work after the others were killed. */
 export const takeoverTimeOf = (run: RollCallSubject): Millis => {

@@ -47,7 +47,7 @@ export interface RepeatedError {
   readonly count: number;
   /** Only some of these requests were recorded, so the error came more often than `count`. */
   readonly isSample?: true;
-  /** Those that got it. */
+  /** The instances that received this error. */
   readonly contenders: readonly string[];
   readonly from: Nanos;
   readonly to: Nanos;
@@ -101,8 +101,8 @@ export interface Finding {
    */
   readonly breach?: Breach;
   /**
-   * The requests with which instances claimed the job, and those that kept failing. A finding with a
-   * `breach` has them in its proof instead.
+   * The requests with which instances claimed the job, and the requests that a server kept answering
+   * with an error. A finding with a `breach` has both kinds in its proof instead.
    */
   readonly evidence?: Proof;
   /** The errors that a server kept returning during a stall, or while a job was stuck or repeated. */

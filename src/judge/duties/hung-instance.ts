@@ -52,9 +52,10 @@ export const hungInstance = (run: RunState): Accusation | undefined => {
   const firstChance = aloneBefore(other);
   const secondChance = aloneBefore(successor);
   const [otherWork] = workOf(other);
-  const [first] = workOf(successor);
+  const successorWork = workOf(successor);
+  const [first] = successorWork;
   if (!firstChance || !secondChance || !otherWork || !first) return undefined;
-  const keepsWorking = showsOnlyElections(run) || record.outworks(instance, workOf(successor));
+  const keepsWorking = showsOnlyElections(run) || record.outworks(instance, successorWork);
   const hadTimeEnough = other.at - firstChance.at > first.at - secondChance.at;
   if (!record.killedIdle.has(instance) || !keepsWorking || !hadTimeEnough) return undefined;
 
@@ -74,7 +75,7 @@ export const hungInstance = (run: RunState): Accusation | undefined => {
         ...line,
         outcome: 'for the last time',
       })),
-      ...faults.map((fault) => faultLine(fault)),
+      ...faults.map(faultLine),
       testLine(firstChance, `has killed the other instances, and ${instance} stays idle`),
       ...requests.slice(-1).map((last) => exchangeLine(last, `the last of ${sent} in that time`)),
       freshWorkLine(otherWork),

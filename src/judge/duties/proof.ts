@@ -47,16 +47,19 @@ export const exchangeLine = (
     reply && reply.at - (change?.at ?? at) > ROUND_TRIP
       ? `answered after ${span(at, reply.at)}`
       : undefined;
+  const result = replyInWords(reply);
+  const delay = arrival ?? delivery;
+  // "answered after 2 s" already says that the request was answered.
+  const isImpliedByDelay = result === 'answered' && delay?.startsWith(result);
   return {
     at,
     line,
     actor: by,
     node,
     text,
-    outcome: [replyInWords(reply), arrival ?? delivery, remark]
+    outcome: [isImpliedByDelay ? undefined : result, delay, remark]
       .filter((part) => part !== undefined)
-      .join(', ')
-      .replace('answered, answered after', 'answered after'),
+      .join(', '),
     ...(change && { arrivedAt: change.at }),
     ...(reply && { answeredAt: reply.at }),
   };

@@ -14,7 +14,7 @@ import { list, span } from '../../model/phrases.ts';
 import { REACTION_TIME } from '../../model/tolerances.ts';
 import { type Accusation, changeLine, faultLine } from './proof.ts';
 
-/** Whether the owner was told of this grant at once, and yet let it expire. */
+/** Whether the server answered the request for this key at once, and the key then expired. */
 const wasLeftToExpire = ({ created, ended }: Entry): boolean => {
   const { exchange } = created;
   const isPrompt = exchange?.reply !== undefined && exchange.reply.at - exchange.at < REACTION_TIME;

@@ -278,7 +278,10 @@ const changeThatFreed = (
   (lastBlocker ?? entries.ofKey(key, askedAt, from).findLast(({ owner }) => owner !== process))
     ?.ended;
 
-/** Whether the waiter has asked to be told of a release, and has stayed connected until `to`. */
+/**
+ * Whether the waiter has subscribed to the lock's release, as with SUBSCRIBE or a watch, and has
+ * stayed connected until `to`.
+ */
 const isListening = ({ process, from }: Turn, to: Nanos, { traffic }: RunState): boolean =>
   traffic.disconnectsOf(process, from, to - RECORDING_LAG).length === 0 &&
   traffic.sentBy(process, from, to).some(({ listens }) => listens);

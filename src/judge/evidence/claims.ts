@@ -35,7 +35,7 @@ const grantOf = ({ began }: JobAttempt, { begin, turns, entries }: RunState): Pr
   return request ? [exchangeLine(request, `and it has ${keyInWords(entry.created.key)}`)] : [];
 };
 
-/** Whether the request can have brought a job. */
+/** Whether the server may have handed out a job in its reply to this request. */
 const mayClaim = ({ topic, text, reply }: Exchange): boolean =>
   (topic === 'lock' || topic === 'other') && !FRAMING.test(text) && !reply?.error;
 

@@ -75,11 +75,10 @@ export class Evidence {
       : [];
     const claims = attempts.flatMap((attempt) => claimOf(attempt, run));
     const repeatedErrors = this.#errors.between(...this.#timeOf(finding, attempts));
-    const added = [...claims, ...repeatedErrors.map(errorLine)];
-    if (added.length === 0) return finding;
+    if (claims.length === 0 && repeatedErrors.length === 0) return finding;
     const { breach } = finding;
     // The line of a repeated error replaces a plain line about the same request.
-    const lines = [...added.slice(claims.length), ...(breach?.proof ?? []), ...claims];
+    const lines = [...repeatedErrors.map(errorLine), ...(breach?.proof ?? []), ...claims];
     const noun = run.begin.jobs ? 'job' : 'the work';
     return {
       ...finding,

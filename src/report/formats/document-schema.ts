@@ -222,7 +222,7 @@ const repeatedError = z.looseObject({
   isSample: z.exactOptional(
     z.literal(true).describe('only some of these requests were recorded, so count is too low'),
   ),
-  contenders: z.array(z.string()).describe('those that got it'),
+  contenders: z.array(z.string()).describe('the instances that received this error'),
   from: nanos,
   to: nanos,
   example: proofLine.describe('the first request of the kind that got it most often'),
@@ -273,7 +273,7 @@ const finding = z.looseObject({
     breach
       .pick({ proof: true, zero: true })
       .describe(
-        'without a breach: the requests with which instances claimed the job, and those that kept failing',
+        'without a breach: the requests with which instances claimed the job, and the requests that a server kept answering with an error',
       ),
   ),
   repeatedErrors: z.exactOptional(

@@ -120,8 +120,10 @@ const rowsByLock = ({ runs, skipped, failure, test }: Omit<Runs, 'version'>) => 
     }));
 };
 
-const questionsOf = (commandRuns: Omit<Runs, 'version'>): QuestionEntry[] =>
-  rowsByLock(commandRuns).flatMap(({ lock, answers }) =>
+type RowsByLock = ReturnType<typeof rowsByLock>;
+
+const questionsOf = (rows: RowsByLock): QuestionEntry[] =>
+  rows.flatMap(({ lock, answers }) =>
     answers.map((answer) => ({
       lock,
       id: answer.id,
@@ -137,8 +139,8 @@ const questionsOf = (commandRuns: Omit<Runs, 'version'>): QuestionEntry[] =>
     })),
   );
 
-const withoutFaultOf = (commandRuns: Runs): Pick<JsonDocument, 'withoutFault'> => {
-  const withoutFault = rowsByLock(commandRuns).flatMap(({ lock, withoutFault: row }) => {
+const withoutFaultOf = (rows: RowsByLock): Pick<JsonDocument, 'withoutFault'> => {
+  const withoutFault = rows.flatMap(({ lock, withoutFault: row }) => {
     if (!row) return [];
     const runs = row.runs.map(({ index }) => index);
     return { lock, outcome: row.outcome, text: wordsOf(row).text, runs };
@@ -194,6 +196,7 @@ const escapeUnits = (text: string): string =>
 export const renderJson = (commandRuns: Runs): string => {
   const { version, runs, skipped, failure, shard, test } = commandRuns;
   const card = scorecardOf(commandRuns);
+  const rows = rowsByLock(commandRuns);
   const document: JsonDocument = {
     schema: DOCUMENT_VERSION,
     version,
@@ -201,8 +204,8 @@ export const renderJson = (commandRuns: Runs): string => {
     runs,
     skipped,
     groups: groupsOf(card),
-    questions: questionsOf(commandRuns),
-    ...withoutFaultOf(commandRuns),
+    questions: questionsOf(rows),
+    ...withoutFaultOf(rows),
     trials: asTrials(runs),
     ...(failure !== undefined && { failure }),
     ...(shard && { shard }),

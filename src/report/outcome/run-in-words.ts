@@ -45,7 +45,7 @@ export const shortTitleOf = (
 const ONLY_KEY =
   'Only the key was judged, not the work: requests do not show what the service does without its lock. To judge the work, let it call $WORK_URL/KEY, or name its log messages with --enter and --exit.';
 const ONLY_BEHAVIOUR =
-  'Only the behaviour was judged, not the requests: nothing that the servers store showed the holder.';
+  'Only the behaviour was judged, not the requests: the test found no key on the servers that shows who holds the lock. It saw when each instance worked, but could not check releases and renewals.';
 const ONLY_BEHAVIOUR_ON_POSTGRESQL =
   'Only the behaviour was judged, not the statements: no advisory lock and no single row showed the holder. Outside a transaction, FOR UPDATE and pg_advisory_xact_lock hold nothing.';
 const ONLY_WORK =

@@ -26,7 +26,7 @@ const findingsBehind = ({ name }: Mistake, { checks }: RunResult): Finding[] => 
 const needsNoFault = (mistake: Mistake, result: RunResult): boolean => {
   if (isDataBug(mistake)) return false;
   // An application, whose run has a `witness`, works by itself all the time. So its holders can also
-  // overlap later in the run, for a reason that the judge has told from the fault.
+  // overlap after a fault has begun. The judge sets `withoutFault` if that fault was not the cause.
   const worksByItself = result.witness !== undefined && result.asked?.question !== 'long-work';
   const isUnprovokedOverlap = ({ check, withoutFault }: Finding): boolean =>
     worksByItself && mistake.kind === 'bug' && check === 'mutual-exclusion' && !!withoutFault;

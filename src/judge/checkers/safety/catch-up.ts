@@ -14,6 +14,7 @@ import type { RunState } from '../../../history/run-state.ts';
 import { processOf } from '../../../model/life.ts';
 import { millisToNanos, type Nanos } from '../../../model/time.ts';
 import { BACKOFF, CRON_RESOLUTION } from '../../../model/tolerances.ts';
+import { upperMedian } from '../../../model/upper-median.ts';
 
 /** Two regular jobs are at least this part of a period apart. */
 const REGULAR_REST = 0.8;
@@ -75,8 +76,8 @@ const firstDuePeriod = (
   periods: RunPeriods,
 ): number => {
   const offsetOf = (at: Nanos): Nanos => at - periods.startOf(periods.numberAt(at));
-  const offsets = laterJobs.map(({ enterAt }) => offsetOf(enterAt)).toSorted((a, b) => a - b);
-  const tickOffset = offsets[offsets.length >> 1] ?? Number.POSITIVE_INFINITY;
+  const offsets = laterJobs.map(({ enterAt }) => offsetOf(enterAt));
+  const tickOffset = upperMedian(offsets) ?? Number.POSITIVE_INFINITY;
   const since = emptyAt - CRON_RESOLUTION;
   return periods.numberAt(since) + (offsetOf(since) > tickOffset ? 1 : 0);
 };
@@ -96,8 +97,8 @@ export const firstCaughtUpPeriod = (
   // A backlog ends. Jobs that follow each other closely throughout a run are something else.
   const hasEnded =
     (readyAt > 0 && laterJobs.length > 0) || openingJobs.every(({ enterAt }) => enterAt < readyAt);
-  // One instance may also run a job when it starts. And nothing can be counted on servers that may
-  // have brought an older schedule with them.
+  // One instance may also run a job when it starts. And if the servers were never seen empty, they
+  // may store a schedule of any age, so the number of due ticks is not known.
   if (hasEnded && (isOfOneInstance(openingJobs) || emptyAt === undefined)) return needed;
   if (emptyAt === undefined) return Number.POSITIVE_INFINITY;
   return Math.max(needed, firstDuePeriod(emptyAt, laterJobs, periods));

@@ -9,8 +9,8 @@
  * hold of `order-7`, the lock is `lock:*`.
  *
  * `findLock`, at the end, pairs each hold with its holder's entries, groups these "sightings" into
- * candidates by the form of their keys, drops those that the holds do not confirm or that no work
- * has waited for (key-guards-work.ts), and ranks the rest.
+ * candidates by the form of their keys, and ranks the candidates. It drops a candidate if the holds
+ * do not confirm it, or if no work has waited for its key (key-guards-work.ts).
  */
 
 import { type Entry, releaseOf, renewalsOf } from '../../../history/entries.ts';
@@ -32,6 +32,7 @@ import {
   RECORDING_LAG,
   ROUND_TRIP,
 } from '../../../model/tolerances.ts';
+import { upperMedian } from '../../../model/upper-median.ts';
 import { guardsWork, rivalRequestsFor, type Sighting } from './key-guards-work.ts';
 import { commonPatternOf, mayExclude } from './lock-forms.ts';
 
@@ -313,9 +314,6 @@ const tenureOf = ({ sightings }: Candidate): Tenure => {
   return coversSeveral || finished.length === 0 ? 'term' : 'period';
 };
 
-const median = (values: readonly number[]): number | undefined =>
-  values.toSorted((a, b) => a - b)[values.length >> 1];
-
 /** The median time to live that the lock had left when the work began. */
 const leaseOf = ({ sightings }: Candidate): Millis | undefined => {
   const firstHolds = [...grouped(sightings, ({ entry }) => entry).values()].flatMap((ofEntry) =>
@@ -330,7 +328,7 @@ const leaseOf = ({ sightings }: Candidate): Millis | undefined => {
       ? []
       : ttl - Math.max(0, nanosToMillis(hold.from - at));
   });
-  const usual = median(left);
+  const usual = upperMedian(left);
   return usual === undefined ? undefined : Math.max(1, Math.round(usual / LEASE_STEP)) * LEASE_STEP;
 };
 
@@ -351,7 +349,7 @@ const scoresOf = (candidate: Candidate, run: RunState): number[] => {
     Number(candidate.naming !== undefined),
     Number(sightings.some((sighting) => isContested(sighting, run))),
     Number(sightings.every(isNamedAfterWork)),
-    median(sightings.map(({ hold, entry }) => hold.from - entry.created.earliestAt)) ?? 0,
+    upperMedian(sightings.map(({ hold, entry }) => hold.from - entry.created.earliestAt)) ?? 0,
     -(leaseOf(candidate) ?? 0),
   ];
 };

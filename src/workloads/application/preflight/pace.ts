@@ -9,6 +9,7 @@ import type { RunState } from '../../../history/run-state.ts';
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
 import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
+import { upperMedian } from '../../../model/upper-median.ts';
 
 export interface Pace {
   /** The longest time between two holds in which nobody was inside. */
@@ -43,7 +44,7 @@ export const paceOf = (events: readonly HistoryEvent[], since: Nanos): Pace => {
     lengths.push(event.at - enter.at);
     restingSince = event.at;
   }
-  const medianLength = lengths.toSorted((a, b) => a - b)[Math.floor(lengths.length / 2)] ?? 0;
+  const medianLength = upperMedian(lengths) ?? 0;
   const holders = new Set(
     events.flatMap(({ type, writer }) => (type === 'enter' ? processOf(writer) : [])),
   );

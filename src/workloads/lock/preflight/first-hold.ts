@@ -124,7 +124,7 @@ export const inspectFirstHold = async (
 
 interface HoldWithoutKey {
   readonly word: string;
-  /** When the copy was told to acquire the lock. */
+  /** When the test ordered the first instance to acquire the lock. */
   readonly invokedAt: Nanos;
   readonly acquireTime: Millis;
   readonly keyEventsAtEntry: EventsByNode;
