@@ -61,6 +61,11 @@ export interface DataFaultFacts {
   /** A trial has broken an invariant, and did so again when it was repeated. */
   readonly isBroken?: true;
   /**
+   * The scenarios of the runs that prove the bugs which this fault has shown. Each bug is proved
+   * once, so such a run may have had another fault. Reports of earlier releases lack this.
+   */
+  readonly provedBy?: readonly string[];
+  /**
    * The number of trials without an answer. It is stored only if the trials went on after a bug,
    * because `--ignore` names it or other pairs of requests remained. The other fields then do not
    * say how many are left. Read it through `trialsLeftIn`.
@@ -84,10 +89,10 @@ export interface DataFaultFacts {
 export const trialsLeftIn = ({ trials, held, isBroken, left }: DataFaultFacts): number =>
   left ?? (isBroken ? 0 : trials - held);
 
-/** Adds up two shares of a fault's trials. It counts as skipped only if neither has tried it. */
-const joinedFault = (first: DataFaultFacts, second: DataFaultFacts): DataFaultFacts => {
-  const { skipped, ...counts } = { ...second, ...first };
-  const isTried = [first, second].some((share) => share.skipped === undefined && share.trials > 0);
+/** Adds up two series of trials. The sum counts as skipped if either of them does. */
+export const sumOfTrials = (first: DataFaultFacts, second: DataFaultFacts): DataFaultFacts => {
+  const counts = { ...second, ...first };
+  const provedBy = [...new Set([first, second].flatMap((share) => share.provedBy ?? []))].sort();
   const warned = (first.warned ?? 0) + (second.warned ?? 0);
   const repeated = (first.repeated ?? 0) + (second.repeated ?? 0);
   const left = trialsLeftIn(first) + trialsLeftIn(second);
@@ -97,9 +102,17 @@ const joinedFault = (first: DataFaultFacts, second: DataFaultFacts): DataFaultFa
     held: first.held + second.held,
     ...(warned > 0 && { warned }),
     ...(repeated > 0 && { repeated }),
-    ...(skipped !== undefined && !isTried && { skipped }),
+    ...(provedBy.length > 0 && { provedBy }),
   };
   return 'left' in counts || left !== trialsLeftIn(joined) ? { ...joined, left } : joined;
+};
+
+/** Adds up two shares of a fault's trials. It counts as skipped only if neither has tried it. */
+const joinedFault = (first: DataFaultFacts, second: DataFaultFacts): DataFaultFacts => {
+  const sum = sumOfTrials(first, second);
+  const { skipped: _, ...counts } = sum;
+  const isTried = [first, second].some((share) => share.skipped === undefined && share.trials > 0);
+  return isTried ? counts : sum;
 };
 
 /** Adds up the trials of two pairs of requests, or of two parts of `--shard`. */

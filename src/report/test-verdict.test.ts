@@ -140,6 +140,12 @@ describe('the printed answer', () => {
     ]);
   });
 
+  it('does not speak of bugs if nothing was tested to the end', () => {
+    const textOf = (...runs: RunResult[]) => printed(made(runs, { isOutOfTime: true }));
+    expect(textOf(UNPROVED)).not.toMatch(/No\s+bugs/);
+    expect(textOf(UNPROVED, ...CORRECT)).toMatch(/No\s+bugs\s+found\s+so\s+far/);
+  });
+
   it.each([[[]], [[UNPROVED]]])('does not deny an ignored bug (%#)', (more) => {
     expect(printed(made([BUG, ...more], { ignored: ['mutual-exclusion:split-brain'] }))).toMatch(
       /except\s+the\s+ignored\s+mutual/,

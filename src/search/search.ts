@@ -144,7 +144,8 @@ export interface RoundOptions<Trial> extends TimeEstimates<Trial> {
   }) => void;
 }
 
-const findingOf = ({ bug, subject }: Suspicion<unknown>): string =>
+/** Identifies the finding that a suspicion becomes once it is confirmed. */
+export const findingOf = ({ bug, subject }: Suspicion<unknown>): string =>
   subject === undefined ? bug : `${bug} of ${subject}`;
 
 export class Search<

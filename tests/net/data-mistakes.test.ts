@@ -23,7 +23,7 @@ const MISTAKES: Readonly<Record<string, Mistake>> = {
     title: RACE,
     advice: 'Read it with SELECT … FOR UPDATE',
     marks: [
-      ['SELECT vacant FROM hotels', "does not see c1's write"],
+      ['SELECT vacant FROM hotels', "too early to see c1's write"],
       ['UPDATE hotels', 'the conflicting write'],
     ],
   },
@@ -31,7 +31,7 @@ const MISTAKES: Readonly<Record<string, Mistake>> = {
     title: 'POST /v1/orders/1/cancel races with itself',
     advice: 'Read it with SELECT … FOR UPDATE',
     marks: [
-      ['SELECT id, email, sku, quantity, status FROM orders', "does not see api-1's write"],
+      ['SELECT id, email, sku, quantity, status FROM orders', "too early to see api-1's write"],
       ['UPDATE orders', 'the conflicting write'],
     ],
   },
@@ -39,7 +39,7 @@ const MISTAKES: Readonly<Record<string, Mistake>> = {
     title: RACE,
     advice: 'Add a unique index',
     marks: [
-      ['SELECT count(*) FROM upgrades', "does not see c2's write"],
+      ['SELECT count(*) FROM upgrades', "too early to see c2's write"],
       ['INSERT INTO upgrades', 'the conflicting write'],
     ],
   },
@@ -162,7 +162,7 @@ const MISTAKES: Readonly<Record<string, Mistake>> = {
     title: 'move races with rename',
     advice: 'Read it with SELECT … FOR UPDATE',
     marks: [
-      ['SELECT room FROM stays', "does not see c2's write"],
+      ['SELECT room FROM stays', "too early to see c2's write"],
       ['UPDATE stays SET guest', 'the conflicting write'],
     ],
   },
@@ -170,7 +170,7 @@ const MISTAKES: Readonly<Record<string, Mistake>> = {
     title: 'POST /vote races with itself',
     advice: 'an atomic command such as INCR',
     marks: [
-      ['GET votes', "does not see c1's write"],
+      ['GET votes', "too early to see c1's write"],
       ['SET votes', 'the conflicting write'],
     ],
   },

@@ -28,6 +28,14 @@ it('shows the error behind a stall, and not that of a command which is sent at e
   expect(await new Proofs(reported()).html(result({ checks }), finding)).toContain(sentence);
 });
 
+it('shows how a holder lost its own key, before it deleted that of the next', async () => {
+  const { finding, lines } = await findingIn('built-in/late-release.single-plain-del', 'release');
+  const [culprit] = finding?.contenders ?? [];
+  expect(lines.join('\n')).toMatch(
+    new RegExp(`${culprit} → \\S+ SET .*expires so ${culprit} has lost it.* SET .*DEL`, 's'),
+  );
+});
+
 it('says "at least" if only a sample of the failed requests was recorded', async () => {
   const { lines } = await findingIn('mended/queue-stuck-with-unknown-lease', 'liveness');
   expect(lines).toEqual([

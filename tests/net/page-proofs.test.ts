@@ -10,8 +10,10 @@ import { result } from '../../src/report/result.fixture.ts';
 import { judgedOutcome } from '../../src/run/conductor/outcome.ts';
 import { historyNames, judgeHistory, readHistory } from './histories.ts';
 
+const SCENARIO = 'data/recorded';
+
 const pageOf = async (name: string, test?: TestFacts): Promise<string> => {
-  const run = result({ ...judgedOutcome(await judgeHistory(name)), lock: 'python app.py' });
+  const run = result({ ...judgedOutcome(await judgeHistory(name)), scenario: SCENARIO, lock: 'python app.py' });
   const historyOf = () => Readable.from([readHistory(name)]);
   return text(renderHtml(reported({ runs: [run], skipped: [], historyOf, ...(test && { test }) })));
 };
@@ -78,7 +80,7 @@ it('says only who worked if the lock of an application was not found', async () 
 });
 
 it('opens every situation with a bug to a proof, also if another fault has supplied it', async () => {
-  const broken = { trials: 2, held: 0, isBroken: true } as const;
+  const broken = { trials: 2, held: 0, isBroken: true, provedBy: [SCENARIO] } as const;
   const page = await pageOf('mended/data-stale-holder-on-mysql', {
     required: [],
     ignored: [],

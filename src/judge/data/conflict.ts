@@ -186,7 +186,11 @@ export const decidingRequests = (
     ...(advice && { advice }),
     remarks: [
       ...shown.flatMap((request) => (request ? [[request, ''] as const] : [])),
-      [read, `does not see ${whose} write${isTargetShown ? '' : ` to ${conflict.target}`}`, 'read'],
+      [
+        read,
+        `too early to see ${whose} write${isTargetShown ? '' : ` to ${conflict.target}`}`,
+        'read',
+      ],
       [write, 'the conflicting write', 'write'],
     ],
   };

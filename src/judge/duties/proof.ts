@@ -174,6 +174,11 @@ export interface Accusation {
   readonly advice?: string | undefined;
   readonly proof: readonly ProofLine[];
   /**
+   * Earlier events that explain how it came to the bug, such as the end of the culprit's own lease.
+   * The proof shows them, but they are no part of the finding's time span.
+   */
+  readonly background?: readonly ProofLine[];
+  /**
    * Faults that disturbed the culprit from this time on are added to the proof. The default is the
    * time of the proof's first line.
    */
@@ -210,10 +215,9 @@ const usualAdvice = (name: BreachName, { servers, entries, begin }: RunState): s
 };
 
 /** Completes the proof, sorts it by time without duplicate lines, and chooses the advice. */
-export const findingOf = (
-  { name, contenders, key, text, title, advice, proof: lines, faultsSince }: Accusation,
-  run: RunState,
-): Finding => {
+export const findingOf = (accusation: Accusation, run: RunState): Finding => {
+  const { name, contenders, key, text, title, advice, faultsSince } = accusation;
+  const { proof: lines, background = [] } = accusation;
   const times = lines.map(({ at }) => at);
   const from = Math.min(...times);
   const to = Math.max(...times);
@@ -222,7 +226,12 @@ export const findingOf = (
     .disturbing(processOf(contenders[0]), 'servers', faultsSince ?? from, to)
     .slice(-FAULTS_SHOWN)
     .map(faultLine);
-  const all = [...faults, ...lines.flatMap((line) => commitLineOf(line, run)), ...lines];
+  const all = [
+    ...background,
+    ...faults,
+    ...lines.flatMap((line) => commitLineOf(line, run)),
+    ...lines,
+  ];
   const proof = [...new Map(all.map((line) => [line.line, line])).values()].toSorted(
     (one, other) => one.at - other.at,
   );

@@ -15,7 +15,7 @@ import type { RunState } from '../../history/run-state.ts';
 import { certainlyAhead } from '../../history/stored-lock.ts';
 import { NEVER } from '../../history/time-span.ts';
 import type { Change, Exchange } from '../../history/traffic.ts';
-import type { HeldTurn } from '../../history/turns.ts';
+import type { HeldTurn, Turn } from '../../history/turns.ts';
 import { wasHeld } from '../../history/turns.ts';
 import { hasOneHolder } from '../../model/contract.ts';
 import { namesKey } from '../../model/conversation.ts';
@@ -235,6 +235,24 @@ const offendingLine = (change: Change, entry: Entry, victim: HeldTurn): ProofLin
   };
 };
 
+/**
+ * The lines that show how the culprit got its own entry in this turn, and lost it before the victim
+ * took the lock. Empty if it had none, or removed it by itself.
+ */
+const lossOfOwnEntry = (turn: Turn, victimsEntry: Entry, { entries }: RunState): ProofLine[] => {
+  const own = entries
+    .ofTurn(turn, turn.from, victimsEntry.from)
+    .findLast(({ node, from }) => node === victimsEntry.node && from >= turn.from);
+  const { ended } = own ?? {};
+  if (!own || !ended || ended.by === turn.process || ended.at > victimsEntry.from) return [];
+  const loss = changeLine(ended, `so ${turn.asker} has lost it`);
+  // Redis may notice an expiry only when the victim's request touches the key. The proof lists that
+  // request at the time of its sending, which would put it before the expiry that it depends on.
+  const askedAt = victimsEntry.created.exchange?.at ?? loss.at;
+  const isNoticedLate = askedAt < loss.at && loss.at - askedAt < CLOCK_ERROR;
+  return [changeLine(own.created), { ...loss, ...(isNoticedLate && { at: askedAt }) }];
+};
+
 /** The bug with its proof, if the change wronged another holder; otherwise undefined. */
 const accuse = (change: Change, entry: Entry, run: RunState): Accusation | undefined => {
   const { by: culprit, what, exchange } = change;
@@ -268,6 +286,7 @@ const accuse = (change: Change, entry: Entry, run: RunState): Accusation | undef
     key: victim.key,
     text: `${culprit} ${verb} ${keyInWords(entry.created.key)}${change.node ? ` on ${change.node}` : ''}, and the key was ${victim.asker}'s.`,
     advice: specificAdvice(),
+    background: turn ? lossOfOwnEntry(turn, entry, run) : [],
     proof: [
       ...(check ? [exchangeLine(check)] : []),
       changeLine(entry.created),

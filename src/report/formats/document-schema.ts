@@ -49,6 +49,9 @@ const dataFaults = z.record(
     isBroken: z.exactOptional(
       z.literal(true).describe('a trial has broken an invariant, and again in its repeat'),
     ),
+    provedBy: z.exactOptional(
+      names('the scenarios of the runs that prove its bugs; such a run may have had another fault'),
+    ),
     left: z.exactOptional(
       count.describe('the trials without an answer; present only if trials went on after a bug'),
     ),

@@ -9,7 +9,6 @@ import { caveatsIn, type Finding } from '../../model/verdict.ts';
 import { runNameOf } from '../outcome/run-in-words.ts';
 import { type AnswerPart, partsInWords } from '../scorecard/answer-parts.ts';
 import type { Answer } from '../scorecard/answers.ts';
-import { isDataBug } from '../scorecard/data-answers.ts';
 import type { Scorecard } from '../scorecard/scorecard.ts';
 import type { ScoredRun } from '../scorecard/scored-run.ts';
 import { iconOfColour } from './icons.ts';
@@ -41,24 +40,8 @@ const distinct = (findings: readonly RowFinding[]): RowFinding[] => {
   return [...alike.values()].map(([first]) => first);
 };
 
-/**
- * The test confirms each bug of the data once. If another fault shows the same bug later, that
- * fault's row has no run of its own, and these are the findings that it can have shown.
- */
-const findingsProvedElsewhere = (row: Answer, { groups }: Scorecard): RowFinding[] => {
-  // A race belongs to the row that has no `id`, whichever fault has revealed it.
-  const fitsRow = ({ mistake }: RowFinding): boolean =>
-    mistake !== undefined && isDataBug(mistake) && (mistake.name === 'data:race') !== 'id' in row;
-  const findings = groups.flatMap(({ runs }) => runs.flatMap(findingsOfRun)).filter(fitsRow);
-  if (!('role' in row)) return distinct(findings);
-  const inWorker = (worker: unknown): RowFinding[] =>
-    findings.filter(({ run }) => run.result.asked?.worker === worker);
-  // The runs of the role that gets the requests name no worker.
-  return distinct([inWorker(row.role), inWorker(undefined)].find(({ length }) => length > 0) ?? []);
-};
-
 const elsewhereInWords = (count: number): string =>
-  `The test found ${count === 1 ? 'this bug' : 'at least one of these bugs'} here too. It keeps one proof for each bug, and recorded ${count === 1 ? 'this one' : 'these'} in another situation.`;
+  `The test found ${count === 1 ? 'this bug' : 'these bugs'} here too. It keeps one proof for each bug, and recorded ${count === 1 ? 'this one' : 'these'} in another situation.`;
 
 const linkTo = ({ index, result }: ScoredRun): string =>
   `<a href="#run-${index}">${html(runNameOf(result))}</a>`;
@@ -82,10 +65,9 @@ const partOf = (part: AnswerPart): string => {
 };
 
 const rowHtml = async (row: Answer, card: Scorecard, proofs: Proofs): Promise<string> => {
-  const { colour, question, label, effect, parts, outcome, runs } = row;
+  const { colour, question, label, effect, parts, outcome, runs, bugRuns = [] } = row;
   const own = outcome === 'survives' ? [] : distinct(runs.flatMap(findingsOfRun));
-  const lacksProof = outcome === 'bug' && !own.some(({ mistake }) => mistake?.kind === 'bug');
-  const elsewhere = lacksProof ? findingsProvedElsewhere(row, card) : [];
+  const elsewhere = distinct(bugRuns.filter((run) => !runs.includes(run)).flatMap(findingsOfRun));
   // `test` names the effect on the user's work, and folds the names of the scenarios.
   const evidence = parts.map(partOf).join('');
   const body = [

@@ -20,7 +20,7 @@ import type { RunResult } from '../../model/verdict.ts';
 import { testStatusOf } from '../outcome/test-status.ts';
 import { type Colour, isToleratedMistake } from '../outcome/verdict-in-words.ts';
 import type { SkippedRun } from '../report.ts';
-import { type AnswerPart, joined, namesOf, saying, titled } from './answer-parts.ts';
+import { type AnswerPart, joined, namesOf, partsInWords, saying, titled } from './answer-parts.ts';
 import { type Blame, blameAmong } from './blame.ts';
 import { dataSurvives, dataTrialsOf, isDataBug, whyDataIsOpen } from './data-answers.ts';
 import { effectOfPass, harmOfCaveat } from './effects.ts';
@@ -64,6 +64,11 @@ export interface Answer extends QuestionRuns {
   readonly effect: string;
   /** The evidence, with the names of the scenarios. */
   readonly parts: readonly AnswerPart[];
+  /**
+   * The runs whose bugs show in this situation. The test proves each bug of the data once, so such
+   * a run may belong to another situation. Absent if the row has no bug.
+   */
+  readonly bugRuns?: readonly ScoredRun[];
   /** The answer for each role of an application with workers. A table shows these in its place. */
   readonly ofRoles?: readonly (Answer & { readonly role: string })[];
 }
@@ -96,6 +101,8 @@ const labelOf = ({ result, word, isIgnored }: ScoredRun, failureClass: FailureCl
   if (!isExcused(result)) return label;
   return word === 'ACCEPTED' ? `${label}, accepted` : `${label}, expected`;
 };
+
+const isBug = ({ failureClass }: ScoredRun): boolean => failureClass === 'bug';
 
 /**
  * The worst failure gives the label. Runs that failed alike share a sentence. Undefined if no run
@@ -144,6 +151,7 @@ const failureIn = (runs: readonly ScoredRun[]): Conclusion | undefined => {
     label: worst.label,
     effect: worst.harm,
     parts: joined(sentences, '; '),
+    ...(worst.outcome === 'bug' && { bugRuns: runs.filter(isBug) }),
   };
 };
 
@@ -167,25 +175,40 @@ const SURVIVES = {
   colour: 'green',
   label: LABELS.survives,
 } as const;
+
 /**
- * The answer if a trial broke an invariant. The run that proves it may belong to another question,
- * so this takes all runs.
+ * The answer if a trial broke the data. The run that proves it may belong to another question, so
+ * this takes all runs of the command.
  */
-const dataBugIn = (runs: readonly ScoredRun[]) => {
-  const runsWithDataBug = runs.filter(({ mistakes }) => mistakes.some(isDataBug));
-  const bugs = runsWithDataBug.flatMap(({ mistakes }) => mistakes.filter(isDataBug));
+const dataBugIn = (allRuns: readonly ScoredRun[], { provedBy }: DataFaultFacts): Conclusion => {
+  const proofs = allRuns.filter(({ result }) => provedBy?.includes(result.scenario));
+  // The report of an earlier release does not say which of its bugs a fault has shown.
+  const candidates = provedBy ? proofs : allRuns.filter(({ mistakes }) => mistakes.some(isDataBug));
+  const bugs = candidates.flatMap(({ mistakes }) => mistakes.filter(isDataBug));
   const isOnlyRepeat = bugs.length > 0 && bugs.every(({ name }) => name === 'data:repeated-call');
-  const bug = {
+  const isIgnored = candidates.length > 0 && candidates.every((run) => run.isIgnored);
+  return {
     outcome: 'bug',
     isAccepted: false,
-    colour: 'red',
-    label: LABELS.bug,
+    colour: isIgnored ? 'yellow' : 'red',
+    label: isIgnored ? `${LABELS.bug}, ignored` : LABELS.bug,
     ...saying((isOnlyRepeat ? BREACHES['data:repeated-call'] : CHECKS.data).harm.text),
-  } as const;
-  return runsWithDataBug.length > 0 && runsWithDataBug.every(({ isIgnored }) => isIgnored)
-    ? ({ ...bug, colour: 'yellow', label: `${bug.label}, ignored` } as const)
-    : bug;
+    bugRuns: proofs,
+  };
 };
+
+/**
+ * Joins what the runs of a situation have shown with what its trials have. A bug of the runs
+ * decides, unless it is excused and that of the trials is not.
+ */
+const withDataBug = (failure: Conclusion | undefined, dataBug: Conclusion): Conclusion => {
+  if (failure?.outcome !== 'bug') return dataBug;
+  const isDataWorse = failure.colour !== 'red' && dataBug.colour === 'red';
+  const bugRuns = [...new Set([failure, dataBug].flatMap((one) => one.bugRuns ?? []))];
+  const isProved = Number(dataBug.bugRuns?.length) > 0;
+  return { ...(isDataWorse && isProved ? dataBug : failure), bugRuns };
+};
+
 const DATA_SURVIVES = { ...SURVIVES, label: PASS_LABELS['DATA SAFE'], isOfData: true } as const;
 
 /**
@@ -241,6 +264,8 @@ interface CommandResults {
 }
 
 interface BlamedResults extends CommandResults {
+  /** `runs` may be only those that aim at one role. */
+  readonly allRuns: readonly ScoredRun[];
   readonly blame: Blame;
   readonly subject: SubjectWords;
 }
@@ -266,16 +291,16 @@ const answerTo = (
   results: BlamedResults,
   index: EvidenceIndex,
 ): Answer & { readonly id: QuestionId } => {
-  const { runs, data, isIncomplete, blame, subject } = results;
+  const { runs, allRuns, data, isIncomplete, blame, subject } = results;
   const evidence = index.evidenceOf(id);
   const row = { id, question: subject.situations[id], ...evidence };
   // A failure that this fault did not cause says nothing about this question.
   const unrelated = evidence.runs.filter((run) => blame.unrelated.includes(run));
   const failure = failureIn(evidence.runs.filter((run) => !unrelated.includes(run)));
   const trials = dataTrialsOf(data, id);
-  // A broken invariant decides, unless the runs already show a bug.
-  if (trials?.isBroken && failure?.outcome !== 'bug') return { ...row, ...dataBugIn(runs) };
-  if (failure) return { ...row, ...failure, parts: withOtherScenarios(failure.parts, evidence) };
+  const ofRuns = failure && { ...failure, parts: withOtherScenarios(failure.parts, evidence) };
+  if (trials?.isBroken) return { ...row, ...withDataBug(ofRuns, dataBugIn(allRuns, trials)) };
+  if (ofRuns) return { ...row, ...ofRuns };
   if (unrelated.length > 0) return { ...row, ...leftOpenBy(unrelated, results) };
   const answerOfData = answerFromData(id, results, evidence, index);
   if (answerOfData) return { ...row, ...answerOfData };
@@ -355,7 +380,7 @@ export const answersOf = (
   const { runs, skipped, data } = commandResults;
   const blame = blameAmong(runs);
   const subject = wordsOfRuns(runs.map(({ result }) => result));
-  const results = { ...commandResults, blame, subject };
+  const results = { ...commandResults, allRuns: runs, blame, subject };
   const index = indexEvidence(runs, skipped);
   const answers = QUESTION_IDS.map((id) => ({
     ...answerTo(id, results, index),
@@ -388,11 +413,12 @@ export const answersOf = (
  * `--require` takes.
  */
 const raceAnswer = (runs: readonly ScoredRun[], results: BlamedResults): Answer => {
-  const { data, subject } = results;
+  const { allRuns, data, subject } = results;
   const row = { question: subject.race, runs, skipped: [], notRun: [] };
   // The trials of two calls at once are those without a question, hence `undefined`.
   const trials = dataTrialsOf(data, undefined);
-  if (trials?.isBroken) return { ...row, ...(failureIn(runs) ?? dataBugIn(runs)) };
+  if (trials?.isBroken)
+    return { ...row, ...withDataBug(failureIn(runs), dataBugIn(allRuns, trials)) };
   if (!dataSurvives(data, undefined)) {
     return { ...row, ...NOT_TESTED, ...saying(whyDataIsOpen(results, undefined)) };
   }
@@ -415,7 +441,11 @@ const otherScenarios = (evidence: QuestionRuns, subject: SubjectWords): Answer |
   const row = { question: OTHER_SCENARIOS, ...evidence };
   const passed = evidence.runs.filter(hasPassed);
   const failure = failureIn(evidence.runs);
-  if (failure) return { ...row, ...failure, parts: withOtherScenarios(failure.parts, evidence) };
+  if (failure) {
+    // The title of this row does not say what went wrong, so its effect names the scenarios.
+    const effect = partsInWords(failure.parts);
+    return { ...row, ...failure, effect, parts: withOtherScenarios(failure.parts, evidence) };
+  }
   if (passed.length === 0) {
     return {
       ...row,

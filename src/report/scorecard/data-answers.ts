@@ -18,6 +18,7 @@ import {
   ENDED_EARLY,
   failedCheckInWords,
   type SeenOnce,
+  sumOfTrials,
   trialsLeftIn,
 } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
@@ -29,22 +30,6 @@ const faultsOf = (question: QuestionId | undefined): DataFault[] =>
         DATA_FAULTS[fault].some((answered) => answered === question),
       );
 
-/** A question that several faults answer survives only if all of them were tried, and passed. */
-const joinFaults = (first: DataFaultFacts, second: DataFaultFacts): DataFaultFacts => {
-  const hasLeft = (first.left ?? second.left) !== undefined;
-  return {
-    ...second,
-    ...first,
-    trials: first.trials + second.trials,
-    held: first.held + second.held,
-    ...((first.warned ?? second.warned) && { warned: (first.warned ?? 0) + (second.warned ?? 0) }),
-    ...((first.repeated ?? second.repeated) && {
-      repeated: (first.repeated ?? 0) + (second.repeated ?? 0),
-    }),
-    ...(hasLeft && { left: trialsLeftIn(first) + trialsLeftIn(second) }),
-  };
-};
-
 /** Whether the fault had trials, and the invariants held after every one of them. */
 const hasHeld = (facts: DataFaultFacts | undefined): boolean =>
   facts !== undefined &&
@@ -53,14 +38,17 @@ const hasHeld = (facts: DataFaultFacts | undefined): boolean =>
   facts.trials > 0 &&
   facts.held === facts.trials;
 
-/** The trials that answer a question. For a run that asks none, those are the races. */
+/**
+ * The trials that answer a question. For a run that asks none, those are the races. A question that
+ * several faults answer survives only if all of them were tried, and passed.
+ */
 export const dataTrialsOf = (
   data: DataFacts | undefined,
   question: QuestionId | undefined,
 ): DataFaultFacts | undefined => {
   // The report of an older version may lack a fault.
   const [first, ...more] = faultsOf(question).flatMap((fault) => data?.faults[fault] ?? []);
-  return first && more.reduce(joinFaults, first);
+  return first && more.reduce(sumOfTrials, first);
 };
 
 const hasUnjudged = (data: DataFacts | undefined): boolean =>

@@ -263,10 +263,14 @@ const headlineOf = (results: TestResults, exitCode: number): Headline => {
   const gap = isIncomplete
     ? 'not all runs could be made'
     : unproved.length > 0 && `${plural(unproved.length, 'run')} proved nothing`;
-  return {
-    colour: 'yellow',
-    parts: [`No full answer${gap ? `: ${gap}` : ''}. No bugs found so far${except}`],
-  };
+  // "No bugs" would reassure the reader, although nothing has been tested.
+  const hasAnyResult =
+    results.situations.some(({ outcome }) => outcome !== 'not-tested') ||
+    runs.some(({ result }) => result.verdict !== 'inconclusive');
+  const soFar = hasAnyResult
+    ? `No bugs found so far${except}`
+    : 'Nothing has been tested to the end, so this says nothing about bugs';
+  return { colour: 'yellow', parts: [`No full answer${gap ? `: ${gap}` : ''}. ${soFar}`] };
 };
 
 export const testVerdictOf = (results: TestResults): TestVerdict => {

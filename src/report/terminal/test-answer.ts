@@ -11,6 +11,7 @@ import type { TestVerdict } from '../scorecard/test-verdict.ts';
 import type { Style } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
 import { drawAnswers } from './answers.ts';
+import { type BugNumbers, bugNumbersOf } from './bug-numbers.ts';
 import { drawGroup } from './group.ts';
 import { offerLines } from './offer.ts';
 
@@ -57,13 +58,11 @@ const listLines = (title: string, items: readonly string[], style: Style): strin
 /** One group of failures, without the bugs that `--ignore` names. */
 const failureLines = (
   group: Group,
-  ignored: readonly string[],
+  bugs: BugNumbers,
   hasRoles: boolean,
   style: Style,
 ): string[] => {
-  const entries = group.entries.filter(
-    ({ mistake }) => mistake?.kind !== 'bug' || !ignored.includes(mistake.name),
-  );
+  const entries = bugs.numbered(group.entries);
   // A name such as `c1/2` is a thread or task in the process `c1`. Explain one, if a proof has any.
   const task = entries
     .flatMap(({ mistake }) => mistake?.breach?.proof ?? [])
@@ -82,15 +81,6 @@ const failureLines = (
   );
 };
 
-/** Explains the table, if it has more rows with a bug than the answer has bugs. */
-const sharedBugNote = ({ groups, table }: Scorecard): string[] => {
-  const bugCount = groups.find(({ name }) => name === 'bugs')?.entries.length ?? 0;
-  const rowCount = table.filter(({ outcome }) => outcome === 'bug').length;
-  return bugCount > 0 && rowCount > bugCount
-    ? ['One bug can show in several situations, so one fix can mend several rows.']
-    : [];
-};
-
 /** The headline stands below the table, where the terminal still shows it. */
 export const renderTestAnswer = (
   card: Scorecard,
@@ -102,22 +92,23 @@ export const renderTestAnswer = (
   const lines = (text: string): string[] => wrap(style.text(text), style.width, ' ');
   // The names of such instances, as in `worker-1`, need no explanation.
   const hasRoles = card.answers.some(({ ofRoles }) => ofRoles);
+  const bugs = bugNumbersOf(card, ignored);
   const table = drawAnswers(
-    card.table.map((row) => ({ ...row, parts: [row.effect] })),
+    card.table.map((row) => ({ ...row, parts: [row.effect, bugs.referenceIn(row)] })),
     style,
     { title: `${testedInWords(card)}: what if` },
   );
   const sections = [
     ...groups
       .filter(({ needsAction }) => needsAction)
-      .map((group) => failureLines(group, ignored, hasRoles, style)),
+      .map((group) => failureLines(group, bugs, hasRoles, style)),
     table.length === 0
       ? lines(
           card.lock ? `${testedInWords(card)}: the test did not finish any situation.` : '',
         ).map(style.bold)
       : [
           ...table,
-          ...[...sharedBugNote(card), ...test.method]
+          ...[...bugs.note, ...test.method]
             .flatMap((text) => wrap(style.text(text), style.width, '   '))
             .map(style.dim),
         ],

@@ -12,7 +12,13 @@ import { isDeepStrictEqual } from 'node:util';
 import { type CallProfile, isServerFault } from '../../../model/data.ts';
 import { joinedSerialFacts, NO_SERIAL_FACTS, type SeenOnce } from '../../../model/test-facts.ts';
 import type { RunResult } from '../../../model/verdict.ts';
-import type { BatchHooks, BatchOutcome, SearchRules, Suspicion } from '../../../search/search.ts';
+import {
+  type BatchHooks,
+  type BatchOutcome,
+  findingOf,
+  type SearchRules,
+  type Suspicion,
+} from '../../../search/search.ts';
 import { callOn } from '../calls/calls.ts';
 import type { DataService } from '../data-service.ts';
 import { FIRST_CALLERS } from '../learn/learn-request.ts';
@@ -82,6 +88,8 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
   serialFacts = NO_SERIAL_FACTS;
   readonly #options: DataSearchOptions;
   readonly #sightings = new Sightings();
+  /** For each bug and its subject, the trial whose run is the proof. */
+  readonly #provingTrials = new Map<string, string>();
 
   constructor(options: DataSearchOptions) {
     this.#options = options;
@@ -89,6 +97,11 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
 
   get seenOnce(): SeenOnce[] {
     return this.#sightings.all;
+  }
+
+  /** The trial whose run proves this bug. Undefined unless the bug is confirmed. */
+  provingTrialOf(suspicion: DataSuspicion): string | undefined {
+    return this.#provingTrials.get(findingOf(suspicion));
   }
 
   /**
@@ -150,10 +163,8 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
     return { ...(await run.play(dataCase)), run };
   }
 
-  #keepSighting(
-    { bug, subject, blamed, failure }: DataSuspicion,
-    { runs: [run] }: PlayedBatch,
-  ): Promise<void> {
+  #keepSighting(suspicion: DataSuspicion, { runs: [run] }: PlayedBatch): Promise<void> {
+    const { blamed, failure } = suspicion;
     const { step, output, isSerial, race } = failure;
     const sighting = {
       trial: blamed.name,
@@ -161,7 +172,7 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
       ...(isSerial && { isSerial }),
       ...(race?.names && { requests: [...new Set(race.names)] }),
     };
-    return this.#sightings.add(`${bug} ${subject}`, sighting, async () => {
+    return this.#sightings.add(findingOf(suspicion), sighting, async () => {
       this.#options.onSighting(sighting);
       return (await run.snapshot(blamed, { about: [step], isUnconfirmed: true })).folder;
     });
@@ -194,7 +205,7 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
   }
 
   async confirm(suspicion: DataSuspicion, batch: PlayedBatch): Promise<boolean> {
-    const { bug, subject, failure } = suspicion;
+    const { bug, failure } = suspicion;
     const blamed: DataCase = failure.isRestoreInDoubt
       ? { ...suspicion.blamed, isAlone: true, isCold: true }
       : suspicion.blamed;
@@ -222,7 +233,8 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
       .filter((played) => played.run === run)
       .map(({ step }) => step);
     const proof = await run.snapshot(repeated, { about });
-    this.#sightings.drop(`${bug} ${subject}`);
+    this.#sightings.drop(findingOf(suspicion));
+    this.#provingTrials.set(findingOf(suspicion), blamed.name);
     this.#options.onFind(proof, blamed.name);
     return true;
   }

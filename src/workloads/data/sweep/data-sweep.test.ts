@@ -350,7 +350,24 @@ describe('a bug', () => {
   it('makes the other trials of its fault needless', async () => {
     const { finds, trialsOf, facts } = await sweepWith(twoBugs);
     expect([finds, trialsOf('pause').length]).toEqual([['pause-at-1-first'], 2]);
-    expect(facts.faults['pause']).toEqual({ trials: 3, held: 0, isBroken: true });
+    expect(facts.faults['pause']).toEqual({
+      trials: 3,
+      held: 0,
+      isBroken: true,
+      provedBy: ['data/pause-at-1-first'],
+    });
+  });
+
+  it('has one proof for all the faults that show it', async () => {
+    const { finds, facts } = await sweepWith(({ fault }) =>
+      fault === 'pause' || fault === 'kill' ? HALF_DONE : HOLDS,
+    );
+    const proofs = finds.map((trial) => `data/${trial}`);
+    expect(proofs).toHaveLength(1);
+    expect(['pause', 'kill'].map((fault) => facts.faults[fault]?.provedBy)).toEqual([
+      proofs,
+      proofs,
+    ]);
   });
 
   it('hides no other if it is ignored, and is confirmed only once', async () => {

@@ -118,7 +118,7 @@ export class DataSweep {
         this.#pairs
           .find(({ pair }) => pairNameOf(pair) === pairNameOf(suspicion.blamed.trial.data.pair))
           ?.tallies.get(suspicion.blamed.trial.data.at?.worker)
-          ?.addDecision(suspicion, decision),
+          ?.addDecision(suspicion, decision, this.#rules.provingTrialOf(suspicion)),
       onNoAnswer: ({ name }, reason) => {
         this.#doubts.set(name, reason);
         this.#doubt = reason && `In the trial ${name}, ${reason.replace(/\.$/, '')}.`;

@@ -9,7 +9,7 @@
  */
 
 import { type DataFault, RACE_FIRST } from '../../../model/data.ts';
-import type { DataFacts, DataFaultFacts } from '../../../model/test-facts.ts';
+import { DATA_PREFIX, type DataFacts, type DataFaultFacts } from '../../../model/test-facts.ts';
 import { isInShard, type ShardPart } from '../../../search/planned-trial.ts';
 import type { Decision } from '../../../search/search.ts';
 import type { DataCase } from '../plan/plan-data.ts';
@@ -27,6 +27,8 @@ export class DataTally {
   /** The faults that break the data with a bug that is not ignored. They need no more trials. */
   readonly #faultsWithBug = new Set<DataFault>();
   readonly #faultsWithIgnoredBug = new Set<DataFault>();
+  /** For each fault that breaks the data, the scenarios of the runs that prove its bugs. */
+  readonly #proofs = new Map<DataFault, Set<string>>();
   /** The bugs that are both confirmed and ignored. */
   readonly #ignoredBugs = new Set<string>();
   /** The bug that each trial has shown, by the name of the trial, whether or not it repeated. */
@@ -83,13 +85,22 @@ export class DataTally {
   /**
    * Records what the search has decided about a suspected `bug`, which showed in the trial
    * `blamed`.
+   * @param provingTrial the trial that has confirmed the bug, which may be an earlier one
    */
-  addDecision({ bug, blamed }: DataSuspicion, decision: Decision): void {
+  addDecision(
+    { bug, blamed }: DataSuspicion,
+    decision: Decision,
+    provingTrial: string | undefined,
+  ): void {
     const fault = blamed.trial.data.fault as DataFault;
     // A race may show in any trial, and says nothing about that trial's fault.
     const culprit = bug === RACE ? 'race' : fault;
     const owner = culprit === 'race' ? this.#races : this;
     (fault === 'race' ? this.#races : this).#bugsOfTrials.set(blamed.name, bug);
+    if (provingTrial !== undefined && (decision === 'bug' || decision === 'ignored-bug')) {
+      const proofs = owner.#proofs.get(culprit) ?? new Set();
+      owner.#proofs.set(culprit, proofs.add(DATA_PREFIX + provingTrial));
+    }
     if (decision === 'bug') {
       owner.#faultsWithBug.add(culprit);
       owner.#hasRace ||= bug === RACE;
@@ -132,9 +143,11 @@ export class DataTally {
       names.filter((name) => mark in (this.#outcomes.get(name) ?? {})).length;
     const warned = countWith('hasWarning');
     const repeated = countWith('hasRepeat');
+    const proofs = this.#proofs.get(fault);
     const counts = {
       trials,
       held,
+      ...(proofs && { provedBy: [...proofs].sort() }),
       ...(warned > 0 && { warned }),
       ...(repeated > 0 && { repeated }),
       ...(unfinishedJob && { unfinishedJob }),

@@ -126,7 +126,7 @@ export const investigate = async (
     fails: async (story, runs) => runner.canRun(story) && (await repeats.fails(story, runs)),
     onStory: ({ steps, workload }) =>
       doing(
-        `${cause.name}: shrinking ${plural(steps.length, 'step')}, ${plural(workload.contenders, 'contender')}`,
+        `${cause.name}: shrinking ${plural(steps.length, 'step')}, ${plural(workload.contenders, 'instance')}`,
       ),
   });
   // A story that failed three times while shrinking may have done so by luck. So we go from the

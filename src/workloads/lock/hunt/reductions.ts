@@ -177,7 +177,7 @@ function* fewerContenders(story: Story): Generator<Reduction> {
     // The shrinker never retries a name that it has rejected. But a contender may become needless
     // once a step has gone, so the name includes the number of steps.
     yield {
-      name: `${contenders} contenders for ${steps.length} steps`,
+      name: `${contenders} instances for ${steps.length} steps`,
       story: withRoles(fewer, Object.fromEntries(roles)),
     };
   }

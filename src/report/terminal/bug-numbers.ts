@@ -1,0 +1,58 @@
+/**
+ * Ties the rows of the answer of `test` to the bugs that stand above them. If there are several
+ * bugs, each gets a number, and a row names the bugs that show in its situation:
+ *
+ *     ✗ It deletes another holder's key (bug 2)
+ *     ✗ the holder is paused  bug: work can run twice at once (bugs 1 and 2)
+ */
+
+import { list } from '../../model/phrases.ts';
+import type { Answer } from '../scorecard/answers.ts';
+import type { ScorecardEntry } from '../scorecard/entries.ts';
+import type { Scorecard } from '../scorecard/scorecard.ts';
+
+export interface BugNumbers {
+  /** The entries that the answer lists, with the number of each bug behind its title. */
+  readonly numbered: (entries: readonly ScorecardEntry[]) => ScorecardEntry[];
+  /** What follows the text of a row. Empty if it needs no reference. */
+  readonly referenceIn: (row: Answer) => string;
+  /** A sentence below the table, if one bug accounts for several rows. */
+  readonly note: readonly string[];
+}
+
+const referenceTo = (numbers: readonly number[]): string =>
+  numbers.length === 0
+    ? ''
+    : ` (${numbers.length === 1 ? 'bug' : 'bugs'} ${list(numbers.map(String))})`;
+
+/** @param ignored the bugs of `--ignore`, which the answer does not list */
+export const bugNumbersOf = (
+  { groups, table }: Scorecard,
+  ignored: readonly string[],
+): BugNumbers => {
+  const isListed = ({ mistake }: ScorecardEntry): boolean =>
+    mistake?.kind !== 'bug' || !ignored.includes(mistake.name);
+  const bugs = groups
+    .filter(({ name, needsAction }) => name === 'bugs' && needsAction)
+    .flatMap(({ entries }) => entries.filter(isListed));
+  const numberedBugs = bugs.length > 1 ? bugs : [];
+  const referenceAmong = (isMeant: (bug: ScorecardEntry) => boolean): string =>
+    referenceTo(numberedBugs.flatMap((bug, index) => (isMeant(bug) ? index + 1 : [])));
+  const redRows = table.filter(({ outcome, colour }) => outcome === 'bug' && colour === 'red');
+  return {
+    numbered: (entries) =>
+      entries.filter(isListed).map((entry) => {
+        const { mistake } = entry;
+        const reference = referenceAmong((bug) => bug === entry);
+        return mistake
+          ? { ...entry, mistake: { ...mistake, title: mistake.title + reference } }
+          : entry;
+      }),
+    referenceIn: ({ bugRuns = [] }) =>
+      referenceAmong(({ mistake }) => bugRuns.some((run) => mistake?.shownBy.includes(run))),
+    note:
+      bugs.length === 1 && redRows.length > 1
+        ? ['Each row with a bug shows the one bug above, so one fix can mend them all.']
+        : [],
+  };
+};
