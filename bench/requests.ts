@@ -7,23 +7,13 @@
  * In most trials each instance gets one request. So the time of a trial is the median time from one
  * request to the next in the same instance, which the service notes in a file.
  */
-import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { invoke } from './harness/product.ts';
+import { shopArguments } from './requests/shop-arguments.ts';
 
 const ROWS = 100;
-const SERVICE = [
-  process.execPath,
-  '--import',
-  import.meta.resolve('tsx'),
-  join(import.meta.dirname, 'requests', 'service.ts'),
-];
-const [program = '', ...words] = SERVICE;
-const routes = execFileSync(program, [...words, 'routes'], { encoding: 'utf8' })
-  .trim()
-  .split('\n');
 const scratch = mkdtempSync(join(tmpdir(), 'bench-requests-'));
 
 const measure = async (rows: number): Promise<{ whole: number; trial: number }> => {
@@ -33,13 +23,7 @@ const measure = async (rows: number): Promise<{ whole: number; trial: number }> 
   const { stdout, stderr, exitCode } = await invoke({
     folder,
     signal: new AbortController().signal,
-    args: [
-      ...['test', '--json', '--infra', 'local', '--on', 'postgresql-single'],
-      ...['--setup', `${SERVICE.map((word) => `'${word}'`).join(' ')} migrate ${rows}`],
-      ...['--env', `GAPS_FILE=${gapsFile}`],
-      ...routes.flatMap((route) => ['--request', `POST ${route}`]),
-      ...['--', ...SERVICE],
-    ],
+    args: ['test', '--json', '--env', `GAPS_FILE=${gapsFile}`, ...shopArguments(rows)],
   });
   const whole = (performance.now() - began) / 1_000;
   if (exitCode !== 0) throw new Error(`the test ended with ${exitCode}:\n${stderr}${stdout}`);

@@ -1,17 +1,18 @@
 /**
  * The time from `test` to its answer: `npx tsx bench/test.ts [--earlier FOLDER] [NAME...]`. A name
- * is `readme` for the README's worker, `python` for the starter, or a row of `bench/libraries`.
+ * is `readme` for a BullMQ worker, `python` for the starter, or a row of `bench/libraries`.
  * `--earlier` has another build, which runs each case first. `--install` only installs the cases.
  */
-import { execSync, spawnSync } from 'node:child_process';
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { JsonDocument } from '../src/report/formats/json.ts';
 import { choose } from './harness/benchmark.ts';
-import { buildWorker, CACHE, digestOf, once } from './harness/build-worker.ts';
+import { buildWorker } from './harness/build-worker.ts';
 import { env, identifyBuild, ROOT } from './harness/product.ts';
+import { pythonStarter, queueWorker } from './harness/usual-programs.ts';
 import { readRows } from './libraries/libraries.ts';
 
 const USUAL = ['readme', 'python', 'kazoo-zookeeper-single', 'redisson-single'];
@@ -21,40 +22,13 @@ const { values, positionals } = parseArgs({
   options: { earlier: { type: 'string' }, install: { type: 'boolean' } },
 });
 
-/** @returns the folder in which the shell command has run */
-const installed = (name: string, command: string): string => {
-  const cwd = join(CACHE, 'test', name);
-  mkdirSync(cwd, { recursive: true });
-  once(join(cwd, '.installed'), digestOf(command), () =>
-    execSync(command, { cwd, stdio: ['ignore', 2, 2] }),
-  );
-  return cwd;
-};
-
-const readmeWorker = (): string[] => {
-  const file = join(
-    installed('readme', 'npm install --prefix . --no-audit --no-fund bullmq@6.9.0 ioredis@5.11.1'),
-    'worker.mjs',
-  );
-  writeFileSync(file, readFileSync(join(ROOT, 'bench/applications/bullmq/worker.mjs')));
-  return ['--on', 'sentinel', '--', process.execPath, file];
-};
-
-const pythonStarter = (): string[] => {
-  const python = join(
-    installed('python', 'python3 -m venv . && bin/pip install --quiet redis'),
-    'bin/python',
-  );
-  return ['--on', 'single', '--', python, join(ROOT, 'starters/python/worker.py')];
-};
-
 const library = (name: string): string[] =>
   choose(readRows(), [name], (row) => [row.name]).flatMap(({ on, worker, library, variant = [] }) =>
     ['--on', on, '--', buildWorker(worker, library.version).path, variant].flat(),
   );
 
 const wordsOf = (name: string): string[] => {
-  if (name === 'readme') return readmeWorker();
+  if (name === 'readme') return queueWorker();
   return name === 'python' ? pythonStarter() : library(name);
 };
 

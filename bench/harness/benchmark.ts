@@ -11,7 +11,7 @@ import { messageOf } from '../../src/model/errors.ts';
 import { digestOf } from './build-worker.ts';
 import { announcedIn, type Observation, observeTest } from './observation.ts';
 import { identifyBuild, invoke, isSameBuild, ROOT } from './product.ts';
-import { type FindResult, type Result, readResults, storeResult } from './results.ts';
+import { type Result, resultsAmong, storedIn, storeResult } from './results.ts';
 
 export interface SharedFlags {
   readonly for: string;
@@ -24,11 +24,15 @@ export interface SharedFlags {
   readonly out?: string;
 }
 
-export const programFor = (suite: string): Program =>
+/**
+ * Without arguments, the command measures its page.
+ * @param timeLimit the value of `--for` with which that takes at most 90 minutes on two cores
+ */
+export const programFor = (suite: string, timeLimit: string): Program =>
   new Program(`npm run bench:${suite} --`)
-    .argument('[names...]', 'what to measure; default: everything')
-    .option('--for <time>', 'how long a test lasts at most', '10m')
-    .option('--parallel <n>', 'commands at once', wholeNumber('--parallel'), 1)
+    .argument('[names...]', 'what to measure; default: the rows of the page')
+    .option('--for <time>', 'how long a test lasts at most', timeLimit)
+    .option('--parallel <n>', 'commands at once', wholeNumber('--parallel'), 2)
     .option('--jobs <n>', 'runs at once in each command', wholeNumber('--jobs'))
     .option('--infra <where>', 'where the servers run', 'local')
     .option('--again', 'repeat what this build has measured with the same options')
@@ -108,8 +112,9 @@ export class Benchmark {
     this.#flags = flags;
   }
 
-  results(): FindResult {
-    return readResults(this.#file);
+  /** All stored results, the oldest first. */
+  results(): Result[] {
+    return storedIn(this.#file);
   }
 
   /**
@@ -129,7 +134,7 @@ export class Benchmark {
     ];
     const inputs = digestOf([args, digest]);
     const build = identifyBuild();
-    const stored = again ? undefined : this.results()(subject);
+    const stored = again ? undefined : resultsAmong(this.results())(subject);
     if (
       stored &&
       !stored.error &&

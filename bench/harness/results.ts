@@ -6,6 +6,7 @@
 import { appendFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
 import { dirname } from 'node:path';
+import { grouped } from '../../src/model/grouped.ts';
 import type { Observation } from './observation.ts';
 
 export interface Method {
@@ -54,13 +55,28 @@ export const resultsAmong =
   (subject) =>
     results.findLast((result) => result.subject === subject);
 
+/**
+ * The results that a page may show: the newest series that has all of its rows. A *series* is the
+ * results of one commit and one set of options. So a measurement that is still incomplete leaves
+ * the page as it is, and no table mixes two commits.
+ */
+export const newestWholeSeries = <Stored extends Method & Pick<Result, 'subject'>>(
+  results: readonly Stored[],
+  subjects: readonly string[],
+): ((subject: string) => Stored | undefined) => {
+  const wanted = results.filter(({ subject }) => subjects.includes(subject));
+  const allSeries = grouped(wanted.toReversed(), ({ build, options }) => `${build} ${options}`);
+  const whole = [...allSeries.values()].find((series) =>
+    subjects.every((subject) => series.some((result) => result.subject === subject)),
+  );
+  return (subject) => whole?.find((result) => result.subject === subject);
+};
+
 /** All results in the file, the oldest first. Each benchmark has a type of its own for them. */
 export const storedIn = <Stored>(file: string): Stored[] => {
   const lines = existsSync(file) ? readFileSync(file, 'utf8').split('\n').filter(Boolean) : [];
   return lines.map((line) => JSON.parse(line));
 };
-
-export const readResults = (file: string): FindResult => resultsAmong(storedIn(file));
 
 export const storeResult = (file: string, result: Pick<Result, 'subject'>): void => {
   mkdirSync(dirname(file), { recursive: true });

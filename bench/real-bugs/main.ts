@@ -13,6 +13,7 @@ import {
 } from '../harness/benchmark.ts';
 import { buildWorker } from '../harness/build-worker.ts';
 import { writePage } from '../harness/markdown.ts';
+import { resultsAmong } from '../harness/results.ts';
 import { serverArguments } from '../harness/servers.ts';
 import { type Bug, readBugs } from './bugs.ts';
 import { controlOf, outcomeOf, subjectOf, trueCauseIn } from './outcome.ts';
@@ -50,7 +51,8 @@ const main = async (names: readonly string[], flags: Flags): Promise<void> => {
   const bugs = readBugs();
   const benchmark = new Benchmark('real-bugs', flags);
   const isWanted = (bug: Bug) =>
-    !flags.pageOnly && !(flags.missed && outcomeOf(bug, benchmark.results()).status === 'found');
+    !flags.pageOnly &&
+    !(flags.missed && outcomeOf(bug, resultsAmong(benchmark.results())).status === 'found');
   const chosen = choose(bugs, names, ({ name, group }) => [name, group]).filter(isWanted);
   const built = chosen.map((bug) => ({
     bug,
@@ -72,13 +74,13 @@ const main = async (names: readonly string[], flags: Flags): Promise<void> => {
     };
     const result = await measure(buggy);
     if (control && trueCauseIn(bug, result)) await measure(control);
-    console.log(`${bug.name}: ${outcomeOf(bug, benchmark.results()).status}`);
+    console.log(`${bug.name}: ${outcomeOf(bug, resultsAmong(benchmark.results())).status}`);
   });
-  writePage('real-bugs', renderResults(bugs, benchmark.results()), flags.out);
+  writePage('real-bugs', renderResults(bugs, resultsAmong(benchmark.results())), flags.out);
 };
 
 await exitOnError(
-  programFor('real-bugs')
+  programFor('real-bugs', '4m')
     .description('A name is a bug, or the group known, unseen or unseen-2.')
     .option('--missed', 'leave out the bugs that have been found, with whatever options')
     .option('--as-application', 'let each worker drive itself, and call the work address')

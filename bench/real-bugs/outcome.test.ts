@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { readPage, withResults } from '../harness/markdown.ts';
 import { resultOf } from '../harness/results.fixture.ts';
-import { readResults, resultsAmong } from '../harness/results.ts';
+import { resultsAmong, storedIn } from '../harness/results.ts';
 import { counts, readBugs } from './bugs.ts';
 import { outcomeOf } from './outcome.ts';
 import { renderResults } from './tables.ts';
@@ -59,7 +59,7 @@ it('shows the stored results: else `npm run bench:real-bugs -- --page-only`', ()
   expect(page).toBe(
     withResults(
       page,
-      renderResults(readBugs(), readResults(`${import.meta.dirname}/results.jsonl`)),
+      renderResults(readBugs(), resultsAmong(storedIn(`${import.meta.dirname}/results.jsonl`))),
     ),
   );
 });

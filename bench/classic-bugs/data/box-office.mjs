@@ -54,9 +54,20 @@ const atomicOn = (sql) => async (work) => {
   );
 };
 
-createServer(async (_, response) => {
-  await withSql((sql) => FORMS[form]({ locked, atomic: atomicOn(sql), sql })).catch(() =>
-    response.writeHead(500),
+// `/buy` answers 409 if it has stored nothing. Any other path answers 200 even then, which only a
+// test with an invariant lets pass.
+createServer(async ({ url: path }, response) => {
+  let hasInserted = false;
+  const handle = (query) => {
+    const sql = (text) => {
+      hasInserted ||= text.startsWith('INSERT');
+      return query(text);
+    };
+    return FORMS[form]({ locked, atomic: atomicOn(sql), sql });
+  };
+  const status = await withSql(handle).then(
+    () => (path === '/buy' && !hasInserted ? 409 : 200),
+    () => 500,
   );
-  response.end();
+  response.writeHead(status).end();
 }).listen(process.env.PORT);

@@ -23,7 +23,12 @@ const CAUSES: Readonly<Record<string, readonly string[]>> = {
   'no-transaction': ['data:half-done'],
 };
 
-const PROGRAM = join(import.meta.dirname, 'box-office.mjs');
+export const BOX_OFFICE = join(import.meta.dirname, 'box-office.mjs');
+export const INVARIANTS = [
+  'select seats + (select count(*) from tickets) = 500 from shows',
+  'select count(*) <= 1 from redemptions',
+];
+
 const SERVERS = {
   data: ['--infra', 'local', '--on', 'single', '--data', 'postgresql'],
   mysql: ['--infra', 'local', '--on', 'single', '--data', 'mysql'],
@@ -40,14 +45,13 @@ const SERVERS = {
 const CALL = [
   ...[
     '--setup',
-    `node '${PROGRAM}' migrate`,
+    `node '${BOX_OFFICE}' migrate`,
     '--env',
     'PORT={listen}',
     '--load',
     'curl -s -X POST http://127.0.0.1:{listen}/',
   ],
-  ...['--verify-sql', 'select seats + (select count(*) from tickets) = 500 from shows'],
-  ...['--verify-sql', 'select count(*) <= 1 from redemptions'],
+  ...INVARIANTS.flatMap((query) => ['--verify-sql', query]),
 ];
 
 export const DATA_CELLS = Object.entries(CAUSES).flatMap(([form, causes]) =>
@@ -55,7 +59,7 @@ export const DATA_CELLS = Object.entries(CAUSES).flatMap(([form, causes]) =>
     ([way, servers]) => ({
       lock: form,
       way,
-      args: [...servers, ...CALL, '--', 'node', PROGRAM, form],
+      args: [...servers, ...CALL, '--', 'node', BOX_OFFICE, form],
       expected: { exitCode: causes.length > 0 ? 1 : 0, causes },
     }),
   ),
