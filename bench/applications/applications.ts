@@ -10,6 +10,8 @@ import { CACHE, digestOf, once } from '../harness/build-worker.ts';
 const schema = z.strictObject({
   title: z.string(),
   kind: z.string(),
+  /** Stands behind its findings on the page: where their control is, or that no fix exists. */
+  fix: z.string().optional(),
   /** A shell command, which runs in a copy of the folder. */
   install: z.string(),
   /** What follows `redlock-chaos test`, as typed in a shell. */

@@ -37,18 +37,20 @@ const main = async (names: readonly string[], flags: Flags): Promise<void> => {
   const benchmark = new Benchmark('applications', flags);
   await each(installed, flags.parallel, async ({ application, folder, digest }) => {
     const args = [...(mistakes ? ['--env', 'MISTAKE=1'] : []), ...wordsOf(application.run)];
-    await benchmark.measure({
-      subject: subjectOf(application, mistakes),
-      args,
-      digest,
-      cwd: folder,
-    });
+    const subject = subjectOf(application, mistakes);
+    const { answers } = await benchmark.measure({ subject, args, digest, cwd: folder });
+    const { mistake } = application;
+    if (mistakes && mistake) {
+      console.log(
+        `${subject}: ${mistake.what}; ${mistake.question}: ${answers?.[mistake.question]}`,
+      );
+    }
   });
   writePage('applications', renderResults(applications, benchmark.results()), flags.out);
 };
 
 await exitOnError(
-  programFor('applications')
+  programFor('applications', '8m')
     .description('A name is a folder of bench/applications.')
     .option('--mistakes', "turn each application's planted mistake on")
     .action(main)

@@ -2,30 +2,39 @@
 import { PRECAUTIONS } from '../../src/model/failures.ts';
 import { QUESTION_IDS } from '../../src/model/question.ts';
 import { code, methodOf, paragraphs, table } from '../harness/markdown.ts';
-import type { FindResult, Result } from '../harness/results.ts';
-import { type Application, subjectOf } from './applications.ts';
+import { newestWholeSeries, type Result } from '../harness/results.ts';
+import type { Application } from './applications.ts';
 
-const cellsOf = ({ answers, finds, exitCode, took }: Result): string[] => [
-  ...QUESTION_IDS.map((question) => answers?.[question]?.replace('-', ' ') ?? 'no answer'),
-  code(finds.map(({ cause }) => cause).filter((cause) => !(cause in PRECAUTIONS))),
-  String(exitCode),
-  String(Math.round(took / 1_000)),
+const bugsCell = ({ fix = 'not examined' }: Application, { finds }: Result): string => {
+  const bugs = code(finds.map(({ cause }) => cause).filter((cause) => !(cause in PRECAUTIONS)));
+  return bugs === '' ? 'none found' : `${bugs} (${fix})`;
+};
+
+const cellsOf = (application: Application, result: Result): string[] => [
+  application.title,
+  application.kind,
+  bugsCell(application, result),
+  ...QUESTION_IDS.map((question) => result.answers?.[question]?.replace('-', ' ') ?? 'no answer'),
+  String(result.exitCode),
+  String(Math.round(result.took / 1_000)),
 ];
 
-export const renderResults = (applications: readonly Application[], stored: FindResult): string => {
-  const rows = applications.flatMap((application) =>
-    [false, true].flatMap((hasMistake) => {
-      const { title, kind, mistake } = application;
-      const result = stored(subjectOf(application, hasMistake));
-      const what = hasMistake
-        ? `planted mistake, which should fail \`${mistake?.question}\`: ${mistake?.what}`
-        : kind;
-      return result ? { cells: [title, what, ...cellsOf(result)], result } : [];
-    }),
+/** The page has each application as it is, and none with its planted mistake. */
+export const renderResults = (
+  applications: readonly Application[],
+  results: readonly Result[],
+): string => {
+  const stored = newestWholeSeries(
+    results,
+    applications.map(({ name }) => name),
   );
+  const rows = applications.flatMap((application) => {
+    const result = stored(application.name);
+    return result ? { cells: cellsOf(application, result), result } : [];
+  });
   return paragraphs(
     table(
-      ['application', 'kind', ...QUESTION_IDS, 'findings', 'exit code', 'seconds'],
+      ['application', 'kind', 'bugs', ...QUESTION_IDS, 'exit code', 'seconds'],
       rows.map(({ cells }) => cells),
     ),
     methodOf(rows.map(({ result }) => result)),

@@ -13,7 +13,7 @@ import { buildWorker } from '../harness/build-worker.ts';
 import { writePage } from '../harness/markdown.ts';
 import { show } from '../harness/product.ts';
 import { readRows, subjectOf } from './libraries.ts';
-import { renderResults, unexaminedIn } from './page.ts';
+import { PAGE_ROWS, renderPage, unexaminedIn } from './page.ts';
 
 interface Flags extends SharedFlags {
   readonly show?: string;
@@ -23,7 +23,12 @@ const main = async (names: readonly string[], flags: Flags): Promise<void> => {
   const rows = readRows();
   const chosen = flags.pageOnly
     ? []
-    : choose(rows, names, ({ name, group, library }) => [name, group, library.name]);
+    : choose(rows, names.length > 0 ? names : PAGE_ROWS, ({ name, group, library }) => [
+        name,
+        group,
+        library.name,
+        'all',
+      ]);
   const built = chosen.map((row) => {
     const { path, digest } = buildWorker(row.worker, row.library.version);
     return {
@@ -51,13 +56,13 @@ const main = async (names: readonly string[], flags: Flags): Promise<void> => {
       );
     }
   });
-  writePage('libraries', renderResults(rows, benchmark.results()), flags.out);
+  writePage('libraries', renderPage(rows, benchmark.results()), flags.out);
 };
 
 await exitOnError(
-  programFor('libraries')
+  programFor('libraries', '8m')
     .description(
-      'A name is a library (redis-py), one of its rows (redis-py-sentinel-renewing), or the group readme, recommended or threads.',
+      'A name is a library (redis-py), one of its rows (redis-py-sentinel-renewing), or the group readme, recommended, threads or all.',
     )
     .option('--show <scenario>', 'run one scenario or file, print its report, and store nothing')
     .action(main)

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { readPage, withResults } from '../harness/markdown.ts';
 import { resultOf } from '../harness/results.fixture.ts';
-import { type Result, readResults } from '../harness/results.ts';
+import { type Result, storedIn } from '../harness/results.ts';
 import { type Row, readRows } from './libraries.ts';
-import { renderResults } from './page.ts';
+import { renderPage, renderResults } from './page.ts';
 
 const rows = readRows();
 const CAUSE = 'release:foreign-delete';
@@ -27,9 +27,9 @@ it('neither names nor denies an unexamined find', () => {
 
 it('names an examined find as a bug only if it is one, and says when the test missed it', () => {
   expect(pageWith([CAUSE], { [CAUSE]: { is: 'bug', section: 'a' } })).toContain(
-    `| [\`${CAUSE}\`](#a) |`,
+    `| [\`${CAUSE}\`](#a); no fix exists |`,
   );
-  expect(pageWith([], { [CAUSE]: { is: 'bug', section: 'a' } })).toContain('(#a) (missed) |');
+  expect(pageWith([], { [CAUSE]: { is: 'bug', section: 'a' } })).toContain('(#a) (missed);');
   expect(pageWith([CAUSE], { [CAUSE]: { is: 'limit', section: 'a' } })).not.toContain(CAUSE);
 });
 
@@ -41,7 +41,7 @@ it('shows no unfinished test as a clean one', () => {
 it('shows the stored results: else `npm run bench:libraries -- --page-only`', () => {
   const page = readPage('libraries');
   expect(page).toBe(
-    withResults(page, renderResults(rows, readResults(`${import.meta.dirname}/results.jsonl`))),
+    withResults(page, renderPage(rows, storedIn(`${import.meta.dirname}/results.jsonl`))),
   );
 });
 

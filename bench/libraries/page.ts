@@ -4,8 +4,34 @@
  */
 import { PRECAUTIONS } from '../../src/model/failures.ts';
 import { code, methodOf, paragraphs, table } from '../harness/markdown.ts';
-import type { FindResult, Result } from '../harness/results.ts';
+import { type FindResult, newestWholeSeries, type Result } from '../harness/results.ts';
 import { type Row, subjectOf } from './libraries.ts';
+
+/** The rows of the page. They are chosen before a measurement, and a miss keeps its row. */
+export const PAGE_ROWS = [
+  'advisory-lock-postgresql-single',
+  'etcd-concurrency-etcd-single',
+  'go-zookeeper-zookeeper-single-listening',
+  'goose-postgresql-single',
+  'kazoo-zookeeper-single',
+  'node-etcd3-etcd-single',
+  'pals-postgresql-single',
+  'pottery-independent',
+  'python-redis-lock-single',
+  'redis-py-asyncio-single',
+  'redis-py-single',
+  'redis-semaphore-single',
+  'redislock-single',
+  'redisson-single',
+  'redlock-independent',
+  'redlock-universal-independent',
+  'redsync-independent',
+  'rslock-independent',
+  'rueidislock-single',
+  'sesamecare-redlock-independent',
+  'shedlock-postgresql-single',
+  'sqlalchemy-dlock-postgresql-single',
+];
 
 const titleOf = ({ library }: Row): string => `${library.title} ${library.version}`;
 
@@ -19,11 +45,11 @@ const bugsCell = (row: Row, result: Result): string => {
     if (is === 'limit') return isFound ? `[a documented limit](#${section})` : [];
     return `[\`${cause}\`](#${section})${isFound ? '' : ' (missed)'}`;
   });
-  return (
-    [...examined, ...(unexaminedIn(row, result).length > 0 ? ['an unexamined finding'] : [])].join(
-      ', ',
-    ) || 'none found'
-  );
+  const unexamined = unexaminedIn(row, result).length > 0 ? ['an unexamined finding'] : [];
+  // Each row tests the newest release, so a bug has no fixed version that could be its control.
+  const hasBug = Object.values(row.examined).some(({ is }) => is === 'bug');
+  const findings = [...examined, ...unexamined].join(', ') || 'none found';
+  return hasBug ? `${findings}; no fix exists` : findings;
 };
 
 const resultCells = (row: Row, result: Result): string[] => {
@@ -63,4 +89,9 @@ export const renderResults = (rows: readonly Row[], stored: FindResult): string 
     ),
     methodOf(rows.flatMap((row) => stored(subjectOf(row)) ?? [])),
   );
+};
+
+export const renderPage = (rows: readonly Row[], results: readonly Result[]): string => {
+  const shown = rows.filter(({ name }) => PAGE_ROWS.includes(name));
+  return renderResults(shown, newestWholeSeries(results, shown.map(subjectOf)));
 };

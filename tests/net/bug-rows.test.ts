@@ -33,7 +33,11 @@ const failedLinesWith = async (...ignored: string[]) => {
     data: { requests: 6, faults },
   };
   const display = { width: 200, color: false, unicode: true };
-  const answer = renderConclusion(reported({ runs, skipped: [], test }), { verbose: false }, display);
+  const answer = renderConclusion(
+    reported({ runs, skipped: [], test }),
+    { verbose: false },
+    display,
+  );
   return answer.match(/^ [✗!] .*/gm)?.map((line) => line.trim().replaceAll(/ +/g, ' '));
 };
 

@@ -13,7 +13,11 @@ import { historyNames, judgeHistory, readHistory } from './histories.ts';
 const SCENARIO = 'data/recorded';
 
 const pageOf = async (name: string, test?: TestFacts): Promise<string> => {
-  const run = result({ ...judgedOutcome(await judgeHistory(name)), scenario: SCENARIO, lock: 'python app.py' });
+  const run = result({
+    ...judgedOutcome(await judgeHistory(name)),
+    scenario: SCENARIO,
+    lock: 'python app.py',
+  });
   const historyOf = () => Readable.from([readHistory(name)]);
   return text(renderHtml(reported({ runs: [run], skipped: [], historyOf, ...(test && { test }) })));
 };
