@@ -20,7 +20,7 @@ import type { RunResult } from '../../model/verdict.ts';
 import { testStatusOf } from '../outcome/test-status.ts';
 import { type Colour, isToleratedMistake } from '../outcome/verdict-in-words.ts';
 import type { SkippedRun } from '../report.ts';
-import { type AnswerPart, joined, namesOf, partsInWords, saying, titled } from './answer-parts.ts';
+import { type AnswerPart, joined, namesOf, saying, titled } from './answer-parts.ts';
 import { type Blame, blameAmong } from './blame.ts';
 import { dataSurvives, dataTrialsOf, isDataBug, whyDataIsOpen } from './data-answers.ts';
 import { effectOfPass, harmOfCaveat } from './effects.ts';
@@ -441,11 +441,7 @@ const otherScenarios = (evidence: QuestionRuns, subject: SubjectWords): Answer |
   const row = { question: OTHER_SCENARIOS, ...evidence };
   const passed = evidence.runs.filter(hasPassed);
   const failure = failureIn(evidence.runs);
-  if (failure) {
-    // The title of this row does not say what went wrong, so its effect names the scenarios.
-    const effect = partsInWords(failure.parts);
-    return { ...row, ...failure, effect, parts: withOtherScenarios(failure.parts, evidence) };
-  }
+  if (failure) return { ...row, ...failure, parts: withOtherScenarios(failure.parts, evidence) };
   if (passed.length === 0) {
     return {
       ...row,
