@@ -8,28 +8,14 @@
  * The application is the bicycle rental of tests/services/roles: once with its three bugs, and once
  * fixed. Its images are built before the clock starts.
  */
-import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { lookForCompose } from '../src/servers/runtime/stack/compose-program.ts';
-import {
-  COMPOSE_ENVIRONMENT,
-  type Files,
-  filesOf,
-  openImages,
-  rentalInContainers,
-} from '../tests/services/compose/projects.fixture.ts';
-import { env, invoke, ROOT } from './harness/product.ts';
+import { filesOf } from '../tests/services/compose/projects.fixture.ts';
+import { buildRental, writeProject } from './harness/compose-project.ts';
+import { invoke, ROOT } from './harness/product.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'bench-containers-'));
-
-const projectOf = (name: string, files: Files): string => {
-  const folder = join(scratch, name);
-  mkdirSync(folder);
-  for (const [file, text] of Object.entries(files)) writeFileSync(join(folder, file), text);
-  return folder;
-};
 
 const measure = async (cwd: string, ...options: string[]) => {
   const began = performance.now();
@@ -45,13 +31,11 @@ const measure = async (cwd: string, ...options: string[]) => {
 };
 
 try {
-  await using _ = await openImages();
-  Object.assign(env, COMPOSE_ENVIRONMENT);
-  const processes = projectOf('processes', filesOf(join(ROOT, 'tests/services/roles')));
+  const processes = join(scratch, 'processes');
+  writeProject(processes, filesOf(join(ROOT, 'tests/services/roles')));
   symlinkSync(join(ROOT, 'node_modules'), join(processes, 'node_modules'));
-  const containers = projectOf('containers', rentalInContainers());
-  const [compose = 'docker-compose', ...words] = lookForCompose() ?? [];
-  execFileSync(compose, [...words, 'build'], { cwd: containers, env, stdio: 'ignore' });
+  const containers = join(scratch, 'containers');
+  await using _ = await buildRental(containers);
   for (const form of ['careless', 'job-table']) {
     const asProcesses = await measure(processes, '--infra', 'local', '--env', `FORM=${form}`);
     const inContainers = await measure(containers, '--env', `FORM=${form}`);

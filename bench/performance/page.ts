@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { plural } from '../../src/model/phrases.ts';
 import { methodOf, paragraphs, table } from '../harness/markdown.ts';
+import type { Find } from '../harness/observation.ts';
 import { type Method, newestWholeSeries, type Result } from '../harness/results.ts';
 import type { CurlResult } from './parallel-curl.ts';
 import type { Subject } from './subjects.ts';
@@ -10,7 +11,7 @@ export const RESULTS = join(import.meta.dirname, 'results.jsonl');
 
 export interface Timing extends Method, Pick<Result, 'subject' | 'took' | 'exitCode'> {
   /** The bugs that the test has announced, with the milliseconds until then. */
-  readonly bugs: readonly { readonly cause: string; readonly after?: number | undefined }[];
+  readonly bugs: readonly Omit<Find, 'scenario'>[];
   readonly hasWarning?: true;
   readonly curl?: CurlResult;
 }

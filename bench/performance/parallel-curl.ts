@@ -5,10 +5,10 @@
  */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { type AddressInfo, createServer } from 'node:net';
 import { promisify } from 'node:util';
 import pg from 'pg';
 import { startServers } from '../../src/index.ts';
+import { freePorts } from '../../src/servers/runtime/docker/port-access.ts';
 import { BOX_OFFICE, INVARIANTS } from '../classic-bugs/data/rows.ts';
 import { env } from '../harness/product.ts';
 
@@ -28,19 +28,13 @@ export interface CurlResult {
 
 const run = promisify(execFile);
 
-const freePort = async (): Promise<number> => {
-  await using server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  return (server.address() as AddressInfo).port;
-};
-
 const stop = async (instance: ChildProcess): Promise<void> => {
   if (instance.kill('SIGKILL')) await once(instance, 'exit');
 };
 
 /** Resolves when the instance has answered a request. */
 const startInstance = async (form: string, variables: NodeJS.ProcessEnv) => {
-  const port = await freePort();
+  const [port] = await freePorts(1);
   const url = `http://127.0.0.1:${port}/buy`;
   const instance = spawn(process.execPath, [BOX_OFFICE, form], {
     env: { ...variables, PORT: String(port) },

@@ -1,17 +1,10 @@
 /** The rows of `docs/performance.md`: what each one tests, and how it is set up. */
-import { execFileSync } from 'node:child_process';
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { shellWords } from '../../src/model/shell-words.ts';
-import { lookForCompose } from '../../src/servers/runtime/stack/compose-program.ts';
-import {
-  COMPOSE_ENVIRONMENT,
-  openImages,
-  rentalInContainers,
-} from '../../tests/services/compose/projects.fixture.ts';
 import { BOX_OFFICE } from '../classic-bugs/data/rows.ts';
 import { CACHE } from '../harness/build-worker.ts';
-import { env } from '../harness/product.ts';
+import { buildRental } from '../harness/compose-project.ts';
 import { pythonStarter, queueWorker } from '../harness/usual-programs.ts';
 import { shopArguments } from '../requests/shop-arguments.ts';
 
@@ -51,20 +44,7 @@ const boxOffice = (form: string, title: string, bug?: string): Subject => ({
 const composeProject = async (): Promise<Prepared> => {
   const cwd = join(CACHE, 'performance', 'rental');
   rmSync(cwd, { recursive: true, force: true });
-  mkdirSync(cwd, { recursive: true });
-  for (const [file, text] of Object.entries(rentalInContainers())) {
-    writeFileSync(join(cwd, file), text);
-  }
-  const images = await openImages();
-  Object.assign(env, COMPOSE_ENVIRONMENT);
-  const [compose = 'docker-compose', ...words] = lookForCompose() ?? [];
-  try {
-    execFileSync(compose, [...words, 'build'], { cwd, env, stdio: 'ignore' });
-  } catch (error) {
-    await images[Symbol.asyncDispose]();
-    throw error;
-  }
-  return { ...images, args: ['--env', 'FORM=careless'], cwd };
+  return { ...(await buildRental(cwd)), args: ['--env', 'FORM=careless'], cwd };
 };
 
 export const SUBJECTS: readonly Subject[] = [
