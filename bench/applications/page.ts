@@ -5,7 +5,8 @@ import { code, methodOf, paragraphs, table } from '../harness/markdown.ts';
 import { newestWholeSeries, type Result } from '../harness/results.ts';
 import type { Application } from './applications.ts';
 
-const bugsCell = ({ fix = 'not examined' }: Application, { finds }: Result): string => {
+const bugsCell = ({ fix = 'not examined' }: Application, { finds, error }: Result): string => {
+  if (error !== undefined) return 'no answer';
   const bugs = code(finds.map(({ cause }) => cause).filter((cause) => !(cause in PRECAUTIONS)));
   return bugs === '' ? 'none found' : `${bugs} (${fix})`;
 };

@@ -81,7 +81,9 @@ const main = async (names: readonly string[], flags: Flags): Promise<void> => {
 
 await exitOnError(
   programFor('real-bugs', '4m')
-    .description('A name is a bug, or the group known, unseen or unseen-2.')
+    .description(
+      'A name is a bug, or the group known, unseen or unseen-2. Without a name, it measures every bug, which takes hours.',
+    )
     .option('--missed', 'leave out the bugs that have been found, with whatever options')
     .option('--as-application', 'let each worker drive itself, and call the work address')
     .option(

@@ -1,6 +1,6 @@
 title: db-scheduler 16.7.1
 kind: a job with a heartbeat
-fix: we know of no fix
+fix: later versions were not tested
 install: >-
   mvn --batch-mode --quiet org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies -DoutputDirectory=lib
   && javac -proc:none -cp 'lib/*' Reminders.java
