@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { millisToNanos } from '../../../model/time.ts';
-import { conclude, type Results } from './conclusions.ts';
+import { conclude, measuredInWords, type Results } from './conclusions.ts';
 import type { SeenLock } from './find-lock.ts';
 
 const pace = {
@@ -76,4 +76,16 @@ it.each<[string, Partial<Results>, object]>([
     ...results,
   });
   expect({ ownTtl, renews, backOff: application.backOff }).toEqual(expected);
+});
+
+it.each<[string, Partial<Results>, boolean]>([
+  ['a lock on the servers', { seen }, true],
+  ['work whose lock was not seen', {}, false],
+  ['a queue that loses the job', { kill: { victimAt: 0, heirAt: undefined } }, false],
+])('speaks of a lock only if it has seen one: %s', (_, more, speaksOfLock) => {
+  const service = { hasOwnWork: true, callsWork: true } as const;
+  const results = { service, worksOnce: false, pace, kill: takeover(5_000), ...more };
+  const takeoverLine = measuredInWords(conclude(results), results, 2_000).at(-1) ?? '';
+  expect(takeoverLine).toContain('killed');
+  expect(/lock|lease|holder/.test(takeoverLine)).toBe(speaksOfLock);
 });

@@ -210,6 +210,26 @@ const lockInWords = ({ name, lock, guardsWork }: SeenLock, worksOnce: boolean): 
     ? `Its lock is ${name}.${worksOnce ? '' : TENURE_WORDS[lock.tenure]}`
     : `It takes ${name} for each piece of work, but that key did not keep a second instance out.`;
 
+/** How to say that an instance keeps or loses the right to its work. */
+interface ClaimWords {
+  readonly keeps: string;
+  readonly loses: string;
+  readonly longerTakeover: string;
+}
+
+const OF_LOCK: ClaimWords = {
+  keeps: 'A working holder keeps its lock',
+  loses: 'A working holder loses its lock',
+  longerTakeover: 'If its lease is longer, state it with --ttl.',
+};
+
+/** For a queue, and wherever the servers have shown no lock. */
+const OF_WORK: ClaimWords = {
+  keeps: 'A running instance keeps its work',
+  loses: 'A running instance loses its work',
+  longerTakeover: 'If a takeover needs more time, state that time with --ttl.',
+};
+
 /**
  * @param askedTtl the lease that the preflight asked for, which decided how long it waited for a
  *   takeover
@@ -220,36 +240,39 @@ export const measuredInWords = (
   askedTtl: Millis,
 ): string[] => [
   ...(seen ? [lockInWords(seen, worksOnce)] : []),
-  ...takeoverInWords(measured, service, askedTtl),
+  ...takeoverInWords(measured, service, askedTtl, seen && !seen.lock.isQueue ? OF_LOCK : OF_WORK),
 ];
 
 const longWorkInWords = (
   { ownTtl, renews, application: { hangsUpAfter } }: Measured,
   { callsWork }: ServiceTraits,
+  { keeps, loses }: ClaimWords,
 ): string => {
   if (hangsUpAfter !== undefined) {
     return ` Its client gives up a call after ${duration(hangsUpAfter)}.`;
   }
-  if (renews) return ' A working holder keeps its lock.';
+  if (renews) return ` ${keeps}.`;
   // Without the work address, no holder could be kept inside.
   if (!callsWork) return '';
-  return ` A working holder loses its lock${ownTtl ? ` after ${duration(ownTtl)}` : ' too'}.`;
+  return ` ${loses}${ownTtl ? ` after ${duration(ownTtl)}` : ' too'}.`;
 };
 
 const takeoverInWords = (
   measured: Measured,
   service: ServiceTraits,
   askedTtl: Millis,
+  words: ClaimWords,
 ): string[] => {
   const { ownTtl } = measured;
   const { takeover } = measured.application;
   if (takeover === undefined) return [];
   if (takeover === null) {
+    const sequel = ownTtl ? `${words.loses} after ${duration(ownTtl)}.` : words.longerTakeover;
     return [
-      `No instance took over within ${duration(takeoverLimitOf(askedTtl))} after the working one was killed. ${ownTtl ? `A working holder loses its lock after ${duration(ownTtl)}.` : 'If its lease is longer, state it with --ttl.'}`,
+      `No instance took over within ${duration(takeoverLimitOf(askedTtl))} after the working one was killed. ${sequel}`,
     ];
   }
-  const longWork = longWorkInWords(measured, service);
+  const longWork = longWorkInWords(measured, service, words);
   return [
     `Another instance takes over ${duration(takeover)} after the working one is killed.${longWork}`,
   ];
