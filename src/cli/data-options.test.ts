@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { sourcesOf } from './custom-lock/load-lock.ts';
 import { dataServerIn, withImpliedServers } from './data-options.ts';
 import { onlyServers } from './option-catalogue/server-options.ts';
+import { loadCommands } from './options.ts';
 import { withDefaults } from './run-flags.ts';
 
 const MONGO = 'mongod --port {port}';
@@ -52,4 +53,14 @@ it('points a second --on to --data, unless it only replaces the first', () => {
   expect(() => onlyServers('postgresql', 'single')).toThrow(
     expect.objectContaining({ hint: expect.stringContaining('--on single --data postgresql') }),
   );
+});
+
+it('points a request in --load to --request, and does not print its body', () => {
+  expect(() => loadCommands('POST /login {"password": "secret"}')).toThrow(
+    "--load takes a shell command, but 'POST /login' is an HTTP request",
+  );
+  expect(loadCommands('curl -X POST /orders', ['./enqueue'])).toEqual([
+    './enqueue',
+    'curl -X POST /orders',
+  ]);
 });

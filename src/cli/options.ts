@@ -218,6 +218,20 @@ export const repeated = (text: string, before: readonly string[] = []): string[]
   text,
 ];
 
+/**
+ * Collects the commands of `--load`.
+ * @throws UsageError for a value such as `POST /orders`, which belongs to `--request`
+ */
+export const loadCommands = (text: string, before?: readonly string[]): string[] => {
+  const [request] = /^(?:GET|POST|PUT|PATCH|DELETE) \/\S*/.exec(text) ?? [];
+  if (request !== undefined) {
+    throw new UsageError(`--load takes a shell command, but '${request}' is an HTTP request`, {
+      hint: 'Give it to --request instead.',
+    });
+  }
+  return repeated(text, before);
+};
+
 /** Takes any text. */
 export const anyText = (text: string): string => text;
 

@@ -5,7 +5,7 @@
 import { DELIVERIES } from '../../model/delivery.ts';
 import { processIn } from '../custom-lock/role-options.ts';
 import type { OptionSpecs } from '../help/help-page.ts';
-import { names, oneOf, repeated, settleTime, timeout, variable } from '../options.ts';
+import { loadCommands, names, oneOf, repeated, settleTime, timeout, variable } from '../options.ts';
 
 export const APPLICATION_OPTIONS = {
   env: {
@@ -50,7 +50,7 @@ export const APPLICATION_OPTIONS = {
     flags: '--load <command>',
     description:
       "Run this shell command again and again to give an instance something to do, such as sending it a request or submitting a job. `{listen}` is the port of that instance, as in `'curl -sf -X POST http://127.0.0.1:{listen}/orders'`. You can repeat this option to race several commands in a test of the data.",
-    parse: repeated,
+    parse: loadCommands,
   },
   verifySql: {
     flags: '--verify-sql <query>',
