@@ -187,6 +187,12 @@ describe('the printed answer', () => {
     );
   });
 
+  it('explains the row of other scenarios, if there is one', () => {
+    const note = 'The row "other scenarios" has the runs';
+    expect(printed(made([...CORRECT, STALL]))).toContain(note);
+    expect(printed(made(CORRECT))).not.toContain(note);
+  });
+
   it('has the same rows and words in Markdown', () => {
     const text = renderMarkdown(
       made([...CORRECT, passed('baseline'), { ...BUG, scenario: 'late-release' }]),

@@ -5,6 +5,7 @@
  */
 
 import { processOf } from '../../model/life.ts';
+import { OTHER_SCENARIOS } from '../scorecard/answers.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
 import { type Group, type Scorecard, testedInWords } from '../scorecard/scorecard.ts';
 import type { TestVerdict } from '../scorecard/test-verdict.ts';
@@ -16,6 +17,14 @@ import { drawGroup } from './group.ts';
 import { offerLines } from './offer.ts';
 
 const DETAILS = 'Details: npx redlock-chaos report --open (a page), or report --verbose';
+
+/** Explains the last row of the table, whose name says little by itself. */
+const noteOnOtherScenarios = ({ table }: Scorecard): string[] =>
+  table.some(({ question }) => question === OTHER_SCENARIOS)
+    ? [
+        `The row "${OTHER_SCENARIOS}" has the runs that fit no single row above, such as a run with several different faults.`,
+      ]
+    : [];
 
 /** If there are bugs, suggests how to check a fix, and how to ignore them until then. */
 export const offersOnBugs = (
@@ -108,7 +117,7 @@ export const renderTestAnswer = (
         ).map(style.bold)
       : [
           ...table,
-          ...[...bugs.note, ...test.method]
+          ...[...noteOnOtherScenarios(card), ...bugs.note, ...test.method]
             .flatMap((text) => wrap(style.text(text), style.width, '   '))
             .map(style.dim),
         ],
