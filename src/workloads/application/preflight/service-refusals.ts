@@ -8,11 +8,13 @@
 
 import { UsageError } from '../../../model/errors.ts';
 import { list, plural } from '../../../model/phrases.ts';
-import type { ServiceOptions } from '../../../model/service.ts';
+import { LISTEN, type ServiceOptions } from '../../../model/service.ts';
 import type { SeenCall } from '../../../testbed/work-address/call-route.ts';
-import { LOAD_HINT } from '../../lock/preflight/application-found.ts';
 import type { KeyFamily } from './request-holds.ts';
 import type { SeenLog } from './seen-log.ts';
+
+/** `LISTEN` is the placeholder for the port that each instance of a service gets. */
+const LOAD_HINT = `If it is a web service, give \`test\` a request that changes data, such as --request 'POST /orders'. To send it requests from a command of your own, let it listen on ${LISTEN}, and add --load 'curl -X POST http://127.0.0.1:${LISTEN}/orders'.`;
 
 const WORK_HINT =
   'To show the test its work, let each job or critical section request $WORK_URL/KEY, where KEY names what must not run twice at once.';

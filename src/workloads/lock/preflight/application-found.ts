@@ -9,7 +9,6 @@
  */
 
 import { UsageError } from '../../../model/errors.ts';
-import { LISTEN } from '../../../model/service.ts';
 import type { PreflightBed, PreflightOptions } from './preflight-bed.ts';
 
 export interface LockPreflightOptions extends PreflightOptions {
@@ -23,8 +22,12 @@ export class ApplicationFound extends Error {}
 /** The application reports its holds in the events file that REDLOCK_CHAOS_EVENTS names. */
 export class EventsFound extends ApplicationFound {}
 
-/** `LISTEN` is the placeholder for the port that each instance of a service gets. */
-export const LOAD_HINT = `If it is a web service, give \`test\` a request that changes data, such as --request 'POST /orders'. To send it requests from a command of your own, let it listen on ${LISTEN}, and add --load 'curl -X POST http://127.0.0.1:${LISTEN}/orders'.`;
+/** One line for each kind of program. */
+export const WAYS_TO_SHOW_WORK = [
+  "A web service must listen on the port in $PORT. Name a request that changes data, as in --request 'POST /orders'.",
+  'A worker must send an HTTP request to $WORK_URL/ID during each job, where ID identifies the job. The test sets WORK_URL.',
+  'A small program that only takes a lock must print `enter KEY` and flush its output each time it has acquired the lock named KEY. `redlock-chaos init` writes such a program.',
+];
 
 export const EVENTS_HINT =
   'Write a line such as {"who":"c1/job-7","type":"enter","key":"job-7"} when the work begins, and the same with "exit" when it ends.';

@@ -19,9 +19,9 @@ import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import type { Contenders } from '../../../testbed/contenders.ts';
 import {
   ApplicationFound,
-  LOAD_HINT,
   type LockPreflightOptions,
   unreadableWorkLog,
+  WAYS_TO_SHOW_WORK,
 } from './application-found.ts';
 import { RELEASE_LIMIT } from './observed-keys.ts';
 import { FIRST_COPY, type PreflightBed } from './preflight-bed.ts';
@@ -148,9 +148,13 @@ const noGrantError = (
     });
   }
   // Nothing has shown a lock, so this is most likely a service or a worker that waits for work.
-  return new InfrastructureError(`${name} showed no work that the test could follow. ${printed}`, {
-    hint: `${LOAD_HINT} If it is a worker, let each job request $WORK_URL/KEY. If it is a small program that only takes a lock, let it print \`enter KEY\` after each grant, and flush its output.${output}`,
-  });
+  return new InfrastructureError(
+    `${name} started, but showed no work that the test could follow, so nothing was tested`,
+    {
+      hint: `${printed}.${output} What the test needs depends on your program:`,
+      choices: WAYS_TO_SHOW_WORK,
+    },
+  );
 };
 
 /**
