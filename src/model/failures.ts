@@ -620,9 +620,9 @@ export const BREACHES = {
   'delivery:overdue': {
     harm: { text: 'a job is lost, or late', risk: 'be lost' },
     duty: 'deliver as promised',
-    title: 'A job is not done within its deadline',
+    title: 'A job is lost, or is not done in time',
     advice:
-      "Acknowledge a job only after its work, and hand out a dead worker's jobs again. If the queue does that later, state the time with --job-deadline.",
+      "Keep each job in the queue until its work is done, and hand out a dead worker's jobs again. If your queue already does that, but later, let the test wait longer with --job-deadline.",
     endsLock: false,
   },
   'delivery:repeated': {

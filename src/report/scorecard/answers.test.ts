@@ -1,11 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import type { CheckName } from '../../model/failures.ts';
 import type { QuestionId } from '../../model/question.ts';
+import { SUBJECT_WORDS } from '../../model/subject.ts';
 import type { FaultTiming, RunResult } from '../../model/verdict.ts';
 import type { SkippedRun } from '../report.ts';
 import { check, result } from '../result.fixture.ts';
 import { partsInWords } from './answer-parts.ts';
 import { answersOf } from './answers.ts';
+import { effectOfPass } from './effects.ts';
 import { scoredRun } from './scored-run.ts';
 
 const LOCK = 'python worker.py';
@@ -251,3 +253,17 @@ describe('a failure is blamed only on a fault that came first', () => {
     });
   });
 });
+
+it.each([
+  ['pass', 'no work runs twice at once, and no job was seen to break --delivery'],
+  ['info', 'no work runs twice at once'],
+] as const)(
+  'mentions --delivery in a pass only if the jobs were held to it: %s',
+  (verdict, effect) => {
+    const run = scoredRun(
+      passed('pause-holder', { checks: [check('delivery', verdict, '', '')] }),
+      0,
+    );
+    expect(effectOfPass([run], SUBJECT_WORDS.lock, 'holder-paused')).toBe(effect);
+  },
+);

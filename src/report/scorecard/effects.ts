@@ -63,8 +63,15 @@ const effectOfDeploy = (runs: readonly ScoredRun[]): string | undefined => {
 const effectOfFailedWork = (runs: readonly ScoredRun[]): string => {
   if (jobCountOf(runs, 'retried') > 0) return 'the job is tried again';
   return jobCountOf(runs, 'failed') > 0
-    ? 'other jobs go on; no retry was seen'
+    ? 'other jobs go on; no retry was seen, and the test demands none'
     : 'later work goes on';
+};
+
+/** The check `delivery` passes only if the user has stated a promise, and the jobs have kept it. */
+const keepsDelivery = (runs: readonly ScoredRun[]): boolean => {
+  const checks = runs.flatMap(({ result }) => result.checks);
+  const deliveries = checks.filter(({ name }) => name === 'delivery');
+  return deliveries.length > 0 && deliveries.every(({ verdict }) => verdict === 'pass');
 };
 
 /** The effect of a situation that the lock survived. `runs` are the question's runs that passed. */
@@ -91,7 +98,6 @@ export const effectOfPass = (
   }
   const deployEffect = question === 'deploy' ? effectOfDeploy(runs) : undefined;
   if (deployEffect) return deployEffect;
-  return runs.some(({ result }) => isSemaphore(result))
-    ? 'never more workers than permits'
-    : noOverlap;
+  if (runs.some(({ result }) => isSemaphore(result))) return 'never more workers than permits';
+  return keepsDelivery(runs) ? `${noOverlap}, and no job was seen to break --delivery` : noOverlap;
 };

@@ -144,7 +144,7 @@ export const gapsOfTest = ({ runs, rows, facts, subject }: Coverage): string[] =
     runs.some(({ lockNotFound }) => lockNotFound) &&
       (subject.hasLock
         ? 'releases and renewals (the lock was not found on the servers)'
-        : 'how instances claim their work (nothing on the servers showed that)'),
+        : 'whether a claim on the work is renewed and released correctly (the test found no key or row that records such a claim, and there may be none)'),
     gapOfLock(facts, subject),
     sweep.leftOut !== undefined &&
       sweep.leftOut > 0 &&

@@ -52,7 +52,7 @@ export const bugNumbersOf = (
       referenceAmong(({ mistake }) => bugRuns.some((run) => mistake?.shownBy.includes(run))),
     note:
       bugs.length === 1 && redRows.length > 1
-        ? ['Each row with a bug shows the one bug above, so one fix can mend them all.']
+        ? ['Each row with a bug shows the one bug above, so one fix removes it from all of them.']
         : [],
   };
 };
