@@ -138,7 +138,7 @@ const SERVICE: SubjectWords = {
   // The test injects a fault into a server only if that server keeps two requests apart.
   inapplicable: ['server-restart', 'failover', 'clock-jump', 'work-fails'],
   blindSpot:
-    'a restart of a server, or a jump of its clock (the test tries those only after it has seen that server keep two requests apart)',
+    'a restart of a server, or a jump of its clock (the test tries those only if that server makes one request wait for another, or refuses it)',
 };
 
 export const SUBJECT_WORDS: Readonly<Record<Subject, SubjectWords>> = {

@@ -10,7 +10,7 @@ it('looks like this', () => {
   ).toMatchInlineSnapshot(`
     "## ❌ redlock-chaos: 1 of 2 runs came out as expected (1 known unsafe), but 1 run proved nothing
 
-    ### Nothing was proved here
+    ### Runs without a result
 
     | | scenario | lock | verdict | expected | time |
     |---|---|---|---|---|---|

@@ -255,7 +255,7 @@ describe('a failure is blamed only on a fault that came first', () => {
 });
 
 it.each([
-  ['pass', 'no work runs twice at once, and no job was seen to break --delivery'],
+  ['pass', 'no work runs twice at once, and the check of --delivery passes'],
   ['info', 'no work runs twice at once'],
 ] as const)(
   'mentions --delivery in a pass only if the jobs were held to it: %s',

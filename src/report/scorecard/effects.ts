@@ -63,7 +63,7 @@ const effectOfDeploy = (runs: readonly ScoredRun[]): string | undefined => {
 const effectOfFailedWork = (runs: readonly ScoredRun[]): string => {
   if (jobCountOf(runs, 'retried') > 0) return 'the job is tried again';
   return jobCountOf(runs, 'failed') > 0
-    ? 'other jobs go on; no retry was seen, and the test demands none'
+    ? 'other jobs go on; no retry was seen, but --delivery does not cover a job that ends with an error'
     : 'later work goes on';
 };
 
@@ -99,5 +99,5 @@ export const effectOfPass = (
   const deployEffect = question === 'deploy' ? effectOfDeploy(runs) : undefined;
   if (deployEffect) return deployEffect;
   if (runs.some(({ result }) => isSemaphore(result))) return 'never more workers than permits';
-  return keepsDelivery(runs) ? `${noOverlap}, and no job was seen to break --delivery` : noOverlap;
+  return keepsDelivery(runs) ? `${noOverlap}, and the check of --delivery passes` : noOverlap;
 };

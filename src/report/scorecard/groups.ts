@@ -157,7 +157,7 @@ export const GROUPS: readonly GroupDefinition[] = [
   },
   {
     name: 'unproved',
-    title: () => 'Nothing was proved here',
+    title: () => 'Runs without a result',
     label: 'without an answer',
     colour: 'yellow',
     needsAction: true,

@@ -212,7 +212,7 @@ it('puts each run into one group, the bugs first, and says a bug once', () => {
     ['Bugs in your lock', 'late-release,late-extend', 'latency'],
     ['Missing precautions', 'long-work'],
     ['Too slow', 'latency'],
-    ['Nothing was proved here', 'clock-jump'],
+    ['Runs without a result', 'clock-jump'],
     ['Limits of every lock on Sentinel', 'failover'],
     ['Accepted', 'long-work'],
     ['Unavailable, as expected', 'node-crash-majority'],

@@ -144,7 +144,7 @@ export const gapsOfTest = ({ runs, rows, facts, subject }: Coverage): string[] =
     runs.some(({ lockNotFound }) => lockNotFound) &&
       (subject.hasLock
         ? 'releases and renewals (the lock was not found on the servers)'
-        : 'whether a claim on the work is renewed and released correctly (the test found no key or row that records such a claim, and there may be none)'),
+        : 'the key or row that marks work as taken, if your program has one (the test found none)'),
     gapOfLock(facts, subject),
     sweep.leftOut !== undefined &&
       sweep.leftOut > 0 &&

@@ -71,7 +71,7 @@ export const remediesOf = (
     sweep.slowest ? `Slow, but no bug: ${sweep.slowest.text}` : '',
     [hasLimit && limitInWords(subject), runsTwice && IDEMPOTENCY_ADVICE].filter(Boolean).join(' '),
     precautions.size > 0
-      ? `A missing precaution does not fail the test. To be safer: ${[...precautions].join('; ')}.`
+      ? `A missing precaution is a risk that you may accept, so it is no bug and does not fail the test. To be safer: ${[...precautions].join('; ')}.`
       : '',
   ].filter(Boolean);
 };

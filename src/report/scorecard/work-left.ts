@@ -38,8 +38,9 @@ const scenariosLeft = ({ unfinished, endedBy }: TestFacts): string[] => {
 const queriesLeft = ({ sweep }: TestFacts): string[] => {
   const { requests, trials, tried, skipped } = sweep;
   if (skipped !== undefined) return [];
-  if (requests === 0) return ['delays and errors in single queries'];
-  return tried < trials ? [`${trials - tried} of the delays and errors in single queries`] : [];
+  if (requests === 0) return ['the trials that each delay or fail one query'];
+  if (tried >= trials) return [];
+  return [`${trials - tried} of the ${trials} trials that each delay or fail one query`];
 };
 
 /**

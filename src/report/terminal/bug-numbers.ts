@@ -52,7 +52,9 @@ export const bugNumbersOf = (
       referenceAmong(({ mistake }) => bugRuns.some((run) => mistake?.shownBy.includes(run))),
     note:
       bugs.length === 1 && redRows.length > 1
-        ? ['Each row with a bug shows the one bug above, so one fix removes it from all of them.']
+        ? [
+            'Each row with a bug shows the one bug above. After its fix, a row may still show a risk that has another cause.',
+          ]
         : [],
   };
 };

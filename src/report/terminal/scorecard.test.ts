@@ -76,7 +76,7 @@ it('begins with what is wrong with this lock, and what to change', () => {
      ! It does not renew its lease, so longer work loses the lock           long-work, latency
        To be safer: Renew the lease.
 
-     Nothing was proved here
+     Runs without a result
      ? latency  INCONCLUSIVE  The lock was never wanted by two at once.
 
      What if
