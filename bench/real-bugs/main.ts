@@ -1,5 +1,5 @@
 /**
- * `npm run bench:real-bugs`: looks for each bug, checks a find against the fixed version, and
+ * `npm run bench:real-bugs`: tests the buggy version and the control of each bug, and
  * writes the table of `docs/real-bugs.md`.
  */
 import { join } from 'node:path';
@@ -16,12 +16,10 @@ import { writePage } from '../harness/markdown.ts';
 import { resultsAmong } from '../harness/results.ts';
 import { serverArguments } from '../harness/servers.ts';
 import { type Bug, readBugs } from './bugs.ts';
-import { controlOf, outcomeOf, subjectOf, trueCauseIn } from './outcome.ts';
-import { renderResults } from './tables.ts';
+import { controlOf, outcomeOf, subjectOf } from './outcome.ts';
+import { PAGE_ROWS, renderPage } from './page.ts';
 
 interface Flags extends SharedFlags {
-  readonly control: boolean;
-  readonly missed?: true;
   readonly asApplication?: true;
 }
 
@@ -50,15 +48,10 @@ const main = async (names: readonly string[], flags: Flags): Promise<void> => {
     : [];
   const bugs = readBugs();
   const benchmark = new Benchmark('real-bugs', flags);
-  const isWanted = (bug: Bug) =>
-    !flags.pageOnly &&
-    !(flags.missed && outcomeOf(bug, resultsAmong(benchmark.results())).status === 'found');
-  const chosen = choose(bugs, names, ({ name, group }) => [name, group]).filter(isWanted);
-  const built = chosen.map((bug) => ({
-    bug,
-    buggy: buildBuggy(bug),
-    control: flags.control && buildControl(bug),
-  }));
+  const chosen = flags.pageOnly
+    ? []
+    : choose(bugs, names.length > 0 ? names : PAGE_ROWS, ({ name, group }) => [name, group]);
+  const built = chosen.map((bug) => ({ bug, buggy: buildBuggy(bug), control: buildControl(bug) }));
   if (flags.buildOnly) return;
   await each(built, flags.parallel, async ({ bug, buggy, control }) => {
     const measure = ({ subject, worker: { path, digest }, variants }: typeof buggy) => {
@@ -72,24 +65,17 @@ const main = async (names: readonly string[], flags: Flags): Promise<void> => {
       ];
       return benchmark.measure({ subject, args, digest, until: bug.causes });
     };
-    const result = await measure(buggy);
-    if (control && trueCauseIn(bug, result)) await measure(control);
-    console.log(`${bug.name}: ${outcomeOf(bug, resultsAmong(benchmark.results())).status}`);
+    await measure(buggy);
+    if (control) await measure(control);
+    console.log(`${bug.name}: ${outcomeOf(bug, resultsAmong(benchmark.results()))?.status}`);
   });
-  writePage('real-bugs', renderResults(bugs, resultsAmong(benchmark.results())), flags.out);
+  writePage('real-bugs', renderPage(bugs, benchmark.results()), flags.out);
 };
 
 await exitOnError(
   programFor('real-bugs', '4m')
-    .description(
-      'A name is a bug, or the group known, unseen or unseen-2. Without a name, it measures every bug, which takes hours.',
-    )
-    .option('--missed', 'leave out the bugs that have been found, with whatever options')
+    .description('A name is a bug, or the group known, unseen or unseen-2.')
     .option('--as-application', 'let each worker drive itself, and call the work address')
-    .option(
-      '--no-control',
-      'run only the buggy versions; a later command without it adds the controls',
-    )
     .action(main)
     .parseAsync(),
 );

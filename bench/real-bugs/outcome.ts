@@ -1,5 +1,4 @@
 /** Decides from stored results whether a bug was found. */
-import { isDeepStrictEqual } from 'node:util';
 import type { Find } from '../harness/observation.ts';
 import type { FindResult, Result } from '../harness/results.ts';
 import type { Bug } from './bugs.ts';
@@ -7,15 +6,12 @@ import type { Bug } from './bugs.ts';
 type Subject = Pick<Bug, 'name' | 'causes' | 'buggy' | 'fixed' | 'controlVariants'>;
 
 export interface Outcome {
-  readonly status:
-    | 'found'
-    | 'control not run'
-    | 'also in the fixed version'
-    | 'error'
-    | 'missed'
-    | 'not measured';
-  /** The results on which the status rests. Those of the buggy version come first. */
-  readonly results: readonly Result[];
+  /** `no answer`: the test of the buggy version or of its control has ended with an error. */
+  readonly status: 'found' | 'also in the control' | 'no answer' | 'missed';
+  readonly buggy: Result;
+  /** Absent if the bug has neither a fix nor a workaround. */
+  readonly control?: Result;
+  /** The finding with the true cause, in the buggy version. */
   readonly find?: Find;
 }
 
@@ -31,23 +27,27 @@ export const controlOf = (bug: Subject): string | undefined => {
   return version && subjectOf(bug, version);
 };
 
-export const trueCauseIn = ({ causes }: Subject, { finds }: Result): Find | undefined =>
+const trueCauseIn = ({ causes }: Subject, { finds }: Result): Find | undefined =>
   finds.find(({ cause }) => causes.includes(cause));
 
-export const outcomeOf = (bug: Subject, stored: FindResult): Outcome => {
+const statusOf = (bug: Subject, buggy: Result, control: Result | undefined): Outcome['status'] => {
+  if (buggy.error !== undefined) return 'no answer';
+  if (control && trueCauseIn(bug, control)) return 'also in the control';
+  if (!trueCauseIn(bug, buggy)) return 'missed';
+  return control?.error === undefined ? 'found' : 'no answer';
+};
+
+/** Undefined until both the buggy version and its control have been measured. */
+export const outcomeOf = (bug: Subject, stored: FindResult): Outcome | undefined => {
   const buggy = stored(subjectOf(bug, bug.buggy));
-  if (!buggy) return { status: 'not measured', results: [] };
-  const find = trueCauseIn(bug, buggy);
-  if (!find) return { status: buggy.error === undefined ? 'missed' : 'error', results: [buggy] };
   const controlSubject = controlOf(bug);
-  if (controlSubject === undefined) return { status: 'found', results: [buggy], find };
-  const control = stored(controlSubject);
-  const isComparable =
-    control && control.error === undefined && isDeepStrictEqual(control.options, buggy.options);
-  if (!isComparable) return { status: 'control not run', results: [buggy], find };
+  const control = controlSubject === undefined ? undefined : stored(controlSubject);
+  if (!buggy || (controlSubject !== undefined && !control)) return undefined;
+  const find = trueCauseIn(bug, buggy);
   return {
-    status: trueCauseIn(bug, control) ? 'also in the fixed version' : 'found',
-    results: [buggy, control],
-    find,
+    status: statusOf(bug, buggy, control),
+    buggy,
+    ...(control && { control }),
+    ...(find && { find }),
   };
 };
