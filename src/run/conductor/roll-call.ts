@@ -24,6 +24,7 @@ import {
   takeoverTimeOf,
 } from '../../history/roll-call.ts';
 import type { RunState } from '../../history/run-state.ts';
+import { type Turn, wasHeld } from '../../history/turns.ts';
 import { RARE_WORK, USUAL_WORK } from '../../model/application.ts';
 import { pause } from '../../model/deadline.ts';
 import type { RollCallLine } from '../../model/event.ts';
@@ -157,6 +158,8 @@ export class RollCall {
   async experiment(hasRecovered: boolean): Promise<void> {
     const { contenders, recovery, progress } = this.#options;
     if (this.#idle.length === 0 || contenders.alive.length < 2) return;
+    await this.#awaitOverlappedWork();
+    if (this.#idle.length === 0) return;
     this.#record({ step: 'experiment', instances: this.#idle });
     const pastTakeover = takeoverTimeOf(this.#run) + OVERTIME;
     const longWait = hasRecovered ? Math.max(recovery.within, pastTakeover) : pastTakeover;
@@ -171,6 +174,25 @@ export class RollCall {
       }
     }
     this.#record({ step: 'end', instances: this.#idle });
+  }
+
+  /**
+   * Lets work end during which another instance has begun the same work. If a program reports its
+   * own work, only that end proves the overlap, and the judge reads nothing after the experiment has
+   * begun.
+   */
+  async #awaitOverlappedWork(): Promise<void> {
+    const { turns, lock } = this.#run;
+    if (lock.evidence !== 'self-driven' || showsOnlyElections(this.#run)) return;
+    const { held } = turns;
+    const overlapped: Turn[] = turns.inside
+      .filter(wasHeld)
+      .filter(({ key, entered }) =>
+        held.some((other) => other.key === key && other.entered.line > entered.line),
+      );
+    if (overlapped.length === 0) return;
+    this.#options.progress('waiting for work to end that another instance has begun too');
+    await this.#until(() => !turns.inside.some((turn) => overlapped.includes(turn)), OVERTIME);
   }
 
   /** @returns whether one of the spared instances has answered within the limit */
