@@ -64,7 +64,7 @@ it.concurrent.each([
     'never prints a message about its lock',
     'echo hello; sleep 7531',
     4,
-    /showed no work that the test could follow.*Its last line: hello\. .*--request .*`enter KEY`/s,
+    /showed no work that the test could follow, so nothing was tested\. Its last line: hello\. .*--request .*`enter KEY`/s,
   ],
   [
     'never gets it',

@@ -10,7 +10,7 @@ import { duration } from '../../model/phrases.ts';
 import type { QuestionId } from '../../model/question.ts';
 import type { SubjectWords } from '../../model/subject.ts';
 import { SLOW } from '../../model/verdict.ts';
-import { caveatsOf, jobCountOf } from './job-notes.ts';
+import { caveatsOf, jobCountOf, keepsDelivery } from './job-notes.ts';
 import type { ScoredRun } from './scored-run.ts';
 
 /**
@@ -65,13 +65,6 @@ const effectOfFailedWork = (runs: readonly ScoredRun[]): string => {
   return jobCountOf(runs, 'failed') > 0
     ? 'other jobs go on; no retry was seen, but --delivery does not cover a job that ends with an error'
     : 'later work goes on';
-};
-
-/** The check `delivery` passes only if the user has stated a promise, and the jobs have kept it. */
-const keepsDelivery = (runs: readonly ScoredRun[]): boolean => {
-  const checks = runs.flatMap(({ result }) => result.checks);
-  const deliveries = checks.filter(({ name }) => name === 'delivery');
-  return deliveries.length > 0 && deliveries.every(({ verdict }) => verdict === 'pass');
 };
 
 /** The effect of a situation that the lock survived. `runs` are the question's runs that passed. */

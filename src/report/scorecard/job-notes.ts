@@ -25,6 +25,12 @@ export const jobCountOf = (runs: readonly ScoredRun[], figure: string): number =
     0,
   );
 
+/** The check `delivery` passes only if the user has stated a promise, and the jobs have kept it. */
+export const keepsDelivery = (runs: readonly ScoredRun[]): boolean => {
+  const deliveries = checksOf(runs).filter(({ name }) => name === 'delivery');
+  return deliveries.length > 0 && deliveries.every(({ verdict }) => verdict === 'pass');
+};
+
 export const caveatInWords = ({ text, why }: Finding): string =>
   `${text} That does not fail the test: ${why}`;
 

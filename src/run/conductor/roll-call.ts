@@ -177,9 +177,9 @@ export class RollCall {
   }
 
   /**
-   * Lets work end during which another instance has begun the same work. If a program reports its
-   * own work, only that end proves the overlap, and the judge reads nothing after the experiment has
-   * begun.
+   * Waits for work that a second instance has begun too. For example, c1 is still in job 7 when c2
+   * begins that job. If the program reports its own work, only c1's later `exit` proves the
+   * overlap, and the judge reads no line after the start of the experiment.
    */
   async #awaitOverlappedWork(): Promise<void> {
     const { turns, lock } = this.#run;

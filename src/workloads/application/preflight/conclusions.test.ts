@@ -81,7 +81,12 @@ it.each<[string, Partial<Results>, object]>([
 it.each<[string, Partial<Results>, boolean]>([
   ['a lock on the servers', { seen }, true],
   ['work whose lock was not seen', {}, false],
-  ['a queue that loses the job', { kill: { victimAt: 0, heirAt: undefined } }, false],
+  [
+    'a queue',
+    { seen: { ...seen, lock: { ...seen.lock, isQueue: true } }, longWork: { wasSilent: false } },
+    false,
+  ],
+  ['work that nobody takes over', { kill: { victimAt: 0, heirAt: undefined } }, false],
 ])('speaks of a lock only if it has seen one: %s', (_, more, speaksOfLock) => {
   const service = { hasOwnWork: true, callsWork: true } as const;
   const results = { service, worksOnce: false, pace, kill: takeover(5_000), ...more };
