@@ -2,10 +2,12 @@
  * `check` on two large logs of pino, against JSON.parse of each line: on one core, and with both.
  * Run `npm run build` first. `npx tsx bench/check-logs.ts 10000000`: that many lines in all.
  */
+
 import { execFileSync, spawnSync } from 'node:child_process';
 import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
 import { cpus, loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { median } from '../src/model/median.ts';
 
 const lines = Number(process.argv[2] ?? 10_000_000);
 const BIN = new URL('../dist/bin/redlock-chaos.js', import.meta.url).pathname;
@@ -34,8 +36,6 @@ const writeLog = (file: string, first: number): void => {
   closeSync(fd);
 };
 
-const median = (all: readonly number[]): number =>
-  all.toSorted((one, other) => one - other)[Math.floor(all.length / 2)] ?? 0;
 const seconds = (work: () => void): number => {
   const began = performance.now();
   work();

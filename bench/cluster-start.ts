@@ -3,10 +3,12 @@
  * others until they are merely started. `npx tsx bench/cluster-start.ts [rounds]`; needs Go and npm
  * the first time, and images (`redlock-chaos images build`, or pulled).
  */
+
 import { randomBytes } from 'node:crypto';
 import { cpus, loadavg } from 'node:os';
 import { performance } from 'node:perf_hooks';
 import type Docker from 'dockerode';
+import { median } from '../src/model/median.ts';
 import { readComposeFile } from '../src/servers/runtime/compose/file.ts';
 import { planCluster } from '../src/servers/runtime/compose/plan-cluster.ts';
 import { connectEngine } from '../src/servers/runtime/docker/engine.ts';
@@ -95,12 +97,6 @@ const compete = async (
   } finally {
     await sweep(course.docker, project);
   }
-};
-
-const median = (values: readonly number[]): number => {
-  const sorted = [...values].sort((one, other) => one - other);
-  const middle = sorted.length / 2;
-  return ((sorted[Math.ceil(middle) - 1] ?? 0) + (sorted[Math.floor(middle)] ?? 0)) / 2;
 };
 
 const row = (cells: readonly string[]): string =>

@@ -9,6 +9,7 @@
  * - `npx tsx bench/tap.ts growth [factor]`: the tap's processor time for a large value, a long
  *   reply and a busy cache, and for that many times as much.
  */
+
 import { execFile, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -17,6 +18,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { ownLocks } from '../src/cli/own-locks.fixture.ts';
+import { median } from '../src/model/median.ts';
 import { newOrigin } from '../src/model/time.ts';
 import type { TopologyKind } from '../src/model/topology.ts';
 import { openTestRuntime } from '../src/servers/cluster.fixture.ts';
@@ -48,9 +50,6 @@ print(grants)
 
 const folder = mkdtempSync(join(tmpdir(), 'redlock-chaos-bench-'));
 const megabytes = (bytes: number): string => `${Math.round(bytes / 2 ** 20)} MB`;
-const median = (numbers: readonly number[]): number =>
-  numbers.toSorted((one, other) => one - other)[numbers.length >> 1] ?? 0;
-
 const SQL_LOOP = `
 import { setTimeout as sleep } from 'node:timers/promises';
 import pg from 'pg';

@@ -1,4 +1,5 @@
 /** Renders the results for `docs/real-bugs.md`. */
+import { median } from '../../src/model/median.ts';
 import { plural } from '../../src/model/phrases.ts';
 import { code, methodOf, paragraphs, table } from '../harness/markdown.ts';
 import { type FindResult, newestWholeSeries, type Result } from '../harness/results.ts';
@@ -50,19 +51,11 @@ const controlCell = ({ bug, outcome: { control, status } }: Row): string => {
   return [`${name}: not this finding`, ...faultsIn(control)].join('; ');
 };
 
-const medianOf = (values: readonly number[]): number | undefined => {
-  const sorted = values.toSorted((one, other) => one - other);
-  const [lower, upper] = [Math.floor, Math.ceil].map(
-    (round) => sorted[round((sorted.length - 1) / 2)],
-  );
-  return lower === undefined || upper === undefined ? undefined : (lower + upper) / 2;
-};
-
 const summaryOf = (outcomes: readonly Outcome[]): string => {
   if (outcomes.length === 0) return '';
   const found = outcomes.filter(({ status }) => status === 'found');
-  const median = medianOf(found.map(secondsOf));
-  const time = median === undefined ? '' : `, after a median of ${Math.ceil(median)} s`;
+  const seconds = Math.ceil(median(found.map(secondsOf)));
+  const time = found.length === 0 ? '' : `, after a median of ${seconds} s`;
   return `\`test\` named the cause of **${found.length} of ${plural(outcomes.length, 'bug')}**${time}. A bug with a control counts only if that control was tested, and did not get the same finding.`;
 };
 

@@ -5,6 +5,7 @@
  */
 
 import { grouped } from '../../model/grouped.ts';
+import { median } from '../../model/median.ts';
 import type { Millis } from '../../model/time.ts';
 import type { RunResult, Verdict } from '../../model/verdict.ts';
 import { testStatusOf } from './test-status.ts';
@@ -57,8 +58,3 @@ export const durationOf = ({ phases }: RunResult): Millis =>
   phases.reduce((sum, { name, took }) => (name === 'faults' ? sum : sum + took), 0);
 
 /** For an even count, the mean of the two in the middle. */
-const median = (times: readonly Millis[]): Millis => {
-  const sorted = times.toSorted((first, second) => first - second);
-  const middle = sorted.slice(Math.ceil(sorted.length / 2) - 1, Math.floor(sorted.length / 2) + 1);
-  return middle.reduce((sum, time) => sum + time, 0) / middle.length;
-};

@@ -3,6 +3,7 @@
  * scenario has a usual duration, which is scaled by this machine's pace: how much slower or faster
  * the finished runs were.
  */
+import { median } from '../../model/median.ts';
 import { sum } from '../../model/sum.ts';
 import type { Millis } from '../../model/time.ts';
 
@@ -18,12 +19,6 @@ export interface RunTimes {
 /** A run that is overdue still needs a moment. */
 const MIN_TIME_LEFT: Millis = 1_000;
 const MIN_SAMPLES = 2;
-
-const median = (values: readonly number[]): number => {
-  const sorted = values.toSorted((a, b) => a - b);
-  const middle = (sorted.length - 1) / 2;
-  return ((sorted[Math.floor(middle)] ?? 0) + (sorted[Math.ceil(middle)] ?? 0)) / 2;
-};
 
 /** Undefined until enough runs have ended to show the pace of the machine. */
 export const timeLeft = (runs: readonly RunTimes[], now: Millis): Millis | undefined => {

@@ -12,9 +12,9 @@ import type { Hold } from '../../../history/holds.ts';
 import type { RunPeriods } from '../../../history/run-periods.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { processOf } from '../../../model/life.ts';
+import { upperMedian } from '../../../model/median.ts';
 import { millisToNanos, type Nanos } from '../../../model/time.ts';
 import { BACKOFF, CRON_RESOLUTION } from '../../../model/tolerances.ts';
-import { upperMedian } from '../../../model/upper-median.ts';
 
 /** Two regular jobs are at least this part of a period apart. */
 const REGULAR_REST = 0.8;

@@ -21,6 +21,7 @@ import type { HeldTurn } from '../../../history/turns.ts';
 import { type FoundLock, hasPhases, type Tenure } from '../../../model/found-lock.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { namingsIn } from '../../../model/job-lock.ts';
+import { upperMedian } from '../../../model/median.ts';
 import { list } from '../../../model/phrases.ts';
 import { belongsToSession, keyInWords, lockNameOf } from '../../../model/postgres-lock.ts';
 import { matchesPattern } from '../../../model/service.ts';
@@ -32,7 +33,6 @@ import {
   RECORDING_LAG,
   ROUND_TRIP,
 } from '../../../model/tolerances.ts';
-import { upperMedian } from '../../../model/upper-median.ts';
 import { guardsWork, rivalRequestsFor, type Sighting } from './key-guards-work.ts';
 import { commonPatternOf, mayExclude } from './lock-forms.ts';
 

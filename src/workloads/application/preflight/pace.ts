@@ -8,8 +8,8 @@
 import type { RunState } from '../../../history/run-state.ts';
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
+import { upperMedian } from '../../../model/median.ts';
 import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
-import { upperMedian } from '../../../model/upper-median.ts';
 
 export interface Pace {
   /** The longest time between two holds in which nobody was inside. */
