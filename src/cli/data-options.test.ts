@@ -55,8 +55,8 @@ it('points a second --on to --data, unless it only replaces the first', () => {
   );
 });
 
-it('points a request in --load to --request, and does not print its body', () => {
-  expect(() => loadCommands('POST /login {"password": "secret"}')).toThrow(
+it('points a request in --load to --request, and prints neither its query string nor its body', () => {
+  expect(() => loadCommands('POST /login?token=secret {"password": "secret"}')).toThrow(
     "--load takes a shell command, but 'POST /login' is an HTTP request",
   );
   expect(loadCommands('curl -X POST /orders', ['./enqueue'])).toEqual([

@@ -223,7 +223,7 @@ export const repeated = (text: string, before: readonly string[] = []): string[]
  * @throws UsageError for a value such as `POST /orders`, which belongs to `--request`
  */
 export const loadCommands = (text: string, before?: readonly string[]): string[] => {
-  const [request] = /^(?:GET|POST|PUT|PATCH|DELETE) \/\S*/.exec(text) ?? [];
+  const [request] = /^(?:GET|POST|PUT|PATCH|DELETE) \/[^\s?]*/.exec(text) ?? [];
   if (request !== undefined) {
     throw new UsageError(`--load takes a shell command, but '${request}' is an HTTP request`, {
       hint: 'Give it to --request instead.',
