@@ -2,9 +2,11 @@
  * Checks the title, the advice and the marks in the proof that the report prints for each recorded
  * data bug. The pins hold only the verdict and the name of the bug.
  */
+import { Readable } from 'node:stream';
 import { expect, it } from 'vitest';
+import { checkHistory } from '../../src/judge/check-history.ts';
 import { BREACHES } from '../../src/model/failures.ts';
-import { historyNames, judgeHistory } from './histories.ts';
+import { historyNames, judgeHistory, readHistory } from './histories.ts';
 
 const PREFIX = 'mended/data-';
 const RACE = 'Two requests at once break the data';
@@ -215,6 +217,18 @@ it.each([
     decides ? `${decides} ${text.split(' ', 2).join(' ')}` : [],
   );
   expect(marked).toEqual(expected);
+});
+
+it('shows the repeat of a race first if only its queries tell which write decided', async () => {
+  // In the first failure, c2's read is now answered just after c1's commit.
+  const history = readHistory('mended/race-proved-twice')
+    .toString()
+    .replace('"at":4852989769', '"at":4858800000');
+  const { checks } = await checkHistory(Readable.from([Buffer.from(history)]));
+  const areMarked = checks
+    .flatMap(({ findings }) => findings)
+    .map(({ breach }) => breach?.proof.some(({ decides }) => decides === 'write'));
+  expect(areMarked).toEqual([true, false]);
 });
 
 it('says that the test has set the lease which expires in a proof', async () => {

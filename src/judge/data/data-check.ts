@@ -139,6 +139,16 @@ const withDifferences = (failures: readonly Numbered<'verify'>[]): Numbered<'ver
     return { ...failure, ...(difference && { difference: { ...difference, ignorable: [] } }) };
   });
 
+const marksDecidingWrite = ({ breach }: Finding): boolean =>
+  breach?.proof.some(({ decides }) => decides === 'write') === true;
+
+/**
+ * A failure and its repeat prove the same bug, and reports show the first finding. If nothing was
+ * held back, the queries of one of them may lie too close together to show which write decided.
+ */
+const clearestFirst = (one: Finding, other: Finding): number =>
+  Number(marksDecidingWrite(other)) - Number(marksDecidingWrite(one));
+
 export class DataCheck implements Checker {
   readonly name = 'data';
   readonly #run: RunState;
@@ -175,7 +185,9 @@ export class DataCheck implements Checker {
     const failures = this.#answers.filter(({ result }) => result !== 'holds');
     const discounted = failures.filter(isDiscounted);
     const remaining = failures.filter((failure) => !isDiscounted(failure));
-    const findings = withDifferences(remaining).map((answer) => this.#findingOf(answer, before));
+    const findings = withDifferences(remaining)
+      .map((answer) => this.#findingOf(answer, before))
+      .toSorted(clearestFirst);
     const asked = this.#answers.filter(
       (answer) => answer.after !== 'setup' && !wasAskedDuringWork(answer),
     ).length;
