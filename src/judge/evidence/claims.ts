@@ -22,6 +22,9 @@ const MOST_REQUESTS = 3;
 const FRAMING =
   /^(?:BEGIN|START|COMMIT|ROLLBACK|SAVEPOINT|RELEASE|MULTI|SCRIPT LOAD|connect|prepare)\b/;
 
+/** These commands only add to a queue, so they neither hand out a job nor mark one as taken. */
+const ENQUEUES = /^(?:[LR]PUSHX?|XADD|S?PUBLISH)\b/;
+
 const answeredAt = ({ reply }: Exchange): Nanos => reply?.at ?? Number.POSITIVE_INFINITY;
 
 /** The request that took the lock for this attempt. Empty if the lock is not known. */
@@ -37,7 +40,10 @@ const grantOf = ({ began }: JobAttempt, { begin, turns, entries }: RunState): Pr
 
 /** Whether the server may have handed out a job in its reply to this request. */
 const mayClaim = ({ topic, text, reply }: Exchange): boolean =>
-  (topic === 'lock' || topic === 'other') && !FRAMING.test(text) && !reply?.error;
+  (topic === 'lock' || topic === 'other') &&
+  !FRAMING.test(text) &&
+  !ENQUEUES.test(text) &&
+  !reply?.error;
 
 /** The last requests that were answered before the attempt began, one of each shape. */
 const lastAnsweredBefore = ({ copy, began }: JobAttempt, { traffic }: RunState): ProofLine[] => {
