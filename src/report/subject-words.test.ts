@@ -103,7 +103,8 @@ describe('a service without a lock', () => {
     const text = printed(lateTest);
     expect(text.match(/ran out|ended early|gave no/g)).toEqual(['ran out']);
     expect(text).toMatch(/^ Your service \(node app\.js\) .* Not part of this test – /);
-    expect(text).toMatch(/\(--for 4m\).*two requests run at once, .*again with --for 12m\./);
+    expect(text).toMatch(/Not finished – what happens if two requests run at once – what happens/);
+    expect(text).toMatch(/\(--for 4m\)\. To finish the test, run it again with --for 12m\./);
   });
 
   it('is asked for an invariant only if it has none', () => {

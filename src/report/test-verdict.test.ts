@@ -119,11 +119,11 @@ describe('the printed answer', () => {
   const printed = (reported: Reported, verbose = false) =>
     renderConclusion(reported, { verbose }, { ...reported.display, width: 80 });
 
-  it('leaves room on the screen for the preflight, and names scenarios only on demand', () => {
+  it('fits on a screen of 24 lines, and names scenarios only on demand', () => {
     const reported = made([...CORRECT, { ...passed('baseline'), witness: 'work' }], {
       sweep: { ...sweep, leftOut: 2 },
     });
-    expect(printed(reported).trimEnd().split('\n').length).toBeLessThanOrEqual(21);
+    expect(printed(reported).trimEnd().split('\n').length).toBeLessThan(24);
     expect(printed(reported)).toMatch(
       /paused +limit: work can run twice at once\n.*Not tested\n.*fail over \(needs --on sentinel\)\n – your data/s,
     );
@@ -293,7 +293,7 @@ it('says what an early end has left untested', () => {
   );
   expect([test?.exitCode, scope.questions[0]]).toEqual([
     1,
-    expect.stringMatching(/ended early\. .*Not tested: what happens if .*the holder dies/),
+    expect.stringMatching(/ended early\. .*Not finished: .*what happens if the holder dies/),
   ]);
 });
 

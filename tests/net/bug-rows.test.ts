@@ -51,6 +51,13 @@ it('numbers several bugs, and says which of them each row has', async () => {
   ]);
 });
 
+it('refers each row to the only bug that is listed, if it shows in several', async () => {
+  expect((await failedLinesWith('data:half-done'))?.slice(-2)).toEqual([
+    expect.stringMatching(/^✗ .* is paused bug: .* \(the bug above\)$/),
+    expect.stringMatching(/^✗ .* is cut off bug: .* \(the bug above\)$/),
+  ]);
+});
+
 it('keeps only those rows red whose bug is not ignored', async () => {
   expect(await failedLinesWith('data:stale-holder')).toEqual([
     expect.stringMatching(/^✗ [A-Z][^(]*$/),

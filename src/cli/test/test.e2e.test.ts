@@ -62,7 +62,7 @@ it('says what is left when the time runs out', async () => {
   expect([code, answer?.notes[0]]).toEqual([
     3,
     expect.stringMatching(
-      /^The time ran out \(--for 5s\)\. Not tested, or only in part: .* with --for 10m\./,
+      /^The time ran out \(--for 5s\)\. .* with --for 10m\..* Not finished: /,
     ),
   ]);
 });

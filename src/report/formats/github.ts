@@ -8,6 +8,7 @@ import { narrativeOf, reasonOf, shortTitleOf } from '../outcome/run-in-words.ts'
 import type { Reported } from '../report.ts';
 import { scorecardOf } from '../scorecard/scorecard.ts';
 import { classInWords } from '../scorecard/scored-run.ts';
+import { objectionInWords } from '../scorecard/test-verdict.ts';
 import { escapeText } from '../text/escape.ts';
 
 /** GitHub shows at most ten errors of a step, and drops the others silently. */
@@ -54,7 +55,10 @@ export const renderGithub = (reported: Reported): string => {
     ...(failure === undefined ? [] : [{ title: 'Not all runs could be made', lines: [failure] }]),
     // Objections are the reasons for `test` to fail that no single run shows, such as an unmet
     // requirement.
-    ...(test?.objections ?? []).map(({ text }) => ({ title: 'redlock-chaos test', lines: [text] })),
+    ...(test?.objections ?? []).map((objection) => ({
+      title: 'redlock-chaos test',
+      lines: [objectionInWords(objection)],
+    })),
     // The scorecard orders the runs by importance, so the lock's own bugs are among the errors that
     // GitHub shows.
     ...groups

@@ -10,6 +10,7 @@ import { durationOf } from '../outcome/trials.ts';
 import type { Reported } from '../report.ts';
 import { scorecardOf } from '../scorecard/scorecard.ts';
 import { classInWords, type ScoredRun, scoredRunsOf } from '../scorecard/scored-run.ts';
+import { objectionInWords } from '../scorecard/test-verdict.ts';
 import { escapeText } from '../text/escape.ts';
 
 type TestOutcome = 'failure' | 'error' | 'skipped';
@@ -55,13 +56,13 @@ const testOf = (
  * `--require`.
  */
 const objectionsIn = (reported: Reported): TestCase[] =>
-  (scorecardOf(reported).test?.objections ?? []).map(({ title, text, exitCode }) => ({
+  (scorecardOf(reported).test?.objections ?? []).map((objection) => ({
     suite: 'redlock-chaos',
-    name: title,
+    name: objection.title,
     seconds: 0,
-    outcome: exitCode === EXIT.inconclusive ? 'error' : 'failure',
-    message: text,
-    lines: [text],
+    outcome: objection.exitCode === EXIT.inconclusive ? 'error' : 'failure',
+    message: objection.text,
+    lines: [objectionInWords(objection)],
   }));
 
 const testsOf = ({ skipped, failure, display, ...commandRuns }: Reported): TestCase[] => [

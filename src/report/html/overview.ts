@@ -12,7 +12,7 @@ import { verdictInWords } from '../outcome/verdict-in-words.ts';
 import { rateInWords } from '../outcome/violation-rate.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
 import { nameOn, type Scorecard } from '../scorecard/scorecard.ts';
-import { PIN_IN_WORDS } from '../scorecard/test-verdict.ts';
+import { objectionInWords, PIN_IN_WORDS } from '../scorecard/test-verdict.ts';
 import { icon, iconOfColour } from './icons.ts';
 import { html, prose } from './text.ts';
 
@@ -96,7 +96,7 @@ export const headerOf = (
   const subject = subjectOf(card, runs);
   // The header of a `test` shows only advice. Its other notes follow the findings, in `coverageOf`.
   const notes = card.test
-    ? [...card.test.objections.map(({ text }) => text), ...card.test.remedies]
+    ? [...card.test.objections.map(objectionInWords), ...card.test.remedies]
     : [...scope.witness, ...scope.questions];
   return [
     `<header>\n<h1>${iconOfColour(headline.colour)}<span>${html(headlineInWords(headline))}</span></h1>\n`,
@@ -116,7 +116,8 @@ export const headerOf = (
 /** What `test` has tried, and what it has left out. Empty for other commands. */
 export const coverageOf = ({ test, scope }: Scorecard): string => {
   if (!test) return '';
-  const isInHeader = (note: string): boolean => test.objections.some(({ text }) => text === note);
+  const isInHeader = (note: string): boolean =>
+    test.objections.map(objectionInWords).includes(note);
   const notes = [...scope.questions, ...scope.witness].filter((note) => !isInHeader(note));
   const paragraphs = [
     ...notes.map(prose),

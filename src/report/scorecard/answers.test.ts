@@ -255,7 +255,7 @@ describe('a failure is blamed only on a fault that came first', () => {
 });
 
 it.each([
-  ['pass', 'no work runs twice at once, and the check of --delivery passes'],
+  ['pass', 'no work runs twice at once, and --delivery is met'],
   ['info', 'no work runs twice at once'],
 ] as const)(
   'mentions --delivery in a pass only if the jobs were held to it: %s',

@@ -321,7 +321,8 @@ const answerTo = (
   };
 };
 
-const DEPLOY_NEEDS_ROLES = 'to test that, start your program with --process or from a compose file';
+const DEPLOY_NEEDS_ROLES =
+  "to test that, give your command as --process 'web=COMMAND', or a compose file as --stack";
 
 /**
  * The answer that the invariants give to a question without a failed run: the data survives, or it

@@ -92,5 +92,5 @@ export const effectOfPass = (
   const deployEffect = question === 'deploy' ? effectOfDeploy(runs) : undefined;
   if (deployEffect) return deployEffect;
   if (runs.some(({ result }) => isSemaphore(result))) return 'never more workers than permits';
-  return keepsDelivery(runs) ? `${noOverlap}, and the check of --delivery passes` : noOverlap;
+  return keepsDelivery(runs) ? `${noOverlap}, and --delivery is met` : noOverlap;
 };

@@ -20,7 +20,7 @@ import { entriesByMistake, type ScorecardEntry, scenariosOf } from './entries.ts
 import { GROUPS, type GroupDefinition, type GroupName } from './groups.ts';
 import { type Headline, headlineOf } from './headline.ts';
 import { type ScoredRun, scoredRunsOf } from './scored-run.ts';
-import { type TestVerdict, testVerdictOf } from './test-verdict.ts';
+import { objectionInWords, type TestVerdict, testVerdictOf } from './test-verdict.ts';
 
 export interface Group extends Pick<GroupDefinition, 'name' | 'label' | 'colour' | 'needsAction'> {
   readonly title: string;
@@ -114,7 +114,7 @@ const askedInWords = (answers: readonly Answer[]): string => {
  * The sentences below the headline of `test`: what fails it, what it tried, and what it left out.
  */
 const notesOfTest = ({ objections, method, sweep, untested }: TestVerdict): string[] => [
-  ...objections.map(({ text }) => text),
+  ...objections.map(objectionInWords),
   ...sweep,
   ...method,
   ...untested.map((gap) => `Not tested: ${gap}.`),

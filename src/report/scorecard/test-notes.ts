@@ -69,9 +69,10 @@ export const remediesOf = (
     ...(data?.warnings ?? []).map((warning) => `Warning: ${warning}`),
     jobNoteOf(runs, rows),
     sweep.slowest ? `Slow, but no bug: ${sweep.slowest.text}` : '',
-    [hasLimit && limitInWords(subject), runsTwice && IDEMPOTENCY_ADVICE].filter(Boolean).join(' '),
+    hasLimit ? limitInWords(subject) : '',
     precautions.size > 0
-      ? `A missing precaution is a risk that you may accept, so it is no bug and does not fail the test. To be safer: ${[...precautions].join('; ')}.`
+      ? `A precaution is missing. That is no bug, and you may accept the risk. To be safer: ${[...precautions].join('; ')}.`
       : '',
+    runsTwice ? IDEMPOTENCY_ADVICE : '',
   ].filter(Boolean);
 };

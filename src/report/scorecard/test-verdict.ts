@@ -31,14 +31,22 @@ import type { Headline } from './headline.ts';
 import type { ScoredRun } from './scored-run.ts';
 import { gapsOfTest, withoutInvariants } from './test-gaps.ts';
 import { remediesOf } from './test-notes.ts';
-import { workLeftInWords } from './work-left.ts';
+import { workLeftOf } from './work-left.ts';
 
 /** A reason for the test to fail that no single run shows, such as an unmet `--require`. */
 export interface TestObjection {
   readonly title: string;
   readonly text: string;
+  /** The planned work that has no result. Only the objection that the test is incomplete has it. */
+  readonly unfinished?: readonly string[];
   readonly exitCode: number;
 }
+
+export const NOT_FINISHED = 'Not finished';
+
+/** The whole objection as a paragraph, for a format that has no lists. */
+export const objectionInWords = ({ text, unfinished = [] }: TestObjection): string =>
+  unfinished.length === 0 ? text : `${text} ${NOT_FINISHED}: ${unfinished.join('; ')}.`;
 
 export interface TestVerdict {
   readonly exitCode: number;
@@ -46,10 +54,11 @@ export interface TestVerdict {
   readonly objections: readonly TestObjection[];
   /** Advice on failures that pass: limits of this kind of lock, and missing optional safeguards. */
   readonly remedies: readonly string[];
-  /** What was not tested and why. Each entry follows the words "Not tested:". */
+  /**
+   * What was never planned, and why. Each entry follows the words "Not tested:". An objection lists
+   * the planned work that is left.
+   */
   readonly untested: readonly string[];
-  /** An objection lists planned work that is left, so `untested` has only what was never planned. */
-  readonly hasWorkLeft: boolean;
   /** Sentences on how the data was checked. */
   readonly method: readonly string[];
   /** A sentence on the faults that were injected at each query, if there were any. */
@@ -276,14 +285,21 @@ const headlineOf = (results: TestResults, exitCode: number): Headline => {
 export const testVerdictOf = (results: TestResults): TestVerdict => {
   const { facts, runs, situations, subject, isIncomplete } = results;
   const cutOff = situations.filter(({ effect }) => effect === ENDED_EARLY);
-  const workLeft = isIncomplete ? undefined : workLeftInWords(facts, cutOff, subject);
-  const objections = [
+  const workLeft = isIncomplete ? undefined : workLeftOf(facts, cutOff, subject);
+  const objections: TestObjection[] = [
     ...failuresSeenOnce(facts),
     ...unjudgedRequests(facts),
     ...unmetRequirements(results),
     ...(workLeft === undefined
       ? []
-      : [{ title: 'the test is complete', text: workLeft, exitCode: EXIT.inconclusive }]),
+      : [
+          {
+            title: 'the test is complete',
+            text: workLeft.reason,
+            unfinished: workLeft.unfinished,
+            exitCode: EXIT.inconclusive,
+          },
+        ]),
   ];
   const codeOf = (run: ScoredRun): number => {
     if (run.status === 'passed') return EXIT.asExpected;
@@ -310,7 +326,6 @@ export const testVerdictOf = (results: TestResults): TestVerdict => {
     remedies: remediesOf(runs, situations, facts, subject),
     // The objection already says that nothing else was tested.
     untested: facts.endedBy === CALLS_IN_TURN ? [] : gaps,
-    hasWorkLeft: workLeft !== undefined,
     method: facts.data ? dataInWords(facts.data) : [],
     sweep: sweepInWords(facts.sweep),
     ...pin,

@@ -4,7 +4,7 @@
  */
 
 import { CALLS_IN_TURN } from '../../model/data.ts';
-import { list, plural } from '../../model/phrases.ts';
+import { plural } from '../../model/phrases.ts';
 import type { SubjectWords } from '../../model/subject.ts';
 import { ALL_SCENARIOS, type TestFacts } from '../../model/test-facts.ts';
 import type { Millis } from '../../model/time.ts';
@@ -40,44 +40,60 @@ const queriesLeft = ({ sweep }: TestFacts): string[] => {
   if (skipped !== undefined) return [];
   if (requests === 0) return ['the trials that each delay or fail one query'];
   if (tried >= trials) return [];
-  return [`${trials - tried} of the ${trials} trials that each delay or fail one query`];
+  const share = tried === 0 ? 'all' : `${trials - tried} of the`;
+  return [`${share} ${trials} trials that each delay or fail one query`];
+};
+
+export interface WorkLeft {
+  /** Why the test did not finish, and what to do about that. */
+  readonly reason: string;
+  /** What has no result because of that, such as `what happens if the holder dies`. */
+  readonly unfinished: readonly string[];
+}
+
+const outOfTimeInWords = (facts: TestFacts, { hasLock }: SubjectWords): string => {
+  const { timeLimit } = facts;
+  return [
+    `The time ran out${timeLimit === undefined ? '' : ` (--for ${timeLimitInWords(timeLimit)})`}.`,
+    `To finish the test, run it again with ${moreTimeInWords(facts)}.`,
+    ...(hasLock
+      ? ['A shorter lease also saves time, since the test often waits for its end.']
+      : []),
+  ].join(' ');
 };
 
 /**
  * Undefined if no work is left.
  * @param cutOff the situations that have no result because the test ended early
  */
-export const workLeftInWords = (
+export const workLeftOf = (
   facts: TestFacts,
   cutOff: readonly Answer[],
-  { judged, hasLock }: SubjectWords,
-): string | undefined => {
-  const { isOutOfTime, timeLimit, endedBy, data, sweep, unfinished } = facts;
+  subject: SubjectWords,
+): WorkLeft | undefined => {
+  const { isOutOfTime, endedBy, data, sweep, unfinished } = facts;
   const trialCount = dataTrialsLeft(data);
   const trials = trialCount > 0 ? [`${plural(trialCount, 'trial')} of the data`] : [];
   const counted = [...trials, ...scenariosLeft(facts)];
   if (counted.length + queriesLeft(facts).length === 0) return undefined;
   if (endedBy === CALLS_IN_TURN) {
-    return 'Nothing else was tested, since the data goes wrong even with one request at a time.';
+    return {
+      reason: 'Nothing else was tested, since the data goes wrong even with one request at a time.',
+      unfinished: [],
+    };
   }
   // Until the scenarios are chosen, it is not known whether the trials at each query apply.
   const left = [
-    ...(cutOff.length > 0 ? [situationsInWords(cutOff)] : counted),
+    ...(cutOff.length > 0 ? cutOff.map((row) => situationsInWords([row])) : counted),
     ...(unfinished.includes(ALL_SCENARIOS) ? [] : queriesLeft(facts)),
   ];
   if (endedBy !== undefined) {
-    return `Your ${judged} fails even without a fault, so the test ended early. Fix that first. Not tested: ${left.join('; ')}.`;
+    return {
+      reason: `Your ${subject.judged} fails even without a fault, so the test ended early. Fix that first.`,
+      unfinished: left,
+    };
   }
-  if (!isOutOfTime) {
-    const doubt = (trials.length > 0 ? data?.doubt : sweep.doubt) ?? '';
-    return `The test got no result for ${list(left)}. ${doubt}`.trim();
-  }
-  return [
-    `The time ran out${timeLimit === undefined ? '' : ` (--for ${timeLimitInWords(timeLimit)})`}.`,
-    `Not tested, or only in part: ${left.join('; ')}.`,
-    `To finish the test, run it again with ${moreTimeInWords(facts)}.`,
-    ...(hasLock
-      ? ['A shorter lease also saves time, since the test often waits for its end.']
-      : []),
-  ].join(' ');
+  if (isOutOfTime) return { reason: outOfTimeInWords(facts, subject), unfinished: left };
+  const doubt = (trials.length > 0 ? data?.doubt : sweep.doubt) ?? '';
+  return { reason: `A part of the test got no result. ${doubt}`.trim(), unfinished: left };
 };

@@ -4,6 +4,8 @@
  *
  *     ✗ It deletes another holder's key (bug 2)
  *     ✗ the holder is paused  bug: work can run twice at once (bugs 1 and 2)
+ *
+ * If a single bug shows in several rows, each of them refers to "the bug above".
  */
 
 import { list } from '../../model/phrases.ts';
@@ -39,6 +41,7 @@ export const bugNumbersOf = (
   const referenceAmong = (isMeant: (bug: ScorecardEntry) => boolean): string =>
     referenceTo(numberedBugs.flatMap((bug, index) => (isMeant(bug) ? index + 1 : [])));
   const redRows = table.filter(({ outcome, colour }) => outcome === 'bug' && colour === 'red');
+  const hasOneBugInManyRows = bugs.length === 1 && redRows.length > 1;
   return {
     numbered: (entries) =>
       entries.filter(isListed).map((entry) => {
@@ -48,13 +51,14 @@ export const bugNumbersOf = (
           ? { ...entry, mistake: { ...mistake, title: mistake.title + reference } }
           : entry;
       }),
-    referenceIn: ({ bugRuns = [] }) =>
-      referenceAmong(({ mistake }) => bugRuns.some((run) => mistake?.shownBy.includes(run))),
-    note:
-      bugs.length === 1 && redRows.length > 1
-        ? [
-            'Each row with a bug shows the one bug above. After its fix, a row may still show a risk that has another cause.',
-          ]
-        : [],
+    referenceIn: (row) =>
+      hasOneBugInManyRows && redRows.includes(row)
+        ? ' (the bug above)'
+        : referenceAmong(
+            ({ mistake }) => row.bugRuns?.some((run) => mistake?.shownBy.includes(run)) === true,
+          ),
+    note: hasOneBugInManyRows
+      ? ['Once that bug is fixed, its rows may still show a risk that has another cause.']
+      : [],
   };
 };

@@ -8,7 +8,7 @@ import { processOf } from '../../model/life.ts';
 import { OTHER_SCENARIOS } from '../scorecard/answers.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
 import { type Group, type Scorecard, testedInWords } from '../scorecard/scorecard.ts';
-import type { TestVerdict } from '../scorecard/test-verdict.ts';
+import { NOT_FINISHED, type TestVerdict } from '../scorecard/test-verdict.ts';
 import type { Style } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
 import { drawAnswers } from './answers.ts';
@@ -39,12 +39,14 @@ export const offersOnBugs = (
   // help, because nothing else can be tested then.
   names.delete('data:in-turn');
   return [
-    ...(replay === undefined ? [] : offerLines('To check a fix quickly:', replay, style)),
+    ...(replay === undefined
+      ? wrap('To check a fix, run the same test again.', style.width, ' ')
+      : offerLines('To check a fix quickly:', replay, style)),
     ...(names.size > 0
       ? offerLines(
           bugs.runs.some(({ isIgnored }) => isIgnored)
             ? 'To ignore this too until it is fixed, change that option to'
-            : 'To ignore this until it is fixed, add',
+            : 'To ignore this until it is fixed, run the test with',
           `--ignore ${[...names].join(',')}`,
           style,
         )
@@ -107,6 +109,7 @@ export const renderTestAnswer = (
     style,
     { title: `${testedInWords(card)}: what if` },
   );
+  const unfinished = test.objections.flatMap((objection) => objection.unfinished ?? []);
   const sections = [
     ...groups
       .filter(({ needsAction }) => needsAction)
@@ -121,13 +124,15 @@ export const renderTestAnswer = (
             .flatMap((text) => wrap(style.text(text), style.width, '   '))
             .map(style.dim),
         ],
-    listLines(test.hasWorkLeft ? 'Not part of this test' : 'Not tested', test.untested, style),
+    listLines('Notes on what does not fail the test', test.remedies, style),
+    listLines(NOT_FINISHED, unfinished, style),
+    listLines(unfinished.length > 0 ? 'Not part of this test' : 'Not tested', test.untested, style),
     [
       ...lines(`${headlineInWords(headline)}.`).map((line) =>
         style.bold(style[headline.colour](line)),
       ),
       ...offersOnBugs(card, test, style),
-      ...[...test.objections.map(({ text }) => text), ...test.remedies].flatMap(lines),
+      ...test.objections.flatMap(({ text }) => lines(text)),
       ...(groups.length > 0 ? lines(DETAILS).map(style.dim) : []),
     ],
   ];

@@ -126,7 +126,7 @@ describe('a correct service', () => {
     expect(verdictOf(facts)).toMatchObject({
       exitCode: 3,
       objections:
-        'The test got no result for 1 trial of the data. In the trial race-at-2-second, redis-1 did not start.',
+        'A part of the test got no result. In the trial race-at-2-second, redis-1 did not start.',
     });
   });
 
@@ -384,9 +384,9 @@ describe('a bug', () => {
     };
     const open = await withThird(RUN_FAILS);
     const complete = await withThird(HOLDS);
-    expect(verdictOf(open).objections).toContain('The test got no result for');
+    expect(verdictOf(open).objections).toContain('got no result');
     expect(verdictOf(complete).exitCode).toBe(0);
-    expect(verdictOf(open, complete).objections).toContain('The test got no result for');
+    expect(verdictOf(open, complete).objections).toContain('got no result');
   });
 
   it('is accepted in a trial where it did not repeat, once it is confirmed and ignored', async () => {
