@@ -152,7 +152,7 @@
   rows:
     - on: independent
       examined:
-        cause unknown:
+        "liveness:unused-majority":
           { is: bug, section: redsync-and-redlock-universal-a-silent-minority-blocks-the-lock }
     - on: independent
       variant: using
@@ -189,7 +189,7 @@
   rows:
     - on: independent
       examined:
-        cause unknown:
+        "liveness:unused-majority":
           { is: bug, section: redsync-and-redlock-universal-a-silent-minority-blocks-the-lock }
     - {
         on: independent,
