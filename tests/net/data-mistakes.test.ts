@@ -45,6 +45,19 @@ const MISTAKES: Readonly<Record<string, Mistake>> = {
       ['INSERT INTO upgrades', 'the conflicting write'],
     ],
   },
+  'check-in-redis': {
+    title: 'POST /book races with itself',
+    advice: 'an atomic command such as INCR or SET NX',
+    marks: [
+      ['GET paid:1', "too early to see c2's write"],
+      ['SET paid:1', 'the conflicting write'],
+    ],
+  },
+  'snapshot-before-row-lock': {
+    title: 'POST /book races with itself',
+    advice: 'already lock a row with FOR UPDATE',
+    marks: [],
+  },
   'check-in-statement': {
     title: 'The check inside a statement does not see the other request',
     advice: 'Enforce the condition with a unique index',

@@ -110,6 +110,12 @@ describe('of two conflicts', () => {
     expect(marked(calls, './check.sh', [...reads, touchSession])).toEqual(ON_ORDERS);
   });
 
+  it('one that a second call never reaches is not named, although the invariant points there', () => {
+    const check = redis('GET', 'paid', EMPTY);
+    const guarded = overtaken([check, READ], [redis('SET', 'paid'), WRITE]);
+    expect(marked(guarded, 'stock', [redis('GET', 'paid')])?.[0]).toBe(`c1 ${check.text}`);
+  });
+
   it.each<[string, string, Sent[]]>([
     ['there is no evidence', './check.sh', []],
     ['the invariant names both tables', 'SELECT true FROM orders, sessions', []],
@@ -146,6 +152,15 @@ it.each<[string, Sent, Sent]>([
 ])('fits its advice to the requests: %s', (advice, read, write) => {
   const mistake = decidingRequests(overtaken([read], [write]), { invariant: '', inTurn: [] });
   expect(mistake?.advice).toContain(advice);
+});
+
+it.each([
+  ['FOR UPDATE', /^Both requests already lock a row/],
+  ['FOR UPDATE SKIP LOCKED', /first lock a row that both requests need/],
+])('fits its advice to calls that have read another row %s', (clause, advice) => {
+  const parent = sql('SELECT rooms', { text: `SELECT id FROM rooms ${clause}` });
+  const calls = overtaken([parent, READ], [sql('INSERT stock')]);
+  expect(decidingRequests(calls, { invariant: '', inTurn: [] })?.advice).toMatch(advice);
 });
 
 it('calls a conflict usual only if a usual call sends its requests', () => {

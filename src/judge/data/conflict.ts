@@ -23,6 +23,7 @@ import type { Exchange } from '../../history/traffic.ts';
 import { workerOf } from '../../model/workers.ts';
 import type { CallMistake } from './call-mistake.ts';
 import { type Interleaving, isUsual, nameOf } from './interleaving.ts';
+import { despiteRowLocks, locksRows } from './row-locks.ts';
 
 export interface ConflictEvidence {
   /**
@@ -34,7 +35,6 @@ export interface ConflictEvidence {
 }
 
 const AGGREGATE = /\b(?:count|sum|exists|max) ?\(/i;
-const LOCKS_ROWS = /\bfor (?:no key )?update\b/i;
 
 interface Conflict {
   readonly target: string | undefined;
@@ -58,7 +58,7 @@ const preferring = <Item>(
  * the table meanwhile has then written other rows, as two workers do with `SKIP LOCKED`.
  */
 const guards = (read: Exchange, write: Exchange): boolean =>
-  LOCKS_ROWS.test(read.text) &&
+  locksRows(read) &&
   !write.shape.startsWith('INSERT') &&
   write.reply?.deferred === true &&
   read.connection === write.connection &&
@@ -115,14 +115,18 @@ const decisiveConflict = (
     [...conflictsOf(first, rival), ...conflictsOf(rival, first)],
     ({ write }) => hasJobInTurn || !isInJob(write),
   );
-  const candidates = preferring(all, isNamed);
+  // If a second call stops before a read when it runs in turn, an earlier check has stopped it.
+  const isReachedInTurn = ({ staleReads }: Conflict): boolean =>
+    staleReads.some((read) => inTurn.some(({ shape }) => shape === read.shape));
+  const reached = preferring(all, isReachedInTurn);
+  const candidates = preferring(reached, isNamed);
   // From its first missing write on, a second call takes another path, so that write decides.
   const leftOut = candidates.find(isLeftOutInTurn);
   if (leftOut) return leftOut;
   const isOnlyTarget = new Set(candidates.map(({ target }) => target)).size === 1;
   // The invariant is about other writes, and nothing connects the conflict with those.
   const isBesideThePoint =
-    !all.some(isNamed) &&
+    !reached.some(isNamed) &&
     lastingWrites(first).some((write) => isNamed({ target: targetOf(write) }));
   return isOnlyTarget && !isBesideThePoint ? candidates[0] : undefined;
 };
@@ -150,7 +154,11 @@ const decisiveRead = (
   return preferring(fitting, ({ text }) => AGGREGATE.test(text)).at(-1);
 };
 
-const adviceOn = (write: Exchange, read: Exchange): string | undefined => {
+/** Whether locking the rows of this read cannot help, so that another row has to be locked. */
+const needsParentRow = (write: Exchange, read: Exchange): boolean =>
+  isSqlWork(write) && (write.shape.startsWith('INSERT') || AGGREGATE.test(read.text));
+
+const adviceOn = (write: Exchange, read: Exchange): string => {
   if (!isSqlWork(write)) {
     return 'Read and write in one step: with an atomic command such as INCR or SET NX, with a Lua script, or between WATCH and EXEC.';
   }
@@ -160,7 +168,7 @@ const adviceOn = (write: Exchange, read: Exchange): string | undefined => {
   if (AGGREGATE.test(read.text)) {
     return 'Both requests counted or summed rows before either had written, and such a query cannot lock its result. First lock a row that both requests need, such as the parent row, or add a constraint.';
   }
-  return LOCKS_ROWS.test(read.text)
+  return locksRows(read)
     ? 'The read locks its rows, but that row lock had ended before the write. Put the read and the write into one transaction.'
     : 'Both requests read the row before either had changed it. Read it with SELECT … FOR UPDATE in the same transaction as the write. Or put the value that was read into the WHERE clause of the write, and check that the write changed a row.';
 };
@@ -181,10 +189,11 @@ export const decidingRequests = (
   // The table may be in a join, which the recorded text of a long query leaves out.
   const isTargetShown = targetOf(read) === conflict.target;
   const shown = [otherRead, otherWrite, effectOf(otherWrite, otherCall), effectOf(write, call)];
-  const advice = adviceOn(write, read);
+  const rowLocks = needsParentRow(write, read) ? despiteRowLocks(calls) : undefined;
   return {
-    ...(advice && { advice }),
+    advice: rowLocks?.advice ?? adviceOn(write, read),
     remarks: [
+      ...(rowLocks?.remarks.filter(([request]) => request !== read) ?? []),
       ...shown.flatMap((request) => (request ? [[request, ''] as const] : [])),
       [
         read,

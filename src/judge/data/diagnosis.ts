@@ -16,6 +16,7 @@ import { bothCalls, type Interleaving, interleavingOf, nameOf, type Race } from 
 import { doubledJob, jobDiagnosisOf, missingJob, repeatedJob } from './job-mistakes.ts';
 import { ignoredRefusal, isSurelyData, lateWrite, mistakeOfLock } from './lock-mistakes.ts';
 import { requestInWords } from './proof-lines.ts';
+import { despiteRowLocks } from './row-locks.ts';
 import {
   announcedBeforeCommit,
   checkInOneStatement,
@@ -189,6 +190,7 @@ const mistakeOfRace = (
   announcedBeforeCommit(calls) ??
   checkInOneStatement(calls) ??
   decidingRequests(calls, evidence) ??
+  despiteRowLocks(calls) ??
   (bothCalls(calls).some(isSqlWork) ? undefined : { advice: ADVICE_WITHOUT_SQL });
 
 export const diagnosisOf = (

@@ -129,7 +129,8 @@ export const explainWithoutOverlap = (
 ): string[] => {
   const { checks, verdict, violations } = judged;
   if (violations.length > 0 || verdict === 'unavailable') {
-    const causes = breachesOf(checks).map(({ text }) => text);
+    // A failure and its repeat are told in the same words.
+    const causes = [...new Set(breachesOf(checks).map(({ text }) => text))];
     const effects = mostImportant(judged, ({ counts, breach }) => counts && !breach);
     const effectsShown = causes.length > 0 ? effects.slice(0, 1) : effects;
     return [...causes, ...effectsShown];
