@@ -12,6 +12,7 @@ it.each([
     'python worker.py --on x',
   ],
   ['run -- ./worker', 'run', './worker'],
+  ['test -- ./worker.js', 'test', './worker.js'],
   ['run -- failover-worker failover', 'run', 'failover-worker failover'],
 ])('%s', (line, ours, command) => {
   const { argv, command: theirs } = split(line);

@@ -51,11 +51,10 @@ export const splitProgram = (
           scenarios.some((scenario) => scenario.name === name) ||
           isScenarioFile(basename(name)),
       );
-  if (
-    separatorIndex < 0 ||
-    !WITH_PROGRAM.includes(argv[2] ?? '') ||
-    trailingWords.every(isScenario)
-  ) {
+  const [, , subcommand = ''] = argv;
+  // `test` takes no scenarios, so `test -- ./worker.js` can only name a program.
+  const areScenarios = subcommand !== 'test' && trailingWords.every(isScenario);
+  if (separatorIndex < 0 || !WITH_PROGRAM.includes(subcommand) || areScenarios) {
     return { argv, command: [] };
   }
   return { argv: argv.slice(0, separatorIndex), command: trailingWords };
