@@ -158,7 +158,9 @@ export const checkProgram = (source: Source): void => {
   }
   if (program.includes('/') ? existsSync(program) : lookForProgram(program) !== undefined) return;
   throw new UsageError(`${program}: there is no such program`, {
-    hint: 'After --, write the command as you would in a shell, without quotes around the whole of it: -- python app.py.',
+    hint: /\s/.test(program)
+      ? 'After --, write the command as you would in a shell, without quotes around the whole of it: -- python app.py.'
+      : 'Check its name and your PATH. If it is in a virtual environment, activate that first.',
   });
 };
 

@@ -78,7 +78,9 @@ export const initProject = (): string => {
   if (proposal === undefined) {
     throw new UsageError(
       'found no compose file, no Procfile, and no application in Django, Rails, Spring Boot or Node.js here',
-      { hint: "Run `init` in your project's folder, or get an example with `init compose`." },
+      {
+        hint: "Run `init` in your project's folder, or get an example with `init compose`. Any other application can be tested without `init`, as the examples of `test --help` show.",
+      },
     );
   }
   try {

@@ -101,7 +101,11 @@ const groupOf = (
 };
 
 /** Warns that a single run tests at most one situation. */
-const askedInWords = (answers: readonly Answer[]): string => {
+const askedInWords = (answers: readonly Answer[], [run]: readonly RunResult[]): string => {
+  // The replay of a bug in the data has no other check, and `run` has no scenarios to add to it.
+  if (run?.checks.length === 1 && run.checks[0]?.name === 'data') {
+    return 'This run has repeated a single trial. For the full answer, run your `test` command again.';
+  }
   const tested = answers.find(({ outcome }) => outcome !== 'not-tested');
   const all = plural(answers.length, 'situation');
   const scope = tested
@@ -174,7 +178,7 @@ export const scorecardOf = (commandRuns: Omit<Runs, 'version'>): Scorecard => {
   const isOneScenario = scenariosOf(runs).length + skipped.length === 1;
   const isLonePass =
     answers.length > 0 && isAlone && !isRepeat && runs.every(({ status }) => status === 'passed');
-  const notesOfRun = isLonePass ? [askedInWords(applicable)] : [];
+  const notesOfRun = isLonePass ? [askedInWords(applicable, results)] : [];
   const test =
     testFacts &&
     testVerdictOf({

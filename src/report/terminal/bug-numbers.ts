@@ -58,7 +58,9 @@ export const bugNumbersOf = (
             ({ mistake }) => row.bugRuns?.some((run) => mistake?.shownBy.includes(run)) === true,
           ),
     note: hasOneBugInManyRows
-      ? ['Once that bug is fixed, its rows may still show a risk that has another cause.']
+      ? [
+          'Fixing that bug may not make all of these situations safe, since it can hide a second cause.',
+        ]
       : [],
   };
 };

@@ -150,6 +150,8 @@ it('says after a single run that it is not the full answer', () => {
   expect(after({ ...SAFE, scenario: 'pause-holder' })).toContain(
     'This run tests only 1 of 9 situations: what happens if the holder is paused.',
   );
+  const checks = SAFE.checks.slice(0, 1).map((check) => ({ ...check, name: 'data' as const }));
+  expect(after({ ...SAFE, checks })).toContain('run your `test` command again');
   expect([after(BAD), after({ ...SAFE, lock: 'sentinel' })]).toEqual(['', '']);
   expect(renderConclusion({ runs: [SAFE], skipped: [], isRepeat: true }, {}, PLAIN)).toContain(
     'Only earlier failures were repeated',

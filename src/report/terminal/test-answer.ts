@@ -51,6 +51,9 @@ export const offersOnBugs = (
           style,
         )
       : []),
+    ...(names.has('data:race')
+      ? wrap('That also lets every new race pass, so do not keep it for long.', style.width, ' ')
+      : []),
   ];
 };
 

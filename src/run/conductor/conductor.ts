@@ -250,7 +250,11 @@ export class Conductor implements Disposable {
 
     const [failure] = contenders.failures;
     const { contenders: count, ttl } = this.#options.plan.story.workload;
-    const summary = `${count} instances, ${plural(tally.grants, 'grant')}, ttl ${ttl / 1_000} s`;
+    // A run that only tests the data does not follow a lock, and may have none.
+    const ofLock = this.#history.begin.data?.trials
+      ? ''
+      : `, ${plural(tally.grants, 'grant')}, ttl ${ttl / 1_000} s`;
+    const summary = `${count} instances${ofLock}`;
     this.#phase('workload', failure === undefined, summary, start);
     if (tally.faultPhase) this.#phases.push(tally.faultPhase);
     if (failure !== undefined) throw new CrashError(`instance ${failure}`, contenders.lastLines);

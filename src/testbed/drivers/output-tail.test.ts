@@ -17,6 +17,10 @@ it.each([
     'its last line: java.io.IOException: closed',
   ],
   [`error: long ago\n${'working\n'.repeat(20)}bye`, 'its last line: bye'],
+  [
+    "Error: listen EADDRINUSE\n    at listen (net.js)\nEmitted 'error' event on Server instance at:\n}",
+    'its last error: Error: listen EADDRINUSE',
+  ],
   ['\n', undefined],
 ])('sums up output %#', (output, summary) => expect(tailOf(output).summary).toBe(summary));
 

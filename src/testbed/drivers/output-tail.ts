@@ -5,8 +5,11 @@
 
 const LINES_SHOWN = 20;
 const LONGEST_LINE = 300;
-/** The frames that end a stack trace of Java or JavaScript say less than the error above them. */
-const STACK_FRAME = /^\s+(at \S|\.\.\. \d+ )/;
+/**
+ * The frames that end a stack trace of Java or JavaScript say less than the error above them. So
+ * does the line with which Node.js begins a second trace of the same error.
+ */
+const STACK_FRAME = /^\s+(at \S|\.\.\. \d+ )|^Emitted 'error' event .*at:$/;
 /**
  * A line that is not indented, and speaks of an error, an exception, a panic or something fatal.
  */

@@ -40,6 +40,9 @@ import { Invariants } from './invariants.ts';
 const POLL_INTERVAL: Millis = 10;
 /** One failed start is no error: two instances that migrate at their start may collide. */
 const MAX_FAILED_STARTS = 3;
+const PORT_IN_USE = /EADDRINUSE|already in use/i;
+const OWN_PORT_HINT =
+  'Each instance needs a port of its own. Let it listen on the port in its PORT variable, or write {listen} where your command takes the port.';
 
 interface DataBedOptions {
   /** The user's command, with its options. */
@@ -261,6 +264,7 @@ export class DataBed implements AsyncDisposable {
     throw new CrashError(
       `${this.nameOf(copy)} ended ${MAX_FAILED_STARTS} times during startup; ${tail.summary ?? 'it printed nothing'}`,
       tail.lines,
+      tail.lines.some((line) => PORT_IN_USE.test(line)) ? OWN_PORT_HINT : undefined,
     );
   }
 
