@@ -68,7 +68,7 @@ const TAKEOVER_LIMIT: Millis = 35_000;
 export const longestTakeoverOf = ({ ttl }: DataService): Millis =>
   Math.max(TAKEOVER_LIMIT, 2 * ttl);
 
-/** What the second call met while the request `at` was held back, in a race that did no harm. */
+/** What the second call met while the request `at` was held back, in a race that proved no bug. */
 export interface SoundRequest extends Pick<RaceLine, 'barrier' | 'keptOut' | 'foundDone'> {
   readonly at: CallRequest;
 }

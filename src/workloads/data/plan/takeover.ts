@@ -78,7 +78,7 @@ const laterOf = (ofLock: Takeover, ofClaim: Takeover, claimPatience: Millis): Ta
 /**
  * The trials that time a takeover are ordinary kills, in which the second call keeps trying for
  * long.
- * @param sound the requests at which a race did no harm
+ * @param sound the requests at which a race proved no bug
  */
 export const planTakeover = (
   sound: readonly SoundRequest[],

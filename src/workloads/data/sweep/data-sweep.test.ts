@@ -236,6 +236,11 @@ describe('a failure is seen once', () => {
 
   it('if it does not repeat', () => expectSeenOnce(withOutcomes(SUSPECT, RACE), 'not again'));
 
+  it('and its query still gets the faults, which may show why it failed', async () => {
+    const { trialsOf } = await sweepWith(withOutcomes(SUSPECT, RACE));
+    expect(trialsOf('delay')).toContain('delay-at-2-second');
+  });
+
   it('if its repeats give no answer', () =>
     expectSeenOnce(
       withOutcomes(SUSPECT, RACE, RUN_FAILS, RUN_FAILS, RUN_FAILS),

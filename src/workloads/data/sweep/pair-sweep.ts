@@ -131,18 +131,23 @@ export class PairSweep {
   }
 
   /**
-   * The requests at which a race with the other instance did no harm, each with what the rival met
-   * there. They are in the order of the call.
+   * The requests at which a race with the other instance has proved no bug, each with what the
+   * rival met there. They are in the order of the call.
+   *
+   * A race that failed only once is among them. A busy machine may have held its request past a
+   * timeout of the application, and only a fault that does so on purpose can prove that bug.
    */
   soundRequests(heldSide: Side = 1): SoundRequest[] {
     const races = [...this.races.first, ...this.races.later].filter(
       ({ trial: { data } }) =>
         !data.oneInstance && !data.beforeCommit && (data.heldSide ?? 1) === heldSide,
     );
+    const hasProvedBug = this.tally.faults['race']?.isBroken === true;
     return this.#profilesOf(heldSide).held.requests.flatMap((at) => {
       const name = races.find(({ trial }) => trial.data.at === at)?.name ?? '';
       const { result, race } = this.#options.outcomes.get(name) ?? {};
-      return result === 'holds' && race ? { ...race, at } : [];
+      const isSound = result === 'holds' || (result === 'broken' && !hasProvedBug);
+      return isSound && race ? { ...race, at } : [];
     });
   }
 
