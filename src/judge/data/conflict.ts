@@ -123,7 +123,9 @@ const decisiveConflict = (
   // From its first missing write on, a second call takes another path, so that write decides.
   const leftOut = candidates.find(isLeftOutInTurn);
   if (leftOut) return leftOut;
-  const isOnlyTarget = new Set(candidates.map(({ target }) => target)).size === 1;
+  // That a second call reaches a conflict does not single it out, since it may be a harmless one.
+  const possible = reached.some(isNamed) ? candidates : all;
+  const isOnlyTarget = new Set(possible.map(({ target }) => target)).size === 1;
   // The invariant is about other writes, and nothing connects the conflict with those.
   const isBesideThePoint =
     !reached.some(isNamed) &&

@@ -13,7 +13,7 @@ export const locksRows = ({ text }: Exchange): boolean => /\bfor (?:no key )?upd
 const waitsForRows = (read: Exchange): boolean =>
   locksRows(read) && !/\bskip locked\b/i.test(read.text);
 
-/** The history does not show which of these reasons applies, so the advice names none as the cause. */
+/** The history does not show which of these reasons applies, so none is named as the cause. */
 const ADVICE =
   'Both requests already lock a row with FOR UPDATE, and that did not prevent the race. Make sure that they lock the same row, in the same transaction as the write. Read what you check in a separate statement after the lock, because a statement may see the data as it was before it waited. Under REPEATABLE READ, later statements may see old data too, so use READ COMMITTED. Or enforce your rule with a constraint, such as a unique index.';
 
