@@ -26,6 +26,11 @@ it.each([
   expect(names.filter((name) => !rows.some((first) => first?.includes(`\`${name}\``)))).toEqual([]);
 });
 
+it('every table has a row', () => {
+  const withEmptyTable = PAGES.filter(({ text }) => /^\|[-| :]+\|\n(?!\|)/m.test(text));
+  expect(withEmptyTable.map(({ path }) => path)).toEqual([]);
+});
+
 it('the table of bugs is current: else `npm run docs`', () => {
   expect(textOf(PAGE_WITH_BUGS)).toContain(bugTable());
 });
