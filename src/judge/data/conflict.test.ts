@@ -120,7 +120,11 @@ describe('of two conflicts', () => {
     ['there is no evidence', './check.sh', []],
     ['the invariant names both tables', 'SELECT true FROM orders, sessions', []],
     ['the invariant names only a similar table', 'SELECT true FROM orders_archive', []],
-    ['a second call reaches only one, and makes its write', './check.sh', [reads[0], touchSession]],
+    [
+      'a second call reaches only one, and makes its write',
+      './check.sh',
+      [...reads.slice(0, 1), touchSession],
+    ],
     ['a second call makes both writes', './check.sh', [...reads, ...writes]],
   ])('none is named if %s', (_, invariant, inTurn) => {
     expect(marked(calls, invariant, inTurn)).toBeUndefined();
