@@ -133,10 +133,10 @@
       package: redis-semaphore,
       with: { ioredis: "5.11.1" },
     }
-  usage: "`Mutex` on one Redis and `RedlockMutex` on several, with `onLockLost`"
+  usage: "`Mutex` with `onLockLost`"
   rows:
     - { on: single }
-    - { on: independent }
+    - { on: independent, setting: "`RedlockMutex` in place of `Mutex`" }
 
 - name: redlock-universal
   title: redlock-universal
