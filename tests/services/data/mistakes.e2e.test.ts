@@ -14,7 +14,7 @@ it.concurrent('fails a stale holder, and finds no other bug in its lock', async 
 
 it.concurrent.each<[Form, string, RegExp]>([
   ['check-then-insert', 'data:race', /^INSERT INTO upgrades .*the conflicting write$/],
-  ['check-in-statement', 'data:race', /^INSERT INTO upgrades .*its commit delayed by the test/],
+  ['check-in-statement', 'data:race', /^INSERT INTO upgrades .*the conflicting write$/],
   ['shared-connection', 'data:race', /^BEGIN: .*on the same connection/],
   ['different-keys', 'data:race', /^SET NX hotel:.*another key$/],
   ['early-job', 'data:race', /^RPUSH confirmations.*enqueues too early$/],
