@@ -7,6 +7,7 @@ import { type DataTrial, RACE_FIRST, type RaceLine } from '../../../model/data.t
 import { type DataFacts, joinedFaults, NO_SERIAL_FACTS } from '../../../model/test-facts.ts';
 import { mergeParts } from '../../../report/outcome/merge-parts.ts';
 import { scorecardOf } from '../../../report/scorecard/scorecard.ts';
+import { objectionInWords } from '../../../report/scorecard/test-verdict.ts';
 import { isInShard } from '../../../search/planned-trial.ts';
 import { Slots } from '../../../testbed/slots.ts';
 import { pairNameOf } from '../plan/pairs.ts';
@@ -83,7 +84,7 @@ const verdictOf = (...parts: DataFacts[]) => {
   return {
     exitCode: test?.exitCode,
     headline: test?.headline.parts.join(),
-    objections: test?.objections.map(({ text }) => text).join('\n'),
+    objections: test?.objections.map(objectionInWords).join('\n'),
     rows: Object.fromEntries(
       situations.map(({ question, label, effect }) => [question, `${label}: ${effect}`]),
     ),
@@ -126,7 +127,7 @@ describe('a correct service', () => {
     expect(verdictOf(facts)).toMatchObject({
       exitCode: 3,
       objections:
-        'A part of the test got no result. In the trial race-at-2-second, redis-1 did not start.',
+        'A part of the test got no result. In the trial race-at-2-second, redis-1 did not start. Not finished: 1 trial of the data.',
     });
   });
 
@@ -389,9 +390,9 @@ describe('a bug', () => {
     };
     const open = await withThird(RUN_FAILS);
     const complete = await withThird(HOLDS);
-    expect(verdictOf(open).objections).toContain('got no result');
+    expect(verdictOf(open).objections).toContain('A part of the test got no result.');
     expect(verdictOf(complete).exitCode).toBe(0);
-    expect(verdictOf(open, complete).objections).toContain('got no result');
+    expect(verdictOf(open, complete).objections).toContain('A part of the test got no result.');
   });
 
   it('is accepted in a trial where it did not repeat, once it is confirmed and ignored', async () => {
