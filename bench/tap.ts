@@ -50,6 +50,7 @@ print(grants)
 
 const folder = mkdtempSync(join(tmpdir(), 'redlock-chaos-bench-'));
 const megabytes = (bytes: number): string => `${Math.round(bytes / 2 ** 20)} MB`;
+
 const SQL_LOOP = `
 import { setTimeout as sleep } from 'node:timers/promises';
 import pg from 'pg';

@@ -123,13 +123,14 @@ const decisiveConflict = (
   // From its first missing write on, a second call takes another path, so that write decides.
   const leftOut = candidates.find(isLeftOutInTurn);
   if (leftOut) return leftOut;
-  // That a second call reaches a conflict does not single it out, since it may be a harmless one.
-  const possible = reached.some(isNamed) ? candidates : all;
+  // If the invariant names no conflict that a second call reaches, the unreached ones count too.
+  // Otherwise a harmless conflict, such as one on a session, could look like the only one.
+  const hasNamedConflict = reached.some(isNamed);
+  const possible = hasNamedConflict ? candidates : all;
   const isOnlyTarget = new Set(possible.map(({ target }) => target)).size === 1;
   // The invariant is about other writes, and nothing connects the conflict with those.
   const isBesideThePoint =
-    !reached.some(isNamed) &&
-    lastingWrites(first).some((write) => isNamed({ target: targetOf(write) }));
+    !hasNamedConflict && lastingWrites(first).some((write) => isNamed({ target: targetOf(write) }));
   return isOnlyTarget && !isBesideThePoint ? candidates[0] : undefined;
 };
 

@@ -129,7 +129,7 @@ export const explainWithoutOverlap = (
 ): string[] => {
   const { checks, verdict, violations } = judged;
   if (violations.length > 0 || verdict === 'unavailable') {
-    // A failure and its repeat are told in the same words.
+    // A failed trial is repeated to confirm it, and both findings have the same text. Show it once.
     const causes = [...new Set(breachesOf(checks).map(({ text }) => text))];
     const effects = mostImportant(judged, ({ counts, breach }) => counts && !breach);
     const effectsShown = causes.length > 0 ? effects.slice(0, 1) : effects;

@@ -56,5 +56,3 @@ const countsOf = (runs: readonly RunResult[]): TrialSummary['verdicts'] => {
 /** The phase `faults` is a part of the phase `workload`, so it is not added. */
 export const durationOf = ({ phases }: RunResult): Millis =>
   phases.reduce((sum, { name, took }) => (name === 'faults' ? sum : sum + took), 0);
-
-/** For an even count, the mean of the two in the middle. */
