@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { Agent, type IncomingMessage, type RequestOptions, request } from 'node:http';
 import { connect, createServer } from 'node:net';
 import { text } from 'node:stream/consumers';
+import { gzipSync } from 'node:zlib';
 import { expect, it, onTestFinished } from 'vitest';
 import { HttpWitness, type TakeTurn } from './http-witness.ts';
 import { BROKEN_ANSWERS, listening, startInstance } from './instance.fixture.ts';
@@ -68,6 +69,49 @@ it('passes chunked bodies and several cookies on', async () => {
     headers: { 'set-cookie': ['a=1', 'b=2'] },
   });
   expect(await answers()).toEqual([{ status: 200, body: 'one two!' }]);
+});
+
+it.each([
+  ...['POST', 'PUT', 'PATCH', 'DELETE', 'GET', 'PURGE'].map((method) => [
+    `${method} without a body`,
+    `${method} /pay HTTP/1.1\r\nHost: shop\r\n\r\n`,
+  ]),
+  ['an empty body', 'POST / HTTP/1.1\r\nHost: shop\r\ncontent-length: 0\r\n\r\n'],
+  ['a GET with a body', 'GET / HTTP/1.1\r\nHost: shop\r\nContent-Length: 2\r\n\r\n\xff\0'],
+  ['HTTP/1.0', 'POST / HTTP/1.0\r\nContent-Length: 1\r\n\r\nx'],
+  ['Expect', 'PUT / HTTP/1.1\r\nHost: shop\r\nExpect: 100-continue\r\nContent-Length: 1\r\n\r\nx'],
+  [
+    'chunks and a trailer',
+    'DELETE / HTTP/1.1\r\nHost: shop\r\nTransfer-Encoding: chunked\r\n\r\nb\r\nhello world\r\n0\r\nSum: 1\r\n\r\n',
+  ],
+  [
+    'long and repeated headers',
+    `POST / HTTP/1.1\r\nA: 1\r\nB: ${'x'.repeat(20_000)}\r\na: 2\r\n\r\n`,
+  ],
+  ["a method of the application's own", 'RESERVE / HTTP/1.1\r\nHost: shop\r\n\r\n'],
+])('passes on the very bytes of a request with %s', async (_, bytes) => {
+  let arrived = '';
+  const instance = createServer((socket) =>
+    socket.setEncoding('latin1').on('data', (chunk) => {
+      arrived += chunk;
+      if (arrived.length >= bytes.length)
+        socket.end('HTTP/1.1 201 OK\r\nConnection: close\r\n\r\n');
+    }),
+  );
+  const { witness } = await witnessOf(await listening(instance));
+  const client = connect(witness.port, '127.0.0.1');
+  client.write(bytes, 'latin1');
+  expect(await text(client)).toContain('HTTP/1.1 201');
+  expect(arrived).toBe(bytes);
+});
+
+it('reads a reply that is compressed unasked, and passes it on as it is', async () => {
+  const { port } = await startInstance((response) =>
+    response.setHeader('content-encoding', 'gzip').end(gzipSync('sold out')),
+  );
+  const { witness, answers } = await witnessOf(port);
+  expect(await (await fetch(`http://127.0.0.1:${witness.port}`)).text()).toBe('sold out');
+  expect(await answers()).toEqual([{ status: 200, body: 'sold out' }]);
 });
 
 it('shows the instance its own port, as a CSRF check needs, and asks for no compression', async () => {

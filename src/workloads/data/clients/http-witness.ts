@@ -8,25 +8,26 @@
 
 import { once } from 'node:events';
 import {
+  type ClientRequest,
   createServer as createHttpServer,
   type IncomingMessage,
+  METHODS,
   request,
   type ServerResponse,
 } from 'node:http';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
+import { Duplex, Writable } from 'node:stream';
 import type { Millis, Nanos } from '../../../model/time.ts';
 import type { HttpAnswer, HttpStep } from './reply.ts';
-import { answerIn, connectToInstance } from './send-http.ts';
+import { ASKS_FOR_UNREADABLE, answerIn, connectToInstance, LONGEST_HEAD } from './send-http.ts';
 
-/** `PRI` begins HTTP/2. The first packet may end within a long path. */
-const HTTP_1 = /^(?!PRI )[A-Z]{3,10} \//;
+/** Node parses only the methods that it knows. The first packet may end within a long path. */
+const HTTP_1 = new RegExp(`^(?:${METHODS.join('|')}) /`);
 const WEBSOCKET = /^upgrade: *websocket/im;
 /** A client that sends nothing for this long speaks a protocol in which the server begins. */
 const SILENT_CLIENT: Millis = 2_000;
 /** These headers have the port to which the client has connected. */
 const WITH_PORT = /^(?:host|origin|referer)$/i;
-/** A compressed body could not be compared with `--refused-if`, and HTTP/2 could not be read. */
-const DROPPED = /^(?:accept-encoding|upgrade|http2-settings|expect)$/i;
 
 /** Waits for the turn of the next HTTP request. That turn ends when the result is disposed of. */
 export type TakeTurn = () => Promise<Disposable>;
@@ -38,6 +39,40 @@ interface WitnessOptions {
   readonly takeTurn?: TakeTurn | undefined;
 }
 
+type Field = readonly [name: string, value: string];
+
+const fieldsOf = (raw: readonly string[]): Field[] =>
+  raw.flatMap((name, index) => (index % 2 === 0 ? [[name, raw[index + 1] ?? ''] as const] : []));
+
+const fieldLines = (fields: readonly Field[]): string =>
+  `${fields.map(([name, value]) => `${name}: ${value}\r\n`).join('')}\r\n`;
+
+/**
+ * Writes the request as its client has framed it. Node's client would choose the version and the
+ * framing itself, and servers such as Fastify refuse the chunks that it adds to an empty POST.
+ */
+const writeRequest = (socket: Socket, incoming: IncomingMessage, headers: Field[]): void => {
+  const { method, url, httpVersion } = incoming;
+  socket.write(`${method} ${url} HTTP/${httpVersion}\r\n${fieldLines(headers)}`, 'latin1');
+  if (incoming.headers['transfer-encoding'] === undefined) {
+    incoming.pipe(socket, { end: false });
+    return;
+  }
+  incoming.on('data', (chunk: Buffer) =>
+    socket.write(`${chunk.length.toString(16)}\r\n${chunk.toString('latin1')}\r\n`, 'latin1'),
+  );
+  incoming.on('end', () =>
+    socket.write(`0\r\n${fieldLines(fieldsOf(incoming.rawTrailers))}`, 'latin1'),
+  );
+};
+
+/** Node parses a reply only for a request of its own, so it gets one that is written nowhere. */
+const replyParser = (socket: Socket, method: string | undefined): ClientRequest => {
+  const nowhere = new Writable({ write: (_, __, done) => done() });
+  const createConnection = () => Duplex.from({ readable: socket, writable: nowhere });
+  return request({ method, maxHeaderSize: LONGEST_HEAD, createConnection }).end();
+};
+
 export class HttpWitness implements Disposable {
   readonly #options: WitnessOptions;
   readonly #steps: Promise<HttpStep>[] = [];
@@ -46,9 +81,12 @@ export class HttpWitness implements Disposable {
     this.#accept(client),
   );
   /** It listens on no port, and only parses the connections that `#accept` hands to it. */
-  readonly #parser = createHttpServer({ requireHostHeader: false }, (incoming, response) => {
-    this.#steps.push(this.#step(incoming, response));
-  });
+  readonly #parser = createHttpServer(
+    { requireHostHeader: false, maxHeaderSize: LONGEST_HEAD },
+    (incoming, response) => {
+      this.#steps.push(this.#step(incoming, response));
+    },
+  );
 
   private constructor(options: WitnessOptions) {
     this.#options = options;
@@ -119,16 +157,14 @@ export class HttpWitness implements Disposable {
   }
 
   /** The instance sees the headers that it would get without the proxy. */
-  #headersFor({ rawHeaders }: IncomingMessage): string[] {
+  #headersFor({ rawHeaders }: IncomingMessage): Field[] {
     const ownPort = new RegExp(`:${this.port}\\b`);
-    return rawHeaders.flatMap((name, index) => {
-      if (index % 2 === 1 || DROPPED.test(name)) return [];
-      const value = rawHeaders[index + 1] ?? '';
-      return [
+    return fieldsOf(rawHeaders)
+      .filter(([name]) => !ASKS_FOR_UNREADABLE.test(name))
+      .map(([name, value]) => [
         name,
         WITH_PORT.test(name) ? value.replace(ownPort, `:${this.#options.port}`) : value,
-      ];
-    });
+      ]);
   }
 
   async #forward(
@@ -137,10 +173,8 @@ export class HttpWitness implements Disposable {
   ): Promise<HttpAnswer | undefined> {
     const socket = await this.#connect();
     if (!socket) return undefined;
-    const { method, url: path } = incoming;
-    const headers = this.#headersFor(incoming);
-    const outgoing = request({ method, path, headers, createConnection: () => socket });
-    incoming.pipe(outgoing);
+    const outgoing = replyParser(socket, incoming.method);
+    writeRequest(socket, incoming, this.#headersFor(incoming));
     return new Promise<HttpAnswer | undefined>((resolve) => {
       outgoing.on('error', () => resolve(undefined));
       // A command that has given up, as with `curl --max-time`, hangs up on the instance too.

@@ -14,7 +14,7 @@ import { duration, list } from '../../../model/phrases.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Shell } from '../../../testbed/shell.ts';
 import { readExit } from '../calls/invariants.ts';
-import { contentTypeOf } from './send-http.ts';
+import { contentTypeOf, headerIn } from './send-http.ts';
 
 const PREPARATION_LIMIT: Millis = 60_000;
 const ASSIGNMENT = /^(?:export )?([A-Za-z_][\w.-]*)=(.*?)\r?$/gm;
@@ -192,6 +192,8 @@ export const filledRequest = (
         Object.entries(headers).map(([key, value]) => [key, headerValue(name, key, fill(value))]),
       ),
     },
-    ...(body !== undefined && { body: fill(body, escapeOfBody(contentTypeOf({ headers, body }))) }),
+    ...(body !== undefined && {
+      body: fill(body, escapeOfBody(headerIn(headers, 'content-type') ?? contentTypeOf(body))),
+    }),
   };
 };

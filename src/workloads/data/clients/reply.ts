@@ -16,6 +16,8 @@ export interface HttpAnswer {
   readonly location?: string | undefined;
   /** Only its start, if it is long. */
   readonly body: string;
+  /** The compression, such as `zstd`, if the test could not undo it. The body is then empty. */
+  readonly unreadCoding?: string;
 }
 
 /** One HTTP request. A command may send several. */
@@ -41,12 +43,12 @@ const READ_OF_PAGE = 20_000;
 /** A form often refuses by a redirect, so the pattern is tried on its target too. */
 const outcomeOf = (answer: HttpAnswer | undefined, refusedIf?: string): RequestOutcome => {
   if (!answer || answer.status >= 500) return 'unknown';
-  const { status, location = '', body } = answer;
+  const { status, location = '', body, unreadCoding } = answer;
   const isRefusal = (text: string): boolean =>
     refusedIf !== undefined && new RegExp(refusedIf).test(text);
-  return status >= 400 || isRefusal(body) || (location !== '' && isRefusal(location))
-    ? 'refused'
-    : 'accepted';
+  if (status >= 400 || (location !== '' && isRefusal(location))) return 'refused';
+  if (unreadCoding !== undefined && refusedIf !== undefined) return 'unknown';
+  return isRefusal(body) ? 'refused' : 'accepted';
 };
 
 /** An error page begins with its markup and styles, which say nothing. */
@@ -58,14 +60,18 @@ const textOf = (body: string): string =>
     .replaceAll(/\s+/g, ' ')
     .trim();
 
+const quotedBodyOf = ({ body, unreadCoding }: HttpAnswer): string =>
+  unreadCoding === undefined
+    ? textOf(body).slice(0, QUOTED_BODY)
+    : `the test cannot read this body, which is compressed with ${unreadCoding}`;
+
 /** The last step decides, since the earlier ones may be a login or a try that was repeated. */
 export const replyOfSteps = (steps: readonly HttpStep[], refusedIf?: string): CallReply => {
   const answer = steps.at(-1)?.answer;
   const outcome = outcomeOf(answer, refusedIf);
   const isRefusedByBody = outcome === 'refused' && Number(answer?.status) < 400;
   const inShort = `${answer?.status ?? 'no reply'}${isRefusedByBody ? ' (refused)' : ''}`;
-  const body = answer && textOf(answer.body).slice(0, QUOTED_BODY);
-  const detail = answer?.location ?? body;
+  const detail = answer && (answer.location ?? quotedBodyOf(answer));
   return {
     outcome,
     inShort,

@@ -4,13 +4,28 @@
  */
 
 import { once } from 'node:events';
-import { type IncomingMessage, request } from 'node:http';
+import { type IncomingMessage, type OutgoingHttpHeaders, request } from 'node:http';
 import { connect, type Socket } from 'node:net';
 import type { HttpRequest } from '../../../model/app-request.ts';
 import type { HttpAnswer } from './reply.ts';
+import { KEPT_BODY, replyTextOf } from './reply-text.ts';
 
-/** A refusal says so near its start, and a download must not fill the memory. */
-const KEPT_BODY = 1_000_000;
+/**
+ * Headers that ask for a reply which the test might not be able to read: one in another protocol,
+ * or compressed in a way that Node lacks.
+ */
+export const ASKS_FOR_UNREADABLE = /^(?:accept-encoding|upgrade|http2-settings)$/i;
+/** When they are copied from another client, these describe the body that it has sent. */
+const ABOUT_SENT_BODY = /^(?:content-length|expect)$/i;
+/** A 304 has no body to match. With other methods than GET and HEAD, these headers guard a write. */
+const ABOUT_CACHE = /^(?:if-none-match|if-modified-since)$/i;
+/** In bytes. Node's own limit of 16 kB is lower than that of many servers. */
+export const LONGEST_HEAD = 1_000_000;
+
+/** A request in which all values have been filled in. */
+export interface FilledRequest extends Pick<HttpRequest, 'method' | 'path' | 'headers'> {
+  readonly body?: string | Buffer;
+}
 
 const connectAt = async (host: string, port: number): Promise<Socket> => {
   const socket = connect({ host, port, noDelay: true, allowHalfOpen: false });
@@ -35,14 +50,37 @@ export const answerIn = (response: IncomingMessage): Promise<HttpAnswer | undefi
     response.on('error', () => resolve(undefined));
     response.on('end', () => {
       const { statusCode: status = 0, headers } = response;
-      resolve({ status, location: headers.location, body: Buffer.concat(chunks).toString() });
+      const text = replyTextOf(Buffer.concat(chunks), headers);
+      resolve(text.then((body) => ({ status, location: headers.location, ...body })));
     });
   });
 
-/** The type that the user has given, or else the one that the body looks like. */
-export const contentTypeOf = ({ headers = {}, body = '' }: Partial<HttpRequest>): string =>
-  Object.entries(headers).find(([name]) => name.toLowerCase() === 'content-type')?.[1] ??
-  (/^\s*[[{]/.test(body) ? 'application/json' : 'application/x-www-form-urlencoded');
+/** The value of a header, whatever the letter case in which its name is written. */
+export const headerIn = (headers: FilledRequest['headers'], name: string): string | undefined =>
+  Object.entries(headers ?? {}).find(([written]) => written.toLowerCase() === name)?.[1];
+
+/** The type that a body looks like. */
+export const contentTypeOf = (body: string | Buffer): string => {
+  if (typeof body !== 'string') return 'application/octet-stream';
+  return /^\s*[[{]/.test(body) ? 'application/json' : 'application/x-www-form-urlencoded';
+};
+
+const headersOf = (port: number, { method, headers, body }: FilledRequest): OutgoingHttpHeaders => {
+  const isRead = method === 'GET' || method === 'HEAD';
+  const leftOut = [ASKS_FOR_UNREADABLE, ABOUT_SENT_BODY, ...(isRead ? [ABOUT_CACHE] : [])];
+  const hasLength = body !== undefined && headerIn(headers, 'transfer-encoding') === undefined;
+  // Of two headers whose names differ only in letter case, the later one wins.
+  return {
+    host: `127.0.0.1:${port}`,
+    accept: '*/*',
+    'user-agent': 'redlock-chaos',
+    ...(body !== undefined && { 'content-type': contentTypeOf(body) }),
+    ...(hasLength && { 'content-length': Buffer.byteLength(body) }),
+    ...Object.fromEntries(
+      Object.entries(headers ?? {}).filter(([name]) => !leftOut.some((names) => names.test(name))),
+    ),
+  };
+};
 
 /** Escapes what may not stand in a request line, and leaves existing escapes alone. */
 const escapedPath = (path: string): string => path.replaceAll(/[^!-~]+/g, encodeURIComponent);
@@ -55,7 +93,7 @@ const escapedPath = (path: string): string => path.replaceAll(/[^!-~]+/g, encode
  */
 export const sendHttp = async (
   port: number,
-  { method, path, headers, body }: HttpRequest,
+  filled: FilledRequest,
   signal: AbortSignal,
   startsWhen?: () => Promise<void>,
 ): Promise<HttpAnswer | undefined> => {
@@ -64,26 +102,17 @@ export const sendHttp = async (
   if (!socket) return undefined;
   try {
     const outgoing = request({
-      method,
-      path: escapedPath(path),
-      // Of two headers whose names differ only in letter case, the later one wins.
-      headers: {
-        host: `127.0.0.1:${port}`,
-        accept: '*/*',
-        'user-agent': 'redlock-chaos',
-        ...(body !== undefined && {
-          'content-type': contentTypeOf({ body }),
-          'content-length': Buffer.byteLength(body),
-        }),
-        ...headers,
-      },
+      method: filled.method,
+      path: escapedPath(filled.path),
+      headers: headersOf(port, filled),
+      maxHeaderSize: LONGEST_HEAD,
       createConnection: () => socket,
       signal,
     });
     return await new Promise((resolve) => {
       outgoing.on('error', () => resolve(undefined));
       outgoing.on('response', (response) => resolve(answerIn(response)));
-      outgoing.end(body);
+      outgoing.end(filled.body);
     });
   } finally {
     socket.destroy();

@@ -1,0 +1,89 @@
+/** Turns the bytes of a reply into the text that `--refused-if` is matched against. */
+
+import { isAscii, isUtf8 } from 'node:buffer';
+import type { IncomingHttpHeaders } from 'node:http';
+import type { Transform } from 'node:stream';
+import zlib from 'node:zlib';
+import { decodeText } from '../../../model/text-encoding.ts';
+import type { HttpAnswer } from './reply.ts';
+
+/** In bytes. A refusal says so near its start, and a download must not fill the memory. */
+export const KEPT_BODY = 1_000_000;
+/** A page must name its charset within this many bytes. */
+const START_OF_PAGE = 1_024;
+
+/** Only the start of a long body is kept, so a missing end is no error. */
+const CUT_OFF = { finishFlush: zlib.constants.Z_SYNC_FLUSH };
+
+/** Node has zstd since version 22.15. */
+const { createZstdDecompress } = zlib as { readonly createZstdDecompress?: () => Transform };
+
+const DECOMPRESSORS = new Map<string, (bytes: Buffer) => Transform | undefined>([
+  ['gzip', () => zlib.createGunzip(CUT_OFF)],
+  ['x-gzip', () => zlib.createGunzip(CUT_OFF)],
+  // Some servers leave out the header of zlib's format.
+  [
+    'deflate',
+    ([first = 0]) =>
+      (first & 0x0f) === 8 ? zlib.createInflate(CUT_OFF) : zlib.createInflateRaw(CUT_OFF),
+  ],
+  ['br', () => zlib.createBrotliDecompress({ finishFlush: zlib.constants.BROTLI_OPERATION_FLUSH })],
+  ['zstd', () => createZstdDecompress?.()],
+]);
+
+/** Undefined if the bytes are damaged, or if this version of Node lacks the coding. */
+const decompressed = async (bytes: Buffer, coding: string): Promise<Buffer | undefined> => {
+  const stream = DECOMPRESSORS.get(coding)?.(bytes);
+  if (!stream) return undefined;
+  const chunks: Buffer[] = [];
+  let length = 0;
+  try {
+    for await (const chunk of stream.end(bytes) as AsyncIterable<Buffer>) {
+      chunks.push(chunk);
+      length += chunk.length;
+      if (length >= KEPT_BODY) break;
+    }
+  } catch {
+    return undefined;
+  }
+  return Buffer.concat(chunks);
+};
+
+const charsetOf = (bytes: Buffer, contentType: string): string | undefined =>
+  /charset=["']?([\w-]+)/i.exec(contentType)?.[1] ??
+  /<(?:meta[^>]+charset|\?xml[^>]+encoding)=["']?([\w-]+)/i.exec(
+    bytes.toString('latin1', 0, START_OF_PAGE),
+  )?.[1];
+
+const textOf = (bytes: Buffer, contentType = ''): string => {
+  const charset = charsetOf(bytes, contentType);
+  // Servers often name a default charset and send UTF-8, which other text hardly ever resembles.
+  const isPlainlyUtf8 = isUtf8(bytes) && !isAscii(bytes);
+  // The name `utf-16` leaves the order of the bytes to the byte order mark.
+  const isMarked = bytes[0] === 0xfe && bytes[1] === 0xff;
+  if (charset === undefined || isPlainlyUtf8 || isMarked) return decodeText(bytes);
+  try {
+    return new TextDecoder(charset).decode(bytes);
+  } catch {
+    return decodeText(bytes);
+  }
+};
+
+/** Codings that are no compression, such as `identity` or a misplaced `UTF-8`, change nothing. */
+export const replyTextOf = async (
+  received: Buffer,
+  headers: IncomingHttpHeaders,
+): Promise<Pick<HttpAnswer, 'body' | 'unreadCoding'>> => {
+  if (received.length === 0) return { body: '' };
+  const codings = `${headers['content-encoding']},${headers['transfer-encoding']}`
+    .toLowerCase()
+    .split(/\s*,\s*/)
+    .filter((coding) => DECOMPRESSORS.has(coding));
+  let bytes = received;
+  for (const coding of codings.toReversed()) {
+    const plain = await decompressed(bytes, coding);
+    if (!plain) return { body: '', unreadCoding: coding };
+    bytes = plain;
+  }
+  return { body: textOf(bytes, headers['content-type']) };
+};
