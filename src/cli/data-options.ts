@@ -5,6 +5,7 @@
 
 import { DATA_NODE, DATABASES, type Database } from '../model/data.ts';
 import { UsageError } from '../model/errors.ts';
+import { hasPlaceholder } from '../model/placeholder.ts';
 import { databaseVariables } from '../servers/data-server.ts';
 
 /** The value of `--on` for MariaDB. */
@@ -29,7 +30,7 @@ export const dataServerIn = (text: string, earlier?: string): string => {
   }
   const name = text.trim().toLowerCase();
   if (Object.hasOwn(DATABASE_NAMES, name)) return DATABASE_NAMES[name] as Database;
-  if (text.includes('{port}')) return text;
+  if (hasPlaceholder(text, '{port}')) return text;
   throw new UsageError(`--data ${text}: neither a known database nor a command with {port}`, {
     hint: "Use postgresql, mysql, or a start command such as 'mongod --bind_ip {host} --port {port} --dbpath {folder}'.",
   });

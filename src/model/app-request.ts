@@ -25,6 +25,11 @@ export interface HttpRequest {
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string;
+  /**
+   * The path of a file that is sent in place of `body`. Only the path is stored with a run, since
+   * the file may be large or private.
+   */
+  readonly bodyFile?: string;
 }
 
 export type AppRequest = {

@@ -12,15 +12,11 @@ import { join } from 'node:path';
 import type { CopyAssignment, CustomLock, Templates } from '../model/custom-lock.ts';
 import { DATA_NODE, DATABASES } from '../model/data.ts';
 import { InfrastructureError } from '../model/errors.ts';
+import { placeholderNamesIn } from '../model/placeholder.ts';
 import { databaseVariables } from '../servers/data-server.ts';
 import { makeShortPath, removeShortPath } from '../servers/runtime/short-path.ts';
 import { makeTempFolder } from '../servers/runtime/temp-folder.ts';
-import {
-  isFreePort,
-  placeholderNamesIn,
-  scriptsOf,
-  templateTextsOf,
-} from './drivers/placeholders.ts';
+import { isFreePort, scriptsOf, templateTextsOf } from './drivers/placeholders.ts';
 import { checkFreePorts } from './placeholder-checks.ts';
 import { templatesWithPort } from './request-port.ts';
 

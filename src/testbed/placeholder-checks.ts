@@ -15,10 +15,10 @@ import {
 import { DATA_NODE } from '../model/data.ts';
 import { UsageError } from '../model/errors.ts';
 import { list } from '../model/phrases.ts';
+import { placeholderNamesIn } from '../model/placeholder.ts';
 import { appRequestsOf, type ServiceOptions } from '../model/service.ts';
 import {
   isFreePort,
-  placeholderNamesIn,
   requestScriptsOf,
   scriptsOf,
   serverPlaceholders,

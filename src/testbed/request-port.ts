@@ -6,20 +6,16 @@
 
 import { type Source, serviceOptionsOf, type Templates } from '../model/custom-lock.ts';
 import { UsageError } from '../model/errors.ts';
+import { hasPlaceholder, placeholderNamesIn } from '../model/placeholder.ts';
 import { rolesOf, runsInContainers } from '../model/roles.ts';
 import { LISTEN, type ServiceOptions } from '../model/service.ts';
-import {
-  placeholderNamesIn,
-  requestScriptsOf,
-  templatesOf,
-  templateTextsOf,
-} from './drivers/placeholders.ts';
+import { requestScriptsOf, templatesOf, templateTextsOf } from './drivers/placeholders.ts';
 
 const sendsHttp = ({ requests = [] }: ServiceOptions): boolean =>
   requests.some((request) => 'http' in request);
 
 const namesPort = (script: string): boolean =>
-  script.includes(LISTEN) || /\$\{?PORT\b/.test(script);
+  hasPlaceholder(script, LISTEN) || /\$\{?PORT\b/.test(script);
 
 /**
  * A command that names no port may reach the service through a queue. Such a service never listens,

@@ -80,6 +80,15 @@ it('reads requests from package.json', () => {
   ]);
 });
 
+it('keeps the digits of the numbers in package.json', () => {
+  const request =
+    '{"send": "PUT /a", "headers": {"Id": 9007199254740993}, "body": [9007199254740993, 1.10, "1", null]}';
+  const text = `{\n\t"redlock-chaos": {\n\t\t"request": ${request}\n\t}\n}`;
+  expect(requestsOf(text, 'package.json')?.[0]).toMatchObject({
+    http: { headers: { Id: '9007199254740993' }, body: '[9007199254740993,1.10,"1",null]' },
+  });
+});
+
 it.each([
   ['on: single\nrequests:\n  a:\n    sned: GET /a', /line 2: request "a": .* Did you mean send\?/],
   ['requests:\n  a: { command: ./import.sh {listen} }', /line 2.* in quotes/],

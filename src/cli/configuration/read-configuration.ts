@@ -35,6 +35,7 @@ import {
 } from './configuration-keys.ts';
 import { logSourcesIn } from './log-sources.ts';
 import { CODE_OPTIONS, checkNotMisread, endsInCode } from './misread-values.ts';
+import { optionsInPackage } from './package-options.ts';
 import { convertBodies } from './request-bodies.ts';
 import { restoreTexts } from './written-values.ts';
 
@@ -119,11 +120,13 @@ const entriesOfPackage = (): Entry[] => {
       hint: 'Such as { "on": "sentinel" }.',
     });
   }
-  return Object.entries(options).map(([name, value]) => ({
-    name,
-    value,
-    place: `${PACKAGE}, ${KEY}.${name}`,
-  }));
+  return Object.entries(optionsInPackage(readSaved(PACKAGE), KEY, PACKAGE)).map(
+    ([name, value]) => ({
+      name,
+      value,
+      place: `${PACKAGE}, ${KEY}.${name}`,
+    }),
+  );
 };
 
 const readEntries = (): Entry[] => {

@@ -7,9 +7,10 @@
 import { WORK_URL } from '../../model/application.ts';
 import { JOB } from '../../model/delivery.ts';
 import { UsageError } from '../../model/errors.ts';
+import { hasPlaceholder, placeholderNamesIn } from '../../model/placeholder.ts';
 import type { Role } from '../../model/roles.ts';
 import { LISTEN, SERVICE_OPTIONS, type ServiceOptions, timeIn } from '../../model/service.ts';
-import { placeholderNamesIn, templateTextsOf } from '../../testbed/drivers/placeholders.ts';
+import { templateTextsOf } from '../../testbed/drivers/placeholders.ts';
 import { checkFreePorts } from '../../testbed/placeholder-checks.ts';
 import { templatesWithPort } from '../../testbed/request-port.ts';
 import { routeOf } from '../../testbed/work-address/call-route.ts';
@@ -60,7 +61,7 @@ const checkJobOptions = (flags: RunFlags): void => {
   }
   // A load with `{job}` submits a job, and its exit code must tell whether the job was accepted.
   const hidesRejection = (load: string): boolean =>
-    load.includes(JOB) && UNPIPED_CURL.test(load) && !CURL_FAILS.test(load);
+    hasPlaceholder(load, JOB) && UNPIPED_CURL.test(load) && !CURL_FAILS.test(load);
   if (loadsOf(flags).some(hidesRejection)) {
     throw new UsageError(
       `--load submits ${JOB}, and its curl ends with code 0 even if the job is rejected`,

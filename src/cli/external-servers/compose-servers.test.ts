@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import { placeholderNamesIn } from '../../model/placeholder.ts';
 import { projectOf } from '../../servers/runtime/stack/stack.fixture.ts';
-import { placeholderNamesIn } from '../../testbed/drivers/placeholders.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
 import { type RunFlags, withDefaults } from '../run-flags.ts';
 import { stackFor } from './compose-servers.ts';

@@ -11,6 +11,7 @@ import type { Source, Templates } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import { openTogether } from '../../model/open-together.ts';
 import { list } from '../../model/phrases.ts';
+import { hasPlaceholder, placeholderNamesIn } from '../../model/placeholder.ts';
 import type { Role } from '../../model/roles.ts';
 import { checkServerNames } from '../../servers/kinds/other/server-name.ts';
 import { fetchStackImages } from '../../servers/runtime/docker/stack-images.ts';
@@ -23,7 +24,7 @@ import {
   stackInWords,
 } from '../../servers/runtime/stack/stack.ts';
 import { openHostNames } from '../../testbed/drivers/host-names.ts';
-import { placeholderNamesIn, templatesOf } from '../../testbed/drivers/placeholders.ts';
+import { templatesOf } from '../../testbed/drivers/placeholders.ts';
 import { serversNamedIn } from '../../testbed/placeholder-checks.ts';
 import type { UsersServers } from '../../testbed/users-servers.ts';
 import type { RunFlags } from '../run-flags.ts';
@@ -62,7 +63,7 @@ export const serviceChoiceOf = ({ name, port }: Role): string =>
 const checkFitsContainers = ({ data }: ContainerFlags, { variables, files }: Templates): void => {
   const [onThisMachine] = [
     ...Object.keys(files),
-    ...Object.keys(variables).filter((name) => variables[name]?.includes('{folder}')),
+    ...Object.keys(variables).filter((name) => hasPlaceholder(variables[name], '{folder}')),
   ];
   if (onThisMachine !== undefined) {
     throw new UsageError(`--env ${onThisMachine} names a path that no container can see`, {

@@ -13,6 +13,7 @@ import { createInterface } from 'node:readline';
 import { type Source, serviceOptionsOf } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import { list, plural } from '../../model/phrases.ts';
+import { placeholderNamesIn } from '../../model/placeholder.ts';
 import { rolesOf, runsInContainers } from '../../model/roles.ts';
 import { checksData } from '../../model/service.ts';
 import { clockFrom, type Millis, newOrigin } from '../../model/time.ts';
@@ -31,11 +32,7 @@ import { tryCommands } from '../../servers/kinds/redis/external/run-keys.ts';
 import { readProject } from '../../servers/runtime/stack/project.ts';
 import { untilAnswered } from '../../servers/until-answered.ts';
 import { newProject } from '../../testbed/choose-mode.ts';
-import {
-  placeholderNamesIn,
-  templatesOf,
-  templateTextsOf,
-} from '../../testbed/drivers/placeholders.ts';
+import { templatesOf, templateTextsOf } from '../../testbed/drivers/placeholders.ts';
 import { checkNamesServer } from '../../testbed/placeholder-checks.ts';
 import { serverNamesOf, type UsersServers } from '../../testbed/users-servers.ts';
 import { MYSQL } from '../data-options.ts';

@@ -3,6 +3,7 @@
  * may be a secret, so no error shows it.
  */
 
+import { joinedCookies } from '../../model/cookie-header.ts';
 import { UsageError } from '../../model/errors.ts';
 import { isRecord } from '../../model/is-record.ts';
 
@@ -46,6 +47,15 @@ const headersOfItem = (place: string, item: unknown): Header[] => {
 const lastOfEachName = (headers: readonly Header[]): HeaderValues =>
   Object.fromEntries(new Map(headers.map((header) => [header[0].toLowerCase(), header])).values());
 
+/** Each repeated `Cookie` header adds its cookies to the earlier ones, as it does with curl. */
+const withCookiesJoined = (headers: readonly Header[]): Header[] => {
+  const isCookie = ([name]: Header): boolean => name.toLowerCase() === 'cookie';
+  const values = headers.filter(isCookie).map(([, value]) => value);
+  return headers.map((header) =>
+    isCookie(header) ? [header[0], values.reduce(joinedCookies)] : header,
+  );
+};
+
 /** Of two headers whose names differ at most in letter case, the one in `own` wins. */
 export const mergeHeaders = (shared: HeaderValues, own: HeaderValues = {}): HeaderValues =>
   lastOfEachName([...Object.entries(shared), ...Object.entries(own)]);
@@ -55,4 +65,4 @@ export const mergeHeaders = (shared: HeaderValues, own: HeaderValues = {}): Head
  * @throws UsageError
  */
 export const readHeaders = (place: string, written: unknown): HeaderValues =>
-  lastOfEachName([written].flat().flatMap((item) => headersOfItem(place, item)));
+  lastOfEachName(withCookiesJoined([written].flat().flatMap((item) => headersOfItem(place, item))));

@@ -3,6 +3,7 @@
  * nor a test in JavaScript has seen a compiler, so the input may be anything.
  */
 
+import { randomUUID } from 'node:crypto';
 import { METHODS } from 'node:http';
 import type { HttpRequest } from '../../model/app-request.ts';
 import { messageOf, UsageError } from '../../model/errors.ts';
@@ -41,6 +42,33 @@ const methodNamed = (place: string, word: string): string => {
   });
 };
 
+type Body = Pick<HttpRequest, 'body' | 'bodyFile'>;
+
+/** As with curl, `@body.json` names a file. */
+const bodyIn = (place: string, text: string): Body => {
+  if (text !== '@') return text.startsWith('@') ? { bodyFile: text.slice(1) } : { body: text };
+  throw new UsageError(`${place}: no file is named after the @`, {
+    hint: "Such as 'POST /orders @order.json'.",
+  });
+};
+
+/** Matches a word with a folder or an extension. */
+const FILE_REFERENCE = /^@\S*[./]\S+$/;
+
+/** `JSON.stringify` refuses a bigint, which is how a test in JavaScript writes a 64-bit id. */
+const jsonOf = (body: unknown): string => {
+  const mark = randomUUID();
+  return JSON.stringify(body, (_, value: unknown) =>
+    typeof value === 'bigint' ? `${mark}${value}${mark}` : value,
+  ).replaceAll(new RegExp(`"${mark}|${mark}"`, 'g'), '');
+};
+
+/** The key `body` is also for texts such as `@alice`, so there a file must look like one. */
+const bodyOfKey = (place: string, body: unknown): Body => {
+  if (typeof body !== 'string') return { body: jsonOf(body) };
+  return FILE_REFERENCE.test(body) ? bodyIn(place, body) : { body };
+};
+
 /** Parses `METHOD /path BODY`. */
 const httpRequestIn = (place: string, text: string): HttpRequest => {
   const [, word = '', path = '', body = ''] = /^(\S*)\s*(\S*)\s*(.*)$/s.exec(text.trim()) ?? [];
@@ -57,7 +85,7 @@ const httpRequestIn = (place: string, text: string): HttpRequest => {
       hint: EXAMPLE,
     });
   }
-  return { method: methodNamed(place, word), path, ...(body !== '' && { body }) };
+  return { method: methodNamed(place, word), path, ...(body !== '' && bodyIn(place, body)) };
 };
 
 /** @throws UsageError unless the text is a regular expression that is not empty */
@@ -99,7 +127,7 @@ const checkKeys = (place: string, fields: Fields): void => {
 
 const httpRequestOf = (place: string, send: string, { headers, body }: Fields): HttpRequest => {
   const http = httpRequestIn(place, send);
-  if (body !== undefined && http.body !== undefined) {
+  if (body !== undefined && (http.body ?? http.bodyFile) !== undefined) {
     throw new UsageError(`${place}: it has one body in send, and another in body`, {
       hint: 'Leave out one of them.',
     });
@@ -107,7 +135,7 @@ const httpRequestOf = (place: string, send: string, { headers, body }: Fields): 
   return {
     ...http,
     ...(headers !== undefined && { headers: readHeaders(place, headers) }),
-    ...(body !== undefined && { body: typeof body === 'string' ? body : JSON.stringify(body) }),
+    ...(body !== undefined && bodyOfKey(place, body)),
   };
 };
 

@@ -35,8 +35,10 @@ const shortNameOf = (request: UnnamedRequest): string => {
 };
 
 const nameWithBodyOf = (request: UnnamedRequest): string => {
-  const body = request.name === undefined && 'http' in request ? request.http.body : undefined;
-  return `${shortNameOf(request)} ${startOf(body ?? '', LONGEST_BODY)}`.trimEnd();
+  if (request.name !== undefined || !('http' in request)) return shortNameOf(request);
+  const { body = '', bodyFile } = request.http;
+  const shown = bodyFile === undefined ? startOf(body, LONGEST_BODY) : `@${bodyFile}`;
+  return `${shortNameOf(request)} ${shown}`.trimEnd();
 };
 
 const checkDistinct = (requests: readonly UnnamedRequest[]): void => {

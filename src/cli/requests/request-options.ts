@@ -6,6 +6,7 @@
 import { type AppRequest, MOST_APP_REQUESTS } from '../../model/app-request.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { ServiceOptions } from '../../model/service.ts';
+import { withBodyRead } from '../../workloads/data/clients/body-file.ts';
 import { flagOf } from '../renamed-options.ts';
 import { mergeHeaders, readHeaders } from './read-headers.ts';
 import { checkedPattern, readRequests } from './read-requests.ts';
@@ -84,6 +85,8 @@ export const requestOptionsIn = (
   checkHasDataCheck(flags);
   const load = loadsOf(flags).at(-1);
   const requests = requestsIn(flags);
+  // This throws if the file of a body cannot be read, before any server has started.
+  for (const request of requests) if ('http' in request) withBodyRead(request.name, request.http);
   const ignoredData = [...new Set(flags.ignore?.filter(namesData))];
   return {
     ...(load !== undefined && { load }),

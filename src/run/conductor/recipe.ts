@@ -50,6 +50,7 @@ const httpRequest = z.object({
   path: z.string().startsWith('/'),
   headers: z.record(z.string(), z.string()).optional(),
   body: z.string().optional(),
+  bodyFile: z.string().optional(),
 });
 const request = z.union([
   requestDetails.extend({ http: httpRequest }),

@@ -9,6 +9,7 @@
 import { join } from 'node:path';
 import { WORK_URL } from '../../model/application.ts';
 import type { CopyAssignment, Source } from '../../model/custom-lock.ts';
+import { hasPlaceholder } from '../../model/placeholder.ts';
 import { INSTANCES_PER_ROLE, type Role, roleOf, rolesOf } from '../../model/roles.ts';
 import { LISTEN, serviceOutputOf } from '../../model/service.ts';
 import { shellWords } from '../../model/shell-words.ts';
@@ -69,7 +70,7 @@ const variablesOf = (
   const addresses = { nodes: urls, url: urls[0] ?? '', sentinels: [], variables: {} };
   // The test's own PORT is a port of this machine, which only the user's commands get.
   const { PORT: _, ...templates } = copy.variables;
-  const variables = environment['PORT']?.includes(LISTEN)
+  const variables = hasPlaceholder(environment['PORT'], LISTEN)
     ? { ...templates, PORT: LISTEN }
     : templates;
   return fillPlaceholders(
@@ -136,7 +137,7 @@ export class Containers implements Disposable {
     const variables = variablesOf(this.#program, access, this.#application);
     const port = Number(copy.values['listen']);
     // `--env` can change the port in the container, as with `PORT=9000` or `HTTP_PORT={listen}`.
-    const usesListen = Object.values(environment).some((value) => value.includes(LISTEN));
+    const usesListen = Object.values(environment).some((value) => hasPlaceholder(value, LISTEN));
     const inside = (usesListen ? port : Number(variables['PORT'])) || undefined;
     const container = await this.#application.openInstance(
       {

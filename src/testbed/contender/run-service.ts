@@ -13,6 +13,7 @@ import type { CustomLockAssignment } from '../../model/custom-lock.ts';
 import { pause } from '../../model/deadline.ts';
 import { JOB } from '../../model/delivery.ts';
 import { steeringOf } from '../../model/lock-profile.ts';
+import { hasPlaceholder } from '../../model/placeholder.ts';
 import type { Millis } from '../../model/time.ts';
 import type { ProgramHost } from '../drivers/connect.ts';
 import { EndedError } from '../drivers/driver.ts';
@@ -110,7 +111,7 @@ const loadPaceOf = (
 ): LoadPace => {
   const [retry] = workload.retry; // the lower end of a range
   // The command has the placeholder `{job}`, so each run of it submits a new job.
-  const submitsJobs = source.kind === 'program' && source.service?.load?.includes(JOB);
+  const submitsJobs = source.kind === 'program' && hasPlaceholder(source.service?.load, JOB);
   if (submitsJobs) return { rest: Math.max(JOB_PAUSE, retry), burst: traits ? FIRST_JOBS : 1 };
   const shortestPause = traits?.service?.callsWork ? WORK_LOAD_PAUSE : LEAST_LOAD_PAUSE;
   return { rest: Math.max(shortestPause, retry), burst: 1 };

@@ -18,6 +18,7 @@ import {
 } from '../../model/custom-lock.ts';
 import { DATA_NODE } from '../../model/data.ts';
 import { UsageError } from '../../model/errors.ts';
+import { hasPlaceholder, placeholderNamesIn, withPlaceholders } from '../../model/placeholder.ts';
 import { rolesOf } from '../../model/roles.ts';
 import { appRequestsOf, LISTEN, type ServiceOptions } from '../../model/service.ts';
 import type { LockServers, TopologyKind } from '../../model/topology.ts';
@@ -26,16 +27,6 @@ import type { ClientAddresses } from '../../servers/kind.ts';
 
 type Variables = Readonly<Record<string, string>>;
 type Values = ReadonlyMap<string, string>;
-
-/** `${name}`, `#{name}`, `%{name}` and `{{name}}` belong to other languages. */
-const PLACEHOLDER = /\{\{[\w.-]+\}\}|(?<![$#%])\{([\w.-]+)\}/g;
-
-/** The names in braces, known or not. */
-export const placeholderNamesIn = (texts: readonly string[]): string[] => [
-  ...new Set(
-    texts.flatMap((text) => [...text.matchAll(PLACEHOLDER)].flatMap(([, name]) => name ?? [])),
-  ),
-];
 
 /** `listen`, `listen2`, `listen3`, … */
 export const isFreePort = (name: string): boolean => /^listen([2-9]|[1-9]\d)?$/.test(name);
@@ -75,7 +66,7 @@ export const templatesOf = (userVariables: Variables, hasOwnServers: boolean): T
     // `--env NAME` passes on our own variable. That may be a secret with any characters, so it is
     // no template, unless it has `{listen}`. It reaches the program unchanged.
     const isPassedByName = process.env[name] === value;
-    if (isPassedByName && !value.includes(LISTEN)) continue;
+    if (isPassedByName && !hasPlaceholder(value, LISTEN)) continue;
     const file = value.startsWith('@') ? fileOf(value.slice(1)) : undefined;
     if (file && (hasOwnServers || placeholderNamesIn([file.text]).length > 0)) {
       files[name] = file;
@@ -195,10 +186,7 @@ export const fillPlaceholders = (
   // `copy.values` has `{folder}` and the free ports. `{work}` is the URL of the test's HTTP server.
   const values = new Map([...Object.entries(copy.values), ['work', environment['WORK_URL']]]);
   const fill = (text: string): string =>
-    text.replace(
-      PLACEHOLDER,
-      (whole, name?: string) => (name && (serverValueOf(name) ?? values.get(name))) ?? whole,
-    );
+    withPlaceholders(text, (name) => serverValueOf(name) ?? values.get(name));
   const write = (variable: string, { name, text, mode }: Templates['files'][string]): string => {
     const path = join(copy.fileFolder, variable, name);
     mkdirSync(dirname(path), { recursive: true });

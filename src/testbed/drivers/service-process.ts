@@ -10,6 +10,7 @@ import { closeSync, openSync } from 'node:fs';
 import { connect } from 'node:net';
 import { pause } from '../../model/deadline.ts';
 import { JOB } from '../../model/delivery.ts';
+import { hasPlaceholder, withPlaceholder } from '../../model/placeholder.ts';
 import type { Millis } from '../../model/time.ts';
 import { EndedError } from './driver.ts';
 import { OutputTail } from './output-tail.ts';
@@ -139,7 +140,7 @@ export class ServiceProcess implements AsyncDisposable {
     const { load, environment } = this.#options;
     if (load === undefined) return undefined;
     const job = newJobNumber();
-    const child = await this.#family.startCommand(load.replaceAll(JOB, job), environment);
+    const child = await this.#family.startCommand(withPlaceholder(load, JOB, job), environment);
     let printed = '';
     for (const stream of [child.stdout, child.stderr]) {
       stream.on('data', (chunk: Buffer) => {
@@ -147,7 +148,7 @@ export class ServiceProcess implements AsyncDisposable {
       });
     }
     const [code, signal] = await once(child, 'close');
-    if (code === 0 && load.includes(JOB)) onSubmit(job);
+    if (code === 0 && hasPlaceholder(load, JOB)) onSubmit(job);
     const lastLine = lastLineIn(printed);
     return `--load ended with ${signal ?? `code ${code}`}${lastLine === undefined ? '' : `, and printed: ${lastLine}`}`;
   }

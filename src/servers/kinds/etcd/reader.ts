@@ -4,6 +4,7 @@
  * client's first bytes choose between them. Both hand their messages to an `EtcdExchange`, which
  * describes the requests and replies of one gRPC stream or one HTTP request.
  */
+import { parseExactJson } from '../../../model/exact-json.ts';
 import { HttpMessages, jsonIn } from '../../links/tap/http-messages.ts';
 import type { LockKeys } from '../../links/tap/lock-keys.ts';
 import { described, type MessageReader } from '../../links/tap/observed-protocol.ts';
@@ -18,14 +19,9 @@ type OpenExchange = (path: string) => EtcdExchange;
 /** gRPC's status code for an unknown error. */
 const UNKNOWN_STATUS = 2;
 
-/**
- * Puts quotes around long integers in a request. The gateway accepts the id of a lease as a number
- * too, which `JSON.parse` would round. Its own replies have strings.
- */
-const withExactIntegers = (json: string): string =>
-  json.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?[\d.eE+-]+/g, (token) =>
-    /^-?\d{16,}$/.test(token) ? `"${token}"` : token,
-  );
+/** The gateway accepts the id of a lease as a number too. Its own replies have strings. */
+const digitsOfLongInteger = (written: string): string | undefined =>
+  /^-?\d{16,}$/.test(written) ? written : undefined;
 
 const grpcReader = (open: OpenExchange): MessageReader => {
   const frames = { client: new GrpcFrames('client'), server: new GrpcFrames('server') };
@@ -90,7 +86,7 @@ const gatewayReader = (open: OpenExchange): MessageReader => {
           unanswered.push(requesting);
         }
         return requesting?.request(
-          () => jsonFields(JSON.parse(withExactIntegers(body))),
+          () => jsonFields(parseExactJson(body, digitsOfLongInteger)),
           newRequest(),
         );
       }),

@@ -55,6 +55,12 @@ describe('in a plan', () => {
     expect(scriptOf(plan, 'b')).toBe('serve 16402 $HOME && true');
   });
 
+  it("leaves the shell's variables alone, although they are named like placeholders", () => {
+    expect(scriptOf(planned(`export port={port}; serve \${port} \${folder}`), 'server')).toBe(
+      `export port=16401; serve \${port} \${folder}`,
+    );
+  });
+
   it('takes the place of its shell, where it is one command', () => {
     const scripts = [
       'A=1 B=2 serve {port} 2>&1',

@@ -9,6 +9,11 @@
  */
 import { basename } from 'node:path';
 import { UsageError } from '../../../model/errors.ts';
+import {
+  hasPlaceholder,
+  placeholderNamesIn,
+  withPlaceholders,
+} from '../../../model/placeholder.ts';
 import { replaceServers } from '../../replace-servers.ts';
 import type { ClusterPlan, NodePlan } from '../../runtime/plan.ts';
 import { lookForProgram } from '../../runtime/programs.ts';
@@ -35,7 +40,7 @@ export const readServerCommands = (texts: readonly string[]): readonly ServerCom
         hint: 'Name addresses, or commands that start servers.',
       });
     }
-    if (!command.includes('{port}')) {
+    if (!hasPlaceholder(command, '{port}')) {
       throw new UsageError(`--server '${command}': nothing tells the server its port`, {
         hint: "Write {port} where the port belongs, and {host} for the address: --server 'nats-server -a {host} -p {port}'.",
       });
@@ -50,9 +55,6 @@ const PEER_PORT_OFFSET = 300;
 const HOST = '${REDLOCK_CHAOS_ADDRESS}';
 /** The value of `{folder}`, which lies in the server's working folder. */
 const FOLDER = '${REDLOCK_CHAOS_FOLDER}/data';
-
-/** Matches a placeholder such as `{port}` or `{mongo-1.host}`, or a `$`, which must be escaped. */
-const PLACEHOLDER = /\{([a-z][a-z0-9.-]*)\}|\$/g;
 
 /** Matches a line with several commands. A redirection such as `2>&1` does not count. */
 const SEVERAL_COMMANDS = /[;|\n]|(?<![<>])&(?!>)/;
@@ -86,7 +88,7 @@ const PREPARE_DATA_FOLDER = `[ -s kept ] || { rm -rf data; mkdir -m ${FOLDER_MOD
  * front of it). The server passes that on to all clients, so they must share one link.
  */
 export const announcesLink = (command: string): boolean =>
-  /\{([a-z][a-z0-9-]*\.)?announce\}/.test(command);
+  placeholderNamesIn([command]).some((name) => /^([a-z][a-z0-9-]*\.)?announce$/.test(name));
 
 interface ServerPorts {
   readonly name: string;
@@ -118,9 +120,8 @@ const fillPlaceholders = (
     ...placeholdersOf('', own),
     ['folder', FOLDER],
   ]);
-  return command.replace(PLACEHOLDER, (found, wanted: string | undefined) =>
-    wanted === undefined ? '$$' : (values.get(wanted) ?? found),
-  );
+  // The result is a template of the compose file, in which `$$` stands for a dollar sign.
+  return withPlaceholders(command.split('$').join('$$'), (name) => values.get(name));
 };
 
 /** The user's shell, if it understands the lines that we put before their command. */

@@ -25,6 +25,7 @@ import {
 import { JOB } from '../../../model/delivery.ts';
 import { RedlockChaosError } from '../../../model/errors.ts';
 import { duration } from '../../../model/phrases.ts';
+import { hasPlaceholder } from '../../../model/placeholder.ts';
 import { runsInContainers } from '../../../model/roles.ts';
 import type { ServiceOptions, ServiceTraits } from '../../../model/service.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
@@ -154,7 +155,7 @@ const findFacts = async (
     ? { service: oneTimeWork, isReadable: false }
     : await chooseWitness(context);
   // The user wants lost or repeated jobs reported. Only the experiments prepare for that.
-  const countsJobs = options.delivery !== undefined || options.load?.includes(JOB);
+  const countsJobs = options.delivery !== undefined || hasPlaceholder(options.load, JOB);
   // A choice with `traits` comes from the requests to Redis, which have shown the lock completely.
   if ('traits' in choice && countsJobs) {
     throw needsWitness(name, 'shows its locks, but not which jobs it finishes');

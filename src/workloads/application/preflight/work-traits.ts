@@ -13,6 +13,7 @@ import { JOB } from '../../../model/delivery.ts';
 import { UsageError } from '../../../model/errors.ts';
 import type { HistoryEvent } from '../../../model/event.ts';
 import { exactKeysOf, type FoundLock, hasPhases } from '../../../model/found-lock.ts';
+import { hasPlaceholder } from '../../../model/placeholder.ts';
 import { timeIn } from '../../../model/service.ts';
 import { BUSY_DELAY, OUTPUT_DELAY, ROUND_TRIP } from '../../../model/tolerances.ts';
 import type { Results } from './conclusions.ts';
@@ -138,7 +139,7 @@ export const workTraitsOf = (
   // A submission is a job that `--load` has sent, with its number in place of JOB (`{job}`).
   const { attempts, submissions } = run.work;
   if (
-    options.load?.includes(JOB) &&
+    hasPlaceholder(options.load, JOB) &&
     !submissions.some(({ job }) => attempts.some(({ key }) => key.includes(job)))
   ) {
     throw new UsageError(

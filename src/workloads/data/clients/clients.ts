@@ -8,15 +8,18 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type AppRequest, type Pair, SIDES, type Side } from '../../../model/app-request.ts';
 import { JOB } from '../../../model/delivery.ts';
+import { withPlaceholder } from '../../../model/placeholder.ts';
 import { appRequestsOf, LISTEN, type ServiceOptions } from '../../../model/service.ts';
 import type { Nanos } from '../../../model/time.ts';
 import { RIVAL, VICTIM } from '../../../model/trial.ts';
 import { newJobNumber } from '../../../testbed/drivers/service-process.ts';
 import type { Shell } from '../../../testbed/shell.ts';
+import { withBodyRead } from './body-file.ts';
+import { filledRequest } from './fill-request.ts';
 import { HttpWitness, type TakeTurn } from './http-witness.ts';
-import { filledRequest, type Prepared, runPreparation, UNPREPARED } from './preparation.ts';
+import { type Prepared, runPreparation, UNPREPARED } from './preparation.ts';
 import { type CallReply, replyOfCommand, replyOfSteps } from './reply.ts';
-import { sendHttp } from './send-http.ts';
+import { type HttpMessage, sendHttp } from './send-http.ts';
 
 export interface SendOptions {
   readonly side: Side;
@@ -41,8 +44,11 @@ interface ClientsOptions {
   readonly signal: AbortSignal;
 }
 
+type ReadRequest = Pick<AppRequest, 'name' | 'prepare' | 'refusedIf'> &
+  ({ readonly http: HttpMessage } | { readonly command: string });
+
 interface Client {
-  readonly request: AppRequest;
+  readonly request: ReadRequest;
   readonly prepared: Prepared;
 }
 
@@ -60,10 +66,16 @@ const redirected = (shell: Shell, port: number): Record<string, string> => {
 
 export class Clients {
   readonly #options: ClientsOptions;
+  /** Files are read once, so that an edit during the run cannot look like a race. */
+  readonly #requests: readonly ReadRequest[];
   readonly #clients = new Map<Side, Client>();
 
+  /** @throws UsageError if the file of a body cannot be read */
   constructor(options: ClientsOptions) {
     this.#options = options;
+    this.#requests = appRequestsOf(options.options).map((request) =>
+      'http' in request ? { ...request, http: withBodyRead(request.name, request.http) } : request,
+    );
   }
 
   /** The instance's folder is removed with its run. */
@@ -82,12 +94,12 @@ export class Clients {
       const shell = shellOf(homes[side]);
       const cookieFile = this.#cookieFile(homes[side], side);
       const variables = { SIDE: String(side) };
-      const filled = command.replaceAll(JOB, newJobNumber());
+      const filled = withPlaceholder(command, JOB, newJobNumber());
       return runPreparation({ command: filled, name, shell, variables, cookieFile, signal }, known);
     };
     const shared = await run('--prepare', options.prepare, 1, UNPREPARED);
     for (const side of SIDES) {
-      const request = appRequestsOf(options)[pair[side - 1] as number] as AppRequest;
+      const request = this.#requests[pair[side - 1] as number] as ReadRequest;
       const name = `the preparation of "${request.name}"`;
       this.#clients.set(side, {
         request,
@@ -109,13 +121,10 @@ export class Clients {
     const variables = { SIDE: String(sending.side) };
     if ('http' in request) {
       const port = portOf(shell);
-      const template = JSON.stringify(request.http)
-        .replaceAll(JOB, job)
-        .replaceAll(LISTEN, String(port));
-      const http = filledRequest(request.name, JSON.parse(template), prepared, {
-        ...process.env,
-        ...shell.variables,
-        ...variables,
+      const http = filledRequest(request.name, request.http, prepared, {
+        variables: { ...process.env, ...shell.variables, ...variables },
+        fillPlaceholders: (text) =>
+          withPlaceholder(withPlaceholder(text, JOB, job), LISTEN, String(port)),
       });
       const from = now();
       const answer = await sendHttp(port, http, sending.signal, sending.startsWhen);
@@ -123,7 +132,7 @@ export class Clients {
     }
     const cookieFile = this.#cookieFile(instance, sending.side);
     writeFileSync(cookieFile, prepared.cookies, { mode: 0o600 });
-    const command = request.command.replaceAll(JOB, job);
+    const command = withPlaceholder(request.command, JOB, job);
     const ownVariables = { ...prepared.values, ...variables, COOKIES: cookieFile };
     return this.#runCommand(command, shell, { ...sending, variables: ownVariables, refusedIf });
   }
@@ -142,7 +151,7 @@ export class Clients {
       return replyOfCommand(result, [], refusedIf);
     }
     using witness = await HttpWitness.open({ port, now, takeTurn });
-    const result = await shell.run(command.replaceAll(LISTEN, String(witness.port)), signal, {
+    const result = await shell.run(withPlaceholder(command, LISTEN, String(witness.port)), signal, {
       startsWhen,
       variables: { ...redirected(shell, witness.port), ...variables },
     });

@@ -5,7 +5,7 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo, Server, Socket } from 'node:net';
-import { text } from 'node:stream/consumers';
+import { buffer } from 'node:stream/consumers';
 import { onTestFinished } from 'vitest';
 
 /** @returns its port */
@@ -20,14 +20,18 @@ export const listening = async (server: Server): Promise<number> => {
   return (server.address() as AddressInfo).port;
 };
 
-type Received = Pick<IncomingMessage, 'method' | 'url' | 'headers'> & { readonly body: string };
+type Received = Pick<IncomingMessage, 'method' | 'url' | 'headers'> & {
+  readonly body: string;
+  readonly bytes: Buffer;
+};
 export type Respond = (response: ServerResponse, request: Received) => unknown;
 
 export const startInstance = async (respond: Respond = (response) => response.end('ok')) => {
   const received: Received[] = [];
   const server = createServer(async (request, response) => {
     const { method, url, headers } = request;
-    const whole = { method, url, headers, body: await text(request) };
+    const bytes = await buffer(request);
+    const whole = { method, url, headers, bytes, body: bytes.toString() };
     received.push(whole);
     respond(response, whole);
   });

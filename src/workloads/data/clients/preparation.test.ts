@@ -1,4 +1,3 @@
-// biome-ignore-all lint/suspicious/noTemplateCurlyInString: Requests name their values in this way.
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,7 +5,6 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Shell, ShellResult } from '../../../testbed/shell.ts';
 import {
   cookiesIn,
-  filledRequest,
   PreparationError,
   runPreparation,
   UNPREPARED,
@@ -39,35 +37,6 @@ it.each(['\n', '\r\n'])("reads curl's cookie file with lines that end in %j", (e
     session: 's3cret',
     'XSRF-TOKEN': 'ab%3D',
     empty: '',
-  });
-});
-
-describe('a request', () => {
-  const prepared = { values: { id: '7', note: '$& ${id}' }, cookies: JAR };
-  const fill = (path: string) => filledRequest('pay', { method: 'GET', path }, prepared, {});
-
-  it('sends the cookies as they are, and uses their values without escapes', () => {
-    const request = {
-      method: 'POST',
-      path: '/orders/${id}',
-      headers: { 'x-xsrf-token': '${XSRF-TOKEN}' },
-      body: '${SIDE} ${note}',
-    };
-    expect(filledRequest('pay', request, prepared, { SIDE: '2', id: 'loses' })).toEqual({
-      method: 'POST',
-      path: '/orders/7',
-      headers: { cookie: 'session=s3cret; XSRF-TOKEN=ab%3D; empty=', 'x-xsrf-token': 'ab=' },
-      body: '2 $& ${id}',
-    });
-  });
-
-  it.each(['token', 'constructor'])('is an error if it uses %s, which has no value', (name) => {
-    expect(() => fill(`/\${${name}}`)).toThrow(
-      expect.objectContaining({
-        message: `the request "pay" uses \${${name}}, which has no value`,
-        hint: expect.stringMatching(/It has session, XSRF-TOKEN, empty, id and note\.$/),
-      }),
-    );
   });
 });
 
@@ -115,15 +84,4 @@ describe('a preparation', () => {
       '{"token":"…","error":"no cart"}',
     );
   });
-});
-
-it.each([
-  [{ path: '/a/${dir}?q=${token}' }, { path: '/a/b/c?q=x%2B%22y' }],
-  [{ body: 'csrf=${token}' }, { body: 'csrf=x%2B%22y' }],
-  [{ body: '{"a": "${token}", "b": ${id}}' }, { body: '{"a": "x+\\"y", "b": 7}' }],
-  [{ body: 'a=${token}', headers: { 'Content-Type': 'text/plain' } }, { body: 'a=x+"y' }],
-])('escapes a value as its place in %j requires', (parts, expected) => {
-  const prepared = { ...UNPREPARED, values: { dir: 'b/c', token: 'x+"y', id: '7' } };
-  const request = { method: 'POST', path: '/', ...parts };
-  expect(filledRequest('pay', request, prepared, {})).toMatchObject(expected);
 });

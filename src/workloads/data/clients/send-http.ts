@@ -22,8 +22,8 @@ const ABOUT_CACHE = /^(?:if-none-match|if-modified-since)$/i;
 /** In bytes. Node's own limit of 16 kB is lower than that of many servers. */
 export const LONGEST_HEAD = 1_000_000;
 
-/** A request in which all values have been filled in. */
-export interface FilledRequest extends Pick<HttpRequest, 'method' | 'path' | 'headers'> {
+/** A request with its body at hand, and not in a file. */
+export interface HttpMessage extends Pick<HttpRequest, 'method' | 'path' | 'headers'> {
   readonly body?: string | Buffer;
 }
 
@@ -56,7 +56,7 @@ export const answerIn = (response: IncomingMessage): Promise<HttpAnswer | undefi
   });
 
 /** The value of a header, whatever the letter case in which its name is written. */
-export const headerIn = (headers: FilledRequest['headers'], name: string): string | undefined =>
+export const headerIn = (headers: HttpMessage['headers'], name: string): string | undefined =>
   Object.entries(headers ?? {}).find(([written]) => written.toLowerCase() === name)?.[1];
 
 /** The type that a body looks like. */
@@ -65,7 +65,7 @@ export const contentTypeOf = (body: string | Buffer): string => {
   return /^\s*[[{]/.test(body) ? 'application/json' : 'application/x-www-form-urlencoded';
 };
 
-const headersOf = (port: number, { method, headers, body }: FilledRequest): OutgoingHttpHeaders => {
+const headersOf = (port: number, { method, headers, body }: HttpMessage): OutgoingHttpHeaders => {
   const isRead = method === 'GET' || method === 'HEAD';
   const leftOut = [ASKS_FOR_UNREADABLE, ABOUT_SENT_BODY, ...(isRead ? [ABOUT_CACHE] : [])];
   const hasLength = body !== undefined && headerIn(headers, 'transfer-encoding') === undefined;
@@ -93,7 +93,7 @@ const escapedPath = (path: string): string => path.replaceAll(/[^!-~]+/g, encode
  */
 export const sendHttp = async (
   port: number,
-  filled: FilledRequest,
+  message: HttpMessage,
   signal: AbortSignal,
   startsWhen?: () => Promise<void>,
 ): Promise<HttpAnswer | undefined> => {
@@ -102,9 +102,9 @@ export const sendHttp = async (
   if (!socket) return undefined;
   try {
     const outgoing = request({
-      method: filled.method,
-      path: escapedPath(filled.path),
-      headers: headersOf(port, filled),
+      method: message.method,
+      path: escapedPath(message.path),
+      headers: headersOf(port, message),
       maxHeaderSize: LONGEST_HEAD,
       createConnection: () => socket,
       signal,
@@ -112,7 +112,7 @@ export const sendHttp = async (
     return await new Promise((resolve) => {
       outgoing.on('error', () => resolve(undefined));
       outgoing.on('response', (response) => resolve(answerIn(response)));
-      outgoing.end(filled.body);
+      outgoing.end(message.body);
     });
   } finally {
     socket.destroy();

@@ -5,6 +5,7 @@
 
 import { abortedAfter } from '../../../model/deadline.ts';
 import { UsageError } from '../../../model/errors.ts';
+import { parseExactJson } from '../../../model/exact-json.ts';
 import { isRecord } from '../../../model/is-record.ts';
 import { duration } from '../../../model/phrases.ts';
 import { hasInvariant, type ServiceOptions } from '../../../model/service.ts';
@@ -22,9 +23,19 @@ const LONGEST_STATE = 20_000_000;
 /** The command of `--state` has failed, or has printed no JSON. */
 export class StateError extends UsageError {}
 
+/** A double keeps any two numbers with this many significant digits apart. */
+const EXACT_DIGITS = 15;
+
+/** Equal numbers must get equal texts, so zeros at the end of a fraction are dropped. */
+const digitsIfRounded = (written: string): string | undefined => {
+  const significant = written.replaceAll(/e.*|\D/gi, '').replaceAll(/^0+|0+$/g, '');
+  if (significant.length <= EXACT_DIGITS) return undefined;
+  return /\.\d+$/.test(written) ? written.replace(/\.?0*$/, '') : written;
+};
+
 const parsed = (text: string): { readonly value: unknown } | undefined => {
   try {
-    return { value: JSON.parse(text) };
+    return { value: parseExactJson(text, digitsIfRounded) };
   } catch {
     return undefined;
   }

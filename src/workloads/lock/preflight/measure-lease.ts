@@ -13,6 +13,7 @@ import type { HistoryEvent } from '../../../model/event.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { processOf } from '../../../model/life.ts';
 import { duration } from '../../../model/phrases.ts';
+import { hasPlaceholder } from '../../../model/placeholder.ts';
 import { type ContenderSettings, faultsOf } from '../../../model/scenario.ts';
 import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
@@ -161,7 +162,7 @@ const findTraits = async (
   const askedTtl = chooseLease(name, needsLease, options);
   if (
     usersServers?.kind === 'commands' &&
-    usersServers.servers.some(({ command }) => !command.includes('{host}'))
+    usersServers.servers.some(({ command }) => !hasPlaceholder(command, '{host}'))
   ) {
     say(
       'A command in --server has no {host}. Each run expects its server on an address of its own, which is not 127.0.0.1.',
