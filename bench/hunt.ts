@@ -13,8 +13,8 @@ import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { json } from 'node:stream/consumers';
 import { BIN } from '../src/cli/command.fixture.ts';
-import { isModule } from '../src/cli/options.ts';
 import { BROKEN_REDLOCKS } from '../src/locks/built-in/redis/broken-redlocks.ts';
+import { isModule } from '../src/model/options/parsers.ts';
 import { clockFrom, nanosToMillis, newOrigin } from '../src/model/time.ts';
 
 interface Hunted {

@@ -8,7 +8,7 @@
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { Command } from 'commander';
-import { wholeNumber } from '../../src/cli/options.ts';
+import { wholeNumber } from '../../src/model/options/parsers.ts';
 import { choose, each, exitOnError, interruption } from '../harness/benchmark.ts';
 import { identifyBuild, invoke, isSameBuild, ROOT } from '../harness/product.ts';
 import {

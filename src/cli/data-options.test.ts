@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
+import { loadCommands } from '../model/options/parsers.ts';
+import { dataServerIn, onlyServers } from '../model/options/server-options.ts';
 import { sourcesOf } from './custom-lock/load-lock.ts';
-import { dataServerIn, withImpliedServers } from './data-options.ts';
-import { onlyServers } from './option-catalogue/server-options.ts';
-import { loadCommands } from './options.ts';
+import { withImpliedServers } from './data-options.ts';
 import { withDefaults } from './run-flags.ts';
 
 const MONGO = 'mongod --port {port}';

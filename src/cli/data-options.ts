@@ -1,56 +1,16 @@
-/**
- * Reads `--data`, which adds a database server for an application's data, and works out which
- * servers `--on` and `--data` imply together.
- */
+/** Works out which servers `--on` and `--data` imply together. */
 
-import { DATA_NODE, DATABASES, type Database } from '../model/data.ts';
+import { DATA_NODE, DATABASES } from '../model/data.ts';
 import { UsageError } from '../model/errors.ts';
-import { hasPlaceholder } from '../model/placeholder.ts';
+import { MYSQL } from '../model/options/server-options.ts';
+import type { ParsedOptions } from '../model/options/table.ts';
 import { databaseVariables } from '../servers/data-server.ts';
 
-/** The value of `--on` for MariaDB. */
-export const MYSQL = 'mysql';
-
-const DATABASE_NAMES: Readonly<Record<string, Database>> = {
-  postgresql: 'postgresql',
-  postgres: 'postgresql',
-  mysql: MYSQL,
-  mariadb: MYSQL,
-};
-
-/**
- * Parses `--data`: the name of a known database, or a command that starts a server.
- * @throws UsageError
- */
-export const dataServerIn = (text: string, earlier?: string): string => {
-  if (earlier !== undefined) {
-    throw new UsageError('--data is given twice', {
-      hint: 'For several servers of your own, use --server or --stack.',
-    });
-  }
-  const name = text.trim().toLowerCase();
-  if (Object.hasOwn(DATABASE_NAMES, name)) return DATABASE_NAMES[name] as Database;
-  if (hasPlaceholder(text, '{port}')) return text;
-  throw new UsageError(`--data ${text}: neither a known database nor a command with {port}`, {
-    hint: "Use postgresql, mysql, or a start command such as 'mongod --bind_ip {host} --port {port} --dbpath {folder}'.",
-  });
-};
-
 /** The options that choose servers. */
-interface ServerChoice {
-  /** The built-in servers for the lock, such as `sentinel` or `postgresql-single`. */
-  readonly on?: string;
-  readonly data?: string;
-  /** Where the servers run: `docker`, `local`, `external` (already running) or `auto`. */
-  readonly infra?: string;
-  /** `--server`: addresses or start commands, each with an optional `name=` in front. */
-  readonly server?: readonly string[];
-  /** `--stack`: the user's compose files, whose services run in Docker. */
-  readonly servers?: readonly string[];
-  /** `--own-redis`: the addresses of running Redis servers. */
-  readonly nodes?: readonly string[];
-  readonly env?: Readonly<Record<string, string>>;
-}
+type ServerChoice = Pick<
+  ParsedOptions,
+  'on' | 'data' | 'infra' | 'env' | 'server' | 'servers' | 'nodes'
+>;
 
 const hasOwnServers = ({ server, servers, nodes }: ServerChoice): boolean =>
   Boolean(server ?? servers ?? nodes);

@@ -5,7 +5,6 @@ import { SCENARIOS } from '../../chaos/catalogue.ts';
 import { splitProgram } from './commands/run-command.ts';
 import { STARTERS } from './commands/starters.ts';
 import { completedCommands } from './completion/completed-command.ts';
-import { configurableOptions } from './configuration/configuration-keys.ts';
 import { createProgram } from './program.ts';
 
 const withSubcommands = (command: Command): Command[] => [
@@ -78,7 +77,7 @@ describe('test --help', () => {
   });
 
   it('lacks only the options of `run` that select runs or judge them one by one', () => {
-    const known = [...commandCalled('run').options, ...configurableOptions(SCENARIOS).ofTest];
+    const known = commandCalled('run').options;
     const lacking = known.filter(({ long }) => !test.options.some((own) => own.long === long));
     expect(lacking.map(({ long }) => long).join(' ')).toBe(
       '--scenario --replay --last-failed --watch --trials --until-violation --keep --accept --baseline --update-baseline --reason --expect --threshold --budget --earlier',

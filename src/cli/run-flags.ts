@@ -1,84 +1,38 @@
 /**
- * The parsed options of `redlock-chaos run` (`RunFlags`), and the values that are derived from
- * them: the defaults, where the servers run, and how many runs go on at once.
- * `option-catalogue/` has the help text of each option.
+ * The parsed options of `test`, `run` and `hunt`, and the values that are derived from them: the
+ * defaults, where the servers run, and how many runs go on at once.
  */
 
 import { availableParallelism } from 'node:os';
 import type { ContractFlags } from '../model/contract.ts';
 import { UsageError } from '../model/errors.ts';
-import type { Shard } from '../model/shard.ts';
+import { MYSQL } from '../model/options/server-options.ts';
+import type { ParsedOptions } from '../model/options/table.ts';
 import type { StoredOptions } from '../model/stored-options.ts';
-import type { Millis } from '../model/time.ts';
 import type { TopologyKind } from '../model/topology.ts';
 import type { Keep } from '../run/conductor/execute.ts';
 import { isServerCommand } from '../servers/kinds/other/server-command.ts';
-import { INFRA_CHOICES } from '../testbed/choose-mode.ts';
 import type { Deployment } from '../testbed/deployment.ts';
-import { MYSQL, withImpliedServers } from './data-options.ts';
+import { withImpliedServers } from './data-options.ts';
 import { asksForDataCheck, type ServiceFlags } from './requests/service-flags.ts';
 
 /** Where the servers run. `external` means servers that the user already runs. */
-export const INFRA = [...INFRA_CHOICES, 'external'] as const;
-export type Infra = (typeof INFRA)[number];
+export type Infra = NonNullable<ParsedOptions['infra']>;
 
-export interface RunFlags extends ServiceFlags, ContractFlags {
-  readonly scenario?: readonly string[];
-  readonly skip?: readonly string[];
-  readonly replay?: string;
+/** The options whose values are not simply what their parsers return. */
+interface AdjustedFlags extends ServiceFlags, ContractFlags {
   /** The runs that `--last-failed` makes again. */
   readonly lastFailed?: readonly { readonly scenario: string; readonly lock: string }[];
-  readonly trials?: number;
-  readonly untilViolation?: true;
-  readonly retries?: number;
-  readonly jobs?: number;
-  readonly lock?: readonly string[];
-  /** The shell command of each of the application's processes, by its name. */
-  readonly process?: Readonly<Record<string, string>>;
-  /** The services of `--stack` to test, such as `web:8000` and `worker`. */
-  readonly service?: readonly string[];
   readonly infra: Infra;
-  /** `--own-redis`. */
-  readonly nodes?: readonly string[];
-  /** `--server`: addresses of running servers, or commands that start servers. */
-  readonly server?: readonly string[];
-  /** `--stack`: the user's compose files. */
-  readonly servers?: readonly string[];
-  readonly yes?: true;
-  /** A shell command that prepares the servers, such as a migration. */
-  readonly setup?: string;
-  readonly setupTimeout?: Millis;
-  /** A server for the application's data: `postgresql`, `mysql`, or a start command. */
-  readonly data?: string;
-  readonly seed?: string;
-  readonly contenders?: number;
-  readonly ttl?: number;
-  readonly work?: Millis;
   readonly lockOption: Readonly<Record<string, string>>;
-  readonly expect?: string;
-  readonly threshold?: readonly string[];
   /** When to leave the servers running. A bare `--keep` gives `true`, which means always. */
   readonly keep?: Keep | true;
-  readonly publishAddress?: string;
-  readonly report?: readonly string[];
-  readonly open?: true;
-  readonly json?: true;
-  readonly verbose?: true;
-  /** `--topology-file`. */
-  readonly composeFile?: string;
   readonly on?: TopologyKind;
-  readonly env?: Readonly<Record<string, string>>;
-  readonly accept?: Readonly<Record<string, string>>;
-  readonly baseline?: string;
-  readonly updateBaseline?: true;
-  readonly reason?: string;
-  readonly folders?: 'all' | 'failed';
-  readonly shard?: Pick<Shard, 'index' | 'total'>;
-  readonly budget?: Millis;
-  readonly earlier?: readonly string[];
   /** Derived from the others by `withStoredOptions`, for the folder of each run. */
   readonly storedOptions?: StoredOptions;
 }
+
+export interface RunFlags extends Omit<ParsedOptions, keyof AdjustedFlags>, AdjustedFlags {}
 
 /** Used if neither the command line nor the configuration sets these options. */
 export const DEFAULTS = { infra: 'auto', lockOption: {} } as const satisfies RunFlags;

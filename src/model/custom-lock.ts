@@ -35,14 +35,18 @@ export type Source = (
       readonly roles?: readonly Role[];
     }
   | { readonly kind: 'module'; readonly file: string }
-) & {
+) &
+  SourceOptions;
+
+/** The options that a program and a module both have. */
+export interface SourceOptions {
   /** A shell command that prepares the servers of `--on` for it. */
   readonly setup?: string;
   /** The limit for any setup of its servers, also one that belongs to `--server` or `--stack`. */
   readonly setupTimeout?: Millis;
   /** The database of `--data`, such as `postgresql`, or the command that starts one. */
   readonly data?: string;
-};
+}
 
 /** How long a setup may take. Without `--setup-timeout`, that is ten minutes. */
 export const setupLimitOf = (source: Source | undefined): Millis => source?.setupTimeout ?? 600_000;

@@ -83,28 +83,6 @@ export const appRequestsOf = ({ requests, load }: ServiceOptions): readonly AppR
 export const startLimitOf = ({ startTimeout }: ServiceOptions): Millis =>
   startTimeout ?? SERVICE_START_LIMIT;
 
-/** The options that have the value of the command-line option of the same name. */
-export const SERVICE_OPTIONS = [
-  'key',
-  'enter',
-  'exit',
-  'call',
-  'callKey',
-  'callAnswer',
-  'delivery',
-  'jobDeadline',
-  'grace',
-  'verifySql',
-  'verify',
-  'settle',
-  'startTimeout',
-  'prepare',
-  'refusedIf',
-  'verifySerial',
-  'state',
-  'showValues',
-] as const satisfies readonly (keyof ServiceOptions)[];
-
 export const hasInvariant = ({
   verify,
   verifySql,

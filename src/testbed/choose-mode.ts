@@ -6,6 +6,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { InfrastructureError, messageOf, type RedlockChaosError } from '../model/errors.ts';
+import type { INFRA_CHOICES } from '../model/options/server-options.ts';
 import { readComposeFile } from '../servers/runtime/compose/file.ts';
 import { interpolate, userValue } from '../servers/runtime/compose/interpolate.ts';
 import { findEndpoint } from '../servers/runtime/docker/endpoint.ts';
@@ -19,7 +20,6 @@ import { composePath } from '../servers/runtime/package-root.ts';
 import { checkLocalMode } from '../servers/runtime/programs.ts';
 import type { Runtime } from '../servers/runtime/runtime.ts';
 
-export const INFRA_CHOICES = ['auto', 'docker', 'local'] as const;
 export type InfraChoice = (typeof INFRA_CHOICES)[number];
 
 /** A new name for a run. All its containers, networks, processes and folders carry that name. */

@@ -2,13 +2,9 @@
  * Generates docs/reference.md. The commands and options come from the pages of `--help`, and the
  * other sections from `reference-sections.ts`.
  */
-import type { Command, Option } from 'commander';
+import type { Command } from 'commander';
 import { SCENARIOS } from '../../chaos/catalogue.ts';
-import {
-  configurableOptions,
-  keyOf,
-  PLURALS,
-} from '../../src/cli/configuration/configuration-keys.ts';
+import { CONFIGURABLE, keysOf } from '../../src/cli/configuration/configuration-keys.ts';
 import {
   commandOfExample,
   type Example,
@@ -16,20 +12,21 @@ import {
   type HelpPage,
 } from '../../src/cli/help/help-page.ts';
 import { PageHelp } from '../../src/cli/help/page-help.ts';
-import { optionsOf } from '../../src/cli/help/with-help-page.ts';
 import { createProgram } from '../../src/cli/program.ts';
+import type { OptionSpec } from '../../src/model/options/option.ts';
+import { flagOf, OPTIONS, type OptionName } from '../../src/model/options/table.ts';
 import { code, fenced, table } from './markdown.ts';
 import { CONFIGURATION, EXIT_CODES, PLACEHOLDERS, VARIABLES } from './reference-sections.ts';
 
 export const REFERENCE_PAGE = 'docs/reference.md';
 
-const { ofRun, ofTest } = configurableOptions(SCENARIOS);
+const OF_RUN = CONFIGURABLE.filter((name) => OPTIONS[name].groups.run);
 
 /** The commands that take their options from the configuration file, and those options. */
-const CONFIGURABLE: Readonly<Record<string, readonly Option[]>> = {
-  test: [...ofRun, ...ofTest],
-  run: ofRun,
-  hunt: ofRun,
+const READ_BY: Readonly<Record<string, readonly OptionName[]>> = {
+  test: CONFIGURABLE,
+  run: OF_RUN,
+  hunt: OF_RUN,
 };
 
 const pageOf = (command: Command): HelpPage => {
@@ -43,24 +40,25 @@ const exampleBlocks = (example: Example): string[] => [
   fenced('sh', commandOfExample(example)),
 ];
 
-const keysOf = (option: Option, configurable: readonly Option[]): string => {
-  if (!configurable.some(({ long }) => long === option.long)) return '';
-  const key = keyOf(option);
-  const plurals = [...PLURALS].filter(([, singular]) => singular === key).map(([plural]) => plural);
-  return [key, ...plurals].map(code).join(' or ');
-};
+const keysInWords = ({ flags }: OptionSpec, configurable: readonly OptionName[]): string =>
+  configurable
+    .filter((name) => flags.split(' ').includes(flagOf(name)))
+    .flatMap(keysOf)
+    .map(code)
+    .join(' or ');
 
-const optionTable = ({ options }: HelpGroup, configurable?: readonly Option[]): string =>
+const optionTable = ({ options }: HelpGroup, configurable?: readonly OptionName[]): string =>
   table(
     ['option', 'meaning', 'default', ...(configurable ? ['key in the file'] : [])],
     options.map((spec) => {
-      const [option, former] = optionsOf(spec) as [Option, Option?];
-      const formerName = former?.long ? ` Its former name, ${code(former.long)}, still works.` : '';
+      const formerName = spec.formerFlag
+        ? ` Its former name, ${code(spec.formerFlag)}, still works.`
+        : '';
       return [
         code(spec.flags),
         spec.description + formerName,
         spec.byDefault ?? '',
-        ...(configurable ? [keysOf(option, configurable)] : []),
+        ...(configurable ? [keysInWords(spec, configurable)] : []),
       ];
     }),
   );
@@ -88,7 +86,7 @@ const commandBlocks = (command: Command, name = command.name()): string[] => {
     ...groups.flatMap((group) => [
       ...(groups.length > 1 ? [`### ${group.title}`] : []),
       ...(group.introduction === undefined ? [] : [group.introduction]),
-      optionTable(group, CONFIGURABLE[name]),
+      optionTable(group, READ_BY[name]),
       ...(group.example ? exampleBlocks(group.example) : []),
     ]),
     ...command.commands.flatMap((inner) => commandBlocks(inner, `${name} ${inner.name()}`)),

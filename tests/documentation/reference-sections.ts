@@ -8,10 +8,10 @@ import {
   SOURCES,
 } from '../../src/cli/configuration/configuration-keys.ts';
 import { sourceKeyOf } from '../../src/cli/configuration/log-sources.ts';
-import { ON_CHOICES } from '../../src/cli/option-catalogue/server-options.ts';
 import type { REQUEST_FIELDS } from '../../src/cli/requests/read-requests.ts';
 import { type MessageKind, SOURCE_KINDS } from '../../src/logs/sources/log-source.ts';
 import { EXIT } from '../../src/model/errors.ts';
+import { ON_CHOICES } from '../../src/model/options/server-options.ts';
 import { databaseVariables } from '../../src/servers/data-server.ts';
 import { readComposeFile } from '../../src/servers/runtime/compose/file.ts';
 import { RELAY_IMAGE } from '../../src/servers/runtime/docker/application/engine-access.ts';

@@ -4,40 +4,13 @@
  * option that we ignored would let a test pass although it ran too little.
  */
 import { UsageError } from '../../model/errors.ts';
+import { isNames, isPlainObject, type OptionRule } from '../../model/options/rules.ts';
 
-/** What an option accepts: a description for the error message, and the check itself. */
-type OptionRule = readonly [expected: string, isValid: (value: unknown) => boolean];
 export type OptionRules<Options> = Readonly<Record<keyof Options, OptionRule>>;
-
-/** Does not use `instanceof`, because jest runs tests in a VM context with its own `Object`. */
-const isPlainObject = (value: unknown): value is Record<string, unknown> =>
-  Object.prototype.toString.call(value) === '[object Object]';
-
-/** Whether the value is a non-empty list of strings. */
-export const isNames = (value: unknown): boolean =>
-  Array.isArray(value) && value.length > 0 && value.every((name) => typeof name === 'string');
 
 export const SIGNAL: OptionRule = [
   'an AbortSignal',
   (value) => typeof (value as AbortSignal | null)?.throwIfAborted === 'function',
-];
-
-export const INFRA_RULE: OptionRule = [
-  "'auto', 'docker' or 'local'",
-  (value) => value === 'auto' || value === 'docker' || value === 'local',
-];
-
-export const wholeNumberFrom = (minimum: number): OptionRule => [
-  `a whole number, at least ${minimum}`,
-  (value) => Number.isInteger(value) && Number(value) >= minimum,
-];
-
-/** An object whose values have one of these `types`, as `typeof` names them. */
-export const recordOf = (expected: string, types: readonly string[]): OptionRule => [
-  expected,
-  (value) =>
-    isPlainObject(value) &&
-    Object.values(value).every((entry) => entry === undefined || types.includes(typeof entry)),
 ];
 
 /** @throws UsageError for an unknown option, and for a value of the wrong type */

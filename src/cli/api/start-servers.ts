@@ -5,10 +5,11 @@
  * (`server-host/main.ts`), and each method here sends that process one request.
  */
 /// <reference lib="esnext.disposable" preserve="true" />
+import { INFRA_RULE } from '../../model/options/rules.ts';
 import type { FaultSpec } from '../../model/scenario.ts';
 import type { Address, TopologyKind } from '../../model/topology.ts';
 import type { FaultRequest, ServersDescription, StartRequest } from '../server-host/protocol.ts';
-import { checkOptions, INFRA_RULE, refusingExtraNames, SIGNAL } from './check-arguments.ts';
+import { checkOptions, refusingExtraNames, SIGNAL } from './check-arguments.ts';
 
 /**
  * A server's name, several names, or a role that servers have now. `primary` is also the leader of

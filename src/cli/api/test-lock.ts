@@ -5,9 +5,10 @@
  */
 
 import type { ContractFlags } from '../../model/contract.ts';
-import { DELIVERIES } from '../../model/delivery.ts';
 import { UsageError } from '../../model/errors.ts';
-import { LONGEST_TIMEOUT } from '../../model/long-wait.ts';
+import type { ApiMethod } from '../../model/options/option.ts';
+import { isNames } from '../../model/options/rules.ts';
+import { ONLY_OF_TEST, OPTIONS } from '../../model/options/table.ts';
 import type { QuestionId } from '../../model/question.ts';
 import { hasInvariant } from '../../model/service.ts';
 import type { Millis } from '../../model/time.ts';
@@ -15,16 +16,7 @@ import type { TopologyKind } from '../../model/topology.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { asksForSerialCheck, type ServiceFlags } from '../requests/service-flags.ts';
 import type { WrittenHeaders, WrittenRequests } from '../requests/written-requests.ts';
-import {
-  checkNoMore,
-  checkOptions,
-  INFRA_RULE,
-  isNames,
-  type OptionRules,
-  recordOf,
-  SIGNAL,
-  wholeNumberFrom,
-} from './check-arguments.ts';
+import { checkNoMore, checkOptions, type OptionRules, SIGNAL } from './check-arguments.ts';
 import { InconclusiveError, LockFailedError } from './errors.ts';
 import { callerOf, findModule } from './find-module.ts';
 import type { LockTestAnswer, LockTestRequest } from './lock-test.ts';
@@ -138,90 +130,22 @@ export interface LockTest {
   ): Promise<readonly RunResult[]>;
 }
 
-const BOOLEAN = ['true or false', (value: unknown) => typeof value === 'boolean'] as const;
+/** The rules of the options that this method takes, or `testLock` itself. */
+const rulesOf = <Options>(method?: ApiMethod) =>
+  Object.fromEntries(
+    Object.entries(OPTIONS).flatMap(([name, { api, apiMethods, plural }]) => {
+      const isTaken = method ? apiMethods?.includes(method) : !apiMethods;
+      return api && isTaken ? [name, plural ?? name].map((key) => [key, api]) : [];
+    }),
+  ) as OptionRules<Options>;
 
-const TIMEOUT = [
-  'a number of milliseconds, from one second to 24 hours',
-  (value: unknown) => typeof value === 'number' && value >= 1_000 && value <= LONGEST_TIMEOUT,
-] as const;
-
-const isTextOrStructure = (value: unknown): boolean =>
-  typeof value === 'string' || (typeof value === 'object' && value !== null);
-
-// The child process checks the details of these two, with the code that reads the configuration
-// file.
-const REQUESTS = [
-  "a request such as 'POST /orders/7/pay', or a list or an object of requests",
-  isTextOrStructure,
-] as const;
-const HEADERS = [
-  "an object such as { Accept: 'text/html' }, or a list of headers",
-  isTextOrStructure,
-] as const;
-
-/** For each option: what an error message says that it must be, and the check of its value. */
 const LOCK_OPTIONS: OptionRules<LockToTest> = {
   module: ['a path or a URL', (value) => typeof value === 'string' || value instanceof URL],
   command: ["a list of words, such as ['python', 'worker.py']", isNames],
-  on: ["a kind of servers, such as 'sentinel'", (value) => typeof value === 'string'],
-  ttl: wholeNumberFrom(1),
-  permits: wholeNumberFrom(1),
-  readWrite: BOOLEAN,
-  oncePer: ["a period, such as '2s'", (value) => typeof value === 'string'],
-  leader: BOOLEAN,
-  reentrant: BOOLEAN,
-  env: recordOf('an object with the values of variables', ['string', 'number', 'boolean']),
-  setup: ['a shell command', (value) => typeof value === 'string'],
-  setupTimeout: TIMEOUT,
-  infra: INFRA_RULE,
-  load: ['a shell command, or a list of them', (value) => isNames([value].flat())],
-  request: REQUESTS,
-  requests: REQUESTS,
-  header: HEADERS,
-  headers: HEADERS,
-  prepare: ['a shell command', (value) => typeof value === 'string'],
-  refusedIf: ['the text of a regular expression', (value) => typeof value === 'string'],
-  verifySerial: BOOLEAN,
-  state: ['a shell command', (value) => typeof value === 'string'],
-  showValues: BOOLEAN,
-  key: ["a pattern, such as 'order:*'", (value) => typeof value === 'string'],
-  enter: ["a list of messages, such as ['BEGIN job {key}']", isNames],
-  exit: ["a list of messages, such as ['END job {key}']", isNames],
-  call: ["a route, such as 'POST /orders/{key}/charge'", (value) => typeof value === 'string'],
-  callKey: ["a field, such as 'body.order'", (value) => typeof value === 'string'],
-  delivery: [
-    `one of ${DELIVERIES.join(', ')}`,
-    (value) => DELIVERIES.some((promise) => promise === value),
-  ],
-  jobDeadline: ["a time, such as '2m'", (value) => typeof value === 'string'],
-  grace: ["a time, such as '30s'", (value) => typeof value === 'string'],
-  data: ["'postgresql', 'mysql' or a start command", (value) => typeof value === 'string'],
-  verifySql: ['a list of queries', isNames],
-  verify: ['a list of shell commands', isNames],
-  settle: wholeNumberFrom(0),
-  startTimeout: TIMEOUT,
-  callAnswer: ['the text of a body', (value) => typeof value === 'string'],
+  ...rulesOf<Omit<LockToTest, 'module' | 'command'>>(),
 };
-
-const SURVIVES_OPTIONS: OptionRules<SurvivesOptions> = {
-  signal: SIGNAL,
-  accept: recordOf(
-    "an object with reasons, such as { 'pause-holder': 'our jobs are idempotent' }",
-    ['string'],
-  ),
-  retries: wholeNumberFrom(0),
-};
-
-const isList = (value: unknown): boolean =>
-  Array.isArray(value) && value.every((name) => typeof name === 'string');
-
-const TEST_OPTIONS: OptionRules<TestOptions> = {
-  signal: SIGNAL,
-  retries: wholeNumberFrom(0),
-  require: ["a list of situations, such as ['long-work']", isList],
-  ignore: ["a list of bugs, such as ['release:foreign-delete']", isList],
-  for: wholeNumberFrom(1),
-};
+const SURVIVES_OPTIONS = { signal: SIGNAL, ...rulesOf('survives') };
+const TEST_OPTIONS = { signal: SIGNAL, ...rulesOf('test') };
 
 const SEVERAL_SCENARIOS =
   "Pass several scenarios as a list: survives(['failover', 'pause-holder']).";
@@ -239,38 +163,26 @@ const checkScenarios = (scenarios: unknown, options: unknown): void => {
   }
 };
 
-/** The options for `test`, with the names and the switches that the command line has. */
-const flagsOfTest = ({ requests, headers, verifySerial, showValues, ...options }: LockOptions) => {
-  if (requests !== undefined && options.request !== undefined) {
-    throw new UsageError('testLock: give request or requests, not both');
-  }
-  if (headers !== undefined && options.header !== undefined) {
-    throw new UsageError('testLock: give header or headers, not both');
-  }
-  return {
-    ...options,
-    ...(requests !== undefined && { request: requests }),
-    ...(headers !== undefined && { header: headers }),
-    ...(verifySerial && { verifySerial }),
-    ...(showValues && { showValues }),
-  };
-};
+type Flags = Omit<LockTestRequest, 'lock'>;
+
+/** The options as the command line has them: without plural names, and without `false`. */
+const flagsOfTest = (options: Readonly<Record<string, unknown>>): Flags =>
+  Object.fromEntries(
+    Object.entries(OPTIONS).flatMap(([name, { plural }]) => {
+      const ofPlural = plural === undefined ? undefined : options[plural];
+      if (ofPlural !== undefined && options[name] !== undefined) {
+        throw new UsageError(`testLock: give ${name} or ${plural}, not both`);
+      }
+      const value = options[name] ?? ofPlural;
+      return value === undefined || value === false ? [] : [[name, value]];
+    }),
+  );
 
 /** `survives` does what `run` does, and so it ignores the options that only `test` has. */
-const flagsOfScenarios = (flags: ReturnType<typeof flagsOfTest>) => {
-  const {
-    request: _request,
-    header: _header,
-    prepare: _prepare,
-    refusedIf: _refusedIf,
-    verifySerial: _verifySerial,
-    state: _state,
-    showValues: _showValues,
-    settle,
-    ...shared
-  } = flags;
+const flagsOfScenarios = (flags: Flags): Flags => {
   const isOnlyForSerialCheck = asksForSerialCheck(flags) && !hasInvariant(flags);
-  return { ...shared, ...(settle !== undefined && !isOnlyForSerialCheck && { settle }) };
+  const ignored = [...ONLY_OF_TEST, ...(isOnlyForSerialCheck ? ['settle'] : [])];
+  return Object.fromEntries(Object.entries(flags).filter(([name]) => !ignored.includes(name)));
 };
 
 /**
@@ -284,8 +196,8 @@ export const testLock = (lockToTest: LockToTest, ...extra: readonly never[]): Lo
     "Pass one object: { command: ['python', 'worker.py'], on: 'sentinel' }.",
   );
   checkOptions('testLock', lockToTest, LOCK_OPTIONS);
-  const { module, command, on, ...options } = lockToTest;
-  const flags = { ...flagsOfTest(options), ...(on !== undefined && { on }) };
+  const { module, command, ...options } = lockToTest;
+  const flags = flagsOfTest(options);
   if (module !== undefined && command !== undefined) {
     throw new UsageError('testLock: name a module or a command, not both');
   }

@@ -15,16 +15,23 @@ import type { AskedRoles } from '../../logs/reading/asked-roles.ts';
 import { timeZone } from '../../logs/time/time-zone.ts';
 import { UsageError } from '../../model/errors.ts';
 import { NOTHING_VIOLATED } from '../../model/expectation.ts';
+import {
+  clockError,
+  lengthOfTime,
+  offering,
+  RUN_FOLDERS,
+  repeated,
+} from '../../model/options/parsers.ts';
+import { OPTIONS } from '../../model/options/table.ts';
 import { parseExpect } from '../../model/parse-expect.ts';
 import { parsePeriod } from '../../model/period.ts';
 import { type Millis, millisToNanos, type Nanos } from '../../model/time.ts';
 import { readLogSources } from '../configuration/read-configuration.ts';
 import type { HelpPage } from '../help/help-page.ts';
+import { optionsNamed } from '../help/options-of-table.ts';
 import { withHelpPage } from '../help/with-help-page.ts';
 import { checkLogs } from '../logs/check-logs.ts';
 import { logFlagOf } from '../logs/command-with.ts';
-import { OPTIONS, optionsNamed } from '../option-catalogue/catalogue.ts';
-import { clockError, lengthOfTime, offering, RUN_FOLDERS, repeated } from '../options.ts';
 import {
   clearReportFiles,
   type RequestedReport,

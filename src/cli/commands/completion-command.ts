@@ -3,13 +3,13 @@
  * all commands, options and values, so the shell does not have to start redlock-chaos at each Tab.
  */
 import { Argument, type Command } from 'commander';
+import { oneOf } from '../../model/options/parsers.ts';
 import { bashCompletion } from '../completion/bash.ts';
 import { completedCommands } from '../completion/completed-command.ts';
 import { fishCompletion } from '../completion/fish.ts';
 import { zshCompletion } from '../completion/zsh.ts';
 import type { HelpPage } from '../help/help-page.ts';
 import { withHelpPage } from '../help/with-help-page.ts';
-import { oneOf } from '../options.ts';
 
 const SHELLS = { bash: bashCompletion, zsh: zshCompletion, fish: fishCompletion } as const;
 const NAMES = Object.keys(SHELLS) as (keyof typeof SHELLS)[];

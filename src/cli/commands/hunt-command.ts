@@ -10,6 +10,8 @@ import { LOCKS } from '../../locks/built-in/catalogue.ts';
 import { sourceInWords } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
+import { oneOf } from '../../model/options/parsers.ts';
+import { HUNT_PARTS } from '../../model/options/run-options.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { findByName } from '../../run/planning/find-by-name.ts';
 import { planRun } from '../../run/planning/plan-run.ts';
@@ -31,10 +33,11 @@ import { contractIn } from '../contract-options.ts';
 import { loadCustomLock, sourcesOf } from '../custom-lock/load-lock.ts';
 import { usersServersIn } from '../external-servers/external-servers.ts';
 import type { HelpPage } from '../help/help-page.ts';
-import { APPLICATION_GROUP, PROMISES_GROUP } from '../help/run-help.ts';
+import { CAUSE_NAMES, optionsIn } from '../help/options-of-table.ts';
+import { applicationGroupOf, promisesGroupOf } from '../help/run-help.ts';
 import { withHelpPage } from '../help/with-help-page.ts';
 import { handBack } from '../hunt/hand-back.ts';
-import { BED_GROUPS, type HuntBed, onHuntBed, type TimedFlags } from '../hunt/hunt-bed.ts';
+import { BED_GROUPS, type HuntBed, onHuntBed } from '../hunt/hunt-bed.ts';
 import {
   exitCodeOfHunt,
   overallInWords,
@@ -45,24 +48,13 @@ import {
   type WrittenFind,
 } from '../hunt/hunt-report.ts';
 import { readHunt, writeHunt } from '../hunt/hunt-state.ts';
-import { OPTIONS, optionsNamed } from '../option-catalogue/catalogue.ts';
-import { names, offering, oneOf } from '../options.ts';
 import { terminalOptions } from '../output/terminal.ts';
 import type { CommandContext } from '../run/run-context.ts';
-import { withDefaults } from '../run-flags.ts';
+import { type RunFlags, withDefaults } from '../run-flags.ts';
 import { seedIn } from '../selection/cells.ts';
 import type { Cell, Selection } from '../selection/selection.ts';
+import { shardOptionsOf } from '../selection/shard-options.ts';
 import { withStoredOptions } from '../stored-runs/replay-options.ts';
-
-/** The parts of a hunt, in their order: the two stages of the sweep, and the random schedules. */
-const PARTS = ['single', 'further', 'drawn'] as const;
-
-interface HuntFlags extends TimedFlags {
-  readonly resume?: true;
-  readonly ignore?: readonly string[];
-  readonly anyFailure?: true;
-  readonly only?: (typeof PARTS)[number];
-}
 
 /** The one lock to hunt: the user's own program or module, or else a built-in lock. */
 const lockFor = async (
@@ -130,7 +122,7 @@ const selectSample = async (
  * @param bed makes runs on the prepared servers, and has the time limit and the progress display
  * @param sample the planned run of `selectSample`, which supplies the lock, servers and seed
  */
-const huntOn = async (bed: HuntBed, sample: Cell, flags: HuntFlags): Promise<number> => {
+const huntOn = async (bed: HuntBed, sample: Cell, flags: RunFlags): Promise<number> => {
   const { workload, topology } = sample.plan;
   if (!workload.lock) throw new Error('a hunt needs a workload with a lock');
   const lock = lockOn(topology, workload.lock);
@@ -166,7 +158,7 @@ const huntOn = async (bed: HuntBed, sample: Cell, flags: HuntFlags): Promise<num
       // `handBack` writes the scenario file, and prints the proof.
       finds.push(await handBack(find, bed));
     };
-    const parts: readonly string[] = flags.only ? [flags.only] : PARTS;
+    const parts: readonly string[] = flags.only ? [flags.only] : HUNT_PARTS;
     const stages = (['single', 'further'] as const).filter((stage) => parts.includes(stage));
     const onProgress = (progress: SweepProgress): void => {
       sweepProgress = progress;
@@ -190,15 +182,21 @@ const huntOn = async (bed: HuntBed, sample: Cell, flags: HuntFlags): Promise<num
   const data = {
     ...summaryAsData(summary),
     // `merge` recognises the documents of a sharded hunt by this field.
-    ...(flags.shard && { huntPart: { ...flags.shard, lock: lock.name, topology, exitCode } }),
+    ...(flags.shard && {
+      huntPart: {
+        ...flags.shard,
+        lock: lock.name,
+        topology,
+        options: shardOptionsOf(flags, lock.customLock?.source),
+        exitCode,
+      },
+    }),
   };
   process.stdout.write(
     flags.json ? `${JSON.stringify(data, null, 2)}\n` : summaryInWords(summary, terminalOptions()),
   );
   return exitCode;
 };
-
-const CAUSE_NAMES = [...new Set(CAUSES.map(({ name }) => name))];
 
 const HELP: HelpPage = {
   summary: 'Search a lock for rarer bugs, with pairs of faults and random faults.',
@@ -212,44 +210,10 @@ const HELP: HelpPage = {
     },
   ],
   groups: [
-    {
-      title: 'Most used',
-      options: [
-        {
-          flags: '-l, --lock <name>',
-          description:
-            'Test this built-in lock, or a module of your own such as `./lock.mjs`, in place of a program.',
-          parse: OPTIONS.lock.parse,
-        },
-        ...optionsNamed('on', 'env', 'for'),
-        { flags: '--resume', description: 'Continue the last hunt in this folder.' },
-      ],
-    },
-    {
-      title: 'What to look for',
-      options: [
-        {
-          flags: '--ignore <causes>',
-          description: `Leave out known bugs, with commas between them. Name one bug, such as \`release:foreign-delete\`, or all bugs of one cause: ${CAUSE_NAMES.map((name) => `\`${name}\``).join(', ')}.`,
-          parse: offering(CAUSE_NAMES, names),
-        },
-        {
-          flags: '--only <part>',
-          description:
-            'Run only one part of the hunt. `single` tries a fault at each query, `further` tries pairs of faults, long waits and faults of servers, and `drawn` tries random schedules.',
-          byDefault: 'all three',
-          parse: oneOf('--only', PARTS),
-        },
-        {
-          flags: '--any-failure',
-          description:
-            'Also report failures that no lock of this kind can avoid, such as an overlap after a holder was paused for longer than its lease.',
-        },
-        ...optionsNamed('shard', 'seed', 'ttl', 'lockOption'),
-      ],
-    },
-    { ...APPLICATION_GROUP, options: [...APPLICATION_GROUP.options, OPTIONS.data] },
-    PROMISES_GROUP,
+    { title: 'Most used', options: optionsIn('hunt', 'common') },
+    { title: 'What to look for', options: optionsIn('hunt', 'search') },
+    applicationGroupOf('hunt'),
+    promisesGroupOf('hunt'),
     ...BED_GROUPS,
   ],
 };
@@ -262,7 +226,7 @@ export const addHuntCommand = (
 ): void => {
   withHelpPage(program.command('hunt'), HELP)
     .usage('[options] [-- program...]')
-    .action((typed: Partial<HuntFlags>) => {
+    .action((typed: Partial<RunFlags>) => {
       for (const name of typed.ignore ?? []) {
         // A name is either one bug, such as `release:foreign-delete`, or a whole cause.
         const isBugName = CAUSES.some(({ breach }) => breach === name);
@@ -270,7 +234,7 @@ export const addHuntCommand = (
       }
       const configuration = readConfiguration(scenarios);
       const configured = withConfiguration({ flags: typed, command }, configuration);
-      const flags: HuntFlags = withStoredOptions(
+      const flags: RunFlags = withStoredOptions(
         withDefaults(configured.flags),
         configuration.flags,
       );

@@ -14,8 +14,8 @@ import { connectEngine } from '../../servers/runtime/docker/engine.ts';
 import { chooseImage } from '../../servers/runtime/docker/images.ts';
 import { composePath } from '../../servers/runtime/package-root.ts';
 import type { HelpPage } from '../help/help-page.ts';
+import { optionsNamed } from '../help/options-of-table.ts';
 import { withHelpPage } from '../help/with-help-page.ts';
-import { optionsNamed } from '../option-catalogue/catalogue.ts';
 
 /** `sha256:` and 12 hex digits. */
 const SHORT_ID_LENGTH = 19;
@@ -56,7 +56,7 @@ const PULL_HELP: HelpPage = {
   description: [
     'Download the images that are missing. An image that `redlock-chaos images build` has made counts as present.',
   ],
-  groups: [{ title: 'Options', options: optionsNamed('topologyFile') }],
+  groups: [{ title: 'Options', options: optionsNamed('composeFile') }],
 };
 
 const BUILD_HELP: HelpPage = {

@@ -7,12 +7,12 @@ import { copyFileSync, existsSync, mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Command } from 'commander';
 import { InfrastructureError, messageOf, UsageError } from '../../model/errors.ts';
+import { oneOf } from '../../model/options/parsers.ts';
 import { list } from '../../model/phrases.ts';
 import { starterFile } from '../../servers/runtime/package-root.ts';
 import type { Choice, HelpPage } from '../help/help-page.ts';
 import { withHelpPage } from '../help/with-help-page.ts';
 import { initProject } from '../init/init-project.ts';
-import { oneOf } from '../options.ts';
 import { STARTER_GROUPS, STARTERS, type Starter } from './starters.ts';
 
 const copyStarterFile = (folder: string, file: string): void => {

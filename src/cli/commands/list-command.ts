@@ -5,6 +5,7 @@
 import type { Command } from 'commander';
 import { BROKEN_LOCKS, LOCKS, SOUND_LOCKS } from '../../locks/built-in/catalogue.ts';
 import type { LockDefinition } from '../../model/lock.ts';
+import { anyText, offering } from '../../model/options/parsers.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { renderScenario } from '../../report/scenarios/scenario-text.ts';
 import { renderScenariosPage } from '../../report/scenarios/scenarios-page.ts';
@@ -13,7 +14,6 @@ import { findByName } from '../../run/planning/find-by-name.ts';
 import { isScenarioFile, loadScenarios } from '../../run/planning/scenario-file/load-scenario.ts';
 import type { HelpPage } from '../help/help-page.ts';
 import { withHelpPage } from '../help/with-help-page.ts';
-import { anyText, offering } from '../options.ts';
 import { sayError } from '../output/output.ts';
 import { knownNames } from '../selection/choose-scenarios.ts';
 

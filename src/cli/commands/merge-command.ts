@@ -13,9 +13,9 @@ import { mergeParts, type ShardReport } from '../../report/outcome/merge-parts.t
 import { scorecardOf } from '../../report/scorecard/scorecard.ts';
 import { type BaselineFlags, openBaseline } from '../baseline/known-outcomes.ts';
 import type { HelpPage } from '../help/help-page.ts';
+import { optionsNamed } from '../help/options-of-table.ts';
 import { withHelpPage } from '../help/with-help-page.ts';
 import { isHuntPart, mergeHunts } from '../hunt/merge-hunts.ts';
-import { OPTIONS, optionsNamed } from '../option-catalogue/catalogue.ts';
 import {
   clearReportFiles,
   requestedReports,
@@ -128,7 +128,7 @@ const HELP: HelpPage = {
     {
       title: 'Options',
       options: [
-        OPTIONS.report,
+        ...optionsNamed('report'),
         {
           flags: '--baseline <file>',
           description:

@@ -5,12 +5,12 @@
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
+import { offering, RUN_FOLDERS, repeated } from '../../model/options/parsers.ts';
 import { plural } from '../../model/phrases.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { HelpPage } from '../help/help-page.ts';
+import { optionsNamed } from '../help/options-of-table.ts';
 import { withHelpPage } from '../help/with-help-page.ts';
-import { optionsNamed } from '../option-catalogue/catalogue.ts';
-import { offering, RUN_FOLDERS, repeated } from '../options.ts';
 import { clearReportFiles, requestedReports, writeReports } from '../output/asked-reports.ts';
 import { say } from '../output/output.ts';
 import { openPage, withPage } from '../output/page.ts';

@@ -7,13 +7,15 @@
 import { basename } from 'node:path';
 import type { Command } from 'commander';
 import { UsageError } from '../../model/errors.ts';
+import type { names } from '../../model/options/parsers.ts';
+import { OPTIONS } from '../../model/options/table.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { isScenarioFile } from '../../run/planning/scenario-file/load-scenario.ts';
 import { readConfiguration } from '../configuration/read-configuration.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
+import { withChoices } from '../help/options-of-table.ts';
 import { runHelp } from '../help/run-help.ts';
 import { withHelpPage } from '../help/with-help-page.ts';
-import { scenarioNames } from '../option-catalogue/run-options.ts';
 import { withUnsentRequests } from '../requests/unused-requests.ts';
 import { runAll } from '../run/run-all.ts';
 import { ALL, type RunFlags, withDefaults } from '../run-flags.ts';
@@ -68,7 +70,11 @@ export const addRunCommand = (
 ): void => {
   const runCommand = withHelpPage(program.command('run'), runHelp(scenarios))
     .usage('[scenarios...] [options] [-- program...]')
-    .argument('[scenarios...]', 'These are short for `--scenario`.', scenarioNames(scenarios));
+    .argument(
+      '[scenarios...]',
+      'These are short for `--scenario`.',
+      withChoices(OPTIONS.scenario, scenarios).parse as typeof names,
+    );
   runCommand.action(async (positionalScenarios: readonly string[], _: unknown, run: Command) => {
     const { lastFailed, watch, ...flags } = typedFlags(run, positionalScenarios);
     const isRepeat = lastFailed === true || flags.replay !== undefined;
@@ -125,10 +131,7 @@ const wordsWithout = (flag: string): readonly string[] => {
 };
 
 /** The options as commander parses them. */
-type TypedFlags = Partial<Omit<RunFlags, 'lastFailed'>> & {
-  readonly lastFailed?: true;
-  readonly watch?: true;
-};
+type TypedFlags = Partial<Omit<RunFlags, 'lastFailed'>> & { readonly lastFailed?: true };
 
 /** The options that the user typed, with the scenarios that were named without `--scenario`. */
 const typedFlags = (run: Command, positionalScenarios: readonly string[]): TypedFlags => {

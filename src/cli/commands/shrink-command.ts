@@ -7,6 +7,7 @@
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { EXIT, UsageError } from '../../model/errors.ts';
+import { anyText, offering, RUN_FOLDERS } from '../../model/options/parsers.ts';
 import type { Scenario, Story } from '../../model/scenario.ts';
 import type { RunPlan } from '../../run/planning/plan-run.ts';
 import { huntCauseOf, type Scope } from '../../workloads/lock/hunt/cause.ts';
@@ -15,13 +16,12 @@ import { type Failure, investigate } from '../../workloads/lock/hunt/investigate
 import { readConfiguration } from '../configuration/read-configuration.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
 import type { HelpPage } from '../help/help-page.ts';
+import { optionsNamed } from '../help/options-of-table.ts';
 import { withHelpPage } from '../help/with-help-page.ts';
 import { handBack } from '../hunt/hand-back.ts';
-import { BED_GROUPS, type HuntBed, onHuntBed, type TimedFlags } from '../hunt/hunt-bed.ts';
+import { BED_GROUPS, type HuntBed, onHuntBed } from '../hunt/hunt-bed.ts';
 import { exitCodeOf, findAsData, frequencyInWords } from '../hunt/hunt-report.ts';
-import { optionsNamed } from '../option-catalogue/catalogue.ts';
-import { anyText, offering, RUN_FOLDERS } from '../options.ts';
-import { withDefaults } from '../run-flags.ts';
+import { type RunFlags, withDefaults } from '../run-flags.ts';
 import { selectReplay, serverOptionOf } from '../selection/replay.ts';
 import { storedRunFolder } from '../stored-runs/last-command.ts';
 import { withOptionsOfRun, withStoredOptions } from '../stored-runs/replay-options.ts';
@@ -84,7 +84,7 @@ export const addShrinkCommand = (program: Command, scenarios: readonly Scenario[
       'Name the folder of the run, or `last` for the most recent one.',
       offering(['last', RUN_FOLDERS], anyText),
     )
-    .action(async (named: string, typed: Partial<TimedFlags>) => {
+    .action(async (named: string, typed: Partial<RunFlags>) => {
       const folder = storedRunFolder(named);
       const result = await storedRun(resolve(folder));
       // If the run shows several failures, prefer one that the built-in lock avoids.

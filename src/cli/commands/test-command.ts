@@ -1,19 +1,20 @@
 /**
  * Defines `redlock-chaos test`, the main command. This file merges the typed options with the
- * configuration file, and `testAll` does the work. `help/test-help.ts` lists the options.
+ * configuration file, and `testAll` does the work.
  */
 import type { Command } from 'commander';
 import { UsageError } from '../../model/errors.ts';
+import { optionsWhere, valuesOf } from '../../model/options/table.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { isScenarioFile } from '../../run/planning/scenario-file/load-scenario.ts';
 import { readConfiguration } from '../configuration/read-configuration.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
 import { testHelp } from '../help/test-help.ts';
 import { withHelpPage } from '../help/with-help-page.ts';
+import type { RunFlags } from '../run-flags.ts';
 import { ALL, withDefaults } from '../run-flags.ts';
 import { withStoredOptions } from '../stored-runs/replay-options.ts';
 import { testAll } from '../test/test-all.ts';
-import type { TestFlags } from '../test-options.ts';
 
 /** Adds `test` to the command line. `command` is the user's program, which followed `--`. */
 export const addTestCommand = (
@@ -24,7 +25,7 @@ export const addTestCommand = (
   const test = withHelpPage(program.command('test'), testHelp(scenarios))
     .usage('[options] [-- program...]')
     .allowExcessArguments();
-  test.action(async (typed: Partial<TestFlags>) => {
+  test.action(async (typed: Partial<RunFlags>) => {
     const [stray] = test.args;
     if (stray !== undefined) {
       throw new UsageError(`test: "${stray}" is not an option`, {
@@ -35,9 +36,9 @@ export const addTestCommand = (
     // has.
     const { flags, ofTest, ...configuration } = readConfiguration(scenarios);
     // The file may have options that only `run` knows, such as `baseline`. They are ignored here.
-    const ownNames = test.options.map((option) => option.attributeName());
-    const usable = Object.fromEntries(
-      Object.entries(flags).filter(([name]) => ownNames.includes(name)),
+    const usable = valuesOf(
+      flags,
+      optionsWhere(({ groups }) => groups.test),
     );
     const configured = withConfiguration(
       { flags: typed, command },

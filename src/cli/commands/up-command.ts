@@ -8,6 +8,9 @@
 
 import type { Command } from 'commander';
 import { UsageError } from '../../model/errors.ts';
+import { oneOf } from '../../model/options/parsers.ts';
+import { CUSTOM_LOCK_SERVERS, serversInWords } from '../../model/options/server-options.ts';
+import { OPTIONS } from '../../model/options/table.ts';
 import { clockFrom, newOrigin } from '../../model/time.ts';
 import type { Address, LockServers, TopologyKind } from '../../model/topology.ts';
 import { Progress } from '../../report/terminal/progress.ts';
@@ -24,12 +27,9 @@ import {
   newProject,
   openRuntime,
 } from '../../testbed/choose-mode.ts';
-import { CUSTOM_LOCK_SERVERS } from '../custom-lock/load-lock.ts';
 import type { HelpPage } from '../help/help-page.ts';
+import { optionsNamed } from '../help/options-of-table.ts';
 import { withHelpPage } from '../help/with-help-page.ts';
-import { optionsNamed } from '../option-catalogue/catalogue.ts';
-import { serversInWords } from '../option-catalogue/server-options.ts';
-import { oneOf } from '../options.ts';
 import { listenForInterrupt } from '../run/interrupt.ts';
 import type { ServersDescription, StartRequest } from '../server-host/protocol.ts';
 
@@ -234,7 +234,8 @@ const HELP: HelpPage = {
           flags: '--json',
           description: 'Print the addresses and variables as JSON. This needs `--on`.',
         },
-        ...optionsNamed('infraToStart', 'publishAddress', 'topologyFile'),
+        { ...OPTIONS.infra, ...OPTIONS.infra.variants?.hunt },
+        ...optionsNamed('publishAddress', 'composeFile'),
       ],
     },
   ],

@@ -3,8 +3,8 @@
  * and the suggested values. The generators for bash, zsh and fish turn this into scripts.
  */
 import type { Argument, Command, Option } from 'commander';
+import { RUN_FOLDERS } from '../../model/options/parsers.ts';
 import { withoutBackticks } from '../help/help-page.ts';
-import { RUN_FOLDERS } from '../options.ts';
 
 export interface CompletedFlag {
   /** The long and the short name, such as `--scenario` and `-s`. */

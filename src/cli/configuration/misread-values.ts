@@ -17,37 +17,18 @@ import {
   visit,
 } from 'yaml';
 import { UsageError } from '../../model/errors.ts';
-import { HEADER_KEYS, isPlaceholder, REQUEST_KEYS, sourceOf } from './written-values.ts';
+import { COMMAND, formOf } from './configuration-keys.ts';
+import { isPlaceholder, sourceOf } from './written-values.ts';
 
-/** The options that take a shell command, SQL or a regular expression, and never a map. */
-export const CODE_OPTIONS = [
-  'load',
-  'setup',
-  'verify',
-  'verify-sql',
-  'prepare',
-  'state',
-  'refused-if',
-  'data',
-];
-
-/** These options take maps too, whose values may be commands or other code. */
-const OPTIONS_WITH_CODE = [
-  ...CODE_OPTIONS,
-  'server',
-  'command',
-  'process',
-  'processes',
-  ...REQUEST_KEYS,
-  ...HEADER_KEYS,
-];
+const hasCode = (key: string): boolean =>
+  key === COMMAND || formOf(key) === 'code' || formOf(key) === 'named code';
 
 const PUT_IN_QUOTES = 'Put it in quotes.';
 
 /** Whether the last of these lines belongs to an option whose text may need quotes. */
 export const endsInCode = (lines: readonly string[]): boolean => {
   const option = lines.flatMap((line) => /^([\w-]+)\s*:/.exec(line)?.[1] ?? []).at(-1);
-  return OPTIONS_WITH_CODE.includes(option ?? '');
+  return hasCode(option ?? '');
 };
 
 /** Matches a condition of the shell's `[ … ]`, such as `-e file` or `$(./stock now) -ge 0`. */
@@ -63,7 +44,7 @@ const isShellTest = (node: Node): boolean => {
 /** `server` takes a map from names to commands, and a name has no spaces. */
 const isSplitText = (option: string, node: Node): boolean =>
   isMap(node) &&
-  (CODE_OPTIONS.includes(option) ||
+  (formOf(option) === 'code' ||
     (option === 'server' && node.items.some(({ key }) => /\s/.test(String(key)))));
 
 /** Matches an escaped character, or a text with both of its quotes. */
@@ -112,7 +93,7 @@ export const checkNotMisread = (
   visit(document, (_, node, path) => {
     const pair = path.find(isPair);
     const option = String(pair?.key);
-    if (!isNode(node) || node === pair?.key || !OPTIONS_WITH_CODE.includes(option)) return;
+    if (!isNode(node) || node === pair?.key || !hasCode(option)) return;
     // `restoreTexts` turns a lone placeholder back into text.
     if (node.tag === undefined && isPlaceholder(sourceOf(node, source))) return;
     const misreading = misreadingOf(option, node, document, source);

@@ -12,29 +12,32 @@ import { LOCKS } from '../../locks/built-in/catalogue.ts';
 import type { LogSource } from '../../logs/sources/log-source.ts';
 import { UsageError, unreadable } from '../../model/errors.ts';
 import { isRecord } from '../../model/is-record.ts';
+import { isModule } from '../../model/options/parsers.ts';
+import { ONLY_OF_TEST, OPTIONS, type OptionName } from '../../model/options/table.ts';
 import { parseExpect } from '../../model/parse-expect.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { parseThreshold } from '../../model/threshold.ts';
 import { findByName, similarName } from '../../run/planning/find-by-name.ts';
 import { isScenarioFile } from '../../run/planning/scenario-file/load-scenario.ts';
-import { isModule } from '../options.ts';
+import { optionsOf } from '../help/with-help-page.ts';
 import { readHeaders } from '../requests/read-headers.ts';
 import { checkedPattern, readRequests } from '../requests/read-requests.ts';
 import { withNames } from '../requests/request-names.ts';
 import { ALL, type RunFlags } from '../run-flags.ts';
 import { readJson } from '../stored-runs/read-document.ts';
 import { readSaved } from '../stored-runs/read-saved.ts';
-import type { TestFlags } from '../test-options.ts';
 import {
   COMMAND,
   COMMAND_LINE_ONLY,
-  configurableOptions,
+  CONFIGURABLE,
+  formOf,
   keyOf,
-  PLURALS,
+  keysOf,
+  optionOfKey,
   SOURCES,
 } from './configuration-keys.ts';
 import { logSourcesIn } from './log-sources.ts';
-import { CODE_OPTIONS, checkNotMisread, endsInCode } from './misread-values.ts';
+import { checkNotMisread, endsInCode } from './misread-values.ts';
 import { optionsInPackage } from './package-options.ts';
 import { convertBodies } from './request-bodies.ts';
 import { restoreTexts } from './written-values.ts';
@@ -46,7 +49,7 @@ const KEY = 'redlock-chaos';
 export interface Configuration {
   readonly flags: Partial<RunFlags>;
   /** The options that only `test` reads. */
-  readonly ofTest?: Partial<TestFlags>;
+  readonly ofTest?: Partial<RunFlags>;
   /** The program of a custom lock. Empty where there is none. */
   readonly command: readonly string[];
 }
@@ -165,7 +168,7 @@ const withoutSelfReference = (text: string): string =>
 const textsOf = (name: string, value: unknown): string[] => {
   if (Array.isArray(value)) return value.flatMap((item) => textsOf(name, item));
   // A command, a query and the body of an HTTP response are never split into names and values.
-  const takesNoMap = name === 'call-answer' || CODE_OPTIONS.includes(name);
+  const takesNoMap = formOf(name) === 'text' || formOf(name) === 'code';
   if (!isRecord(value) || takesNoMap) return [textOf(`--${name}`, value)];
   // No name contains `=`. This is a text such as `web=./shop -H 'A: b'`, split at its colon.
   if (Object.entries(value).some(([key, item]) => key.includes('=') && item !== null)) {
@@ -185,11 +188,11 @@ const textsOf = (name: string, value: unknown): string[] => {
  * Parses the entry with the option's own parser. Returns undefined for a switch that is `false`.
  * @throws UsageError if the option does not take the value
  */
-const parsedValue = (option: Option, { name, value }: Entry): unknown => {
+const parsedValue = (optionName: OptionName, { name, value }: Entry): unknown => {
   // These two have forms that the command line lacks. They are checked here, where an error can
   // name the place in the file.
-  if (option.long === '--header') return readHeaders(name, value);
-  if (option.long === '--request') {
+  if (optionName === 'header') return readHeaders(name, value);
+  if (optionName === 'request') {
     withNames(readRequests(value));
     return value;
   }
@@ -197,6 +200,7 @@ const parsedValue = (option: Option, { name, value }: Entry): unknown => {
     name === 'env' ? withoutSelfReference(item) : item,
   );
   const [text = ''] = texts;
+  const [option] = optionsOf(OPTIONS[optionName]) as [Option];
   // In commander, `required` and `optional` describe the option's value. A switch has neither.
   if (!option.required && /^(?:true|false)$/i.test(text)) {
     return text.toLowerCase() === 'true' || undefined;
@@ -261,13 +265,23 @@ const checkSkippedNames = (
   for (const name of skip) findByName('scenario', name, scenarios);
 };
 
+/** @throws UsageError if the entry is no option, or another entry has its singular name */
+const optionOf = ({ name }: Entry, entries: readonly Entry[]): OptionName => {
+  const option = optionOfKey(name);
+  if (!option) throw unknownOption(name);
+  if (name === OPTIONS[option].plural && entries.some((entry) => entry.name === keyOf(option))) {
+    throw new UsageError(`${keyOf(option)} and ${name} are the same option`, {
+      hint: 'Put all values under one of them.',
+    });
+  }
+  return option;
+};
+
 /**
  * Reads the configuration of the working folder, which is empty if there is no file.
  * @throws UsageError naming the file, the place in it, and what is wrong there
  */
 export const readConfiguration = (scenarios: readonly Scenario[]): Configuration => {
-  const { ofRun, ofTest } = configurableOptions(scenarios);
-  const known = [...ofRun, ...ofTest];
   let configuration: Configuration = { flags: {}, command: [] };
   const entries = readEntries().filter(({ name }) => name !== SOURCES);
   const hasScenarioFile = entries.some(
@@ -279,21 +293,14 @@ export const readConfiguration = (scenarios: readonly Scenario[]): Configuration
         configuration = { ...configuration, command: commandOf(entry.value) };
         continue;
       }
-      const singular = PLURALS.get(entry.name);
-      if (entries.some(({ name }) => name === singular)) {
-        throw new UsageError(`${singular} and ${entry.name} are the same option`, {
-          hint: 'Put all values under one of them.',
-        });
-      }
-      const option = known.find(({ long }) => long === `--${singular ?? entry.name}`);
-      if (!option) throw unknownOption(entry.name, known);
+      const option = optionOf(entry, entries);
       const value = parsedValue(option, entry);
       if (value === undefined) continue;
-      const flag: Partial<RunFlags> = { [option.attributeName()]: value };
+      const flag: Partial<RunFlags> = { [option]: value };
       checkNames(flag, scenarios);
       // `skip` may also name scenarios of the user's own file, which is not loaded yet.
       if (!hasScenarioFile) checkSkippedNames(flag, scenarios);
-      const part = ofTest.includes(option) ? 'ofTest' : 'flags';
+      const part = ONLY_OF_TEST.includes(option) ? 'ofTest' : 'flags';
       configuration = { ...configuration, [part]: { ...configuration[part], ...flag } };
     } catch (cause) {
       throw withPlace(entry, cause);
@@ -322,16 +329,11 @@ const withPlace = ({ place }: Entry, cause: unknown): unknown =>
       })
     : cause;
 
-const unknownOption = (name: string, known: readonly Option[]): UsageError => {
+const unknownOption = (name: string): UsageError => {
   if (COMMAND_LINE_ONLY.includes(name)) {
     return new UsageError(`--${name} is for the command line alone`);
   }
-  const suggestion = similarName(name, [
-    COMMAND,
-    SOURCES,
-    ...PLURALS.keys(),
-    ...known.filter(({ hidden }) => !hidden).map(keyOf),
-  ]);
+  const suggestion = similarName(name, [COMMAND, SOURCES, ...CONFIGURABLE.flatMap(keysOf)]);
   return new UsageError(`there is no option "${name}"`, {
     hint:
       suggestion === undefined

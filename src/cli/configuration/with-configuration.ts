@@ -3,9 +3,12 @@
  * win, and they also remove the configured options that no longer make sense. For example,
  * `--lock redlock` drops the configured program together with its `on` and `load`.
  */
+
+import { isModule } from '../../model/options/parsers.ts';
+import { namesData } from '../../model/options/run-options.ts';
+import { SERVICE_FLAGS } from '../../model/options/table.ts';
 import { hasInvariant } from '../../model/service.ts';
-import { isModule } from '../options.ts';
-import { asksForSerialCheck, namesData, SERVICE_FLAGS } from '../requests/service-flags.ts';
+import { asksForSerialCheck } from '../requests/service-flags.ts';
 import {
   ALL,
   anyServerOption,
@@ -13,11 +16,10 @@ import {
   SERVER_OPTIONS,
   type ServerOption,
 } from '../run-flags.ts';
-import type { TestFlags } from '../test-options.ts';
 import type { Configuration } from './read-configuration.ts';
 
 type Flags = Partial<RunFlags>;
-type MutableFlags = { -readonly [Name in keyof TestFlags]?: TestFlags[Name] };
+type MutableFlags = { -readonly [Name in keyof RunFlags]?: RunFlags[Name] };
 
 /**
  * Whether the user's own servers are named. The keys are `nodes` for `--own-redis`, `server` for

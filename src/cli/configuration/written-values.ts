@@ -13,9 +13,10 @@ import {
   Scalar,
   visit,
 } from 'yaml';
+import { formOf, keysOf } from './configuration-keys.ts';
 
-export const REQUEST_KEYS = ['request', 'requests'];
-export const HEADER_KEYS = ['header', 'headers'];
+export const REQUEST_KEYS = keysOf('request');
+const HEADER_KEYS = keysOf('header');
 
 export const isPlaceholder = (text: string): boolean => /^\{[\w.-]+\}$/.test(text);
 
@@ -38,8 +39,8 @@ const isMeantAsText = ({ option, isNested, isInlineMap, text }: InlineValue): bo
   if (option === 'env' || HEADER_KEYS.includes(option)) return isNested;
   // A request and its headers are real maps.
   if (REQUEST_KEYS.includes(option)) return isPlaceholder(text);
-  // This option is the body of an HTTP response, which is often JSON.
-  if (option === 'call-answer') return true;
+  // Such as the body of an HTTP response, which is often JSON.
+  if (formOf(option) === 'text') return true;
   // Elsewhere a list is a real list. A map is text where no map is allowed (in `command`, or below
   // a key), and if it looks like a placeholder.
   return isInlineMap && (option === 'command' || isNested || isPlaceholder(text));

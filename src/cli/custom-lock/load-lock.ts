@@ -7,20 +7,22 @@
 
 import { existsSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
-import { type CustomLock, type Source, serviceOptionsOf } from '../../model/custom-lock.ts';
+import {
+  type CustomLock,
+  type Source,
+  type SourceOptions,
+  serviceOptionsOf,
+} from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
+import { isModule } from '../../model/options/parsers.ts';
+import { CUSTOM_LOCK_SERVERS } from '../../model/options/server-options.ts';
+import { flagOf, optionsStoredIn, valuesOf } from '../../model/options/table.ts';
 import { type Role, wordsOfCommand } from '../../model/roles.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { checksData } from '../../model/service.ts';
-import {
-  ARRANGEMENTS,
-  KEY_STORING_ROLES,
-  TOPOLOGY_KINDS,
-  type TopologyKind,
-} from '../../model/topology.ts';
+import { ARRANGEMENTS, KEY_STORING_ROLES, type TopologyKind } from '../../model/topology.ts';
 import { soleRedisOf } from '../../servers/kinds/redis/use-stack-redis.ts';
-import { clientsOf } from '../../servers/kinds.ts';
 import { readComposeFile } from '../../servers/runtime/compose/file.ts';
 import { planCluster } from '../../servers/runtime/compose/plan-cluster.ts';
 import { composePath } from '../../servers/runtime/package-root.ts';
@@ -44,33 +46,22 @@ import { preflightOnKnownServers, preflightOnOpaqueServers } from '../../workloa
 import { contractIn } from '../contract-options.ts';
 import { describeStack, withImages } from '../external-servers/compose-servers.ts';
 import { checkAnswers, usersServersIn } from '../external-servers/external-servers.ts';
-import { isModule } from '../options.ts';
-import { flagOf } from '../renamed-options.ts';
 import { unusedLoadsNotice } from '../requests/unused-requests.ts';
 import { anyServerOption, type RunFlags, setsUpAsProgram } from '../run-flags.ts';
 import { rolesIn } from './role-options.ts';
 import { serviceOptionsIn } from './service-options.ts';
 
 /**
- * The values of `--on`: the built-in kinds of server that a user's own client can connect to. The
- * kind `other` stands for servers that the user supplies.
- */
-export const CUSTOM_LOCK_SERVERS = TOPOLOGY_KINDS.filter(
-  (kind) => kind !== 'other' && clientsOf(kind),
-);
-
-/**
  * The lock carries `--setup` if that must run with the lock's variables. Otherwise it runs as part
  * of starting the servers of `--server`.
  */
-const setupOf = (
-  flags: RunFlags,
-  hasRoles: boolean,
-): Pick<Source, 'setup' | 'setupTimeout' | 'data'> => ({
-  ...((hasRoles || setsUpAsProgram(flags)) && flags.setup !== undefined && { setup: flags.setup }),
-  ...(flags.setupTimeout !== undefined && { setupTimeout: flags.setupTimeout }),
-  ...(flags.data !== undefined && { data: flags.data }),
-});
+const sourceOptionsOf = (flags: RunFlags, hasRoles: boolean): SourceOptions => {
+  const { setup, ...others } = valuesOf(flags, optionsStoredIn('source'));
+  return {
+    ...((hasRoles || setsUpAsProgram(flags)) && setup !== undefined && { setup }),
+    ...others,
+  };
+};
 
 const wordsOfRole = ({ name, command }: Role): string[] =>
   command === undefined ? [name] : wordsOfCommand(command);
@@ -113,15 +104,15 @@ export const sourcesOf = (flags: RunFlags, typedCommand: readonly string[]): Sou
   }
   const missing = files.find((file) => !existsSync(file));
   if (missing !== undefined) throw new UsageError(`${missing}: there is no such file`);
-  const setup = setupOf(flags, roles !== undefined);
+  const options = sourceOptionsOf(flags, roles !== undefined);
   if (isProgram) {
     const traits = { ...(service && { service }), ...(roles && { roles }) };
-    return [{ kind: 'program', command, ...traits, ...setup }];
+    return [{ kind: 'program', command, ...traits, ...options }];
   }
   return [...new Set(files.map((file) => resolve(file)))].map((file) => ({
     kind: 'module',
     file,
-    ...setup,
+    ...options,
   }));
 };
 

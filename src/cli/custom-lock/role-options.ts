@@ -15,26 +15,6 @@ import type { RunFlags } from '../run-flags.ts';
 
 /** By the convention of a Procfile, the process of this name serves HTTP. */
 const WEB = 'web';
-const PROCESS = /^\s*([a-z][\w-]*)\s*=(.*\S.*)$/is;
-
-/**
- * Parses one `--process`, such as `worker=node worker.js`.
- * @throws UsageError
- */
-export const processIn = (text: string, earlier: RunFlags['process'] = {}): RunFlags['process'] => {
-  const [, name, command = ''] = PROCESS.exec(text) ?? [];
-  if (name === undefined) {
-    throw new UsageError(`--process ${shellWords([text])}: not a name with a command`, {
-      hint: "Write it as --process 'worker=node worker.js'.",
-    });
-  }
-  if (Object.hasOwn(earlier, name)) {
-    throw new UsageError(`--process ${name} is given twice`, {
-      hint: 'Name each process once. The test starts two instances of it.',
-    });
-  }
-  return { ...earlier, [name]: command.trim() };
-};
 
 const processRoles = (processes: NonNullable<RunFlags['process']>): Role[] =>
   Object.entries(processes)

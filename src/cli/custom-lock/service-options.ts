@@ -7,16 +7,16 @@
 import { WORK_URL } from '../../model/application.ts';
 import { JOB } from '../../model/delivery.ts';
 import { UsageError } from '../../model/errors.ts';
+import { flagOf, optionsStoredIn, SERVICE_FLAGS, valuesOf } from '../../model/options/table.ts';
 import { hasPlaceholder, placeholderNamesIn } from '../../model/placeholder.ts';
 import type { Role } from '../../model/roles.ts';
-import { LISTEN, SERVICE_OPTIONS, type ServiceOptions, timeIn } from '../../model/service.ts';
+import { LISTEN, type ServiceOptions, timeIn } from '../../model/service.ts';
 import { templateTextsOf } from '../../testbed/drivers/placeholders.ts';
 import { checkFreePorts } from '../../testbed/placeholder-checks.ts';
 import { templatesWithPort } from '../../testbed/request-port.ts';
 import { routeOf } from '../../testbed/work-address/call-route.ts';
-import { flagOf } from '../renamed-options.ts';
 import { requestOptionsIn } from '../requests/request-options.ts';
-import { asksForDataCheck, loadsOf, SERVICE_FLAGS } from '../requests/service-flags.ts';
+import { asksForDataCheck, loadsOf } from '../requests/service-flags.ts';
 import { anyServerOption, type RunFlags } from '../run-flags.ts';
 
 const checkInvariants = (flags: RunFlags): void => {
@@ -24,11 +24,6 @@ const checkInvariants = (flags: RunFlags): void => {
     if (flags[name]?.some((text) => text.trim() === '')) {
       throw new UsageError(`${flagOf(name)}: it is empty`);
     }
-  }
-  if (flags.settle !== undefined && !asksForDataCheck(flags)) {
-    throw new UsageError('--settle is for a test of the data, and nothing checks the data', {
-      hint: 'Add --verify-sql, --verify, --request or --verify-serial.',
-    });
   }
   if (asksForDataCheck(flags) && flags.infra === 'external') {
     throw new UsageError(
@@ -92,9 +87,8 @@ export const serviceOptionsIn = (
       },
     );
   }
-  const plainOptions = SERVICE_OPTIONS.filter((name) => flags[name] !== undefined);
   const service: ServiceOptions = {
-    ...Object.fromEntries(plainOptions.map((name) => [name, flags[name]])),
+    ...valuesOf(flags, optionsStoredIn('service')),
     ...requestOptionsIn(flags),
   };
   const source = { kind: 'program', command, service, ...(roles && { roles }) } as const;

@@ -6,18 +6,7 @@
  * Texts are full sentences. They put code in backticks, which the terminal does not show.
  */
 
-/** One command-line option. Options that several commands share are in `option-catalogue/`. */
-export interface OptionSpec {
-  /** In commander's notation, such as `-l, --lock <names>`. */
-  readonly flags: string;
-  readonly description: string;
-  /** What applies without the option, in words. The code that reads the option supplies it. */
-  readonly byDefault?: string;
-  /** For an option that may be repeated, `before` is the result so far. */
-  readonly parse?: (text: string, before: never) => unknown;
-}
-
-export type OptionSpecs = Readonly<Record<string, OptionSpec>>;
+import type { OptionSpec } from '../../model/options/option.ts';
 
 export interface Example {
   /** A sentence that says what the command does. */

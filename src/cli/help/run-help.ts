@@ -1,36 +1,20 @@
-/** The options of `redlock-chaos run`, in the groups of its help. */
+/** The help of `redlock-chaos run`. */
 import type { Scenario } from '../../model/scenario.ts';
-import { optionsNamed } from '../option-catalogue/catalogue.ts';
-import { scenarioNames, skipOption } from '../option-catalogue/run-options.ts';
-import { ALL } from '../run-flags.ts';
 import type { HelpGroup, HelpPage } from './help-page.ts';
+import { optionsIn } from './options-of-table.ts';
 
-/** `hunt` has this group too. */
-export const APPLICATION_GROUP: HelpGroup = {
+export const applicationGroupOf = (command: 'run' | 'hunt'): HelpGroup => ({
   title: 'An application or a worker',
   introduction:
     'Your application runs as it is. To show the test its work, let it request `$WORK_URL/KEY`, where `KEY` names what must not run twice at once.',
-  options: optionsNamed(
-    'load',
-    'delivery',
-    'jobDeadline',
-    'grace',
-    'call',
-    'callKey',
-    'callAnswer',
-    'key',
-    'enter',
-    'exit',
-    'startTimeout',
-  ),
-};
+  options: optionsIn(command, 'application'),
+});
 
-/** `hunt` has this group too. */
-export const PROMISES_GROUP: HelpGroup = {
+export const promisesGroupOf = (command: 'run' | 'hunt'): HelpGroup => ({
   title: 'What the lock promises',
   introduction: 'Without these options, a lock promises one holder at a time.',
-  options: optionsNamed('permits', 'readWrite', 'oncePer', 'leader', 'reentrant'),
-};
+  options: optionsIn(command, 'promises'),
+});
 
 export const runHelp = (scenarios: readonly Scenario[]): HelpPage => ({
   summary: 'Run chosen scenarios, or repeat an earlier run.',
@@ -46,59 +30,26 @@ export const runHelp = (scenarios: readonly Scenario[]): HelpPage => ({
     },
   ],
   groups: [
-    {
-      title: 'Most used',
-      options: [
-        {
-          flags: '-s, --scenario <names>',
-          description: `Run these scenarios, with commas between them. Give built-in names, \`${ALL}\`, or scenario files of your own in YAML or TypeScript.`,
-          parse: scenarioNames(scenarios),
-        },
-        ...optionsNamed('lock', 'on', 'env', 'report'),
-      ],
-    },
-    {
-      title: 'Repeating and skipping runs',
-      options: [
-        ...optionsNamed('replay', 'lastFailed', 'watch', 'trials', 'untilViolation', 'retries'),
-        skipOption(scenarios),
-        ...optionsNamed('seed'),
-      ],
-    },
-    APPLICATION_GROUP,
-    { title: 'An application of several processes', options: optionsNamed('process', 'service') },
+    { title: 'Most used', options: optionsIn('run', 'common', scenarios) },
+    { title: 'Repeating and skipping runs', options: optionsIn('run', 'repeat', scenarios) },
+    applicationGroupOf('run'),
+    { title: 'An application of several processes', options: optionsIn('run', 'processes') },
     {
       title: "An application's data",
       introduction:
         'An invariant is a rule that your data must always meet, such as that the stock is never negative.',
-      options: optionsNamed('data', 'setup', 'setupTimeout', 'verifySql', 'verify', 'settle'),
+      options: optionsIn('run', 'data'),
     },
-    {
-      title: 'The lock and its holders',
-      options: optionsNamed('ttl', 'work', 'contenders', 'lockOption'),
-    },
-    PROMISES_GROUP,
+    { title: 'The lock and its holders', options: optionsIn('run', 'lock') },
+    promisesGroupOf('run'),
     {
       title: 'Your own servers',
       introduction: 'Choose one of `--server`, `--stack` and `--own-redis`, in place of `--on`.',
-      options: optionsNamed('server', 'stack', 'ownRedis', 'yes'),
+      options: optionsIn('run', 'ownServers'),
     },
-    {
-      title: 'Where the servers run',
-      options: optionsNamed('infra', 'keep', 'publishAddress', 'topologyFile'),
-    },
-    {
-      title: 'What passes',
-      options: optionsNamed(
-        'accept',
-        'baseline',
-        'updateBaseline',
-        'reason',
-        'expect',
-        'threshold',
-      ),
-    },
-    { title: 'Time and CI', options: optionsNamed('jobs', 'budget', 'earlier', 'shard') },
-    { title: 'Output', options: optionsNamed('open', 'verbose', 'json', 'folders') },
+    { title: 'Where the servers run', options: optionsIn('run', 'infra') },
+    { title: 'What passes', options: optionsIn('run', 'passes') },
+    { title: 'Time and CI', options: optionsIn('run', 'time') },
+    { title: 'Output', options: optionsIn('run', 'output') },
   ],
 });

@@ -1,15 +1,14 @@
-/** The options of `redlock-chaos test`, grouped by what the user tests. */
+/** The help of `redlock-chaos test`, whose options are grouped by what the user tests. */
+
 import type { Scenario } from '../../model/scenario.ts';
-import { OPTIONS, optionsNamed } from '../option-catalogue/catalogue.ts';
-import { skipOption } from '../option-catalogue/run-options.ts';
-import { TEST_OPTIONS } from '../test-options.ts';
 import type { HelpGroup, HelpPage } from './help-page.ts';
+import { optionsIn } from './options-of-table.ts';
 
 const PROGRAM: HelpGroup = {
   title: 'Your program and its servers',
   introduction:
     'The test starts empty servers, and several instances of the command after `--`. Start your program directly, and not with `docker run`.',
-  options: optionsNamed('on', 'data', 'setup', 'env', 'setupTimeout', 'startTimeout'),
+  options: optionsIn('test', 'program'),
   example: {
     purpose: 'For example, start Redis and PostgreSQL for a worker, and create its tables:',
     lines: [
@@ -24,14 +23,7 @@ const WEB_SERVICE: HelpGroup = {
   title: 'A web service and its requests',
   introduction:
     'Two requests at once must end as they do one after the other, with the same outcomes and the same rows. Your service needs no lock and no change to its code. Each instance must listen on the port in its `PORT` variable.',
-  options: [
-    TEST_OPTIONS.request,
-    TEST_OPTIONS.header,
-    TEST_OPTIONS.prepare,
-    TEST_OPTIONS.refusedIf,
-    OPTIONS.load,
-    TEST_OPTIONS.verifySerial,
-  ],
+  options: optionsIn('test', 'requests'),
   example: {
     purpose: 'For example, race the payment of an order against its cancellation:',
     lines: [
@@ -47,12 +39,7 @@ const DATA: HelpGroup = {
   title: 'Further checks of your data',
   introduction:
     'An invariant is a rule that your data must always meet. The test checks it after each race and each fault.',
-  options: [
-    ...optionsNamed('verifySql', 'verify'),
-    TEST_OPTIONS.state,
-    OPTIONS.settle,
-    TEST_OPTIONS.showValues,
-  ],
+  options: optionsIn('test', 'data'),
   example: {
     purpose: 'For example, check that the stock never becomes negative:',
     lines: [
@@ -67,7 +54,7 @@ const WORKER: HelpGroup = {
   title: 'A worker, a queue or a scheduled job',
   introduction:
     'The test kills, pauses and redeploys your workers in the middle of a job, and reports a job that is lost or runs twice. If a request enqueues the job, name both processes and the request. To test a worker alone, let each job request `$WORK_URL/ID` with its own id, so that the test sees it run.',
-  options: optionsNamed('process', 'delivery', 'oncePer', 'jobDeadline', 'grace'),
+  options: optionsIn('test', 'worker'),
   example: {
     purpose: 'For example, test a request together with the job that it enqueues:',
     lines: [
@@ -82,7 +69,7 @@ const COMPOSE_PROJECT: HelpGroup = {
   title: 'A compose project',
   introduction:
     'The test builds your images, and recognises Redis, PostgreSQL and MySQL among your services. You need neither `--on` nor a command after `--`.',
-  options: optionsNamed('stack', 'service'),
+  options: optionsIn('test', 'compose'),
   example: {
     purpose: 'For example, race a request, and the jobs that it enqueues, in your containers:',
     lines: ["test --stack compose.yml --request 'POST /orders'"],
@@ -91,7 +78,7 @@ const COMPOSE_PROJECT: HelpGroup = {
 
 const OTHER_API: HelpGroup = {
   title: 'Payments and other APIs that your application uses',
-  options: optionsNamed('call', 'callKey', 'callAnswer'),
+  options: optionsIn('test', 'calls'),
   example: {
     purpose: 'For example, check that no crash makes a worker charge an order twice:',
     lines: [
@@ -106,16 +93,7 @@ const LOCK: HelpGroup = {
   title: 'A lock or a leader election',
   introduction:
     'The test checks that two instances never hold the lock at once, and that another one gets it when its holder dies. Let the work under your lock request `$WORK_URL/KEY`, where `KEY` names the lock. To test a library by itself, start from an example of `redlock-chaos init`.',
-  options: [
-    {
-      flags: '-l, --lock <module>',
-      description:
-        'Test the lock that this JavaScript or TypeScript module exports, such as `./lock.mjs`, in place of a program.',
-      parse: OPTIONS.lock.parse,
-    },
-    ...optionsNamed('ttl', 'work', 'contenders', 'leader', 'permits', 'readWrite', 'reentrant'),
-    ...optionsNamed('key', 'enter', 'exit', 'lockOption'),
-  ],
+  options: optionsIn('test', 'lock'),
   example: {
     purpose: 'For example, test a lock with a lease of 6 s, including failovers of Redis:',
     lines: ['test --on sentinel --ttl 6000 -- python worker.py'],
@@ -124,7 +102,7 @@ const LOCK: HelpGroup = {
 
 const OTHER_SERVERS: HelpGroup = {
   title: 'Other servers, and where the servers run',
-  options: optionsNamed('server', 'ownRedis', 'yes', 'infra', 'publishAddress', 'topologyFile'),
+  options: optionsIn('test', 'servers'),
   example: {
     purpose: 'For example, let the test start NATS for your program:',
     lines: [
@@ -137,7 +115,7 @@ const OTHER_SERVERS: HelpGroup = {
 
 const whatFails = (scenarios: readonly Scenario[]): HelpGroup => ({
   title: 'What fails the test',
-  options: [TEST_OPTIONS.ignore, TEST_OPTIONS.require, skipOption(scenarios)],
+  options: optionsIn('test', 'passes', scenarios),
   example: {
     purpose: 'For example, accept that a counter of views can miss a view:',
     lines: [
@@ -150,10 +128,7 @@ const whatFails = (scenarios: readonly Scenario[]): HelpGroup => ({
 
 const TIME_AND_OUTPUT: HelpGroup = {
   title: 'Time and output',
-  options: [
-    ...optionsNamed('for', 'jobs', 'shard', 'retries', 'seed'),
-    ...optionsNamed('report', 'open', 'verbose', 'json', 'folders'),
-  ],
+  options: optionsIn('test', 'output'),
   example: {
     purpose: 'For example, allow 20 minutes in CI, and write a JUnit file:',
     lines: [

@@ -1,16 +1,22 @@
 /** Declares the texts and the options of a `HelpPage` to commander. */
-import type { Command, Option } from 'commander';
-import { optionUnderAllNames } from '../renamed-options.ts';
-import type { HelpPage, OptionSpec } from './help-page.ts';
+import { type Command, Option } from 'commander';
+import type { OptionSpec } from '../../model/options/option.ts';
+import type { HelpPage } from './help-page.ts';
 import { PageHelp } from './page-help.ts';
 
 /** One option, and a second, hidden one if it had another name in an earlier release. */
-export const optionsOf = ({ flags, description, byDefault, parse }: OptionSpec): Option[] =>
-  optionUnderAllNames(flags, description).map((option) => {
+export const optionsOf = (spec: OptionSpec): Option[] => {
+  const { flags, formerFlag, description, byDefault, parse } = spec;
+  const current = new Option(flags, description);
+  const former = formerFlag && new Option(flags.replace(/--[\w-]+/, formerFlag)).hideHelp();
+  // They share one value, so a repeated option may use either name.
+  if (former) current.attributeName = () => former.attributeName();
+  return (former ? [current, former] : [current]).map((option) => {
     // A default value would override the configuration file, so commander gets only its words.
     option.default(undefined, byDefault);
     return parse ? option.argParser<never>(parse as (text: string) => never) : option;
   });
+};
 
 export const withHelpPage = (command: Command, page: HelpPage): Command => {
   command.summary(page.summary);

@@ -21,7 +21,7 @@ it('runs the scenario file with the options of the hunt', () => {
   vi.stubEnv('TOKEN', 'tea');
   const env = { URL: 'redis://{server}', TOKEN: 'tea' };
   expect(commandFor({ env }, { load: 'curl x', enter: ['a', 'b'], startTimeout: 2_000 })).toBe(
-    "npx redlock-chaos run ./find.yaml --on single --env 'URL=redis://{server}' --env TOKEN --load 'curl x' --enter a --enter b --start-timeout 2s -- python app.py",
+    "npx redlock-chaos run ./find.yaml --on single --env 'URL=redis://{server}' --env TOKEN --load 'curl x' --start-timeout 2s --enter a --enter b -- python app.py",
   );
 });
 

@@ -4,17 +4,22 @@
  */
 import { relative } from 'node:path';
 import { type Contract, MUTEX } from '../../model/contract.ts';
-import { type Source, serviceOptionsOf } from '../../model/custom-lock.ts';
+import { type Source, type SourceOptions, serviceOptionsOf } from '../../model/custom-lock.ts';
+import { MYSQL } from '../../model/options/server-options.ts';
+import {
+  flagOf,
+  ONLY_OF_TEST,
+  type OptionName,
+  optionsStoredIn,
+  SERVICE_FLAGS,
+  valuesOf,
+} from '../../model/options/table.ts';
 import { runsInContainers } from '../../model/roles.ts';
-import { SERVICE_OPTIONS, type ServiceOptions } from '../../model/service.ts';
 import { shellWords } from '../../model/shell-words.ts';
 import type { Subject } from '../../search/story-runner.ts';
 import { wordsOfRoles } from '../custom-lock/role-options.ts';
-import { MYSQL } from '../data-options.ts';
-import { flagOf } from '../renamed-options.ts';
 import type { RunFlags } from '../run-flags.ts';
 import { seemsToHoldSecret } from '../stored-runs/secrets.ts';
-import { TEST_OPTIONS } from '../test-options.ts';
 
 /** The options that say what the lock promises beyond a plain mutex. */
 const wordsOfPromises = ({
@@ -32,14 +37,14 @@ const wordsOfPromises = ({
 ];
 
 /** A number is a time in milliseconds. */
-const wordsOfOption = (flag: string, value: string | number | true): string[] => {
+const wordsOfOption = (flag: string, value: unknown): string[] => {
   if (value === true) return [flag];
-  if (typeof value === 'string') return [flag, value];
+  if (typeof value !== 'number') return [flag, String(value)];
   return [flag, value % 1_000 === 0 ? `${value / 1_000}s` : `${value}ms`];
 };
 
-const wordsOfService = (options: ServiceOptions): string[] =>
-  (['load', ...SERVICE_OPTIONS] as const).flatMap((name) =>
+const wordsOfOptions = (options: Partial<RunFlags>, names: readonly OptionName[]): string[] =>
+  names.flatMap((name) =>
     [options[name] ?? []].flat().flatMap((value) => wordsOfOption(flagOf(name), value)),
   );
 
@@ -74,24 +79,26 @@ const optionsFor = (
   { workload: { name, program, lock }, topology }: Subject,
   flags: RunFlags,
 ): string[] | undefined => {
-  const { setup = program?.source.setup, composeFile, storedOptions } = flags;
+  const { composeFile, storedOptions } = flags;
   const compose = composeFile === undefined ? [] : ['--topology-file', composeFile];
   // A built-in lock needs only its name. `program` describes a user's own program or module.
   if (!program) return [...compose, '--lock', name];
   const { source } = program;
   const service = serviceOptionsOf(source);
   const needsTest =
-    service.requests !== undefined || Object.keys(service).some((key) => key in TEST_OPTIONS);
+    service.requests !== undefined ||
+    Object.keys(service).some((key) => ONLY_OF_TEST.includes(key));
   if (needsTest || storedOptions?.withheldEnv?.length) return undefined;
   const options = [
     ...compose,
     ...wordsOfServers(source, topology, flags),
-    ...(source.data === undefined ? [] : ['--data', source.data]),
     ...wordsOfPromises(lock?.contract),
-    ...(setup === undefined ? [] : ['--setup', setup]),
-    ...(source.setupTimeout ? wordsOfOption('--setup-timeout', source.setupTimeout) : []),
+    ...wordsOfOptions(
+      { ...source, ...valuesOf(flags, ['setup']) } as SourceOptions,
+      optionsStoredIn('source'),
+    ),
     ...wordsOfVariables(flags),
-    ...wordsOfService(service),
+    ...wordsOfOptions(service, SERVICE_FLAGS),
   ];
   const sourceWords = wordsOfSource(source);
   const hasSecret = [...options, sourceWords.join(' ')].some(seemsToHoldSecret);

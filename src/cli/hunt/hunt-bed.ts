@@ -10,7 +10,7 @@ import { withDeadline } from '../../run/conductor/run-deadline.ts';
 import type { Admit } from '../../search/run-batches.ts';
 import { StoryRunner } from '../../search/story-runner.ts';
 import type { HelpGroup } from '../help/help-page.ts';
-import { optionsNamed } from '../option-catalogue/catalogue.ts';
+import { optionsIn } from '../help/options-of-table.ts';
 import { prepareRuns } from '../run/prepare-runs.ts';
 import { CommandContext } from '../run/run-context.ts';
 import { concurrencyOf, type RunFlags } from '../run-flags.ts';
@@ -22,20 +22,15 @@ const LONGEST_TIME: Millis = 7 * 24 * 3_600_000;
 
 /** The last groups in the help of both commands. */
 export const BED_GROUPS: readonly HelpGroup[] = [
-  {
-    title: 'The servers',
-    options: optionsNamed('server', 'stack', 'yes', 'setup', 'setupTimeout', 'infraToStart'),
-  },
-  { title: 'Speed and output', options: optionsNamed('jobs', 'json') },
+  { title: 'The servers', options: optionsIn('hunt', 'servers') },
+  { title: 'Speed and output', options: optionsIn('hunt', 'output') },
 ];
-
-export type TimedFlags = RunFlags & { readonly for?: Millis };
 
 /**
  * The value of `--for`, which `test` has too.
  * @throws UsageError
  */
-export const timeLimitOf = ({ for: time = DEFAULT_TIME }: TimedFlags): Millis => {
+export const timeLimitOf = ({ for: time = DEFAULT_TIME }: RunFlags): Millis => {
   if (time > LONGEST_TIME) {
     throw new UsageError('--for: a command lasts a week at most', {
       hint: 'A hunt goes on with --resume after that.',
@@ -66,7 +61,7 @@ export interface HuntBed
  * @param work resolves to the exit code. Ctrl-C or another signal overrides that.
  */
 export const onHuntBed = async (
-  flags: TimedFlags,
+  flags: RunFlags,
   select: (context: CommandContext) => Selection | Promise<Selection>,
   work: (bed: HuntBed, cell: Cell) => Promise<number>,
 ): Promise<void> => {

@@ -9,8 +9,11 @@ const THEFT = {
   command: 'run a.yaml',
 };
 
-const part = (index: number, { exitCode = 0, finds = [] as object[], lock = 'mine' } = {}) => ({
-  huntPart: { index, total: 2, lock, topology: 'single', exitCode },
+const part = (
+  index: number,
+  { exitCode = 0, finds = [] as object[], lock = 'mine', options = {} } = {},
+) => ({
+  huntPart: { index, total: 2, lock, topology: 'single', options, exitCode },
   runs: 3,
   sweep: { requests: 4, trials: 20, tried: 20, further: { trials: 10, tried: 5 } },
   finds,
@@ -38,6 +41,12 @@ it('tells a bug once, although two parts have found it', () => {
   );
   expect(text.match(/release:foreign-delete/g)).toHaveLength(1);
   expect(exitCode).toBe(1);
+});
+
+it('refuses a part that had other options', () => {
+  expect(() => merged(part(1), part(2, { options: { anyFailure: 'true' } }))).toThrow(
+    '1.json: a part of another hunt: its --any-failure is true',
+  );
 });
 
 it('has no answer while a part is missing', () => {

@@ -11,6 +11,7 @@ import { firstIssue } from '../../model/first-issue.ts';
 import { grouped } from '../../model/grouped.ts';
 import { isRecord } from '../../model/is-record.ts';
 import { list, plural } from '../../model/phrases.ts';
+import { optionDifference } from '../../model/shard.ts';
 import { styleOf, type TerminalOptions } from '../../report/text/style.ts';
 import { wrap } from '../../report/text/wrap.ts';
 import { noFindInWords, sweepInWords } from './hunt-report.ts';
@@ -24,6 +25,8 @@ const partSchema = z.object({
     total: count,
     lock: z.string(),
     topology: z.string(),
+    // The parts of earlier releases record no options.
+    options: z.record(z.string(), z.string()).default({}),
     exitCode: count,
   }),
   // The number of runs with random faults.
@@ -62,10 +65,14 @@ const partsIn = (documents: ReadonlyMap<string, unknown>): HuntPart[] => {
     const isOfAnotherHunt = (['total', 'lock', 'topology'] as const).some(
       (field) => first.huntPart[field] !== data.huntPart[field],
     );
-    if (isOfAnotherHunt) {
-      throw new UsageError(`${file}: a part of another hunt`, {
-        hint: 'All parts need the same lock, servers and number of parts.',
-      });
+    const difference = optionDifference(data.huntPart.options, first.huntPart.options);
+    if (isOfAnotherHunt || difference) {
+      throw new UsageError(
+        `${file}: a part of another hunt${difference ? `: ${difference}` : ''}`,
+        {
+          hint: 'All parts need the same lock, servers, options and number of parts.',
+        },
+      );
     }
     if (parts.has(data.huntPart.index)) {
       throw new UsageError(`${file}: part ${data.huntPart.index} is there twice`);

@@ -14,13 +14,13 @@ import {
 import { writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { EXIT, messageOf, UsageError } from '../../model/errors.ts';
+import { isModule } from '../../model/options/parsers.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { REPORTS } from '../../report/catalogue.ts';
 import type { Report, Reported, Runs } from '../../report/report.ts';
 import { escapeText } from '../../report/text/escape.ts';
 import { packageVersion } from '../../servers/runtime/package-root.ts';
 import { importFile } from '../../testbed/drivers/module-driver.ts';
-import { isModule } from '../options.ts';
 import { terminalOptions } from './terminal.ts';
 
 const NAMES = Object.keys(REPORTS).join(', ');

@@ -1,14 +1,13 @@
 import { expect, it } from 'vitest';
 import { InfrastructureError } from '../../model/errors.ts';
+import { bugNamed } from '../../model/options/run-options.ts';
 import { serviceOptionsIn } from '../custom-lock/service-options.ts';
-import { DEFAULTS } from '../run-flags.ts';
-import { partWithoutRuns } from '../selection/part-of-cells.ts';
-import { bugNamed, type TestFlags } from '../test-options.ts';
+import { DEFAULTS, type RunFlags } from '../run-flags.ts';
 import { unusedLoadsNotice, withUnsentRequests } from './unused-requests.ts';
 
-const optionsOf = (flags: Partial<TestFlags>) =>
+const optionsOf = (flags: Partial<RunFlags>) =>
   serviceOptionsIn({ ...DEFAULTS, ...flags }, ['shop']) ?? {};
-const namesOf = (flags: Partial<TestFlags>) => optionsOf(flags).requests?.map(({ name }) => name);
+const namesOf = (flags: Partial<RunFlags>) => optionsOf(flags).requests?.map(({ name }) => name);
 
 it('reads the method, the path and the body, and turns the serial check on', () => {
   expect(optionsOf({ request: ['patch /sites/1?a=b {"name": "new one"}'] })).toEqual({
@@ -144,15 +143,4 @@ it.each<[object, string]>([
   expect(() => optionsOf(flags)).toThrow(
     expect.objectContaining({ exitCode: 64, sentence: expect.stringContaining(message) }),
   );
-});
-
-it('lets shards compare their requests without showing them', () => {
-  const recorded = (flags: Partial<TestFlags>) =>
-    partWithoutRuns({ ...DEFAULTS, ...flags, shard: { index: 1, total: 2 } }).options;
-  const flags = { request: 'PUT /a secret', header: 'A: secret', prepare: 'login secret' };
-  expect(JSON.stringify(recorded(flags))).not.toContain('secret');
-  expect(recorded({ ...flags, request: ['put /a secret'] })).toEqual(recorded(flags));
-  expect(recorded({ ...flags, request: 'PUT /b' })).not.toEqual(recorded(flags));
-  expect(recorded({ load: ['a', 'b'] })).not.toEqual(recorded({ load: ['b', 'a'] }));
-  expect(recorded({ load: ['a'] })).toEqual({ infra: 'auto' });
 });

@@ -5,24 +5,22 @@
 
 import { type AppRequest, MOST_APP_REQUESTS } from '../../model/app-request.ts';
 import { UsageError } from '../../model/errors.ts';
+import { namesData } from '../../model/options/run-options.ts';
+import { flagOf, optionsWhere } from '../../model/options/table.ts';
 import type { ServiceOptions } from '../../model/service.ts';
 import { withBodyRead } from '../../workloads/data/clients/body-file.ts';
-import { flagOf } from '../renamed-options.ts';
+import type { RunFlags } from '../run-flags.ts';
 import { mergeHeaders, readHeaders } from './read-headers.ts';
 import { checkedPattern, readRequests } from './read-requests.ts';
 import { withNames } from './request-names.ts';
-import {
-  asksForDataCheck,
-  asksForSerialCheck,
-  loadsOf,
-  namesData,
-  type ServiceFlags,
-} from './service-flags.ts';
+import { asksForDataCheck, asksForSerialCheck, loadsOf } from './service-flags.ts';
 
-type Flags = ServiceFlags & { readonly ignore?: readonly string[] };
+type Flags = Partial<RunFlags>;
 
-const NEED_A_REQUEST = ['verifySerial', 'state', 'prepare', 'header', 'refusedIf'] as const;
-const NEED_A_DATA_CHECK = ['prepare', 'refusedIf', 'showValues'] as const;
+const givenOptionsThatNeed = (need: 'request' | 'data check', flags: Flags): string[] =>
+  optionsWhere(({ needs }) => needs?.includes(need))
+    .filter((name) => flags[name] !== undefined)
+    .map(flagOf);
 
 const checkTexts = (flags: Flags): void => {
   for (const name of ['load', 'prepare', 'state'] as const) {
@@ -34,16 +32,16 @@ const checkTexts = (flags: Flags): void => {
 };
 
 const checkHasRequest = (flags: Flags): void => {
-  const needing = NEED_A_REQUEST.find((name) => flags[name] !== undefined);
+  const [needing] = givenOptionsThatNeed('request', flags);
   if (needing === undefined || flags.request !== undefined || flags.load !== undefined) return;
-  throw new UsageError(`${flagOf(needing)} needs a request, and none is given`, {
+  throw new UsageError(`${needing} needs a request, and none is given`, {
     hint: "Add one, such as --request 'POST /orders/7/pay', or a command with --load.",
   });
 };
 
 const checkHasDataCheck = (flags: Flags): void => {
   const [needing] = [
-    ...NEED_A_DATA_CHECK.filter((name) => flags[name] !== undefined).map(flagOf),
+    ...givenOptionsThatNeed('data check', flags),
     ...(flags.ignore ?? []).filter(namesData).map((name) => `--ignore ${name}`),
   ];
   if (needing === undefined || asksForDataCheck(flags)) return;

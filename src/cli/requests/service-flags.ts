@@ -3,7 +3,7 @@
  * into the `ServiceOptions` with which the runs work.
  */
 
-import { hasInvariant, SERVICE_OPTIONS, type ServiceOptions } from '../../model/service.ts';
+import { hasInvariant, type ServiceOptions } from '../../model/service.ts';
 import type { WrittenHeaders, WrittenRequests } from './written-requests.ts';
 
 export interface ServiceFlags extends Omit<ServiceOptions, 'load' | 'requests' | 'ignoredData'> {
@@ -15,13 +15,6 @@ export interface ServiceFlags extends Omit<ServiceOptions, 'load' | 'requests' |
   readonly header?: WrittenHeaders;
 }
 
-export const SERVICE_FLAGS = [
-  'load',
-  'request',
-  'header',
-  ...SERVICE_OPTIONS,
-] as const satisfies readonly (keyof ServiceFlags)[];
-
 /** The different commands of `--load`, in the order in which each was last given. */
 export const loadsOf = ({ load = [] }: Pick<ServiceFlags, 'load'>): string[] =>
   [...new Set([load].flat().toReversed())].toReversed();
@@ -32,6 +25,3 @@ export const asksForSerialCheck = ({ request, verifySerial, state }: ServiceFlag
 /** Gives the same answer as `checksData` will give for the service's options. */
 export const asksForDataCheck = (flags: ServiceFlags): boolean =>
   hasInvariant(flags) || asksForSerialCheck(flags);
-
-/** Whether a value of `--ignore` names data, such as `column:orders.views`, and not a bug. */
-export const namesData = (ignored: string): boolean => /^(?:column|table):/.test(ignored);

@@ -6,13 +6,13 @@
 
 import type { CustomLock, Source } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
+import { flagOf, OPTIONS, optionsStoredIn, valuesOf } from '../../model/options/table.ts';
 import { runsInContainers } from '../../model/roles.ts';
 import type { ExecuteOptions } from '../../run/conductor/execute.ts';
 import { type Recipe, readRecipe } from '../../run/conductor/recipe.ts';
 import { planRun } from '../../run/planning/plan-run.ts';
 import { workloadOfRecipe } from '../../workloads/catalogue.ts';
 import { usersServersIn } from '../external-servers/external-servers.ts';
-import { flagOf } from '../renamed-options.ts';
 import { anyServerOption, type RunFlags, type ServerOption, trialsOf } from '../run-flags.ts';
 import { storedRunFolder } from '../stored-runs/last-command.ts';
 import { overridesOf, type Selection, seedOf } from './selection.ts';
@@ -90,14 +90,20 @@ export const serverOptionOf = (
   return (infra ?? recipe.infra) === 'external' ? 'nodes' : undefined;
 };
 
-/** Typed timeouts replace the stored ones, because a replay may run on a slower machine. */
-const withTimeouts = (source: Source, { setupTimeout, startTimeout }: RunFlags): Source => ({
-  ...source,
-  ...(setupTimeout !== undefined && { setupTimeout }),
-  ...(startTimeout !== undefined &&
-    source.kind === 'program' &&
-    source.service && { service: { ...source.service, startTimeout } }),
-});
+/** Some typed options replace the stored ones, such as timeouts for a slower machine. */
+const withReplacedOptions = (source: Source, flags: RunFlags): Source => {
+  const typedFor = <Place extends 'source' | 'service'>(place: Place) =>
+    valuesOf(
+      flags,
+      optionsStoredIn(place).filter((name) => OPTIONS[name].isReplacedInReplay),
+    );
+  return {
+    ...source,
+    ...typedFor('source'),
+    ...(source.kind === 'program' &&
+      source.service && { service: { ...source.service, ...typedFor('service') } }),
+  };
+};
 
 type ExecutionOf = (selection: Selection) => Promise<Omit<ExecuteOptions, 'signal'>>;
 
@@ -134,7 +140,7 @@ export const selectReplay = (
       ...(customLock && {
         customLock: {
           ...customLock,
-          source: withTimeouts({ ...customLock.source, ...setup }, flags),
+          source: withReplacedOptions({ ...customLock.source, ...setup }, flags),
         },
       }),
     },

@@ -9,6 +9,7 @@ import { basename, join } from 'node:path';
 import { z } from 'zod';
 import { messageOf, UsageError } from '../../model/errors.ts';
 import { firstIssue } from '../../model/first-issue.ts';
+import { optionsWhere, valuesOf } from '../../model/options/table.ts';
 import { RUNS } from '../../model/runs-folder.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { testFactsSchema } from '../../report/formats/document-schema.ts';
@@ -51,31 +52,10 @@ export interface LastCommand extends Omit<z.output<typeof schema>, 'options'> {
   readonly options: Partial<RunFlags>;
 }
 
-/**
- * The options to store. Left out are:
- * - `nodes` (server addresses) and `env`, which may contain passwords
- * - `request`, `header` and `prepare`, which may contain tokens, and only `test` has
- * - `yes`, the consent to write to the user's servers
- * - `shard`, `budget`, `earlier` and `lastFailed`, which chose a subset of the runs
- * - `updateBaseline` and `reason`, which accepted their failures
- * - `storedOptions`, which is derived from the others
- */
-const storableOptions = ({
-  nodes: _nodes,
-  env: _env,
-  request: _request,
-  header: _header,
-  prepare: _prepare,
-  yes: _yes,
-  shard: _shard,
-  budget: _budget,
-  earlier: _earlier,
-  updateBaseline: _update,
-  reason: _reason,
-  lastFailed: _lastFailed,
-  storedOptions: _storedOptions,
-  ...options
-}: RunFlags): Partial<RunFlags> => options;
+/** Only `run` can repeat a command, so the options that it lacks are not stored. */
+const REPEATED_OPTIONS = optionsWhere(
+  ({ groups, stored }) => groups.run && stored !== 'never' && stored !== 'redacted',
+);
 
 interface CommandRecord extends Pick<Runs, 'test' | 'failure'> {
   /** The seed of all runs. */
@@ -103,7 +83,7 @@ export const writeLastCommand = (
     flags.replay === undefined ? { seed } : { replay: join(RUNS, folderOf(first)) };
   const content = {
     command,
-    options: { ...storableOptions(flags), ...repeatOptions },
+    options: { ...valuesOf(flags, REPEATED_OPTIONS), ...repeatOptions },
     env: Object.keys(flags.env ?? {}),
     runs: runs.map((run) => ({
       scenario: run.scenario,

@@ -5,12 +5,12 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { UsageError } from '../../model/errors.ts';
+import { MYSQL } from '../../model/options/server-options.ts';
 import { list } from '../../model/phrases.ts';
 import { shellWords } from '../../model/shell-words.ts';
 import type { StoredOptions } from '../../model/stored-options.ts';
 import { readRecipe } from '../../run/conductor/recipe.ts';
 import { databaseVariables } from '../../servers/data-server.ts';
-import { MYSQL } from '../data-options.ts';
 import { type RunFlags, SERVER_OPTIONS, setsUpAsProgram } from '../run-flags.ts';
 import { storedRunFolder } from './last-command.ts';
 import { isPlainVariable } from './secrets.ts';

@@ -5,6 +5,8 @@
  */
 
 import { EXIT, InfrastructureError, UsageError } from '../../model/errors.ts';
+import { bugNamed, questionNamed } from '../../model/options/run-options.ts';
+import { dataServerIn } from '../../model/options/server-options.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { openFindingOf } from '../../report/outcome/open-finding.ts';
@@ -12,12 +14,10 @@ import { narrativeOf, titleOf } from '../../report/outcome/run-in-words.ts';
 import { testStatusOf } from '../../report/outcome/test-status.ts';
 import { renderConclusion } from '../../report/terminal/conclusion.ts';
 import type { LockTestAnswer, LockTestRequest } from '../api/lock-test.ts';
-import { dataServerIn } from '../data-options.ts';
 import type { CommandRuns } from '../output/run-output.ts';
 import { runAll } from '../run/run-all.ts';
 import { ALL, type RunFlags, withDefaults } from '../run-flags.ts';
 import { withStoredOptions } from '../stored-runs/replay-options.ts';
-import { bugNamed, questionNamed } from '../test-options.ts';
 import { testAll } from './test-all.ts';
 
 /**

@@ -15,11 +15,11 @@ import { outputOf, type RunOutput } from '../output/run-output.ts';
 import { preflightOfData } from '../run/data-preflight.ts';
 import { type RunAllOptions, removeFolders } from '../run/run-all.ts';
 import { CommandContext } from '../run/run-context.ts';
+import type { RunFlags } from '../run-flags.ts';
 import { concurrencyOf, retriesOf } from '../run-flags.ts';
 import { measureLoad } from '../scheduling/machine-load.ts';
 import { Scheduler } from '../scheduling/scheduler.ts';
 import { writeLastCommand } from '../stored-runs/last-command.ts';
-import type { TestFlags } from '../test-options.ts';
 import type { DataShare } from './choose-test-runs.ts';
 import type { TestContext } from './test-context.ts';
 import { testData } from './test-data.ts';
@@ -32,7 +32,7 @@ import { TestRecord } from './test-record.ts';
  * @returns the exit code
  */
 export const testAll = async (
-  flags: TestFlags,
+  flags: RunFlags,
   scenarios: readonly Scenario[],
   command: readonly string[],
   options: RunAllOptions = { outputOf, isRemembered: true },

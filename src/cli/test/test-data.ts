@@ -122,7 +122,8 @@ export const testData = async (
     record.skipLock(reason, lockError);
     display.leaveOut('scenarios', 'queries');
     // The report of a `--shard` part must say which part it is, even if it runs no scenario.
-    if (flags.shard) context.record.shard = partWithoutRuns({ ...flags, shard: flags.shard });
+    const { shard } = flags;
+    if (shard) context.record.shard = partWithoutRuns({ ...flags, shard }, service.source);
   };
   // The scenarios of a lock run a command again and again, and cannot send a `--request`. This is
   // noted now, so that a test that runs out of time does not list them as still to do.

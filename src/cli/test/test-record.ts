@@ -33,9 +33,9 @@ import type { Find } from '../../workloads/lock/hunt/investigate.ts';
 import type { HuntTally } from '../../workloads/lock/hunt/tally.ts';
 import type { CommandRuns } from '../output/run-output.ts';
 import type { CommandContext } from '../run/run-context.ts';
+import type { RunFlags } from '../run-flags.ts';
 import type { Cell } from '../selection/selection.ts';
 import { unfitPairOf } from '../selection/unfit-pairs.ts';
-import type { TestFlags } from '../test-options.ts';
 import { bugsOf, endsTest, redundantRuns } from './early-end.ts';
 
 /**
@@ -79,7 +79,7 @@ export class TestRecord {
   #sweep: TestFacts['sweep'] = { requests: 0, trials: 0, tried: 0 };
 
   constructor(
-    { require: required = [], ignore: ignored = [] }: TestFlags,
+    { require: required = [], ignore: ignored = [] }: RunFlags,
     context: Pick<CommandContext, 'record' | 'clock' | 'say'>,
     timeLimit: Millis,
   ) {

@@ -6,10 +6,10 @@
 import { existsSync, type Stats, statSync } from 'node:fs';
 import { basename, dirname, extname, relative, resolve } from 'node:path';
 import { watch } from 'chokidar';
+import { isModule } from '../../model/options/parsers.ts';
 import type { Millis } from '../../model/time.ts';
 import { isScenarioFile } from '../../run/planning/scenario-file/load-scenario.ts';
 import { CONFIGURATION_FILES } from '../configuration/read-configuration.ts';
-import { isModule } from '../options.ts';
 import type { RunFlags } from '../run-flags.ts';
 
 /** These count as one language, because such files import each other. */

@@ -87,7 +87,7 @@ describe('what is wrong is named', () => {
       'one of another seed',
       [part(1, {}, { seed: '8' }), part(2), part(3)],
       [
-        expect.stringContaining('its seed is 8, and that of the others 7'),
+        expect.stringContaining('its --seed is 8, and that of the others 7'),
         expect.stringMatching(/^Part 1 of 3 is missing/),
       ],
       3,

@@ -8,7 +8,7 @@ import { CALLS_IN_TURN } from '../../model/data.ts';
 import { EXIT } from '../../model/errors.ts';
 import { grouped } from '../../model/grouped.ts';
 import { plural } from '../../model/phrases.ts';
-import type { Shard, SharedRun } from '../../model/shard.ts';
+import { optionDifference, type Shard, type SharedRun } from '../../model/shard.ts';
 import {
   DATA_PREFIX,
   type DataFacts,
@@ -69,14 +69,8 @@ const firstDifference = (part: ShardReport, reference: ShardReport): string => {
   if (shard.total !== referenceShard.total) {
     return `it is one of ${shard.total} parts, and the others are of ${referenceShard.total}`;
   }
-  const option = Object.keys({ ...shard.options, ...referenceShard.options }).find(
-    (name) => shard.options[name] !== referenceShard.options[name],
-  );
-  const valueIn = (options: Shard['options']): string =>
-    option === undefined ? '' : (options[option] ?? 'not given');
-  if (option !== undefined) {
-    return `its ${option} is ${valueIn(shard.options)}, and that of the others ${valueIn(referenceShard.options)}`;
-  }
+  const difference = optionDifference(shard.options, referenceShard.options);
+  if (difference !== undefined) return difference;
   const known = new Set(referenceShard.runs.map(keyOf));
   const stray = shard.runs.find((run) => !known.has(keyOf(run)));
   return stray

@@ -19,7 +19,8 @@ import type { Reference } from '../../model/expectation.ts';
 import { referenceSchema } from '../../model/expectation-schema.ts';
 import { firstIssue } from '../../model/first-issue.ts';
 import { foundLockSchema } from '../../model/found-lock-schema.ts';
-import { LONGEST_TIMEOUT } from '../../model/long-wait.ts';
+import type { OptionRule } from '../../model/options/rules.ts';
+import { OPTIONS, optionsStoredIn } from '../../model/options/table.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import type { StoredOptions } from '../../model/stored-options.ts';
 import type { TopologyKind } from '../../model/topology.ts';
@@ -36,7 +37,6 @@ const VERSION = 1;
 const COMPOSE_FILE = 'docker-compose.yml';
 
 const texts = z.array(z.string());
-const timeout = z.number().positive().max(LONGEST_TIMEOUT);
 const flag = z.literal(true).optional();
 // The schemas below only validate what is stored. model/service.ts and model/custom-lock.ts explain
 // the fields.
@@ -56,31 +56,20 @@ const request = z.union([
   requestDetails.extend({ http: httpRequest }),
   requestDetails.extend({ command: z.string() }),
 ]);
-const serviceOptions = z
-  .object({
-    load: z.string(),
-    key: z.string(),
-    enter: texts,
-    exit: texts,
-    call: z.string(),
-    callKey: z.string(),
-    callAnswer: z.string(),
-    delivery: z.enum(DELIVERIES),
-    jobDeadline: z.string(),
-    grace: z.string(),
-    verifySql: texts,
-    verify: texts,
-    settle: z.number(),
-    startTimeout: timeout,
-    requests: z.array(request).min(1),
-    prepare: z.string(),
-    refusedIf: z.string(),
-    verifySerial: flag,
-    state: z.string(),
-    ignoredData: texts,
-    showValues: flag,
-  })
-  .partial();
+/** The options that are stored unchanged in this place. */
+const optionFields = (place: 'service' | 'source') =>
+  Object.fromEntries(
+    optionsStoredIn(place).map((name) => {
+      const [expected, isValid] = OPTIONS[name].api as OptionRule;
+      return [name, z.custom(isValid, `must be ${expected}`).optional()];
+    }),
+  );
+const serviceOptions = z.object({
+  ...optionFields('service'),
+  load: z.string().optional(),
+  requests: z.array(request).min(1).optional(),
+  ignoredData: texts.optional(),
+});
 const service = z.object({
   hasOwnWork: z.boolean(),
   busiestKey: z.string().optional(),
@@ -134,17 +123,9 @@ const source = z.union([
       )
       .min(1)
       .optional(),
-    setup: z.string().optional(),
-    setupTimeout: timeout.optional(),
-    data: z.string().optional(),
+    ...optionFields('source'),
   }),
-  z.object({
-    kind: z.literal('module'),
-    file: z.string(),
-    setup: z.string().optional(),
-    setupTimeout: timeout.optional(),
-    data: z.string().optional(),
-  }),
+  z.object({ kind: z.literal('module'), file: z.string(), ...optionFields('source') }),
 ]);
 /**
  * Traits of a custom lock. Files of version 1 call them `manners`, and `jobDuration` is their

@@ -6,10 +6,10 @@
 
 import { isIP } from 'node:net';
 import { extname } from 'node:path';
-import { LONGEST_SETTLE } from '../model/data.ts';
-import { UsageError } from '../model/errors.ts';
-import { LONGEST_TIMEOUT } from '../model/long-wait.ts';
-import { type Millis, millisToNanos, type Nanos } from '../model/time.ts';
+import { LONGEST_SETTLE } from '../data.ts';
+import { UsageError } from '../errors.ts';
+import { LONGEST_TIMEOUT } from '../long-wait.ts';
+import { type Millis, millisToNanos, type Nanos } from '../time.ts';
 
 /** @throws UsageError unless it is a whole number. */
 export const wholeNumber =

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { shard, workTime } from './options.ts';
+import { shard, workTime } from './parsers.ts';
 
 it('a part is one of several, from 1', () => {
   expect(shard('2/4')).toEqual({ index: 2, total: 4 });

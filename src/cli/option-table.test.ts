@@ -1,0 +1,36 @@
+/** What keeps the table of options in step with the commands, and with the documented types. */
+import { expect, expectTypeOf, it } from 'vitest';
+import { SCENARIOS } from '../../chaos/catalogue.ts';
+import type { SourceOptions } from '../model/custom-lock.ts';
+import { type OptionWith, optionsWhere } from '../model/options/table.ts';
+import type { ServiceOptions } from '../model/service.ts';
+import type { LockToTest, SurvivesOptions, TestOptions } from './api/test-lock.ts';
+import { createProgram } from './program.ts';
+
+it.each(['test', 'run', 'hunt'] as const)('%s has exactly its options of the table', (name) => {
+  const command = createProgram(SCENARIOS).commands.find((one) => one.name() === name);
+  expect(new Set(command?.options.map((option) => option.attributeName()))).toEqual(
+    new Set(optionsWhere(({ groups }) => groups[name])),
+  );
+});
+
+// The compiler checks the two tests below, in `npm run lint`.
+it('documents each option of the API in its public types, and no other', () => {
+  type OfMethod = OptionWith<{ apiMethods: unknown }>;
+  expectTypeOf<keyof LockToTest>().toEqualTypeOf<
+    Exclude<OptionWith<{ api: unknown }>, OfMethod> | 'module' | 'command' | 'requests' | 'headers'
+  >();
+  expectTypeOf<keyof TestOptions>().toEqualTypeOf<
+    Exclude<OfMethod, OptionWith<{ apiMethods: readonly ['survives'] }>> | 'signal'
+  >();
+  expectTypeOf<keyof SurvivesOptions>().toEqualTypeOf<
+    Exclude<OfMethod, OptionWith<{ apiMethods: readonly ['test'] }>> | 'signal'
+  >();
+});
+
+it('has a field for each option that is stored with the program', () => {
+  expectTypeOf<keyof SourceOptions>().toEqualTypeOf<OptionWith<{ stored: 'source' }>>();
+  expectTypeOf<keyof ServiceOptions>().toEqualTypeOf<
+    OptionWith<{ stored: 'service' }> | 'load' | 'requests' | 'ignoredData'
+  >();
+});

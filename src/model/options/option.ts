@@ -1,0 +1,80 @@
+/** What an entry of the table of options says. docs/contributing.md tells how to add one. */
+import type { OptionRule } from './rules.ts';
+
+/** What the parser and the help need. Texts are full sentences, with code in backticks. */
+export interface OptionSpec {
+  /** In commander's notation, such as `-l, --lock <names>`. */
+  readonly flags: string;
+  /** Its name in an earlier release, which still works. The option's key follows this name. */
+  readonly formerFlag?: string;
+  readonly description: string;
+  /** What applies without the option, in words. The code that reads the option supplies it. */
+  readonly byDefault?: string | undefined;
+  /** For an option that may be repeated, `before` is the result so far. */
+  readonly parse?: (text: string, before: never) => unknown;
+  /** A catalogue whose names Tab completion suggests, and `{choices}` lists in the description. */
+  readonly choices?: 'scenarios' | 'locks' | 'reports' | 'causes';
+}
+
+/** The groups in the help of each command. */
+export interface OptionGroups {
+  readonly test:
+    | ('program' | 'requests' | 'data' | 'worker' | 'compose')
+    | ('calls' | 'lock' | 'servers' | 'passes' | 'output');
+  readonly run:
+    | ('common' | 'repeat' | 'application' | 'processes' | 'data' | 'lock')
+    | ('promises' | 'ownServers' | 'infra' | 'passes' | 'time' | 'output');
+  readonly hunt: 'common' | 'search' | 'application' | 'promises' | 'servers' | 'output';
+}
+
+export type ApiMethod = 'test' | 'survives';
+
+export interface OptionEntry extends OptionSpec {
+  /** The commands that have the option, each with its group in the help. */
+  readonly groups: Partial<OptionGroups>;
+  /** What differs in one command. */
+  readonly variants?: { readonly [Command in keyof OptionGroups]?: Partial<OptionSpec> };
+  /** What `testLock` accepts for it, and a stored run may hold. Absent if the API lacks it. */
+  readonly api?: OptionRule;
+  /** The methods that take it, if it is no argument of `testLock` itself. */
+  readonly apiMethods?: readonly ApiMethod[];
+  /**
+   * How the configuration file reads it, if a map is not simply a list of `name=value`. `text` is
+   * never a map. Neither is `code`, such as a shell command, which is refused if YAML would change
+   * it. `named code` may be a map of such code. With `false`, the file may not set the option.
+   */
+  readonly inFile?: 'text' | 'code' | 'named code' | false;
+  /** Another name for it, in the configuration file and in the API. */
+  readonly plural?: string;
+  /** It is refused without these, because it would have no effect. */
+  readonly needs?: readonly ('request' | 'data check')[];
+  /**
+   * How a run stores it in its recipe, for `--replay`:
+   * - `service`, `source`: unchanged, in the `ServiceOptions` or the `Source` of the program
+   * - `requests`: as a part of the service's requests
+   * - `recipe`: through what it decides, such as the planned scenario, by code of its own
+   * - `redacted`: likewise, but without its secrets
+   * - `last command`: not at all, but `--last-failed` repeats it, as it does the first four
+   * - `never`: nowhere, since it may hold a password, gives a consent, or serves only one command
+   */
+  readonly stored:
+    | ('service' | 'source' | 'requests' | 'recipe')
+    | ('redacted' | 'last command' | 'never');
+  /** A value that is typed with `--replay` replaces the one in the service or the source. */
+  readonly isReplacedInReplay?: true;
+  /**
+   * Whether it affects which runs are made or how they end, so that all parts of `--shard` must
+   * agree on it. A time limit does not, since a part that runs out of time says so. A part's report
+   * has the value with `true`, its sorted items with `as a set`, and only a hash with `digest`,
+   * which is for any text that may hold a secret. With `in part`, `shard-options.ts` must say what
+   * to compare.
+   */
+  readonly changesVerdict: boolean | 'as a set' | 'digest' | 'in part';
+}
+
+/** The recipe checks a value that it stores unchanged with the rule of the API. */
+type HasRuleIfStored =
+  | { readonly api: OptionRule }
+  | { readonly stored: Exclude<OptionEntry['stored'], 'service' | 'source'> };
+
+export type OptionTable = Readonly<Record<string, OptionEntry & HasRuleIfStored>>;

@@ -1,0 +1,56 @@
+/** Checks for the values of options that no parser has seen: those of the API, and stored ones. */
+import { LONGEST_TIMEOUT } from '../long-wait.ts';
+
+/** What an option accepts: a description for the error message, and the check itself. */
+export type OptionRule = readonly [expected: string, isValid: (value: unknown) => boolean];
+
+/** Does not use `instanceof`, because jest runs tests in a VM context with its own `Object`. */
+export const isPlainObject = (value: unknown): value is Record<string, unknown> =>
+  Object.prototype.toString.call(value) === '[object Object]';
+
+const isText = (value: unknown): boolean => typeof value === 'string';
+
+/** Whether the value is a non-empty list of strings. */
+export const isNames = (value: unknown): boolean =>
+  Array.isArray(value) && value.length > 0 && value.every(isText);
+
+export const text = (expected: string): OptionRule => [expected, isText];
+
+/** A list of strings, which may be empty. */
+export const listOf = (expected: string): OptionRule => [
+  expected,
+  (value) => Array.isArray(value) && value.every(isText),
+];
+
+/** For a value whose details are checked later, by the code that reads the configuration file. */
+export const textOrStructure = (expected: string): OptionRule => [
+  expected,
+  (value) => isText(value) || (typeof value === 'object' && value !== null),
+];
+
+export const oneOfRule = (
+  choices: readonly unknown[],
+  expected = `one of ${choices.join(', ')}`,
+): OptionRule => [expected, (value) => choices.includes(value)];
+
+export const wholeNumberFrom = (minimum: number): OptionRule => [
+  `a whole number, at least ${minimum}`,
+  (value) => Number.isInteger(value) && Number(value) >= minimum,
+];
+
+/** An object whose values have one of these `types`, as `typeof` names them. */
+export const recordOf = (expected: string, types: readonly string[]): OptionRule => [
+  expected,
+  (value) =>
+    isPlainObject(value) &&
+    Object.values(value).every((entry) => entry === undefined || types.includes(typeof entry)),
+];
+
+export const COMMAND = text('a shell command');
+export const BOOLEAN = oneOfRule([true, false], 'true or false');
+export const INFRA_RULE = oneOfRule(['auto', 'docker', 'local'], "'auto', 'docker' or 'local'");
+
+export const TIMEOUT: OptionRule = [
+  'a number of milliseconds, from one second to 24 hours',
+  (value) => typeof value === 'number' && value >= 1_000 && value <= LONGEST_TIMEOUT,
+];

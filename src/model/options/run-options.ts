@@ -1,0 +1,293 @@
+/** The options that choose the runs of a command, spread them over time, and say what passes. */
+import { UsageError } from '../errors.ts';
+import { BREACH_NAMES, VIOLATIONS } from '../failures.ts';
+import { QUESTION_IDS } from '../question.ts';
+import type { OptionTable } from './option.ts';
+import {
+  acceptance,
+  anyText,
+  EXPECTED,
+  lengthOfTime,
+  names,
+  offering,
+  oneOf,
+  RUN_FOLDERS,
+  repeated,
+  shard,
+  wholeNumber,
+} from './parsers.ts';
+import { listOf, recordOf, wholeNumberFrom } from './rules.ts';
+
+/** The parts of a hunt, in their order: the two stages of the sweep, and the random schedules. */
+export const HUNT_PARTS = ['single', 'further', 'drawn'] as const;
+
+/** Whether a value of `--ignore` names data, such as `column:orders.views`, and not a bug. */
+export const namesData = (ignored: string): boolean => /^(?:column|table):/.test(ignored);
+
+/**
+ * What `--ignore` accepts: the names of the broken rules and of the violations that reports show.
+ */
+const BUG_NAMES: readonly string[] = [...BREACH_NAMES, ...Object.keys(VIOLATIONS)];
+
+/** @throws UsageError */
+export const questionNamed = (name: string): string =>
+  oneOf('--require', QUESTION_IDS)(name.trim().toLowerCase());
+
+/** The names of a table and of a column may contain further dots, as in `shop.orders.views`. */
+const DATA_NAME = /^(?:table:[^.\s].*(?<!\.)|column:[^.\s].*\..*[^.])$/;
+
+/**
+ * Parses one value of `--ignore`: the name of a bug, `column:TABLE.COLUMN` or `table:TABLE`.
+ * @throws UsageError
+ */
+export const bugNamed = (typed: string): string => {
+  const name = typed.trim().toLowerCase();
+  if (BUG_NAMES.includes(name) || DATA_NAME.test(name)) return name;
+  if (namesData(name)) {
+    throw new UsageError(`--ignore ${typed}: it names neither a table nor a table's column`, {
+      hint: 'Such as column:orders.views or table:audit_log.',
+    });
+  }
+  throw new UsageError(`--ignore ${typed}: no bug has this name`, {
+    hint: 'The report names each bug, such as release:foreign-delete. For data, write column:orders.views or table:audit_log.',
+  });
+};
+
+/**
+ * Makes a parser for a comma-separated, repeatable option. `parse` validates each name, and
+ * `choices` are only suggested by Tab completion.
+ */
+const eachName = (choices: readonly string[], parse: (name: string) => string) =>
+  offering(choices, (text: string, before: readonly string[] = []) =>
+    names(text, before).map(parse),
+  );
+
+export const RUN_OPTIONS = {
+  replay: {
+    flags: '--replay <folder>',
+    description:
+      'Repeat the run in this folder, with the same program, servers, variables and faults. `last` means the most recent run.',
+    parse: offering(['last', RUN_FOLDERS], anyText),
+    groups: { run: 'repeat' },
+    inFile: false,
+    stored: 'last command',
+    changesVerdict: false,
+  },
+  lastFailed: {
+    flags: '--last-failed',
+    description: 'Repeat the runs that failed in the last command, with the same options.',
+    groups: { run: 'repeat' },
+    inFile: false,
+    stored: 'never',
+    changesVerdict: false,
+  },
+  watch: {
+    flags: '--watch',
+    description: 'Run again whenever a source file changes, beginning with the runs that failed.',
+    groups: { run: 'repeat' },
+    inFile: false,
+    stored: 'never',
+    changesVerdict: false,
+  },
+  trials: {
+    flags: '--trials <n>',
+    description: 'Make each run this many times, and report how often it came out as expected.',
+    byDefault: '`1`',
+    parse: wholeNumber('--trials'),
+    groups: { run: 'repeat' },
+    stored: 'last command',
+    changesVerdict: true,
+  },
+  untilViolation: {
+    flags: '--until-violation',
+    description: 'Stop repeating a run of `--trials` as soon as it has shown a violation.',
+    groups: { run: 'repeat' },
+    stored: 'last command',
+    changesVerdict: true,
+  },
+  ignore: {
+    flags: '--ignore <names>',
+    description:
+      'Let a known bug pass, by the name that the report gives it. To accept a harmless difference in the data, write `column:TABLE.COLUMN` or `table:TABLE`. Put commas between several names.',
+    parse: eachName(BUG_NAMES, bugNamed),
+    variants: {
+      hunt: {
+        flags: '--ignore <causes>',
+        description:
+          'Leave out known bugs, with commas between them. Name one bug, such as `release:foreign-delete`, or all bugs of one cause: {choices}.',
+        parse: names,
+        choices: 'causes',
+      },
+    },
+    groups: { test: 'passes', hunt: 'search' },
+    api: listOf("a list of bugs, such as ['release:foreign-delete']"),
+    apiMethods: ['test'],
+    stored: 'recipe',
+    changesVerdict: 'as a set',
+  },
+  require: {
+    flags: '--require <situations>',
+    description: `Fail the test unless your application survives these situations, even where a failure would count only as a limit or a missing precaution. Put commas between them. They are ${QUESTION_IDS.map((id) => `\`${id}\``).join(', ')}.`,
+    parse: eachName(QUESTION_IDS, questionNamed),
+    groups: { test: 'passes' },
+    api: listOf("a list of situations, such as ['long-work']"),
+    apiMethods: ['test'],
+    stored: 'never',
+    changesVerdict: 'as a set',
+  },
+  only: {
+    flags: '--only <part>',
+    description:
+      'Run only one part of the hunt. `single` tries a fault at each query, `further` tries pairs of faults, long waits and faults of servers, and `drawn` tries random schedules.',
+    byDefault: 'all three',
+    parse: oneOf('--only', HUNT_PARTS),
+    groups: { hunt: 'search' },
+    stored: 'never',
+    changesVerdict: true,
+  },
+  anyFailure: {
+    flags: '--any-failure',
+    description:
+      'Also report failures that no lock of this kind can avoid, such as an overlap after a holder was paused for longer than its lease.',
+    groups: { hunt: 'search' },
+    stored: 'never',
+    changesVerdict: true,
+  },
+  accept: {
+    flags: '--accept <scenario: reason>',
+    description:
+      "Let this scenario pass whatever goes wrong in it, and record why: `'pause-holder: jobs are idempotent'`. You can repeat this option.",
+    parse: acceptance,
+    groups: { run: 'passes' },
+    api: recordOf("an object with reasons, such as { 'pause-holder': 'our jobs are idempotent' }", [
+      'string',
+    ]),
+    apiMethods: ['survives'],
+    stored: 'recipe',
+    changesVerdict: true,
+  },
+  baseline: {
+    flags: '--baseline <file>',
+    description:
+      'Let the failures that are listed in this file pass. Only a run that is worse than its entry fails.',
+    groups: { run: 'passes' },
+    stored: 'last command',
+    changesVerdict: true,
+  },
+  updateBaseline: {
+    flags: '--update-baseline',
+    description: 'Accept the failures of these runs, and write them to the file of `--baseline`.',
+    groups: { run: 'passes' },
+    stored: 'never',
+    changesVerdict: false,
+  },
+  reason: {
+    flags: '--reason <text>',
+    description: 'Record this reason with each entry that `--update-baseline` adds.',
+    groups: { run: 'passes' },
+    stored: 'never',
+    changesVerdict: false,
+  },
+  expect: {
+    flags: '--expect <outcome>',
+    description:
+      'Pass only with this outcome: `holds`, `violated`, `unavailable` or `any`. You can name the violation too, as in `violated:mutual-exclusion:split-brain`.',
+    parse: offering(EXPECTED, anyText),
+    groups: { run: 'passes' },
+    stored: 'recipe',
+    changesVerdict: true,
+  },
+  threshold: {
+    flags: '--threshold <limit>',
+    description:
+      "Fail if a run misses this limit, such as `'wait.p99 < 500 ms'` or `'success > 20 %'`. You can repeat this option.",
+    parse: repeated,
+    groups: { run: 'passes' },
+    stored: 'recipe',
+    changesVerdict: true,
+  },
+  for: {
+    flags: '--for <time>',
+    description: 'Stop after this time, such as `90s`, `20m` or `1h`, and report what was found.',
+    byDefault: '`10m`',
+    parse: lengthOfTime('--for'),
+    groups: { test: 'output', hunt: 'common' },
+    api: wholeNumberFrom(1),
+    apiMethods: ['test'],
+    stored: 'never',
+    changesVerdict: false,
+  },
+  resume: {
+    flags: '--resume',
+    description: 'Continue the last hunt in this folder.',
+    groups: { hunt: 'common' },
+    stored: 'never',
+    changesVerdict: false,
+  },
+  jobs: {
+    flags: '--jobs <n>',
+    description: 'Make this many runs at once, each on servers of its own.',
+    byDefault: 'one for each processor in Docker, and two to six for each without Docker',
+    parse: wholeNumber('--jobs'),
+    groups: { test: 'output', run: 'time', hunt: 'output' },
+    stored: 'last command',
+    changesVerdict: false,
+  },
+  budget: {
+    flags: '--budget <time>',
+    description:
+      'Run the most informative scenarios that fit into this time, such as `20m`, and skip the others.',
+    parse: lengthOfTime('--budget'),
+    groups: { run: 'time' },
+    stored: 'never',
+    changesVerdict: true,
+  },
+  earlier: {
+    flags: '--earlier <report>',
+    description:
+      'Tell `--budget` what has been run before, so that the other scenarios get their turn. Give a JSON report or a folder of runs. You can repeat this option.',
+    parse: repeated,
+    groups: { run: 'time' },
+    stored: 'never',
+    changesVerdict: false,
+  },
+  shard: {
+    flags: '--shard <i/n>',
+    description:
+      'Do only one part of the work, to share it among several machines. `2/4` is the second of four parts, and `redlock-chaos merge` joins their JSON reports.',
+    parse: shard,
+    groups: { test: 'output', run: 'time', hunt: 'search' },
+    stored: 'never',
+    changesVerdict: false,
+  },
+  retries: {
+    flags: '--retries <n>',
+    description:
+      'Try a run again up to this many times if it proved nothing, for example because its fault came too late. `0` turns this off.',
+    byDefault: '`2`',
+    parse: wholeNumber('--retries'),
+    groups: { test: 'output', run: 'repeat' },
+    api: wholeNumberFrom(0),
+    apiMethods: ['test', 'survives'],
+    stored: 'last command',
+    changesVerdict: false,
+  },
+  skip: {
+    flags: '--skip <names>',
+    description:
+      'Leave out these scenarios, with commas between them. To see their names, run `npx redlock-chaos list`.',
+    parse: names,
+    choices: 'scenarios',
+    groups: { test: 'passes', run: 'repeat' },
+    stored: 'last command',
+    changesVerdict: 'as a set',
+  },
+  seed: {
+    flags: '--seed <text>',
+    description: 'Make the same random choices as an earlier command that had this seed.',
+    byDefault: 'a new seed',
+    groups: { test: 'output', run: 'repeat', hunt: 'search' },
+    stored: 'recipe',
+    changesVerdict: true,
+  },
+} as const satisfies OptionTable;

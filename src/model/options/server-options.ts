@@ -1,0 +1,256 @@
+/** The options that say what is tested, on which servers, and where those run. */
+import { DATABASES, type Database } from '../data.ts';
+import { UsageError } from '../errors.ts';
+import { hasPlaceholder } from '../placeholder.ts';
+import { isSameKindOfServer, TOPOLOGY_KINDS, type TopologyKind } from '../topology.ts';
+import type { OptionTable } from './option.ts';
+import { ipAddress, names, offering, oneOf, repeated, timeout, variable } from './parsers.ts';
+import { COMMAND, INFRA_RULE, recordOf, TIMEOUT, text } from './rules.ts';
+
+/** The value of `--on` for MariaDB. */
+export const MYSQL = 'mysql';
+
+/** The built-in servers. The kind `other` stands for servers that the user supplies. */
+export const CUSTOM_LOCK_SERVERS: readonly TopologyKind[] = TOPOLOGY_KINDS.filter(
+  (kind) => kind !== 'other',
+);
+
+export const INFRA_CHOICES = ['auto', 'docker', 'local'] as const;
+
+export const ON_CHOICES = [...CUSTOM_LOCK_SERVERS, MYSQL] as const;
+
+/** What the values of `--on` mean, where their names do not say it. */
+const MEANINGS: Readonly<Record<string, string>> = {
+  single: 'one Redis',
+  sentinel: 'Redis with Sentinel',
+  independent: 'several Redis, for Redlock',
+  cluster: 'Redis Cluster',
+  postgresql: 'with a standby',
+  'postgresql-pooled': 'behind PgBouncer',
+  mysql: 'MariaDB',
+};
+
+/** Lists values of `--on` for a help text. */
+export const serversInWords = (choices: readonly string[]): string =>
+  choices.map((name) => `\`${name}\`${MEANINGS[name] ? ` (${MEANINGS[name]})` : ''}`).join(', ');
+
+/**
+ * Parses `--on`. A second `--on` may replace the first if both mean the same kind of server, as
+ * `postgresql` and `postgresql-single` do, so that a user can override the default of a script.
+ * @throws UsageError
+ */
+export const onlyServers = offering(ON_CHOICES, (text: string, earlier?: string): string => {
+  const on = oneOf('--on', ON_CHOICES)(text);
+  const [earlierKind, laterKind] = [earlier, on].map((name) =>
+    CUSTOM_LOCK_SERVERS.find((kind) => kind === name),
+  );
+  const isSameServer = earlierKind && laterKind && isSameKindOfServer(earlierKind, laterKind);
+  if (earlier === undefined || earlier === on || isSameServer) {
+    return on;
+  }
+  // Whoever names two kinds of server probably wants a database for the data beside the other.
+  const database =
+    DATABASES.find((name) => on.startsWith(name) || earlier.startsWith(name)) ?? 'postgresql';
+  throw new UsageError(
+    `--on is given twice, as ${earlier} and ${on}, but it takes only one kind of server`,
+    {
+      hint: `For a second server with the data, write --on ${earlier.startsWith(database) ? on : earlier} --data ${database}.`,
+    },
+  );
+});
+
+const DATABASE_NAMES: Readonly<Record<string, Database>> = {
+  postgresql: 'postgresql',
+  postgres: 'postgresql',
+  mysql: MYSQL,
+  mariadb: MYSQL,
+};
+
+/**
+ * Parses `--data`: the name of a known database, or a command that starts a server.
+ * @throws UsageError
+ */
+export const dataServerIn = (text: string, earlier?: string): string => {
+  if (earlier !== undefined) {
+    throw new UsageError('--data is given twice', {
+      hint: 'For several servers of your own, use --server or --stack.',
+    });
+  }
+  const name = text.trim().toLowerCase();
+  if (Object.hasOwn(DATABASE_NAMES, name)) return DATABASE_NAMES[name] as Database;
+  if (hasPlaceholder(text, '{port}')) return text;
+  throw new UsageError(`--data ${text}: neither a known database nor a command with {port}`, {
+    hint: "Use postgresql, mysql, or a start command such as 'mongod --bind_ip {host} --port {port} --dbpath {folder}'.",
+  });
+};
+
+const WHERE_SERVERS_RUN =
+  'Choose where the servers run: in `docker`, or as `local` processes on Linux. `auto` prefers Docker, and falls back to local processes.';
+
+export const SERVERS_OPTIONS = {
+  scenario: {
+    flags: '-s, --scenario <names>',
+    description:
+      'Run these scenarios, with commas between them. Give built-in names, `all`, or scenario files of your own in YAML or TypeScript.',
+    parse: names,
+    choices: 'scenarios',
+    groups: { run: 'common' },
+    stored: 'recipe',
+    changesVerdict: true,
+  },
+  lock: {
+    flags: '-l, --lock <names>',
+    description:
+      'Test these built-in locks, or these JavaScript or TypeScript modules of your own, such as `./a.mjs,./b.mjs`. Each lock runs in the scenarios that fit it, and must fit at least one.',
+    byDefault: 'the locks that each scenario names',
+    parse: names,
+    choices: 'locks',
+    variants: {
+      test: {
+        flags: '-l, --lock <module>',
+        description:
+          'Test the lock that this JavaScript or TypeScript module exports, such as `./lock.mjs`, in place of a program.',
+        byDefault: undefined,
+      },
+      hunt: {
+        flags: '-l, --lock <name>',
+        description:
+          'Test this built-in lock, or a module of your own such as `./lock.mjs`, in place of a program.',
+        byDefault: undefined,
+      },
+    },
+    groups: { test: 'lock', run: 'common', hunt: 'common' },
+    stored: 'recipe',
+    changesVerdict: true,
+  },
+  on: {
+    flags: '--on <servers>',
+    description: `Start these servers, and pass their address to your program in a variable such as \`REDIS_URL\` or \`DATABASE_URL\`. The choices are ${serversInWords(ON_CHOICES)}.`,
+    parse: onlyServers,
+    groups: { test: 'program', run: 'common', hunt: 'common' },
+    api: text("a kind of servers, such as 'sentinel'"),
+    stored: 'recipe',
+    changesVerdict: true,
+  },
+  data: {
+    flags: '--data <database>',
+    description:
+      'Start a database beside the servers of `--on`, and pass its address in `DATABASE_URL`. Give `postgresql`, `mysql` (which starts MariaDB), or a command that starts another database on `{port}`. The address of that one is `{data}`.',
+    parse: offering(DATABASES, dataServerIn),
+    groups: { test: 'program', run: 'data', hunt: 'application' },
+    api: text("'postgresql', 'mysql' or a start command"),
+    inFile: 'code',
+    stored: 'source',
+    changesVerdict: 'in part',
+  },
+  server: {
+    flags: '--server <address or command>',
+    description:
+      "Use a server of any kind in place of `--on`. Give the command that starts it on `{port}`, or the `host:port` of one that is running. Tell your program its address with `--env 'URL=http://{server}'`. For several servers, repeat the option and put `name=` before each.",
+    parse: repeated,
+    groups: { test: 'servers', run: 'ownServers', hunt: 'servers' },
+    inFile: 'named code',
+    stored: 'recipe',
+    changesVerdict: 'in part',
+  },
+  servers: {
+    flags: '--stack <compose file>',
+    formerFlag: '--servers',
+    description:
+      "Start the services of this compose file, isolated from your own containers and volumes. If you name no program after `--`, the application in the file is tested in its own containers. If you name one, the file supplies only the servers that `--env` mentions, as in `--env 'URL=redis://{redis}'`. Repeat the option to merge several files.",
+    parse: repeated,
+    groups: { test: 'compose', run: 'ownServers', hunt: 'servers' },
+    stored: 'recipe',
+    changesVerdict: 'digest',
+  },
+  nodes: {
+    flags: '--own-redis <addresses>',
+    formerFlag: '--nodes',
+    description:
+      'Test a lock on Redis servers that are already running, such as those of staging. Write each as `redis://user:password@host:port/db`, with commas between them. The test never stops or reconfigures them.',
+    parse: names,
+    groups: { test: 'servers', run: 'ownServers' },
+    stored: 'never',
+    changesVerdict: 'in part',
+  },
+  yes: {
+    flags: '--yes',
+    description:
+      'Go on without asking, even if a running server of yours has other data or is on another machine.',
+    groups: { test: 'servers', run: 'ownServers', hunt: 'servers' },
+    stored: 'never',
+    changesVerdict: false,
+  },
+  setup: {
+    flags: '--setup <command>',
+    description:
+      "Run this shell command on the empty servers before your program starts, for example to create its tables and rows: `'python app.py migrate'`.",
+    groups: { test: 'program', run: 'data', hunt: 'servers' },
+    api: COMMAND,
+    inFile: 'code',
+    stored: 'source',
+    changesVerdict: 'digest',
+  },
+  env: {
+    flags: '--env <name[=value]>',
+    description:
+      'Give your program an environment variable, since it inherits only basic ones such as `PATH`. A name alone passes on the value from your shell, and is the way to give a secret, because such a value is never stored. The test fills in placeholders such as `{host}`, `{port}` and `{listen}`, also inside a file that you name as `NAME=@file`. You can repeat this option.',
+    parse: variable,
+    groups: { test: 'program', run: 'common', hunt: 'common' },
+    api: recordOf('an object with the values of variables', ['string', 'number', 'boolean']),
+    stored: 'redacted',
+    changesVerdict: 'in part',
+  },
+  setupTimeout: {
+    flags: '--setup-timeout <time>',
+    description:
+      'Allow this much time for `--setup`, and for the one-off services of a compose file, such as a migration.',
+    byDefault: '`10m`',
+    parse: timeout('--setup-timeout'),
+    groups: { test: 'program', run: 'data', hunt: 'servers' },
+    api: TIMEOUT,
+    isReplacedInReplay: true,
+    stored: 'source',
+    changesVerdict: false,
+  },
+  infra: {
+    flags: '--infra <where>',
+    description: `${WHERE_SERVERS_RUN} \`external\` means servers that you are already running.`,
+    byDefault: '`auto`',
+    parse: oneOf('--infra', [...INFRA_CHOICES, 'external'] as const),
+    variants: { hunt: { description: WHERE_SERVERS_RUN, parse: oneOf('--infra', INFRA_CHOICES) } },
+    groups: { test: 'servers', run: 'infra', hunt: 'servers' },
+    api: INFRA_RULE,
+    stored: 'recipe',
+    changesVerdict: true,
+  },
+  keep: {
+    flags: '--keep [when]',
+    description:
+      'Leave the servers running afterwards, so that you can look at their data. Give `always`, `on-failure` or `never`. The option alone means `always`.',
+    byDefault: '`never`',
+    parse: oneOf('--keep', ['always', 'on-failure', 'never']),
+    groups: { run: 'infra' },
+    stored: 'last command',
+    changesVerdict: false,
+  },
+  publishAddress: {
+    flags: '--publish-address <ip>',
+    description:
+      'Publish the ports of the servers on this address, if your Docker engine is on another machine.',
+    byDefault: "the loopback address of the engine's machine",
+    parse: ipAddress('--publish-address'),
+    groups: { test: 'servers', run: 'infra' },
+    stored: 'last command',
+    changesVerdict: false,
+  },
+  composeFile: {
+    flags: '--topology-file <file>',
+    formerFlag: '--compose-file',
+    description:
+      "Start the built-in servers from your edited version of this package's `docker-compose.yml`, to change their versions or settings.",
+    groups: { test: 'servers', run: 'infra' },
+    stored: 'recipe',
+    changesVerdict: 'digest',
+  },
+} as const satisfies OptionTable;

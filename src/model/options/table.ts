@@ -1,0 +1,65 @@
+/**
+ * The table of all options of `test`, `run` and `hunt`, in the order of the help. The parser, the
+ * help, the configuration file, `testLock`, the stored recipe and the check of shards all read it.
+ * Every process that imports the public API loads it, so it must not import a library.
+ */
+import { APPLICATION_OPTIONS } from './application-options.ts';
+import { LOCK_OPTIONS } from './lock-options.ts';
+import type { OptionEntry } from './option.ts';
+import { OUTPUT_OPTIONS } from './output-options.ts';
+import { RUN_OPTIONS } from './run-options.ts';
+import { SERVERS_OPTIONS } from './server-options.ts';
+
+const TABLE = {
+  ...SERVERS_OPTIONS,
+  ...RUN_OPTIONS,
+  ...OUTPUT_OPTIONS,
+  ...APPLICATION_OPTIONS,
+  ...LOCK_OPTIONS,
+} as const;
+type Table = typeof TABLE;
+
+export type OptionName = keyof Table;
+export const OPTIONS: Readonly<Record<OptionName, OptionEntry>> = TABLE;
+
+/** The options whose entries have these properties. */
+export type OptionWith<Properties> = {
+  [Name in OptionName]: Table[Name] extends Properties ? Name : never;
+}[OptionName];
+
+type Frozen<Value> = Value extends number ? Value : Readonly<Value>;
+type ValueWithoutParser<Entry> = Entry extends { flags: `${string}<${string}` } ? string : true;
+
+/** What the parsers return. */
+export type ParsedOptions = {
+  readonly [Name in OptionName]?: Table[Name] extends { parse: (...all: never[]) => infer Value }
+    ? Frozen<Value>
+    : ValueWithoutParser<Table[Name]>;
+};
+
+export const optionsWhere = (isWanted: (entry: OptionEntry) => unknown): OptionName[] =>
+  (Object.keys(OPTIONS) as OptionName[]).filter((name) => isWanted(OPTIONS[name]));
+
+export const optionsStoredIn = <Place extends OptionEntry['stored']>(...places: Place[]) =>
+  optionsWhere(({ stored }) => places.includes(stored as Place)) as OptionWith<{ stored: Place }>[];
+
+/** The options that describe an application that is tested as it is. */
+export const SERVICE_FLAGS = optionsStoredIn('requests', 'service');
+
+/** The options of `test` that `run` lacks. */
+export const ONLY_OF_TEST: readonly string[] = optionsWhere(
+  ({ groups }) => groups.test && !groups.run,
+);
+
+/** The values of those of these options that are set. */
+export const valuesOf = <Flags extends object, Name extends keyof Flags>(
+  flags: Flags,
+  names: readonly Name[],
+) =>
+  Object.fromEntries(
+    names.filter((name) => flags[name] !== undefined).map((name) => [name, flags[name]]),
+  ) as Pick<Flags, Name>;
+
+/** The flag that sets this option, such as `--stack` for `servers`. Any other name is kept. */
+export const flagOf = (name: string): string =>
+  /--[\w-]+/.exec(OPTIONS[name as OptionName]?.flags ?? '')?.[0] ?? name;
