@@ -12,6 +12,7 @@ import type { REQUEST_FIELDS } from '../../src/cli/requests/read-requests.ts';
 import { type MessageKind, SOURCE_KINDS } from '../../src/logs/sources/log-source.ts';
 import { EXIT } from '../../src/model/errors.ts';
 import { ON_CHOICES } from '../../src/model/options/server-options.ts';
+import { flagOf, optionsWhere } from '../../src/model/options/table.ts';
 import { databaseVariables } from '../../src/servers/data-server.ts';
 import { readComposeFile } from '../../src/servers/runtime/compose/file.ts';
 import { RELAY_IMAGE } from '../../src/servers/runtime/docker/application/engine-access.ts';
@@ -51,7 +52,8 @@ const MESSAGES: Record<MessageKind, string> = {
 
 export const CONFIGURATION = [
   '## The configuration file',
-  'You can keep your options in `redlock-chaos.yaml` (or `.yml`) in the working folder, or under the key `redlock-chaos` in `package.json`. Then `npx redlock-chaos test` needs no arguments. An option on the command line replaces the same option in the file.',
+  'You can keep your options in `redlock-chaos.yaml` (or `.yml`) in the working folder, or under the key `redlock-chaos` in `package.json`. Then `npx redlock-chaos test` needs no arguments.',
+  `An option on the command line replaces the same option in the file. The exceptions are ${codes(optionsWhere(({ mergesByName }) => mergesByName).map(flagOf))}, which are merged by name, so \`--env DEBUG=1\` keeps the other variables of the file. \`--process\` and \`--service\` say what to test, and so they replace all those of the file.`,
   fenced(
     'yaml',
     `command: python app.py

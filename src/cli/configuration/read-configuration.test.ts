@@ -151,6 +151,40 @@ it('gives way to the command line', () => {
   });
 });
 
+it('merges variables, headers, accepted failures and the options of a lock by name', () => {
+  const merged = (typed: Configuration['flags'], isRepeat = false) =>
+    withConfiguration(
+      { flags: typed, command: [] },
+      {
+        flags: {
+          env: { A: '0', B: '2' },
+          header: { Authorization: 'token', Accept: 'text/html' },
+          accept: { deploy: 'known' },
+          lockOption: { wait: '1' },
+          process: { web: './web', worker: './worker' },
+        },
+        command: [],
+      },
+      isRepeat ? () => undefined : undefined,
+    ).flags;
+  expect(merged({ env: { A: '1' } }).env).toEqual({ A: '1', B: '2' });
+  expect(merged({ env: { A: '1' } }, true)).toEqual({ env: { A: '1', B: '2' } });
+  expect(merged({ header: ['accept: */*'] }).header).toEqual({
+    Authorization: 'token',
+    accept: '*/*',
+  });
+  expect(merged({ accept: { latency: 'slow' } }).accept).toEqual({
+    deploy: 'known',
+    latency: 'slow',
+  });
+  expect(merged({ lockOption: { drift: '2' } }).lockOption).toEqual({ wait: '1', drift: '2' });
+  // Another lock may lack the configured options, and typed processes say what to test.
+  expect(merged({ lock: ['single'], lockOption: { drift: '2' } }).lockOption).toEqual({
+    drift: '2',
+  });
+  expect(merged({ process: { worker: './other' } }).process).toEqual({ worker: './other' });
+});
+
 it('leaves out configured servers where the command line names others', () => {
   const server = ['127.0.0.1:4222'];
   const nodes = ['redis://127.0.0.1:6379'];

@@ -6,8 +6,9 @@
 
 import { isModule } from '../../model/options/parsers.ts';
 import { namesData } from '../../model/options/run-options.ts';
-import { SERVICE_FLAGS } from '../../model/options/table.ts';
+import { optionsWhere, SERVICE_FLAGS } from '../../model/options/table.ts';
 import { hasInvariant } from '../../model/service.ts';
+import { readHeaders } from '../requests/read-headers.ts';
 import { asksForSerialCheck } from '../requests/service-flags.ts';
 import {
   ALL,
@@ -61,6 +62,8 @@ const namesSubject = ({ command, flags }: Configuration): boolean =>
 const dropReplacedLock = (remaining: MutableFlags, typed: Configuration): void => {
   if (typed.flags.lock) {
     for (const option of ['on', 'data', ...SERVICE_FLAGS] as const) delete remaining[option];
+    // The typed lock may lack the options of the configured one.
+    if (typed.flags.lockOption) delete remaining.lockOption;
     if (remaining.ignore) remaining.ignore = remaining.ignore.filter((name) => !namesData(name));
   }
   if (!namesSubject(typed)) return;
@@ -103,6 +106,19 @@ const isSetupObsolete = (typed: Flags, configured: Flags, remaining: Flags): boo
   return Boolean(typed.lock || namesServers(typed) || configured.servers);
 };
 
+const merged = (configured: Flags, typed: Flags): Flags => {
+  const maps = optionsWhere(({ mergesByName }) => mergesByName)
+    .filter((name) => configured[name] && typed[name])
+    .map((name) => [
+      name,
+      // The names of headers are the same in any letter case.
+      name === 'header'
+        ? readHeaders('--header', [configured.header, typed.header].flat())
+        : Object.assign({}, configured[name], typed[name]),
+    ]);
+  return { ...configured, ...typed, ...Object.fromEntries(maps) };
+};
+
 /**
  * The second argument is the configuration file, and `command` is the user's program. Pass
  * `neededServerOption` when an earlier run is repeated (`--replay`, `--last-failed`). That run has
@@ -116,7 +132,7 @@ export const withConfiguration = (
 ): Configuration => {
   if (neededServerOption) {
     const unstored = flagsForRepeat(typed.flags, flags, neededServerOption);
-    return { ...typed, flags: { ...unstored, ...typed.flags } };
+    return { ...typed, flags: merged(unstored, typed.flags) };
   }
   const remaining: MutableFlags = { ...flags };
   dropContradictedScenarios(remaining, typed.flags);
@@ -135,7 +151,7 @@ export const withConfiguration = (
     [typed, { flags, command }].every((one) => one.command.length === 0 && !one.flags.lock);
   if (!isStackTested && isSetupObsolete(typed.flags, flags, remaining)) delete remaining.setup;
   return {
-    flags: { ...remaining, ...typed.flags },
+    flags: merged(remaining, typed.flags),
     command: namesSubject(typed) ? typed.command : command,
   };
 };

@@ -70,6 +70,11 @@ it('stores nothing that the configuration file has, so that a replay sees an edi
   expect(replay()).toEqual({});
 });
 
+it('stores only those variables that differ from the configuration file', () => {
+  store({ env: { MODE: 'bug', DEBUG: '1' } }, { env: { MODE: 'bug', DEBUG: '0' } });
+  expect(replay()).toEqual({ env: { DEBUG: '1' } });
+});
+
 it('stores only the name of a variable that was passed on, and passes it on again', () => {
   vi.stubEnv('SHOP_USER', 'alice');
   expect(store({ env: { SHOP_USER: 'alice' } })).not.toContain('alice');

@@ -20,10 +20,13 @@ type Variables = Readonly<Record<string, string>>;
 
 const isMysql = (server: RunFlags['server']): boolean => server?.join() === MYSQL;
 
-/** The variables of `--env`. Leaves out the database addresses that `--on mysql` adds to them. */
-const usersVariables = ({ env = {}, server }: Flags): Variables => {
+/** The typed variables: those that neither the configuration file nor `--on mysql` supplies. */
+const typedVariables = ({ env = {}, server }: Flags, configured: Flags): Variables => {
   const implied = isMysql(server) ? databaseVariables(MYSQL, '{host}', '{port}') : {};
-  return Object.fromEntries(Object.entries(env).filter(([name, value]) => implied[name] !== value));
+  const supplied: Variables = { ...implied, ...configured.env };
+  return Object.fromEntries(
+    Object.entries(env).filter(([name, value]) => supplied[name] !== value),
+  );
 };
 
 const storedVariables = (variables: Variables): StoredOptions => {
@@ -47,12 +50,12 @@ export const withStoredOptions = <Complete extends RunFlags>(
   configured: Flags = {},
 ): Complete => {
   const { server, servers, setup } = flags;
-  const variables = usersVariables(flags);
+  const variables = typedVariables(flags, configured);
   const hasTypedServer = server !== undefined && !isDeepStrictEqual(server, configured.server);
   const storedOptions: StoredOptions = {
     ...(hasTypedServer && { server, ...(!setsUpAsProgram(flags) && { setup }) }),
     ...(!isDeepStrictEqual(servers, configured.servers) && { stack: servers }),
-    ...(!isDeepStrictEqual(variables, configured.env ?? {}) && storedVariables(variables)),
+    ...(Object.keys(variables).length > 0 && storedVariables(variables)),
   };
   return { ...flags, storedOptions };
 };

@@ -67,6 +67,7 @@ export const APPLICATION_OPTIONS = {
     inFile: 'named code',
     plural: 'headers',
     needs: ['request'],
+    mergesByName: true,
     stored: 'requests',
     changesVerdict: 'in part',
   },

@@ -123,6 +123,7 @@ export const LOCK_OPTIONS = {
       'Set an option of a built-in lock. To see the options of a lock, run a command such as `npx redlock-chaos list redlock`. You can repeat this option.',
     parse: nameAndValue('--lock-option'),
     groups: { test: 'lock', run: 'lock', hunt: 'search' },
+    mergesByName: true,
     stored: 'recipe',
     changesVerdict: true,
   },

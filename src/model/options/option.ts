@@ -44,6 +44,8 @@ export interface OptionEntry extends OptionSpec {
    * it. `named code` may be a map of such code. With `false`, the file may not set the option.
    */
   readonly inFile?: 'text' | 'code' | 'named code' | false;
+  /** A typed value replaces only the configured values of the same names, and not all of them. */
+  readonly mergesByName?: true;
   /** Another name for it, in the configuration file and in the API. */
   readonly plural?: string;
   /** It is refused without these, because it would have no effect. */

@@ -163,6 +163,7 @@ export const RUN_OPTIONS = {
       'string',
     ]),
     apiMethods: ['survives'],
+    mergesByName: true,
     stored: 'recipe',
     changesVerdict: true,
   },

@@ -198,6 +198,7 @@ export const SERVERS_OPTIONS = {
     parse: variable,
     groups: { test: 'program', run: 'common', hunt: 'common' },
     api: recordOf('an object with the values of variables', ['string', 'number', 'boolean']),
+    mergesByName: true,
     stored: 'redacted',
     changesVerdict: 'in part',
   },
