@@ -19,6 +19,13 @@ export const EXIT = {
 /** A damaged file may have very long names in it. */
 const LONGEST_MESSAGE = 600;
 
+interface ErrorDetails {
+  readonly hint?: string;
+  readonly choices?: readonly string[];
+  readonly suggests?: `--${string}` | undefined;
+  readonly cause?: unknown;
+}
+
 /** An error meant for people: one clear line, saying what happened, to what, and what to try. */
 export abstract class RedlockChaosError extends Error {
   abstract readonly exitCode: number;
@@ -26,15 +33,15 @@ export abstract class RedlockChaosError extends Error {
   readonly hint: string | undefined;
   /** The options that the hint refers to, if they are too many for one line. */
   readonly choices: readonly string[];
+  /** The option that the hint proposes, for a caller whose user cannot simply add it. */
+  readonly suggests: `--${string}` | undefined;
 
-  constructor(
-    message: string,
-    options: { hint?: string; choices?: readonly string[]; cause?: unknown } = {},
-  ) {
+  constructor(message: string, options: ErrorDetails = {}) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
     this.name = new.target.name;
     this.hint = options.hint;
     this.choices = options.choices ?? [];
+    this.suggests = options.suggests;
   }
 
   /** What happened, and what to try, in one line. */

@@ -8,7 +8,7 @@ import { InfrastructureError, messageOf, UsageError } from '../../model/errors.t
 import { isRecord } from '../../model/is-record.ts';
 import { shellWords } from '../../model/shell-words.ts';
 import { filesToMerge } from '../../servers/runtime/stack/compose-files.ts';
-import { NoApplicationError } from '../../servers/runtime/stack/roles.ts';
+import { MissingServiceError, NoApplicationError } from '../../servers/runtime/stack/roles.ts';
 import { CONFIGURATION_FILES } from '../configuration/read-configuration.ts';
 import { readJson } from '../stored-runs/read-document.ts';
 import { findComposeFile } from './find-compose-file.ts';
@@ -55,11 +55,11 @@ const proposeForCompose = (file: string, files: ProjectFiles): Proposal => {
     return { ...proposal, findings: [...proposal.findings, ...notes] };
   } catch (cause) {
     if (!(cause instanceof UsageError)) throw cause;
-    const lacksService = /found no |has no services/.test(cause.message);
+    const lacksService = cause instanceof MissingServiceError;
     if (profiles && lacksService) throw new UsageError(cause.message, { hint: profiles, cause });
     const beside = cause instanceof NoApplicationError && proposeBesideCompose(file, files);
     if (beside) return beside;
-    if (!cause.hint?.includes('--')) throw cause;
+    if (cause.suggests === undefined) throw cause;
     const hint = `${cause.hint} Options go to \`npx redlock-chaos test --stack ${shellWords([file])}\`.`;
     throw new UsageError(cause.message, { hint, cause });
   }

@@ -79,12 +79,14 @@ it('says that only the last load is used, unless the serial check races them', (
 
 it('explains why `run` asks for a load although requests are configured', () => {
   expect(
-    withUnsentRequests(new InfrastructureError('no lock', { hint: 'Add --load.' })),
+    withUnsentRequests(
+      new InfrastructureError('no lock', { hint: 'Give it work.', suggests: '--load' }),
+    ),
   ).toMatchObject({
     exitCode: 4,
-    hint: expect.stringMatching(/^Add --load\. .* only by `redlock-chaos test`/),
+    hint: expect.stringMatching(/^Give it work\. .* only by `redlock-chaos test`/),
   });
-  const unrelated = new InfrastructureError('no Redis', { hint: 'Install it.' });
+  const unrelated = new InfrastructureError('no Redis', { hint: 'Install it with --loader.' });
   expect(withUnsentRequests(unrelated)).toBe(unrelated);
 });
 

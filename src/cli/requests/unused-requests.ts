@@ -22,7 +22,7 @@ export const unusedLoadsNotice = (options: ServiceOptions): string | undefined =
  */
 export const withUnsentRequests = (error: unknown): unknown => {
   const isForUser = error instanceof UsageError || error instanceof InfrastructureError;
-  if (!isForUser || !error.hint?.includes('--load')) return error;
+  if (!isForUser || error.suggests !== '--load') return error;
   const SameError = error instanceof UsageError ? UsageError : InfrastructureError;
   return new SameError(error.message, {
     hint: `${error.hint} The requests of the configuration file are sent only by \`redlock-chaos test\`, which also sets PORT.`,

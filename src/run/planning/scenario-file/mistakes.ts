@@ -12,6 +12,10 @@ import { similarName } from '../find-by-name.ts';
 export interface FileMistake {
   readonly path: readonly PropertyKey[];
   readonly message: string;
+  /** The file has no value there. */
+  readonly isMissing?: boolean;
+  /** For an unknown key, the known one that was probably meant. */
+  readonly meantKey?: string | undefined;
 }
 
 type Issue = z.core.$ZodIssue;
@@ -63,19 +67,18 @@ export const unknownValue = (
   return known.length === 0 ? 'missing' : `missing. Write ${expected}`;
 };
 
-const didYouMean = (key: string): string => `unknown key. Did you mean ${key}?`;
+type PlaceOf = (key: string) => string | undefined;
 
-const unknownKey = (
-  key: string,
-  known: readonly string[],
-  placeOf: (key: string) => string | undefined,
-): string => {
+const unknownKey = (key: string, known: readonly string[], placeOf: PlaceOf): FileMistake => {
+  const path = [key];
   const place = placeOf(key);
-  if (place !== undefined && !known.includes(key)) return `unknown key here. It belongs ${place}`;
-  const similar = similarValue(key, known);
-  return similar === undefined
-    ? `unknown key. Known here: ${known.join(', ')}`
-    : didYouMean(similar);
+  if (place !== undefined && !known.includes(key)) {
+    return { path, message: `unknown key here. It belongs ${place}` };
+  }
+  const meantKey = similarValue(key, known);
+  return meantKey === undefined
+    ? { path, message: `unknown key. Known here: ${known.join(', ')}` }
+    : { path, message: `unknown key. Did you mean ${meantKey}?`, meantKey };
 };
 
 const keysOf = (schema: unknown): string[] => {
@@ -89,15 +92,17 @@ const sizeInWords = (issue: { readonly origin: string }, size: number | bigint):
   issue.origin === 'array' ? plural(Number(size), 'entry', 'entries') : String(size);
 
 /**
- * Words some issues while zod checks, since only then are the allowed keys of an object known. The
- * message for unknown keys has one line for each, and `toMistakes` splits it again.
+ * Words some issues while zod checks, since only then are the allowed keys of an object known. zod
+ * keeps only a text, so the mistakes of unknown keys reach `toMistakes` as JSON.
  */
 const explain =
-  (placeOf: (key: string) => string | undefined): z.core.$ZodErrorMap =>
+  (placeOf: PlaceOf): z.core.$ZodErrorMap =>
   (issue) => {
     switch (issue.code) {
       case 'unrecognized_keys':
-        return issue.keys.map((key) => unknownKey(key, keysOf(issue.inst), placeOf)).join('\n');
+        return JSON.stringify(
+          issue.keys.map((key) => unknownKey(key, keysOf(issue.inst), placeOf)),
+        );
       case 'too_small':
         return `must be ${issue.inclusive === false ? 'more than' : 'at least'} ${sizeInWords(issue, issue.minimum)}`;
       case 'too_big':
@@ -143,24 +148,21 @@ const mistakesOfUnion = ({
     similarValue(input, known) === undefined
       ? issues.find(({ code }) => !code.startsWith('invalid_') || code === 'invalid_format')
       : undefined;
-  return [
-    { path: [], message: limitIssue?.message ?? unknownValue(input, known, [...new Set(types)]) },
-  ];
+  const message = limitIssue?.message ?? unknownValue(input, known, [...new Set(types)]);
+  return [{ path: [], message, isMissing: input === undefined }];
 };
 
 const toMistakes = (issue: Issue): FileMistake[] => {
-  const at = ({ path, message }: FileMistake): FileMistake => ({
-    path: [...issue.path, ...path],
-    message,
+  const at = (mistake: FileMistake): FileMistake => ({
+    ...mistake,
+    path: [...issue.path, ...mistake.path],
   });
-  const here = (message: string): FileMistake[] => [at({ path: [], message })];
+  const here = (message: string): FileMistake[] => [
+    at({ path: [], message, isMissing: issue.input === undefined }),
+  ];
   switch (issue.code) {
-    case 'unrecognized_keys': {
-      const messages = issue.message.split('\n');
-      return issue.keys.map((key, index) =>
-        at({ path: [key], message: messages[index] ?? issue.message }),
-      );
-    }
+    case 'unrecognized_keys':
+      return (JSON.parse(issue.message) as FileMistake[]).map(at);
     case 'invalid_type':
       return here(unknownValue(issue.input, [], [TYPES[issue.expected] ?? issue.expected]));
     case 'invalid_value':
@@ -168,9 +170,10 @@ const toMistakes = (issue: Issue): FileMistake[] => {
     case 'invalid_union': {
       if (issue.discriminator === undefined) return mistakesOfUnion(issue).map(at);
       const value = (issue.input as Readonly<Record<string, unknown>>)[issue.discriminator];
-      return here(
-        unknownValue(value, ('options' in issue ? (issue.options ?? []) : []).map(String)),
-      );
+      const known = ('options' in issue ? (issue.options ?? []) : []).map(String);
+      return [
+        at({ path: [], message: unknownValue(value, known), isMissing: value === undefined }),
+      ];
     }
     case 'invalid_key':
     case 'invalid_element':
@@ -187,15 +190,15 @@ const parentPathOf = ({ path }: FileMistake): string => JSON.stringify(path.slic
  * is worth reporting.
  */
 const explains = (misspelt: FileMistake, missing: FileMistake): boolean =>
-  missing.message.startsWith('missing') &&
-  misspelt.message === didYouMean(String(missing.path.at(-1))) &&
+  missing.isMissing === true &&
+  misspelt.meantKey === String(missing.path.at(-1)) &&
   parentPathOf(misspelt) === parentPathOf(missing);
 
 /** `placeOf`: where a key belongs that stands in the wrong place. */
 export const findMistakes = (
   schema: z.ZodType,
   value: unknown,
-  placeOf: (key: string) => string | undefined,
+  placeOf: PlaceOf,
 ): FileMistake[] => {
   const { error } = schema.safeParse(value, { error: explain(placeOf), reportInput: true });
   const mistakes = error ? error.issues.flatMap(toMistakes) : [];

@@ -17,7 +17,7 @@ import { withHooksAsServices } from './pre-start.ts';
 import { isIntermediary, productOf } from './products.ts';
 import { builderOf, dependenciesOf, type Project, replicasOf, type Service } from './project.ts';
 import { type Purpose, purposeOf } from './purposes.ts';
-import { chooseRoles, type Purposes } from './roles.ts';
+import { chooseRoles, MissingServiceError, type Purposes } from './roles.ts';
 import type { Variables } from './service-program.ts';
 import { type Stack, serverOf } from './stack.ts';
 
@@ -131,10 +131,11 @@ const chooseCompany = (survey: Survey, servers: readonly string[]): string[] => 
 const noServer = ({ project, roles }: Survey): UsageError => {
   const outside = outsideVariablesOf(project, roles);
   const note = outside.length > 0 ? `, and the test cannot reach what ${list(outside)} names` : '';
-  return new UsageError(
+  return new MissingServiceError(
     `${project.file}: found no database or Redis for ${list(roles)} among its services${note}`,
     {
       hint: `Add the server in a second file and repeat --stack, or give its service the label \`${ROLE_LABEL}: server\`. If it has a profile, set COMPOSE_PROFILES.`,
+      suggests: '--stack',
     },
   );
 };
@@ -158,7 +159,7 @@ export const chooseApplicationStack = (userProject: Project, choice: Application
   const project = withHooksAsServices(userProject);
   const names = Object.keys(project.services);
   if (names.length === 0) {
-    throw new UsageError(`${project.file}: it has no services`, {
+    throw new MissingServiceError(`${project.file}: it has no services`, {
       hint: 'If they have profiles, set COMPOSE_PROFILES.',
     });
   }

@@ -75,6 +75,7 @@ const poolerCaveats = (
       `${project.file}: the application reaches ${server} only through ${pooler}, where the test cannot see or delay its queries`,
       {
         hint: `For the test, give it the address of ${server} itself, by setting ${variable ?? 'its variable'} with --env.`,
+        suggests: '--env',
       },
     );
   });

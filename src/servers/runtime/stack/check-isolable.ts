@@ -110,6 +110,7 @@ export const checkIsolable = (project: Project, name: string, needsOwnNetwork: b
   if (obstacle !== undefined) {
     throw new UsageError(`${place} ${obstacle}`, {
       hint: 'Change that, or override it in another file (`!reset` removes a key). Repeat --stack to name all files.',
+      suggests: '--stack',
     });
   }
 };

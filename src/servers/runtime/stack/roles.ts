@@ -97,8 +97,11 @@ const backEndsAmong = (project: Project, purposes: Purposes, names: readonly str
   );
 };
 
+/** The compose file lacks a service that the test needs. It may be in an inactive profile. */
+export class MissingServiceError extends UsageError {}
+
 /** The compose file has only servers, or only images that are built elsewhere. */
-export class NoApplicationError extends UsageError {}
+export class NoApplicationError extends MissingServiceError {}
 
 const noRole = (project: Project, purposes: Purposes): UsageError => {
   const names = Object.keys(project.services);
@@ -113,6 +116,7 @@ const noRole = (project: Project, purposes: Purposes): UsageError => {
       candidates.length > 0
         ? `Name your services, as in --service ${candidates[0]}.`
         : 'Name your services with --service. If they have profiles, set COMPOSE_PROFILES. If your application runs outside of Compose, give its command after `--`.',
+    suggests: '--service',
   });
 };
 

@@ -80,6 +80,8 @@ const quoted = (messages: readonly string[] = []): string =>
 interface Diagnosis {
   readonly reason: string;
   readonly hint: string;
+  /** The application may only lack something to do. */
+  readonly mayBeIdle?: true;
 }
 
 /** Finds a mistake in how the application calls the work address. */
@@ -130,23 +132,24 @@ const diagnoseLog = ({ options, log }: Observation): Diagnosis | undefined => {
 /** The most specific reason why no hold was seen. */
 const diagnose = (observation: Observation): Diagnosis => {
   const { options, namesWork, variable, hasRequests } = observation;
-  const loadHint = options.load === undefined ? ` ${LOAD_HINT}` : '';
   const callMistake = diagnoseCalls(observation);
   if (callMistake) return callMistake;
   if (!hasRequests) {
     return {
       reason: 'it sent nothing to its servers',
-      hint: `Does it use ${variable ?? 'the address in --env'}?${loadHint}`,
+      hint: `Does it use ${variable ?? 'the address in --env'}?`,
+      mayBeIdle: true,
     };
   }
   if (namesWork)
-    return { reason: 'it sent no request to $WORK_URL', hint: `${WORK_HINT}${loadHint}` };
+    return { reason: 'it sent no request to $WORK_URL', hint: WORK_HINT, mayBeIdle: true };
   const logMistake = diagnoseLog(observation);
   if (logMistake) return logMistake;
   if (options.enter) {
     return {
       reason: `--enter ${quoted(options.enter)} matches no line of its output`,
-      hint: `Name a message that it prints.${loadHint}`,
+      hint: 'Name a message that it prints.',
+      mayBeIdle: true,
     };
   }
   return {
@@ -154,14 +157,17 @@ const diagnose = (observation: Observation): Diagnosis => {
       options.key === undefined
         ? 'the test could not see when it works'
         : `it never held a lock with the key ${options.key}`,
-    hint: `${WORK_HINT}${loadHint}`,
+    hint: WORK_HINT,
+    mayBeIdle: true,
   };
 };
 
 export const noHoldSeen = (name: string, observation: Observation): UsageError => {
-  const { reason, hint } = diagnose(observation);
+  const { reason, hint, mayBeIdle } = diagnose(observation);
+  const lacksLoad = mayBeIdle && observation.options.load === undefined;
   return new UsageError(`${name}: ${reason}`, {
-    hint: `${hint} This is what the test saw:`,
+    hint: `${hint}${lacksLoad ? ` ${LOAD_HINT}` : ''} This is what the test saw:`,
+    suggests: lacksLoad ? '--load' : undefined,
     choices: seenInWords(observation),
   });
 };
@@ -230,4 +236,5 @@ export const needsClaims = (): UsageError =>
 export const noWorkLeft = (name: string): UsageError =>
   new UsageError(`${name} ran out of work before the test could begin`, {
     hint: 'Keep work coming: let it fill its own queue, or add --load with a command that submits a job.',
+    suggests: '--load',
   });

@@ -192,7 +192,10 @@ const startWork = async (bed: DataBed, changes: DataChanges): Promise<void> => {
   if (await bed.started(VICTIM, hasWorked, WORK_LIMIT)) return;
   throw new UsageError(
     `the application changed no data within ${duration(WORK_LIMIT)}, so no invariant could fail`,
-    { hint: 'Add --load with a request that changes data, or let --setup leave work for it.' },
+    {
+      hint: 'Add --load with a request that changes data, or let --setup leave work for it.',
+      suggests: '--load',
+    },
   );
 };
 

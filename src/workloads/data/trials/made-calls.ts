@@ -96,6 +96,10 @@ export const whyVacuous = (
     : undefined;
 };
 
+/** PostgreSQL names a deadlock in its reply, and MySQL gives only a number. */
+const isDeadlock = ({ reply }: Exchange): boolean =>
+  /deadlock|^error 1213$/.test(reply?.text ?? '');
+
 const errorInWords = ({ reply }: Exchange): string => {
   const text = reply?.text ?? '';
   return Object.hasOwn(MYSQL_ERRORS, text) ? `${text}, ${MYSQL_ERRORS[text]}` : text;
@@ -122,13 +126,13 @@ export const failureInRace = (
   const hasGivenUp =
     steps.length === 0 &&
     failed &&
-    errorInWords(failed).includes('deadlock') &&
+    isDeadlock(failed) &&
     !doesWorkOf(profile.first, call.signatures());
   if (!hasFailed && !hasGivenUp) return undefined;
   const start = `${name === undefined ? 'A request' : `"${name}"`} can fail${hasFailed ? ` (${inShort})` : ''} when it overlaps another request`;
   if (!failed) return `${start}. No query failed, so look for the error in the instance's output.`;
   const error = errorInWords(failed);
-  const remedy = error.includes('deadlock')
+  const remedy = isDeadlock(failed)
     ? 'Lock rows in the same order everywhere, or retry the transaction.'
     : 'Let that error undo all writes of the request, and then retry or refuse it.';
   return `${start}: ${failed.node} answered "${error}" to ${requestInWords(failed).slice(0, LONGEST_QUERY)}. ${remedy}`;

@@ -108,6 +108,7 @@ const withLockName = (cause: unknown, name: string): unknown => {
   return new InfrastructureError(`${name}: ${cause.message}`, {
     cause,
     choices: cause.choices,
+    suggests: cause.suggests,
     ...(cause.hint !== undefined && { hint: cause.hint }),
   });
 };
