@@ -7,6 +7,7 @@ inputs:
       The arguments of `redlock-chaos test`, such as: --on sentinel -- python worker.py.
       Repeat --request or --load to race several requests, and put each in single quotes.
       Quotes, variables and file patterns work as in a shell. No shell runs the text.
+      Without any input, the action runs `test` with the options of redlock-chaos.yaml.
   run:
     description: The arguments of `redlock-chaos run`, in place of `test`.
 runs:

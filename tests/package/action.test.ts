@@ -40,13 +40,14 @@ const OWN_WORDS = [
 
 const node = (version: string, path: string): string =>
   `case $1 in --version) echo ${version} ;; --print) echo '${path}' ;; *) RUNS_ON=${version} exec sh "$@" ;; esac`;
-const COMMAND = `printf '%s\\0' "$RUNS_ON" "$(node --version)" "$@" >called; exit "$EXIT_CODE"`;
+const COMMAND = `[ "$1" != configured-command ] || exec echo "$CONFIGURED"
+printf '%s\\0' "$RUNS_ON" "$(node --version)" "$@" >called; exit "$EXIT_CODE"`;
 const NPM = `prefix=$(dirname "$0")/..; [ "$3" != --prefix ] || prefix=$4
 mkdir -p "$prefix/bin"; cp "$GITHUB_ACTION_PATH/command" "$prefix/bin/redlock-chaos"`;
 
 const runAction = (
   input: string,
-  { jobNode = 'v22.20.0', exitCode = 0, test = '', uses = 1 } = {},
+  { jobNode = 'v22.20.0', exitCode = 0, test = '', uses = 1, configured = 'test' } = {},
 ) => {
   const folder = mkdtempSync(join(tmpdir(), 'action '));
   onTestFinished(() => rmSync(folder, { recursive: true }));
@@ -81,6 +82,7 @@ const runAction = (
         HOME: '/home/ci',
         GITHUB_ACTION_PATH: at('action'),
         RUNNER_TEMP: at('temp'),
+        CONFIGURED: configured,
         EXIT_CODE: String(exitCode),
         TWO: 'two words',
         TITLE: '"; touch ran; $(touch ran)',
@@ -121,7 +123,6 @@ it.each([
     '--on sentinel  -- python worker.py\n',
     ['--on', 'sentinel', '--', 'python', 'worker.py'],
   ],
-  ['nothing', '', []],
   [
     'quotes',
     `--env 'A={a},{b} $TWO' "it's \\"ü\\" \\n" a\\ b ''`,
@@ -158,6 +159,13 @@ it.each([
     ranText: false,
   });
 });
+
+it.each(['test', 'run'])(
+  'starts %s without an input, if the configuration is for it',
+  (configured) => {
+    expect(runAction('', { configured }).words).toEqual([configured, ...OWN_WORDS.slice(1)]);
+  },
+);
 
 it('passes the input `test` to that command, unless `run` is given too', () => {
   expect(runAction('', { test: '--on single' })).toMatchObject({

@@ -41,13 +41,15 @@ const flagOf = (option: Option): CompletedFlag => ({
   ...((option.required || option.optional) && { values: valuesOf(option) }),
 });
 
-export const completedCommands = ({ commands }: Command): CompletedCommand[] =>
-  commands.map((command) => ({
-    name: command.name(),
-    meaning: firstClause(command.summary()),
-    flags: command.createHelp().visibleOptions(command).map(flagOf),
-    values: command.registeredArguments.flatMap(valuesOf),
-  }));
+export const completedCommands = (program: Command): CompletedCommand[] =>
+  program.commands
+    .filter((command) => program.createHelp().visibleCommands(program).includes(command))
+    .map((command) => ({
+      name: command.name(),
+      meaning: firstClause(command.summary()),
+      flags: command.createHelp().visibleOptions(command).map(flagOf),
+      values: command.registeredArguments.flatMap(valuesOf),
+    }));
 
 /**
  * Joins the values for a shell script. The placeholder for run folders is replaced by `folders`,

@@ -1,0 +1,42 @@
+/**
+ * The hidden command `configured-command`, which prints `test` or `run`. The GitHub action starts
+ * that command if it has no input. Earlier releases always started `run` then, so a configuration
+ * that was written for `run` must still get it.
+ */
+import type { Command } from 'commander';
+import { isModule } from '../../model/options/parsers.ts';
+import { optionsWhere } from '../../model/options/table.ts';
+import type { Scenario } from '../../model/scenario.ts';
+import { isScenarioFile } from '../../run/planning/scenario-file/load-scenario.ts';
+import { type Configuration, readConfiguration } from '../configuration/read-configuration.ts';
+import { say } from '../output/output.ts';
+
+/** `run` if `test` would ignore a part of the configuration, or would refuse it. */
+export const commandFor = ({ flags, ofTest, command }: Configuration): 'test' | 'run' => {
+  const { lock = [], scenario = [] } = flags;
+  // `test` runs the user's own scenario files too, and only it can send their requests.
+  const areScenariosForTest = ofTest?.request !== undefined && scenario.every(isScenarioFile);
+  const hasOptionOfRun = optionsWhere(({ groups }) => !groups.test).some(
+    (name) => flags[name] !== undefined && !(name === 'scenario' && areScenariosForTest),
+  );
+  const hasProgram = command.length > 0 || (flags.process ?? flags.servers) !== undefined;
+  const hasOneModule = lock.length === 1 && lock.every(isModule);
+  const isForBuiltInLocks =
+    !hasProgram && !hasOneModule && !ofTest && Object.keys(flags).length > 0;
+  const hasOtherLocks = lock.length > 0 && !hasOneModule;
+  return hasOptionOfRun || isForBuiltInLocks || hasOtherLocks ? 'run' : 'test';
+};
+
+export const addConfiguredCommand = (program: Command, scenarios: readonly Scenario[]): Command => {
+  program.command('configured-command', { hidden: true }).action(() => {
+    const configuration = readConfiguration(scenarios);
+    const command = commandFor(configuration);
+    if (command === 'run' && configuration.ofTest?.request !== undefined) {
+      say(
+        'The configuration has options that only `run` knows, so the action starts `run`, which does not send its requests. To race them, give the action an input such as `test: --for 10m`.',
+      );
+    }
+    process.stdout.write(`${command}\n`);
+  });
+  return program;
+};
