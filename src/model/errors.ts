@@ -63,8 +63,8 @@ export class UsageError extends RedlockChaosError {
 }
 
 /**
- * The program under test reaches a server directly, and not through the test's proxy, so no network
- * fault would hit it. No run of the command can be trusted then. Exit 64.
+ * The user's program or command goes around the test: it reaches a server where no fault would hit
+ * it, or the user's own data. No run of the command can be trusted then. Exit 64.
  */
 export class BypassError extends UsageError {}
 

@@ -31,6 +31,7 @@ import { Containers, setupInService } from './containers/containers.ts';
 import type { Assignment } from './contender/protocol.ts';
 import { Contenders, type ContendersOptions } from './contenders.ts';
 import { CopyResources, type UsersProgram } from './copy-resources.ts';
+import { DockerGuard } from './docker-guard/docker-guard.ts';
 import { showStart } from './drivers/service-start.ts';
 import { noteEmptyServers, shouldNoteEmptyServers } from './empty-servers.ts';
 import type { LiveHistory } from './live-history.ts';
@@ -48,7 +49,10 @@ export interface TestbedOptions
   readonly contenders: readonly string[];
   /** The options of the tap. Its `contenders` lists every contender of the run, started or not. */
   readonly tap: Pick<TapOptions, 'contenders' | 'keys'>;
-  /** Called if the tap fails, or if an instance turns out to be out of the reach of faults. */
+  /**
+   * Called if the tap fails, if an instance turns out to be out of the reach of faults, or if a
+   * Docker command of the user is refused.
+   */
   readonly onFailure: (error: RedlockChaosError) => void;
   /** Absent for a built-in lock. */
   readonly program?: UsersProgram | undefined;
@@ -82,19 +86,22 @@ interface Parts {
   readonly tap: Tap;
   readonly resources: CopyResources | undefined;
   readonly containers: Containers | undefined;
+  readonly dockerGuard: DockerGuard | undefined;
 }
 
 /** Runs `--setup`, if there is one. */
 const setUp = async (
-  { program, logs, contenders, pool, doing, signal, history }: TestbedOptions,
-  { cluster, resources, containers }: Pick<Parts, 'cluster' | 'resources' | 'containers'>,
+  { runtime, program, logs, contenders, pool, doing, signal, history }: TestbedOptions,
+  { cluster, resources, containers, dockerGuard }: Omit<Parts, 'contenders' | 'tap'>,
 ): Promise<void> => {
-  if (!resources || !program) return;
+  if (!resources || !program || !dockerGuard) return;
   const { source } = program;
   // With an invariant or the serial check, the test needs only the data that `--setup` leaves. A
   // dump from an earlier run may then replace the command. A schedule in it would be of any age.
-  const dump = checksData(serviceOptionsOf(source)) ? pool?.setupDump : undefined;
-  const notesEmpty = !dump && shouldNoteEmptyServers(history, program);
+  const sharedDump = checksData(serviceOptionsOf(source)) ? pool?.setupDump : undefined;
+  const notesEmpty = !sharedDump && shouldNoteEmptyServers(history, program);
+  // Each run has new volumes and support services, and a dump would leave those empty.
+  const dump = runtime.stackServices?.hasStateOutsideServers ? undefined : sharedDump;
   if (notesEmpty) noteEmptyServers(history, history.clock.now());
   if (source.setup === undefined) return;
   doing?.('waiting for the end of --setup');
@@ -104,7 +111,7 @@ const setUp = async (
   const context = {
     cluster,
     servers: cluster.serversFor(contenders[0] ?? ''),
-    copy: await resources.create('setup'),
+    copy: dockerGuard.guarded(await resources.create('setup')),
     log: join(logs, 'setup.log'),
     limit: setupLimitOf(source),
     hint,
@@ -112,9 +119,8 @@ const setUp = async (
     signal,
     dump,
   };
-  const environment = { ...program.environment, ...containers?.commandVariables() };
   const setupWith = (emptinessTo: LiveHistory | undefined) =>
-    setupOf(script, { ...program, environment }, { ...context, emptinessTo });
+    setupOf(script, program, { ...context, emptinessTo });
   // With `--data`, the schedule may be on either of two servers.
   await setupWith(notesEmpty && source.data === undefined ? history : undefined).run();
   // The cluster repeats the setup if a fault wipes all servers. With `--data`, the setup fills a
@@ -132,6 +138,7 @@ export class Testbed implements AsyncDisposable {
   /** The folders and ports of each contender's instance. Undefined for a built-in lock. */
   readonly #copies = new Map<string, CopyAssignment | undefined>();
   readonly #resources: CopyResources | undefined;
+  readonly #dockerGuard: DockerGuard | undefined;
   /** Undefined unless the user's application runs in the containers of its compose file. */
   readonly containers: Containers | undefined;
 
@@ -139,6 +146,7 @@ export class Testbed implements AsyncDisposable {
     const { contenders, cluster, tap } = parts;
     this.#resources = parts.resources;
     this.containers = parts.containers;
+    this.#dockerGuard = parts.dockerGuard;
     this.tap = tap;
     this.#options = options;
     this.contenders = contenders;
@@ -183,6 +191,7 @@ export class Testbed implements AsyncDisposable {
       onWrite: () => watch.look(),
     });
     let cluster: Cluster | undefined;
+    let dockerGuard: DockerGuard | undefined;
     try {
       // The contenders and the tap's thread load their code while the servers start.
       for (const name of options.contenders) contenders.launch(name);
@@ -194,10 +203,17 @@ export class Testbed implements AsyncDisposable {
         signal,
         doing,
       });
-      if (program && runtime.application) {
-        containers = await Containers.open(runtime.application, program, runtime.project);
+      containers = program && runtime.application && new Containers(runtime.application, program);
+      if (program) {
+        dockerGuard = await DockerGuard.open({
+          project: runtime.project,
+          environment: program.environment,
+          services: runtime.stackServices,
+          instanceNamed: (name) => containers?.of(name),
+          onRefusal: options.onFailure,
+        });
       }
-      await setUp(options, { cluster, resources, containers });
+      await setUp(options, { cluster, resources, containers, dockerGuard });
       const tap = await openTap(cluster, servers, {
         ...options.tap,
         onFailure: options.onFailure,
@@ -206,11 +222,11 @@ export class Testbed implements AsyncDisposable {
         origin,
         onWrite: () => watch.look(),
       });
-      return new Testbed(options, { contenders, cluster, tap, resources, containers });
+      return new Testbed(options, { contenders, cluster, tap, resources, containers, dockerGuard });
     } catch (cause) {
       await contenders[Symbol.asyncDispose]();
       await cluster?.[Symbol.asyncDispose]();
-      containers?.[Symbol.dispose]();
+      dockerGuard?.[Symbol.dispose]();
       resources?.[Symbol.dispose]();
       throw cause;
     }
@@ -235,7 +251,7 @@ export class Testbed implements AsyncDisposable {
     if (customLock?.source.kind === 'program') await this.work.open(this.#options.tap.contenders);
     await this.#addContainers(serversFor);
     const customLockOf = (name: string): Pick<Assignment, 'customLock'> => {
-      const copy = copies.get(name);
+      const copy = this.#guardedCopy(name, name);
       return customLock && copy
         ? {
             customLock: {
@@ -244,7 +260,6 @@ export class Testbed implements AsyncDisposable {
               environment: {
                 ...this.work.variablesOf(name),
                 ...customLock.environment,
-                ...this.containers?.commandVariables(name),
               },
             },
           }
@@ -273,6 +288,12 @@ export class Testbed implements AsyncDisposable {
     );
   }
 
+  /** What a process on this machine gets as the instance `name`. */
+  #guardedCopy(name: string, beside: string | undefined): CopyAssignment | undefined {
+    const copy = this.#copies.get(name);
+    return copy && this.#dockerGuard?.guarded(copy, beside);
+  }
+
   async #addContainers(serversFor: (name: string) => LockServers): Promise<void> {
     const { logs, signal } = this.#options;
     await Promise.all(
@@ -293,14 +314,13 @@ export class Testbed implements AsyncDisposable {
    */
   shellOf(name: string, way: 'tapped' | 'direct'): Promise<Shell> {
     const { program } = this.#options;
-    const copy = this.#copies.get(name);
+    const copy = this.#guardedCopy(name, way === 'tapped' ? name : undefined);
     const servers = this.cluster.serversFor(name);
     if (!program || !copy) throw new Error(`${name} is not an instance of a program`);
     const environment = {
       CONTENDER: name,
       ...this.work.variablesOf(name),
       ...program.environment,
-      ...this.containers?.commandVariables(way === 'tapped' ? name : undefined),
     };
     return openShell({ ...program, environment }, copy, (open) =>
       way === 'tapped' ? this.tap.tapped(name, servers) : withoutLinks(this.cluster, servers, open),
@@ -309,7 +329,7 @@ export class Testbed implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.contenders[Symbol.asyncDispose]();
-    this.containers?.[Symbol.dispose]();
+    this.#dockerGuard?.[Symbol.dispose]();
     this.work[Symbol.dispose]();
     await this.tap[Symbol.asyncDispose]();
     await this.cluster[Symbol.asyncDispose]();

@@ -168,6 +168,8 @@ export const VARIABLES = [
     TIMER_OFFSET_MS: 'With `--once-per`, the milliseconds by which this instance delays its timer.',
     REDLOCK_CHAOS_EVENTS:
       'The path of a file to which a worker can append a line when a job begins and ends, if it does not use `WORK_URL`.',
+    DOCKER_HOST:
+      'A proxy in front of your Docker engine, which keeps Docker commands away from your own containers and volumes.',
     SIDE: "In a request's own `prepare` and `command`, which of the two clients it runs for: `1` or `2`.",
     COOKIES:
       "In a preparation and in a request's `command`, the path of a cookie file in curl's format. The test sends the cookies that a preparation leaves there.",

@@ -1,6 +1,7 @@
 /**
  * The interface through which a run operates the user's application when that runs in the
- * containers of its own compose file. `docker/application/` implements it.
+ * containers of its own compose file, and through which the user's commands reach the services of
+ * any `--stack`. `docker/application/` implements it.
  */
 
 import type { Readable } from 'node:stream';
@@ -89,6 +90,18 @@ export interface Application {
   readonly servers: readonly Address[];
   /** Prepares an instance, which does not run yet. It is removed with the run. */
   openInstance(options: InstanceOptions, signal: AbortSignal): Promise<InstanceContainer>;
+}
+
+/** The run's copy of the services in the user's compose file. */
+export interface StackServices {
+  /** The Compose projects of the user's own containers, and of the copy. */
+  readonly projects: { readonly user: string; readonly copy: string };
+  /** Whether a setup can leave something that is on no server, such as a file or a queue. */
+  readonly hasStateOutsideServers: boolean;
+  /** The service whose container has this name, in the user's own project or in the copy. */
+  serviceNamed(container: string): string | undefined;
+  /** The name of the copy's container. Undefined unless it is a server or a support service. */
+  lastingContainerOf(service: string): string | undefined;
   /**
    * Runs a command in the run's own copy of a service.
    * @returns its exit code

@@ -37,7 +37,7 @@ type ProgramName =
   | 'src/testbed/contender/main'
   | 'src/testbed/contender/supervisor'
   | 'src/testbed/contender/clock-steps'
-  | 'src/testbed/containers/compose-stand-in'
+  | 'src/testbed/docker-guard/stand-in'
   | 'src/cli/server-host/main'
   | 'src/servers/tap-thread'
   | 'src/logs/log-thread';

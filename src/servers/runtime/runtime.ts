@@ -8,7 +8,7 @@
  */
 import type { Millis } from '../../model/time.ts';
 import type { Address } from '../../model/topology.ts';
-import type { Application } from './application.ts';
+import type { Application, StackServices } from './application.ts';
 import type { NamespacePlan, NodePlan } from './plan.ts';
 import type { ProcessControl } from './preload.ts';
 import type { Program } from './programs.ts';
@@ -104,6 +104,8 @@ export interface Runtime extends AsyncDisposable {
    * data. Undefined without a stack.
    */
   readonly stackSetup?: Setup | undefined;
+  /** The services of the stack, once it has started. */
+  readonly stackServices?: StackServices | undefined;
   /** The user's application, once a stack that has it in containers has started. */
   readonly application?: Application | undefined;
   /** The address of a stack's server on the engine's network. */

@@ -21,9 +21,10 @@ import type {
 } from '../../servers/runtime/application.ts';
 import type { UsersProgram } from '../copy-resources.ts';
 import { fillPlaceholders } from '../drivers/placeholders.ts';
-import { ComposeCommands } from './compose-commands.ts';
 
-const CALLS_COMPOSE = /\bdocker[ -]compose\b/;
+/** Matches a command that says where it runs. A mere argument such as `--profile docker` does not. */
+const CALLS_DOCKER =
+  /\b(?:docker|podman)[ -]compose\b|(?:^|[;&|(`]|\b(?:do|then|sudo)\s)\s*(?:\w+=\S*\s+)*(?:\S*\/bin\/)?(?:docker|podman)\s/m;
 /** Matches a command that is more than a program with its arguments. */
 const NEEDS_SHELL = /[;&|<>$`(*\n]|^\s*\w+=/;
 
@@ -36,7 +37,7 @@ export const setupInService = (
   setup: string,
   source: Source,
 ): { script: string; hint: string | undefined } => {
-  if (CALLS_COMPOSE.test(setup)) return { script: setup, hint: undefined };
+  if (CALLS_DOCKER.test(setup)) return { script: setup, hint: undefined };
   const run = `docker compose run ${rolesOf(source)[0]?.name}`;
   const needsShell = NEEDS_SHELL.test(setup.trim());
   const command = needsShell ? shellWords(['sh', '-c', setup]) : setup;
@@ -79,48 +80,19 @@ const variablesOf = (
   ).environment;
 };
 
-export class Containers implements Disposable {
+export class Containers {
   readonly #application: Application;
   readonly #program: UsersProgram;
-  readonly #commands: ComposeCommands;
-  readonly #instances: Map<string, InstanceContainer>;
+  readonly #instances = new Map<string, InstanceContainer>();
 
-  private constructor(
-    application: Application,
-    program: UsersProgram,
-    commands: ComposeCommands,
-    instances: Map<string, InstanceContainer>,
-  ) {
+  constructor(application: Application, program: UsersProgram) {
     this.#application = application;
     this.#program = program;
-    this.#commands = commands;
-    this.#instances = instances;
-  }
-
-  /** @param project the name of the run */
-  static async open(
-    application: Application,
-    program: UsersProgram,
-    project: string,
-  ): Promise<Containers> {
-    const instances = new Map<string, InstanceContainer>();
-    const commands = await ComposeCommands.open(application, project, (name) =>
-      instances.get(name),
-    );
-    return new Containers(application, program, commands, instances);
   }
 
   /** Undefined before `add`. */
   of(instance: string): InstanceContainer | undefined {
     return this.#instances.get(instance);
-  }
-
-  /**
-   * The variables with which a command on this machine can run something inside a service.
-   * @param beside the instance whose network that shares. Without it, no fault reaches it.
-   */
-  commandVariables(beside?: string): Variables {
-    return this.#commands.variables(this.#program.environment['PATH'], beside);
   }
 
   /** Prepares the container of an instance, whose output goes into the folder `logs`. */
@@ -155,9 +127,5 @@ export class Containers implements Disposable {
       signal,
     );
     this.#instances.set(instance, container);
-  }
-
-  [Symbol.dispose](): void {
-    this.#commands[Symbol.dispose]();
   }
 }

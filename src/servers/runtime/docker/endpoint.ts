@@ -115,9 +115,9 @@ const endpointOfContext = (context: string, folder: string): EngineEndpoint => {
 };
 
 /** @throws InfrastructureError if the context does not exist, or the endpoint is not valid */
-export const findEndpoint = (): EngineEndpoint => {
+export const findEndpoint = (environment = process.env): EngineEndpoint => {
   const { DOCKER_HOST, DOCKER_CONTEXT, DOCKER_CERT_PATH, DOCKER_TLS, DOCKER_TLS_VERIFY } =
-    process.env;
+    environment;
   const folder = cliFolder();
   const context = DOCKER_HOST ? 'default' : DOCKER_CONTEXT || readCliConfig().currentContext;
   if (context && context !== 'default') return endpointOfContext(context, folder);

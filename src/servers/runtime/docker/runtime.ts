@@ -31,6 +31,7 @@ import { imageOf } from '../stack/project.ts';
 import { isRole, type Stack } from '../stack/stack.ts';
 import { type EngineAccess, RELAY_IMAGE } from './application/engine-access.ts';
 import { RunningApplication } from './application/running-application.ts';
+import { RunningServices } from './application/running-services.ts';
 import { call, callUnlessGone } from './call.ts';
 import { memberOptions, namespaceOptions } from './container-options.ts';
 import { despiteRestart } from './engine.ts';
@@ -133,7 +134,8 @@ export class DockerRuntime implements Runtime {
   #stack: RunningStack | undefined;
   #stackStart: Promise<void> | undefined;
   /** For each node that comes from the stack, the name of its service. */
-  readonly #stackServices = new Map<string, string>();
+  readonly #serviceOfNode = new Map<string, string>();
+  stackServices: RunningServices | undefined;
   application: RunningApplication | undefined;
   #disposed = false;
 
@@ -236,7 +238,7 @@ export class DockerRuntime implements Runtime {
   async startNodes(nodes: readonly NodePlan[], signal: AbortSignal): Promise<void> {
     const stackNode = nodes.find(({ stack }) => stack);
     for (const { name, stackService } of nodes) {
-      if (stackService !== undefined) this.#stackServices.set(name, stackService);
+      if (stackService !== undefined) this.#serviceOfNode.set(name, stackService);
     }
     // The first of its nodes starts the whole stack, with all its servers.
     if (stackNode?.stack) {
@@ -303,23 +305,25 @@ export class DockerRuntime implements Runtime {
       if (!isRole(stack, name)) this.#members.set(name, this.#stack.container(name));
       await this.#image({ image: imageOf(stack.project, name) }, signal);
     }
+    const engine = this.#engineAccess();
+    this.stackServices = new RunningServices(engine, stack, this.#stack);
     if (stack.application.length > 0) {
+      const relayImage = await this.#image({ image: RELAY_IMAGE }, signal);
       this.application = new RunningApplication(
-        await this.#engineAccess(signal),
+        { ...engine, relayImage },
         stack,
-        this.#stack,
+        this.stackServices,
       );
     }
     await this.#stack.up(signal);
   }
 
-  async #engineAccess(signal: AbortSignal): Promise<EngineAccess> {
+  #engineAccess(): EngineAccess {
     // Instances are also started while faults are healed, after the run's signal has aborted.
     const ended = this.#ended.signal;
     return {
       docker: this.#docker,
       run: this.project,
-      relayImage: await this.#image({ image: RELAY_IMAGE }, signal),
       create: (service, options) =>
         this.#createContainer(
           service,
@@ -337,7 +341,7 @@ export class DockerRuntime implements Runtime {
 
   /** Undefined unless the node is a service of the user's stack. */
   #inStack(node: string): { stack: RunningStack; service: string } | undefined {
-    const service = this.#stackServices.get(node);
+    const service = this.#serviceOfNode.get(node);
     return this.#stack && service !== undefined ? { stack: this.#stack, service } : undefined;
   }
 
@@ -413,7 +417,7 @@ export class DockerRuntime implements Runtime {
   }
 
   #findMember(node: string): Container | undefined {
-    return this.#members.get(this.#stackServices.get(node) ?? node);
+    return this.#members.get(this.#serviceOfNode.get(node) ?? node);
   }
 
   #member(name: string): Container {

@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
+import { chooseApplicationStack } from './application-stack.ts';
 import { diskOf } from './disk.ts';
 import { isolateStack } from './isolate.ts';
+import { hasStateOutsideServers } from './mounts.ts';
 import { after, projectOf } from './stack.fixture.ts';
 import { chooseStack } from './stack.ts';
 
@@ -8,6 +10,8 @@ const OPTIONS = { run: 'run', labels: { ours: 'yes' }, idleImage: 'idle' };
 const isolatedStack = (services: object) =>
   isolateStack(chooseStack(projectOf(services), ['db']), OPTIONS);
 const isolated = (services: object) => isolatedStack(services).file;
+const applicationStack = (services: object) =>
+  chooseApplicationStack(projectOf(services), { services: ['web'], servers: [] });
 const volume = (source: string, read_only = false) => ({
   type: 'volume',
   source,
@@ -159,4 +163,15 @@ it('empties only the volumes that are written by one server', () => {
   };
   expect(diskWith(volume('keys', true))).toEqual({ volumes: ['data'], setups: ['init'] });
   expect(() => diskWith(volume('keys'))).toThrow('shares a writable volume with peer');
+});
+
+it.each([
+  ['only servers and roles', {}, {}, false],
+  ['a read-only volume', { volumes: [volume('files', true)] }, {}, false],
+  ['a writable volume', { volumes: [volume('files')] }, {}, true],
+  ['a writable folder', { volumes: [bind(dirname, '/app')] }, {}, true],
+  ['a support service', after('queue'), { queue: { image: 'rabbitmq' } }, true],
+])('knows whether a dump has all that a setup leaves, with %s', (_, web, others, expected) => {
+  const db = { image: 'postgres', volumes: [volume('data')] };
+  expect(hasStateOutsideServers(applicationStack({ web, db, ...others }))).toBe(expected);
 });

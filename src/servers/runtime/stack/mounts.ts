@@ -155,6 +155,20 @@ export const namedVolumesIn = (mounts: readonly Mount[]): string[] =>
   mounts.flatMap(({ type, source }) => (type === 'volume' && source ? [source] : []));
 
 /**
+ * Whether a command can leave something that is on no server: in a support service, such as a
+ * queue or a bucket, or as a file in a volume that another container reads.
+ */
+export const hasStateOutsideServers = (stack: Stack): boolean => {
+  const writableVolumesOf = (name: string): string[] =>
+    namedVolumesIn(isolateMounts(stack, name).volumes.filter(({ read_only }) => !read_only));
+  const roles = stack.application.map(({ name }) => name);
+  return (
+    stack.support.length > 0 ||
+    [...roles, ...stack.setups].some((name) => writableVolumesOf(name).length > 0)
+  );
+};
+
+/**
  * The paths of a service's configs and secrets that come from a text or a variable. Compose copies
  * such content into the container. It mounts a config or a secret only if its source is a file.
  */

@@ -171,6 +171,24 @@ export const isAwaited = ({ services }: Project, name: string): boolean =>
 
 export const replicasOf = ({ scale, deploy }: Service): number => scale ?? deploy?.replicas ?? 1;
 
+/**
+ * The service whose container has this name in one of these Compose projects. That is its
+ * `container_name`, or a default such as `shop-db-1`, which Compose 1 wrote as `shop_db_1`.
+ */
+export const serviceOfContainer = (
+  { services }: Project,
+  container: string,
+  projects: readonly string[],
+): string | undefined => {
+  const names = Object.keys(services);
+  const stem = /^(.+)[-_]\d+$/.exec(container)?.[1];
+  const hasDefaultName = (name: string): boolean =>
+    projects.some((project) => stem === `${project}-${name}` || stem === `${project}_${name}`);
+  return (
+    names.find((name) => services[name]?.container_name === container) ?? names.find(hasDefaultName)
+  );
+};
+
 /** All names by which other services may reach this one. */
 export const hostNamesOf = ({ services }: Project, name: string): string[] => {
   const { container_name, hostname, networks = {} } = services[name] ?? {};

@@ -7,11 +7,15 @@ export interface EngineAccess {
   readonly docker: Docker;
   /** The name of the run. */
   readonly run: string;
-  /** The name of an image that has Node.js, for our own containers. */
-  readonly relayImage: string;
   /** Creates a container with the run's labels, which the end of the run removes in any case. */
   create(service: string, options: ContainerCreateOptions): Promise<Container>;
   start(name: string, container: Container): Promise<void>;
+}
+
+/** Only a test of the application's containers needs the image of the relays. */
+export interface RelayAccess extends EngineAccess {
+  /** The name of an image that has Node.js, for our own containers. */
+  readonly relayImage: string;
 }
 
 /** The image for relays, as a compose file would name it. */
@@ -19,7 +23,7 @@ export const RELAY_IMAGE = '${NODE_IMAGE:-node:22-slim}';
 
 /** The settings of a container of ours that runs a script with Node.js, and needs no privileges. */
 export const nodeScriptOptions = (
-  { relayImage }: EngineAccess,
+  { relayImage }: RelayAccess,
   script: string,
   hostConfig: ContainerCreateOptions['HostConfig'],
 ): ContainerCreateOptions => ({

@@ -12,7 +12,7 @@ import type { InstanceContainer, InstanceOptions, Variables } from '../../applic
 import { call, callUnlessGone } from '../call.ts';
 import { freeze } from '../process-state.ts';
 import { attach, followOutput } from './attach.ts';
-import type { EngineAccess } from './engine-access.ts';
+import type { RelayAccess } from './engine-access.ts';
 import { exitCodeOf } from './one-off.ts';
 import { ProcessorMeter } from './processor-meter.ts';
 import type { RelayContainer } from './relay-container.ts';
@@ -25,7 +25,7 @@ const IDLE_EXIT_LIMIT: Millis = 2_000;
 export class Instance implements InstanceContainer {
   readonly relay: RelayContainer;
   starts = 0;
-  readonly #engine: EngineAccess;
+  readonly #engine: RelayAccess;
   readonly #template: ServiceTemplate;
   readonly #options: InstanceOptions;
   /** Such as `worker-2`. */
@@ -39,7 +39,7 @@ export class Instance implements InstanceContainer {
   #lastEnd: Promise<unknown> = Promise.resolve();
 
   constructor(
-    engine: EngineAccess,
+    engine: RelayAccess,
     template: ServiceTemplate,
     relay: RelayContainer,
     options: InstanceOptions,

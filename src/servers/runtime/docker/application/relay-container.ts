@@ -28,7 +28,7 @@ import { hostNamesOf, type Service } from '../../stack/project.ts';
 import { portOf, type Stack } from '../../stack/stack.ts';
 import { call } from '../call.ts';
 import { attach, followOutput } from './attach.ts';
-import { type EngineAccess, nodeScriptOptions } from './engine-access.ts';
+import { nodeScriptOptions, type RelayAccess } from './engine-access.ts';
 
 const LOCALHOST = '127.0.0.1';
 const READY_LIMIT: Millis = 60_000;
@@ -61,7 +61,7 @@ const listOf = (service: Service, key: string): string[] =>
   [service[key] ?? []].flat().map((item) => String(item).replace(/^([^:=]+)=/, '$1:'));
 
 const containerOptionsOf = (
-  engine: EngineAccess,
+  engine: RelayAccess,
   { project }: Stack,
   { role, number }: InstanceOptions,
   routes: readonly Route[],
@@ -136,7 +136,7 @@ export class RelayContainer implements Disposable {
 
   /** @throws InfrastructureError */
   static async start(
-    engine: EngineAccess,
+    engine: RelayAccess,
     stack: Stack,
     options: InstanceOptions,
     signal: AbortSignal,

@@ -1,53 +1,24 @@
 /**
  * Runs the user's application in the containers of its own compose file. `Application` documents
  * the methods. Compose has created a container for each service by now (`running-stack.ts`), from
- * which the instances and the one-off commands are copied.
+ * which the instances are copied.
  */
 
-import type { ContainerCreateOptions } from 'dockerode';
-import { UsageError } from '../../../../model/errors.ts';
-import { list } from '../../../../model/phrases.ts';
 import type { Address } from '../../../../model/topology.ts';
-import type {
-  Application,
-  CommandContext,
-  InstanceContainer,
-  InstanceOptions,
-  ServiceCommand,
-} from '../../application.ts';
-import { closedNetworkOf } from '../../stack/isolate.ts';
+import type { Application, InstanceContainer, InstanceOptions } from '../../application.ts';
 import { portOf, type Stack, tcpPortsIn } from '../../stack/stack.ts';
-import type { RunningStack } from '../running-stack.ts';
-import type { EngineAccess } from './engine-access.ts';
+import type { RelayAccess } from './engine-access.ts';
 import { Instance } from './instance.ts';
-import { runInside, runToEnd } from './one-off.ts';
 import { RelayContainer } from './relay-container.ts';
-import { ServiceTemplate } from './service-template.ts';
-
-/** How a one-off container differs from its service. */
-const settingsOf = (command: ServiceCommand): ContainerCreateOptions => {
-  const { how, words, user, workdir } = command;
-  // To Docker, an entry point of one empty word means none.
-  const entrypoint = how === 'exec' ? '' : command.entrypoint;
-  return {
-    ...((words.length > 0 || entrypoint !== undefined) && { Cmd: [...words] }),
-    ...(entrypoint !== undefined && { Entrypoint: entrypoint.trim().split(/\s+/) }),
-    ...(user !== undefined && { User: user }),
-    ...(workdir !== undefined && { WorkingDir: workdir }),
-    Healthcheck: { Test: ['NONE'] },
-    OpenStdin: true,
-    StdinOnce: true,
-  };
-};
+import type { RunningServices } from './running-services.ts';
 
 export class RunningApplication implements Application, Disposable {
-  readonly #engine: EngineAccess;
+  readonly #engine: RelayAccess;
   readonly #stack: Stack;
-  readonly #services: RunningStack;
-  readonly #templates = new Map<string, Promise<ServiceTemplate>>();
+  readonly #services: RunningServices;
   readonly #relays: RelayContainer[] = [];
 
-  constructor(engine: EngineAccess, stack: Stack, services: RunningStack) {
+  constructor(engine: RelayAccess, stack: Stack, services: RunningServices) {
     this.#engine = engine;
     this.#stack = stack;
     this.#services = services;
@@ -58,23 +29,9 @@ export class RunningApplication implements Application, Disposable {
     return stack.servers.map((server) => ({ host: server.name, port: portOf(stack, server) }));
   }
 
-  #templateOf(service: string): Promise<ServiceTemplate> {
-    const services = this.#services;
-    const template =
-      this.#templates.get(service) ??
-      ServiceTemplate.of(
-        this.#engine,
-        service,
-        services.container(service),
-        services.writtenFilesOf(service),
-      );
-    this.#templates.set(service, template);
-    return template;
-  }
-
   async openInstance(options: InstanceOptions, signal: AbortSignal): Promise<InstanceContainer> {
     const { role, entrance } = options;
-    const template = await this.#templateOf(role);
+    const template = await this.#services.templateOf(role);
     const relay = await RelayContainer.start(this.#engine, this.#stack, options, signal);
     this.#relays.push(relay);
     // If nothing names the port, the relay looks on which one the instance listens.
@@ -87,30 +44,6 @@ export class RunningApplication implements Application, Disposable {
       ...options,
       entrance: entrance && { ...entrance, inside },
     });
-  }
-
-  async runCommand(command: ServiceCommand, context: CommandContext): Promise<number> {
-    const { how, service, variables } = command;
-    const { services } = this.#services;
-    if (!services.includes(service)) {
-      throw new UsageError(`the test does not start the service ${service}`, {
-        hint: `Use one of ${list(services)}, or give ${service} the label redlock-chaos.role: support.`,
-      });
-    }
-    // A fault may pause or kill an instance at any time, so no command runs inside one.
-    const { servers, support } = this.#stack;
-    const keepsRunning = support.includes(service) || servers.some(({ name }) => name === service);
-    if (how === 'exec' && keepsRunning) {
-      return runInside(this.#services.container(service), command, context);
-    }
-    const { beside } = context;
-    const network =
-      beside instanceof Instance
-        ? `container:${beside.relay.container.id}`
-        : closedNetworkOf(this.#engine.run);
-    const template = await this.#templateOf(service);
-    const container = await template.copy({ network, variables, settings: settingsOf(command) });
-    return runToEnd(this.#engine, `a command in ${service}`, container, context);
   }
 
   /** The containers themselves are removed with the run. */

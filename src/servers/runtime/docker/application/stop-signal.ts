@@ -8,7 +8,7 @@
 import { constants } from 'node:os';
 import type { Container } from 'dockerode';
 import { hasSignalIn } from '../../proc-stat.ts';
-import { type EngineAccess, nodeScriptOptions } from './engine-access.ts';
+import { nodeScriptOptions, type RelayAccess } from './engine-access.ts';
 import { runToEnd } from './one-off.ts';
 
 const PRINT_STATUS = "process.stdout.write(require('fs').readFileSync('/proc/1/status'))";
@@ -47,7 +47,7 @@ export const mayPretendIn = (status: string): boolean =>
  * looks into its table of processes.
  */
 export const statusOfFirstProcess = async (
-  engine: EngineAccess,
+  engine: RelayAccess,
   container: Container,
   signal: AbortSignal,
 ): Promise<string> => {

@@ -1,0 +1,97 @@
+/**
+ * Runs the user's commands in the run's copy of their services, whether the application is in
+ * containers or on this machine. `StackServices` documents the methods.
+ */
+
+import type { ContainerCreateOptions } from 'dockerode';
+import { UsageError } from '../../../../model/errors.ts';
+import { list } from '../../../../model/phrases.ts';
+import type { CommandContext, ServiceCommand, StackServices } from '../../application.ts';
+import { closedNetworkOf, containerName } from '../../stack/isolate.ts';
+import { hasStateOutsideServers } from '../../stack/mounts.ts';
+import { serviceOfContainer } from '../../stack/project.ts';
+import type { Stack } from '../../stack/stack.ts';
+import type { RunningStack } from '../running-stack.ts';
+import type { EngineAccess } from './engine-access.ts';
+import { Instance } from './instance.ts';
+import { runInside, runToEnd } from './one-off.ts';
+import { ServiceTemplate } from './service-template.ts';
+
+/** How a one-off container differs from its service. */
+const settingsOf = (command: ServiceCommand): ContainerCreateOptions => {
+  const { how, words, user, workdir } = command;
+  // To Docker, an entry point of one empty word means none.
+  const entrypoint = how === 'exec' ? '' : command.entrypoint;
+  return {
+    ...((words.length > 0 || entrypoint !== undefined) && { Cmd: [...words] }),
+    ...(entrypoint !== undefined && { Entrypoint: entrypoint.trim().split(/\s+/) }),
+    ...(user !== undefined && { User: user }),
+    ...(workdir !== undefined && { WorkingDir: workdir }),
+    Healthcheck: { Test: ['NONE'] },
+    OpenStdin: true,
+    StdinOnce: true,
+  };
+};
+
+export class RunningServices implements StackServices {
+  readonly projects: StackServices['projects'];
+  readonly hasStateOutsideServers: boolean;
+  readonly #engine: EngineAccess;
+  readonly #stack: Stack;
+  readonly #services: RunningStack;
+  readonly #templates = new Map<string, Promise<ServiceTemplate>>();
+
+  constructor(engine: EngineAccess, stack: Stack, services: RunningStack) {
+    this.projects = { user: stack.project.name, copy: engine.run };
+    this.hasStateOutsideServers = hasStateOutsideServers(stack);
+    this.#engine = engine;
+    this.#stack = stack;
+    this.#services = services;
+  }
+
+  serviceNamed(container: string): string | undefined {
+    return serviceOfContainer(this.#stack.project, container, Object.values(this.projects));
+  }
+
+  lastingContainerOf(service: string): string | undefined {
+    const { servers, support } = this.#stack;
+    const keepsRunning = support.includes(service) || servers.some(({ name }) => name === service);
+    return keepsRunning ? containerName(this.#engine.run, service) : undefined;
+  }
+
+  templateOf(service: string): Promise<ServiceTemplate> {
+    const services = this.#services;
+    const template =
+      this.#templates.get(service) ??
+      ServiceTemplate.of(
+        this.#engine,
+        service,
+        services.container(service),
+        services.writtenFilesOf(service),
+      );
+    this.#templates.set(service, template);
+    return template;
+  }
+
+  async runCommand(command: ServiceCommand, context: CommandContext): Promise<number> {
+    const { how, service, variables } = command;
+    const { services } = this.#services;
+    if (!services.includes(service)) {
+      throw new UsageError(`the test does not start the service ${service}`, {
+        hint: `Use one of ${list(services)}, or give ${service} the label redlock-chaos.role: support.`,
+      });
+    }
+    // A fault may pause or kill an instance at any time, so no command runs inside one.
+    if (how === 'exec' && this.lastingContainerOf(service) !== undefined) {
+      return runInside(this.#services.container(service), command, context);
+    }
+    const { beside } = context;
+    const network =
+      beside instanceof Instance
+        ? `container:${beside.relay.container.id}`
+        : closedNetworkOf(this.#engine.run);
+    const template = await this.templateOf(service);
+    const container = await template.copy({ network, variables, settings: settingsOf(command) });
+    return runToEnd(this.#engine, `a command in ${service}`, container, context);
+  }
+}

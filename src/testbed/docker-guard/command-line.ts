@@ -1,0 +1,197 @@
+/**
+ * Reads a Docker command in one of the user's commands, and decides whether it runs in the test's
+ * copy of a service, goes to the real program, or is refused.
+ */
+
+import { basename } from 'node:path';
+import { parseArgs } from 'node:util';
+import { UsageError } from '../../model/errors.ts';
+import type { ServiceCommand, StackServices } from '../../servers/runtime/application.ts';
+import { refusal } from './refusal.ts';
+import type { StandInCall } from './stand-in-protocol.ts';
+
+export interface Surroundings {
+  /** Undefined without `--stack`. */
+  readonly services: Pick<StackServices, 'serviceNamed'> | undefined;
+  /** Whether this program, unless an option says otherwise, sends its requests to our proxy. */
+  readonly usesProxy: (program: string) => boolean;
+}
+
+export interface CommandInCopy extends ServiceCommand {
+  /** Without `-i`, `docker exec` leaves the input to the script, as in a `while read` loop. */
+  readonly readsInput: boolean;
+}
+
+interface Option {
+  /** Its long name if it takes a value, and otherwise as it was written, without dashes. */
+  readonly name: string;
+  readonly value: string | undefined;
+}
+
+/** The options that take a value, each with its letter if it has one. */
+const valueOptions = (names: string) =>
+  Object.fromEntries(
+    names.split(' ').map((pair) => {
+      const [name, short] = pair.split('/');
+      return [name, { type: 'string' as const, ...(short && { short }) }];
+    }),
+  );
+
+const SUDO_OPTIONS = valueOptions('user/u group/g');
+const GLOBAL_OPTIONS = valueOptions(
+  'context/c host/H log-level/l config tlscacert tlscert tlskey connection url namespace/n',
+);
+const COMPOSE_OPTIONS = valueOptions(
+  'file/f project-name/p project-directory profile env-file ansi progress parallel context/c host/H log-level',
+);
+const COMMAND_OPTIONS = valueOptions('env/e user/u workdir/w entrypoint index pull env-file');
+
+const SETTINGS = ['user', 'workdir', 'entrypoint'];
+/** These choose a terminal, a replica or an image, all of which the test has chosen. */
+const SKIPPED_OPTION =
+  /^(?:[Titq]|rm|no-deps|no-tty|tty|interactive|build|quiet.*|remove-orphans|index|pull)$/i;
+
+/** What Compose may do with the user's own project. */
+const HARMLESS_COMPOSE = /^(?:|help|version|config|ls|ps|images|build|pull)$/;
+/** With `--stack`, the proxy leads these to the copy. */
+const COMPOSE_FOR_PROXY = /^(?:logs|top|cp)$/;
+/** What cannot enter or change an existing container or volume. */
+const HARMLESS_VERB = /^(?:|help|version|info|ps|inspect|images?|build|buildx|pull|tag|login)$/;
+/** An option of `run` that uses another container or a named volume, or a network by its name. */
+const SHARING_OPTION =
+  / --(?:volumes-from|link|pod)[ =]|[ =]container:| (?:-v|--volume)[ =]?\w[\w.-]*:| --mount[ =](?!\S*type=(?:bind|tmpfs))| --net(?:work)?[ =](?!(?:host|none|bridge) )|\.sock:/;
+
+/** Splits the words at the first one that is no option. */
+const splitOptions = (
+  words: readonly string[],
+  options: ReturnType<typeof valueOptions>,
+): { options: Option[]; rest: string[] } => {
+  const { tokens } = parseArgs({ args: [...words], options, strict: false, tokens: true });
+  const end = tokens.find(({ kind }) => kind === 'positional')?.index ?? words.length;
+  return {
+    options: tokens.flatMap((token) =>
+      token.kind === 'option' && token.index < end
+        ? // Docker reads `-u=root` as `-u root`.
+          [{ name: token.name, value: token.value?.replace(/^=/, '') }]
+        : [],
+    ),
+    rest: words.slice(end),
+  };
+};
+
+const isUnsupported = ({ name }: Option): boolean =>
+  name !== 'env' && !SETTINGS.includes(name) && !SKIPPED_OPTION.test(name);
+
+/** `-e NAME` takes its value from the environment of the caller. */
+const settingsOf = (options: readonly Option[], { environment }: StandInCall) => {
+  const variables = options
+    .filter(({ name }) => name === 'env')
+    .map(({ value: text = '' }) => {
+      const [name = '', ...value] = text.split('=');
+      return [name, value.length > 0 ? value.join('=') : (environment[name] ?? '')];
+    });
+  const settings = options.filter(({ name }) => SETTINGS.includes(name));
+  return {
+    variables: Object.fromEntries(variables),
+    ...Object.fromEntries(settings.map(({ name, value }) => [name, value])),
+  };
+};
+
+const composeCommand = (
+  how: ServiceCommand['how'],
+  words: readonly string[],
+  call: StandInCall,
+): CommandInCopy => {
+  const { options, rest } = splitOptions(words, COMMAND_OPTIONS);
+  const unsupported = options.find(isUnsupported)?.name;
+  if (unsupported !== undefined) {
+    const option = `${unsupported.length > 1 ? '--' : '-'}${unsupported}`;
+    throw new UsageError(`the test cannot run \`docker compose ${how}\` with ${option}`, {
+      hint: 'It supports --env, --user, --workdir and --entrypoint.',
+    });
+  }
+  const [service, ...command] = rest;
+  if (service === undefined || (how === 'exec' && command.length === 0)) {
+    throw new UsageError(`docker compose ${how}: it needs a service and a command`, {
+      hint: `Such as: docker compose ${how} web ./manage.py migrate.`,
+    });
+  }
+  return { how, service, words: command, readsInput: true, ...settingsOf(options, call) };
+};
+
+/** Undefined unless `docker exec` names the container of a service, with options that we know. */
+const execCommand = (
+  words: readonly string[],
+  call: StandInCall,
+  { services }: Surroundings,
+): CommandInCopy | undefined => {
+  const { options, rest } = splitOptions(words, COMMAND_OPTIONS);
+  const [container = '', ...command] = rest;
+  const service = services?.serviceNamed(container);
+  if (service === undefined || command.length === 0 || options.some(isUnsupported))
+    return undefined;
+  const readsInput = options.some(({ name }) => name === 'i' || name === 'interactive');
+  return { how: 'exec', service, words: command, readsInput, ...settingsOf(options, call) };
+};
+
+interface CommandLine {
+  /** Such as `docker` or `podman compose`. */
+  readonly program: string;
+  readonly verb: string;
+  readonly rest: readonly string[];
+  /** Whether the proxy would see its requests. */
+  readonly isProxied: boolean;
+}
+
+const commandLineOf = (typed: readonly string[], { usesProxy }: Surroundings): CommandLine => {
+  const isSudo = typed[0] === 'sudo';
+  const [path = '', ...words] = isSudo ? splitOptions(typed.slice(1), SUDO_OPTIONS).rest : typed;
+  const name = basename(path);
+  const isCompose = name.endsWith('-compose');
+  const global = splitOptions(isCompose ? ['compose', ...words] : words, GLOBAL_OPTIONS);
+  const [group, ...afterGroup] = global.rest;
+  const inner =
+    group === 'compose'
+      ? splitOptions(afterGroup, COMPOSE_OPTIONS)
+      : { options: [], rest: group === 'container' ? afterGroup : global.rest };
+  const choosesEngine = [...global.options, ...inner.options].some(
+    (option) => option.name === 'context' || option.name === 'host',
+  );
+  const [verb = '', ...rest] = inner.rest;
+  return {
+    program: group === 'compose' && !isCompose ? `${name} compose` : name,
+    verb,
+    rest,
+    // sudo clears DOCKER_HOST.
+    isProxied: usesProxy(name) && !isSudo && !choosesEngine,
+  };
+};
+
+/** Where the proxy cannot tell whose containers a command uses, only its words can. */
+const isHarmless = ({ verb, rest }: CommandLine): boolean =>
+  HARMLESS_VERB.test(verb) || (verb === 'run' && !SHARING_OPTION.test(` ${rest.join(' ')} `));
+
+/**
+ * @returns the command for the test's copy, or undefined if the real program may run
+ * @throws UsageError if neither is possible
+ */
+export const commandInCopyFor = (
+  call: StandInCall,
+  surroundings: Surroundings,
+): CommandInCopy | undefined => {
+  const line = commandLineOf(call.words, surroundings);
+  const { program, verb, rest, isProxied } = line;
+  const hasStack = surroundings.services !== undefined;
+  const refused = (): UsageError =>
+    refusal(`could reach your own containers or volumes (\`${program} ${verb}\`)`, hasStack);
+  if (!program.endsWith('compose')) {
+    const command = verb === 'exec' ? execCommand(rest, call, surroundings) : undefined;
+    if (command || isProxied || isHarmless(line)) return command;
+    throw refused();
+  }
+  if (hasStack && (verb === 'run' || verb === 'exec')) return composeCommand(verb, rest, call);
+  // A one-off container may need nothing of the user's, and the proxy sees whether it does.
+  const isForProxy = hasStack ? COMPOSE_FOR_PROXY.test(verb) : verb === 'run';
+  if (HARMLESS_COMPOSE.test(verb) || (isProxied && isForProxy)) return undefined;
+  throw refused();
+};
