@@ -103,6 +103,127 @@ it('starts the jar of Spring Boot, which migrates by itself', () => {
   expect(text).toContain('./mvnw -DskipTests package');
 });
 
+const DJANGO = { 'manage.py': MANAGE_PY, 'shop/celery.py': '' };
+const REQUIREMENTS = { 'requirements.txt': 'celery[redis]\npsycopg' };
+const FRONTEND = { 'package.json': packageJson({ start: 'vite' }, 'react') };
+const SPRING = { 'pom.xml': 'spring-boot-starter-web postgresql' };
+
+const below = (folder: string, files: Files): Files =>
+  Object.fromEntries(Object.entries(files).map(([path, text]) => [`${folder}/${path}`, text]));
+
+it.each<[string, Files, object, string]>([
+  [
+    'Django with its own environment, beside a frontend',
+    { ...FRONTEND, ...below('backend', { ...DJANGO, ...REQUIREMENTS, '.venv/bin/python': '' }) },
+    {
+      process: {
+        web: 'cd backend && exec .venv/bin/python manage.py runserver --noreload 127.0.0.1:$PORT',
+        worker: 'cd backend && exec .venv/bin/celery -A shop worker --concurrency 1',
+      },
+      on: 'single',
+      data: 'postgresql',
+      setup: 'cd backend && .venv/bin/python manage.py migrate',
+    },
+    'Found Django with Celery in backend,',
+  ],
+  [
+    'Django below its requirements and its environment',
+    { 'venv/bin/python': '', ...below('my api', { ...REQUIREMENTS, ...below('src', DJANGO) }) },
+    { data: 'postgresql', setup: "cd 'my api/src' && ../../venv/bin/python manage.py migrate" },
+    'with the processes web and worker',
+  ],
+  [
+    'Django below a Procfile',
+    {
+      Procfile: 'web: gunicorn --chdir backend shop.wsgi',
+      ...below('backend', { ...DJANGO, ...REQUIREMENTS, 'uv.lock': '' }),
+    },
+    {
+      process: { web: 'gunicorn --chdir backend shop.wsgi' },
+      setup: 'cd backend && uv run python manage.py migrate',
+    },
+    'Found a Procfile,',
+  ],
+  [
+    'Rails with a Procfile of its own',
+    below('api', {
+      'bin/rails': '',
+      Gemfile: 'gem "pg"',
+      Procfile: 'web: A=1 puma\nrelease: ./up',
+    }),
+    { process: { web: 'cd api && exec env A=1 puma' }, setup: 'cd api && ./up' },
+    'Found a Procfile in api,',
+  ],
+  [
+    'Rails',
+    below('api', { 'bin/rails': '', Gemfile: 'gem "pg"\ngem "sidekiq"' }),
+    {
+      process: { worker: 'cd api && exec bundle exec sidekiq' },
+      setup: 'cd api && bin/rails db:prepare',
+    },
+    'Found Rails with Sidekiq in api,',
+  ],
+  [
+    'Spring Boot',
+    below('server', { ...SPRING, mvnw: '' }),
+    { process: { web: 'cd server && exec java -jar target/*.jar' }, on: 'postgresql-single' },
+    '`cd server && ./mvnw -DskipTests package`',
+  ],
+  [
+    'a module of Spring Boot',
+    {
+      'pom.xml': 'spring-boot-starter-parent <modules>',
+      mvnw: '',
+      ...below('core', SPRING),
+      ...below('shop', { ...SPRING, 'src/main/resources/application.yml': '' }),
+    },
+    { process: { web: 'cd shop && exec java -jar target/*.jar' } },
+    '`cd shop && ../mvnw -f .. -DskipTests package`',
+  ],
+  [
+    'Node.js in a monorepo',
+    {
+      'package.json': packageJson({ start: 'turbo start' }),
+      ...below('apps/admin', FRONTEND),
+      ...below('apps/shop', {
+        'package.json': packageJson({ start: 'node main.js' }, 'pg'),
+        'knexfile.js': '',
+      }),
+    },
+    {
+      process: { web: 'cd apps/shop && exec node main.js' },
+      setup: 'cd apps/shop && npx knex migrate:latest',
+    },
+    'Found Node.js in apps/shop,',
+  ],
+  [
+    'one of two services, and names the other',
+    { ...below('accounts', SPRING), ...below('backend', SPRING) },
+    { process: { web: 'cd backend && exec java -jar target/*.jar' } },
+    'There is also an application in accounts.',
+  ],
+  [
+    'Django, and not the server of its frontend',
+    { 'package.json': packageJson({ start: 'node ssr.js' }, 'express'), ...below('shop', DJANGO) },
+    { process: { web: expect.stringContaining('cd shop && exec python3 manage.py') } },
+    'Found Django in shop,',
+  ],
+  [
+    'the service at the top, and not a tool below it',
+    {
+      'package.json': packageJson({ start: 'node a.js' }, 'pg'),
+      'knexfile.js': '',
+      ...below('admin', DJANGO),
+    },
+    { process: { web: 'node a.js' }, setup: 'npx knex migrate:latest' },
+    'Found Node.js,',
+  ],
+])('finds %s in a project with several folders', (_, files, settings, finding) => {
+  const { text, flags } = initIn(files);
+  expect(flags).toMatchObject(settings);
+  expect(text).toContain(finding);
+});
+
 it("warns if the application would ignore the test's database", () => {
   const { text } = initIn({ 'package.json': packageJson({ start: 'node app.js' }, 'pg') });
   expect(text).toContain('does not seem to read DATABASE_URL');
@@ -110,6 +231,10 @@ it("warns if the application would ignore the test's database", () => {
 
 it.each([
   [{}, 'found no compose file'],
+  [
+    { 'go.mod': 'pgx', ...below('web', FRONTEND), ...below('examples', SPRING) },
+    'found no compose',
+  ],
   [{ Procfile: 'web: a\nworker node b.js' }, 'Procfile, line 2'],
   [{ Procfile: 'web: a', 'package.json': '{"name": "a",}' }, 'package.json'],
   [{ Procfile: 'release: a' }, 'names no process'],

@@ -9,12 +9,17 @@ const MANIFEST =
 
 /**
  * The words in the project's lists of dependencies, in lower case. Those of other languages than
- * JavaScript are not parsed, so `celery[redis]>=5` gives both `celery` and `redis`.
+ * JavaScript are not parsed, so `celery[redis]>=5` gives both `celery` and `redis`. The lists
+ * in enclosing folders count too, as `requirements.txt` does for `src/manage.py`.
  */
 export const dependenciesIn = (files: ProjectFiles): string[] => {
-  const manifests = files.list(1).filter((path) => MANIFEST.test(path));
-  const text = manifests
-    .map((path) => files.read(path))
+  const text = ['.', ...files.outerFolders]
+    .map(files.within)
+    .flatMap(({ list, read }) =>
+      list(1)
+        .filter((path) => MANIFEST.test(path))
+        .map(read),
+    )
     .join('\n')
     .replace(/<!--.*?-->|(^|\s)(#|\/\/)[^\n]*/gs, ' ');
   return [
@@ -43,6 +48,15 @@ export const serversIn = (files: ProjectFiles): Servers => {
   const mysql = has(MYSQL) ? 'mysql' : undefined;
   return { sql: has(POSTGRESQL) ? 'postgresql' : mysql, hasRedis: has(REDIS) };
 };
+
+const NODE_SERVER =
+  /^(express|fastify|koa|hono|restify|@hapi\/hapi|@(nestjs|adonisjs)\/core|@prisma\/client)$/;
+
+/** Whether its `package.json` is that of a service, and not that of a frontend or of tools. */
+export const isNodeService = (files: ProjectFiles): boolean =>
+  [...packageSectionIn(files, 'dependencies').keys()].some((name) =>
+    [NODE_SERVER, POSTGRESQL, MYSQL, REDIS].some((library) => library.test(name)),
+  );
 
 export const isSpringBoot = (files: ProjectFiles): boolean =>
   dependenciesIn(files).some((name) => name.startsWith('spring-boot'));

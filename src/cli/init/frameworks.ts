@@ -2,10 +2,9 @@
  * Recognises Django, Rails, Spring Boot and Node.js by their usual files, and knows how each is
  * started on the user's machine. `init` uses this for a project without containers.
  */
-import { dirname, posix } from 'node:path';
-import { dependenciesIn, isSpringBoot, type Servers } from './dependencies.ts';
+import { dependenciesIn, isNodeService, isSpringBoot, type Servers } from './dependencies.ts';
 import { managePyIn, type Python } from './migrations.ts';
-import { type ProjectFiles, packageSectionIn } from './project-files.ts';
+import { nearestOf, type ProjectFiles, packageSectionIn } from './project-files.ts';
 
 export interface Framework {
   /** For the user, such as `Django with Celery`. */
@@ -18,6 +17,9 @@ export interface Framework {
   readonly findsServers: boolean;
   /** The command that must run before each test, since the test starts what it has built. */
   readonly build?: string;
+  /** False for files that a frontend or a library has too. */
+  readonly isSurelyService: boolean;
+  readonly isNode?: true;
 }
 
 type Recogniser = (files: ProjectFiles, servers: Servers) => Framework | undefined;
@@ -38,36 +40,32 @@ const withQueue = (framework: Framework, files: ProjectFiles, queues: readonly Q
 const sqlAddress = ({ hasRedis }: Servers): string => (hasRedis ? '{data}' : '{server}');
 
 export const localPython = (files: ProjectFiles): Python => {
-  const environment = ['.venv', 'venv'].find((folder) => files.has(`${folder}/bin/python`));
-  if (environment) return { prefix: `${environment}/bin/`, program: 'python' };
+  const python = nearestOf(files, ['.venv/bin/python', 'venv/bin/python']);
+  if (python) return { prefix: python.replace(/python$/, ''), program: 'python' };
   const tools = { 'uv.lock': 'uv run ', 'poetry.lock': 'poetry run ', Pipfile: 'pipenv run ' };
-  const [, prefix] = Object.entries(tools).find(([file]) => files.has(file)) ?? [];
+  const [, prefix] = Object.entries(tools).find(([file]) => nearestOf(files, [file])) ?? [];
   return prefix ? { prefix, program: 'python' } : { prefix: '', program: 'python3' };
 };
 
 /** The worker for the module that makes the Celery application, such as `shop/celery.py`. */
-const celeryWorker = (files: ProjectFiles, root: string): string | undefined => {
+const celeryWorker = (files: ProjectFiles): string | undefined => {
   const file = files.list(2).find((path) => /(^|\/)celery(_?app)?\.py$/.test(path));
   if (file === undefined) return undefined;
-  const module = posix
-    .relative(root, file)
-    .replace(/(\/celery)?\.py$/, '')
-    .replaceAll('/', '.');
-  const workdir = root === '.' ? '' : ` --workdir ${root}`;
-  return `${localPython(files).prefix}celery${workdir} -A ${module} worker --concurrency 1`;
+  const module = file.replace(/(\/celery)?\.py$/, '').replaceAll('/', '.');
+  return `${localPython(files).prefix}celery -A ${module} worker --concurrency 1`;
 };
 
 const django: Recogniser = (files, { hasRedis }) => {
-  const managePy = managePyIn(files);
-  if (managePy === undefined) return undefined;
+  if (managePyIn(files) !== 'manage.py') return undefined;
   const { prefix, program } = localPython(files);
-  const manage = `${prefix}${program} ${managePy}`;
-  const celery = celeryWorker(files, dirname(managePy));
+  const manage = `${prefix}${program} manage.py`;
+  const celery = celeryWorker(files);
   const framework = {
     name: 'Django',
     processes: { web: `${manage} runserver --noreload 127.0.0.1:$PORT` },
     env: celery && hasRedis ? { CELERY_BROKER_URL: 'redis://{server}' } : {},
     findsServers: false,
+    isSurelyService: true,
   };
   return withQueue(framework, files, [
     ['celery', 'Celery', celery],
@@ -94,6 +92,7 @@ const rails: Recogniser = (files, servers) => {
       }),
     },
     findsServers: true,
+    isSurelyService: true,
   };
   // A new application has the gem for Solid Queue, but uses it only in production.
   const usesSolidQueue = development.some((file) => files.read(file).includes(':solid_queue'));
@@ -118,10 +117,13 @@ const springDatasource = (files: ProjectFiles, servers: Servers): Framework['env
 };
 
 const spring: Recogniser = (files, servers) => {
-  if (!isSpringBoot(files)) return undefined;
+  const hasBuildFile = ['pom.xml', 'build.gradle', 'build.gradle.kts'].some(files.has);
+  if (!hasBuildFile || !isSpringBoot(files)) return undefined;
   const tool = (wrapper: string, program: string) =>
-    files.has(wrapper) ? `./${wrapper}` : program;
+    nearestOf(files, [wrapper])?.replace(/^\w/, './$&') ?? program;
   const isMaven = files.has('pom.xml');
+  // A module may need its siblings, which only the build of their parent makes.
+  const parent = files.outerFolders.findLast((folder) => files.has(`${folder}/pom.xml`));
   // Gradle also builds a jar without the dependencies, whose name ends with `-plain`.
   const web = isMaven
     ? 'java -jar target/*.jar'
@@ -135,8 +137,12 @@ const spring: Recogniser = (files, servers) => {
       ...(servers.hasRedis && { SPRING_DATA_REDIS_URL: 'redis://{server}' }),
     },
     findsServers: true,
+    isSurelyService: files
+      .within('src/main/resources')
+      .list(1)
+      .some((path) => /\bapplication/.test(path)),
     build: isMaven
-      ? `${tool('mvnw', 'mvn')} -DskipTests package`
+      ? `${tool('mvnw', 'mvn')}${parent ? ` -f ${parent}` : ''} -DskipTests package`
       : `${tool('gradlew', 'gradle')} bootJar`,
   };
 };
@@ -172,6 +178,8 @@ const node: Recogniser = (files) => {
     processes: { web, ...(worker && { worker }) },
     env: {},
     findsServers: false,
+    isSurelyService: isNodeService(files),
+    isNode: true,
     ...(scripts.has('build') && { build: 'npm run build' }),
   };
 };

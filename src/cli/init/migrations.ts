@@ -3,7 +3,7 @@
  * `init` must either find a command for `setup`, or see that the application migrates when it
  * starts.
  */
-import { dependenciesIn, isSpringBoot } from './dependencies.ts';
+import { dependenciesIn, isNodeService, isSpringBoot } from './dependencies.ts';
 import { type ProjectFiles, packageSectionIn } from './project-files.ts';
 
 /** A step that creates tables. Making a migration file, or seeding, is none. */
@@ -98,7 +98,10 @@ const ownMigration = (files: ProjectFiles, python: Python): string | undefined =
 /** The command that creates the tables, by the conventions of the project's framework. */
 export const migrationIn = (files: ProjectFiles, python: Python): string | undefined => {
   const managePy = managePyIn(files);
-  if (managePy) return `${python.prefix}${python.program} ${managePy} migrate`;
+  // Below the application of another framework, it belongs to a tool or to a second service.
+  const isOtherFramework = files.has('bin/rails') || isNodeService(files) || isSpringBoot(files);
+  if (managePy === 'manage.py' || (managePy && !isOtherFramework))
+    return `${python.prefix}${python.program} ${managePy} migrate`;
   if (files.has('bin/rails')) return 'bin/rails db:prepare';
   if (files.has('artisan')) return 'php artisan migrate --force';
   if (files.has('mix.exs')) return 'mix ecto.migrate';

@@ -23,6 +23,10 @@ export interface ProjectFiles {
   read(path: string): string;
   /** The paths of the project's own files, down to this many folders deep, the nearest first. */
   list(depth: number): string[];
+  /** The files as a command sees them that runs in this folder. */
+  within(folder: string): ProjectFiles;
+  /** The folders of the project that enclose this one, such as `..`, the nearest first. */
+  readonly outerFolders: readonly string[];
 }
 
 const statsOf = (path: string): Stats | undefined => {
@@ -62,13 +66,24 @@ const filesBelow = (folder: string, depth: number): string[] => {
 
 const depthOf = (path: string): number => path.split('/').length;
 
+const pathFrom = (folder: string, path: string): string =>
+  posix.isAbsolute(path) ? path : posix.join(folder, path);
+
 /** `locate` turns a path of the application into one on this machine. */
-const filesAt = (locate: (path: string) => string): ProjectFiles => ({
-  has: (path) => statsOf(locate(path)) !== undefined,
-  read: (path) => textAt(locate(path)),
+const filesAt = (locate: (path: string) => string, here = '.'): ProjectFiles => ({
+  has: (path) => statsOf(locate(pathFrom(here, path))) !== undefined,
+  read: (path) => textAt(locate(pathFrom(here, path))),
   list: (depth) =>
-    filesBelow(locate('.'), depth).sort((one, other) => depthOf(one) - depthOf(other)),
+    filesBelow(locate(here), depth).sort((one, other) => depthOf(one) - depthOf(other)),
+  within: (folder) => filesAt(locate, posix.join(here, folder)),
+  outerFolders: here === '.' ? [] : here.split('/').map((_, up) => `${'../'.repeat(up)}..`),
 });
+
+/** The path of the first of these files, in this folder or else in the nearest that encloses it. */
+export const nearestOf = (files: ProjectFiles, names: readonly string[]): string | undefined =>
+  ['.', ...files.outerFolders]
+    .flatMap((folder) => names.map((name) => posix.join(folder, name)))
+    .find(files.has);
 
 export const filesInFolder = (folder: string): ProjectFiles =>
   filesAt((path) => resolve(folder, path));

@@ -4,6 +4,7 @@
  */
 import { list } from '../../model/phrases.ts';
 import { MOST_ROLES } from '../../model/roles.ts';
+import { type Application, applicationIn, commandIn, processIn } from './application-folder.ts';
 import { type Servers, serversIn } from './dependencies.ts';
 import { type Framework, frameworkIn, localPython } from './frameworks.ts';
 import { migrates, migrationIn, springMigrates } from './migrations.ts';
@@ -80,15 +81,20 @@ const CHANGES_FILES = />(?!>?\s*(&|\/dev\/))|(^|[;&|]\s*)(rm|mv|cp|sed -i)\s/;
 const fileWarning = (name: string, key: string): string =>
   `The command of ${name} changes files, and the test would run it in this folder. Check it under \`${key}\`.`;
 
-const proposeSetup = (files: ProjectFiles, commands: readonly string[], release?: string) => {
+const proposeSetup = (
+  { folder, files }: Application,
+  migratesInCommand: boolean,
+  release?: string,
+) => {
   if (release !== undefined && CHANGES_FILES.test(release)) {
     return part({
       settings: [{ ...UNKNOWN_SETUP, value: release }],
       todo: [`${fileWarning('release', 'setup')} Until then, it is only a comment there.`],
     });
   }
-  const migratesAtStart = springMigrates(files) || commands.some((line) => migrates(line, files));
-  const value = release ?? (migratesAtStart ? undefined : migrationIn(files, localPython(files)));
+  const migratesAtStart = springMigrates(files) || migratesInCommand;
+  const migration = migratesAtStart ? undefined : migrationIn(files, localPython(files));
+  const value = release ?? (migration && commandIn(folder, migration));
   if (value === undefined) {
     const finding = migratesAtStart
       ? 'It seems to create its tables when it starts.'
@@ -120,25 +126,42 @@ const proposeRoles = (origin: string, processes: Framework['processes']): Propos
   });
 };
 
+const otherApplications = ({ otherFolders }: Application): Proposal => {
+  const finding = `There is also an application in ${list(otherFolders)}. To test that, run \`init\` in its folder.`;
+  return part({ findings: otherFolders.length > 0 ? [finding] : [] });
+};
+
 /**
- * Undefined if the folder has neither a Procfile nor the files of a known framework.
+ * Undefined if the project has neither a Procfile nor the files of a known framework.
  * @throws UsageError if the Procfile cannot be read
  */
-export const proposeProcesses = (files: ProjectFiles): Proposal | undefined => {
-  const servers = serversIn(files);
-  const framework = frameworkIn(files, servers);
+export const proposeProcesses = (project: ProjectFiles): Proposal | undefined => {
+  const application = applicationIn(project);
+  const servers = serversIn(application.files);
+  const framework = frameworkIn(application.files, servers);
+  // The commands of a Procfile run in the folder of that file.
+  const folder = project.has('Procfile') ? '.' : application.folder;
+  const files = project.within(folder);
   const procfile = files.has('Procfile') ? parseProcfile(files.read('Procfile')) : undefined;
-  const processes = procfile?.processes ?? framework?.processes;
-  if (processes === undefined) return undefined;
-  const { schedulers = [], release } = procfile ?? {};
+  const commands = procfile?.processes ?? framework?.processes;
+  if (commands === undefined) return undefined;
+  const processes = Object.fromEntries(
+    Object.entries(commands).map(([name, command]) => [name, processIn(folder, command)]),
+  );
+  const origin = procfile ? 'a Procfile' : (framework?.name ?? '');
+  const schedulers = procfile?.schedulers ?? [];
+  const release = procfile?.release && commandIn(folder, procfile.release);
+  const migratesInCommand = Object.values(commands).some((command) => migrates(command, files));
+  const build = framework?.build && commandIn(application.folder, framework.build);
   const leftOut = `Left out ${list(schedulers)}, since two instances of a scheduler would enqueue each job twice.`;
   const parts = [
-    proposeRoles(procfile ? 'a Procfile' : (framework?.name ?? ''), processes),
+    proposeRoles(folder === '.' ? origin : `${origin} in ${folder}`, processes),
+    otherApplications(application),
     part({ findings: schedulers.length > 0 ? [leftOut] : [] }),
     proposeServers(servers),
-    proposeAddresses(files, servers, framework),
-    ...(servers.sql || release ? [proposeSetup(files, Object.values(processes), release)] : []),
-    part({ todo: framework?.build ? [`Build the application with \`${framework.build}\`.`] : [] }),
+    proposeAddresses(application.files, servers, framework),
+    ...(servers.sql || release ? [proposeSetup(application, migratesInCommand, release)] : []),
+    part({ todo: build ? [`Build the application with \`${build}\`.`] : [] }),
   ];
   return {
     findings: parts.flatMap(({ findings }) => findings),

@@ -1,0 +1,83 @@
+/**
+ * Finds the folder of the application in a project that has several, such as `backend/` beside
+ * `frontend/`. `init` looks at the files of that folder, and its commands run there.
+ */
+import { wordsOfCommand } from '../../model/roles.ts';
+import { shellWords } from '../../model/shell-words.ts';
+import { serversIn } from './dependencies.ts';
+import { frameworkIn } from './frameworks.ts';
+import type { ProjectFiles } from './project-files.ts';
+
+/** Deep enough for `apps/api` and `backend/src`. */
+const DEEPEST_FOLDER = 2;
+const FRAMEWORK_FILE =
+  /^(?<folder>.+)\/(manage\.py|Gemfile|pom\.xml|build\.gradle(\.kts)?|package\.json)$/;
+const NOT_THE_PRODUCT = /(^|\/)(examples?|samples?|demos?|fixtures|e2e)(\/|$)/;
+const USUAL_NAME = /\b(back-?end|server|api)\b/i;
+
+export interface Application {
+  /** Relative to the project, which is `.` itself. */
+  readonly folder: string;
+  readonly files: ProjectFiles;
+  /** The folders of further applications, which `init` leaves out. */
+  readonly otherFolders: readonly string[];
+}
+
+const candidateIn = (project: ProjectFiles, folder: string) => {
+  const files = project.within(folder);
+  const servers = serversIn(files);
+  const framework = frameworkIn(files, servers);
+  return {
+    folder,
+    files,
+    framework,
+    usesServers: servers.sql !== undefined || servers.hasRedis,
+    isNode: framework?.isNode === true,
+  };
+};
+
+type Candidate = ReturnType<typeof candidateIn>;
+
+/** Each sign counts for more than all those after it. */
+const rankOf = ({ folder, framework, usesServers, isNode }: Candidate): number =>
+  [framework?.isSurelyService, !isNode, usesServers, USUAL_NAME.test(folder)].reduce(
+    (rank, sign) => 2 * rank + Number(sign),
+    0,
+  );
+
+export const applicationIn = (project: ProjectFiles): Application => {
+  const top = candidateIn(project, '.');
+  const atTop = { folder: '.', files: project, otherFolders: [] };
+  // A frontend may have a server of its own, but hardly a database.
+  if (top.framework?.isSurelyService && (!top.isNode || top.usesServers)) return atTop;
+  // Then the application is in a language that we do not know, and Node.js only assists it.
+  const isDescribedAtTop = project.has('Procfile') && top.usesServers;
+  const folders = project
+    .list(DEEPEST_FOLDER)
+    .flatMap((path) => FRAMEWORK_FILE.exec(path)?.groups?.['folder'] ?? []);
+  const [best, ...others] = [...new Set(folders)]
+    .filter((folder) => !NOT_THE_PRODUCT.test(folder))
+    .map((folder) => candidateIn(project, folder))
+    .filter(({ framework, isNode }) =>
+      isNode ? framework?.isSurelyService && !isDescribedAtTop : framework,
+    )
+    .toSorted((one, other) => rankOf(other) - rankOf(one));
+  if (best === undefined || (top.framework?.isSurelyService && !best.usesServers && best.isNode))
+    return atTop;
+  const otherFolders = others
+    .filter((other) => other.framework?.isSurelyService === best.framework?.isSurelyService)
+    .map(({ folder }) => folder);
+  return { folder: best.folder, files: best.files, otherFolders };
+};
+
+/** A shell command that runs in this folder. */
+export const commandIn = (folder: string, command: string): string => {
+  if (folder === '.') return command;
+  // What follows a lone `&` would not be in the folder of a `cd … &&`.
+  const separator = /(?<![&<>])&(?![&>])/.test(command) ? '|| exit;' : '&&';
+  return `cd ${shellWords([folder])} ${separator} ${command}`;
+};
+
+/** The same for the command of a process, which must still get the signals of its shell. */
+export const processIn = (folder: string, command: string): string =>
+  folder === '.' ? command : commandIn(folder, wordsOfCommand(command).at(-1) ?? command);
