@@ -11,6 +11,7 @@ import { readConfiguration } from '../configuration/read-configuration.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
 import { testHelp } from '../help/test-help.ts';
 import { withHelpPage } from '../help/with-help-page.ts';
+import { strayWordHint } from '../requests/stray-words.ts';
 import type { RunFlags } from '../run-flags.ts';
 import { ALL, withDefaults } from '../run-flags.ts';
 import { withStoredOptions } from '../stored-runs/replay-options.ts';
@@ -29,7 +30,7 @@ export const addTestCommand = (
     const [stray] = test.args;
     if (stray !== undefined) {
       throw new UsageError(`test: "${stray}" is not an option`, {
-        hint: 'Put -- before the command that starts your program. To run a single scenario, use `run` in place of `test`.',
+        hint: strayWordHint(stray, typed),
       });
     }
     // `flags` are the configured options of `run`, and `ofTest` are the options that only `test`

@@ -1,0 +1,32 @@
+/**
+ * Explains a word on the command line of `test` that belongs to no option. Usually the shell has
+ * split a request or a header that lacked its quotes, or the `--` before the program is missing.
+ */
+
+import { METHODS } from 'node:http';
+import { shellWords } from '../../model/shell-words.ts';
+
+/** The values of the repeatable options, as they were typed. */
+interface Typed {
+  readonly request?: unknown;
+  readonly header?: unknown;
+}
+
+const BODY = /^[[{@]|^[\w[\]]+=.*&/;
+
+const textsOf = (values: unknown): string[] => [values ?? []].flat().map(String);
+
+/** It repeats neither a body, whose quotes the shell has removed, nor the value of a header. */
+export const strayWordHint = (word: string, { request, header }: Typed): string => {
+  const method = textsOf(request).find((text) => METHODS.includes(text.toUpperCase()));
+  if (method !== undefined) {
+    const example = shellWords([`${method} ${word.startsWith('/') ? word : '/orders'}`]);
+    return `Put the whole request in quotes, together with any body: --request ${example}.`;
+  }
+  const name = textsOf(header).find((text) => /^[\w-]+:$/.test(text));
+  if (name !== undefined) return `Put the whole header in quotes: --header '${name} …'.`;
+  if (request !== undefined && BODY.test(word)) {
+    return `Put the body inside the quotes of its request, as in --request 'POST /orders {"item": 7}'.`;
+  }
+  return 'If it is a part of the value of an option, put that whole value in quotes. Put -- before the command that starts your program. To run a single scenario, use `run` in place of `test`.';
+};
