@@ -21,5 +21,11 @@ export interface TableChanges {
   readonly removed: readonly TableRow[];
 }
 
+/** A table, named as in its changes, with the names of its columns. */
+export interface TableColumns {
+  readonly table: string;
+  readonly columns: readonly string[];
+}
+
 /** Lists the tables whose rows differ from those at the moment when this function was made. */
 export type ReadChanges = () => Promise<TableChanges[]>;

@@ -9,7 +9,7 @@
  * the same block, and their duplicate keys would hide the races that the test looks for.
  */
 
-import type { ReadChanges } from '../model/table-changes.ts';
+import type { ReadChanges, TableColumns } from '../model/table-changes.ts';
 import type { Millis } from '../model/time.ts';
 
 /** Saved data is kept in memory. A store with more rows than this is set up anew for each trial. */
@@ -67,6 +67,11 @@ export interface SqlStore extends Store, Disposable {
    * @throws UnrestorableData if there are too many rows, as does a read of the changes
    */
   watchRows(): Promise<ReadChanges>;
+  /**
+   * The tables and columns that `watchRows` sees.
+   * @throws UnrestorableData if there are too many rows
+   */
+  columns(): Promise<readonly TableColumns[]>;
   /**
    * The lower-case names on which a statement may touch other tables than it names: views,
    * partitions, tables with a trigger or a rule, and tables to which a foreign key with a cascading

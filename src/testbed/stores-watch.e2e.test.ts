@@ -34,6 +34,12 @@ describe.for(['postgresql', 'mysql'] as const)('on %s', (database) => {
       },
     ]);
     expect(stores.serversWithoutRows).toEqual(['redis-1']);
+    expect(await stores.columns()).toEqual(
+      expect.arrayContaining([
+        { table: 'orders', columns: ['id', 'state'] },
+        { table: 'log', columns: ['line'] },
+      ]),
+    );
   });
 
   it('takes a JSON document in another spelling for the same value', async ({ signal }) => {

@@ -12,7 +12,7 @@ import { plainName } from '../history/call-effects.ts';
 import { DATA_NODE } from '../model/data.ts';
 import { within } from '../model/deadline.ts';
 import { firstLineOf, InfrastructureError } from '../model/errors.ts';
-import type { ReadChanges } from '../model/table-changes.ts';
+import type { ReadChanges, TableColumns } from '../model/table-changes.ts';
 import type { Millis } from '../model/time.ts';
 import {
   type Address,
@@ -255,6 +255,17 @@ export class Stores implements AsyncDisposable {
   async watchRows(): Promise<ReadChanges> {
     const watches = await Promise.all(this.#servers.filter(isSql).map(watchServer));
     return async () => (await Promise.all(watches.map((readChanges) => readChanges()))).flat();
+  }
+
+  /**
+   * The tables and columns that `watchRows` sees.
+   * @throws StoreError
+   */
+  async columns(): Promise<TableColumns[]> {
+    const lists = this.#servers
+      .filter(isSql)
+      .map((server) => withStore(server, 'comparing', () => server.store.columns()));
+    return (await Promise.all(lists)).flat();
   }
 
   /**

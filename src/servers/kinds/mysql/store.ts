@@ -84,6 +84,10 @@ export const mysqlStore = (endpoint: Endpoint, database: string | undefined): Sq
       const before = await inSnapshot(watchedTablesOf, readRows);
       return async () => changesBetween(before, await inSnapshot(watchedTablesOf, readRows));
     },
+    async columns() {
+      const tables = await inSnapshot(watchedTablesOf, readRows);
+      return [...tables].map(([name, { columns }]) => ({ table: name.toLowerCase(), columns }));
+    },
     indirectNames: () => kept.use(indirectNames),
     blockedStatements: () => connected(blockedStatements),
     isEmpty: async () => (await connected(tablesOf)).length === 0,

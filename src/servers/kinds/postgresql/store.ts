@@ -14,7 +14,7 @@ import { Mirror } from './mirror.ts';
 import { checkOnlyDatabase, indirectNames, OTHER_DATABASES, USERS_RELATIONS } from './relations.ts';
 import { restoreSnapshot, type Snapshot } from './restore.ts';
 import { databaseOf, keptClient, type StoreTarget, withNewClient } from './store-connection.ts';
-import { changesBetween, checksumOf, rowCountOf } from './table-state.ts';
+import { changesBetween, checksumOf, columnsIn, rowCountOf } from './table-state.ts';
 import { inShortTransaction, isConflict, TRANSACTION_SETTINGS } from './transaction.ts';
 
 const TABLES_AND_SEQUENCES = `select from ${USERS_RELATIONS} where relkind in ('r', 'S')`;
@@ -81,6 +81,7 @@ export const postgresStore = (target: StoreTarget): SqlStore => {
       const before = await readTables();
       return async () => changesBetween(before, await readTables());
     },
+    columns: async () => columnsIn(await readTables()),
     indirectNames: () => inSnapshot(indirectNames),
     blockedStatements: () => inTransaction(blockedStatements),
     isEmpty: () =>

@@ -5,7 +5,7 @@
  * as long as there are changed chunks.
  */
 
-import type { TableChanges } from '../../../model/table-changes.ts';
+import type { TableChanges, TableColumns } from '../../../model/table-changes.ts';
 import { differenceOf, netChanges, type RowDifference } from '../../row-changes.ts';
 import type { Relation } from './relations.ts';
 import { parseRow } from './row-text.ts';
@@ -73,15 +73,26 @@ export const changedRows = (
 const namedValues = (rows: readonly RowVersion[], table: TableState | undefined) =>
   rows.map(({ text }) => parseRow(text, table?.relation.columns ?? []));
 
+const tableNameOf = ({ name, schema }: Relation, all: readonly Relation[]): string =>
+  all.some((other) => other.name === name && other.schema !== schema) ? `${schema}.${name}` : name;
+
+export const columnsIn = (state: DatabaseState): TableColumns[] =>
+  [...state.values()]
+    .map(({ relation }) => relation)
+    .map((relation, _, all) => ({
+      table: tableNameOf(relation, all),
+      columns: relation.columns.map(({ name }) => name),
+    }));
+
 export const changesBetween = (before: DatabaseState, after: DatabaseState): TableChanges[] => {
   const relations = [...new Map([...before, ...after]).values()].map(({ relation }) => relation);
   return netChanges(
-    relations.flatMap(({ id, name, schema, key }) => {
+    relations.flatMap((relation) => {
+      const { id, key } = relation;
       const { added, removed } = changedRows(before.get(id), after.get(id));
       if (added.length === 0 && removed.length === 0) return [];
-      const isAmbiguous = relations.some((other) => other.name === name && other.schema !== schema);
       return {
-        table: isAmbiguous ? `${schema}.${name}` : name,
+        table: tableNameOf(relation, relations),
         key,
         added: namedValues(added, after.get(id)),
         removed: namedValues(removed, before.get(id)),

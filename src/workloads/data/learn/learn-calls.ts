@@ -155,6 +155,7 @@ export const learnCalls = async (
     );
   }
   if (bed.options.verifySerial) {
+    for (const warning of await bed.comparedData.warningsOnIgnored()) bed.warn(warning);
     const answer = { invariant: SERIAL_CHECK, result: 'holds', output: AS_IN_TURN } as const;
     bed.invariants.record(step, 'turns', [answer]);
   }

@@ -14,6 +14,7 @@ import type { Millis } from '../../../model/time.ts';
 import type { Shell } from '../../../testbed/shell.ts';
 import type { Stores } from '../../../testbed/stores.ts';
 import { readExit } from '../calls/invariants.ts';
+import { warningsOnIgnored } from './ignored-names.ts';
 import { jsonChanges, jsonTablesOf } from './json-tables.ts';
 
 const STATE_LIMIT: Millis = 60_000;
@@ -70,6 +71,8 @@ export class ComparedData {
   /** Whether the output of `--state` has ever been seen to change. */
   hasStateChanged = false;
   readonly #options: ComparedDataOptions;
+  /** JSON has no schema, so these are the columns that `--state` has printed so far, by table. */
+  readonly #stateColumns = new Map<string, Set<string>>();
 
   /** @throws UsageError if the serial check is the only check, and has no data to compare */
   constructor(options: ComparedDataOptions) {
@@ -112,7 +115,27 @@ export class ComparedData {
     if (output.length >= LONGEST_STATE) {
       throw new StateError('--state printed over 20 MB', { hint: 'Let --setup leave less data.' });
     }
-    return jsonTablesOf(stateIn(output));
+    const tables = jsonTablesOf(stateIn(output));
+    for (const [table, rows] of tables) {
+      const known = this.#stateColumns.get(table) ?? [];
+      this.#stateColumns.set(table, new Set([...known, ...rows.flatMap(Object.keys)]));
+    }
+    return tables;
+  }
+
+  /**
+   * The warnings about mistyped values of `--ignore`. Ask after the requests have been sent, since
+   * they may create tables.
+   * @throws StoreError
+   */
+  async warningsOnIgnored(): Promise<string[]> {
+    const { options, stores } = this.#options;
+    if (options.ignoredData === undefined) return [];
+    const ofState = [...this.#stateColumns].map(([table, names]) => ({
+      table,
+      columns: [...names],
+    }));
+    return warningsOnIgnored(options.ignoredData, [...(await stores.columns()), ...ofState]);
   }
 
   /**
