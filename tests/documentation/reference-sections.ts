@@ -33,7 +33,7 @@ const REQUEST_KEYS: Record<(typeof REQUEST_FIELDS)[number], string> = {
   name: 'What reports call the request. By default that is its method and path, or the start of its command.',
   headers:
     'The headers of this request. They replace those of the same name under the top-level key `headers`.',
-  body: 'The body. A text is sent as it is, and a map or a list is sent as JSON.',
+  body: 'The body. A text is sent as it is, and a map or a list is sent as JSON. A text such as `"@order.json"` sends that file.',
   prepare:
     'A shell command that runs before this request and is not raced, such as a login. Unlike the top-level `prepare`, it runs once for each of the two clients, with `$SIDE` set to 1 or 2.',
   'refused-if': 'Like `--refused-if`, but only for this request.',
@@ -191,7 +191,7 @@ export const VARIABLES = [
 
 export const PLACEHOLDERS = [
   '## Placeholders',
-  'The test fills in these placeholders for each instance. They work in the command of your program, in your shell commands such as `--load`, in the values of `--env`, and in a file that you pass as `--env CONFIG=@config.yml`. Other braces stay as they are.',
+  'The test fills in these placeholders for each instance. They work in the command of your program, in your shell commands such as `--load`, in the values of `--env`, and in a file that you pass as `--env CONFIG=@config.yml`. Other braces stay as they are, and so do `${name}`, `#{name}`, `%{name}` and `{{name}}`.',
   tableOf(['placeholder', 'value'], {
     '{listen}, {listen2}, {listen3}': 'Free ports of this instance. Requests go to `{listen}`.',
     '{server}, {host}, {port}': 'The address of the server. `{server}` is `host:port`.',

@@ -46,7 +46,7 @@ export const APPLICATION_OPTIONS = {
   request: {
     flags: '--request <request>',
     description:
-      'Send this HTTP request, and race it against itself and the other requests. Write its method, its path and any body, as in `\'POST /orders {"item": 7}\'`. Repeat the option for each request that changes the same data.',
+      'Send this HTTP request, and race it against itself and the other requests. Write its method, its path and any body, as in `\'POST /orders {"item": 7}\'`. The body `@order.json` sends that file. Repeat the option for each request that changes the same data.',
     parse: repeated,
     groups: { test: 'requests' },
     api: textOrStructure(
