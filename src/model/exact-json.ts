@@ -1,6 +1,6 @@
 /**
- * Keeps the digits of numbers in other people's JSON. `JSON.parse` rounds a 64-bit id and turns 1.10
- * into 1.1, and before Node 21 its reviver cannot see how a number was written.
+ * Keeps the digits of numbers in other people's JSON. `JSON.parse` rounds a 64-bit id and turns
+ * 1.10 into 1.1, and before Node 21 its reviver cannot see how a number was written.
  */
 
 /** A number before a colon is left alone, since quotes would make a valid key of it. */

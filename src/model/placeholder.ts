@@ -1,6 +1,6 @@
 /**
  * The syntax of placeholders such as `{listen}` and `{job}`. All code that fills one in, or looks
- * for one, goes through this file, so that none of it mistakes a shell's `${job}` for a placeholder.
+ * for one, uses this file, so that none of it mistakes a shell's `${job}` for a placeholder.
  */
 
 /** `${name}`, `#{name}`, `%{name}` and `{{name}}` belong to other languages. */

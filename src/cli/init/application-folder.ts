@@ -50,7 +50,7 @@ export const applicationIn = (project: ProjectFiles): Application => {
   const atTop = { folder: '.', files: project, otherFolders: [] };
   // A frontend may have a server of its own, but hardly a database.
   if (top.framework?.isSurelyService && (!top.isNode || top.usesServers)) return atTop;
-  // Then the application is in a language that we do not know, and Node.js only assists it.
+  // Such a project may be in a language that we do not know, with Node.js only for its tools.
   const isDescribedAtTop = project.has('Procfile') && top.usesServers;
   const folders = project
     .list(DEEPEST_FOLDER)
@@ -62,8 +62,9 @@ export const applicationIn = (project: ProjectFiles): Application => {
       isNode ? framework?.isSurelyService && !isDescribedAtTop : framework,
     )
     .toSorted((one, other) => rankOf(other) - rankOf(one));
-  if (best === undefined || (top.framework?.isSurelyService && !best.usesServers && best.isNode))
-    return atTop;
+  if (best === undefined) return atTop;
+  const isNoBetterThanTop = top.framework?.isSurelyService && best.isNode && !best.usesServers;
+  if (isNoBetterThanTop) return atTop;
   const otherFolders = others
     .filter((other) => other.framework?.isSurelyService === best.framework?.isSurelyService)
     .map(({ folder }) => folder);

@@ -100,8 +100,8 @@ export const migrationIn = (files: ProjectFiles, python: Python): string | undef
   const managePy = managePyIn(files);
   // Below the application of another framework, it belongs to a tool or to a second service.
   const isOtherFramework = files.has('bin/rails') || isNodeService(files) || isSpringBoot(files);
-  if (managePy === 'manage.py' || (managePy && !isOtherFramework))
-    return `${python.prefix}${python.program} ${managePy} migrate`;
+  const isDjango = managePy === 'manage.py' || (managePy !== undefined && !isOtherFramework);
+  if (isDjango) return `${python.prefix}${python.program} ${managePy} migrate`;
   if (files.has('bin/rails')) return 'bin/rails db:prepare';
   if (files.has('artisan')) return 'php artisan migrate --force';
   if (files.has('mix.exs')) return 'mix ecto.migrate';

@@ -19,7 +19,7 @@ interface WrittenHttpRequest extends RequestDetails {
   /** The method, the path and an optional body, such as `POST /orders/7/pay`. */
   readonly send: string;
   readonly headers?: WrittenHeaders;
-  /** A text is sent as it is, `@order.json` sends that file, and any other value is sent as JSON. */
+  /** A text is sent as it is, and any other value as JSON. `@order.json` sends that file. */
   readonly body?: unknown;
   readonly command?: never;
 }

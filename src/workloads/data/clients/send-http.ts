@@ -17,7 +17,7 @@ import { KEPT_BODY, replyTextOf } from './reply-text.ts';
 export const ASKS_FOR_UNREADABLE = /^(?:accept-encoding|upgrade|http2-settings)$/i;
 /** When they are copied from another client, these describe the body that it has sent. */
 const ABOUT_SENT_BODY = /^(?:content-length|expect)$/i;
-/** A 304 has no body to match. With other methods than GET and HEAD, these headers guard a write. */
+/** A 304 has no body to match. Except in a GET or a HEAD, these headers guard a write. */
 const ABOUT_CACHE = /^(?:if-none-match|if-modified-since)$/i;
 /** In bytes. Node's own limit of 16 kB is lower than that of many servers. */
 export const LONGEST_HEAD = 1_000_000;
