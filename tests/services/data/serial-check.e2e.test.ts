@@ -174,7 +174,10 @@ it.concurrent('gives no verdict if the orders do not repeat, and passes with the
     'the rows of traces vary. If that is harmless, add --ignore table:traces.',
   );
 
-  using ignoring = start([...tips, '--ignore', 'table:traces']);
+  using ignoring = start([...tips, '--ignore', 'table:traces,column:stays.gest']);
   const second = await answerOf(ignoring);
   expect(second.verdict, second.said).toEqual({ code: 0, bugs: [] });
+  expect(second.data?.warnings?.filter((warning) => warning.startsWith('--ignore'))).toEqual([
+    expect.stringMatching(/^--ignore column:stays\.gest .* is column:stays\.guest\.$/),
+  ]);
 });
