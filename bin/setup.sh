@@ -148,9 +148,16 @@ fetch_nats() {
     dpkg-deb --extract nats-server_*.deb . && mv usr/sbin/nats-server "$programs"
 }
 
-# fetch_from_conda_forge PACKAGE PROGRAM: needs micromamba, https://mamba.readthedocs.io
-fetch_from_conda_forge() {
-  local prefix=${programs%/bin}/conda/$2
+# link_from_conda_forge LINK PROGRAM PACKAGE...: needs micromamba, https://mamba.readthedocs.io
+link_from_conda_forge() {
+  local link=$1 program=$2 prefix=${programs%/bin}/conda/$1
+  shift 2
   rm -rf "$prefix"
-  micromamba create --yes --prefix "$prefix" --override-channels --channel conda-forge "$1" && ln -sf "$prefix/bin/$2" "$programs"
+  micromamba create --yes --prefix "$prefix" --override-channels --channel conda-forge "$@" && ln -sf "$prefix/bin/$program" "$programs/$link"
 }
+
+# fetch_from_conda_forge PACKAGE PROGRAM
+fetch_from_conda_forge() { link_from_conda_forge "$2" "$2" "$1"; }
+
+# fetch_mysql VERSION: MySQL itself, with its client. The link has the version in its name, since MariaDB has a `mysqld` too.
+fetch_mysql() { link_from_conda_forge "mysqld-$1" mysqld "mysql-server=$1" "mysql-client=$1"; }

@@ -5,7 +5,9 @@
  * tests of a lock, the tap records only bursts: when bytes were sent, and how many.
  */
 
-import { isMysqlGreeting, mysqlProtocol } from './kinds/mysql/tap.ts';
+import { mysqlProtocol } from './kinds/mysql/tap.ts';
+import { isMysqlGreeting } from './kinds/mysql/tap-packets.ts';
+import { MysqlTls } from './kinds/mysql/tap-tls.ts';
 import { openPostgresTap } from './kinds/postgresql/tap/postgres-tap.ts';
 import { openRedisTap } from './kinds/redis/tap/redis-tap.ts';
 import { bursts } from './links/tap/bursts.ts';
@@ -31,6 +33,7 @@ export const openRecognisedTap: OpenKindTap = (context) => {
   if (!isDataTest) return {}; // without a protocol, the tap records bursts
   const redis = openRedisTap(context);
   const postgres = openPostgresTap(context);
+  const mysqlTls = new MysqlTls();
   const recognise = (firstChunk: Buffer): KindTap | undefined => {
     if (isRedisCommand(firstChunk)) return redis;
     return isPostgresStart(firstChunk) ? postgres : undefined;
@@ -48,7 +51,9 @@ export const openRecognisedTap: OpenKindTap = (context) => {
         },
         fromServer(chunk) {
           // Of the three protocols, only in MySQL's does the server speak first.
-          chosen ??= (isMysqlGreeting(chunk) ? mysqlProtocol : bursts)(connection, context.clock);
+          chosen ??= isMysqlGreeting(chunk)
+            ? mysqlProtocol(connection, context.clock, mysqlTls)
+            : bursts(connection, context.clock);
           chosen.fromServer(chunk);
         },
         unread: (side) => chosen?.unread(side) ?? Buffer.alloc(0),

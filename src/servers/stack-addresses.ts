@@ -13,7 +13,7 @@ import type { Link } from './links/links.ts';
 import { recentConnections } from './runtime/connections.ts';
 import type { ClusterPlan, NodePlan } from './runtime/plan.ts';
 import type { Runtime } from './runtime/runtime.ts';
-import { accessOf } from './runtime/stack/access.ts';
+import { type Access, accessOf, loginsOf } from './runtime/stack/access.ts';
 import { portOf, type StackServer } from './runtime/stack/stack.ts';
 
 /**
@@ -43,6 +43,12 @@ export const knownServersOf = ({ nodes, dataNode }: ClusterPlan): Record<string,
       server.product ? [[node, { product: server.product, ...accessOf(stack, server) }]] : [],
     ),
   );
+
+/** Undefined unless the node is a MySQL server of a stack. */
+export const mysqlAccountsOf = (node: NodePlan): Access[] | undefined => {
+  const [found] = inStack([node]);
+  return found?.server.product === 'mysql' ? loginsOf(found.stack, found.server) : undefined;
+};
 
 export class StackAddresses {
   readonly #servers: readonly RunningServer[];

@@ -21,6 +21,7 @@ import {
 import { checkReachable } from './check-reachable.ts';
 import type { Cluster, Node } from './cluster.ts';
 import type { ReadyServers, StartContext, StartedKind } from './kind.ts';
+import { StackMysql } from './kinds/mysql/stack-server.ts';
 import { OtherServer } from './kinds/other/server.ts';
 import { kindOf, startedKindsOf } from './kinds.ts';
 import { type Link, type NamespaceLinks, openLinks } from './links/links.ts';
@@ -28,9 +29,10 @@ import type { ClusterPlan, ExternalNode, NodePlan } from './runtime/plan.ts';
 import type { Program } from './runtime/programs.ts';
 import type { Runtime } from './runtime/runtime.ts';
 import type { Probe } from './server.ts';
-import { knownServersOf, StackAddresses } from './stack-addresses.ts';
+import { knownServersOf, mysqlAccountsOf, StackAddresses } from './stack-addresses.ts';
 
 const READY_LIMIT: Millis = 30_000;
+const STACK_READY_LIMIT: Millis = 100_000;
 /** While we wait for a server's first answer, we check this often whether it has exited. */
 const EXIT_CHECK_INTERVAL: Millis = 1_000;
 
@@ -88,14 +90,14 @@ export const startCluster = async ({
     allNodes.filter(({ role }) => roles.includes(role));
   const withSetupWait = (node: NodePlan): NodePlan =>
     node.stack ? { ...node, setupWait: { limit: setupLimit, doing } } : node;
-  const start = async (planned: readonly NodePlan[], limit = READY_LIMIT): Promise<void> => {
+  const start = async (planned: readonly NodePlan[], limit?: Millis): Promise<void> => {
     await progress.waitFor(`${list(planned.map(({ name }) => name))} to start`, () =>
       runtime.startNodes(planned.map(withSetupWait), signal),
     );
     await Promise.all(
-      planned.map(({ name }) =>
-        progress.waitFor(`${name} to answer`, () =>
-          waitForAnswer(nodes.get(name) as Node, runtime, limit, signal),
+      planned.map((node) =>
+        progress.waitFor(`${node.name} to answer`, () =>
+          waitForAnswer(nodes.get(node.name) as Node, runtime, limit ?? readyLimitOf(node), signal),
         ),
       ),
     );
@@ -185,12 +187,22 @@ class ProgressDisplay {
   }
 }
 
-const connect = (runtime: Runtime, { name, role, namespace, port, access }: NodePlan): Node => ({
-  name,
-  role,
-  server: kindOf(role).connect(name, { ...runtime.address(namespace, port), ...access }),
-  runs: async () => (await runtime.state(name)) === 'running',
-});
+const connect = (runtime: Runtime, plan: NodePlan): Node => {
+  const { name, role, namespace, port, access } = plan;
+  const endpoint = { ...runtime.address(namespace, port), ...access };
+  const accounts = mysqlAccountsOf(plan);
+  return {
+    name,
+    role,
+    server: accounts
+      ? new StackMysql(name, endpoint, accounts)
+      : kindOf(role).connect(name, endpoint),
+    runs: async () => (await runtime.state(name)) === 'running',
+  };
+};
+
+/** A server of a compose file may first create its data folder, for which MySQL needs long. */
+const readyLimitOf = ({ stack }: NodePlan): Millis => (stack ? STACK_READY_LIMIT : READY_LIMIT);
 
 const startDataNode = async (
   plan: NodePlan,
@@ -202,7 +214,7 @@ const startDataNode = async (
   await using server = node.server;
   // A server of unknown kind asks the runtime whether its process still runs.
   if (server instanceof OtherServer) server.startedBy(runtime);
-  await waitForAnswer(node, runtime, READY_LIMIT, signal);
+  await waitForAnswer(node, runtime, readyLimitOf(plan), signal);
 };
 
 /** Connects to a server that the user runs. We never stop it, so it always counts as running. */

@@ -8,7 +8,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Tail } from '../history/tail.ts';
-import { DATA_NODE, type Database } from '../model/data.ts';
+import { DATA_NODE } from '../model/data.ts';
 import type { HistoryEvent } from '../model/event.ts';
 import { newOrigin } from '../model/time.ts';
 import type { Address } from '../model/topology.ts';
@@ -38,8 +38,9 @@ const summaryOf = (line: HistoryEvent): object[] => {
   return [{ text: line.text, refused: line.refused, deferred: line.deferred }];
 };
 
+/** `database` is a value of `--data`. */
 export const withTappedData = async (
-  database: Database,
+  database: string,
   use: (data: TappedData) => Promise<void>,
 ): Promise<void> => {
   const lockPlan = planCluster(readComposeFile(composePath()), {

@@ -4,11 +4,19 @@
  */
 
 import { messageOf } from '../../src/model/errors.ts';
+import { MYSQL_SERVERS } from '../../src/servers/kinds/mysql/real-mysql.fixture.ts';
 import { KINDS } from '../../src/servers/kinds.ts';
 import { checkLocalMode, lookForProgram } from '../../src/servers/runtime/programs.ts';
 
-/** For Kubernetes, `tests/other-servers` and `--stack`. */
-const ONLY_IN_FULL = ['kube-apiserver', 'mongod', 'mariadbd', 'nats-server', 'docker-compose'];
+/** For Kubernetes, `tests/other-servers`, `--stack` and MySQL itself. */
+const ONLY_IN_FULL = [
+  'kube-apiserver',
+  'mongod',
+  'mariadbd',
+  'nats-server',
+  'docker-compose',
+  ...MYSQL_SERVERS,
+];
 
 export const missingServers = (full: boolean): readonly string[] =>
   [...new Set([...KINDS.map(({ image }) => image.program), ...ONLY_IN_FULL])].filter(

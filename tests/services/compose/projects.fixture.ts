@@ -8,7 +8,12 @@ import { connectEngine } from '../../../src/servers/runtime/docker/engine.ts';
 import { buildStandIns } from './stand-ins.fixture.ts';
 
 const PREFIX = `rlc-compose-${process.pid}`;
-const TAGS = { node: `${PREFIX}/node`, redis: `${PREFIX}/redis`, postgres: `${PREFIX}/postgres` };
+const TAGS = {
+  node: `${PREFIX}/node`,
+  redis: `${PREFIX}/redis`,
+  postgres: `${PREFIX}/postgres`,
+  mysql: `${PREFIX}/mysql`,
+};
 
 /** With these variables, the relays use the stand-in, and the built images get our prefix. */
 export const COMPOSE_ENVIRONMENT = { NODE_IMAGE: TAGS.node, COMPOSE_PROJECT_NAME: PREFIX };
@@ -29,7 +34,7 @@ export const withStandIns = (files: Files): Files =>
     Object.entries(files).map(([name, text]) => [
       name,
       text.replaceAll(
-        /(?<=FROM |image: )(node|redis|postgres):\S+/g,
+        /(?<=FROM |image: )(node|redis|postgres|mysql):\S+/g,
         (_, image: keyof typeof TAGS) => TAGS[image],
       ),
     ]),
@@ -57,9 +62,11 @@ export const rentalInContainers = (): Files => {
 };
 
 /** Makes the stand-ins. Disposing of the result removes them, and all that was built on them. */
-export const openImages = async (): Promise<AsyncDisposable> => {
+export const openImages = async (
+  names: readonly (keyof typeof TAGS)[] = ['node', 'redis', 'postgres'],
+): Promise<AsyncDisposable> => {
   const docker = await connectEngine();
-  await buildStandIns(docker, TAGS);
+  await buildStandIns(docker, Object.fromEntries(names.map((name) => [name, TAGS[name]])));
   return {
     async [Symbol.asyncDispose]() {
       const images = await docker.listImages({ all: true });

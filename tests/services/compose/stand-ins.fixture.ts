@@ -1,12 +1,12 @@
 /**
- * Makes stand-ins for the public images `node:20-slim`, `redis:7` and `postgres:15` from the
- * programs of this machine, so that tests of compose files need no image registry. A stand-in has
- * the entrypoint, users, ports, volumes and stop signal of its public image, and a shell with the
- * usual tools. The scripts in the images are in `stand-in-scripts/`.
+ * Makes stand-ins for the public images `node:20-slim`, `redis:7`, `postgres:15` and `mysql:8` from
+ * the programs of this machine, so that tests of compose files need no image registry. A stand-in
+ * has the entrypoint, users, ports, volumes and stop signal of its public image, and a shell with
+ * the usual tools. The scripts in the images are in `stand-in-scripts/`.
  *
  * They differ from the public images in these ways:
  * - The versions are those that are installed here, and there is no apt.
- * - `npm install` and `npm ci` can install only pg and ioredis, in this repository's versions.
+ * - `npm install` and `npm ci` can install only pg, mysql2 and ioredis, in our own versions.
  * - PostgreSQL asks for the password on 127.0.0.1 too, and its locale is C.UTF-8.
  */
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
@@ -15,6 +15,7 @@ import type { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import type Docker from 'dockerode';
 import type { Millis } from '../../../src/model/time.ts';
+import { mysqlFolderOf } from '../../../src/servers/kinds/mysql/real-mysql.fixture.ts';
 import { followToEnd } from '../../../src/servers/runtime/docker/progress-lines.ts';
 import { versionOf } from '../../../src/servers/runtime/program-version.ts';
 import { findProgram } from '../../../src/servers/runtime/programs.ts';
@@ -72,7 +73,7 @@ const node: Recipe = async (files) => {
   addSystem(files, 'node', 1000, '/home/node');
   files.binary('/usr/local/bin/node', process.execPath);
   files.copy('/usr/local/lib/node_modules/npm', join(realpathSync(findProgram('npm')), '../..'));
-  for (const name of ['pg', 'ioredis']) {
+  for (const name of ['pg', 'mysql2', 'ioredis']) {
     for (const folder of packageFolders(name, dirname(NODE_MODULES))) {
       files.copy(join('/usr/local/share/offline-packages', relative(NODE_MODULES, folder)), folder);
     }
@@ -134,7 +135,39 @@ const postgres: Recipe = async (files) => {
   ];
 };
 
-const RECIPES = { node, redis, postgres };
+/** The settings of the public image, and its default character set, which this build lacks. */
+const MY_CNF = `[mysqld]
+host-cache-size=0
+skip-name-resolve
+datadir=/var/lib/mysql
+socket=/run/mysqld/mysqld.sock
+character-set-server=utf8mb4
+collation-server=utf8mb4_0900_ai_ci
+[client]
+socket=/run/mysqld/mysqld.sock
+`;
+
+/** MySQL's programs find their libraries by relative paths, so these keep this machine's paths. */
+const mysql: Recipe = async (files) => {
+  const folder = mysqlFolderOf('mysqld-8');
+  addSystem(files, 'mysql', 999, '/var/lib/mysql');
+  files.folder('/root'); // the programs may lie in it, so every user must be able to enter it
+  for (const name of ['mysqld', 'mysql', 'mysqladmin']) files.binary(join(folder, 'bin', name));
+  files.binary(join(folder, 'lib/plugin/component_reference_cache.so'));
+  files.copy(join(folder, 'share/mysql'));
+  files.text('/etc/my.cnf', MY_CNF);
+  files.folder('/run/mysqld', { owner: 999 });
+  files.folder('/docker-entrypoint-initdb.d');
+  addScript(files, 'docker-entrypoint.sh', 'mysql-entrypoint.sh');
+  return [
+    `ENV PATH=${PATH}:${folder}/bin`,
+    'VOLUME /var/lib/mysql',
+    'EXPOSE 3306 33060',
+    'CMD ["mysqld"]',
+  ];
+};
+
+const RECIPES = { node, redis, postgres, mysql };
 
 /** The tag for each stand-in that is wanted. */
 export type StandInTags = Readonly<Partial<Record<keyof typeof RECIPES, string>>>;

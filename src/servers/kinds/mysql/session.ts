@@ -19,23 +19,41 @@ const LARGEST_DATABASE = `select table_schema from information_schema.tables
   where table_schema not in ('information_schema', 'performance_schema', 'mysql', 'sys')
   group by table_schema order by count(*) desc, table_schema limit 1`;
 
-const openSession = async (
+/**
+ * The errors with which a server refuses a login without TLS. An account that requires TLS gets the
+ * same one as a wrong password.
+ */
+const MAY_NEED_TLS = [3159, 1045];
+
+/** The server is one that the test has started, so its key and its certificate need no check. */
+export const logIn = async (
   { host, port, username: user = '', password = '' }: Endpoint,
-  database: string | undefined,
-): Promise<Session> => {
+  database?: string,
+): Promise<Connection> => {
   // The package is loaded only when a run needs it.
   const { default: mysql } = await import('mysql2/promise');
-  const connection = await mysql.createConnection({
+  const options = {
     host,
     port,
     user,
     password,
     ...(database !== undefined && { database }),
+    allowPublicKeyRetrieval: true,
     rowsAsArray: true,
     dateStrings: true,
     jsonStrings: true,
     supportBigNumbers: true,
+  };
+  return mysql.createConnection(options).catch((refusal: { errno?: number }) => {
+    if (!MAY_NEED_TLS.includes(refusal.errno ?? 0)) throw refusal;
+    return mysql
+      .createConnection({ ...options, ssl: { rejectUnauthorized: false } })
+      .catch(() => Promise.reject(refusal));
   });
+};
+
+const openSession = async (endpoint: Endpoint, database: string | undefined): Promise<Session> => {
+  const connection = await logIn(endpoint, database);
   connection.on('error', () => {}); // every query reports its own failure
   const query = async (sql: string): Promise<unknown[][]> =>
     (await connection.query({ sql, timeout: STATEMENT_LIMIT }))[0] as unknown[][];

@@ -10,7 +10,7 @@ import { differenceOf, netChanges, type RowDifference } from '../../row-changes.
 import { STATEMENT_LIMIT } from '../../store.ts';
 import type { Session } from './session.ts';
 
-const GEOMETRY = /^(?:geom|(?:multi)?(?:point|linestring|polygon))/;
+const BINARY_OBJECT = /^(?:vector|geom|(?:multi)?(?:point|linestring|polygon))/;
 /** How many adjacent new rows a comparison skips, before it falls back on a slower way. */
 const LOOK_AHEAD = 8;
 
@@ -40,11 +40,11 @@ export const quotedName = (name: string): string => `\`${name.replaceAll('`', '`
 
 /**
  * Selects a column in a form that can be inserted again without loss. The server prints a FLOAT
- * with only six digits, and the client would turn a geometry into an object.
+ * with only six digits, and the client would turn a geometry or a vector into an object.
  */
 const exactValue = (column: string, type: string): string => {
   if (type === 'float' || type === 'double') return `concat(${column} + 0e0)`;
-  return GEOMETRY.test(type) ? `cast(${column} as binary)` : column;
+  return BINARY_OBJECT.test(type) ? `cast(${column} as binary)` : column;
 };
 
 export const readTable = async (

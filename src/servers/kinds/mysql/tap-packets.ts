@@ -30,9 +30,25 @@ export const IN_READ_ONLY_TRANSACTION = 0x2000;
 const MORE_RESULTS = 0x8;
 export const CURSOR_EXISTS = 0x40;
 
+// Capability flags, which each side sends in its first packet. COMPRESS has those of zlib and zstd.
+export const COMPRESS = 0x20 | (1 << 26);
+export const SSL = 0x800;
+export const DEPRECATE_EOF = 1 << 24;
+export const QUERY_ATTRIBUTES = 1 << 27;
+
 export const sizeOf = (packet: Buffer): number => HEADER + packet.readUIntLE(0, 3);
 
 export const isFull = (packet: Buffer): boolean => packet.length === HEADER + FULL_BODY;
+
+/** Whether this is a MySQL server's first packet, which begins with the protocol version 10. */
+export const isMysqlGreeting = (chunk: Buffer): boolean =>
+  chunk.length > HEADER && sizeOf(chunk) === chunk.length && chunk.readUInt16BE(3) === 10;
+
+/** The capability flags of a greeting. Their two halves lie at fixed distances from its version. */
+export const capabilitiesIn = (greeting: Buffer): number => {
+  const at = greeting.indexOf(0, HEADER) + 14;
+  return greeting.readUInt16LE(at) | (greeting.readUInt16LE(at + 5) << 16);
+};
 
 /** Yields the complete packets. Each stays in `input` if reading it throws. */
 export function* packetsIn(input: MessageBuffer): Generator<Buffer> {
@@ -43,6 +59,20 @@ export function* packetsIn(input: MessageBuffer): Generator<Buffer> {
     input.skip(packet);
   }
 }
+
+/** What client and server have agreed on at the login. */
+export interface Dialect {
+  /** An EOF packet follows each list of definitions. */
+  readonly hasEof: boolean;
+  /** A query begins with the number of its attributes, as in MySQL 8. */
+  readonly hasAttributes: boolean;
+}
+
+export const queryPacket = (sql: string, { hasAttributes }: Dialect): Buffer => {
+  const packet = Buffer.from(`\0\0\0\0\x03${hasAttributes ? '\0\x01' : ''}${sql}`);
+  packet.writeUIntLE(packet.length - HEADER, 0, 3);
+  return packet;
+};
 
 /** How many more bytes a length-encoded integer has, by its first byte. */
 const NUMBER_SIZES: Readonly<Record<number, number>> = { 252: 2, 253: 3, 254: 8 };

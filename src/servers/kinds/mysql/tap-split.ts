@@ -7,29 +7,17 @@
 import type { SplitStatement } from '../../links/tap/protocol.ts';
 import { MessageBuffer } from '../postgresql/tap/wire.ts';
 import {
+  type Dialect,
   ERROR,
   HEADER,
   IN_READ_ONLY_TRANSACTION,
   IN_TRANSACTION,
   packetsIn,
+  queryPacket,
   Response,
   statusIn,
   statusOffsetIn,
 } from './tap-packets.ts';
-
-/** What client and server have agreed on at the login. */
-export interface Dialect {
-  /** An EOF packet follows each list of definitions. */
-  readonly hasEof: boolean;
-  /** A query begins with the number of its attributes, as in MySQL 8. */
-  readonly hasAttributes: boolean;
-}
-
-const queryPacket = (sql: string, { hasAttributes }: Dialect): Buffer => {
-  const packet = Buffer.from(`\0\0\0\0\x03${hasAttributes ? '\0\x01' : ''}${sql}`);
-  packet.writeUIntLE(packet.length - HEADER, 0, 3);
-  return packet;
-};
 
 const withoutTransaction = (packet: Buffer): Buffer => {
   const copy = Buffer.from(packet);

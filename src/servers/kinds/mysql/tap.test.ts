@@ -1,7 +1,9 @@
 import { expect, it } from 'vitest';
 import { clockFrom } from '../../../model/time.ts';
 import type { ConnectionContext, Reply, Request } from '../../links/tap/protocol.ts';
-import { describeMysql, isMysqlGreeting, mysqlProtocol } from './tap.ts';
+import { describeMysql, mysqlProtocol } from './tap.ts';
+import { isMysqlGreeting } from './tap-packets.ts';
+import { MysqlTls } from './tap-tls.ts';
 
 const packet = (sequence: number, ...parts: (string | number[])[]) => {
   const body = Buffer.concat(parts.map((part) => Buffer.from(part)));
@@ -18,8 +20,8 @@ const connection = (flags = [0x00, 0x02]) => {
     toServer: (bytes, request) => seen.sent.push(bytes) && request && seen.requests.push(request),
     toClient: (_, reply) => reply && seen.replies.push(reply),
   };
-  const protocol = mysqlProtocol(context, clockFrom('0'));
-  protocol.fromClient(packet(1, flags, 'app'));
+  const protocol = mysqlProtocol(context, clockFrom('0'), new MysqlTls());
+  protocol.fromClient(packet(1, flags, [0, 0], 'app'));
   protocol.fromServer(packet(2, [0, 0, 0, 2, 0]));
   return { protocol, ...seen };
 };
@@ -60,8 +62,8 @@ it('names a prepared statement that arrives byte by byte, and passes every byte 
   expect(sent.at(-1)).toEqual(execute);
 });
 
-it('counts bursts on an encrypted connection', () => {
-  expect(connection([0x00, 0x0a]).requests).toMatchObject([{ topic: 'burst' }]);
+it('counts bursts on a compressed connection', () => {
+  expect(connection([0x20, 0x02]).requests).toMatchObject([{ topic: 'burst' }]);
 });
 
 it('gives the error of a held commit in place of the last packet of a result set', () => {

@@ -1,7 +1,7 @@
 /**
  * Parses one MySQL connection for the tap, the relay that records clients' requests. It records
- * each statement without its values, and the outcome of each response. On a compressed or encrypted
- * connection, it records only bursts: when bytes were sent, and how many.
+ * each statement without its values, and the outcome of each response. On a compressed connection,
+ * or one whose TLS it cannot end (`tap-tls.ts`), it records only when bytes were sent, and how many.
  *
  * A command is a packet with the sequence number 0, whose body begins with the command's code. Its
  * reply is recorded with the last packet of the response, so a fault that holds the reply back
@@ -25,21 +25,29 @@ import {
   shortenedSql,
 } from '../postgresql/tap/statement.ts';
 import { MessageBuffer } from '../postgresql/tap/wire.ts';
+import { CertificateProof } from './tap-certificate-proof.ts';
 import { Outcome } from './tap-outcome.ts';
 import {
   AUTOCOMMIT,
+  COMPRESS,
+  capabilitiesIn,
+  DEPRECATE_EOF,
+  type Dialect,
   HEADER,
   IN_TRANSACTION,
   isFull,
+  isMysqlGreeting,
   OK,
   packetsIn,
+  QUERY_ATTRIBUTES,
   Response,
   type ResponseForm,
   SEND_FILE,
-  sizeOf,
+  SSL,
   statusIn,
 } from './tap-packets.ts';
-import { type Dialect, splitCommand } from './tap-split.ts';
+import { splitCommand } from './tap-split.ts';
+import type { MysqlTls } from './tap-tls.ts';
 
 // The codes of commands.
 const QUERY = 0x03;
@@ -65,11 +73,6 @@ const RESPONSE_FORMS: Readonly<Record<number, ResponseForm>> = {
 const LAST_PREPARED = 0xff_ff_ff_ff;
 /** The flags of an EXECUTE that ask for a cursor. */
 const CURSOR_TYPES = 0b111;
-// Capability flags, which each side sends in its first packet.
-const COMPRESS = 0x20;
-const SSL = 0x800;
-const DEPRECATE_EOF = 1 << 24;
-const QUERY_ATTRIBUTES = 1 << 27;
 const STATEMENTS_REMEMBERED = 5_000;
 /**
  * Matches a name in backticks, a comment, or a string. Unlike in PostgreSQL, double quotes make a
@@ -84,20 +87,10 @@ export const describeMysql = (sql: string): SqlStatement =>
     sql.replace(QUOTED, (_, name?: string, comment?: string) => name ?? (comment ? ' ' : '?')),
   );
 
-/** Whether this is a MySQL server's first packet, which begins with the protocol version 10. */
-export const isMysqlGreeting = (chunk: Buffer): boolean =>
-  chunk.length > HEADER && sizeOf(chunk) === chunk.length && chunk.readUInt16BE(3) === 10;
-
 /** Classifies a statement for the history. Any real work may be a part of the lock. */
 const topicOf = (kind: SqlStatement['kind']): Request['topic'] => {
   if (kind === 'ping') return 'heartbeat';
   return kind === 'setup' ? 'other' : 'lock';
-};
-
-/** The capability flags of a greeting. Their two halves lie at fixed distances from its version. */
-const capabilitiesIn = (greeting: Buffer): number => {
-  const at = greeting.indexOf(0, HEADER) + 14;
-  return greeting.readUInt16LE(at) | (greeting.readUInt16LE(at + 5) << 16);
 };
 
 /** The SQL of a query or a PREPARE. MySQL 8 puts the number of query attributes before it. */
@@ -127,6 +120,7 @@ interface Pending {
 class MysqlProtocol implements Protocol {
   readonly #context: ConnectionContext;
   readonly #fallback: Protocol;
+  readonly #tls: MysqlTls;
   readonly #input = { client: new MessageBuffer(), server: new MessageBuffer() };
   /** The server's packets that are read, but not emitted yet. */
   readonly #output: Buffer[] = [];
@@ -137,6 +131,9 @@ class MysqlProtocol implements Protocol {
   #capabilities = ~0;
   /** False on a compressed or encrypted connection. Undefined until the client's first packet. */
   #isReadable: boolean | undefined;
+  #greeting: Buffer = Buffer.alloc(0);
+  /** Defined if the tap has ended the client's TLS. */
+  #proof: CertificateProof | undefined;
   /** The server's latest status flags. */
   #status = 0;
   /** A BEGIN would release the locks of a LOCK TABLES. */
@@ -144,8 +141,9 @@ class MysqlProtocol implements Protocol {
   /** What the client's next packet continues, if it is no request of its own. */
   #unfinished: 'command' | 'file' | undefined;
 
-  constructor(context: ConnectionContext, clock: Clock) {
+  constructor(context: ConnectionContext, clock: Clock, tls: MysqlTls) {
     this.#context = context;
+    this.#tls = tls;
     this.#fallback = bursts(context, clock);
   }
 
@@ -157,17 +155,46 @@ class MysqlProtocol implements Protocol {
   }
 
   fromClient(chunk: Buffer): void {
-    if (this.#isReadable === undefined) {
-      const flags = chunk.length >= HEADER + 4 ? chunk.readInt32LE(HEADER) : undefined;
-      this.#isReadable = flags !== undefined && (flags & (COMPRESS | SSL)) === 0;
-      this.#capabilities &= flags ?? 0;
+    const input = this.#input.client;
+    input.add(chunk);
+    if (this.#isReadable === undefined) this.#readFirstPacket();
+    if (this.#isReadable) {
+      for (const packet of packetsIn(input)) this.#readRequest(packet);
+    } else if (this.#isReadable === false) {
+      this.#fallback.fromClient(this.unread('client'));
     }
-    if (!this.#isReadable) {
-      this.#fallback.fromClient(chunk);
-      return;
-    }
-    this.#input.client.add(chunk);
-    for (const packet of packetsIn(this.#input.client)) this.#readRequest(packet);
+  }
+
+  /** It is either the login, or a request for TLS, after which the login follows. */
+  #readFirstPacket(): void {
+    const [packet] = packetsIn(this.#input.client);
+    if (!packet) return;
+    const flags = packet.readInt32LE(HEADER);
+    this.#capabilities &= flags;
+    if ((flags & (COMPRESS | SSL)) === SSL) this.#endTls(packet);
+    else this.#isReadable = (flags & COMPRESS) === 0;
+  }
+
+  #endTls(request: Buffer): void {
+    const { node, toServer } = this.#context;
+    // A client begins its handshake without waiting for an answer.
+    const handshake = this.unread('client').subarray(request.length);
+    this.#context.replaceSockets?.(handshake, async (sockets, link) => {
+      const decrypted = await this.#tls.decrypt(node, link, sockets, request);
+      this.#isReadable = decrypted !== undefined;
+      if (!decrypted) {
+        this.#fallback.fromClient(request);
+        return undefined;
+      }
+      this.#proof = new CertificateProof({
+        greeting: this.#greeting,
+        dialect: this.#dialect,
+        serversCertificate: () => decrypted.sockets.server.getPeerX509Certificate(),
+        ownCertificate: decrypted.certificate,
+        toServer,
+      });
+      return decrypted.sockets;
+    });
   }
 
   #readRequest(packet: Buffer): void {
@@ -217,7 +244,9 @@ class MysqlProtocol implements Protocol {
       return;
     }
     this.#input.server.add(chunk);
-    for (const packet of packetsIn(this.#input.server)) {
+    for (const received of packetsIn(this.#input.server)) {
+      const packet = this.#proof ? this.#proof.filter(received) : received;
+      if (!packet) continue;
       const reply = this.#readReply(packet);
       this.#output.push(packet);
       if (reply) this.#context.toClient(Buffer.concat(this.#output.splice(0)), reply);
@@ -230,8 +259,12 @@ class MysqlProtocol implements Protocol {
     const [pending] = this.#queue;
     if (!pending) {
       // The server sends its greeting unasked, and with some plugins also the OK of the login.
-      if (isMysqlGreeting(packet)) this.#capabilities &= capabilitiesIn(packet);
-      else if (packet[HEADER] === OK) this.#status = statusIn(packet);
+      if (isMysqlGreeting(packet)) {
+        this.#greeting = packet;
+        this.#capabilities &= capabilitiesIn(packet);
+      } else if (packet[HEADER] === OK) {
+        this.#status = statusIn(packet);
+      }
       return undefined;
     }
     const { id, response, outcome, preparing } = pending;
@@ -269,5 +302,5 @@ class MysqlProtocol implements Protocol {
   }
 }
 
-export const mysqlProtocol = (context: ConnectionContext, clock: Clock): Protocol =>
-  new MysqlProtocol(context, clock);
+export const mysqlProtocol = (context: ConnectionContext, clock: Clock, tls: MysqlTls): Protocol =>
+  new MysqlProtocol(context, clock, tls);

@@ -5,6 +5,7 @@
  * backpressure: it stops reading while too much is waiting.
  */
 import type { Socket } from 'node:net';
+import { TLSSocket } from 'node:tls';
 
 /** With more bytes than this held back, the lane stops reading until it may pass some on. */
 const MAX_HELD_BYTES = 1_024 * 1_024;
@@ -33,12 +34,18 @@ export interface LaneOptions<Message> {
 }
 
 export class Lane<Message> {
-  readonly #options: LaneOptions<Message>;
+  #options: LaneOptions<Message>;
   readonly #queue: Chunk<Message>[] = [];
 
   constructor(options: LaneOptions<Message>) {
     this.#options = options;
     options.to.on('drain', () => this.pass());
+  }
+
+  /** Goes on between other sockets, which wrap the present ones. */
+  reroute(from: Socket, to: Socket): void {
+    this.#options = { ...this.#options, from, to };
+    to.on('drain', () => this.pass());
   }
 
   get waiting(): readonly Chunk<Message>[] {
@@ -79,8 +86,9 @@ export class Lane<Message> {
         ? first.bytes
         : Buffer.concat(chunks.map((chunk) => chunk.bytes));
     if (chunks.some(({ end }) => end === 'reset')) {
-      // Node.js cannot reset a socket whose side is closed already.
-      if (to.writableEnded) to.destroySoon();
+      // Node.js cannot reset a socket whose side is closed already, or one of TLS.
+      if (to instanceof TLSSocket) to.write(bytes, () => to.destroy());
+      else if (to.writableEnded) to.destroySoon();
       else to.write(bytes, () => to.destroyed || to.resetAndDestroy());
       return;
     }

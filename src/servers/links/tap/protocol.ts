@@ -7,9 +7,10 @@
  * to the servers itself, and reports how the lock's keys change. Without a protocol, the tap
  * records only bursts: when bytes were sent, and how many.
  */
+import type { Socket } from 'node:net';
 import type { ChangeLine, ReplyLine, RequestLine, WatchLine } from '../../../model/conversation.ts';
 import type { Clock } from '../../../model/time.ts';
-import type { Endpoint, NodeRole } from '../../../model/topology.ts';
+import type { Address, Endpoint, NodeRole } from '../../../model/topology.ts';
 import type { ServerError } from '../../../model/trap.ts';
 import type { LockKeys } from './lock-keys.ts';
 
@@ -31,6 +32,15 @@ export type Reply = Omit<ReplyLine, Envelope>;
  */
 export type Emit<Message> = (bytes: Buffer, message?: Message) => void;
 
+/** The two sockets of a connection, by the side to which each leads. */
+export type Sockets<Kind extends Socket = Socket> = Readonly<Record<'client' | 'server', Kind>>;
+
+/**
+ * Wraps the sockets of a connection in others, such as those of TLS. `link` leads to the server.
+ * @returns undefined to keep them as they are
+ */
+export type WrapSockets = (sockets: Sockets, link: Address) => Promise<Sockets | undefined>;
+
 /** What the tap gives to the protocol of one connection. */
 export interface ConnectionContext {
   /** The contender's name. */
@@ -46,6 +56,11 @@ export interface ConnectionContext {
   readonly toClient: Emit<Reply>;
   /** The protocol must call this when its `awaitsWatch` turns false again. */
   resume?(): void;
+  /**
+   * Reads and forwards nothing until `wrap` has resolved, and then goes on with its sockets.
+   * @param unread bytes of the client that must be read again
+   */
+  replaceSockets?(unread: Buffer, wrap: WrapSockets): void;
 }
 
 /** An SQL statement outside a transaction, separated from its implicit commit. */

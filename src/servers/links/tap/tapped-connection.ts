@@ -14,7 +14,15 @@ import type { ServerError } from '../../../model/trap.ts';
 import { bursts } from './bursts.ts';
 import { HeldCommit } from './held-commit.ts';
 import { type Chunk, Lane } from './lane.ts';
-import type { ConnectionContext, KindTap, Protocol, Reply, Request } from './protocol.ts';
+import type {
+  ConnectionContext,
+  KindTap,
+  Protocol,
+  Reply,
+  Request,
+  Sockets,
+  WrapSockets,
+} from './protocol.ts';
 import type { TapLog } from './tap-log.ts';
 
 type Side = 'client' | 'server';
@@ -55,7 +63,10 @@ export interface TappedConnectionOptions {
 export class TappedConnection {
   readonly name: ConnectionName;
   readonly #log: TapLog;
-  readonly #sockets: Readonly<Record<Side, Socket>>;
+  readonly #tcpSockets: Sockets;
+  /** The sockets that are read and written. They differ from those of TCP once the tap ends TLS. */
+  #sockets: Sockets;
+  #isReplacingSockets = false;
   /** The queues, by the side that sends. */
   readonly #lanes: { readonly client: Lane<Request>; readonly server: Lane<Reply> };
   readonly #protocol: Protocol;
@@ -85,7 +96,8 @@ export class TappedConnection {
     this.#link = link;
     this.#traps = traps;
     const server = new Socket({ allowHalfOpen: true }).setNoDelay();
-    this.#sockets = { client, server };
+    this.#tcpSockets = { client, server };
+    this.#sockets = this.#tcpSockets;
     const shared = {
       isHeld: (queued: Chunk<unknown>) => !this.#isConnected || traps.holds(this, queued),
       // A message must be in the history before its receiver can react to it.
@@ -118,6 +130,7 @@ export class TappedConnection {
       ...name,
       newId,
       resume: () => this.pass(),
+      replaceSockets: (unread, wrap) => void this.#replaceSockets(unread, wrap),
       toServer: (bytes, message) => {
         const queued = { bytes, message };
         this.#lanes.client.add(queued);
@@ -134,19 +147,44 @@ export class TappedConnection {
     this.#bursts = bursts(context, clock);
     this.#protocol = protocol?.(context) ?? this.#bursts;
     log.add({ type: 'connection', ...name, state: 'open' });
+    this.#listen();
     let openSockets = 2;
-    for (const side of ['client', 'server'] as const) {
-      this.#sockets[side]
-        .on('data', (chunk: Buffer) => this.#read(side, chunk))
-        .on('end', () => this.#end(side, 'close'))
-        .on('error', () => this.#end(side, 'reset'))
-        .on('close', () => {
-          openSockets -= 1;
-          if (openSockets > 0) return;
-          this.#protocol.onClosed?.();
-          onGone();
-        });
+    for (const socket of [client, server]) {
+      socket.on('close', () => {
+        openSockets -= 1;
+        if (openSockets > 0) return;
+        this.#protocol.onClosed?.();
+        onGone();
+      });
     }
+  }
+
+  #listen(): void {
+    const sockets = this.#sockets;
+    // A wrapper takes over the bytes that wait in its socket, which then emits them too.
+    const isCurrent = (): boolean => sockets === this.#sockets && !this.#isReplacingSockets;
+    for (const side of ['client', 'server'] as const) {
+      sockets[side]
+        .on('data', (chunk: Buffer) => isCurrent() && this.#read(side, chunk))
+        .on('end', () => this.#end(side, 'close'))
+        .on('error', () => this.#end(side, 'reset'));
+    }
+  }
+
+  async #replaceSockets(unread: Buffer, wrap: WrapSockets): Promise<void> {
+    const { client, server } = this.#sockets;
+    this.#isReplacingSockets = true;
+    client.pause().unshift(unread);
+    server.pause();
+    const wrapped = await wrap(this.#sockets, this.#link).catch(() => this.close());
+    this.#isReplacingSockets = false;
+    if (wrapped) {
+      this.#sockets = wrapped;
+      this.#lanes.client.reroute(wrapped.client, wrapped.server);
+      this.#lanes.server.reroute(wrapped.server, wrapped.client);
+      this.#listen();
+    }
+    this.pass();
   }
 
   /** Connects to the link. Nothing is forwarded until this is called. */
@@ -259,7 +297,7 @@ export class TappedConnection {
 
   /** The number of bytes that the contender has sent. */
   get sent(): number {
-    return this.#sockets.client.bytesRead;
+    return this.#tcpSockets.client.bytesRead;
   }
 
   get waitingRequests(): readonly Chunk<Request>[] {
@@ -268,6 +306,7 @@ export class TappedConnection {
 
   /** Passes on what no trap holds. */
   pass(): void {
+    if (this.#isReplacingSockets) return;
     this.#lanes.client.pass();
     this.#lanes.server.pass();
   }

@@ -28,8 +28,9 @@ it.each([
   [
     'mysql',
     { MYSQL_RANDOM_ROOT_PASSWORD: '1', MYSQL_USER: 'u', MYSQL_PASSWORD: 'p' },
-    { username: 'u', password: 'p' },
+    { username: 'root', password: 'redlock-chaos' },
   ],
+  ['centos/mysql', { MYSQL_USER: 'u', MYSQL_PASSWORD: 'p' }, { username: 'u', password: 'p' }],
   ['bitnami/redis', { REDIS_PASSWORD: 'p' }, { password: 'p' }],
   ['redis:7', { REDIS_PASSWORD: 'ignored by the image' }, {}],
   ['redis/redis-stack', { REDIS_ARGS: '--requirepass p' }, { password: 'p' }],

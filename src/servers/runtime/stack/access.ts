@@ -66,18 +66,47 @@ const postgresLogin = (setting: Setting): Login => {
   };
 };
 
-const mysqlLogin = (setting: Setting): Login => {
+/** The variables of MySQL's and MariaDB's images that keep others from logging in as root. */
+const HIDES_ROOT =
+  /^(?:MYSQL|MARIADB)_(?:RANDOM_ROOT_PASSWORD|ONETIME_PASSWORD|ROOT_HOST)(?:_FILE)?$/;
+const ROOT_PASSWORD = /^(?:MYSQL|MARIADB)_ROOT_PASSWORD(?:_FILE)?$/;
+
+/**
+ * A server's service as the test's copy runs it. The test needs MySQL's root, which sees all
+ * databases and all waits for a lock. So root may connect from anywhere, and gets a known password
+ * in place of a random one. No application can depend on a password that nobody knows.
+ */
+export const withAdminLogin = (service: Service, { product }: StackServer): Service => {
+  if (product !== 'mysql') return service;
+  const isRandom = Object.entries(variablesOf(service)).some(
+    ([name, value]) => name.endsWith('_RANDOM_ROOT_PASSWORD') && value !== '',
+  );
+  const kept = Object.entries(service.environment ?? {}).filter(
+    ([name]) => !HIDES_ROOT.test(name) && !(isRandom && ROOT_PASSWORD.test(name)),
+  );
+  const environment = {
+    ...Object.fromEntries(kept),
+    MYSQL_ROOT_HOST: '%',
+    ...(isRandom && { MYSQL_ROOT_PASSWORD: 'redlock-chaos' }),
+  };
+  return { ...service, environment };
+};
+
+/** The accounts that the image creates, with the most privileged first. */
+const mysqlLogins = (setting: Setting): Login[] => {
   const either = (name: string) => setting(`MARIADB_${name}`, `MYSQL_${name}`);
   const database = either('DATABASE');
-  const password = either('RANDOM_ROOT_PASSWORD') ? undefined : either('ROOT_PASSWORD');
+  const root = {
+    username: either('ROOT_USER') ?? 'root',
+    password: either('ROOT_PASSWORD'),
+    database,
+  };
+  const user = { username: either('USER'), password: either('PASSWORD'), database };
+  if (user.username === undefined) return [root];
   const allowsEmpty =
     either('ALLOW_EMPTY_PASSWORD') ??
     setting('MARIADB_ALLOW_EMPTY_ROOT_PASSWORD', 'ALLOW_EMPTY_PASSWORD');
-  const knowsRoot = password !== undefined || (allowsEmpty && !either('RANDOM_ROOT_PASSWORD'));
-  if (knowsRoot || either('USER') === undefined) {
-    return { username: either('ROOT_USER') ?? 'root', password, database };
-  }
-  return { username: either('USER'), password: either('PASSWORD'), database };
+  return root.password !== undefined || allowsEmpty ? [root, user] : [user];
 };
 
 /** Fills in `$NAME`, `${NAME}` and `$(cat FILE)`, as the shell in the container would. */
@@ -119,24 +148,32 @@ const databaseOfApplication = ({ project, application }: Stack, server: StackSer
   return (databases.find(({ variable }) => variable === 'DATABASE_URL') ?? databases[0])?.database;
 };
 
-/** What the file tells about the login for this server. Empty if its product is not known. */
-export const accessOf = (stack: Stack, server: StackServer): Access => {
-  if (server.product === undefined) return {};
-  const service = stack.project.services[server.name] as Service;
+/**
+ * The logins that the file gives for this server, with the most privileged first. There is none if
+ * its product is not known.
+ */
+export const loginsOf = (stack: Stack, server: StackServer): Access[] => {
+  if (server.product === undefined) return [];
+  const service = withAdminLogin(stack.project.services[server.name] as Service, server);
   const variables = variablesOf(service);
   const read = (path: string) => fileIn(stack.project, service, path)?.replace(/\n+$/, '');
   const setting: Setting = (...names) =>
     names.map((name) => variables[name] || read(variables[`${name}_FILE`] ?? '')).find(Boolean);
-  const login: Login = {
-    redis: () => ({ password: redisPassword(service, setting, read) }),
-    postgresql: () => postgresLogin(setting),
-    mysql: () => mysqlLogin(setting),
+  const logins: Login[] = {
+    redis: () => [{ password: redisPassword(service, setting, read) }],
+    postgresql: () => [postgresLogin(setting)],
+    mysql: () => mysqlLogins(setting),
   }[server.product]();
-  const { username, password } = login;
-  const database = databaseOfApplication(stack, server) ?? login.database;
-  return {
-    ...(username && { username }),
-    ...(password && { password }),
-    ...(database && { database }),
-  };
+  return logins.map(({ username, password, database: created }) => {
+    const database = databaseOfApplication(stack, server) ?? created;
+    return {
+      ...(username && { username }),
+      ...(password && { password }),
+      ...(database && { database }),
+    };
+  });
 };
+
+/** The login that the test uses for this server. */
+export const accessOf = (stack: Stack, server: StackServer): Access =>
+  loginsOf(stack, server)[0] ?? {};

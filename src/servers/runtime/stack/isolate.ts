@@ -7,6 +7,7 @@
  * As for our own servers, an idle container owns each server's network namespace. So a killed
  * server keeps its name and address, and refuses connections at once.
  */
+import { withAdminLogin } from './access.ts';
 import { hasOpenNetwork } from './check-isolable.ts';
 import { type Copy, isolateMounts, namedVolumesIn } from './mounts.ts';
 import { hostNamesOf, imageOf, type Mount, type Service } from './project.ts';
@@ -122,9 +123,13 @@ export const isolateStack = (
     cap_drop: ['ALL'],
   });
 
-  const services = startedServices.map(
-    ([name, service]) => [name, isolatedService(name, service)] as const,
-  );
+  const services = startedServices.map(([name, service]) => {
+    const server = servers.find((one) => one.name === name);
+    return [
+      name,
+      isolatedService(name, server ? withAdminLogin(service, server) : service),
+    ] as const;
+  });
   const idleContainers = startedServices
     .filter(([name]) => isServer(name))
     .map(([name, service]) => [namespaceOwnerOf(name), idleContainerFor(name, service)] as const);
