@@ -110,6 +110,6 @@ export const withoutBackground = (
  */
 export const polledTablesOf = ({ background }: Background): string[] =>
   background.flatMap((signature) => {
-    const table = / [A-Z]+ (\S+) [\da-f]{6}: \w+$/.exec(signature)?.[1];
+    const table = / [A-Z]+ (.+) [\da-f]{6}: \w+$/.exec(signature)?.[1];
     return table === undefined ? [] : plainName(table);
   });

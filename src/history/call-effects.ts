@@ -22,9 +22,11 @@ const HARMLESS_FUNCTION =
  */
 export const doneAt = ({ at, reply }: Exchange): Nanos => reply?.at ?? at;
 
-/** `public."Order"` gives `order`. */
-export const plainName = (table: string): string =>
-  (table.split('.').at(-1) ?? table).replaceAll('"', '').toLowerCase();
+/** `public."Order"` gives `order`. In quotes, a dot is part of the name, and `""` is one quote. */
+export const plainName = (table: string): string => {
+  const last = table.match(/"(?:[^"]|"")*"|[^."]+/g)?.at(-1) ?? table;
+  return last.replace(/^"(.*)"$/s, '$1').replaceAll('""', '"').toLowerCase();
+};
 
 /** The key or table that the request is mainly about. For a write, that is the one it changes. */
 export const targetOf = (request: Exchange): string | undefined => {

@@ -22,8 +22,11 @@ import type { Exchange } from './traffic.ts';
  */
 export type RequestUse = 'chatter' | 'control' | 'commit' | 'read' | 'write' | 'unknown';
 
-/** The shape of a statement that does work: its verb, its table or function, and a digest. */
-const STATEMENT = /^([A-Z]+) (?:(\S+) )?[\da-f]{6}$/;
+/**
+ * The shape of a statement that does work: its verb, its table or function, and a digest. A name in
+ * quotes may have spaces.
+ */
+const STATEMENT = /^([A-Z]+) (?:(\S+|\S*".*"\S*) )?[\da-f]{6}$/;
 /**
  * Commands that manage a connection or a schema. `SET` and `SELECT` are meant in that sense here,
  * as in `SET timezone` or Redis's `SELECT 0`. A query of a table matches `STATEMENT` first.

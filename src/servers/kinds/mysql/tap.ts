@@ -79,12 +79,21 @@ const STATEMENTS_REMEMBERED = 5_000;
  * string, a backslash always escapes, and `#` begins a comment.
  */
 const QUOTED =
-  /`([^`]*)`|(\/\*.*?(?:\*\/|$)|(?:#|-- )[^\n]*)|'(?:[^'\\]|\\.?|'')*'?|"(?:[^"\\]|\\.?|"")*"?/gs;
+  /`((?:[^`]|``)*)`|(\/\*.*?(?:\*\/|$)|(?:#|-- )[^\n]*)|'(?:[^'\\]|\\.?|'')*'?|"(?:[^"\\]|\\.?|"")*"?/gs;
+
+/** Many clients put every name in backticks. It keeps quotes only if it needs them. */
+const standardName = (name: string): string =>
+  /^[\p{L}_][\p{L}\w$]*$/u.test(name)
+    ? name
+    : `"${name.replaceAll('``', '`').replaceAll('"', '""')}"`;
 
 /** Removes MySQL's own quoting, and then describes the statement as one of PostgreSQL. */
 export const describeMysql = (sql: string): SqlStatement =>
   describeStatement(
-    sql.replace(QUOTED, (_, name?: string, comment?: string) => name ?? (comment ? ' ' : '?')),
+    sql.replace(QUOTED, (_, name?: string, comment?: string) => {
+      if (name !== undefined) return standardName(name);
+      return comment ? ' ' : '?';
+    }),
   );
 
 /** Classifies a statement for the history. Any real work may be a part of the lock. */

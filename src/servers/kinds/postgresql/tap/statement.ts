@@ -105,14 +105,24 @@ const SETUP =
 const PING = /^(?:select \?(?: as \S+)?)?$/;
 /** Captures the first table that a statement names. `FOR UPDATE` and `FROM f(...)` name none. */
 const TABLE =
-  /\b(?:into|(?<!for |key |do )update|lock table|from(?! [\w."]+ ?\()) (?:only )?((?:"[^"]*"|[\w.])+)/;
+  /\b(?:into|(?<!for |key |do )update|lock table|from(?! [\p{L}\w$."]+ ?\()) (?:only )?([\p{L}\w$."]+)/du;
 const ON_ROWS = /^[( ]*(?:select|insert|update|delete|merge|replace|with)\b/;
 const WRITE = /\b(?:insert|update|delete|merge|for (?:key )?share)\b/;
+
+/** Hides the letters of quoted names, so that none is taken for SQL. The length stays the same. */
+const withoutNames = (sql: string): string =>
+  sql.replaceAll(/"[^"]*"/g, (name) => `"${'_'.repeat(name.length - 2)}"`);
 
 const kindOf = (part: string): SqlStatement['kind'] => {
   if (CONTROL.test(part)) return 'control';
   if (SETUP.test(part)) return 'setup';
   return PING.test(part) ? 'ping' : 'work';
+};
+
+const singleStatementsOf = (sql: string): string[] => {
+  const separators = [...withoutNames(sql).matchAll(/ ?; ?/g)];
+  const starts = [0, ...separators.map(({ 0: separator, index }) => index + separator.length)];
+  return starts.map((start, position) => sql.slice(start, separators[position]?.index));
 };
 
 /** A short hash of a statement, which ignores the signs of values and the lengths of lists. */
@@ -129,19 +139,21 @@ export const describeStatement = (source: string): SqlStatement => {
   // shape may use only words that are shown.
   const isShown = (word: string | undefined): boolean =>
     word !== undefined && sql.toLowerCase().includes(word.toLowerCase());
-  const parts = (sql.endsWith('…') ? withoutValues(source, false) : sql)
-    .toLowerCase()
-    .split(/ ?; ?/);
+  const parts = singleStatementsOf(
+    (sql.endsWith('…') ? withoutValues(source, false) : sql).toLowerCase(),
+  );
   // `parts` are the single statements of the query. The traits come from those that do work, so
   // `begin; update jobs …; commit` is described as an UPDATE of `jobs`.
   const workParts = parts.filter((part) => kindOf(part) === 'work');
   const work = workParts.join('; ');
   const main = workParts[0] ?? parts.find((part) => CONTROL.test(part)) ?? parts[0] ?? '';
   const verb = /\w+/.exec(main)?.[0].toUpperCase() ?? 'empty query';
-  const table = TABLE.exec(work)?.[1];
+  const syntax = withoutNames(work);
+  const tablePlace = TABLE.exec(syntax)?.indices?.[1];
+  const table = tablePlace && work.slice(...tablePlace);
   // What the statement is about: an advisory lock function, or else a table, or else any function.
   const subject = /pg_\w*advisory\w+/.exec(work)?.[0] ?? table ?? /(\w+) ?\(/.exec(work)?.[1];
-  const writes = WRITE.test(work);
+  const writes = WRITE.test(syntax);
   const unlocks = work.includes('pg_advisory_unlock');
   return {
     sql,
@@ -152,7 +164,7 @@ export const describeStatement = (source: string): SqlStatement => {
     writes,
     mayWait:
       (writes || /pg_advisory_(?:xact_)?lock|^lock /.test(work)) &&
-      !/\b(?:skip locked|nowait)\b/.test(work),
+      !/\b(?:skip locked|nowait)\b/.test(syntax),
     commits: parts.some((part) => /^(?:commit|end)\b/.test(part)),
     fitsTransaction: parts.every((part) => ON_ROWS.test(part)),
     unlocks,

@@ -4,6 +4,8 @@
  * recorded text alone does not show what a statement reads.
  */
 
+import { plainName } from '../../../../history/call-effects.ts';
+
 const MAX_TABLES = 12;
 /** A name with its schema and quotes, or any other single character. */
 const TOKEN = /(?:"[^"]*"|[\p{L}\w$.])+|\S/gu;
@@ -26,9 +28,6 @@ interface Level {
   isInList: boolean;
 }
 
-const bareName = (token: string): string =>
-  /"([^"]*)"$/.exec(token)?.[1] ?? token.slice(token.lastIndexOf('.') + 1);
-
 /** Whether a table follows this token. It also notes whether a list of tables begins or ends. */
 const introducesTable = (level: Level, token: string, previous: string): boolean => {
   if (level.isArguments) return false;
@@ -47,7 +46,7 @@ const tableAfter = (tokens: readonly string[], at: number): string | undefined =
   while (isSkipped(tokens[start])) start += 1;
   const name = tokens[start] ?? '';
   const isFunction = tokens[start + 1] === '(' && keyword !== 'into';
-  return NAME.test(name) && !isFunction && !BEGINS_QUERY.test(name) ? bareName(name) : undefined;
+  return NAME.test(name) && !isFunction && !BEGINS_QUERY.test(name) ? plainName(name) : undefined;
 };
 
 /**
@@ -69,7 +68,7 @@ export const tablesIn = (sql: string): string[] => {
     } else if (token === ')') {
       level = outer.pop() ?? level;
     } else if (token === 'as' && tokens[at + 1] === '(') {
-      defined.add(bareName(previous));
+      defined.add(plainName(previous));
     } else if (introducesTable(level, token, previous)) {
       tables.add(tableAfter(tokens, at));
     }
