@@ -74,8 +74,8 @@ export interface SqlStore extends Store, Disposable {
   columns(): Promise<readonly TableColumns[]>;
   /**
    * The lower-case names on which a statement may touch other tables than it names: views,
-   * partitions, tables with a trigger or a rule, and tables to which a foreign key with a cascading
-   * action refers.
+   * partitions, both sides of an inheritance, tables with a trigger or a rule, and tables to which
+   * a foreign key with a cascading action refers.
    */
   indirectNames(): Promise<readonly string[]>;
   /** Whether it has no table and no sequence. */

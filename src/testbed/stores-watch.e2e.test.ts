@@ -107,6 +107,33 @@ it('reads the values, partitions and schemas of PostgreSQL', async ({ signal }) 
   ]);
 });
 
+it('counts a table as indirect if another inherits from it', async ({ signal }) => {
+  await using bed = await startStores('postgresql', signal);
+  await bed.query('create table vehicles (id int); create table cars () inherits (vehicles)');
+  expect(await bed.stores.indirectNames()).toEqual(['cars', 'vehicles']);
+});
+
+it('only watches a database in which an extension manages tables', async ({ signal }) => {
+  await using bed = await startStores('postgresql', signal);
+  const { stores, query } = bed;
+  // The user may create this extension, and give it tables. The schema is that of TimescaleDB.
+  await query(`create extension citext; create schema _timescaledb_internal;
+    create table units (name text); alter extension citext add table units;
+    create table metrics (id int primary key)`);
+  await stores.save();
+
+  await query('create table chunks (chunk regclass); alter extension citext add table chunks');
+  await expect(stores.save()).rejects.toThrow('the extension citext, which the test cannot restore');
+  expect(await stores.sql?.dump()).toBeUndefined();
+  const readChanges = await stores.watchRows();
+  await query(`create table _timescaledb_internal.chunk_1 () inherits (metrics);
+    insert into chunks values ('_timescaledb_internal.chunk_1');
+    insert into _timescaledb_internal.chunk_1 values (7)`);
+  expect(await readChanges()).toEqual([
+    { table: 'metrics', key: ['id'], added: [{ id: '7' }], removed: [] },
+  ]);
+});
+
 it('watches a MariaDB that cannot be restored', async ({ signal }) => {
   await using bed = await startStores('mysql', signal);
   const { stores, query } = bed;

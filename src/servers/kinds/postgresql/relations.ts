@@ -17,6 +17,23 @@ export const checkOnlyDatabase = async (client: Client): Promise<void> => {
   }
 };
 
+/**
+ * The extensions that create and drop tables by themselves, and keep a catalogue of them. Restoring
+ * that catalogue would leave the tables without their entries. Most of them show by a column of the
+ * type `regclass`, and the named ones refer to their tables in other ways.
+ */
+export const MANAGING_EXTENSIONS = `select e.oid, extname as name from pg_extension e
+  where extname in ('timescaledb', 'pg_partman') or exists (
+    select from pg_depend join pg_attribute on attrelid = objid join pg_class on pg_class.oid = objid
+    where classid = 'pg_class'::regclass and refobjid = e.oid and deptype = 'e'
+      and relkind = 'r' and atttypid = 'regclass'::regtype)`;
+
+/** @throws UnrestorableData if an extension manages tables */
+export const checkExtensions = async (client: Client): Promise<void> => {
+  const [extension] = (await client.query<{ name: string }>(MANAGING_EXTENSIONS)).rows;
+  if (extension) throw new UnrestorableData(`the extension ${extension.name}`);
+};
+
 export interface Column {
   readonly name: string;
   /** Such as `json`, `numeric` or `numeric(8,2)`. */
@@ -41,6 +58,10 @@ export interface Relation {
   readonly key: readonly string[];
 }
 
+/** TimescaleDB stores a table's rows in chunks, which inherit from it, and count as partitions. */
+const TABLE_OF_CHUNK = `select inhparent from pg_inherits
+  where inhrelid = c.oid and n.nspname = '_timescaledb_internal' limit 1`;
+
 const RELATIONS = `select format('%I.%I', n.nspname, c.relname) as id,
     lower(root.name) as name, lower(root.schema) as schema,
     relkind = 'm' as "isView", relispopulated as "isPopulated",
@@ -52,12 +73,14 @@ const RELATIONS = `select format('%I.%I', n.nspname, c.relname) as id,
       where conrelid = root.oid and contype = 'p' order by array_position(conkey, attnum)) as key
   from ${USERS_RELATIONS},
     lateral (select r.oid, r.relname, s.nspname from pg_class r join pg_namespace s on s.oid = r.relnamespace
-      where r.oid = coalesce(pg_partition_root(c.oid), c.oid)) root (oid, name, schema)
+      where r.oid = coalesce(pg_partition_root(c.oid), (${TABLE_OF_CHUNK}), c.oid)) root (oid, name, schema)
   where relkind in ('r', 'm') and not (relname ~* '${ID_TABLE.name}'
     and exists (select from pg_attribute where attrelid = c.oid and attname = '${ID_TABLE.column}'))
+    and c.oid not in (select objid from pg_depend where classid = 'pg_class'::regclass
+      and deptype = 'e' and refobjid in (select oid from (${MANAGING_EXTENSIONS}) managing))
   order by c.oid`;
 
-/** In the order of their creation. Hibernate's id tables are left out. */
+/** In the order of their creation. Hibernate's id tables and extensions' catalogues are left out. */
 export const relationsOf = async (client: Client): Promise<Relation[]> =>
   (await client.query<Relation>(RELATIONS)).rows;
 
@@ -67,6 +90,7 @@ const INDIRECT_NAMES = `with indirect (oid) as (
     union select tgrelid from pg_trigger where not tgisinternal
     union select ev_class from pg_rewrite
     union select inhrelid from pg_inherits
+    union select inhparent from pg_inherits
     union select confrelid from pg_constraint
       where contype = 'f' and (confdeltype in ('c', 'n', 'd') or confupdtype in ('c', 'n', 'd')))
   select distinct lower(relname) as name from ${USERS_RELATIONS}

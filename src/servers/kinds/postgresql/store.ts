@@ -11,15 +11,19 @@ import { blockedStatements } from './blocked-statements.ts';
 import { checksumsOf, partsOf, queryEach } from './data-parts.ts';
 import { dumpDatabase } from './dump.ts';
 import { Mirror } from './mirror.ts';
-import { checkOnlyDatabase, indirectNames, OTHER_DATABASES, USERS_RELATIONS } from './relations.ts';
+import { checkExtensions, checkOnlyDatabase, indirectNames, MANAGING_EXTENSIONS, OTHER_DATABASES, USERS_RELATIONS } from './relations.ts';
 import { restoreSnapshot, type Snapshot } from './restore.ts';
 import { databaseOf, keptClient, type StoreTarget, withNewClient } from './store-connection.ts';
 import { changesBetween, checksumOf, columnsIn, rowCountOf } from './table-state.ts';
 import { inShortTransaction, isConflict, TRANSACTION_SETTINGS } from './transaction.ts';
 
 const TABLES_AND_SEQUENCES = `select from ${USERS_RELATIONS} where relkind in ('r', 'S')`;
-/** Finds what a dump of this database would miss: other databases, and stored settings. */
-const BEYOND_A_DUMP = `${OTHER_DATABASES} union all select from pg_db_role_setting`;
+/**
+ * Finds what a dump of this database would miss, which are other databases and stored settings, or
+ * what would need special steps to load.
+ */
+const BEYOND_A_DUMP = `${OTHER_DATABASES} union all select from pg_db_role_setting
+  union all select from (${MANAGING_EXTENSIONS}) managing`;
 
 /** @throws UnrestorableData */
 const readData = async (client: Client, mirror: Mirror) => {
@@ -35,6 +39,7 @@ const readData = async (client: Client, mirror: Mirror) => {
 };
 
 const takeSnapshot = async (client: Client, mirror: Mirror): Promise<Snapshot> => {
+  await checkExtensions(client);
   const { tables, parts, checksums } = await readData(client, mirror);
   const rows = await queryEach(
     client,
