@@ -14,6 +14,7 @@ import { Tap, type TapOptions, type TappedLink } from './links/tap/tap.ts';
 import { programOf } from './runtime/package-root.ts';
 import type { ClusterPlan } from './runtime/plan.ts';
 import { knownServersOf } from './stack-addresses.ts';
+import { ignoresHandshakes } from './tls-trouble.ts';
 
 let thread: Worker | undefined;
 /** The error with which the last thread ended. */
@@ -62,13 +63,19 @@ export const openTap = async (
   options: Omit<TapOptions, 'links' | 'servers'>,
 ): Promise<Tap> => {
   const known = knownServersOf(plan);
-  const servers = cluster.lockNodes.map(({ name, role }): TappedServer => {
+  const servers = cluster.lockNodes.map((node): TappedServer => {
+    const { name, role } = node;
     // The role `other` is a server of the user, such as the Redis of their compose file. Only a
     // server with an `admin` address is watched.
     const { product, password } = known[name] ?? {};
-    const isOurs = role !== 'other' && plan.nodes.some((node) => node.name === name);
+    const isOurs = role !== 'other' && plan.nodes.some((planned) => planned.name === name);
     const admin = isOurs || product === 'redis' ? cluster.addresses.get(name) : undefined;
-    return { name, role, ...(admin && { admin: { ...admin, ...(password && { password }) } }) };
+    return {
+      name,
+      role,
+      ignoresHandshakes: ignoresHandshakes(node, product),
+      ...(admin && { admin: { ...admin, ...(password && { password }) } }),
+    };
   });
   // If the thread has crashed, that is the real cause of the failure.
   const onFailure = (error: InfrastructureError): void =>

@@ -6,6 +6,7 @@
 import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Address } from '../model/topology.ts';
+import type { TlsWatch } from './links/tls-watch.ts';
 
 const LOCALHOST = '127.0.0.1';
 
@@ -22,13 +23,15 @@ export interface RelayOptions {
   readonly connect: () => Promise<ServerConnection>;
   /** Called for each connection. It returns a function that rewrites the server's data. */
   readonly answers?: () => (chunk: Buffer) => Buffer;
+  /** Called for each connection. What it returns sees the traffic before the other side does. */
+  readonly watch?: (client: Socket) => TlsWatch;
 }
 
 export class Relay implements AsyncDisposable {
   readonly #server: Server;
   readonly #openSockets = new Set<Socket>();
 
-  constructor({ connect, answers }: RelayOptions) {
+  constructor({ connect, answers, watch }: RelayOptions) {
     this.#server = createServer(async (client) => {
       this.#track(client);
       const upstream = await connect().catch(() => undefined);
@@ -46,6 +49,12 @@ export class Relay implements AsyncDisposable {
       // When one side closes, the other does too.
       client.once('close', () => server.destroy());
       server.once('close', () => client.destroy());
+      const watching = watch?.(client);
+      if (watching) {
+        client.on('data', (chunk: Buffer) => watching.fromClient(chunk));
+        client.on('end', () => watching.onClientEnd());
+        server.on('data', (chunk: Buffer) => watching.fromServer(chunk));
+      }
       client.pipe(server);
       const rewrite = answers?.();
       server.on('data', (chunk: Buffer) => {

@@ -12,7 +12,9 @@ import type { Millis } from '../model/time.ts';
 import type { LockServers } from '../model/topology.ts';
 import type { Cluster } from '../servers/cluster.ts';
 import { setupFailure, setupTimeout } from '../servers/kinds/other/setup.ts';
+import type { TlsSign } from '../servers/links/tls-watch.ts';
 import type { Setup } from '../servers/runtime/runtime.ts';
+import { withTlsCause } from '../servers/tls-trouble.ts';
 import type { UsersProgram } from './copy-resources.ts';
 import { noteWhileEmpty } from './empty-servers.ts';
 import type { LiveHistory } from './live-history.ts';
@@ -81,11 +83,18 @@ export const setupOf = (script: string, program: UsersProgram, context: SetupCon
   async run() {
     const { cluster, servers, copy, dump, emptinessTo } = context;
     // `withoutLinks` gives addresses that bypass the proxies in which faults act.
-    await using shell = await openShell(program, copy, (open) =>
-      withoutLinks(cluster, servers, open),
-    );
-    const command = (): Promise<void> => runCommand(script, shell, context);
-    await using stores = new Stores(shell, program.on);
+    const shellWith = (tlsSigns?: Map<string, ReadonlySet<TlsSign>>): Promise<Shell> =>
+      openShell(program, copy, (open) => withoutLinks(cluster, servers, open, tlsSigns));
+    const command = async (): Promise<void> => {
+      // It has a shell of its own, so that the connections of the stores are not taken for its own.
+      const tlsSigns = new Map<string, ReadonlySet<TlsSign>>();
+      await using shell = await shellWith(tlsSigns);
+      await runCommand(script, shell, context).catch((error: unknown) => {
+        throw withTlsCause(error, '--setup', tlsSigns);
+      });
+    };
+    await using shellOfStores = await shellWith();
+    await using stores = new Stores(shellOfStores, program.on);
     const end = new AbortController();
     const watching =
       emptinessTo && stores.sql && noteWhileEmpty(emptinessTo, stores.sql, end.signal);

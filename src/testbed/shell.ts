@@ -6,12 +6,14 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { connect } from 'node:net';
+import { connect, type Socket } from 'node:net';
 import type { CopyAssignment } from '../model/custom-lock.ts';
+import { DATA_NODE } from '../model/data.ts';
 import { type Open, openTogether } from '../model/open-together.ts';
 import type { Address, LockServers } from '../model/topology.ts';
 import type { Cluster } from '../servers/cluster.ts';
 import { clientsOf } from '../servers/kinds.ts';
+import { type TlsSign, TlsWatch } from '../servers/links/tls-watch.ts';
 import { Relay } from '../servers/relay.ts';
 import { procStat } from '../servers/runtime/proc-stat.ts';
 import {
@@ -20,6 +22,7 @@ import {
   markingCommand,
   newMark,
 } from '../servers/runtime/process-family.ts';
+import { ignoresHandshakes } from '../servers/tls-trouble.ts';
 import type { UsersProgram } from './copy-resources.ts';
 import { fillPlaceholders } from './drivers/placeholders.ts';
 import { environmentOfPrograms } from './environment.ts';
@@ -104,23 +107,37 @@ const runScript = async (
 /**
  * Addresses that reach the servers without any fault. Plain relays on 127.0.0.1 take the place of
  * the *links*, the proxies in which network faults act.
+ * @param tlsSigns gets what the latest connection to each server has shown of TLS
  */
 export const withoutLinks = async (
   cluster: Cluster,
   servers: LockServers,
   open: Open,
+  tlsSigns?: Map<string, ReadonlySet<TlsSign>>,
 ): Promise<LockServers> => {
-  const relayTo = ({ host, port }: Address) =>
-    open(new Relay({ connect: async () => ({ socket: connect(port, host) }) })).listening();
+  const watchOf = (name: string, client: Socket): TlsWatch =>
+    new TlsWatch((sign) => {
+      tlsSigns?.set(name, new Set([sign]));
+      const node = cluster.nodes.get(name);
+      const wouldWait = node && ignoresHandshakes(node, servers.known?.[name]?.product);
+      if (sign === 'hello' && wouldWait) client.destroy();
+    });
+  const relayTo = (name: string, { host, port }: Address) =>
+    open(
+      new Relay({
+        connect: async () => ({ socket: connect(port, host) }),
+        watch: (client) => watchOf(name, client),
+      }),
+    ).listening();
   const nodes = servers.nodes.map(async ({ name, address }) => ({
     name,
-    address: { ...address, ...(await relayTo(cluster.addresses.get(name) ?? address)) },
+    address: { ...address, ...(await relayTo(name, cluster.addresses.get(name) ?? address)) },
   }));
   return {
     ...servers,
     nodes: await Promise.all(nodes),
     // The database of `--data`.
-    ...(servers.data && { data: await relayTo(servers.data) }),
+    ...(servers.data && { data: await relayTo(DATA_NODE, servers.data) }),
   };
 };
 

@@ -27,6 +27,7 @@ import { openTap, startTapThread } from '../servers/open-tap.ts';
 import type { ClusterPlan } from '../servers/runtime/plan.ts';
 import type { Runtime } from '../servers/runtime/runtime.ts';
 import { startCluster } from '../servers/start-cluster.ts';
+import { withTlsCause } from '../servers/tls-trouble.ts';
 import { Containers, setupInService } from './containers/containers.ts';
 import type { Assignment } from './contender/protocol.ts';
 import { Contenders, type ContendersOptions } from './contenders.ts';
@@ -159,6 +160,11 @@ export class Testbed implements AsyncDisposable {
         checkNoContainer(event.by, contenders).catch(options.onFailure);
       });
     }
+  }
+
+  /** Names TLS as the cause of this failure of the run, if the tap has seen that. */
+  withTlsCause(error: unknown): unknown {
+    return withTlsCause(error, 'your program', this.tap.tlsSigns);
   }
 
   async #trafficOf(name: string): Promise<ClientTraffic> {

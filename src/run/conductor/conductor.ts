@@ -94,6 +94,7 @@ export class Conductor implements Disposable {
    * directly, where no network fault can reach it.
    */
   readonly #failure = new AbortController();
+  #bed: Testbed | undefined;
   #versions: RunDetails['versions'] = {};
   #images: RunDetails['images'] = {};
 
@@ -144,7 +145,7 @@ export class Conductor implements Disposable {
     });
     await this.#conduct(runtime).catch((error: unknown) => {
       const { reason } = this.#failure.signal;
-      if (!(reason instanceof BlindTapError)) throw error;
+      if (!(reason instanceof BlindTapError)) throw this.#bed?.withTlsCause(error) ?? error;
       // The history itself says why the run has ended, so it gets its `end` line. The empty map and
       // the 0 mean that neither the contenders nor the tap have reported how many lines they wrote.
       this.#history.end(new Map(), 0);
@@ -157,6 +158,7 @@ export class Conductor implements Disposable {
     const began = clock.now();
     progress.doing('servers starting');
     await using bed = await this.#openTestbed(runtime);
+    this.#bed = bed;
     const { cluster, contenders } = bed;
     this.#versions = cluster.versions;
     this.#images = await runtime.images();

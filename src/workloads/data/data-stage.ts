@@ -15,6 +15,7 @@ import type { Millis } from '../../model/time.ts';
 import type { TrialRunner, TrialsOptions } from '../../run/nemesis/trial-runner.ts';
 import type { Stage } from '../../run/stage.ts';
 import type { WorkloadContext } from '../../run/workload.ts';
+import { tlsWarningsOf } from '../../servers/tls-trouble.ts';
 import { type Caller, loopCaller, requestCaller } from './calls/callers.ts';
 import { Calls } from './calls/calls.ts';
 import { DataBed } from './calls/data-bed.ts';
@@ -112,6 +113,7 @@ class Instances implements AsyncDisposable {
       ? this.#learnLoop(step)
       : this.#learnRequests(step, index));
     if (!learned) return undefined;
+    for (const warning of tlsWarningsOf(bed.testbed.tap.tlsSigns)) bed.warn(warning);
     const workTraits = workTraitsOf(bed.workCalls.all, learned.profile);
     return { ...learned, profile: { ...learned.profile, ...workTraits, ...deaf } };
   }

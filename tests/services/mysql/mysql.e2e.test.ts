@@ -73,4 +73,16 @@ describe.skipIf(!canRun)('MySQL 8 (it needs mysqld-8, Docker and Compose)', () =
     const { code, said } = await test(root, ...FIX, ...words);
     expect(code, said).toBe(0);
   });
+
+  it("explains that a client cannot verify the proxy's certificate", async () => {
+    const setup = ['--setup', 'TLS= node shop.mjs migrate'];
+    const { code, said } = await test(
+      'MYSQL_ROOT_PASSWORD: r00t',
+      '--env',
+      'TLS=verified',
+      ...setup,
+    );
+    expect(said).toContain('your program refuses the certificate');
+    expect(code).toBe(64);
+  });
 });

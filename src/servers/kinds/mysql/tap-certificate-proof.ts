@@ -6,11 +6,19 @@
  * proof again. The client sees neither that query nor its response, and nothing of it is recorded.
  */
 import { createHash, type X509Certificate } from 'node:crypto';
-import { type Dialect, ERROR, HEADER, OK, queryPacket, Response } from './tap-packets.ts';
+import {
+  type Dialect,
+  ERROR,
+  HEADER,
+  OK,
+  queryPacket,
+  Response,
+  statusOffsetIn,
+} from './tap-packets.ts';
 
-/** It ends the OK packet of the login, after the number of its version. */
 const PROOF_SIZE = 64;
-const PROOF_VERSION = 1;
+/** The proof is the message of the login's OK packet. Its length and its version come first. */
+const BEFORE_PROOF = Buffer.from([1 + PROOF_SIZE, 1]);
 const STORED_PASSWORD = /(?<='\*)[\dA-F]{40}(?=')/g;
 
 /** The random bytes come in two parts, at fixed distances from the server's version. */
@@ -19,13 +27,20 @@ const scrambleIn = (greeting: Buffer): Buffer => {
   return Buffer.concat([greeting.subarray(at, at + 8), greeting.subarray(at + 27, at + 39)]);
 };
 
+/** Undefined if the packet has no proof. The status and the number of warnings come before it. */
+const proofOffsetIn = (ok: Buffer): number | undefined => {
+  const message = statusOffsetIn(ok) + 4;
+  const at = message + BEFORE_PROOF.length;
+  return ok.subarray(message, at).equals(BEFORE_PROOF) ? at : undefined;
+};
+
 type Certificate = Pick<X509Certificate, 'fingerprint256'>;
 
 export interface ProofOptions {
   readonly greeting: Buffer;
   readonly dialect: Dialect;
   /** The server sends its certificate only after this object has been made. */
-  readonly serversCertificate: () => Certificate | undefined;
+  readonly serversCertificate: () => Certificate;
   readonly ownCertificate: Certificate;
   readonly toServer: (bytes: Buffer) => void;
 }
@@ -50,7 +65,7 @@ export class CertificateProof {
       this.#isOver = held.response.isComplete;
       return this.#isOver ? this.#withOwnProof(held.ok, held.text) : undefined;
     }
-    if (packet[HEADER] === OK && packet.at(-PROOF_SIZE - 1) === PROOF_VERSION) {
+    if (packet[HEADER] === OK && proofOffsetIn(packet) !== undefined) {
       const { dialect, toServer } = this.#options;
       this.#held = { ok: packet, response: new Response('results', dialect.hasEof), text: '' };
       toServer(queryPacket('show create user', dialect));
@@ -63,18 +78,21 @@ export class CertificateProof {
   /** The packet stays as it is if none of the account's stored passwords gives its proof. */
   #withOwnProof(ok: Buffer, account: string): Buffer {
     const { greeting, serversCertificate, ownCertificate } = this.#options;
-    const proofOf = (password: string, certificate: Certificate | undefined): string =>
+    const proofOf = (password: string, certificate: Certificate): string =>
       createHash('sha256')
         .update(password, 'hex')
         .update(scrambleIn(greeting))
-        .update(certificate?.fingerprint256.replaceAll(':', '') ?? '', 'hex')
+        .update(certificate.fingerprint256.replaceAll(':', ''), 'hex')
         .digest('hex')
         .toUpperCase();
-    const at = ok.length - PROOF_SIZE;
+    const at = proofOffsetIn(ok) ?? 0;
+    const proof = ok.toString('latin1', at, at + PROOF_SIZE);
     const password = account
       .match(STORED_PASSWORD)
-      ?.find((stored) => proofOf(stored, serversCertificate()) === ok.toString('latin1', at));
+      ?.find((stored) => proofOf(stored, serversCertificate()) === proof);
     if (password === undefined) return ok;
-    return Buffer.concat([ok.subarray(0, at), Buffer.from(proofOf(password, ownCertificate))]);
+    const copy = Buffer.from(ok);
+    copy.write(proofOf(password, ownCertificate), at);
+    return copy;
   }
 }

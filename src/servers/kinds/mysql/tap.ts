@@ -198,7 +198,7 @@ class MysqlProtocol implements Protocol {
       this.#proof = new CertificateProof({
         greeting: this.#greeting,
         dialect: this.#dialect,
-        serversCertificate: () => decrypted.sockets.server.getPeerX509Certificate(),
+        serversCertificate: () => decrypted.sockets.server.getPeerCertificate(),
         ownCertificate: decrypted.certificate,
         toServer,
       });

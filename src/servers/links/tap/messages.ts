@@ -12,6 +12,7 @@ import type { Origin } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
 import type { ServerError, TrappedRequest, TrapSpec } from '../../../model/trap.ts';
 import type { LinkState } from '../links.ts';
+import type { TlsSign } from '../tls-watch.ts';
 import type { LockKeySpec } from './lock-keys.ts';
 import type { TappedServer } from './protocol.ts';
 
@@ -84,7 +85,7 @@ export interface TapCall {
 
 /**
  * What the tap sends back: the answer to a call, or the news that it has written lines, that a trap
- * has sprung, or that it cannot write.
+ * has sprung, that it has seen a sign of TLS on a server for the first time, or that it cannot write.
  */
 export type FromTap =
   | {
@@ -95,4 +96,5 @@ export type FromTap =
     }
   | { readonly type: 'wrote' }
   | { readonly type: 'sprung'; readonly trap: number; readonly request: TrappedRequest }
+  | { readonly type: 'tls'; readonly node: string; readonly sign: TlsSign }
   | { readonly type: 'failed'; readonly error: string };

@@ -162,6 +162,8 @@ export interface TappedServer {
    * neither watch nor change.
    */
   readonly admin?: Endpoint;
+  /** It would leave a client that begins with a TLS handshake waiting, so the tap hangs up. */
+  readonly ignoresHandshakes?: boolean;
 }
 
 export interface KindContext {

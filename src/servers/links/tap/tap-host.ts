@@ -18,10 +18,11 @@ import type { Address, NodeRole } from '../../../model/topology.ts';
 import type { ServerError, TrapSpec } from '../../../model/trap.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
 import type { LinkState } from '../links.ts';
+import type { TlsSign } from '../tls-watch.ts';
 import { Listener } from './listener.ts';
 import { LockKeys } from './lock-keys.ts';
 import type { FromTap, Route, TapCall, TapCalls, TapPlan } from './messages.ts';
-import type { KeyWatch, KindTap, OpenKindTap } from './protocol.ts';
+import type { KeyWatch, KindTap, OpenKindTap, TappedServer } from './protocol.ts';
 import { TapLog } from './tap-log.ts';
 import { TappedConnection } from './tapped-connection.ts';
 import { Traps } from './traps.ts';
@@ -48,6 +49,9 @@ class TapHost implements TapCalls {
   readonly #lastIds = { connection: 0, request: 0 };
   /** The number of bytes that each contender sent on connections that are gone. */
   readonly #sentEarlier = new Map<string, number>();
+  /** Each server's name with a sign that the main thread has heard of. */
+  readonly #postedSigns = new Set<string>();
+  #servers: readonly TappedServer[] = [];
   #log: TapLog | undefined;
   #clock: Clock | undefined;
 
@@ -67,6 +71,7 @@ class TapHost implements TapCalls {
     });
     this.#log = log;
     this.#clock = clock;
+    this.#servers = plan.servers;
     const protocols = this.#openKinds(plan, log, clock);
     for (const route of plan.routes) {
       // A route leads from one contender (`by`) to one server (`node`). Without a protocol to parse
@@ -142,6 +147,7 @@ class TapHost implements TapCalls {
       link: route.linkAddress,
       newId: () => ++this.#lastIds.request,
       traps: this.#traps,
+      onTlsSign: (sign) => this.#onTlsSign(connection, sign),
       onGone: () => {
         this.#connections.delete(connection);
         this.#sentEarlier.set(route.by, (this.#sentEarlier.get(route.by) ?? 0) + connection.sent);
@@ -153,6 +159,14 @@ class TapHost implements TapCalls {
     if (isCutOffByFault) connection.close();
     else if (dialing) dialing.push(connection);
     else connection.connect();
+  }
+
+  #onTlsSign(connection: TappedConnection, sign: TlsSign): void {
+    const { node } = connection.name;
+    if (!this.#postedSigns.has(`${node} ${sign}`)) this.#post({ type: 'tls', node, sign });
+    this.#postedSigns.add(`${node} ${sign}`);
+    const server = this.#servers.find(({ name }) => name === node);
+    if (sign === 'hello' && server?.ignoresHandshakes) connection.close();
   }
 
   /**

@@ -15,6 +15,7 @@ import { InfrastructureError } from '../../../model/errors.ts';
 import type { Address, Endpoint, LockServers } from '../../../model/topology.ts';
 import type { TapControl, Trap, TrappedRequest, TrapSpec } from '../../../model/trap.ts';
 import type { Link } from '../links.ts';
+import type { TlsSign, TlsSigns } from '../tls-watch.ts';
 import type { FromTap, Route, TapCall, TapCalls, TapPlan } from './messages.ts';
 
 export type TappedLink = Pick<Link, 'name' | 'from' | 'to' | 'address' | 'onSwitch'>;
@@ -62,6 +63,7 @@ export class Tap implements TapControl, AsyncDisposable {
   >();
   /** For each trap that has not sprung, the function that resolves its `sprung` promise. */
   readonly #unsprung = new Map<number, (request: TrappedRequest | undefined) => void>();
+  readonly #tlsSigns = new Map<string, ReadonlySet<TlsSign>>();
   /** The tap's address for each of `#routes`. */
   #addresses: readonly Address[] = [];
   #lastId = 0;
@@ -76,6 +78,7 @@ export class Tap implements TapControl, AsyncDisposable {
     port.on('message', (message: FromTap) => {
       if (message.type === 'answer') this.#calls.get(message.id)?.(message);
       else if (message.type === 'sprung') this.#settleTrap(message.trap, message.request);
+      else if (message.type === 'tls') this.#addTlsSign(message.node, message.sign);
       else if (message.type === 'failed') options.onFailure(new InfrastructureError(message.error));
       else if (!this.#closed) options.onWrite(); // the message is `wrote`
     });
@@ -150,6 +153,15 @@ export class Tap implements TapControl, AsyncDisposable {
   #settleTrap(trap: number, request: TrappedRequest | undefined): void {
     this.#unsprung.get(trap)?.(request);
     this.#unsprung.delete(trap);
+  }
+
+  #addTlsSign(node: string, sign: TlsSign): void {
+    this.#tlsSigns.set(node, new Set(this.#tlsSigns.get(node)).add(sign));
+  }
+
+  /** What all connections so far have shown of TLS. It can still be read after `close`. */
+  get tlsSigns(): TlsSigns {
+    return this.#tlsSigns;
   }
 
   /**

@@ -11,6 +11,7 @@ import { Socket } from 'node:net';
 import type { Clock } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
 import type { ServerError } from '../../../model/trap.ts';
+import { type TlsSign, TlsWatch } from '../tls-watch.ts';
 import { bursts } from './bursts.ts';
 import { HeldCommit } from './held-commit.ts';
 import { type Chunk, Lane } from './lane.ts';
@@ -56,6 +57,7 @@ export interface TappedConnectionOptions {
   readonly log: TapLog;
   readonly traps: ConnectionTraps;
   readonly clock: Clock;
+  readonly onTlsSign: (sign: TlsSign) => void;
   /** Called when both sockets have closed. */
   readonly onGone: () => void;
 }
@@ -76,6 +78,7 @@ export class TappedConnection {
   readonly #isParsed = { client: true, server: true };
   readonly #link: Address;
   readonly #traps: ConnectionTraps;
+  readonly #tlsWatch: TlsWatch;
   #heldCommit: HeldCommit | undefined;
   #isOpen = true;
   #isConnected = false;
@@ -89,12 +92,14 @@ export class TappedConnection {
     log,
     traps,
     clock,
+    onTlsSign,
     onGone,
   }: TappedConnectionOptions) {
     this.name = name;
     this.#log = log;
     this.#link = link;
     this.#traps = traps;
+    this.#tlsWatch = new TlsWatch(onTlsSign);
     const server = new Socket({ allowHalfOpen: true }).setNoDelay();
     this.#tcpSockets = { client, server };
     this.#sockets = this.#tcpSockets;
@@ -179,6 +184,7 @@ export class TappedConnection {
     const wrapped = await wrap(this.#sockets, this.#link).catch(() => this.close());
     this.#isReplacingSockets = false;
     if (wrapped) {
+      this.#tlsWatch.onDecrypted();
       this.#sockets = wrapped;
       this.#lanes.client.reroute(wrapped.client, wrapped.server);
       this.#lanes.server.reroute(wrapped.server, wrapped.client);
@@ -196,6 +202,8 @@ export class TappedConnection {
   }
 
   #read(side: Side, chunk: Buffer): void {
+    if (side === 'client') this.#tlsWatch.fromClient(chunk);
+    else this.#tlsWatch.fromServer(chunk);
     if (side === 'server' && this.#heldCommit) this.#readWhileHeld(this.#heldCommit, chunk);
     else this.#parse(side, chunk);
     if (side === 'server') this.#traps.onProgress(this);
@@ -263,6 +271,7 @@ export class TappedConnection {
       return;
     }
     if (side === 'server') this.#endHeldCommit();
+    else this.#tlsWatch.onClientEnd();
     const bytes = this.#isParsed[side] ? this.#protocol.unread(side) : NO_BYTES;
     // A client's reset is forwarded as a close, which Toxiproxy would make of it anyway. After a
     // close, the tap still reads the replies that are on their way.

@@ -310,7 +310,7 @@ const observe = async (
   } catch (error) {
     const isRefusal = error instanceof RedlockChaosError && !(error instanceof StoppedWorkError);
     if (isRefusal && !signal.aborted) say(`Your program's output is in ${bed.keepLogs()}.`);
-    throw error;
+    throw bed.withTlsCause(error);
   } finally {
     witness?.[Symbol.dispose]();
   }

@@ -93,7 +93,7 @@ export const observeLock = async (
     return { customLock: { source, on, traits }, servers: await servers.serversInUse(hold.key) };
   } catch (error) {
     // Adds a hint if the program has crashed without reaching any server.
-    const cause = bed.explained(error);
+    const cause = bed.withTlsCause(bed.explained(error));
     // A program that calls the work address (WORK_URL) is an application, whatever went wrong.
     if (bed.hasCalls && !options.signal.aborted) throw new ApplicationFound();
     // The real cause may be that the server refused the lock access to a key.

@@ -342,6 +342,10 @@ export class PreflightBed implements AsyncDisposable {
       : withAddressHint(error, this.#on);
   }
 
+  withTlsCause(error: unknown): unknown {
+    return this.#testbed?.withTlsCause(error) ?? error;
+  }
+
   /** While `work` runs, a program that ends is started again, and does not count as crashed. */
   restartingPrograms<T>(work: () => Promise<T>): Promise<T> {
     this.#restartsPrograms = true;

@@ -1,0 +1,83 @@
+/**
+ * Follows the first bytes of a connection through a proxy, and tells what became of TLS. A client
+ * that insists on TLS fails with an error of its own library, if it prints one at all. What it has
+ * exchanged with the server shows the cause in every language.
+ */
+import { capabilitiesIn, HEADER, isMysqlGreeting, SSL } from '../kinds/mysql/tap-packets.ts';
+
+/**
+ * Each of the first four holds only until a later sign of the connection replaces it.
+ * - `declined`: PostgreSQL has said no to the client's request for TLS.
+ * - `not-offered`: the client has waited for MySQL's greeting, which offers no TLS.
+ * - `hello`: the client has begun with a TLS handshake.
+ * - `certificate`: the tap presents its own certificate to the client.
+ * - `readable`: the client goes on, and the proxy can read it.
+ * - `encrypted`: client and server have agreed on TLS, and the proxy cannot read it.
+ */
+export type TlsSign =
+  | 'declined'
+  | 'not-offered'
+  | 'hello'
+  | 'certificate'
+  | 'readable'
+  | 'encrypted';
+
+/** The signs of the connections to each server, by its name. */
+export type TlsSigns = ReadonlyMap<string, ReadonlySet<TlsSign>>;
+
+/** The type of a record and the major version. A server may also answer with an alert. */
+const TLS_RECORD = /^1[56]03/;
+/** The whole messages with which a client of PostgreSQL asks for encryption. */
+const POSTGRES_TLS_REQUEST = '0000000804d2162f';
+const POSTGRES_GSS_REQUEST = '0000000804d21630';
+
+type Awaited = 'first-bytes' | 'mysql-login' | 'postgres-answer' | 'handshake' | 'nothing';
+
+export class TlsWatch {
+  readonly #onSign: (sign: TlsSign) => void;
+  #awaited: Awaited = 'first-bytes';
+
+  constructor(onSign: (sign: TlsSign) => void) {
+    this.#onSign = onSign;
+  }
+
+  fromClient(chunk: Buffer): void {
+    if (this.#awaited === 'mysql-login') {
+      const asksForTls = chunk.length >= HEADER + 2 && (chunk.readUInt16LE(HEADER) & SSL) !== 0;
+      if (asksForTls) this.#awaited = 'handshake';
+      else this.#note('readable', 'nothing');
+    } else if (this.#awaited === 'first-bytes') {
+      const start = chunk.toString('hex', 0, 8);
+      if (start === POSTGRES_TLS_REQUEST) this.#awaited = 'postgres-answer';
+      else if (TLS_RECORD.test(start)) this.#note('hello', 'handshake');
+      else if (start !== POSTGRES_GSS_REQUEST) this.#note('readable', 'nothing');
+    }
+  }
+
+  fromServer(chunk: Buffer): void {
+    if (this.#awaited === 'first-bytes' && isMysqlGreeting(chunk)) {
+      if (capabilitiesIn(chunk) & SSL) this.#awaited = 'mysql-login';
+      else this.#note('not-offered', 'mysql-login');
+    } else if (this.#awaited === 'postgres-answer') {
+      if (chunk.toString('latin1', 0, 1) === 'S') this.#note('encrypted', 'nothing');
+      else this.#note('declined', 'first-bytes');
+    } else if (this.#awaited === 'handshake' && TLS_RECORD.test(chunk.toString('hex', 0, 2))) {
+      this.#note('encrypted', 'nothing');
+    }
+  }
+
+  /** A client that only checks whether the port is open has gone before the server's greeting. */
+  onClientEnd(): void {
+    this.#awaited = 'nothing';
+  }
+
+  /** The tap has ended the client's TLS, so further chunks are decrypted. */
+  onDecrypted(): void {
+    this.#note('certificate', 'first-bytes');
+  }
+
+  #note(sign: TlsSign, awaited: Awaited): void {
+    this.#awaited = awaited;
+    this.#onSign(sign);
+  }
+}
