@@ -25,7 +25,10 @@ export const doneAt = ({ at, reply }: Exchange): Nanos => reply?.at ?? at;
 /** `public."Order"` gives `order`. In quotes, a dot is part of the name, and `""` is one quote. */
 export const plainName = (table: string): string => {
   const last = table.match(/"(?:[^"]|"")*"|[^."]+/g)?.at(-1) ?? table;
-  return last.replace(/^"(.*)"$/s, '$1').replaceAll('""', '"').toLowerCase();
+  return last
+    .replace(/^"(.*)"$/s, '$1')
+    .replaceAll('""', '"')
+    .toLowerCase();
 };
 
 /** The key or table that the request is mainly about. For a write, that is the one it changes. */

@@ -123,7 +123,9 @@ it('only watches a database in which an extension manages tables', async ({ sign
   await stores.save();
 
   await query('create table chunks (chunk regclass); alter extension citext add table chunks');
-  await expect(stores.save()).rejects.toThrow('the extension citext, which the test cannot restore');
+  await expect(stores.save()).rejects.toThrow(
+    'the extension citext, which the test cannot restore',
+  );
   expect(await stores.sql?.dump()).toBeUndefined();
   const readChanges = await stores.watchRows();
   await query(`create table _timescaledb_internal.chunk_1 () inherits (metrics);

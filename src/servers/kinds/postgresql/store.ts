@@ -11,7 +11,14 @@ import { blockedStatements } from './blocked-statements.ts';
 import { checksumsOf, partsOf, queryEach } from './data-parts.ts';
 import { dumpDatabase } from './dump.ts';
 import { Mirror } from './mirror.ts';
-import { checkExtensions, checkOnlyDatabase, indirectNames, MANAGING_EXTENSIONS, OTHER_DATABASES, USERS_RELATIONS } from './relations.ts';
+import {
+  checkExtensions,
+  checkOnlyDatabase,
+  indirectNames,
+  MANAGING_EXTENSIONS,
+  OTHER_DATABASES,
+  USERS_RELATIONS,
+} from './relations.ts';
 import { restoreSnapshot, type Snapshot } from './restore.ts';
 import { databaseOf, keptClient, type StoreTarget, withNewClient } from './store-connection.ts';
 import { changesBetween, checksumOf, columnsIn, rowCountOf } from './table-state.ts';
