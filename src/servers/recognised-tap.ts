@@ -6,10 +6,10 @@
  */
 
 import { mysqlProtocol } from './kinds/mysql/tap.ts';
-import { isMysqlGreeting } from './kinds/mysql/tap-packets.ts';
 import { MysqlTls } from './kinds/mysql/tap-tls.ts';
 import { openPostgresTap } from './kinds/postgresql/tap/postgres-tap.ts';
 import { openRedisTap } from './kinds/redis/tap/redis-tap.ts';
+import { isMysqlGreeting } from './links/mysql-greeting.ts';
 import { bursts } from './links/tap/bursts.ts';
 import type { KindTap, OpenKindTap, Protocol } from './links/tap/protocol.ts';
 

@@ -1,4 +1,4 @@
-/** A table keeps its name on the way from a statement, through its shape, to the history's readers. */
+/** A table keeps its name on the way from a statement to the readers of the history. */
 import { expect, it } from 'vitest';
 import { polledTablesOf } from '../history/background.ts';
 import { targetOf } from '../history/call-effects.ts';

@@ -3,7 +3,7 @@
  * that insists on TLS fails with an error of its own library, if it prints one at all. What it has
  * exchanged with the server shows the cause in every language.
  */
-import { capabilitiesIn, HEADER, isMysqlGreeting, SSL } from '../kinds/mysql/tap-packets.ts';
+import { capabilitiesIn, HEADER, isMysqlGreeting, SSL } from './mysql-greeting.ts';
 
 /**
  * Each of the first four holds only until a later sign of the connection replaces it.

@@ -1,4 +1,4 @@
-// A shop on MySQL whose order reads the stock and then writes it. With LOCK, it locks the row first.
+// A shop on MySQL whose order reads the stock and then writes it. LOCK is the fix.
 // `node shop.mjs migrate` creates its tables.
 import { createServer } from 'node:http';
 import { createPool } from 'mysql2/promise';

@@ -18,7 +18,7 @@ it.for([
     setup: [...DATA_TEST, '--setup', `node ${CLIENT} ${client} now`, '--', 'node', CLIENT, client],
     start: [...DATA_TEST, '--', 'node', CLIENT, client, 'now'],
     request: [...DATA_TEST, '--', 'node', CLIENT, client],
-    // A program may fail for 30 s there while a server of unknown kind, such as MariaDB, gets ready.
+    // On MariaDB, that test lets a program fail for 30 s, in case the server is not ready.
     ...(client !== 'mysql' && {
       'start in a test of its lock': ['--', 'node', CLIENT, client, 'now'],
     }),

@@ -1,8 +1,8 @@
 /**
  * A MySQL server of the user's compose file. Its default authentication, `caching_sha2_password`,
- * treats an account's first login after each start specially: that needs TLS, or the server's public
- * key, which mysql2 and Connector/J refuse to fetch by default. A server that has been in use is
- * past that, but the test's servers are always new. So the test makes those logins itself.
+ * allows an account's first login after each start only with TLS, or with the server's public key,
+ * which mysql2 and Connector/J refuse to fetch by default. A server that has been in use is past
+ * that, but the test's servers are always new. So the test makes those logins itself.
  */
 
 import type { Millis } from '../../../model/time.ts';

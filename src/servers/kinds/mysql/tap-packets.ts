@@ -6,9 +6,11 @@
  * a closing packet. The server commits a statement before it sends the last packet, but it may send
  * rows earlier. So the tap must find the end of each response.
  */
+import { HEADER, sizeOf } from '../../links/mysql-greeting.ts';
 import type { MessageBuffer } from '../postgresql/tap/wire.ts';
 
-export const HEADER = 4;
+export { HEADER };
+
 /** A body of this size is continued in the next packet. */
 const FULL_BODY = 0xff_ff_ff;
 
@@ -30,25 +32,7 @@ export const IN_READ_ONLY_TRANSACTION = 0x2000;
 const MORE_RESULTS = 0x8;
 export const CURSOR_EXISTS = 0x40;
 
-// Capability flags, which each side sends in its first packet. COMPRESS has those of zlib and zstd.
-export const COMPRESS = 0x20 | (1 << 26);
-export const SSL = 0x800;
-export const DEPRECATE_EOF = 1 << 24;
-export const QUERY_ATTRIBUTES = 1 << 27;
-
-export const sizeOf = (packet: Buffer): number => HEADER + packet.readUIntLE(0, 3);
-
 export const isFull = (packet: Buffer): boolean => packet.length === HEADER + FULL_BODY;
-
-/** Whether this is a MySQL server's first packet, which begins with the protocol version 10. */
-export const isMysqlGreeting = (chunk: Buffer): boolean =>
-  chunk.length > HEADER && sizeOf(chunk) === chunk.length && chunk.readUInt16BE(3) === 10;
-
-/** The capability flags of a greeting. Their two halves lie at fixed distances from its version. */
-export const capabilitiesIn = (greeting: Buffer): number => {
-  const at = greeting.indexOf(0, HEADER) + 14;
-  return greeting.readUInt16LE(at) | (greeting.readUInt16LE(at + 5) << 16);
-};
 
 /** Yields the complete packets. Each stays in `input` if reading it throws. */
 export function* packetsIn(input: MessageBuffer): Generator<Buffer> {

@@ -1,8 +1,8 @@
 /**
- * Lets the tap read a MySQL connection that uses TLS. MySQL 8 and MariaDB 11.4 offer TLS by default,
- * and most clients take it. Hiding the offer would break those that require it, and also the first
- * login of those that send a password only over TLS. So the tap ends the client's TLS, and opens
- * its own to the server. Both sides exchange the same packets as they would without the tap.
+ * Lets the tap read a MySQL connection that uses TLS. MySQL 8 and MariaDB 11.4 offer that by
+ * default, and most clients take it. Hiding the offer would break those that require it, and the
+ * first login of those that send a password only over TLS. So the tap ends the client's TLS, and
+ * opens its own to the server. Both sides exchange the same packets as they would without the tap.
  *
  * It does so only if the server has generated its certificate by itself. No client can know such a
  * certificate in advance, so the tap's serves as well. A certificate that the user has configured

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { clockFrom } from '../../../model/time.ts';
+import { isMysqlGreeting } from '../../links/mysql-greeting.ts';
 import type { ConnectionContext, Reply, Request } from '../../links/tap/protocol.ts';
 import { describeMysql, mysqlProtocol } from './tap.ts';
-import { isMysqlGreeting } from './tap-packets.ts';
 import { MysqlTls } from './tap-tls.ts';
 
 const packet = (sequence: number, ...parts: (string | number[])[]) => {

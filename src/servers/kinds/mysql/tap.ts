@@ -1,7 +1,7 @@
 /**
  * Parses one MySQL connection for the tap, the relay that records clients' requests. It records
  * each statement without its values, and the outcome of each response. On a compressed connection,
- * or one whose TLS it cannot end (`tap-tls.ts`), it records only when bytes were sent, and how many.
+ * or one whose TLS it cannot end (`tap-tls.ts`), it records only the times and sizes of bursts.
  *
  * A command is a packet with the sequence number 0, whose body begins with the command's code. Its
  * reply is recorded with the last packet of the response, so a fault that holds the reply back
@@ -9,6 +9,14 @@
  */
 
 import type { Clock } from '../../../model/time.ts';
+import {
+  COMPRESS,
+  capabilitiesIn,
+  DEPRECATE_EOF,
+  isMysqlGreeting,
+  QUERY_ATTRIBUTES,
+  SSL,
+} from '../../links/mysql-greeting.ts';
 import { bursts } from '../../links/tap/bursts.ts';
 import type {
   ConnectionContext,
@@ -29,21 +37,15 @@ import { CertificateProof } from './tap-certificate-proof.ts';
 import { Outcome } from './tap-outcome.ts';
 import {
   AUTOCOMMIT,
-  COMPRESS,
-  capabilitiesIn,
-  DEPRECATE_EOF,
   type Dialect,
   HEADER,
   IN_TRANSACTION,
   isFull,
-  isMysqlGreeting,
   OK,
   packetsIn,
-  QUERY_ATTRIBUTES,
   Response,
   type ResponseForm,
   SEND_FILE,
-  SSL,
   statusIn,
 } from './tap-packets.ts';
 import { splitCommand } from './tap-split.ts';

@@ -80,7 +80,7 @@ const RELATIONS = `select format('%I.%I', n.nspname, c.relname) as id,
       and deptype = 'e' and refobjid in (select oid from (${MANAGING_EXTENSIONS}) managing))
   order by c.oid`;
 
-/** In the order of their creation. Hibernate's id tables and extensions' catalogues are left out. */
+/** In the order of their creation. Id tables and the catalogues of extensions are left out. */
 export const relationsOf = async (client: Client): Promise<Relation[]> =>
   (await client.query<Relation>(RELATIONS)).rows;
 

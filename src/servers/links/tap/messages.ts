@@ -85,7 +85,7 @@ export interface TapCall {
 
 /**
  * What the tap sends back: the answer to a call, or the news that it has written lines, that a trap
- * has sprung, that it has seen a sign of TLS on a server for the first time, or that it cannot write.
+ * has sprung, that it has seen a new sign of TLS, or that it cannot write.
  */
 export type FromTap =
   | {
