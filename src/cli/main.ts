@@ -6,6 +6,7 @@ import { CommanderError } from 'commander';
 import { EXIT, RedlockChaosError } from '../model/errors.ts';
 import type { Scenario } from '../model/scenario.ts';
 import { escapeText } from '../report/text/escape.ts';
+import { withGuardFallback } from '../testbed/database-guard/guard-program.ts';
 import { addConfiguredCommand } from './commands/configured-command.ts';
 import { splitProgram } from './commands/run-command.ts';
 import { sayError, surviveClosedOutput } from './output/output.ts';
@@ -22,7 +23,9 @@ export const main = async (
   const { argv, command } = splitProgram(processArguments, scenarios);
   surviveClosedOutput();
   try {
-    await addConfiguredCommand(createProgram(scenarios, command), scenarios).parseAsync([...argv]);
+    await withGuardFallback(() =>
+      addConfiguredCommand(createProgram(scenarios, command), scenarios).parseAsync([...argv]),
+    );
   } catch (error) {
     if (error instanceof CommanderError) {
       // commander has already printed the help or its error message.

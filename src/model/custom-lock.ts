@@ -46,6 +46,8 @@ export interface SourceOptions {
   readonly setupTimeout?: Millis;
   /** The database of `--data`, such as `postgresql`, or the command that starts one. */
   readonly data?: string;
+  /** The addresses of databases that it may use, although the test has not started them. */
+  readonly allowDatabase?: readonly string[];
 }
 
 /** How long a setup may take. Without `--setup-timeout`, that is ten minutes. */
@@ -289,6 +291,8 @@ export interface CopyAssignment extends Templates {
   readonly values: Readonly<Record<string, string>>;
   /** Where its filled-in files go. */
   readonly fileFolder: string;
+  /** The program of native/guard.c, and where it asks. Absent if no guard can run here. */
+  readonly databaseGuard?: { readonly program: string; readonly socket: string };
 }
 
 /** Everything that a contender needs to connect to a custom lock. */

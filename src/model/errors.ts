@@ -44,6 +44,11 @@ export abstract class RedlockChaosError extends Error {
     this.suggests = options.suggests;
   }
 
+  /** Replaces the hint, for a caller that knows more. */
+  withHint(hint: string): this {
+    return Object.assign(this, { hint });
+  }
+
   /** What happened, and what to try, in one line. */
   get sentence(): string {
     const line = this.message.replace(/\s+/g, ' ');
@@ -63,8 +68,9 @@ export class UsageError extends RedlockChaosError {
 }
 
 /**
- * The user's program or command goes around the test: it reaches a server where no fault would hit
- * it, or the user's own data. No run of the command can be trusted then. Exit 64.
+ * A command of the user goes around the test: it reaches a server past the test's proxy, where no
+ * network fault would hit it, or it tries to reach the user's own data. No run of the command may go
+ * on then. Exit 64.
  */
 export class BypassError extends UsageError {}
 

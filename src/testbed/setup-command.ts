@@ -84,7 +84,7 @@ export const setupOf = (script: string, program: UsersProgram, context: SetupCon
     const { cluster, servers, copy, dump, emptinessTo } = context;
     // `withoutLinks` gives addresses that bypass the proxies in which faults act.
     const shellWith = (tlsSigns?: Map<string, ReadonlySet<TlsSign>>): Promise<Shell> =>
-      openShell(program, copy, (open) => withoutLinks(cluster, servers, open, tlsSigns));
+      openShell(program, copy, '--setup', (open) => withoutLinks(cluster, servers, open, tlsSigns));
     const command = async (): Promise<void> => {
       // It has a shell of its own, so that the connections of the stores are not taken for its own.
       const tlsSigns = new Map<string, ReadonlySet<TlsSign>>();

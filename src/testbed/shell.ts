@@ -25,6 +25,7 @@ import {
 import { ignoresHandshakes } from '../servers/tls-trouble.ts';
 import type { UsersProgram } from './copy-resources.ts';
 import { fillPlaceholders } from './drivers/placeholders.ts';
+import { shellUnderGuard } from './drivers/under-guard.ts';
 import { environmentOfPrograms } from './environment.ts';
 
 /** The number of characters that are kept from the end of a command's output. */
@@ -64,9 +65,15 @@ export interface Shell extends AsyncDisposable {
   run(script: string, signal: AbortSignal, options?: ScriptOptions): Promise<ShellResult>;
 }
 
+interface ScriptContext {
+  readonly variables: NodeJS.ProcessEnv;
+  readonly guard: CopyAssignment['databaseGuard'];
+  readonly name: string;
+}
+
 const runScript = async (
   script: string,
-  variables: NodeJS.ProcessEnv,
+  { variables, guard, name }: ScriptContext,
   signal: AbortSignal,
   { onOutput, startsWhen, keptOutput = KEPT_OUTPUT }: ScriptOptions = {},
 ): Promise<ShellResult> => {
@@ -77,15 +84,12 @@ const runScript = async (
   const mark = newMark();
   // The shell prints an empty line, and waits for the end of its input.
   const gate = startsWhen ? 'echo; read -r _; ' : '';
-  const child = spawn(
-    '/bin/sh',
-    ['-c', `${markingCommand('$$')}; ${gate}exec /bin/sh -c "$0" 2>&1 </dev/null`, script],
-    {
-      env: { ...variables, [FAMILY_VARIABLE]: mark },
-      detached: true,
-      stdio: ['pipe', 'pipe', 'ignore'],
-    },
-  );
+  const start = `${markingCommand('$$')}; ${gate}exec /bin/sh -c "$0" 2>&1 </dev/null`;
+  const child = spawn(...shellUnderGuard(guard, name, ['-c', start, script]), {
+    env: { ...variables, [FAMILY_VARIABLE]: mark },
+    detached: true,
+    stdio: ['pipe', 'pipe', 'ignore'],
+  });
   child.stdout.once('data', () => startsWhen?.().then(() => child.stdin.destroy()));
   // The search for descendants skips processes that are older than this.
   const startedAt = Number(procStat(child.pid ?? 0)?.startedAt ?? 0);
@@ -141,10 +145,14 @@ export const withoutLinks = async (
   };
 };
 
-/** `serversOf` chooses the addresses of the servers. What it opens is closed with the shell. */
+/**
+ * `serversOf` chooses the addresses of the servers. What it opens is closed with the shell.
+ * @param name what a message calls its scripts, such as `--setup`
+ */
 export const openShell = (
   { on, environment, lockName }: UsersProgram,
   copy: CopyAssignment,
+  name: string,
   serversOf: (open: Open) => LockServers | Promise<LockServers>,
 ): Promise<Shell> =>
   openTogether(async (open, close) => {
@@ -168,7 +176,12 @@ export const openShell = (
       servers,
       fill,
       run: (script, signal, options) =>
-        runScript(fill(script), { ...variables, ...options?.variables }, signal, options),
+        runScript(
+          fill(script),
+          { variables: { ...variables, ...options?.variables }, guard: copy.databaseGuard, name },
+          signal,
+          options,
+        ),
       [Symbol.asyncDispose]: close,
     };
   });

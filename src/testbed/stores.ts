@@ -36,6 +36,8 @@ export class StoreError extends InfrastructureError {}
 /** A fault may have frozen the server, and a trial must not wait long for its list of locks. */
 const BLOCKED_LIMIT: Millis = 2_000;
 
+const POSTGRESQL = 'postgresql';
+
 type ServerAccess = Pick<Shell, 'variables' | 'servers'>;
 
 interface DataServer {
@@ -117,7 +119,7 @@ const dataServersOf = (
       database: 'postgres',
       hasStandby: hasAbility(on, 'succession'),
     });
-    return [{ name: 'postgresql', store }, ...ofDataOption];
+    return [{ name: POSTGRESQL, store }, ...ofDataOption];
   }
   // With `--data`, a server such as our etcd is taken to hold only locks. Redis and the user's own
   // servers may still have data.
@@ -199,6 +201,13 @@ export class Stores implements AsyncDisposable {
   /** The names of the data servers that are no SQL database, and that `watchRows` does not see. */
   get serversWithoutRows(): string[] {
     return this.#servers.filter((server) => !isSql(server)).map(({ name }) => name);
+  }
+
+  /** Whether the server of this name, as the history has it, is an SQL database. */
+  isSqlServer(node: string): boolean {
+    const server = this.#servers.find(({ name }) => name === node);
+    // The nodes of our PostgreSQL share one store.
+    return server ? isSql(server) : this.#servers.some(({ name }) => name === POSTGRESQL);
   }
 
   /** The first SQL database, in which `--verify-sql` runs. */

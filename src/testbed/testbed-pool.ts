@@ -4,6 +4,7 @@
  * fresh servers. Programs and modules of the user never outlive their run.
  */
 
+import { OtherDatabases } from './database-guard/other-databases.ts';
 import { NodeProcesses } from './node-processes.ts';
 import { SetupDump } from './setup-dump.ts';
 import { Slots } from './slots.ts';
@@ -24,8 +25,10 @@ export class TestbedPool implements AsyncDisposable {
    */
   readonly programStarts: Slots;
   readonly setupDump = new SetupDump();
+  readonly otherDatabases: OtherDatabases;
 
-  constructor(processors: number) {
+  constructor(processors: number, otherDatabases = new OtherDatabases()) {
+    this.otherDatabases = otherDatabases;
     this.testbedStarts = new Slots(processors + 1);
     this.programStarts = new Slots(processors + 1);
   }

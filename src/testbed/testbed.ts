@@ -32,6 +32,8 @@ import { Containers, setupInService } from './containers/containers.ts';
 import type { Assignment } from './contender/protocol.ts';
 import { Contenders, type ContendersOptions } from './contenders.ts';
 import { CopyResources, type UsersProgram } from './copy-resources.ts';
+import { DatabaseGuard } from './database-guard/database-guard.ts';
+import { OtherDatabases } from './database-guard/other-databases.ts';
 import { DockerGuard } from './docker-guard/docker-guard.ts';
 import { showStart } from './drivers/service-start.ts';
 import { noteEmptyServers, shouldNoteEmptyServers } from './empty-servers.ts';
@@ -52,11 +54,13 @@ export interface TestbedOptions
   readonly tap: Pick<TapOptions, 'contenders' | 'keys'>;
   /**
    * Called if the tap fails, if an instance turns out to be out of the reach of faults, or if a
-   * Docker command of the user is refused.
+   * command of the user is kept away from their containers or databases.
    */
   readonly onFailure: (error: RedlockChaosError) => void;
   /** Absent for a built-in lock. */
   readonly program?: UsersProgram | undefined;
+  /** Shared by all runs of a command. It ends them if one meets a database of the user. */
+  readonly otherDatabases?: OtherDatabases | undefined;
   readonly history: LiveHistory;
   /** The origin of the history's clock. */
   readonly origin: Origin;
@@ -88,14 +92,15 @@ interface Parts {
   readonly resources: CopyResources | undefined;
   readonly containers: Containers | undefined;
   readonly dockerGuard: DockerGuard | undefined;
+  readonly databaseGuard: DatabaseGuard | undefined;
 }
 
 /** Runs `--setup`, if there is one. */
 const setUp = async (
   { runtime, program, logs, contenders, pool, doing, signal, history }: TestbedOptions,
-  { cluster, resources, containers, dockerGuard }: Omit<Parts, 'contenders' | 'tap'>,
+  { cluster, resources, containers, dockerGuard, databaseGuard }: Omit<Parts, 'contenders' | 'tap'>,
 ): Promise<void> => {
-  if (!resources || !program || !dockerGuard) return;
+  if (!resources || !program || !dockerGuard || !databaseGuard) return;
   const { source } = program;
   // With an invariant or the serial check, the test needs only the data that `--setup` leaves. A
   // dump from an earlier run may then replace the command. A schedule in it would be of any age.
@@ -112,7 +117,7 @@ const setUp = async (
   const context = {
     cluster,
     servers: cluster.serversFor(contenders[0] ?? ''),
-    copy: dockerGuard.guarded(await resources.create('setup')),
+    copy: databaseGuard.guarded(dockerGuard.guarded(await resources.create('setup'))),
     log: join(logs, 'setup.log'),
     limit: setupLimitOf(source),
     hint,
@@ -140,6 +145,8 @@ export class Testbed implements AsyncDisposable {
   readonly #copies = new Map<string, CopyAssignment | undefined>();
   readonly #resources: CopyResources | undefined;
   readonly #dockerGuard: DockerGuard | undefined;
+  /** Undefined for a built-in lock. */
+  readonly databaseGuard: DatabaseGuard | undefined;
   /** Undefined unless the user's application runs in the containers of its compose file. */
   readonly containers: Containers | undefined;
 
@@ -148,6 +155,7 @@ export class Testbed implements AsyncDisposable {
     this.#resources = parts.resources;
     this.containers = parts.containers;
     this.#dockerGuard = parts.dockerGuard;
+    this.databaseGuard = parts.databaseGuard;
     this.tap = tap;
     this.#options = options;
     this.contenders = contenders;
@@ -182,14 +190,17 @@ export class Testbed implements AsyncDisposable {
    */
   static async open(options: TestbedOptions): Promise<Testbed> {
     const { runtime, servers, history, origin, signal, doing, program } = options;
+    const plan = withDataServer(servers, program?.source.data);
     // `watch.look` reads the history's new lines, and is called whenever somebody has written one.
     const { writer, clock, watch } = history;
     // Hands out a folder and free ports to each instance of the user's program.
     const resources = program && new CopyResources(program, runtime.project);
     let containers: Containers | undefined;
+    let databaseGuard: DatabaseGuard | undefined;
     const contenders = new Contenders({
       ...options,
       containerOf: (name) => containers?.of(name),
+      destinationOf: (peer) => databaseGuard?.destinationOf(peer) ?? peer,
       customLock: program?.source.kind,
       project: runtime.project,
       writer,
@@ -202,9 +213,18 @@ export class Testbed implements AsyncDisposable {
       // The contenders and the tap's thread load their code while the servers start.
       for (const name of options.contenders) contenders.launch(name);
       startTapThread();
+      databaseGuard =
+        program &&
+        (await DatabaseGuard.open({
+          program,
+          plan,
+          project: runtime.project,
+          others: options.otherDatabases ?? new OtherDatabases(),
+          onFailure: options.onFailure,
+        }));
       cluster = await startCluster({
         runtime,
-        plan: withDataServer(servers, program?.source.data),
+        plan: databaseGuard?.plan ?? plan,
         setupLimit: setupLimitOf(program?.source),
         signal,
         doing,
@@ -219,7 +239,9 @@ export class Testbed implements AsyncDisposable {
           onRefusal: options.onFailure,
         });
       }
-      await setUp(options, { cluster, resources, containers, dockerGuard });
+      databaseGuard?.addServersOf(cluster);
+      const parts = { cluster, resources, containers, dockerGuard, databaseGuard };
+      await setUp(options, parts);
       const tap = await openTap(cluster, servers, {
         ...options.tap,
         onFailure: options.onFailure,
@@ -228,11 +250,12 @@ export class Testbed implements AsyncDisposable {
         origin,
         onWrite: () => watch.look(),
       });
-      return new Testbed(options, { contenders, cluster, tap, resources, containers, dockerGuard });
+      return new Testbed(options, { ...parts, contenders, tap });
     } catch (cause) {
       await contenders[Symbol.asyncDispose]();
       await cluster?.[Symbol.asyncDispose]();
       dockerGuard?.[Symbol.dispose]();
+      databaseGuard?.[Symbol.dispose]();
       resources?.[Symbol.dispose]();
       throw cause;
     }
@@ -252,7 +275,9 @@ export class Testbed implements AsyncDisposable {
     const mayStay = pool !== undefined && !clockSteps && !customLock;
     const copies = this.#copies;
     for (const name of this.#options.tap.contenders) {
-      copies.set(name, await this.#resources?.create(name));
+      const copy = await this.#resources?.create(name);
+      copies.set(name, copy);
+      if (copy) this.databaseGuard?.addInstance(copy, serversFor(name));
     }
     if (customLock?.source.kind === 'program') await this.work.open(this.#options.tap.contenders);
     await this.#addContainers(serversFor);
@@ -297,7 +322,8 @@ export class Testbed implements AsyncDisposable {
   /** What a process on this machine gets as the instance `name`. */
   #guardedCopy(name: string, beside: string | undefined): CopyAssignment | undefined {
     const copy = this.#copies.get(name);
-    return copy && this.#dockerGuard?.guarded(copy, beside);
+    const withDockerGuard = copy && this.#dockerGuard?.guarded(copy, beside);
+    return withDockerGuard && this.databaseGuard?.guarded(withDockerGuard);
   }
 
   async #addContainers(serversFor: (name: string) => LockServers): Promise<void> {
@@ -328,7 +354,8 @@ export class Testbed implements AsyncDisposable {
       ...this.work.variablesOf(name),
       ...program.environment,
     };
-    return openShell({ ...program, environment }, copy, (open) =>
+    const scripts = way === 'tapped' ? '--prepare or --load' : '--verify or --state';
+    return openShell({ ...program, environment }, copy, `a command of ${scripts}`, (open) =>
       way === 'tapped' ? this.tap.tapped(name, servers) : withoutLinks(this.cluster, servers, open),
     );
   }
@@ -336,6 +363,7 @@ export class Testbed implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.contenders[Symbol.asyncDispose]();
     this.#dockerGuard?.[Symbol.dispose]();
+    this.databaseGuard?.[Symbol.dispose]();
     this.work[Symbol.dispose]();
     await this.tap[Symbol.asyncDispose]();
     await this.cluster[Symbol.asyncDispose]();

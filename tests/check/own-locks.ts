@@ -88,6 +88,7 @@ const SAMPLES: Readonly<Record<string, string>> = {
   'tests/services/express/':
     '[ -e node_modules ] || npm install --no-package-lock --no-audit --no-fund',
   'tests/services/go/': '[ -e shop ] || go build -o shop .',
+  'tests/services/own-database/': 'cd static && { [ -e migrate ] || go build -o migrate .; }',
   'tests/services/spring/':
     '[ -e target/dependency ] || mvn -q compile dependency:copy-dependencies',
 };

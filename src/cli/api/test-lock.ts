@@ -46,6 +46,11 @@ interface LockOptions extends Omit<ServiceFlags, 'verifySerial' | 'showValues'>,
   /** A server for the data, beside those of the lock: `postgresql`, `mysql`, or a start command. */
   readonly data?: string;
   /**
+   * Databases that your application may use and change, although the test has not started them.
+   * Each is a host with its port, or the path of a Unix socket or a SQLite file.
+   */
+  readonly allowDatabase?: readonly string[];
+  /**
    * Where its servers run. Default: in Docker if an engine answers, else as processes of this
    * machine.
    */

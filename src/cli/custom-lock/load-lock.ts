@@ -28,6 +28,7 @@ import { planCluster } from '../../servers/runtime/compose/plan-cluster.ts';
 import { composePath } from '../../servers/runtime/package-root.ts';
 import { lookForProgram } from '../../servers/runtime/programs.ts';
 import { startWatchdog } from '../../servers/runtime/watchdog.ts';
+import type { OtherDatabases } from '../../testbed/database-guard/other-databases.ts';
 import { modeFor } from '../../testbed/deployment.ts';
 import { environmentOfPrograms } from '../../testbed/environment.ts';
 import { nearMisses } from '../../testbed/placeholder-checks.ts';
@@ -160,6 +161,7 @@ interface LoadContext {
   readonly scenarios?: readonly Scenario[];
   /** Processes that were started in advance, for the preflight to use. */
   readonly pool?: TestbedPool | undefined;
+  readonly otherDatabases: OtherDatabases;
   /**
    * Is called with the likely result before a long wait in the preflight, so that runs can start
    * early. It is not called if they would share their servers with the preflight.
@@ -183,7 +185,7 @@ export const observeCustomLock = async (
   flags: RunFlags,
   context: LoadContext,
 ): Promise<CustomLock> => {
-  const { pool, onForecast, say, doing, signal } = context;
+  const { pool, otherDatabases, onForecast, say, doing, signal } = context;
   const { infra, publishAddress, env: environment = {} } = flags;
   checkProgram(source);
   // If the data is checked, it depends on the command whether the loads are raced.
@@ -226,6 +228,7 @@ export const observeCustomLock = async (
     // A story is a scenario's steps for one kind of server.
     stories: context.scenarios?.flatMap(({ stories }) => Object.values(stories)),
     pool,
+    otherDatabases,
     say,
     doing,
     signal,
@@ -264,7 +267,7 @@ const loadOnOpaqueServer = async (
   source: Source,
   flags: RunFlags,
   usersServers: UsersServers | undefined,
-  { scenarios, pool, onForecast, say, doing, signal }: LoadContext,
+  { scenarios, pool, otherDatabases, onForecast, say, doing, signal }: LoadContext,
 ): Promise<CustomLock> => {
   const { composeFile, env: environment = {}, publishAddress, ttl, infra } = flags;
   // Warn about text that looks like a placeholder, but will not be filled in.
@@ -290,6 +293,7 @@ const loadOnOpaqueServer = async (
     environment,
     contract: contractIn(flags),
     pool,
+    otherDatabases,
     say,
     doing,
     signal,

@@ -8,8 +8,6 @@
  * is written until the user agrees.
  */
 
-import { once } from 'node:events';
-import { createInterface } from 'node:readline';
 import { type Source, serviceOptionsOf } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import { names } from '../../model/options/parsers.ts';
@@ -38,6 +36,7 @@ import { newProject } from '../../testbed/choose-mode.ts';
 import { templatesOf, templateTextsOf } from '../../testbed/drivers/placeholders.ts';
 import { checkNamesServer } from '../../testbed/placeholder-checks.ts';
 import { serverNamesOf, type UsersServers } from '../../testbed/users-servers.ts';
+import { askYesOrNo } from '../ask-yes-or-no.ts';
 import { type RunFlags, SERVER_OPTIONS, type ServerOption } from '../run-flags.ts';
 import { applicationStackFor, serviceChoiceOf, stackFor } from './compose-servers.ts';
 
@@ -238,25 +237,4 @@ export const agreeOnServers = async (
   await tryCommands(servers, `${newProject()}:trial`);
   agreement.signal.throwIfAborted();
   return servers;
-};
-
-/** Resolves to false for any answer but yes, and to undefined if there is no terminal to ask in. */
-const askYesOrNo = async (question: string, signal: AbortSignal): Promise<boolean | undefined> => {
-  if (!process.stdin.isTTY || !process.stderr.isTTY) return undefined;
-  process.stderr.write(`${question} [y/N] `);
-  // Without an `output`, readline leaves the terminal in its normal mode: Ctrl-C is a signal, and
-  // typing is echoed.
-  const reader = createInterface({ input: process.stdin });
-  try {
-    const [line = ''] = await Promise.race([
-      once(reader, 'line', { signal }),
-      once(reader, 'close', { signal }),
-    ]);
-    return /^y(es)?$/i.test(String(line).trim());
-  } catch (error) {
-    signal.throwIfAborted();
-    throw error;
-  } finally {
-    reader.close();
-  }
 };

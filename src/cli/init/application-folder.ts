@@ -4,9 +4,9 @@
  */
 import { wordsOfCommand } from '../../model/roles.ts';
 import { shellWords } from '../../model/shell-words.ts';
+import type { ProjectFiles } from '../../testbed/project-files.ts';
 import { serversIn } from './dependencies.ts';
 import { frameworkIn } from './frameworks.ts';
-import type { ProjectFiles } from './project-files.ts';
 
 /** Deep enough for `apps/api` and `backend/src`. */
 const DEEPEST_FOLDER = 2;

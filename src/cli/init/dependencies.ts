@@ -2,7 +2,7 @@
  * Reads the names of the libraries on which a project depends, in any of the usual languages. They
  * tell `init` which servers and which job queue the application uses.
  */
-import { type ProjectFiles, packageSectionIn } from './project-files.ts';
+import { type ProjectFiles, packageSectionIn } from '../../testbed/project-files.ts';
 
 const MANIFEST =
   /^(requirements[\w-]*(\/\w+)?\.(txt|in)|pyproject\.toml|Pipfile|Gemfile|pom\.xml|build\.gradle(\.kts)?|go\.mod|composer\.json|mix\.exs)$/;

@@ -6,7 +6,7 @@
 import { UsageError } from '../../model/errors.ts';
 import { list } from '../../model/phrases.ts';
 import { shellWords } from '../../model/shell-words.ts';
-import { filesInFolder } from './project-files.ts';
+import { filesInFolder } from '../../testbed/project-files.ts';
 
 /** In the order in which Compose prefers them. */
 const USUAL_NAMES = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];

@@ -2,9 +2,10 @@
  * Recognises Django, Rails, Spring Boot and Node.js by their usual files, and knows how each is
  * started on the user's machine. `init` uses this for a project without containers.
  */
+
+import { nearestOf, type ProjectFiles, packageSectionIn } from '../../testbed/project-files.ts';
 import { dependenciesIn, isNodeService, isSpringBoot, type Servers } from './dependencies.ts';
 import { managePyIn, type Python } from './migrations.ts';
-import { nearestOf, type ProjectFiles, packageSectionIn } from './project-files.ts';
 
 export interface Framework {
   /** For the user, such as `Django with Celery`. */

@@ -3,8 +3,9 @@
  * `init` must either find a command for `setup`, or see that the application migrates when it
  * starts.
  */
+
+import { type ProjectFiles, packageSectionIn } from '../../testbed/project-files.ts';
 import { dependenciesIn, isNodeService, isSpringBoot } from './dependencies.ts';
-import { type ProjectFiles, packageSectionIn } from './project-files.ts';
 
 /** A step that creates tables. Making a migration file, or seeding, is none. */
 const MIGRATES =

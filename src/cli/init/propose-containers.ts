@@ -10,6 +10,7 @@ import { chooseApplicationStack } from '../../servers/runtime/stack/application-
 import type { Project } from '../../servers/runtime/stack/project.ts';
 import { programOf } from '../../servers/runtime/stack/service-program.ts';
 import { type Stack, stackInWords } from '../../servers/runtime/stack/stack.ts';
+import { filesInContainer, filesInFolder } from '../../testbed/project-files.ts';
 import {
   type ComposeCall,
   documentedCalls,
@@ -18,7 +19,6 @@ import {
   seeds,
   springMigrates,
 } from './migrations.ts';
-import { filesInContainer, filesInFolder } from './project-files.ts';
 import { NO_MIGRATION, NO_SQL, type Proposal, type Setting, UNKNOWN_SETUP } from './proposal.ts';
 
 /** The official images of PostgreSQL and MySQL run the scripts in this folder on a new database. */

@@ -9,7 +9,6 @@ import { type Servers, serversIn } from './dependencies.ts';
 import { type Framework, frameworkIn, localPython } from './frameworks.ts';
 import { migrates, migrationIn, springMigrates } from './migrations.ts';
 import { parseProcfile } from './procfile.ts';
-import type { ProjectFiles } from './project-files.ts';
 import { NO_MIGRATION, NO_SQL, type Proposal, type Setting, UNKNOWN_SETUP } from './proposal.ts';
 
 const PRODUCT_NAMES = { postgresql: 'PostgreSQL', mysql: 'MySQL' };

@@ -10,7 +10,7 @@ import { list } from '../../model/phrases.ts';
 import { lookForCompose } from '../../servers/runtime/stack/compose-program.ts';
 import { copyOfExample } from '../../servers/runtime/stack/env-files.ts';
 import { type Project, readProject } from '../../servers/runtime/stack/project.ts';
-import { filesInFolder } from './project-files.ts';
+import { filesInFolder } from '../../testbed/project-files.ts';
 
 /** The services of a file as they are written, since Compose omits those of inactive profiles. */
 const writtenServicesIn = (file: string): [string, Readonly<Record<string, unknown>>][] => {

@@ -36,12 +36,12 @@ const firstRunsOf = (chosen: readonly Scenario[], flags: RunFlags): number =>
 export const preflightOf = async (
   source: Source,
   chosen: readonly Scenario[],
-  { flags, progress, say, pool }: CommandContext,
+  { flags, progress, say, pool, otherDatabases }: CommandContext,
   signal: AbortSignal,
   onForecast?: (lock: CustomLock) => void,
 ): Promise<CustomLock> => {
   using run = progress.ofRun(sourceInWords(source));
-  const loading = { scenarios: chosen, say, signal, doing: run.doing };
+  const loading = { scenarios: chosen, otherDatabases, say, signal, doing: run.doing };
   // On the user's running servers, the lock's processes need other environment variables than spare
   // processes have, so none are started.
   if (flags.infra === 'external') return await observeCustomLock(source, flags, loading);

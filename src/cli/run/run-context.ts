@@ -11,7 +11,9 @@ import { clockFrom, newOrigin } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { Runs, SkippedRun } from '../../report/report.ts';
 import { Progress, type ProgressOptions } from '../../report/terminal/progress.ts';
+import { OtherDatabases } from '../../testbed/database-guard/other-databases.ts';
 import { TestbedPool } from '../../testbed/testbed-pool.ts';
+import { askYesOrNo } from '../ask-yes-or-no.ts';
 import type { RunFlags } from '../run-flags.ts';
 import { skippedRunOf, type UnfitPair } from '../selection/unfit-pairs.ts';
 import { listenForInterrupt } from './interrupt.ts';
@@ -23,10 +25,14 @@ export class CommandContext implements AsyncDisposable {
   readonly progress: Progress;
   readonly say = (line: string): void => this.progress.say(line);
   readonly #interrupt = listenForInterrupt(this.say, { catchesErrors: true });
+  readonly otherDatabases: OtherDatabases = new OtherDatabases({
+    say: this.say,
+    ask: (question) => this.progress.suspendedFor(() => askYesOrNo(question, this.signal)),
+  });
   /** Aborts when the command must end. */
-  readonly signal = this.#interrupt.signal;
+  readonly signal = AbortSignal.any([this.#interrupt.signal, this.otherDatabases.signal]);
   readonly record: RunRecord;
-  readonly pool = new TestbedPool(availableParallelism());
+  readonly pool = new TestbedPool(availableParallelism(), this.otherDatabases);
 
   constructor(flags: RunFlags, display: ProgressOptions = {}) {
     this.progress = new Progress(this.clock, display);
@@ -49,6 +55,8 @@ export class CommandContext implements AsyncDisposable {
     using _progress = this.progress;
     using _interrupt = this.#interrupt;
     await this.pool[Symbol.asyncDispose]();
+    // Some steps take any error of a run for a missing result, but the user must hear of this one.
+    this.otherDatabases.signal.throwIfAborted();
   }
 }
 

@@ -10,6 +10,7 @@ import { LONGEST_SETTLE } from '../data.ts';
 import { UsageError } from '../errors.ts';
 import { LONGEST_TIMEOUT } from '../long-wait.ts';
 import { type Millis, millisToNanos, type Nanos } from '../time.ts';
+import { isDatabaseAddress } from './rules.ts';
 
 /** @throws UsageError unless it is a whole number. */
 export const wholeNumber =
@@ -217,6 +218,14 @@ export const repeated = (text: string, before: readonly string[] = []): string[]
   ...before,
   text,
 ];
+
+/** @throws UsageError that does not repeat the text, which may have a password */
+export const databaseAddresses = (text: string, before?: readonly string[]): string[] => {
+  if (isDatabaseAddress(text)) return repeated(text, before);
+  throw new UsageError('--allow-database takes an address, without a scheme or a login', {
+    hint: 'Give a host with its port, as in localhost:5432, or the path of a Unix socket or a SQLite file.',
+  });
+};
 
 /**
  * Collects the commands of `--load`.

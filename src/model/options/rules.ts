@@ -50,6 +50,19 @@ export const COMMAND = text('a shell command');
 export const BOOLEAN = oneOfRule([true, false], 'true or false');
 export const INFRA_RULE = oneOfRule(['auto', 'docker', 'local'], "'auto', 'docker' or 'local'");
 
+/** A URL is none, since it may have a password, and a run stores these addresses. */
+export const isDatabaseAddress = (value: unknown): boolean => {
+  if (typeof value !== 'string' || value.includes('://')) return false;
+  const [isHost, port] = /^(?:\[[\da-f:]+\]|[\w.-]+)(?::(\d+))?$/i.exec(value) ?? [];
+  if (isHost) return port === undefined || (Number(port) > 0 && Number(port) < 2 ** 16);
+  return /^@[^@:]+$|^[^@:]*\/|^[^@:]+\.\w+$/.test(value);
+};
+
+export const DATABASE_ADDRESSES: OptionRule = [
+  "a list of addresses, such as ['localhost:5432']",
+  (value) => Array.isArray(value) && value.every(isDatabaseAddress),
+];
+
 export const TIMEOUT: OptionRule = [
   'a number of milliseconds, from one second to 24 hours',
   (value) => typeof value === 'number' && value >= 1_000 && value <= LONGEST_TIMEOUT,

@@ -4,8 +4,17 @@ import { UsageError } from '../errors.ts';
 import { hasPlaceholder } from '../placeholder.ts';
 import { isSameKindOfServer, TOPOLOGY_KINDS, type TopologyKind } from '../topology.ts';
 import type { OptionTable } from './option.ts';
-import { ipAddress, names, offering, oneOf, repeated, timeout, variable } from './parsers.ts';
-import { COMMAND, INFRA_RULE, recordOf, TIMEOUT, text } from './rules.ts';
+import {
+  databaseAddresses,
+  ipAddress,
+  names,
+  offering,
+  oneOf,
+  repeated,
+  timeout,
+  variable,
+} from './parsers.ts';
+import { COMMAND, DATABASE_ADDRESSES, INFRA_RULE, recordOf, TIMEOUT, text } from './rules.ts';
 
 /** The value of `--on` for MariaDB. */
 export const MYSQL = 'mysql';
@@ -179,6 +188,17 @@ export const SERVERS_OPTIONS = {
       'Go on without asking, even if a running server of yours has other data or is on another machine.',
     groups: { test: 'servers', run: 'ownServers', hunt: 'servers' },
     stored: 'never',
+    changesVerdict: false,
+  },
+  allowDatabase: {
+    flags: '--allow-database <address>',
+    description:
+      'Let your application use this SQL database, although the test has not started it. The test may then change its data, and never restores it. Give a host with its port, such as `localhost:5432`, or the path of a Unix socket or a SQLite file. You can repeat this option.',
+    parse: databaseAddresses,
+    groups: { test: 'servers', run: 'ownServers', hunt: 'servers' },
+    api: DATABASE_ADDRESSES,
+    isReplacedInReplay: true,
+    stored: 'source',
     changesVerdict: false,
   },
   setup: {

@@ -90,6 +90,7 @@ export class Progress implements Disposable {
   /** The second of the command in which the lines on the screen were drawn. */
   #secondDrawn: number | undefined;
   #lastOutput: Nanos;
+  #isSuspended = false;
   readonly #printed = new Set<string>();
 
   constructor(clock: Clock, options: ProgressOptions = {}) {
@@ -200,6 +201,17 @@ export class Progress implements Disposable {
     if (this.#live) this.#update();
   }
 
+  /** Shows no progress while the user answers a question. */
+  async suspendedFor<T>(question: () => Promise<T>): Promise<T> {
+    this.#isSuspended = true;
+    this.#spinner?.clear();
+    try {
+      return await question();
+    } finally {
+      this.#isSuspended = false;
+    }
+  }
+
   [Symbol.dispose](): void {
     this.#activities.clear();
     this.#overall = undefined;
@@ -234,6 +246,7 @@ export class Progress implements Disposable {
       return;
     }
     this.#timer ??= setInterval(() => this.#update(), REFRESH).unref();
+    if (this.#isSuspended) return;
     if (this.#live) this.#draw();
     else if (this.#isBrief) this.#logBriefly();
     else this.#breakSilence();

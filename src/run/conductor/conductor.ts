@@ -339,6 +339,7 @@ export class Conductor implements Disposable {
       doing: progress.doing,
       logs: folder.logs,
       pool,
+      otherDatabases: pool?.otherDatabases,
     });
   }
 

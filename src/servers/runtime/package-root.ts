@@ -59,6 +59,10 @@ export const packageVersion = (): string =>
 export const preloadPath = (architecture: string): string =>
   join(packageRoot(), 'native', `preload-${architecture}.so`);
 
+/** Where the program of native/guard.c is for an architecture. The file may not exist. */
+export const guardPath = (architecture: string): string =>
+  join(packageRoot(), 'native', `guard-${architecture}`);
+
 /** A template of `redlock-chaos init`. */
 export const starterFile = (language: string, file: string): string =>
   join(packageRoot(), 'starters', language, file);

@@ -78,12 +78,11 @@ export const preloadLibrary = (architecture: string, program: string): string =>
   );
 };
 
-/** Container images' names of architectures, from Node's. */
-const ARCHITECTURES: Readonly<Record<string, string>> = { x64: 'amd64' };
+/** As container images name it. */
+export const OWN_ARCHITECTURE: string = process.arch === 'x64' ? 'amd64' : process.arch;
 
 /**
  * The library for programs of this machine.
  * @throws UsageError, as `preloadLibrary` does
  */
-export const ownPreload = (): string =>
-  preloadLibrary(ARCHITECTURES[process.arch] ?? process.arch, 'this machine');
+export const ownPreload = (): string => preloadLibrary(OWN_ARCHITECTURE, 'this machine');

@@ -328,6 +328,7 @@ export const startService = (
         port: copy.values['listen'],
         startLimit: startLimitOf(source.service ?? {}),
         environment: { ...environment, ...variables },
+        guard: copy.databaseGuard,
         output: join(logs, serviceOutputOf(name)),
       }),
     );
@@ -472,6 +473,7 @@ const startDriver = async (
       ...variablesOf(contender, lock, context),
       ...(reentrant && !isPreflight && { LOCK_REENTRANT: '1' }),
     },
+    guard: lock.copy.databaseGuard,
     output: 'pipe',
   });
   return new ProgramDriver(program, {

@@ -14,6 +14,7 @@ import { procStat } from '../../servers/runtime/proc-stat.ts';
 import { FAMILY_VARIABLE, signalAll, stopFamily } from '../../servers/runtime/process-family.ts';
 import { type ContainerOrder, ProgramContainer } from './program-container.ts';
 import { ProgramProcess, type ProgramStart } from './program-process.ts';
+import { shellUnderGuard } from './under-guard.ts';
 
 export interface ProgramFamilyOptions {
   readonly mark: string;
@@ -92,10 +93,10 @@ export class ProgramFamily {
    */
   async startCommand(
     script: string,
-    environment: ProgramStart['environment'],
+    { environment, guard }: Pick<ProgramStart, 'environment' | 'guard'>,
   ): Promise<ChildProcessByStdio<null, Readable, Readable>> {
     await this.#waitUntilAllowedToStart();
-    const child = spawn('/bin/sh', ['-c', script], {
+    const child = spawn(...shellUnderGuard(guard, '--load', ['-c', script]), {
       env: this.#withMark(environment),
       detached: true,
       stdio: ['ignore', 'pipe', 'pipe'],

@@ -2,16 +2,18 @@
  * Starts the user's command once, in a process group of its own, and reports how it ends.
  *
  * The program is not the leader of that group, because a leader may not call setsid(2), which some
- * programs do. A shell leads the group instead. It starts a second shell, which reports its process
- * id and then replaces itself with the program.
+ * programs do. A shell leads the group instead, or the database guard that starts this shell. The
+ * shell starts a second one, which reports its process id and then replaces itself with the program.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import type { Readable } from 'node:stream';
+import type { CopyAssignment } from '../../model/custom-lock.ts';
 import { shellWords } from '../../model/shell-words.ts';
 import { hasJustEnded } from '../../servers/runtime/proc-stat.ts';
 import { markingCommand } from '../../servers/runtime/process-family.ts';
+import { shellUnderGuard } from './under-guard.ts';
 
 export interface ProgramStart {
   readonly command: readonly string[];
@@ -21,6 +23,7 @@ export interface ProgramStart {
    * end with it.
    */
   readonly output: 'pipe' | number;
+  readonly guard?: CopyAssignment['databaseGuard'];
 }
 
 export interface ProgramEnd {
@@ -84,7 +87,7 @@ const startScript = ({ command, environment }: ProgramStart): string => {
 };
 
 export class ProgramProcess {
-  /** The shell that leads the group. Its standard streams are those of the program. */
+  /** The shell or the guard that leads the group. Its standard streams are those of the program. */
   readonly leader: ChildProcess;
   /** Resolves when the program has ended. A child of it may keep its output open for longer. */
   readonly ended: Promise<ProgramEnd>;
@@ -94,8 +97,9 @@ export class ProgramProcess {
 
   /** `label` names the run in the leader's command line, so that leftovers can be found. */
   constructor(start: ProgramStart, label: string) {
-    const { command, environment, output } = start;
-    const leader = spawn('/bin/sh', ['-c', LEADER_SCRIPT, label], {
+    const { command, environment, output, guard } = start;
+    const shell = shellUnderGuard(guard, 'your application', ['-c', LEADER_SCRIPT, label]);
+    const leader = spawn(...shell, {
       env: { ...environment, [START_VARIABLE]: startScript(start) },
       detached: true,
       stdio: ['pipe', output, output, 'ignore', 'pipe'],

@@ -15,7 +15,7 @@ import type { Millis } from '../../model/time.ts';
 import { EndedError } from './driver.ts';
 import { OutputTail } from './output-tail.ts';
 import type { ProgramFamily } from './program-family.ts';
-import type { ProgramProcess } from './program-process.ts';
+import type { ProgramProcess, ProgramStart } from './program-process.ts';
 import { endOfOutput, lateStartError } from './service-start.ts';
 
 const LISTEN_INTERVAL: Millis = 25;
@@ -37,6 +37,7 @@ export interface ServiceProcessOptions {
   /** How long it may take until it listens on that port. */
   readonly startLimit: Millis;
   readonly environment: Readonly<Record<string, string>>;
+  readonly guard?: ProgramStart['guard'];
   /**
    * The service writes to this file itself. So its lines are there at once, also on a busy machine.
    */
@@ -137,10 +138,10 @@ export class ServiceProcess implements AsyncDisposable {
    * @returns its exit code and its last line, in words; undefined without `--load`
    */
   async load(onSubmit: (job: string) => void = () => {}): Promise<string | undefined> {
-    const { load, environment } = this.#options;
+    const { load } = this.#options;
     if (load === undefined) return undefined;
     const job = newJobNumber();
-    const child = await this.#family.startCommand(withPlaceholder(load, JOB, job), environment);
+    const child = await this.#family.startCommand(withPlaceholder(load, JOB, job), this.#options);
     let printed = '';
     for (const stream of [child.stdout, child.stderr]) {
       stream.on('data', (chunk: Buffer) => {

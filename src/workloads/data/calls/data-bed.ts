@@ -62,6 +62,7 @@ interface DataBedOptions {
 
 export class DataBed implements AsyncDisposable {
   readonly options: ServiceOptions;
+  readonly hasSetup: boolean;
   /** Empty for a single command. */
   readonly roles: RoleNames;
   /** The instances of all roles, and those of them that get no requests. */
@@ -90,6 +91,7 @@ export class DataBed implements AsyncDisposable {
     close: () => Promise<void>,
   ) {
     this.options = serviceOptionsOf(source);
+    this.hasSetup = source.setup !== undefined;
     this.roles = rolesOf(source).map(({ name }) => name);
     this.instances = instancesOf(source);
     this.workers = this.instances.filter((instance) => this.workerOf(instance) !== undefined);

@@ -23,6 +23,7 @@ const arrivalOf = async (request: AppRequest, prepare?: string) => {
   await using shell = await openShell(
     { source, on: 'single', environment: {}, lockName: 'lock' },
     { variables: {}, files: {}, values, fileFolder: folder },
+    '--load',
     () => ({
       nodes: [{ name: 'redis-1', address: { host: '127.0.0.1', port } }],
       sentinels: [],

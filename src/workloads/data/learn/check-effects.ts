@@ -66,7 +66,7 @@ const noEffectError = (bed: DataBed, attempt: Attempt): UsageError => {
   }
   const idle = first.sent.length === 0 ? "sent no query to the test's servers" : what;
   return new UsageError(`"${name}" ${idle}, so it cannot race (${inFull})`, {
-    hint: 'Check its path, since the test follows no redirect. Also check that its reply is no refusal or login page, that --setup leaves the rows that it needs, and that the application uses the addresses of the test, such as DATABASE_URL.',
+    hint: 'Check its path, since the test follows no redirect. Also check that its reply is no refusal or login page, that --setup leaves the rows that it needs, and that the application uses the addresses of the test, such as DATABASE_URL. If it does not, it may have changed another database, such as your own or a SQLite file.',
   });
 };
 

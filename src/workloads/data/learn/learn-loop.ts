@@ -26,6 +26,7 @@ import { failureAmong, type InvariantAnswer } from '../calls/invariants.ts';
 import { DataChanges } from './data-changes.ts';
 import { checkSetup, type Learned } from './learn-calls.ts';
 import { profileOfCall } from './places.ts';
+import { checkDatabaseIsUsed } from './unused-database.ts';
 
 /** The instance is watched for this long after its first change of the data. */
 const WATCH_TIME: Millis = 2_500;
@@ -233,6 +234,7 @@ export const learnLoop = async (bed: DataBed, step: string): Promise<Learned | u
   const saved = await stores.save().catch(asStoreError);
   const changes = new DataChanges(bed);
   await startWork(bed, changes);
+  await checkDatabaseIsUsed(bed);
   const isSteady = await invariantsHoldDuringWork(bed);
   const answers = await invariants.settled();
   const loop = saved instanceof StoreError ? saved.message : await findLoop(bed, step, saved);

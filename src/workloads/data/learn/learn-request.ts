@@ -29,6 +29,7 @@ import { learnRestore, NoRestoreError, type WarmCalls } from './learn-restore.ts
 import { learnRhythm, longestGap } from './learn-rhythm.ts';
 import type { LearnedRequest, Learning } from './learning.ts';
 import { beginOf, firstOnlyPlaces, profileOfCall, requestsOfEveryCall } from './places.ts';
+import { checkDatabaseIsUsed } from './unused-database.ts';
 
 /** The instances that make the first calls on fresh data. The invariants are checked after each. */
 export const FIRST_CALLERS = [VICTIM, RIVAL, VICTIM] as const;
@@ -124,6 +125,7 @@ const learnAfter = async (
   const first = await calls.summaryOf(call);
   const hasChangedData = await firstCall.hasChangedData();
   refuseIfOnlyRequest(bed, { index, first, hasChangedData });
+  await checkDatabaseIsUsed(bed);
   // `turns` labels a check that follows calls made one after the other.
   if (await invariants.verify(step, 'turns')) return undefined;
 

@@ -30,6 +30,7 @@ import type { Runtime } from '../../../servers/runtime/runtime.ts';
 import { makeTempFolder } from '../../../servers/runtime/temp-folder.ts';
 import { newProject, openRuntime } from '../../../testbed/choose-mode.ts';
 import type { Contenders } from '../../../testbed/contenders.ts';
+import type { OtherDatabases } from '../../../testbed/database-guard/other-databases.ts';
 import {
   contenderEnvironment,
   type Deployment,
@@ -68,6 +69,7 @@ export interface PreflightOptions {
   readonly onForecast?: ((lock: CustomLock) => void) | undefined;
   /** Supplies processes for the copies. */
   readonly pool?: TestbedPool | undefined;
+  readonly otherDatabases?: OtherDatabases;
   /**
    * The number of the user's own running Redis servers that the runs will use. On those a lock is
    * confined to the key in LOCK_KEY, so the preflight allows it no other key either.
@@ -281,6 +283,7 @@ export class PreflightBed implements AsyncDisposable {
       signal,
       environment: contenderEnvironment(deployment),
       pool,
+      otherDatabases: this.#options.otherDatabases,
       doing: (text) => this.doing(text),
       logs: this.#folder,
       clockSteps: false,

@@ -6,11 +6,11 @@
  */
 import { readdirSync, readFileSync, type Stats, statSync } from 'node:fs';
 import { basename, join, posix, resolve } from 'node:path';
-import { isRecord } from '../../model/is-record.ts';
-import { decodeText } from '../../model/text-encoding.ts';
-import { readDockerfile } from '../../servers/runtime/stack/dockerfile.ts';
-import { unescaped } from '../../servers/runtime/stack/host-paths.ts';
-import { buildOf, type Project, type Service } from '../../servers/runtime/stack/project.ts';
+import { isRecord } from '../model/is-record.ts';
+import { decodeText } from '../model/text-encoding.ts';
+import { readDockerfile } from '../servers/runtime/stack/dockerfile.ts';
+import { unescaped } from '../servers/runtime/stack/host-paths.ts';
+import { buildOf, type Project, type Service } from '../servers/runtime/stack/project.ts';
 
 /** Bytes. A larger file is no script and no list of dependencies. */
 const LARGEST_FILE = 2 ** 20;

@@ -1,0 +1,409 @@
+/* Runs a command of the user so that the test is asked before any of its processes opens a
+   connection. That is how the test keeps it away from the user's own databases.
+
+       guard SOCKET NAME PROGRAM ARGUMENT...    runs the program, and ends as that ends
+       guard --check                            exits with 0 if this machine allows all of this
+
+   The kernel stops each `connect` of the program and its descendants, and reports it here (see
+   seccomp_unotify(2)). So this also holds for static programs, and after `env -i`. This file decides
+   nothing: it passes each question to the Unix socket SOCKET, where src/testbed/database-guard/ answers.
+
+   It protects against mistakes. A program that wants to get around it can. */
+#define _GNU_SOURCE
+#include <errno.h>
+#include <fcntl.h>
+#include <linux/audit.h>
+#include <linux/filter.h>
+#include <linux/ioctl.h>
+#include <linux/seccomp.h>
+#include <netinet/in.h>
+#include <poll.h>
+#include <signal.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/signalfd.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <sys/uio.h>
+#include <sys/un.h>
+#include <sys/wait.h>
+#include <sys/xattr.h>
+#include <unistd.h>
+
+#ifdef __x86_64__
+#define ARCHITECTURE AUDIT_ARCH_X86_64
+#else
+#define ARCHITECTURE AUDIT_ARCH_AARCH64
+#define SYS_open SYS_openat /* arm64 has only the newer call */
+#endif
+
+/* The exit code for a failure of this program, as with env(1). */
+#define FAILED 125
+
+/* src/testbed/database-guard/messages.ts has the same layout, and explains each kind. */
+enum kind { HELLO, CONNECT, JOURNAL, PRIVILEGED, UNREADABLE, WITHDRAWN, ALLOW, TRUST, FAIL, REDIRECT };
+struct message {
+  uint64_t id;
+  uint32_t kind;
+  uint32_t pid;
+  int32_t number; /* the descriptor of the socket; for FAIL, an errno */
+  uint32_t size;
+  char data[1000];
+};
+
+static int listener; /* reports the system calls that have been stopped */
+static int test;     /* the connection to SOCKET */
+
+static void die(const char *what) {
+  fprintf(stderr, "redlock-chaos: the database guard cannot %s: %s\n", what, strerror(errno));
+  _exit(FAILED);
+}
+
+#define LOAD(field) BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, field))
+#define RETURN(action) BPF_STMT(BPF_RET | BPF_K, action)
+#define ON(call, action) BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, call, 0, 1), RETURN(action)
+/* SQLite opens its journals with exactly these flags. Few other files are opened that way. */
+#define ON_JOURNAL(call, flags)                                               \
+  BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, call, 0, 5), LOAD(flags),               \
+  BPF_STMT(BPF_ALU | BPF_AND | BPF_K, 3 | O_CREAT | O_TRUNC | O_EXCL),        \
+  ON(O_RDWR | O_CREAT, SECCOMP_RET_USER_NOTIF), RETURN(SECCOMP_RET_ALLOW)
+
+static int install_filter(uint32_t on_exec) {
+  struct sock_filter filter[] = {
+      LOAD(arch),
+      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ARCHITECTURE, 1, 0),
+      RETURN(SECCOMP_RET_ALLOW),
+      LOAD(nr),
+      ON(SYS_connect, SECCOMP_RET_USER_NOTIF),
+      ON(SYS_execve, on_exec),
+      /* io_uring connects without that call. Docker forbids it too, so programs do without. */
+      ON(SYS_io_uring_setup, SECCOMP_RET_ERRNO | ENOSYS),
+      ON_JOURNAL(SYS_openat, args[2]),
+      ON_JOURNAL(SYS_open, args[1]),
+      RETURN(SECCOMP_RET_ALLOW),
+  };
+  struct sock_fprog program = {sizeof filter / sizeof *filter, filter};
+  /* Without SPEC_ALLOW, kernels before 5.16 would slow the program down. */
+  return syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER,
+                 SECCOMP_FILTER_FLAG_NEW_LISTENER | SECCOMP_FILTER_FLAG_SPEC_ALLOW, &program);
+}
+
+/* Only root may install a filter and still gain privileges. For any other user, a program such as
+   sudo would fail, so the test must hear of it. Returns the listener. */
+static int restrict_this_process(void) {
+  int result = install_filter(SECCOMP_RET_ALLOW);
+  if (result >= 0 || errno != EACCES) return result;
+  int had_lost_them = prctl(PR_GET_NO_NEW_PRIVS, 0, 0, 0, 0) == 1;
+  if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) return -1;
+  return install_filter(had_lost_them ? SECCOMP_RET_ALLOW : SECCOMP_RET_USER_NOTIF);
+}
+
+/* The kernel reports threads, but lends the descriptors of processes. */
+static pid_t process_of(pid_t thread) {
+  char text[512];
+  snprintf(text, sizeof text, "/proc/%d/status", thread);
+  int file = open(text, O_RDONLY | O_CLOEXEC);
+  ssize_t size = read(file, text, sizeof text - 1);
+  close(file);
+  text[size > 0 ? size : 0] = '\0';
+  const char *line = strstr(text, "\nTgid:");
+  return line ? atoi(line + strlen("\nTgid:")) : thread;
+}
+
+/* A descriptor of ours for the same open file. */
+static int borrow(pid_t thread, int descriptor) {
+  int process = syscall(SYS_pidfd_open, process_of(thread), 0);
+  if (process < 0) return -1;
+  int borrowed = syscall(SYS_pidfd_getfd, process, descriptor, 0);
+  int error = errno;
+  close(process);
+  errno = error;
+  return borrowed;
+}
+
+/* Reads in two parts, since a text may end just before a page that is not mapped. */
+static ssize_t read_memory(pid_t pid, uint64_t address, void *into, size_t size) {
+  size_t in_page = 4096 - address % 4096;
+  size_t first = size < in_page ? size : in_page;
+  struct iovec local = {into, size};
+  struct iovec remote[] = {{(void *)address, first}, {(void *)(address + first), size - first}};
+  return process_vm_readv(pid, &local, 1, remote, 2, 0);
+}
+
+static int read_text(pid_t pid, uint64_t address, char *text, size_t room) {
+  ssize_t size = read_memory(pid, address, text, room - 1);
+  text[size > 0 ? size : 0] = '\0';
+  return size > 0;
+}
+
+/* The path under which we find what that process calls `path`. */
+static const char *as_seen_by(pid_t pid, const char *path) {
+  static char found[1100];
+  snprintf(found, sizeof found, "/proc/%d/%s/%s", pid, *path == '/' ? "root" : "cwd", path);
+  return found;
+}
+
+/* A signal may have interrupted the call meanwhile. It is then reported again, so no failure here
+   matters. */
+static void respond(uint64_t id, int error, uint32_t flags) {
+  struct seccomp_notif_resp response = {.id = id, .error = -error, .flags = flags};
+  syscall(SYS_ioctl, listener, SECCOMP_IOCTL_NOTIF_SEND, &response);
+}
+
+static void let_continue(uint64_t id) { respond(id, 0, SECCOMP_USER_NOTIF_FLAG_CONTINUE); }
+
+static void tell(struct message *message, enum kind kind) {
+  message->kind = kind;
+  if (send(test, message, sizeof *message, MSG_NOSIGNAL) < 0) respond(message->id, ENETDOWN, 0);
+}
+
+/* After a failed look into the process. A bad argument is left for the kernel to refuse. */
+static void give_up_on(struct message *question) {
+  if (errno == EPERM || errno == ESRCH) tell(question, UNREADABLE);
+  else let_continue(question->id);
+}
+
+/* The addresses of the test's own servers, so that only the first connection to each must wait. */
+#define MOST_TRUSTED 64
+static struct { uint32_t size; struct sockaddr_storage address; } trusted[MOST_TRUSTED];
+static unsigned trusted_count;
+
+static void trust(const struct message *answer) {
+  unsigned place = trusted_count++ % MOST_TRUSTED;
+  trusted[place].size = answer->size;
+  memcpy(&trusted[place].address, answer->data, sizeof trusted[place].address);
+}
+
+static int is_trusted(const struct message *question) {
+  for (unsigned place = 0; place < MOST_TRUSTED; place++) {
+    if (trusted[place].size != question->size) continue;
+    if (memcmp(&trusted[place].address, question->data, question->size) == 0) return 1;
+  }
+  return 0;
+}
+
+/* The C library tries the socket of nscd at each lookup of a name, and usually there is none. */
+static int may_be_a_server(const struct message *question) {
+  const struct sockaddr_un *address = (const struct sockaddr_un *)question->data;
+  if (address->sun_family != AF_UNIX) {
+    return address->sun_family == AF_INET || address->sun_family == AF_INET6;
+  }
+  const char *path = question->data + offsetof(struct sockaddr_un, sun_path);
+  return *path == '\0' || access(as_seen_by(question->pid, path), F_OK) == 0 || errno != ENOENT;
+}
+
+/* Some programs call `connect` a second time, to learn how the first has ended. */
+static int is_unconnected_stream(int socket) {
+  int type = 0;
+  socklen_t size = sizeof type;
+  if (getsockopt(socket, SOL_SOCKET, SO_TYPE, &type, &size) != 0 || type != SOCK_STREAM) return 0;
+  struct sockaddr_storage peer;
+  size = sizeof peer;
+  return getpeername(socket, (struct sockaddr *)&peer, &size) != 0;
+}
+
+static void on_connect(struct message *question, const __u64 *arguments) {
+  question->number = arguments[0];
+  question->size = arguments[2];
+  if (question->size < sizeof(sa_family_t) || question->size > sizeof(struct sockaddr_storage)) {
+    return let_continue(question->id);
+  }
+  if (read_memory(question->pid, arguments[1], question->data, question->size) < 0) {
+    return give_up_on(question);
+  }
+  if (is_trusted(question) || !may_be_a_server(question)) return let_continue(question->id);
+  int socket = borrow(question->pid, question->number);
+  if (socket < 0) return give_up_on(question);
+  int needs_answer = is_unconnected_stream(socket);
+  close(socket);
+  if (needs_answer) tell(question, CONNECT);
+  else let_continue(question->id);
+}
+
+static int ends_with(const char *text, const char *end) {
+  size_t size = strlen(text);
+  return size >= strlen(end) && strcmp(text + size - strlen(end), end) == 0;
+}
+
+static void on_open(struct message *question, uint64_t path_at) {
+  char *path = question->data;
+  read_text(question->pid, path_at, path, sizeof question->data);
+  question->size = strlen(path);
+  if (ends_with(path, "-journal") || ends_with(path, "-wal")) tell(question, JOURNAL);
+  else let_continue(question->id);
+}
+
+static int gains_privileges(const char *path) {
+  struct stat file;
+  if (stat(path, &file) != 0 || !S_ISREG(file.st_mode)) return 0;
+  if ((file.st_mode & S_ISUID) && file.st_uid != geteuid()) return 1;
+  return getxattr(path, "security.capability", NULL, 0) > 0;
+}
+
+static void on_exec(struct message *question, uint64_t path_at) {
+  char *path = question->data;
+  read_text(question->pid, path_at, path, sizeof question->data);
+  question->size = strlen(path);
+  if (gains_privileges(as_seen_by(question->pid, path))) tell(question, PRIVILEGED);
+  else let_continue(question->id);
+}
+
+static void on_call(void) {
+  struct seccomp_notif call = {0};
+  if (syscall(SYS_ioctl, listener, SECCOMP_IOCTL_NOTIF_RECV, &call) != 0) return;
+  struct message question = {.id = call.id, .pid = call.pid};
+  if (call.data.nr == SYS_connect) on_connect(&question, call.data.args);
+  else if (call.data.nr == SYS_execve) on_exec(&question, call.data.args[0]);
+  else on_open(&question, call.data.args[call.data.nr == SYS_openat ? 1 : 0]);
+}
+
+/* Connects the program's own socket, so that it keeps its options and its place in an epoll set. */
+static void redirect(struct message *answer) {
+  int is_waiting = syscall(SYS_ioctl, listener, SECCOMP_IOCTL_NOTIF_ID_VALID, &answer->id) == 0;
+  int socket = is_waiting ? borrow(answer->pid, answer->number) : -1;
+  int error = connect(socket, (struct sockaddr *)answer->data, answer->size) == 0 ? 0 : errno;
+  close(socket);
+  respond(answer->id, error, 0);
+  if (error != 0 && error != EINPROGRESS) tell(answer, WITHDRAWN);
+}
+
+/* Returns 0 once the test has ended. */
+static int on_answer(void) {
+  struct message answer;
+  for (size_t size = 0; size < sizeof answer;) {
+    ssize_t more = read(test, (char *)&answer + size, sizeof answer - size);
+    if (more <= 0) return 0;
+    size += more;
+  }
+  if (answer.kind == TRUST) trust(&answer);
+  if (answer.kind == REDIRECT) redirect(&answer);
+  else if (answer.kind == FAIL) respond(answer.id, answer.number, 0);
+  else let_continue(answer.id);
+  return 1;
+}
+
+static int has_users(void) {
+  struct pollfd state = {listener, POLLIN, 0};
+  return poll(&state, 1, 0) <= 0 || !(state.revents & POLLHUP);
+}
+
+/* Whoever waits for this process must not notice that it is not the program. */
+static void end_as(int status) {
+  if (WIFEXITED(status)) _exit(WEXITSTATUS(status));
+  sigset_t none;
+  sigemptyset(&none);
+  setrlimit(RLIMIT_CORE, &(struct rlimit){0, 0});
+  signal(WTERMSIG(status), SIG_DFL);
+  kill(getpid(), WTERMSIG(status));
+  sigprocmask(SIG_SETMASK, &none, NULL);
+  _exit(FAILED);
+}
+
+static void on_signal(int signals, pid_t program) {
+  struct signalfd_siginfo signal;
+  if (read(signals, &signal, sizeof signal) < 0) return;
+  int status;
+  for (pid_t ended; (ended = waitpid(-1, &status, WNOHANG)) > 0;) {
+    /* A successor looks after the processes that the program has left in the background. */
+    if (ended == program && (!has_users() || fork() != 0)) end_as(status);
+  }
+}
+
+static void serve(pid_t program) {
+  sigset_t children;
+  sigemptyset(&children);
+  sigaddset(&children, SIGCHLD);
+  int signals = signalfd(-1, &children, SFD_NONBLOCK);
+  struct pollfd sources[] = {{listener, POLLIN, 0}, {test, POLLIN, 0}, {signals, POLLIN, 0}};
+  for (pid_t parent = getpid();;) {
+    if (poll(sources, 3, -1) < 0) continue;
+    if (sources[0].revents & POLLIN) on_call();
+    else if (sources[0].revents) sources[0].fd = -1;
+    /* Without a listener, every further `connect` fails. */
+    if (sources[1].revents && !on_answer()) {
+      close(listener);
+      listener = sources[0].fd = sources[1].fd = -1;
+    }
+    if (sources[2].revents) on_signal(signals, program);
+    if (sources[0].fd < 0 && getpid() != parent) _exit(0);
+  }
+}
+
+/* Forks the process that will be the program, which returns 0 as from `fork`. The parent returns
+   when it has that process's listener. */
+static pid_t fork_restricted(void) {
+  int pair[2];
+  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pair) != 0) die("make a socket");
+  pid_t child = fork();
+  if (child < 0) die("start a process");
+  close(pair[child == 0 ? 0 : 1]);
+  int number = -1;
+  if (child == 0) {
+    number = restrict_this_process();
+    if (number < 0) die("install its filter");
+    if (write(pair[1], &number, sizeof number) < 0 || read(pair[1], &number, 1) != 1) _exit(FAILED);
+    return 0;
+  }
+  if (read(pair[0], &number, sizeof number) != sizeof number) _exit(FAILED);
+  listener = borrow(child, number);
+  if (listener < 0 || write(pair[0], "", 1) != 1) die("watch the program");
+  close(pair[0]);
+  return child;
+}
+
+static int check(void) {
+  static struct sockaddr address = {AF_UNSPEC, {0}};
+  pid_t child = fork_restricted();
+  if (child == 0) _exit(connect(-1, &address, sizeof address) != 0 && errno == EBADF ? 0 : FAILED);
+  struct seccomp_notif call = {0};
+  if (syscall(SYS_ioctl, listener, SECCOMP_IOCTL_NOTIF_RECV, &call) != 0) die("follow a call");
+  if (read_memory(call.pid, call.data.args[1], &address, sizeof address) < 0) die("read a call");
+  let_continue(call.id);
+  close(listener);
+  int status = 0;
+  return waitpid(child, &status, 0) == child && status == 0 ? 0 : FAILED;
+}
+
+static void greet(const char *path, const char *name) {
+  struct sockaddr_un address = {.sun_family = AF_UNIX};
+  strncpy(address.sun_path, path, sizeof address.sun_path - 1);
+  test = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  if (connect(test, (struct sockaddr *)&address, sizeof address) != 0) die("reach the test");
+  struct message hello = {.kind = HELLO, .size = strnlen(name, sizeof hello.data)};
+  memcpy(hello.data, name, hello.size);
+  if (send(test, &hello, sizeof hello, MSG_NOSIGNAL) < 0) die("reach the test");
+}
+
+/* Only the program may keep the inherited pipes open, since their readers wait for their end. */
+static void close_inherited(void) {
+  for (int descriptor = 0; descriptor < 64; descriptor++) {
+    if (descriptor != listener && descriptor != test) close(descriptor);
+  }
+}
+
+int main(int count, char **words) {
+  if (count == 2 && strcmp(words[1], "--check") == 0) return check();
+  if (count < 4) return FAILED;
+  greet(words[1], words[2]);
+  /* Many systems let a process look only into its descendants, so orphans must stay ours. */
+  prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0);
+  /* A signal to the process group is meant for the program, and this process ends when that does. */
+  sigset_t all;
+  sigset_t inherited;
+  sigfillset(&all);
+  sigprocmask(SIG_SETMASK, &all, &inherited);
+  pid_t program = fork_restricted();
+  if (program == 0) {
+    sigprocmask(SIG_SETMASK, &inherited, NULL);
+    execvp(words[3], words + 3);
+    die("start the program");
+  }
+  close_inherited();
+  serve(program);
+}

@@ -1,0 +1,27 @@
+import { once } from 'node:events';
+import { createInterface } from 'node:readline';
+import { escapeText } from '../report/text/escape.ts';
+
+/** Resolves to false for any answer but yes, and to undefined if there is no terminal to ask in. */
+export const askYesOrNo = async (
+  question: string,
+  signal: AbortSignal,
+): Promise<boolean | undefined> => {
+  if (!process.stdin.isTTY || !process.stderr.isTTY) return undefined;
+  process.stderr.write(`${question.split('\n').map(escapeText).join('\n')} [y/N] `);
+  // Without an `output`, readline leaves the terminal in its normal mode: Ctrl-C is a signal, and
+  // typing is echoed.
+  const reader = createInterface({ input: process.stdin });
+  try {
+    const [line = ''] = await Promise.race([
+      once(reader, 'line', { signal }),
+      once(reader, 'close', { signal }),
+    ]);
+    return /^y(es)?$/i.test(String(line).trim());
+  } catch (error) {
+    signal.throwIfAborted();
+    throw error;
+  } finally {
+    reader.close();
+  }
+};

@@ -1,0 +1,103 @@
+/** The address of a database, as a user writes it and as the kernel reports it. */
+
+import { lookup } from 'node:dns/promises';
+import { realpathSync } from 'node:fs';
+import { isIP } from 'node:net';
+import { basename, dirname, resolve } from 'node:path';
+
+/** Without a port, it stands for the usual port of every product. */
+export interface HostAddress {
+  readonly host: string;
+  readonly port?: number | undefined;
+}
+
+/** `path` is a Unix socket, the folder of one, or a SQLite file. */
+export type DatabaseAddress = HostAddress | { readonly path: string };
+
+/** What a process really connects to. `host` is an IP address. */
+export type Destination =
+  | { readonly host: string; readonly port: number }
+  | { readonly path: string };
+
+export const USUAL_PORTS = { postgresql: 5432, mysql: 3306, sqlserver: 1433, oracle: 1521 };
+
+const LOCAL_NAMES = ['localhost', '127.0.0.1', '::1', '0.0.0.0', '::'];
+
+export const isLocalhost = (host: string): boolean => LOCAL_NAMES.includes(host.toLowerCase());
+
+/** The form that `--allow-database` takes. */
+export const addressInWords = (address: DatabaseAddress): string => {
+  if ('path' in address) return address.path;
+  const host = address.host.includes(':') ? `[${address.host}]` : address.host;
+  return address.port === undefined ? host : `${host}:${address.port}`;
+};
+
+/** On many systems `/var/run` is a link to `/run`. */
+export const realPathOf = (path: string): string => {
+  if (path.startsWith('@')) return path; // an abstract socket
+  try {
+    return realpathSync(path);
+  } catch {
+    return resolve(path);
+  }
+};
+
+/** Empty if the name is unknown. */
+const ipAddressesOf = async (host: string): Promise<string[]> =>
+  isIP(host)
+    ? [host]
+    : (await lookup(host, { all: true }).catch(() => [])).map(({ address }) => address);
+
+/** The port that a local server has beside this socket. Clients use either for `localhost`. */
+const portBeside = (socket: string): number | undefined => {
+  const [, port] = /^\.s\.PGSQL\.(\d+)$/.exec(basename(socket)) ?? [];
+  if (port !== undefined) return Number(port);
+  const isUsualMysql = /^(\/run|\/var|\/tmp)\/([^/]+\/){0,2}mysqld?\.sock$/.test(socket);
+  return isUsualMysql ? USUAL_PORTS.mysql : undefined;
+};
+
+const hasPort = ({ port }: HostAddress, wanted: number | undefined): boolean =>
+  port === undefined
+    ? Object.values(USUAL_PORTS).some((usual) => usual === wanted)
+    : port === wanted;
+
+export const leadsTo = async (
+  address: DatabaseAddress,
+  destination: Destination,
+): Promise<boolean> => {
+  if ('path' in destination) {
+    if ('path' in address) {
+      const isSocket = portBeside(destination.path) !== undefined;
+      const paths = [destination.path, ...(isSocket ? [dirname(destination.path)] : [])];
+      return paths.includes(realPathOf(address.path));
+    }
+    return isLocalhost(address.host) && hasPort(address, portBeside(destination.path));
+  }
+  if ('path' in address || !hasPort(address, destination.port)) return false;
+  if (isLocalhost(address.host)) return isLocalhost(destination.host);
+  return (await ipAddressesOf(address.host)).includes(destination.host);
+};
+
+export const anyLeadsTo = async (
+  addresses: readonly DatabaseAddress[],
+  destination: Destination,
+): Promise<boolean> =>
+  (await Promise.all(addresses.map((address) => leadsTo(address, destination)))).includes(true);
+
+/** Where a client would connect for this address. Empty if the name of its host is unknown. */
+export const destinationsOf = async (address: DatabaseAddress): Promise<Destination[]> => {
+  if ('path' in address) return [{ path: realPathOf(address.path) }];
+  const ports = address.port === undefined ? Object.values(USUAL_PORTS) : [address.port];
+  const hosts = await ipAddressesOf(address.host);
+  return hosts.flatMap((host) => ports.map((port) => ({ host, port })));
+};
+
+/** An IPv4 address inside an IPv6 one becomes the plain one. */
+export const ipAddressIn = (bytes: Buffer): string => {
+  const isMapped =
+    bytes.length === 16 && bytes.toString('hex', 0, 12) === '00000000000000000000ffff';
+  if (bytes.length === 4 || isMapped) return bytes.subarray(-4).join('.');
+  const groups = bytes.toString('hex').match(/..../g) ?? [];
+  // A URL writes the address in its shortest form.
+  return new URL(`http://[${groups.join(':')}]`).hostname.slice(1, -1);
+};

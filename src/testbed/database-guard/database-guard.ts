@@ -1,0 +1,243 @@
+/**
+ * Keeps the commands of one run away from SQL databases that the test did not start. An application
+ * that ignores DATABASE_URL would otherwise have its developer's database migrated and filled.
+ */
+
+import { rmSync, statSync } from 'node:fs';
+import { relative, sep } from 'node:path';
+import type { CopyAssignment, Templates } from '../../model/custom-lock.ts';
+import { BypassError } from '../../model/errors.ts';
+import { runsInContainers } from '../../model/roles.ts';
+import { shellWords } from '../../model/shell-words.ts';
+import type { LockServers } from '../../model/topology.ts';
+import type { Cluster } from '../../servers/cluster.ts';
+import { postgresVariables } from '../../servers/kinds/postgresql/clients.ts';
+import type { ClusterPlan } from '../../servers/runtime/plan.ts';
+import { makeShortPath, removeShortPath } from '../../servers/runtime/short-path.ts';
+import { makeTempFolder } from '../../servers/runtime/temp-folder.ts';
+import type { UsersProgram } from '../copy-resources.ts';
+import { isFreePort, scriptsOf, templatesOf, templateTextsOf } from '../drivers/placeholders.ts';
+import {
+  addressInWords,
+  anyLeadsTo,
+  type DatabaseAddress,
+  type Destination,
+  isLocalhost,
+  leadsTo,
+  realPathOf,
+} from './database-address.ts';
+import { databaseUrlsIn, hostAddressIn } from './database-urls.ts';
+import { guardProgramIn, whyNoGuard } from './guard-program.ts';
+import { GuardServer, type Trespass } from './guard-server.ts';
+import type { OtherDatabases } from './other-databases.ts';
+import { adviceFor, type OwnSqlServer, ownSqlServerOf } from './own-sql-server.ts';
+import { allowedDatabasesIn, passedDatabases } from './passed-databases.ts';
+import { projectDatabases } from './project-databases.ts';
+
+export interface DatabaseGuardOptions {
+  readonly program: UsersProgram;
+  readonly plan: ClusterPlan;
+  /** The name of the run. */
+  readonly project: string;
+  readonly others: OtherDatabases;
+  readonly onFailure: (error: BypassError) => void;
+}
+
+/** Tools keep caches of their own in such folders, and many of those are SQLite files. */
+const TOOL_FOLDER = /^(\..*|node_modules|vendor|venv|tmp|cache)$/;
+
+/** A file that the setup has made in this command holds none of the user's data. */
+const isProjectFile = (path: string): boolean => {
+  const folders = relative(realPathOf('.'), path).split(sep).slice(0, -1);
+  const { birthtimeMs = Number.POSITIVE_INFINITY } =
+    statSync(path, { throwIfNoEntry: false }) ?? {};
+  return birthtimeMs < performance.timeOrigin && !folders.some((name) => TOOL_FOLDER.test(name));
+};
+
+/** The variables of `--env` that reach the program. `--on postgresql` overrides some. */
+const variablesOf = ({ on, environment }: UsersProgram): Templates['variables'] => {
+  const overridden = on.startsWith('postgresql') ? postgresVariables('', '') : {};
+  return Object.fromEntries(Object.entries(environment).filter(([name]) => !(name in overridden)));
+};
+
+const commandsOf = ({ source }: UsersProgram, { setupCommand }: ClusterPlan): string[] => [
+  ...(source.kind === 'program' ? [source.command.join(' ')] : []),
+  ...templateTextsOf(source, { variables: {}, files: {} }),
+  ...scriptsOf(source),
+  ...(setupCommand?.service.command ?? []),
+];
+
+const fileThatNames = async (destination: Destination): Promise<string | undefined> => {
+  for (const { address, file } of projectDatabases()) {
+    if (await leadsTo(address, destination)) return file;
+  }
+  return undefined;
+};
+
+export class DatabaseGuard implements Disposable {
+  readonly #options: DatabaseGuardOptions;
+  readonly #folder: string;
+  readonly #sqlServer: OwnSqlServer | undefined;
+  readonly #allowed: readonly DatabaseAddress[];
+  /** The addresses of the run's servers and proxies. */
+  readonly #own: DatabaseAddress[] = [];
+  /** Both are undefined if no guard can run here. */
+  #access: CopyAssignment['databaseGuard'];
+  #server: GuardServer | undefined;
+  #failure: Promise<BypassError> | undefined;
+
+  private constructor(options: DatabaseGuardOptions) {
+    const { program, plan, project } = options;
+    this.#options = options;
+    this.#sqlServer = ownSqlServerOf(program, plan);
+    const variables = variablesOf(program);
+    const { files } = templatesOf(variables, false);
+    const texts = [
+      ...commandsOf(program, plan),
+      ...Object.values(variables),
+      ...Object.values(files).map(({ text }) => text),
+    ];
+    this.#allowed = [
+      ...passedDatabases({ texts, variables, hasSqlServer: Boolean(this.#sqlServer) }),
+      ...(program.source.allowDatabase ?? []).flatMap(allowedDatabasesIn),
+    ];
+    this.#folder = makeTempFolder(project);
+  }
+
+  /**
+   * Call this before any command of the user runs.
+   * @throws BypassError if no guard can run here, and the user does not agree to go on without one
+   */
+  static async open(options: DatabaseGuardOptions): Promise<DatabaseGuard> {
+    const guard = new DatabaseGuard(options);
+    try {
+      await guard.#start();
+      return guard;
+    } catch (error) {
+      guard[Symbol.dispose]();
+      throw error;
+    }
+  }
+
+  async #start(): Promise<void> {
+    const { program, plan, project, others } = this.#options;
+    // A module runs inside a process of ours, where it only takes and releases its lock.
+    const commands = commandsOf(program, plan);
+    if (commands.length === 0) return;
+    const reason = await whyNoGuard(this.#folder);
+    if (reason !== undefined) {
+      return await others.agreeOn({
+        reason,
+        commands,
+        runsProject: !runsInContainers(program.source),
+        allowed: this.#allowed,
+        hasSqlServer: Boolean(this.#sqlServer),
+        advice: this.advice,
+      });
+    }
+    this.#server = await GuardServer.open({
+      project,
+      folder: makeShortPath(this.#folder),
+      isAllowed: (destination) => anyLeadsTo([...this.#own, ...this.#allowed], destination),
+      // Without an SQL server in the test, a SQLite file is how the application keeps its data.
+      isUsersFile: (path) => Boolean(this.#sqlServer) && isProjectFile(path),
+      onTrespass: (trespass) => this.#fail(() => this.#errorFor(trespass)),
+      onUnguardable: (error) => this.#fail(async () => error),
+    });
+    this.#access = { program: guardProgramIn(this.#folder), socket: this.#server.socketPath };
+  }
+
+  /** The command ends before the guard answers, so the crash that follows cannot hide the cause. */
+  async #fail(errorOf: () => Promise<BypassError>): Promise<void> {
+    this.#failure ??= errorOf();
+    const error = await this.#failure;
+    this.#options.onFailure(error);
+    this.#options.others.endCommand(error);
+  }
+
+  async #errorFor({ by, product, destination }: Trespass): Promise<BypassError> {
+    const isFile = product === 'SQLite';
+    const full = addressInWords(destination);
+    const address = isFile ? relative(realPathOf('.'), full) : full;
+    const file = isFile ? undefined : await fileThatNames(destination);
+    const attempt = isFile
+      ? `open the SQLite file ${address} for writing, which is not the test's database. The test stopped it before any change`
+      : `log in to ${product} at ${address}, which the test did not start. The test stopped it before the login`;
+    const origin = file === undefined ? '' : `That address is in ${file}. `;
+    return new BypassError(`${by} tried to ${attempt}`, {
+      hint: `${origin}${this.advice} If it is meant to use that database, and the test may change the data there, add --allow-database ${shellWords([address])}.`,
+    });
+  }
+
+  /** How to lead the application to the test's database. */
+  get advice(): string {
+    return adviceFor(this.#sqlServer);
+  }
+
+  /** Whether the user has said that the application uses another database. */
+  get hasAllowances(): boolean {
+    const { source, environment } = this.#options.program;
+    const isPassed = (value: string): boolean => databaseUrlsIn(value).length > 0;
+    return Boolean(source.allowDatabase?.length) || Object.values(environment).some(isPassed);
+  }
+
+  /** Makes the commands of this instance run under a guard. */
+  guarded(copy: CopyAssignment): CopyAssignment {
+    return this.#access ? { ...copy, databaseGuard: this.#access } : copy;
+  }
+
+  /** The plan, in which the setup of the servers of `--server` runs under a guard. */
+  get plan(): ClusterPlan {
+    const { plan } = this.#options;
+    const { setupCommand } = plan;
+    if (!this.#access || !setupCommand) return plan;
+    const { service } = setupCommand;
+    // A plan names its first program without a path. Its texts are templates, in which `$$` stands
+    // for a dollar sign.
+    const { program, socket } = this.#access;
+    const guard = ['sh', '-c', 'exec "$0" "$@"', program, socket, '--setup'].map((word) =>
+      word.split('$').join('$$'),
+    );
+    const entrypoint = [...guard, ...(service.entrypoint ?? [])];
+    return { ...plan, setupCommand: { ...setupCommand, service: { ...service, entrypoint } } };
+  }
+
+  /** In Docker, no process of ours listens at these addresses, so /proc would not show them. */
+  addServersOf(cluster: Cluster): void {
+    // The other direct addresses are those of a container, and the ports that the user's own
+    // containers publish on this machine.
+    const ofContainers = [...cluster.nodes.keys()]
+      .flatMap((node) => cluster.directAddresses(node))
+      .flatMap((address) => hostAddressIn(address) ?? [])
+      .filter((address) => 'host' in address && !isLocalhost(address.host));
+    const { data } = cluster.serversFor('');
+    const links = cluster.links.map(({ address }) => address);
+    this.#own.push(
+      ...cluster.addresses.values(),
+      ...links,
+      ...ofContainers,
+      ...(data ? [data] : []),
+    );
+  }
+
+  /** Spares the instance the search for the owners of these addresses, which takes milliseconds. */
+  addInstance({ values }: CopyAssignment, { nodes, data }: LockServers): void {
+    const ports = Object.entries(values).filter(([name]) => isFreePort(name));
+    this.#own.push(
+      ...nodes.map(({ address }) => address),
+      ...(data ? [data] : []),
+      ...ports.map(([, port]) => ({ host: 'localhost', port: Number(port) })),
+    );
+  }
+
+  /** The server that a process means with its connection to this `host:port`. */
+  destinationOf(peer: string): string {
+    return this.#server?.destinationOf(peer) ?? peer;
+  }
+
+  [Symbol.dispose](): void {
+    this.#server?.[Symbol.dispose]();
+    removeShortPath(this.#folder);
+    rmSync(this.#folder, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,46 @@
+/** Finds the URLs of SQL databases in a text, in the forms that drivers and frameworks take. */
+
+import { unescape as unescapeText } from 'node:querystring';
+import { type DatabaseAddress, USUAL_PORTS } from './database-address.ts';
+
+const PORTS_BY_SCHEME: readonly (readonly [RegExp, number])[] = [
+  [/^(postg|pgsql|psql|pg$|ecto$|cockroach|timescale)/, USUAL_PORTS.postgresql],
+  [/^(mysql|mariadb|trilogy)/, USUAL_PORTS.mysql],
+  [/^(mssql|sqlserver)/, USUAL_PORTS.sqlserver],
+  [/^oracle/, USUAL_PORTS.oracle],
+];
+
+/** The scheme, the hosts behind any credentials, and the rest. */
+const URL = /\b([a-z][\w+]*):\/\/(?:[^\s/"'`]*@)?([^\s/?;"'`]*)([^\s"'`]*)/gi;
+const HOST_AND_PORT = /^(?:\[([\da-f:]+)\]|([\w.%-]*))(?::(\d+))?$/i;
+
+/** The usual port of the product that a word names, such as the scheme `mysql+pymysql`. */
+export const usualPortOf = (word: string): number | undefined =>
+  PORTS_BY_SCHEME.find(([scheme]) => scheme.test(word.toLowerCase()))?.[1];
+
+/** libpq takes a host that begins with a slash for the folder of its socket. */
+export const addressAt = (host: string, port: number | undefined): DatabaseAddress => {
+  if (!/^[/@]/.test(host)) return { host, port };
+  const isFolder = port !== undefined && !/\.sock$|\.s\.PGSQL\./.test(host);
+  return { path: isFolder ? `${host.replace(/\/$/, '')}/.s.PGSQL.${port}` : host };
+};
+
+/** Undefined unless the text is a host, with or without a port. */
+export const hostAddressIn = (text: string, usualPort?: number): DatabaseAddress | undefined => {
+  const [whole, ipv6, name, port] = HOST_AND_PORT.exec(text) ?? [];
+  if (whole === undefined) return undefined;
+  const host = ipv6 ?? (unescapeText(name ?? '') || 'localhost');
+  return addressAt(host, port === undefined ? usualPort : Number(port));
+};
+
+/** A URL with a placeholder or a variable for its host or its port is left out. */
+export const databaseUrlsIn = (text: string): DatabaseAddress[] =>
+  [...text.matchAll(URL)].flatMap(([, scheme = '', hosts = '', rest = '']) => {
+    const usualPort = usualPortOf(scheme);
+    if (usualPort === undefined) return [];
+    const query = new URLSearchParams(rest.split('?')[1]);
+    const port = Number(query.get('port') ?? usualPort);
+    const host = query.get('unix_socket') ?? query.get('socket') ?? query.get('host');
+    if (host !== null) return /[{$]/.test(host) || !port ? [] : [addressAt(host, port)];
+    return hosts.split(',').flatMap((one) => hostAddressIn(one, port) ?? []);
+  });

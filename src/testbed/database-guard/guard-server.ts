@@ -1,0 +1,215 @@
+/**
+ * Answers the questions of one run's guards. Each command of the user runs under a guard of its own
+ * (native/guard.c), which stops a process at `connect` until the answer has come.
+ */
+
+import { once } from 'node:events';
+import { readFileSync, readlinkSync } from 'node:fs';
+import { createServer, type Socket } from 'node:net';
+import { constants } from 'node:os';
+import { join, resolve } from 'node:path';
+import { addressInWords, type Destination, realPathOf } from './database-address.ts';
+import { UnguardableError } from './guard-program.ts';
+import { ownerOf } from './listeners.ts';
+import { destinationIn, encodedLike, type Message, onMessages, send } from './messages.ts';
+import type { SqlProduct } from './sql-greeting.ts';
+import { WatchedConnection } from './watched-connection.ts';
+
+/** An attempt to use a database that is not the test's. */
+export interface Trespass {
+  /** The command, such as `--setup`. */
+  readonly by: string;
+  readonly product: SqlProduct | 'SQLite';
+  readonly destination: Destination;
+}
+
+export interface GuardServerOptions {
+  /** The name of the run. */
+  readonly project: string;
+  /** Gets the sockets. Only this user may enter it, and its path is short. */
+  readonly folder: string;
+  /** Whether it is known to be a server of the test, or one that the user has allowed. */
+  readonly isAllowed: (destination: Destination) => Promise<boolean>;
+  /** Whether this SQLite file is a database of the user, unless it is allowed. */
+  readonly isUsersFile: (path: string) => boolean;
+  /** The process learns of its failure only when these have resolved. */
+  readonly onTrespass: (trespass: Trespass) => Promise<void>;
+  readonly onUnguardable: (error: UnguardableError) => Promise<void>;
+}
+
+type Answer = Pick<Message, 'kind'> & Partial<Pick<Message, 'number' | 'data'>>;
+
+/** One guard, with the connections that its processes have to other servers. */
+interface Guard {
+  name: string;
+  readonly connections: Map<bigint, WatchedConnection>;
+}
+
+const ALLOW: Answer = { kind: 'allow' };
+const TRUST: Answer = { kind: 'trust' };
+const DENY: Answer = { kind: 'fail', number: constants.errno.EACCES };
+
+/** Node.js 20 cannot connect to an abstract socket, so only its name can tell what it is. */
+const productOfAbstract = (name: string): SqlProduct | undefined => {
+  if (name.includes('.s.PGSQL.')) return 'PostgreSQL';
+  return /mysql|mariadb/.test(name) ? 'MySQL' : undefined;
+};
+
+/** A sandbox may have a network of its own, where an address means something else. */
+const sharesNetwork = (pid: number): boolean =>
+  readlinkSync(`/proc/${pid}/ns/net`) === readlinkSync('/proc/self/ns/net');
+
+const pathFor = (pid: number, path: string): string =>
+  realPathOf(resolve(path.startsWith('/') ? '/' : readlinkSync(`/proc/${pid}/cwd`), path));
+
+export class GuardServer implements Disposable {
+  readonly socketPath: string;
+  readonly #options: GuardServerOptions;
+  readonly #server = createServer((socket) => this.#serve(socket));
+  readonly #sockets = new Set<Socket>();
+  readonly #connections = new Set<WatchedConnection>();
+  /** A search of /proc takes milliseconds, so its results are kept. */
+  readonly #owners = new Map<string, ReturnType<typeof ownerOf>>();
+  /** The real destination for each address to which a process has been redirected. */
+  readonly #redirects = new Map<string, string>();
+  #lastConnection = 0;
+
+  private constructor(options: GuardServerOptions) {
+    this.#options = options;
+    this.socketPath = join(options.folder, 'guards');
+  }
+
+  static async open(options: GuardServerOptions): Promise<GuardServer> {
+    const server = new GuardServer(options);
+    await once(server.#server.listen(server.socketPath), 'listening');
+    return server;
+  }
+
+  /** The server that a process means with its connection to this `host:port`. */
+  destinationOf(peer: string): string {
+    return this.#redirects.get(peer) ?? peer;
+  }
+
+  #serve(socket: Socket): void {
+    const guard: Guard = { name: '', connections: new Map() };
+    this.#sockets.add(socket);
+    socket.on('error', () => {}); // a fault has killed the guard
+    socket.once('close', () => {
+      this.#sockets.delete(socket);
+      for (const connection of guard.connections.values()) {
+        if (!connection.isInUse) connection[Symbol.dispose]();
+      }
+    });
+    onMessages(socket, async (question) => {
+      // Reading /proc fails if the process has just been killed.
+      const answer = await this.#answerTo(question, guard).catch(() => DENY);
+      if (answer && !socket.destroyed) send(socket, { ...question, ...answer });
+      else if (answer) guard.connections.get(question.id)?.[Symbol.dispose]();
+    });
+  }
+
+  async #answerTo(question: Message, guard: Guard): Promise<Answer | undefined> {
+    const { kind, id, pid, data } = question;
+    switch (kind) {
+      case 'connect':
+        return await this.#onConnect(question, guard);
+      case 'journal':
+        return await this.#onJournal(pathFor(pid, String(data)), guard);
+      case 'privileged':
+        return await this.#giveUp(`${guard.name} runs ${data}, which needs privileges`);
+      case 'unreadable': {
+        const program = readFileSync(`/proc/${pid}/comm`, 'utf8').trim();
+        return await this.#giveUp(`${guard.name} runs ${program}, which the test may not inspect`);
+      }
+      case 'withdrawn':
+        guard.connections.get(id)?.[Symbol.dispose]();
+        return undefined;
+      default:
+        guard.name = String(data);
+        return undefined;
+    }
+  }
+
+  async #giveUp(reason: string): Promise<Answer> {
+    await this.#options.onUnguardable(new UnguardableError(reason));
+    return DENY;
+  }
+
+  /** SQLite opens the journal before it changes the database beside it. */
+  async #onJournal(journal: string, { name }: Guard): Promise<Answer> {
+    const { isUsersFile, isAllowed, onTrespass } = this.#options;
+    const destination = { path: journal.replace(/-(journal|wal)$/, '') };
+    if (!isUsersFile(destination.path) || (await isAllowed(destination))) return ALLOW;
+    await onTrespass({ by: name, product: 'SQLite', destination });
+    return DENY;
+  }
+
+  async #onConnect(question: Message, guard: Guard): Promise<Answer> {
+    const { pid, data } = question;
+    const written = destinationIn(data);
+    if (!written) return ALLOW;
+    if (!('path' in written)) {
+      if (await this.#mayReachDirectly(written)) return TRUST;
+      return sharesNetwork(pid) ? await this.#watch(written, question, guard) : ALLOW;
+    }
+    if (written.path.startsWith('@')) return await this.#onAbstractSocket(written, guard);
+    const destination = { path: pathFor(pid, written.path) };
+    // A relative path may mean another socket the next time.
+    const permission = written.path.startsWith('/') ? TRUST : ALLOW;
+    if (await this.#mayReachDirectly(destination)) return permission;
+    return await this.#watch(destination, question, guard);
+  }
+
+  async #onAbstractSocket(destination: { path: string }, { name }: Guard): Promise<Answer> {
+    const product = productOfAbstract(destination.path);
+    if (!product || (await this.#options.isAllowed(destination))) return TRUST;
+    await this.#options.onTrespass({ by: name, product, destination });
+    return DENY;
+  }
+
+  async #mayReachDirectly(destination: Destination): Promise<boolean> {
+    const { isAllowed, project } = this.#options;
+    if (await isAllowed(destination)) return true;
+    const address = addressInWords(destination);
+    const owner = this.#owners.get(address) ?? ownerOf(destination, project);
+    if (owner !== 'nobody') this.#owners.set(address, owner);
+    return owner === 'test';
+  }
+
+  async #watch(destination: Destination, { id, data }: Message, guard: Guard): Promise<Answer> {
+    const { folder, project, onTrespass } = this.#options;
+    let redirect = '';
+    this.#lastConnection += 1;
+    const connection = new WatchedConnection({
+      destination,
+      socketPath: join(folder, String(this.#lastConnection)),
+      // A server of the test may have begun to listen since the first look.
+      mayLogIn: () => ownerOf(destination, project) === 'test',
+      onStopped: (product) => onTrespass({ by: guard.name, product, destination }),
+      onClose: () => {
+        this.#connections.delete(connection);
+        this.#redirects.delete(redirect);
+        guard.connections.delete(id);
+      },
+    });
+    this.#connections.add(connection);
+    guard.connections.set(id, connection);
+    try {
+      const entrance = await connection.open();
+      redirect = addressInWords(entrance);
+      this.#redirects.set(redirect, addressInWords(destination));
+      return { kind: 'redirect', data: encodedLike(data, entrance) };
+    } catch (error) {
+      connection[Symbol.dispose]();
+      // For an error of the system, Node.js has the negative errno.
+      const { errno = -constants.errno.ECONNREFUSED } = error as NodeJS.ErrnoException;
+      return { kind: 'fail', number: -errno };
+    }
+  }
+
+  [Symbol.dispose](): void {
+    this.#server.close();
+    for (const socket of this.#sockets) socket.destroy();
+    for (const connection of this.#connections) connection[Symbol.dispose]();
+  }
+}

@@ -1,0 +1,83 @@
+/**
+ * Finds out from /proc whether a server on this machine belongs to the test. It does if any of the
+ * test's processes has started it, such as a connection pooler that an instance brings along.
+ */
+
+import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { networkInterfaces } from 'node:os';
+import { basename } from 'node:path';
+import { processTable } from '../../servers/runtime/process-table.ts';
+import { type Destination, ipAddressIn, realPathOf } from './database-address.ts';
+
+/** The local address, the port and the inode of a listening socket. */
+const TCP_LISTENER = /^ *\d+: (\w+):(\w+) \S+ 0A(?: +\S+){5} +(\d+)/gm;
+/** The inode and the path. */
+const UNIX_LISTENER = /^\S+ \S+ \S+ 00010000 \S+ \S+ +(\d+) (.+)/gm;
+const EVERY_ADDRESS = ['0.0.0.0', '::'];
+
+/** A process may end at any moment, and may belong to another user. */
+const orNothing = <T>(read: () => T): T | undefined => {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
+};
+
+const linesOf = (table: string, line: RegExp): RegExpMatchArray[] => [
+  ...(orNothing(() => readFileSync(`/proc/self/net/${table}`, 'utf8')) ?? '').matchAll(line),
+];
+
+const isOfThisMachine = (host: string): boolean =>
+  host.startsWith('127.') ||
+  EVERY_ADDRESS.includes(host) ||
+  Object.values(networkInterfaces()).some((all) => all?.some(({ address }) => address === host));
+
+/** The inodes of the sockets that would accept a connection to the destination. */
+const listenersAt = (destination: Destination): string[] => {
+  if ('path' in destination) {
+    const isThere = (path: string): boolean =>
+      basename(path) === basename(destination.path) &&
+      (!path.startsWith('/') || realPathOf(path) === destination.path);
+    return linesOf('unix', UNIX_LISTENER).flatMap(([, inode = '', path = '']) =>
+      isThere(path) ? inode : [],
+    );
+  }
+  if (!isOfThisMachine(destination.host)) return [];
+  const accepted = [...EVERY_ADDRESS, destination.host];
+  return ['tcp', 'tcp6']
+    .flatMap((table) => linesOf(table, TCP_LISTENER))
+    .filter(([, , port = '']) => Number.parseInt(port, 16) === destination.port)
+    .filter(([, host = '']) => accepted.includes(ipAddressIn(Buffer.from(host, 'hex').swap32())))
+    .map(([, , , inode = '']) => inode);
+};
+
+/** Its working folder, and what its descriptors lead to. */
+const placesOf = (pid: number): string[] =>
+  ['cwd', ...(orNothing(() => readdirSync(`/proc/${pid}/fd`)) ?? []).map((fd) => `fd/${fd}`)].map(
+    (link) => orNothing(() => readlinkSync(`/proc/${pid}/${link}`)) ?? '',
+  );
+
+/**
+ * @param project The name of the run, which its temporary folders have too. A server of `--server`
+ *   may have gone into the background, and is then recognised by its files.
+ * @returns `nobody` also for another machine, and for a port that the kernel passes on to a
+ *   container
+ */
+export const ownerOf = (destination: Destination, project: string): 'test' | 'other' | 'nobody' => {
+  const sockets = listenersAt(destination).map((inode) => `socket:[${inode}]`);
+  if (sockets.length === 0) return 'nobody';
+  const hasListener = (places: string[]): boolean => sockets.some((one) => places.includes(one));
+  if (hasListener(placesOf(process.pid))) return 'test';
+  const all = new Map(processTable.relations().map((entry) => [entry.pid, entry]));
+  const descendsFromUs = (pid: number | undefined): boolean =>
+    pid !== undefined && (pid === process.pid || descendsFromUs(all.get(pid)?.parent));
+  const ownStart = all.get(process.pid)?.startedAt ?? 0;
+  const isOurs = [...all.values()].some(({ pid, startedAt }) => {
+    const places = startedAt >= ownStart ? placesOf(pid) : [];
+    return (
+      hasListener(places) && (descendsFromUs(pid) || places.some((one) => one.includes(project)))
+    );
+  });
+  return isOurs ? 'test' : 'other';
+};

@@ -1,0 +1,140 @@
+/**
+ * What all runs of one command share about databases that the test did not start: whether one has
+ * ended the command, and the question that replaces the guard where none can run.
+ */
+
+import { once } from 'node:events';
+import { appendFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { connect } from 'node:net';
+import { dirname, join } from 'node:path';
+import { abortedAfter } from '../../model/deadline.ts';
+import { BypassError } from '../../model/errors.ts';
+import { list } from '../../model/phrases.ts';
+import { RUNS } from '../../model/runs-folder.ts';
+import { shellWords } from '../../model/shell-words.ts';
+import type { Millis } from '../../model/time.ts';
+import {
+  addressInWords,
+  anyLeadsTo,
+  type DatabaseAddress,
+  type Destination,
+  destinationsOf,
+  isLocalhost,
+} from './database-address.ts';
+import {
+  databasesInSettings,
+  type ProjectDatabase,
+  projectDatabaseInWords,
+  projectDatabases,
+} from './project-databases.ts';
+
+/** The addresses for which the user has answered the question with yes, one on each line. */
+const ANSWERS = join(RUNS, 'unused-databases.txt');
+const CONNECT_LIMIT: Millis = 2_000;
+
+export interface OtherDatabasesOptions {
+  /** Resolves to undefined if there is no terminal to ask in. */
+  readonly ask?: (question: string) => Promise<boolean | undefined>;
+  readonly say?: (line: string) => void;
+}
+
+/** What a run is about to start without a guard. */
+export interface UnguardedStart {
+  /** A clause, such as `this is not Linux`. */
+  readonly reason: string;
+  readonly commands: readonly string[];
+  /** False if the application runs in containers, which can reach nothing outside the test. */
+  readonly runsProject: boolean;
+  /** The databases that the user has allowed, or has passed to the test. */
+  readonly allowed: readonly DatabaseAddress[];
+  readonly hasSqlServer: boolean;
+  /** How to lead the application to the test's database, as a sentence. */
+  readonly advice: string;
+}
+
+/** Another machine is not contacted, so it is enough that its name is known. */
+const isThere = async (destination: Destination): Promise<boolean> => {
+  if ('path' in destination) return existsSync(destination.path);
+  if (!isLocalhost(destination.host)) return true;
+  const socket = connect(destination);
+  const connected = once(socket, 'connect', { signal: abortedAfter(CONNECT_LIMIT) });
+  return await connected.then(Boolean, () => false).finally(() => socket.destroy());
+};
+
+const isAtRisk = async (
+  address: DatabaseAddress,
+  allowed: readonly DatabaseAddress[],
+): Promise<boolean> => {
+  const destinations = await destinationsOf(address);
+  const risks = destinations.map(
+    async (destination) => !(await anyLeadsTo(allowed, destination)) && isThere(destination),
+  );
+  return (await Promise.all(risks)).includes(true);
+};
+
+const earlierAnswers = (): string[] =>
+  existsSync(ANSWERS) ? readFileSync(ANSWERS, 'utf8').split(/\r?\n/) : [];
+
+export class OtherDatabases {
+  readonly #options: OtherDatabasesOptions;
+  readonly #stop = new AbortController();
+  /** Aborts when a guard has stopped something, since no run of the command may go on then. */
+  readonly signal = this.#stop.signal;
+  #agreement: Promise<void> | undefined;
+
+  constructor(options: OtherDatabasesOptions = {}) {
+    this.#options = options;
+  }
+
+  endCommand(error: BypassError): void {
+    this.#stop.abort(error);
+  }
+
+  /**
+   * Asks the user if the project's settings name another database that exists. Only the first call
+   * of a command does that.
+   * @throws BypassError unless the user agrees
+   */
+  agreeOn(start: UnguardedStart): Promise<void> {
+    this.#agreement ??= this.#ask(start);
+    return this.#agreement;
+  }
+
+  async #databasesAtRisk(start: UnguardedStart): Promise<ProjectDatabase[]> {
+    const answered = earlierAnswers();
+    const named = [
+      ...(start.runsProject ? projectDatabases() : []),
+      ...start.commands
+        .flatMap(databasesInSettings)
+        .map((address) => ({ address, file: 'your command' })),
+    ]
+      .filter(({ isSqlite }: ProjectDatabase) => start.hasSqlServer || !isSqlite)
+      .filter(({ address }) => !answered.includes(addressInWords(address)));
+    const risks = await Promise.all(named.map(({ address }) => isAtRisk(address, start.allowed)));
+    return named.filter((_, index) => risks[index]);
+  }
+
+  async #ask(start: UnguardedStart): Promise<void> {
+    const { ask, say } = this.#options;
+    const cannotStop = `the test cannot stop a connection to another database, because ${start.reason}`;
+    const found = await this.#databasesAtRisk(start);
+    if (found.length === 0) {
+      // On other systems that is the normal state, which the manual describes.
+      if (process.platform === 'linux') say?.(`Take care: ${cannotStop}.`);
+      return;
+    }
+    const addresses = found.map(({ address }) => addressInWords(address));
+    const warning = `your project names ${list(found.map(projectDatabaseInWords))}, and ${cannotStop}`;
+    const agreed = await ask?.(
+      `Take care: ${warning}.\nIf your application uses such a database, the test will migrate and fill it. ${start.advice}\nAre you sure that it uses none of them? A yes is kept in ${ANSWERS}.`,
+    );
+    if (!agreed) {
+      const options = shellWords(addresses.flatMap((address) => ['--allow-database', address]));
+      throw new BypassError(warning, {
+        hint: `${start.advice} If you have checked that, or if the test may change that database, add ${options}.`,
+      });
+    }
+    mkdirSync(dirname(ANSWERS), { recursive: true });
+    appendFileSync(ANSWERS, `${addresses.join('\n')}\n`);
+  }
+}

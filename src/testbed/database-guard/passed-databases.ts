@@ -1,0 +1,116 @@
+/**
+ * Finds the databases that the user has passed to the test, in a command or with `--env`. The test
+ * takes those for intended, and lets the application use them.
+ */
+
+import { existsSync } from 'node:fs';
+import { type DatabaseAddress, isLocalhost } from './database-address.ts';
+import { addressAt, databaseUrlsIn, hostAddressIn } from './database-urls.ts';
+
+export interface Passed {
+  /** Commands, the values of variables, and the files that variables name. */
+  readonly texts: readonly string[];
+  readonly variables: Readonly<Record<string, string>>;
+  /**
+   * The test has an SQL server of its own. `DB_HOST=localhost` without a port is then probably
+   * meant for that one.
+   */
+  readonly hasSqlServer: boolean;
+}
+
+/** As written, so either may be a placeholder. */
+interface HostAndPort {
+  readonly host: string | undefined;
+  readonly port: string | undefined;
+}
+
+const WITH_PORT = /(?<![\w.{}$-])(\[[\da-f:]+\]|[\w.-]+):(\d{2,5})\b/gi;
+const DATABASE_CLIENT = /\b(psql|pg_\w+|pgbench|(create|drop)db|mysql\w*|mariadb[\w-]*)\s/;
+const DATABASE_VARIABLE = /(^|_)(db|pg)|db(_|$)|database|postgres|mysql|maria|sql/i;
+
+/** As in `psql -h db -p 5433`. MySQL's clients take `-P` for the port, and `-p` for a password. */
+const inOptions = (command: string): HostAndPort | undefined => {
+  const [, client] = DATABASE_CLIENT.exec(command) ?? [];
+  if (client === undefined) return undefined;
+  const settingOf = (short: string, long: string): string | undefined =>
+    new RegExp(`\\s(?:-${short}\\s*|--${long}[=\\s]\\s*)["']?([^\\s"']+)`).exec(command)?.[1];
+  return {
+    host: settingOf('h', 'host'),
+    port: settingOf(client.startsWith('m') ? 'P' : 'p', 'port'),
+  };
+};
+
+/** As in `host=db port=5433 dbname=shop`, or in `Server=db,1433;Database=shop`. */
+const inKeywords = (text: string): HostAndPort | undefined => {
+  if (!/\b(dbname|database|user|user id|username|initial catalog)=/i.test(text)) return undefined;
+  const [, host, portAfterComma] =
+    /(?<![\w-])(?:host|hostaddr|server|data source)=(?:tcp:)?([^\s;,"']+)(?:,(\d+))?/i.exec(text) ??
+    [];
+  return { host, port: portAfterComma ?? /(?<![\w-])port=([^\s;"']+)/i.exec(text)?.[1] };
+};
+
+/** As in `REPORTS_DB_HOST=db` with `REPORTS_DB_PORT=5433`. */
+const inVariables = (variables: Passed['variables']): HostAndPort[] => {
+  const prefixes = Object.keys(variables).flatMap(
+    (name) => /^(.+?)(?:HOST|(?:TCP_)?PORT)$/i.exec(name)?.[1] ?? [],
+  );
+  const settingOf = (prefix: string, end: RegExp): string | undefined =>
+    Object.entries(variables).find(
+      ([name]) => name.startsWith(prefix) && end.test(name.slice(prefix.length)),
+    )?.[1];
+  return [...new Set(prefixes)]
+    .map((prefix) => ({
+      prefix,
+      host: settingOf(prefix, /^HOST$/i),
+      port: settingOf(prefix, /^(TCP_)?PORT$/i),
+    }))
+    .filter(({ prefix, port }) => port !== undefined || DATABASE_VARIABLE.test(prefix));
+};
+
+/** Those of a command, such as `PGPORT=5433 psql`, or the lines of a file. */
+const assignmentsIn = (text: string): Passed['variables'] =>
+  Object.fromEntries(
+    [...text.matchAll(/(?<![\w-])([A-Z]\w*)=["']?([^\s"']+)/g)].map(([, name, value]) => [
+      name,
+      value,
+    ]),
+  );
+
+const addressOf = ({ host, port }: HostAndPort, hasSqlServer: boolean): DatabaseAddress[] => {
+  if (/[{$]/.test(`${host}${port}`) || (host === undefined && port === undefined)) return [];
+  if (port !== undefined) return [addressAt(host ?? 'localhost', Number(port))];
+  const isLocal = host === undefined || isLocalhost(host);
+  return isLocal && hasSqlServer ? [] : [addressAt(host ?? '', undefined)];
+};
+
+/** A socket or a SQLite file. A folder does not count, since `/tmp` is named for many reasons. */
+const filesIn = (text: string): DatabaseAddress[] =>
+  text
+    .split(/[\s"'=()?;]+/)
+    .map((word) => word.replace(/^(jdbc:)?(sqlite[\w+]*|file):(\/\/)?/, ''))
+    // SQLAlchemy writes a relative path with three slashes.
+    .flatMap((path) => [path, path.replace(/^\//, '')])
+    .filter((path) => /\.(\w+|s\.PGSQL\.\d+)$/.test(path) && existsSync(path))
+    .map((path) => ({ path }));
+
+export const passedDatabases = ({ texts, variables, hasSqlServer }: Passed): DatabaseAddress[] => {
+  const commands = texts.flatMap((text) => text.split(/\n|&&|\|\|?|;\s/));
+  const pairs = [
+    ...[variables, ...texts.map(assignmentsIn)].flatMap(inVariables),
+    ...commands.flatMap((command) => [inOptions(command) ?? [], inKeywords(command) ?? []].flat()),
+  ];
+  return [
+    ...pairs.flatMap((pair) => addressOf(pair, hasSqlServer)),
+    ...texts.flatMap((text) => [
+      ...databaseUrlsIn(text),
+      ...[...text.matchAll(WITH_PORT)].flatMap(([address]) => hostAddressIn(address) ?? []),
+      ...filesIn(text),
+    ]),
+  ];
+};
+
+/** Reads a value of `--allow-database`. A word such as `shop.db` may be a host or a file. */
+export const allowedDatabasesIn = (text: string): DatabaseAddress[] => [
+  { path: text },
+  ...[hostAddressIn(/^\d+$/.test(text) ? `:${text}` : text) ?? []].flat(),
+];

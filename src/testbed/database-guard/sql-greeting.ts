@@ -1,0 +1,56 @@
+/**
+ * Recognises a connection to an SQL server by its first bytes. Every such protocol begins without
+ * encryption, or names itself in the TLS hello.
+ */
+
+export type SqlProduct = 'PostgreSQL' | 'MySQL' | 'SQL Server' | 'Oracle';
+
+/** The first bytes of each side. They may end in the middle of a message. */
+export interface Opening {
+  readonly client: Buffer;
+  readonly server: Buffer;
+}
+
+/** No protocol needs more of them to be recognised. */
+export const OPENING_SIZE = 4_096;
+
+const startsWith = (bytes: Buffer, hex: string): boolean =>
+  bytes.toString('hex', 0, hex.length / 2) === hex;
+
+/** ALPN lists each protocol with its length before it. */
+const offersInTls = (client: Buffer, protocol: string): boolean =>
+  startsWith(client, '1603') && client.includes(String.fromCharCode(protocol.length) + protocol);
+
+/** A request for TLS or GSSAPI, or a startup message of version 3. The server takes no longer one. */
+const isPostgres = ({ client }: Opening): boolean => {
+  if (offersInTls(client, 'postgresql')) return true;
+  if (startsWith(client, '0000000804d2162f') || startsWith(client, '0000000804d21630')) return true;
+  if (client.length < 10 || client.readUInt32BE(0) > 10_000) return false;
+  // Kafka's requests begin alike, but with no name of a parameter.
+  return client.readUInt16BE(4) === 3 && /^[a-z_]{2}/i.test(client.toString('latin1', 8, 10));
+};
+
+/** The server speaks first: packet 0, with protocol 10 and its version, or the X Protocol's hello. */
+const isMysql = ({ server }: Opening): boolean =>
+  (startsWith(server.subarray(2), '00000a') && /^\d+\./.test(server.toString('latin1', 5, 9))) ||
+  startsWith(server, '050000000b08051a00');
+
+/** A PRELOGIN packet, whose first option is the version. */
+const isSqlServer = ({ client }: Opening): boolean =>
+  offersInTls(client, 'tds/8.0') || (startsWith(client, '1201') && client[8] === 0);
+
+/** A CONNECT packet without a checksum, whose version is between 256 and 511. */
+const isOracle = ({ client }: Opening): boolean =>
+  startsWith(client.subarray(2), '000001') && startsWith(client.subarray(6), '000001');
+
+/**
+ * Undefined until the client has spoken. So a script that only waits for an open port is left
+ * alone.
+ */
+export const sqlProductOf = (opening: Opening): SqlProduct | undefined => {
+  if (opening.client.length === 0) return undefined;
+  if (isMysql(opening)) return 'MySQL';
+  if (isPostgres(opening)) return 'PostgreSQL';
+  if (isSqlServer(opening)) return 'SQL Server';
+  return isOracle(opening) ? 'Oracle' : undefined;
+};

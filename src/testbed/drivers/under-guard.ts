@@ -1,0 +1,15 @@
+import type { CopyAssignment } from '../../model/custom-lock.ts';
+
+/**
+ * The file and the arguments with which `spawn` runs a shell under the database guard. The guard
+ * leads the process group, and ends as the shell does.
+ * @param name what a message calls the command, such as `--setup`
+ */
+export const shellUnderGuard = (
+  guard: CopyAssignment['databaseGuard'],
+  name: string,
+  shellArguments: readonly string[],
+): [file: string, words: string[]] =>
+  guard
+    ? [guard.program, [guard.socket, name, '/bin/sh', ...shellArguments]]
+    : ['/bin/sh', [...shellArguments]];

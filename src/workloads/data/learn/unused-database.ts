@@ -1,0 +1,66 @@
+/**
+ * Notices that the application does not use the test's SQL server, and so may be using another. The
+ * database guard stops most such applications earlier, but it does not run everywhere, and it cannot
+ * know every SQLite file.
+ */
+
+import { BypassError, CrashError, UsageError } from '../../../model/errors.ts';
+import type { DataBed } from '../calls/data-bed.ts';
+
+const OTHER_DATABASE =
+  'The application may have used another database, such as your own or a SQLite file, so check that one for changes.';
+
+const hasHadNoQuery = (bed: DataBed): boolean =>
+  bed.stores.sql !== undefined &&
+  !bed.instances.some((instance) =>
+    bed.sentBy(instance, 0).some(({ node }) => bed.stores.isSqlServer(node)),
+  );
+
+/** A setup may go past the proxy, as with `docker compose exec`, so its tables are the evidence. */
+const isUntouched = async (bed: DataBed): Promise<boolean> =>
+  hasHadNoQuery(bed) && (await bed.stores.sql?.isEmpty().catch(() => false)) === true;
+
+/**
+ * The user has named another database, or has a check of their own for the data of a compose file.
+ * The SQL server there may belong to another service.
+ */
+const mayBeIntended = ({ testbed, options }: DataBed): boolean =>
+  testbed.databaseGuard?.hasAllowances === true ||
+  (testbed.cluster.runtime.stackServices !== undefined &&
+    (options.verify ?? options.state) !== undefined);
+
+const adviceIn = ({ testbed }: DataBed): string =>
+  testbed.containers
+    ? 'Let its service in the compose file use the SQL server of that file.'
+    : (testbed.databaseGuard?.advice ?? '');
+
+/**
+ * Call this after the first request, so that no second one goes to the wrong database.
+ * @throws BypassError if neither the setup nor an instance has reached the test's SQL server
+ */
+export const checkDatabaseIsUsed = async (bed: DataBed): Promise<void> => {
+  if (mayBeIntended(bed) || !(await isUntouched(bed))) return;
+  throw new BypassError(
+    "neither the setup nor the first request has reached the test's SQL database, so the test has stopped",
+    {
+      hint: `${OTHER_DATABASE} ${adviceIn(bed)} If it is meant to use another, name that with --allow-database.`,
+    },
+  );
+};
+
+/** Call this when every request has been sent. By then, a setup is no excuse any more. */
+export const warnIfDatabaseIsUnused = (bed: DataBed): void => {
+  if (!hasHadNoQuery(bed)) return;
+  bed.warn(`No instance sent a query to the test's SQL database. ${OTHER_DATABASE}`);
+};
+
+/** For `catch`. A missing table or a request without effect often has this cause. */
+export const withUnusedDatabase = async (bed: DataBed, error: unknown): Promise<never> => {
+  // An instance that cannot start says nothing about its database, but a setup without tables does.
+  const isTelling =
+    (error instanceof UsageError && !(error instanceof BypassError)) ||
+    (error instanceof CrashError && bed.hasSetup);
+  if (!isTelling || !(await isUntouched(bed))) throw error;
+  const note = `Neither the setup nor an instance has reached the test's SQL database. ${OTHER_DATABASE} ${adviceIn(bed)}`;
+  throw error.withHint(error.hint === undefined ? note : `${error.hint} ${note}`);
+};
