@@ -50,7 +50,7 @@ it('takes the processes and the setup from a Procfile that was saved on Windows'
   expect(flags.process).toEqual({ web: 'node web.js', worker: lines[1]?.slice('worker: '.length) });
   expect(flags).toMatchObject({ on: 'single', data: 'postgresql', setup: 'node migrate.js' });
   expect(text).toContain('Left out clock');
-  expect(text).toMatch(/One thing is left.*redlock-chaos test --request 'POST \/orders'/s);
+  expect(text).toMatch(/Then add a request.*redlock-chaos test --request 'POST \/orders'/s);
 });
 
 it("does not run a release that would change the user's files", () => {
@@ -224,9 +224,55 @@ it.each<[string, Files, object, string]>([
   expect(text).toContain(finding);
 });
 
-it("warns if the application would ignore the test's database", () => {
-  const { text } = initIn({ 'package.json': packageJson({ start: 'node app.js' }, 'pg') });
-  expect(text).toContain('does not seem to read DATABASE_URL');
+it.each([
+  [
+    'a knexfile',
+    {
+      'package.json': packageJson({ start: 'node app.js' }, 'pg', 'ioredis'),
+      'knexfile.js': `development: { connection: 'postgres://dev:secret@localhost/shop' },
+        production: { connection: process.env.DATABASE_URL }`,
+    },
+    /from DATABASE_URL and REDIS_URL, .*\{data\.port\}.*also has localhost:5432 \(knexfile\.js\)/s,
+  ],
+  [
+    'split settings of Django',
+    {
+      ...DJANGO,
+      'shop/settings/local.py': "'ENGINE': 'django.db.backends.postgresql',\n'NAME': 'shop',",
+      'shop/settings/production.py': "env.db('DATABASE_URL')",
+    },
+    /from DATABASE_URL.*also has localhost:5432 \(shop\/settings\/local\.py\)/s,
+  ],
+  [
+    'Rails',
+    {
+      'bin/rails': '',
+      Gemfile: "gem 'pg'",
+      'config/database.yml': 'url: postgres://db.internal/a',
+    },
+    /unless config\/database\.yml has a `url`.*db\.internal:5432/s,
+  ],
+])('says what an application with %s must read, and names its own database', (_, files, words) => {
+  const { text } = initIn(files);
+  expect(text).toMatch(words);
+  expect(text).not.toContain('secret');
+});
+
+it("leads Prisma's direct address to the test's database", () => {
+  const { flags } = initIn({
+    'package.json': packageJson({ start: 'node app.js' }, '@prisma/client'),
+    'prisma/schema.prisma':
+      'datasource db {\n provider = "postgresql"\n directUrl = env("DIRECT_URL")\n}',
+  });
+  expect(flags.env?.['DIRECT_URL']).toMatch(/^postgresql:\/\/postgres@\{host\}:\{port\}\//);
+});
+
+it("leads R2DBC and its migration tool to the test's database", () => {
+  const { flags } = initIn({ 'pom.xml': 'spring-boot r2dbc-postgresql flyway-core' });
+  expect(flags.env).toMatchObject({
+    SPRING_R2DBC_URL: 'r2dbc:postgresql://{server}/postgres',
+    SPRING_FLYWAY_URL: 'jdbc:postgresql://{server}/postgres',
+  });
 });
 
 it.each([

@@ -35,7 +35,7 @@ export interface Servers {
 
 const POSTGRESQL =
   /^(pg|pgx|pq|postgres(ql)?|postgrex|pg-promise|psycopg[\w-]*|asyncpg|r2dbc-postgresql)$/;
-const MYSQL = /^(mysql[\w-]*|pymysql|mariadb(-java-client)?|trilogy|myxql)$/;
+const MYSQL = /^(mysql[\w-]*|pymysql|mariadb(-java-client)?|r2dbc-(mysql|mariadb)|trilogy|myxql)$/;
 const REDIS =
   /^(ioredis|([\w-]+[-_])?redis|redisson[\w-]*|predis|jedis|redigo|bull(mq)?|bee-queue|sidekiq|resque|(django[-_])?rq|asynq)$/;
 

@@ -3,6 +3,7 @@
  * started on the user's machine. `init` uses this for a project without containers.
  */
 
+import { databaseVariables } from '../../servers/data-server.ts';
 import { nearestOf, type ProjectFiles, packageSectionIn } from '../../testbed/project-files.ts';
 import { dependenciesIn, isNodeService, isSpringBoot, type Servers } from './dependencies.ts';
 import { managePyIn, type Python } from './migrations.ts';
@@ -14,8 +15,10 @@ export interface Framework {
   readonly processes: Readonly<Record<string, string>>;
   /** The variables that lead it to the test's servers, besides DATABASE_URL and REDIS_URL. */
   readonly env: Readonly<Record<string, string>>;
-  /** Whether it takes those addresses without any code of the user. */
-  readonly findsServers: boolean;
+  /** Those of `env` replace DATABASE_URL and REDIS_URL. */
+  readonly ignoresUsualVariables?: true;
+  /** When the framework takes the database's address by itself, as a sentence. */
+  readonly addressCaveat?: string;
   /** The command that must run before each test, since the test starts what it has built. */
   readonly build?: string;
   /** False for files that a frontend or a library has too. */
@@ -65,7 +68,7 @@ const django: Recogniser = (files, { hasRedis }) => {
     name: 'Django',
     processes: { web: `${manage} runserver --noreload 127.0.0.1:$PORT` },
     env: celery && hasRedis ? { CELERY_BROKER_URL: 'redis://{server}' } : {},
-    findsServers: false,
+    addressCaveat: 'Django does not read DATABASE_URL by itself, but dj-database-url does.',
     isSurelyService: true,
   };
   return withQueue(framework, files, [
@@ -92,7 +95,7 @@ const rails: Recogniser = (files, servers) => {
         DATABASE_URL: `${adapter}://app@${sqlAddress(servers)}/app`,
       }),
     },
-    findsServers: true,
+    addressCaveat: 'Rails reads DATABASE_URL by itself, unless config/database.yml has a `url`.',
     isSurelyService: true,
   };
   // A new application has the gem for Solid Queue, but uses it only in production.
@@ -108,12 +111,22 @@ const rails: Recogniser = (files, servers) => {
 
 const springDatasource = (files: ProjectFiles, servers: Servers): Framework['env'] => {
   if (servers.sql === undefined) return {};
-  const isMariaDb = dependenciesIn(files).includes('mariadb-java-client');
+  const libraries = dependenciesIn(files);
+  const isMariaDb = libraries.some((name) => /^(mariadb-java-client|r2dbc-mariadb)$/.test(name));
   const name = servers.sql === 'postgresql' ? 'postgres' : 'app';
+  const url = `${isMariaDb && name === 'app' ? 'mariadb' : servers.sql}://${sqlAddress(servers)}/${name}`;
+  const login = (prefix: string, protocol: string) => ({
+    [`SPRING_${prefix}_URL`]: `${protocol}:${url}`,
+    [`SPRING_${prefix}_USERNAME`]: name,
+    [`SPRING_${prefix}_PASSWORD`]: '',
+  });
+  if (!libraries.some((library) => library.includes('r2dbc'))) return login('DATASOURCE', 'jdbc');
+  // Beside R2DBC there is no data source, so each migration tool has an address of its own.
+  const [tool] = libraries.flatMap((library) => /^(flyway|liquibase)/.exec(library)?.[1] ?? []);
+  const prefix = `SPRING_${tool?.toUpperCase()}`;
   return {
-    SPRING_DATASOURCE_URL: `jdbc:${isMariaDb && name === 'app' ? 'mariadb' : servers.sql}://${sqlAddress(servers)}/${name}`,
-    SPRING_DATASOURCE_USERNAME: name,
-    SPRING_DATASOURCE_PASSWORD: '',
+    ...login('R2DBC', 'r2dbc'),
+    ...(tool && { [`${prefix}_URL`]: `jdbc:${url}`, [`${prefix}_USER`]: name }),
   };
 };
 
@@ -137,7 +150,8 @@ const spring: Recogniser = (files, servers) => {
       ...springDatasource(files, servers),
       ...(servers.hasRedis && { SPRING_DATA_REDIS_URL: 'redis://{server}' }),
     },
-    findsServers: true,
+    ignoresUsualVariables: true,
+    addressCaveat: 'Spring Boot does that by itself, unless your code makes its own connections.',
     isSurelyService: files
       .within('src/main/resources')
       .list(1)
@@ -155,7 +169,16 @@ const NODE_QUEUES = {
   'pg-boss': 'pg-boss',
 };
 
-const node: Recogniser = (files) => {
+/** Prisma migrates through `directUrl`, whose variable in `.env` often leads to a hosted database. */
+const prismaDirectUrl = (files: ProjectFiles, servers: Servers): Framework['env'] => {
+  const [, name = 'DATABASE_URL'] =
+    /^\s*directUrl\s*=\s*env\("(\w+)"\)/m.exec(files.read('prisma/schema.prisma')) ?? [];
+  if (name === 'DATABASE_URL' || servers.sql === undefined) return {};
+  const [host, port] = servers.hasRedis ? ['{data.host}', '{data.port}'] : ['{host}', '{port}'];
+  return { [name]: databaseVariables(servers.sql, host, port)['DATABASE_URL'] ?? '' };
+};
+
+const node: Recogniser = (files, servers) => {
   if (!files.has('package.json')) return undefined;
   const scripts = packageSectionIn(files, 'scripts');
   const commandFor = (script: RegExp, file: RegExp): string | undefined => {
@@ -177,8 +200,7 @@ const node: Recogniser = (files) => {
   return {
     name: queue ? `Node.js with ${queue}` : 'Node.js',
     processes: { web, ...(worker && { worker }) },
-    env: {},
-    findsServers: false,
+    env: prismaDirectUrl(files, servers),
     isSurelyService: isNodeService(files),
     isNode: true,
     ...(scripts.has('build') && { build: 'npm run build' }),

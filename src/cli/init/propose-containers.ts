@@ -151,6 +151,7 @@ export const proposeContainers = (project: Project): Proposal => {
         ? [`A test has at most ${MOST_ROLES} services, so \`services\` lacks ${list(leftOut)}.`]
         : []),
       ...setup.findings,
+      'Your application must reach its servers by their names in the compose file, since the copy that the test starts can reach nothing else.',
     ],
     settings: [
       {

@@ -4,22 +4,16 @@
  */
 import { list } from '../../model/phrases.ts';
 import { MOST_ROLES } from '../../model/roles.ts';
+import type { ProjectFiles } from '../../testbed/project-files.ts';
 import { type Application, applicationIn, commandIn, processIn } from './application-folder.ts';
 import { type Servers, serversIn } from './dependencies.ts';
 import { type Framework, frameworkIn, localPython } from './frameworks.ts';
 import { migrates, migrationIn, springMigrates } from './migrations.ts';
 import { parseProcfile } from './procfile.ts';
 import { NO_MIGRATION, NO_SQL, type Proposal, type Setting, UNKNOWN_SETUP } from './proposal.ts';
+import { proposeAddresses } from './propose-addresses.ts';
 
 const PRODUCT_NAMES = { postgresql: 'PostgreSQL', mysql: 'MySQL' };
-const SOURCE_FILE =
-  /\.(py|[cm]?[jt]s|rb|go|java|kt|php|exs?|rs|prisma|ya?ml|toml|json|properties)$/;
-const MOST_SOURCE_FILES = 2_000;
-/** How code takes an address from the environment, also through a library that knows the name. */
-const READS = {
-  DATABASE_URL: /DATABASE_URL|dj_database_url|env\.db(_url)?\(|PGHOST|new (pg\.)?(Pool|Client)\(\)/,
-  REDIS_URL: /REDIS_URL|CELERY_BROKER_URL/,
-};
 
 const part = (some: Partial<Proposal>): Proposal => ({
   findings: [],
@@ -49,26 +43,6 @@ const proposeServers = ({ sql, hasRedis }: Servers): Proposal => {
     settings: sql && hasRedis ? [on, data] : [on],
     todo: sql ? [] : [NO_SQL],
   });
-};
-
-/** An application that ignores our addresses would use, and migrate, the user's own database. */
-const proposeAddresses = (files: ProjectFiles, servers: Servers, framework?: Framework) => {
-  const env = framework?.env ?? {};
-  const comment = 'Further variables. The test fills in the placeholders in braces.';
-  const settings = Object.keys(env).length > 0 ? [{ key: 'env', value: env, comment }] : [];
-  if (framework?.findsServers) return part({ settings });
-  const sources = files
-    .list(4)
-    .filter((path) => SOURCE_FILE.test(path) && !/compose|app\.json/.test(path))
-    .slice(0, MOST_SOURCE_FILES)
-    .map((path) => files.read(path));
-  const needed = [
-    ...(servers.sql ? (['DATABASE_URL'] as const) : []),
-    ...(servers.hasRedis && !env['CELERY_BROKER_URL'] ? (['REDIS_URL'] as const) : []),
-  ];
-  const unread = needed.filter((name) => !sources.some((text) => READS[name].test(text)));
-  const step = `Your code does not seem to read ${list(unread)}, so it would use your own servers and not the test's. Make it read that, or set its own variables under \`env\`, as in DB_PORT: "{${servers.hasRedis && servers.sql ? 'data.port' : 'port'}}".`;
-  return part({ settings, todo: unread.length > 0 ? [step] : [] });
 };
 
 /**
@@ -158,7 +132,7 @@ export const proposeProcesses = (project: ProjectFiles): Proposal | undefined =>
     otherApplications(application),
     part({ findings: schedulers.length > 0 ? [leftOut] : [] }),
     proposeServers(servers),
-    proposeAddresses(application.files, servers, framework),
+    proposeAddresses(servers, framework),
     ...(servers.sql || release ? [proposeSetup(application, migratesInCommand, release)] : []),
     part({ todo: build ? [`Build the application with \`${build}\`.`] : [] }),
   ];
