@@ -67,6 +67,8 @@ export const environmentOfPrograms = (
   // Node.js connects programs by sockets. bash takes that for a remote login, and would run
   // ~/.bashrc each time.
   SHLVL: '1',
+  // Rails would hand its commands to a preloader that is connected to the user's own database.
+  DISABLE_SPRING: '1',
   ...userVariables,
 });
 

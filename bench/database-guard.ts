@@ -1,0 +1,77 @@
+/**
+ * What the database guard costs a command: `npx tsx bench/database-guard.ts`. Each workload runs
+ * with and without the guard, in turn. The server is a Redis, which counts once as the test's own
+ * and once as somebody else's.
+ */
+
+import { execFile, execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { median } from '../src/model/median.ts';
+import { guardProgramIn } from '../src/testbed/database-guard/guard-program.ts';
+import { GuardServer } from '../src/testbed/database-guard/guard-server.ts';
+
+const ROUNDS = 7;
+const PORT = '26991';
+const run = promisify(execFile);
+const pings = (count: number, keepAlive: number): string =>
+  `redis-benchmark -p ${PORT} -c 1 -n ${count} -k ${keepAlive} -t ping_mbulk -q`;
+
+const WORKLOADS = [
+  { name: 'a shell that ends at once', isOwn: true, script: 'true' },
+  { name: '20,000 requests to a server of the test', isOwn: true, script: pings(20_000, 1) },
+  { name: '2,000 connections to a server of the test', isOwn: true, script: pings(2_000, 0) },
+  { name: '20,000 requests to another server', isOwn: false, script: pings(20_000, 1) },
+  { name: '2,000 connections to another server', isOwn: false, script: pings(2_000, 0) },
+];
+
+const timeOf = async ([program = '', ...words]: string[]): Promise<number> => {
+  const began = performance.now();
+  await run(program, words);
+  return performance.now() - began;
+};
+
+const folder = mkdtempSync(join(tmpdir(), 'rlc-bench-'));
+// As a daemon it does not descend from this process, which would make it the test's own.
+execFileSync('redis-server', [
+  '--port',
+  PORT,
+  '--bind',
+  '127.0.0.1',
+  '--daemonize',
+  'yes',
+  '--dir',
+  folder,
+  '--pidfile',
+  join(folder, 'pid'),
+]);
+try {
+  for (const { name, isOwn, script } of WORKLOADS) {
+    using server = await GuardServer.open({
+      project: 'redlock-chaos-bench',
+      folder,
+      isAllowed: async () => isOwn,
+      isUsersFile: () => false,
+      onTrespass: async () => {},
+      onUnguardable: async () => {},
+    });
+    const plain: number[] = [];
+    const guarded: number[] = [];
+    for (let round = 0; round < ROUNDS; round += 1) {
+      plain.push(await timeOf(['sh', '-c', script]));
+      guarded.push(
+        await timeOf([guardProgramIn(folder), server.socketPath, name, 'sh', '-c', script]),
+      );
+    }
+    const without = median(plain) ?? 0;
+    const ratio = (median(guarded) ?? 0) / without;
+    console.log(
+      `${name}: ${ratio.toFixed(2)} times as long as the ${without.toFixed(0)} ms without`,
+    );
+  }
+} finally {
+  execFileSync('redis-cli', ['-p', PORT, 'shutdown', 'nosave']);
+  rmSync(folder, { recursive: true });
+}
