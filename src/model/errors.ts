@@ -33,6 +33,7 @@ export abstract class RedlockChaosError extends Error {
   readonly hint: string | undefined;
   /** The options that the hint refers to, if they are too many for one line. */
   readonly choices: readonly string[];
+  #longestMessage = LONGEST_MESSAGE;
   /** The option that the hint proposes, for a caller whose user cannot simply add it. */
   readonly suggests: `--${string}` | undefined;
 
@@ -49,10 +50,17 @@ export abstract class RedlockChaosError extends Error {
     return Object.assign(this, { hint });
   }
 
+  /** For a message that is the sentence of an earlier error, whose hint must not be cut off. */
+  unshortened(): this {
+    this.#longestMessage = Number.POSITIVE_INFINITY;
+    return this;
+  }
+
   /** What happened, and what to try, in one line. */
   get sentence(): string {
+    const longest = this.#longestMessage;
     const line = this.message.replace(/\s+/g, ' ');
-    const message = line.length > LONGEST_MESSAGE ? `${line.slice(0, LONGEST_MESSAGE)}…` : line;
+    const message = line.length > longest ? `${line.slice(0, longest)}…` : line;
     return this.hint === undefined
       ? message
       : `${message}${/[.?]$/.test(message) ? '' : '.'} ${this.hint}`;

@@ -168,9 +168,11 @@ const throwFailureOf = (run: RunResult, { say }: CommandContext): never => {
   writeResult(result);
   if (result.failure === undefined) throw new StoppedWorkError(result);
   say(`Your program's output is in ${relative('.', join(result.folder, 'logs'))}.`);
-  throw result.exitCode === EXIT.usage
-    ? new UsageError(result.failure)
-    : new CrashError(result.failure, result.lastLines ?? []);
+  const error =
+    result.exitCode === EXIT.usage
+      ? new UsageError(result.failure)
+      : new CrashError(result.failure, result.lastLines ?? []);
+  throw error.unshortened();
 };
 
 /**

@@ -198,6 +198,18 @@ http.server.HTTPServer(('127.0.0.1', int(os.environ['PORT'])), Shop).serve_forev
   });
 });
 
+it('a setup without tables is named as the likely cause of a failure', async () => {
+  const check = ['--verify-sql', 'SELECT count(*) >= 0 FROM orders'];
+  expect(
+    await testShop({}, [...SERVERS, ...PRODUCTION, '--setup', 'true', ...ORDER, ...check]),
+  ).toEqual({
+    code: 64,
+    said: expect.stringMatching(
+      /cannot run after --setup.* another database.*DB_PORT=\{data\.port\}'\. $/,
+    ),
+  });
+});
+
 describe('where no guard can run', () => {
   const options = [...SERVERS, '--setup', MIGRATE, ...ORDER];
 
