@@ -74,10 +74,18 @@ const writeStandIns = (folder: string, socket: string, hasStack: boolean): void 
   const sudo = lookForProgram('sudo');
   if (sudo === undefined) return;
   const clients = CLIENTS.flatMap((name) => [name, `*/${name}`]).join('|');
-  write(
-    'sudo',
-    `for word; do case $word in -*) ;; ${clients}) ${standInFor('sudo')} ;; *) break ;; esac; done\nexec ${shellWords([sudo])} "$@"`,
-  );
+  // The first word that is neither an option nor the value of one is the program.
+  const script = `prefix=
+for word; do
+  case $prefix$word in
+    -u | -g | --user | --group) prefix=- ;;
+    -*) prefix= ;;
+    ${clients}) ${standInFor('sudo')} ;;
+    *) break ;;
+  esac
+done
+exec ${shellWords([sudo])} "$@"`;
+  write('sudo', script);
 };
 
 /** Reads the first line. The stand-in sends no more before it is asked to. */
@@ -179,7 +187,9 @@ export class DockerGuard implements Disposable {
       DOCKER_HOST === this.#dockerHost && DOCKER.includes(program) && !isPodman(program);
     const command = commandInCopyFor(call, { services, usesProxy });
     if (!command || !services) {
-      const folders = PATH.split(delimiter).filter((folder) => folder !== this.#folder);
+      // A script may have respelled our folder, and the stand-in would then call itself for ever.
+      const ours = basename(this.#folder);
+      const folders = PATH.split(delimiter).filter((folder) => basename(folder) !== ours);
       return { realPath: folders.join(delimiter) };
     }
     const hungUp = new AbortController();

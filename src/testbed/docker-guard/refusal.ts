@@ -10,8 +10,10 @@ const WITH_STACK =
 const WITHOUT_STACK =
   "Connect to the test's own servers through their variables, such as DATABASE_URL, or pass your compose file with --stack.";
 
+export const HOW_TO_ALLOW = `If it is there for tests, create it with the label ${ALLOWED_LABEL.name}=${ALLOWED_LABEL.value}.`;
+
 /** @param reason follows "a Docker command that" */
-export const refusal = (reason: string, hasStack: boolean): BypassError =>
+export const refusal = (reason: string, hasStack: boolean, ...advice: string[]): BypassError =>
   new BypassError(`the test has refused a Docker command that ${reason}`, {
-    hint: hasStack ? WITH_STACK : WITHOUT_STACK,
+    hint: [hasStack ? WITH_STACK : WITHOUT_STACK, ...advice].join(' '),
   });

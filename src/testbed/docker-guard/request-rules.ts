@@ -6,7 +6,7 @@
  */
 
 import type { StackServices } from '../../servers/runtime/application.ts';
-import { ALLOWED_LABEL, refusal } from './refusal.ts';
+import { ALLOWED_LABEL, HOW_TO_ALLOW, refusal } from './refusal.ts';
 
 export interface EngineRequest {
   readonly method: string;
@@ -135,8 +135,8 @@ export class RequestRules {
     return { path, body };
   }
 
-  #refusal(reason: string): Error {
-    return refusal(reason, this.#services !== undefined);
+  #refusal(reason: string, ...advice: string[]): Error {
+    return refusal(reason, this.#services !== undefined, ...advice);
   }
 
   #inspect(kind: Kind, name: string): Promise<Inspected | undefined> {
@@ -148,7 +148,10 @@ export class RequestRules {
   async #checkAllowed(kind: Kind, name: string): Promise<boolean> {
     const found = await this.#inspect(kind, name);
     if (!found || isAllowed(labelsOf(found))) return found !== undefined;
-    throw this.#refusal(`would reach your own ${kind} ${found.Name.replace(/^\//, '')}`);
+    throw this.#refusal(
+      `would reach your own ${kind} ${found.Name.replace(/^\//, '')}`,
+      HOW_TO_ALLOW,
+    );
   }
 
   /** Compose finds the containers of a project by this filter. */
