@@ -16,6 +16,7 @@ import type { Role } from '../../model/roles.ts';
 import { checkServerNames } from '../../servers/kinds/other/server-name.ts';
 import { fetchStackImages } from '../../servers/runtime/docker/stack-images.ts';
 import { chooseApplicationStack } from '../../servers/runtime/stack/application-stack.ts';
+import { emptiedFoldersInWords } from '../../servers/runtime/stack/data-folders.ts';
 import { type Project, readProject } from '../../servers/runtime/stack/project.ts';
 import {
   chooseStack,
@@ -52,7 +53,8 @@ export const stackFor = (project: Project, placeholders: readonly string[]): Sta
     );
   }
   checkServerNames(servers, option);
-  return chooseStack(project, servers);
+  const stack = chooseStack(project, servers);
+  return { ...stack, caveats: emptiedFoldersInWords(stack) };
 };
 
 /** The value of `--service` that chooses this role. */

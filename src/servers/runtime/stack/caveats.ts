@@ -7,6 +7,7 @@ import { UsageError } from '../../../model/errors.ts';
 import { list } from '../../../model/phrases.ts';
 import { type Address, addressesIn, servicesAddressedBy, servicesUsedBy } from './addresses.ts';
 import { hasOpenNetwork } from './check-isolable.ts';
+import { emptiedFoldersInWords } from './data-folders.ts';
 import { isIntermediary } from './products.ts';
 import { hostNamesOf, type Project, type Service } from './project.ts';
 import { programOf, variablesOf } from './service-program.ts';
@@ -100,4 +101,5 @@ export const caveatsOf = (stack: Stack, namedServers: readonly string[]): string
   ...poolerCaveats(stack, namedServers),
   ...fastCgiCaveats(stack),
   ...outsideCaveats(stack),
+  ...emptiedFoldersInWords(stack),
 ];

@@ -35,11 +35,11 @@ export const kindAt = (
   return stats.isFile() || COMMON_DEVICE.test(path) ? 'file' : 'device';
 };
 
-/** Whether we can list this folder, and it has anything besides hidden files. */
-export const hasReadableFiles = (written: string): boolean => {
+/** The names in a folder. Undefined if it is missing, or if this user may not list it. */
+export const entriesOf = (written: string): string[] | undefined => {
   try {
-    return readdirSync(unescaped(written)).some((name) => !name.startsWith('.'));
+    return readdirSync(unescaped(written));
   } catch {
-    return false; // it is missing, or belongs to the user of a server
+    return undefined;
   }
 };

@@ -1,9 +1,10 @@
+import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { chooseApplicationStack } from './application-stack.ts';
 import { diskOf } from './disk.ts';
 import { isolateStack } from './isolate.ts';
 import { hasStateOutsideServers } from './mounts.ts';
-import { after, projectOf } from './stack.fixture.ts';
+import { after, built, projectOf } from './stack.fixture.ts';
 import { chooseStack } from './stack.ts';
 
 const OPTIONS = { run: 'run', labels: { ours: 'yes' }, idleImage: 'idle' };
@@ -84,6 +85,7 @@ it.each([
   ['a folder under /var/lib', bind(dirname, '/var/lib/mysql'), {}, EMPTY_VOLUME],
   ['a missing folder', bind(`${dirname}/missing`, '/anywhere'), {}, EMPTY_VOLUME],
   ['a folder of scripts', bind(dirname, '/docker-entrypoint-initdb.d'), {}, copiedFolder(false)],
+  ['a folder of keys', bind(dirname, '/etc/keystore'), {}, copiedFolder(false)],
   ['a read-only folder', bind(dirname, '/run/redis', { read_only: true }), {}, copiedFolder(true)],
   ['a writable file', bind(filename, '/etc/db.conf'), {}, COPIED_FILE],
   [
@@ -174,4 +176,32 @@ it.each([
 ])('knows whether a dump has all that a setup leaves, with %s', (_, web, others, expected) => {
   const db = { image: 'postgres', volumes: [volume('data')] };
   expect(hasStateOutsideServers(applicationStack({ web, db, ...others }))).toBe(expected);
+});
+
+it.each(['/bookstore', '/app/store', '/var/www/html/storage', '/var/lib/shop', '/data'])(
+  'copies a folder that the application, its scheduler and its proxy mount at %s',
+  (target) => {
+    const volumes = [bind(dirname, target)];
+    const stack = applicationStack({
+      web: { ...built('FROM php'), volumes, ...after('nginx') },
+      cron: { ...built('FROM php'), volumes: [bind(`${dirname}/..`, target)] },
+      nginx: { image: 'nginx', volumes },
+      db: { image: 'postgres' },
+    });
+    const { copies } = isolateStack(stack, OPTIONS);
+    expect(['web', 'cron', 'nginx'].map((name) => copies.get(name)?.length)).toEqual([1, 1, 1]);
+    expect(stack.caveats).toEqual([]);
+  },
+);
+
+it('names each folder whose files the copy does not get', () => {
+  const stack = applicationStack({
+    web: { ...after('minio'), volumes: [bind(`${dirname}/missing`, '/uploads')] },
+    db: { image: 'postgres', volumes: [bind(dirname, '/pgdata')] },
+    minio: { image: 'minio/minio', volumes: [bind(resolve(dirname, '..'), '/data')] },
+  });
+  expect(stack.caveats).toEqual([
+    expect.stringContaining('./src/servers/runtime/stack looks like the data of db'),
+    expect.stringContaining('./src/servers/runtime looks like the data of minio'),
+  ]);
 });

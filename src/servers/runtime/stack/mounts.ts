@@ -10,16 +10,10 @@
  */
 import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
-import { hasReadableFiles, kindAt, statOf, unescaped } from './host-paths.ts';
+import { startsEmpty } from './data-folders.ts';
+import { kindAt, statOf, unescaped } from './host-paths.ts';
 import type { Mount, Project, Service } from './project.ts';
 import { type Stack, servicesOf } from './stack.ts';
-
-/**
- * Paths at which images keep what a server writes. People seldom mark their scripts and settings as
- * read-only, so only the path can tell data from those.
- */
-const DATA_PATH =
-  /^\/(var\/(lib|opt)|bitnami)\/|(data|datadir|datalog|\blogs?|storage|store)(\b|_|\d)/i;
 
 /** Bytes. A larger file is an input, such as a dump, and not a setting that a server rewrites. */
 const LARGEST_COPIED_FILE = 16 * 2 ** 20;
@@ -40,17 +34,6 @@ export interface IsolatedMounts {
   /** To be made before the service starts. */
   readonly copies: readonly Copy[];
 }
-
-/**
- * Guesses whether a mounted folder holds a server's data, so that the run should start with it
- * empty. It must be mounted writable, and either be empty or unreadable to us, or be mounted at a
- * typical path for data. A setup reads its input from folders of any name, so for a setup the path
- * does not count. A wrong guess harms nothing of the user's.
- */
-const isDataFolder = ({ type, source = '', target, read_only }: Mount, isSetup: boolean): boolean =>
-  type === 'bind' &&
-  !read_only &&
-  (!hasReadableFiles(source) || (!isSetup && DATA_PATH.test(target)));
 
 /**
  * The name of the volume that replaces a folder. Services that mount the same folder get the same
@@ -74,10 +57,7 @@ export const isolateMounts = (stack: Stack, name: string): IsolatedMounts => {
 
   const replaceFolder = ({ source = '', target, read_only = false }: Mount): IsolatedMounts => {
     const volume = volumeFor(source);
-    const holdsData = started.some(([serviceName, { volumes }]) =>
-      volumes.some((mount) => mount.source === source && isDataFolder(mount, isSetup(serviceName))),
-    );
-    if (holdsData) {
+    if (startsEmpty(stack, source)) {
       return { volumes: [{ type: 'volume', source: volume, target, read_only }], copies: [] };
     }
     // A server that shares the folder with a service that keeps running gets it read-only. A fault

@@ -169,6 +169,10 @@ export const isAwaited = ({ services }: Project, name: string): boolean =>
     ({ depends_on }) => depends_on[name]?.condition === 'service_completed_successfully',
   );
 
+/** Whether one of these services starts only when that one has passed its health check. */
+export const needsHealthOf = (services: readonly Service[], name: string): boolean =>
+  services.some(({ depends_on }) => depends_on[name]?.condition === 'service_healthy');
+
 export const replicasOf = ({ scale, deploy }: Service): number => scale ?? deploy?.replicas ?? 1;
 
 /**

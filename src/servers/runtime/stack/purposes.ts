@@ -5,8 +5,9 @@
  */
 import { labelledRoleOf } from './labels.ts';
 import { productOf } from './products.ts';
-import { builderOf, isAwaited, type Project, type Service } from './project.ts';
+import { builderOf, imageOf, isAwaited, type Project, type Service } from './project.ts';
 import { hasWord, type Program, programOf } from './service-program.ts';
+import type { Stack } from './stack.ts';
 
 export type Purpose =
   /** Redis, PostgreSQL or MySQL, or a service that the user has labelled as a server. */
@@ -104,3 +105,9 @@ export const purposeOf = (project: Project, name: string): Purpose => {
     (builderOf(project, name) === undefined ? purposeOfPulledImage : 'own code')
   );
 };
+
+/** Whether a service of the stack runs the team's code, and not a product such as RabbitMQ. */
+export const runsOwnCode = ({ project, application, servers }: Stack, name: string): boolean =>
+  !servers.some((server) => server.name === name) &&
+  (application.some((role) => imageOf(project, role.name) === imageOf(project, name)) ||
+    ['own code', 'scheduler', 'setup'].includes(purposeOf(project, name)));
