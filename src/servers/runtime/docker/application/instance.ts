@@ -88,6 +88,7 @@ export class Instance implements InstanceContainer {
       network: `container:${this.relay.container.id}`,
       defaults,
       variables,
+      isReplica: true,
     });
     const container = this.#container;
     const stream = await attach(container, this.#name, false);

@@ -7,6 +7,9 @@
  *
  * So the instance keeps the addresses of its compose file, and its network stays closed. It also
  * keeps its own address when it is killed, and starts again sooner.
+ *
+ * A port on which the relay listens is lost to the instance. So a server whose port the instance may
+ * need, such as DynamoDB on 8000, gets a second relay with a network namespace of its own.
  */
 
 import { readFileSync } from 'node:fs';
@@ -25,7 +28,7 @@ import { hasOpenNetwork } from '../../stack/check-isolable.ts';
 import { lastLineOf } from '../../stack/compose-program.ts';
 import { closedNetworkOf } from '../../stack/isolate.ts';
 import { hostNamesOf, type Service } from '../../stack/project.ts';
-import { portOf, type Stack } from '../../stack/stack.ts';
+import { portOf, type Stack, type StackServer } from '../../stack/stack.ts';
 import { call } from '../call.ts';
 import { attach, followOutput } from './attach.ts';
 import { nodeScriptOptions, type RelayAccess } from './engine-access.ts';
@@ -33,28 +36,26 @@ import { nodeScriptOptions, type RelayAccess } from './engine-access.ts';
 const LOCALHOST = '127.0.0.1';
 const READY_LIMIT: Millis = 60_000;
 
-/** An address in the instance's namespace, and where it leads on this machine. */
+/** An address in the relay's namespace, and where it leads on this machine. */
 interface Route {
   readonly inside: Address;
   readonly outside: Address;
-  readonly hostNames: readonly string[];
 }
 
-/** Each server gets a loopback address of its own, since two of them may have the same port. */
-const routesOf = (stack: Stack, { servers, sharedPorts }: InstanceOptions): Route[] => [
-  ...stack.servers
-    .filter(({ name }) => servers.has(name))
-    .map((server, index) => ({
-      inside: { host: `127.0.1.${index + 1}`, port: portOf(stack, server) },
-      outside: servers.get(server.name) as Address,
-      hostNames: server.hostNames,
-    })),
-  ...sharedPorts.map((port) => ({
-    inside: { host: LOCALHOST, port },
-    outside: { host: LOCALHOST, port },
-    hostNames: [],
-  })),
-];
+/** The names of a server, and the address to which they lead in the instance. */
+interface HostEntry {
+  readonly hostNames: readonly string[];
+  readonly host: string;
+}
+
+/**
+ * Applications keep off the ports of PostgreSQL, MySQL and Redis, unless the compose file says
+ * otherwise. They may use any other port without saying so, as for metrics.
+ */
+const mayNeedPortOf = (stack: Stack, server: StackServer, options: InstanceOptions): boolean => {
+  const { ports = [] } = stack.application.find(({ name }) => name === options.role) ?? {};
+  return !server.product || [...ports, options.entrance?.inside].includes(portOf(stack, server));
+};
 
 /** A setting of the service as a list. Compose writes `extra_hosts` as `name=address`. */
 const listOf = (service: Service, key: string): string[] =>
@@ -62,30 +63,42 @@ const listOf = (service: Service, key: string): string[] =>
 
 const containerOptionsOf = (
   engine: RelayAccess,
+  name: string,
+  hostConfig: ContainerCreateOptions['HostConfig'] = {},
+): ContainerCreateOptions => ({
+  ...nodeScriptOptions(engine, readFileSync(relayScriptPath(), 'utf8'), {
+    NetworkMode: closedNetworkOf(engine.run),
+    CapAdd: ['NET_BIND_SERVICE'],
+    ...hostConfig,
+  }),
+  name: `${engine.run}-${name}-relay`,
+  // The relay ends with our connection to it, even if this process is killed.
+  OpenStdin: true,
+  StdinOnce: true,
+});
+
+/** The relay whose namespace the instance joins has the network settings of its service. */
+const namespaceOptionsOf = (
+  engine: RelayAccess,
   { project }: Stack,
   { role, number }: InstanceOptions,
-  routes: readonly Route[],
+  hosts: readonly HostEntry[],
 ): ContainerCreateOptions => {
   const service = project.services[role] as Service;
-  const network = closedNetworkOf(engine.run);
-  const serverHosts = routes.flatMap(({ inside, hostNames }) =>
-    hostNames.map((name) => `${name}:${inside.host}`),
+  const serverHosts = hosts.flatMap(({ host, hostNames }) =>
+    hostNames.map((name) => `${name}:${host}`),
   );
   return {
-    ...nodeScriptOptions(engine, readFileSync(relayScriptPath(), 'utf8'), {
-      NetworkMode: network,
+    ...containerOptionsOf(engine, `${role}-${number}`, {
       ExtraHosts: [...serverHosts, ...listOf(service, 'extra_hosts')],
       Dns: listOf(service, 'dns'),
       DnsSearch: listOf(service, 'dns_search'),
-      CapAdd: ['NET_BIND_SERVICE'],
     }),
-    name: `${engine.run}-${role}-${number}-relay`,
     // Workers tell each other apart by their host names, so each instance needs its own.
     Hostname: `${role}-${number}`.replaceAll('_', '-'),
-    // The relay ends with our connection to it, even if this process is killed.
-    OpenStdin: true,
-    StdinOnce: true,
-    NetworkingConfig: { EndpointsConfig: { [network]: { Aliases: hostNamesOf(project, role) } } },
+    NetworkingConfig: {
+      EndpointsConfig: { [closedNetworkOf(engine.run)]: { Aliases: hostNamesOf(project, role) } },
+    },
   };
 };
 
@@ -134,35 +147,64 @@ export class RelayContainer implements Disposable {
     });
   }
 
-  /** @throws InfrastructureError */
-  static async start(
+  /**
+   * Starts the relays of an instance, and returns the one whose namespace it joins.
+   * @param onStart gets each relay, of which the caller must dispose
+   * @throws InfrastructureError
+   */
+  static async startFor(
     engine: RelayAccess,
     stack: Stack,
     options: InstanceOptions,
-    signal: AbortSignal,
+    { signal, onStart }: { signal: AbortSignal; onStart: (relay: RelayContainer) => void },
   ): Promise<RelayContainer> {
-    const { role, number } = options;
+    const { role, number, servers, sharedPorts } = options;
     const name = `the relay of ${role}-${number}`;
-    const routes = routesOf(stack, options);
+    const start = async (container: Container, routes: readonly Route[]) => {
+      const relay = new RelayContainer(container, await attach(container, name, true), routes);
+      onStart(relay);
+      await engine.start(name, container);
+      relay.#tunnel.tell({ type: 'listen', addresses: routes.map(({ inside }) => inside) });
+      await within(READY_LIMIT, name, relay.#ready, signal);
+      return relay;
+    };
+    const routes: Route[] = sharedPorts.map((port) => ({
+      inside: { host: LOCALHOST, port },
+      outside: { host: LOCALHOST, port },
+    }));
+    const leadTo = async (server: StackServer, index: number): Promise<HostEntry> => {
+      const { hostNames } = server;
+      const routeFrom = (host: string): Route => ({
+        inside: { host, port: portOf(stack, server) },
+        outside: servers.get(server.name) as Address,
+      });
+      if (!mayNeedPortOf(stack, server, options)) {
+        // Each server gets a loopback address of its own, since two of them may have the same port.
+        const host = `127.0.1.${index + 1}`;
+        routes.push(routeFrom(host));
+        return { hostNames, host };
+      }
+      const settings = containerOptionsOf(engine, `${role}-${number}-${server.name}`);
+      const container = await engine.create(`${role}-relay`, settings);
+      await start(container, [routeFrom('0.0.0.0')]);
+      const { NetworkSettings } = await call(`looking at ${name}`, (abortSignal) =>
+        container.inspect({ abortSignal }),
+      );
+      const host = NetworkSettings.Networks[closedNetworkOf(engine.run)]?.IPAddress ?? '';
+      return { hostNames, host };
+    };
+    const linked = stack.servers.filter((server) => servers.has(server.name));
+    const hosts = await Promise.all(linked.map(leadTo));
     const container = await engine.create(
       `${role}-relay`,
-      containerOptionsOf(engine, stack, options, routes),
+      namespaceOptionsOf(engine, stack, options, hosts),
     );
     if (hasOpenNetwork(stack.project.services[role] as Service)) {
       await call(`connecting ${name}`, () =>
         engine.docker.getNetwork(engine.run).connect({ Container: container.id }),
       );
     }
-    const relay = new RelayContainer(container, await attach(container, name, true), routes);
-    try {
-      await engine.start(name, container);
-      relay.#tunnel.tell({ type: 'listen', addresses: routes.map(({ inside }) => inside) });
-      await within(READY_LIMIT, name, relay.#ready, signal);
-      return relay;
-    } catch (error) {
-      relay[Symbol.dispose]();
-      throw error;
-    }
+    return start(container, routes);
   }
 
   #receive(message: FromRelay): void {

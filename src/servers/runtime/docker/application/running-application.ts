@@ -32,8 +32,10 @@ export class RunningApplication implements Application, Disposable {
   async openInstance(options: InstanceOptions, signal: AbortSignal): Promise<InstanceContainer> {
     const { role, entrance } = options;
     const template = await this.#services.templateOf(role);
-    const relay = await RelayContainer.start(this.#engine, this.#stack, options, signal);
-    this.#relays.push(relay);
+    const relay = await RelayContainer.startFor(this.#engine, this.#stack, options, {
+      signal,
+      onStart: (started) => this.#relays.push(started),
+    });
     // If nothing names the port, the relay looks on which one the instance listens.
     const [exposed, ...otherExposed] = tcpPortsIn(template.exposedPorts);
     const inside =

@@ -18,6 +18,11 @@ export interface CopyOptions {
   readonly defaults?: Variables;
   /** Variables that replace those of the service. */
   readonly variables: Variables;
+  /**
+   * Whether it gets anonymous volumes of its own, as a replica does. Otherwise it uses those of the
+   * template, which saves filling one such as `/app/node_modules` from the image.
+   */
+  readonly isReplica?: boolean;
   /** Settings that replace those of the service, such as its command. */
   readonly settings?: ContainerCreateOptions;
 }
@@ -78,8 +83,9 @@ export class ServiceTemplate {
     return Object.keys(this.#info.Config.ExposedPorts ?? {});
   }
 
-  /** The copy shares the template's volumes, as the replicas of a service share named ones. */
-  async copy({ name, network, defaults, variables, settings }: CopyOptions): Promise<Container> {
+  /** The copy shares the template's named volumes and mounted files. */
+  async copy(options: CopyOptions): Promise<Container> {
+    const { name, network, defaults, variables, settings, isReplica } = options;
     const { Id, Config, HostConfig } = this.#info;
     // These belong to a network, and Docker refuses them for a container that joins another's.
     const { Hostname: _h, Domainname: _d, ExposedPorts: _p, Labels: _l, ...config } = Config;
@@ -94,9 +100,11 @@ export class ServiceTemplate {
         NetworkMode: network,
         // The test starts an instance again itself, and so knows when it does.
         RestartPolicy: { Name: 'no' },
-        VolumesFrom: [Id],
-        Binds: [],
-        Mounts: (HostConfig.Mounts ?? []).filter(({ Type }) => Type === 'tmpfs'),
+        ...(!isReplica && {
+          VolumesFrom: [Id],
+          Binds: [],
+          Mounts: (HostConfig.Mounts ?? []).filter(({ Type }) => Type === 'tmpfs'),
+        }),
       },
     });
     if (this.#files.length > 0) await writeContainerFiles(container, this.#files);
