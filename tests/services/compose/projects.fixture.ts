@@ -18,6 +18,7 @@ const TAGS = {
 /** With these variables, the relays use the stand-in, and the built images get our prefix. */
 export const COMPOSE_ENVIRONMENT = { NODE_IMAGE: TAGS.node, COMPOSE_PROJECT_NAME: PREFIX };
 export const REDIS_STAND_IN = TAGS.redis;
+export const POSTGRES_STAND_IN = TAGS.postgres;
 
 export type Files = Readonly<Record<string, string>>;
 

@@ -1,7 +1,7 @@
 /** What is said of an engine, by what it says of itself. */
 import type Docker from 'dockerode';
 import { expect, it } from 'vitest';
-import { checkCounters, openPorts } from './engine-kind.ts';
+import { checkCounters, leakyNetwork, openPorts } from './engine-kind.ts';
 
 /** An engine with these parts beside its own. */
 const engine = (Version: string, parts: readonly string[] = [], platform = ''): Docker => {
@@ -36,4 +36,9 @@ it('warns of ports that the local network can reach: with Docker before 28, wher
   ]) {
     expect(await openPorts(closed)).toBeUndefined();
   }
+});
+
+it('warns on Podman that the network of a stack may lead to this machine', async () => {
+  expect(await leakyNetwork(podman)).toContain('may be able to reach the ports of this machine');
+  expect(await leakyNetwork(engine('28.0.0'))).toBeUndefined();
 });

@@ -19,6 +19,21 @@ const askVersion = (docker: Docker): Promise<EngineVersion> =>
 const hasComponent = ({ Components = [] }: EngineVersion, part: string): boolean =>
   Components.some(({ Name }) => Name.startsWith(part));
 
+const namesDesktop = ({ Platform }: EngineVersion): boolean => /Desktop/.test(Platform?.Name ?? '');
+
+export const isDesktop = async (docker: Docker): Promise<boolean> =>
+  namesDesktop(await askVersion(docker));
+
+/**
+ * Returns a warning if the closed network of a stack may have a way to this machine. Podman ignores
+ * the option that leaves its bridge without an address:
+ * https://github.com/containers/podman/blob/main/pkg/api/handlers/compat/networks.go
+ */
+export const leakyNetwork = async (docker: Docker): Promise<string | undefined> =>
+  hasComponent(await askVersion(docker), 'Podman')
+    ? 'On Podman, the copy of your services may be able to reach the ports of this machine, such as that of your own database. Check that none of their settings points there.'
+    : undefined;
+
 /**
  * The argument for the engine's `top` call that lists the id and state of each process. Podman has
  * its own names for the columns, and would run options of `ps` as a command inside the container.
@@ -54,9 +69,9 @@ const FIRST_SAFE_VERSION = 28;
  */
 export const openPorts = async (docker: Docker): Promise<string | undefined> => {
   const version = await askVersion(docker);
-  const { Version, Platform } = version;
+  const { Version } = version;
   const blocksNeighbours =
-    Number.parseInt(Version, 10) >= FIRST_SAFE_VERSION || /Desktop/.test(Platform?.Name ?? '');
+    Number.parseInt(Version, 10) >= FIRST_SAFE_VERSION || namesDesktop(version);
   if (blocksNeighbours || hasComponent(version, 'rootlesskit') || hasComponent(version, 'Podman')) {
     return undefined;
   }

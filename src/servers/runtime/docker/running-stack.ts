@@ -27,7 +27,8 @@ import {
   volumeName,
 } from '../stack/isolate.ts';
 import { type Copy, inlineFilesOf } from '../stack/mounts.ts';
-import { dependenciesOf } from '../stack/project.ts';
+import { dependenciesOf, needsHealthOf } from '../stack/project.ts';
+import { runsOwnCode } from '../stack/purposes.ts';
 import { isRole, type SetupWait, type Stack, servicesOf } from '../stack/stack.ts';
 import { call, callUnlessGone } from './call.ts';
 import { readLog } from './logs.ts';
@@ -44,6 +45,8 @@ interface NotReady {
   readonly words: string;
   /** Whether waiting longer cannot help. */
   readonly isFinal: boolean;
+  /** Whether the run goes on without it when the time is over. */
+  readonly isOptional?: boolean;
 }
 
 export class RunningStack implements AsyncDisposable {
@@ -96,7 +99,7 @@ export class RunningStack implements AsyncDisposable {
   }
 
   /**
-   * Resolves when all setups have ended, and all other services are healthy.
+   * Resolves when all setups have ended, and all other services are ready.
    * @throws InfrastructureError that names one that is not
    */
   up(signal: AbortSignal): Promise<void> {
@@ -228,7 +231,10 @@ export class RunningStack implements AsyncDisposable {
     const copies = this.#copies.get(service) ?? [];
     for (const copy of copies) {
       if (!('volume' in copy) || this.#filled.volumes.has(copy.volume)) continue;
-      await this.#copier.copyFolder(copy.source, volumeName(this.#file.name, copy.volume), signal);
+      // A server may refuse settings and keys that others can write.
+      const isForOwnCode = runsOwnCode(this.#stack, service);
+      const volume = volumeName(this.#file.name, copy.volume);
+      await this.#copier.copyFolder({ source: copy.source, volume, isForOwnCode }, signal);
       this.#filled.volumes.add(copy.volume);
     }
     for (const copy of copies) {
@@ -256,8 +262,10 @@ export class RunningStack implements AsyncDisposable {
         return service === undefined ? '' : await readLog(this.container(service), service);
       },
     );
+    let isStarted = false;
     try {
       await this.#composeUp(services, deadline);
+      isStarted = true;
       let notReady = await this.#firstNotReady(services);
       while (notReady) {
         if (notReady.isFinal) {
@@ -269,24 +277,28 @@ export class RunningStack implements AsyncDisposable {
     } catch (cause) {
       stop.throwIfAborted();
       const notReady = await this.#firstNotReady(services).catch(() => undefined);
+      if (notReady?.isOptional && isStarted && deadline.aborted) return;
       // A service explains the failure only if it has failed for good, or has used up the time.
       if (!notReady || !(notReady.isFinal || deadline.aborted)) throw cause;
-      const { service, words, isFinal } = notReady;
-      const log = lastLineOf(await readLog(this.container(service), service));
-      const when = isFinal ? '' : ` after ${duration(this.readyLimit)}`;
-      const { file, services: userServices } = this.#stack.project;
-      const hasNoInternet =
-        userServices[service] !== undefined && !hasOpenNetwork(userServices[service]);
-      const hints = [
-        hasNoInternet &&
-          `It can reach only the services of the run. If it must download, give it the label ${NETWORK_LABEL}: open.`,
-        !isFinal && this.#stack.setups.length > 0 && 'If it needs longer, raise --setup-timeout.',
-      ].filter(Boolean);
-      throw new InfrastructureError(
-        `${file}: ${service} ${words}${when}; the last line of its log: ${log}`,
-        { ...(hints.length > 0 && { hint: hints.join(' ') }), cause },
-      );
+      throw await this.#failureOf(notReady, cause);
     }
+  }
+
+  async #failureOf({ service, words, isFinal }: NotReady, cause: unknown): Promise<Error> {
+    const log = lastLineOf(await readLog(this.container(service), service));
+    const when = isFinal ? '' : ` after ${duration(this.readyLimit)}`;
+    const { file, services: userServices } = this.#stack.project;
+    const hasNoInternet =
+      userServices[service] !== undefined && !hasOpenNetwork(userServices[service]);
+    const hints = [
+      hasNoInternet &&
+        `It can reach only the services of the run. If it must download, give it the label ${NETWORK_LABEL}: open.`,
+      !isFinal && this.#stack.setups.length > 0 && 'If it needs longer, raise --setup-timeout.',
+    ].filter(Boolean);
+    return new InfrastructureError(
+      `${file}: ${service} ${words}${when}; the last line of its log: ${log}`,
+      { ...(hints.length > 0 && { hint: hints.join(' ') }), cause },
+    );
   }
 
   /**
@@ -300,7 +312,9 @@ export class RunningStack implements AsyncDisposable {
       ),
     );
     return (
-      reasons.find((reason) => reason?.isFinal) ?? reasons.find((reason) => reason !== undefined)
+      reasons.find((reason) => reason?.isFinal) ??
+      reasons.find((reason) => reason && !reason.isOptional) ??
+      reasons.find((reason) => reason !== undefined)
     );
   }
 
@@ -321,10 +335,27 @@ export class RunningStack implements AsyncDisposable {
     if (isSetup) {
       return { service, words: 'is taken for a setup, and has not ended', isFinal: false };
     }
+    return this.#whyNotHealthy(service, Status, Health);
+  }
+
+  /**
+   * `docker compose up` ignores a health check on which no service depends, so that of a support
+   * service may never pass. The application may still need a broker that is slow to start, so we
+   * wait for the result. Not so for a scheduler, which inherits the check of the web service's image.
+   */
+  #whyNotHealthy(
+    service: string,
+    Status: string,
+    Health: ContainerInspectInfo['State']['Health'],
+  ): NotReady | undefined {
     if (!Health?.Status || Health.Status === 'healthy') return undefined;
+    const started = servicesOf(this.#stack).map(([, settings]) => settings);
+    const isOptional = this.#stack.support.includes(service) && !needsHealthOf(started, service);
+    const hasFailed = Health.Status === 'unhealthy' && Status !== 'restarting';
+    if (isOptional && (hasFailed || runsOwnCode(this.#stack, service))) return undefined;
     const output = Health.Log?.at(-1)?.Output.trim().split('\n').at(-1);
     const words = `does not pass its health check${output ? ` (${output})` : ''}`;
-    return { service, words, isFinal: Health.Status === 'unhealthy' && Status !== 'restarting' };
+    return { service, words, isFinal: hasFailed, isOptional };
   }
 
   #inspect(service: string): Promise<ContainerInspectInfo> {

@@ -13,12 +13,21 @@ import { InfrastructureError, messageOf, UsageError } from '../../../model/error
 import type { Millis } from '../../../model/time.ts';
 import type { IsolateOptions } from '../stack/isolate.ts';
 import { call, callUnlessGone } from './call.ts';
+import { isDesktop } from './engine-kind.ts';
 import { readContainerFile, writeContainerFiles } from './files.ts';
+import { writableForAll } from './writable-archive.ts';
 
 const MOUNTED_AT = '/copy';
 const COPY_LIMIT: Millis = 90_000;
 /** Larger folders are refused, since each run makes its own copy. */
 const LARGEST_FOLDER_BYTES = 2 ** 30;
+
+interface FolderCopy {
+  readonly source: string;
+  readonly volume: string;
+  /** Whether the team's own code uses it, which may write there under any user. */
+  readonly isForOwnCode: boolean;
+}
 
 export class StackCopier {
   readonly #docker: Docker;
@@ -33,9 +42,9 @@ export class StackCopier {
    * Copies a folder into a volume. A missing folder leaves the volume empty.
    * @throws UsageError if the folder is too large, InfrastructureError, or the signal's reason
    */
-  async copyFolder(source: string, volume: string, signal: AbortSignal): Promise<void> {
+  async copyFolder(folder: FolderCopy, signal: AbortSignal): Promise<void> {
     try {
-      await this.#copyFolder(source, volume, signal);
+      await this.#copyFolder(folder, signal);
     } catch (error) {
       // Only the engine can tell whether the folder exists: it may be on another machine, or see
       // more than this user.
@@ -43,7 +52,11 @@ export class StackCopier {
     }
   }
 
-  async #copyFolder(source: string, volume: string, signal: AbortSignal): Promise<void> {
+  async #copyFolder(
+    { source, volume, isForOwnCode }: FolderCopy,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const opensFiles = isForOwnCode && (await isDesktop(this.#docker));
     // Two containers, because the engine locks a container while it reads or writes an archive.
     await using from = await this.#mount({ Type: 'bind', Source: source, ReadOnly: true });
     await using to = await this.#mount({ Type: 'volume', Source: volume });
@@ -62,7 +75,7 @@ export class StackCopier {
             new UsageError(
               `the mounted folder ${source} holds more than 1 GiB, and each run needs a copy of it`,
               {
-                hint: 'Mount only the files and folders that the service reads.',
+                hint: 'Mount only the files and folders that the service reads. To start with this one empty, mount a volume at its path in a second compose file.',
               },
             ),
           );
@@ -70,7 +83,8 @@ export class StackCopier {
       }
     }
     const copy = async (): Promise<void> => {
-      const archive = await from.container.getArchive({ path: MOUNTED_AT, abortSignal: stop });
+      const original = await from.container.getArchive({ path: MOUNTED_AT, abortSignal: stop });
+      const archive = opensFiles ? writableForAll(original) : original;
       await to.container.putArchive(Readable.from(withSizeLimit(archive), { objectMode: false }), {
         path: '/',
         abortSignal: stop,

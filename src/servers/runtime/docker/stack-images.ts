@@ -8,6 +8,7 @@ import { builderOf, imageOf, type Project } from '../stack/project.ts';
 import { type Stack, type StackServer, servicesOf, tcpPortsIn } from '../stack/stack.ts';
 import { call } from './call.ts';
 import { connectEngine } from './engine.ts';
+import { leakyNetwork } from './engine-kind.ts';
 import { imageId } from './images.ts';
 
 /**
@@ -56,6 +57,8 @@ export const fetchStackImages = async (
 ): Promise<StackServer[]> => {
   const { project } = stack;
   const docker = await connectEngine();
+  const warning = await leakyNetwork(docker);
+  if (warning !== undefined) say(warning);
   for (const [name] of servicesOf(stack)) {
     // One service may use the image that another builds.
     const builder = builderOf(project, name);

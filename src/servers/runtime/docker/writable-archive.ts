@@ -1,0 +1,19 @@
+/**
+ * Makes the files of a tar archive writable for all users. Docker Desktop lets any user of a
+ * container write to a shared folder, but shows its files as root's. A copy in a volume would
+ * enforce that owner, and a service with `USER node` could no longer write to `.:/app`.
+ */
+import { pipeline, Readable } from 'node:stream';
+import { extract, pack } from 'tar-stream';
+
+/** Everybody gets the owner's right to execute too. */
+const openMode = (mode = 0): number => mode | 0o666 | (mode & 0o100 ? 0o111 : 0);
+
+export const writableForAll = (archive: NodeJS.ReadableStream): Readable => {
+  const changed = pack();
+  const entries = extract().on('entry', (header, content, next) => {
+    content.pipe(changed.entry({ ...header, mode: openMode(header.mode) }, next));
+  });
+  pipeline(archive, entries, (error) => (error ? changed.destroy(error) : changed.finalize()));
+  return Readable.from(changed, { objectMode: false });
+};
