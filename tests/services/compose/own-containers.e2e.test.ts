@@ -89,7 +89,7 @@ describe.skipIf(!COMPOSE || !DOCKER || !(await engineAnswers()))(
       {
         servers: NO_STACK,
         option: '--setup',
-        script: `docker-compose exec -T db ${CREATE}`,
+        script: `docker compose exec -T db ${CREATE}`,
       },
       {
         servers: NO_STACK,
