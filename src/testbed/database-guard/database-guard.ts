@@ -44,10 +44,13 @@ export interface DatabaseGuardOptions {
 }
 
 /** Tools keep caches of their own in such folders, and many of those are SQLite files. */
-const TOOL_FOLDER = /^(\..*|node_modules|vendor|venv|tmp|cache)$/;
+const TOOL_FOLDER = /^(\.[^.].*|node_modules|vendor|venv|tmp|cache)$/;
 
-/** A file that the setup has made in this command holds none of the user's data. */
-const isProjectFile = (path: string): boolean => {
+/**
+ * A file that the setup has made in this command holds none of the user's data. The folders above
+ * the working folder do not count, since a whole project may lie in `/tmp`.
+ */
+const isUsersFile = (path: string): boolean => {
   const folders = relative(realPathOf('.'), path).split(sep).slice(0, -1);
   const { birthtimeMs = Number.POSITIVE_INFINITY } =
     statSync(path, { throwIfNoEntry: false }) ?? {};
@@ -140,7 +143,7 @@ export class DatabaseGuard implements Disposable {
       folder: makeShortPath(this.#folder),
       isAllowed: (destination) => anyLeadsTo([...this.#own, ...this.#allowed], destination),
       // Without an SQL server in the test, a SQLite file is how the application keeps its data.
-      isUsersFile: (path) => Boolean(this.#sqlServer) && isProjectFile(path),
+      isUsersFile: (path) => Boolean(this.#sqlServer) && isUsersFile(path),
       onTrespass: (trespass) => this.#fail(() => this.#errorFor(trespass)),
       onUnguardable: (error) => this.#fail(async () => error),
     });

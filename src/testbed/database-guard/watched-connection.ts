@@ -33,7 +33,8 @@ const openingWith = (opening: Buffer, chunk: Buffer): Buffer =>
 
 /** A client of TCP must see the difference between an orderly end and a failure. */
 const abort = (socket: Socket | undefined): void => {
-  if (socket?.remotePort !== undefined && !socket.destroyed) socket.resetAndDestroy();
+  // Node.js can reset neither a Unix socket, nor one whose side is closed already.
+  if (socket?.remotePort !== undefined && socket.writable) socket.resetAndDestroy();
   else socket?.destroy();
 };
 

@@ -145,6 +145,22 @@ describe('a second database', () => {
     expect(result).toEqual({ code: 0, said: expect.any(String) });
   });
 
+  it("does not stand in for the test's own", async () => {
+    await using other = await ownPostgres();
+    const result = await testShop({}, [
+      ...SERVERS,
+      ...PRODUCTION,
+      ...ORDER,
+      '--env',
+      `DATABASE_URL=${other.url}`,
+    ]);
+    expect(result).toEqual({
+      code: 64,
+      said: expect.stringContaining('neither the setup nor the first request'),
+    });
+    expect((await other.dump()).match(/^\d+\t/gm)).toHaveLength(2);
+  });
+
   it('may be used with --allow-database', async () => {
     const allow = ['--allow-database', `localhost:${own.port}`];
     const result = await testShop({ reports: own.url }, [...options, ...allow]);
@@ -159,7 +175,7 @@ describe('a SQLite file', () => {
 import http.server, os, socket, sqlite3
 class Shop(http.server.BaseHTTPRequestHandler):
     def do_POST(self):
-        sqlite3.connect(os.path.expanduser('~/shop.db')).executescript('insert into orders values (1)')
+        sqlite3.connect(os.path.expanduser('~/.local/shop.db')).executescript('insert into orders values (1)')
         with socket.create_connection(os.environ['REDIS_URL'][8:].split('/')[0].split(':')) as redis:
             redis.sendall(b'*2\\r\\n$4\\r\\nINCR\\r\\n$6\\r\\norders\\r\\n'); redis.recv(99)
         self.send_response(201); self.end_headers()
@@ -179,9 +195,9 @@ http.server.HTTPServer(('127.0.0.1', int(os.environ['PORT'])), Shop).serve_forev
     expect(readFileSync(join(project.path, 'db.sqlite3'))).toEqual(bytes);
   });
 
-  it('elsewhere is noticed after one request', async () => {
+  it('in a hidden folder is noticed after one request', async () => {
     using home = temporaryFolder();
-    execFileSync('sh', ['-c', insert('shop.db')], { cwd: home.path });
+    execFileSync('sh', ['-c', `mkdir .local; ${insert('.local/shop.db')}`], { cwd: home.path });
     const options = [...SERVERS, '--env', `HOME=${home.path}`, ...ORDER];
     using command = new RunningCommand(
       ['test', '--infra', 'local', ...options, '--', 'python3', 'shop.py'],
@@ -193,7 +209,7 @@ http.server.HTTPServer(('127.0.0.1', int(os.environ['PORT'])), Shop).serve_forev
       stderr: expect.stringMatching(/neither the setup nor the first request .* SQLite file/),
     });
     const count =
-      "import sqlite3; print(*sqlite3.connect('shop.db').execute('select count(*) from orders').fetchone())";
+      "import sqlite3; print(*sqlite3.connect('.local/shop.db').execute('select count(*) from orders').fetchone())";
     expect(String(execFileSync('python3', ['-c', count], { cwd: home.path }))).toBe('2\n');
   });
 });

@@ -21,13 +21,13 @@ const isUntouched = async (bed: DataBed): Promise<boolean> =>
   hasHadNoQuery(bed) && (await bed.stores.sql?.isEmpty().catch(() => false)) === true;
 
 /**
- * The user has named another database, or has a check of their own for the data of a compose file.
- * The SQL server there may belong to another service.
+ * Only a check of the user's own can judge such a test. Its data may be in a database that the user
+ * has named, or the SQL server of their compose file may belong to another service.
  */
 const mayBeIntended = ({ testbed, options }: DataBed): boolean =>
-  testbed.databaseGuard?.hasAllowances === true ||
-  (testbed.cluster.runtime.stackServices !== undefined &&
-    (options.verify ?? options.state) !== undefined);
+  (options.verify ?? options.state) !== undefined &&
+  (testbed.databaseGuard?.hasAllowances === true ||
+    testbed.cluster.runtime.stackServices !== undefined);
 
 const adviceIn = ({ testbed }: DataBed): string =>
   testbed.containers
@@ -43,7 +43,7 @@ export const checkDatabaseIsUsed = async (bed: DataBed): Promise<void> => {
   throw new BypassError(
     "neither the setup nor the first request has reached the test's SQL database, so the test has stopped",
     {
-      hint: `${OTHER_DATABASE} ${adviceIn(bed)} If it is meant to use another, name that with --allow-database.`,
+      hint: `${OTHER_DATABASE} ${adviceIn(bed)}`,
     },
   );
 };
