@@ -21,6 +21,8 @@ export interface TestFacts {
   readonly required: readonly string[];
   /** The bugs of `--ignore`, which do not fail the test. */
   readonly ignored: readonly string[];
+  /** Set with `--races-only`. The faults are then no part of the test. */
+  readonly isRacesOnly?: true;
   /** The scenarios that a correct lock of this kind fails only in some runs. */
   readonly occasional: readonly string[];
   /** The scenarios that have no result, since the test ended early. */
@@ -288,6 +290,9 @@ export const ALL_SCENARIOS = 'the scenarios';
 
 /** Why a situation has no result if the time ran out, or the test stopped. */
 export const ENDED_EARLY = 'the test ended early';
+
+/** Why a situation that needs a fault has no result, if the user has asked for the races alone. */
+export const RACES_ONLY = 'the test tried no faults, because of --races-only';
 
 export const hasEndedEarly = (facts: TestFacts | undefined): boolean =>
   facts?.isOutOfTime === true || facts?.endedBy !== undefined;

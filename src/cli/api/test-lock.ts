@@ -108,6 +108,8 @@ export interface TestOptions extends Pick<SurvivesOptions, 'signal' | 'retries'>
    * serial check leaves out, such as `['column:orders.views']`.
    */
   readonly ignore?: readonly string[];
+  /** Tries only the races between requests, and injects no faults. It excludes `require`. */
+  readonly racesOnly?: boolean;
   /** The time limit in milliseconds. Default: 10 minutes. */
   readonly for?: Millis;
 }
@@ -218,7 +220,7 @@ export const testLock = (lockToTest: LockToTest, ...extra: readonly never[]): Lo
       checkNoMore('test', extra, "Pass one object: { require: ['long-work'] }.");
       checkOptions('test', testOptions, TEST_OPTIONS);
       const { signal, ...settings } = testOptions;
-      return runsOrThrow(await makeRuns({ lock, ...flags, ...settings }, signal));
+      return runsOrThrow(await makeRuns({ lock, ...flags, ...flagsOfTest(settings) }, signal));
     },
     async survives(scenarios, survivesOptions = {}, ...extra: readonly never[]) {
       checkScenarios(scenarios, survivesOptions);

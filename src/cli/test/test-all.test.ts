@@ -1,8 +1,18 @@
 /** `test` as a whole, with fake runs in place of test beds. */
 
 import { existsSync } from 'node:fs';
-import { afterEach, expect, it, vi } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import { CALLS_IN_TURN } from '../../model/data.ts';
 import { UsageError } from '../../model/errors.ts';
+import { testFactsSchema } from '../../report/formats/document-schema.ts';
+import { renderGithub } from '../../report/formats/github.ts';
+import { renderJunit } from '../../report/formats/junit.ts';
+import { renderMarkdown } from '../../report/formats/markdown.ts';
+import type { Reported } from '../../report/report.ts';
+import { reported } from '../../report/reported.fixture.ts';
+import { check } from '../../report/result.fixture.ts';
+import { scorecardOf } from '../../report/scorecard/scorecard.ts';
+import { renderConclusion } from '../../report/terminal/conclusion.ts';
 import type { StoryRunner } from '../../search/story-runner.ts';
 import { SERVICE } from '../../workloads/data/service.fixture.ts';
 import {
@@ -11,8 +21,10 @@ import {
   FakeRuns,
   HOLDS,
   PREFLIGHT,
+  RUN_FAILS,
 } from '../../workloads/data/sweep/fake-runs.fixture.ts';
 import { LiveRun } from '../../workloads/data/sweep/live-run.ts';
+import type { CommandRuns } from '../output/run-output.ts';
 import * as lockPreflight from '../run/choose-runs.ts';
 import * as dataPreflight from '../run/data-preflight.ts';
 import { withDefaults } from '../run-flags.ts';
@@ -25,15 +37,24 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
+type Flags = Parameters<typeof withDefaults>[0];
+
+const FIRST_RUN = {
+  scenario: CALLS_IN_TURN,
+  lock: 'node shop.js',
+  subject: 'service',
+  checks: [check('data', 'pass', '', '')],
+} as const;
+
 /** The test of the lock takes a test bed too, and then finds no lock to follow. */
-const exitCodeWith = async (fakes: FakeRuns, flags: Parameters<typeof withDefaults>[0] = {}) => {
+const testWith = async (fakes: FakeRuns, flags: Flags = {}, calls = CALLS) => {
   const firstRun = await fakes.start();
   vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   vi.spyOn(scenarioChoice, 'chooseScenarios').mockResolvedValue({ scenarios: [] } as never);
   vi.spyOn(dataPreflight, 'preflightOfData').mockResolvedValue({
     service: SERVICE,
-    calls: CALLS,
-    result: PREFLIGHT,
+    calls,
+    result: { ...PREFLIGHT, ...FIRST_RUN },
     firstRun,
     runner: {} as StoryRunner,
     deployment: { mode: 'local' },
@@ -46,12 +67,32 @@ const exitCodeWith = async (fakes: FakeRuns, flags: Parameters<typeof withDefaul
     await (await fakes.start()).close();
     throw new UsageError('it has no lock');
   });
-  const output = { async ran() {}, async failed() {}, finish: async () => [] };
-  return testAll(withDefaults({ jobs: 1, infra: 'local', ...flags }), [], ['shop'], {
-    outputOf: async () => output,
-    isRemembered: false,
-  });
+  let report: CommandRuns = { runs: [], skipped: [] };
+  const finish = async (all: CommandRuns) => {
+    report = all;
+    return [];
+  };
+  const output = { async ran() {}, async failed() {}, finish };
+  const exitCode = await testAll(
+    withDefaults({ jobs: 1, infra: 'local', ...flags }),
+    [],
+    ['shop'],
+    {
+      outputOf: async () => output,
+      isRemembered: false,
+    },
+  );
+  // As `report` reads it later.
+  const test = testFactsSchema.parse(JSON.parse(JSON.stringify(report.test)));
+  return { exitCode, report: { ...reported(report), test } };
 };
+
+const exitCodeWith = async (...all: Parameters<typeof testWith>): Promise<number> =>
+  (await testWith(...all)).exitCode;
+
+/** In one line, so that no expectation depends on where the text wraps. */
+const printed = (report: Reported): string =>
+  renderConclusion(report, {}, { width: 100, color: false, unicode: true }).replaceAll(/\s+/g, ' ');
 
 it.each([1, 2])('has no more test beds at once than --jobs %i allows', async (jobs) => {
   const fakes = new FakeRuns();
@@ -75,4 +116,38 @@ it('exits with 3 after a failure that was seen once, and keeps its folder', asyn
   const fakes = new FakeRuns(() => outcomes.shift() ?? HOLDS);
   expect(await exitCodeWith(fakes, { folders: 'failed' })).toBe(3);
   expect(fakes.snapshots.map(({ folder }) => existsSync(folder))).toEqual([true]);
+});
+
+describe('--races-only', () => {
+  const RACES_ONLY = { racesOnly: true, load: ['true'], verifySerial: true } as const;
+
+  it('passes after the races, and says in each report that it tried no faults', async () => {
+    const fakes = new FakeRuns();
+    const { exitCode, report } = await testWith(fakes, RACES_ONLY);
+    expect(new Set(fakes.played.map(({ trial }) => trial.fault))).toEqual(new Set(['race']));
+    expect(lockPreflight.preflightOf).not.toHaveBeenCalled();
+    expect([exitCode, scorecardOf(report).test?.exitCode, fakes.up]).toEqual([0, 0, 0]);
+    expect(printed(report)).toMatch(
+      /Not tested – faults, such as [^–]* --races-only\) No bugs found\. The test tried races, and no faults\./,
+    );
+    for (const render of [renderMarkdown, renderJunit, renderGithub])
+      expect(render(report)).toMatch(/no faults/);
+  });
+
+  it('does not pass if a race has no answer', async () => {
+    const fakes = new FakeRuns((_, name) => (name === 'race-at-2-second' ? RUN_FAILS : HOLDS));
+    expect(await exitCodeWith(fakes, RACES_ONLY)).toBe(3);
+  });
+
+  it.each<[Flags, string]>([
+    [{ racesOnly: true }, '--races-only is for a test of the data, and nothing checks the data'],
+    [{ ...RACES_ONLY, require: ['holder-dies'] }, '--require holder-dies needs faults'],
+  ])('is refused with %j', async (flags, message) => {
+    await expect(exitCodeWith(new FakeRuns(), flags)).rejects.toThrow(message);
+  });
+
+  it('is refused if the first run has found nothing to race', async () => {
+    const test = exitCodeWith(new FakeRuns(), RACES_ONLY, { ...CALLS, requests: [] });
+    await expect(test).rejects.toThrow('no request or job that it could race');
+  });
 });

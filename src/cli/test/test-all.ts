@@ -4,6 +4,7 @@
  * scheduler and one time limit, and end in one report.
  */
 
+import type { Source } from '../../model/custom-lock.ts';
 import { EXIT, RedlockChaosError, UsageError } from '../../model/errors.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { scorecardOf } from '../../report/scorecard/scorecard.ts';
@@ -27,6 +28,37 @@ import { TestDisplay } from './test-display.ts';
 import { testLock } from './test-lock.ts';
 import { TestRecord } from './test-record.ts';
 
+/** @throws UsageError unless exactly one program or module is named */
+const onlySourceOf = (flags: RunFlags, command: readonly string[]): Source => {
+  const [source, ...others] = sourcesOf(flags, command);
+  if (!source || others.length > 0) {
+    throw new UsageError(
+      source ? 'test takes one module at a time' : 'nothing names the program to test',
+      {
+        hint: source
+          ? 'To compare several modules, use `run` in place of `test`.'
+          : "Run `npx redlock-chaos init` in your project's folder, or name the program yourself, as in: npx redlock-chaos test --on single -- python worker.py. `test --help` has more examples, and `run` has the built-in locks.",
+      },
+    );
+  }
+  return source;
+};
+
+/** @throws UsageError if `--races-only` contradicts another option */
+const checkRacesOnly = ({ racesOnly, require: required = [] }: RunFlags, source: Source): void => {
+  if (!racesOnly) return;
+  if (source.kind !== 'program') {
+    throw new UsageError('--races-only races the requests of a service, and a module has none', {
+      hint: 'Leave it out, or name your service after --, and add --request.',
+    });
+  }
+  if (required.length > 0) {
+    throw new UsageError(`--require ${required.join()} needs faults, and --races-only tries none`, {
+      hint: 'Leave out one of them. If --require is in redlock-chaos.yaml, move it to the command of your full test.',
+    });
+  }
+};
+
 /**
  * @param command the user's program, which is everything after `--`
  * @returns the exit code
@@ -40,17 +72,8 @@ export const testAll = async (
   const retries = retriesOf(flags);
   const concurrencyFor = concurrencyOf(flags);
   const timeLimit = timeLimitOf(flags);
-  const [source, ...others] = sourcesOf(flags, command);
-  if (!source || others.length > 0) {
-    throw new UsageError(
-      source ? 'test takes one module at a time' : 'nothing names the program to test',
-      {
-        hint: source
-          ? 'To compare several modules, use `run` in place of `test`.'
-          : "Run `npx redlock-chaos init` in your project's folder, or name the program yourself, as in: npx redlock-chaos test --on single -- python worker.py. `test --help` has more examples, and `run` has the built-in locks.",
-      },
-    );
-  }
+  const source = onlySourceOf(flags, command);
+  checkRacesOnly(flags, source);
   await using context = new CommandContext(flags, { isBrief: !flags.verbose });
   const { progress, signal, pool } = context;
   const output = await options.outputOf(flags, {
@@ -77,6 +100,7 @@ export const testAll = async (
     },
   );
   const display = new TestDisplay(context, record, { limit: timeLimit, signal: deadline.signal });
+  if (flags.racesOnly) display.leaveOut('faults', 'scenarios', 'queries');
   const test = { context, scheduler, record, display };
   const testTheLock = (lockSignal: AbortSignal, data: DataShare = {}): Promise<void> =>
     testLock({ source, scenarios, retries, data, signal: lockSignal }, test);

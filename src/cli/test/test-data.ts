@@ -2,7 +2,8 @@
  * The part of `test` for a command that checks the user's data, by an invariant or by the serial
  * check. It first tries races, in which two calls to the service overlap. Their outcome decides
  * whether the service's lock is worth testing too. Then it injects faults into calls and checks the
- * data after each, side by side with that test of the lock.
+ * data after each, side by side with that test of the lock. With `--races-only`, it ends after the
+ * races.
  */
 
 import {
@@ -16,6 +17,7 @@ import {
 import { BypassError, UsageError } from '../../model/errors.ts';
 import { duration } from '../../model/phrases.ts';
 import { rolesOf } from '../../model/roles.ts';
+import { RACES_ONLY } from '../../model/test-facts.ts';
 import { WORK_NODE } from '../../model/work-route.ts';
 import type { TestWork } from '../../report/terminal/test-progress.ts';
 import { DataSweep } from '../../workloads/data/sweep/data-sweep.ts';
@@ -23,7 +25,7 @@ import { LiveRun } from '../../workloads/data/sweep/live-run.ts';
 import { LiveRuns } from '../../workloads/data/sweep/live-runs.ts';
 import { withLateWritesJoined } from '../../workloads/data/trials/late-writes.ts';
 import type { LearnedData } from '../run/data-preflight.ts';
-import { concurrencyOf } from '../run-flags.ts';
+import { concurrencyOf, type RunFlags } from '../run-flags.ts';
 import { partWithoutRuns } from '../selection/part-of-cells.ts';
 import type { DataShare } from './choose-test-runs.ts';
 import type { TestContext } from './test-context.ts';
@@ -32,6 +34,14 @@ const MOST_WARNINGS = 8;
 const HAS_NO_JOBS = 'its calls to {work} do not tell one job from the next (see --call-key)';
 const NEEDS_LOAD = 'to test that, add --load with a command that sends the request';
 const NEEDS_ONE_ROLE = 'to test that, start only the process that takes the lock';
+
+/** @throws UsageError with `--races-only`, which would otherwise pass without a single race */
+const checkNeedsNoRaces = ({ racesOnly }: RunFlags): void => {
+  if (!racesOnly) return;
+  throw new UsageError('--races-only: the test found no request or job that it could race', {
+    hint: 'Add --request or --load, or leave out --races-only.',
+  });
+};
 
 const firstOf = (warnings: readonly string[]): string[] =>
   warnings.length > MOST_WARNINGS + 1
@@ -83,6 +93,7 @@ export const testData = async (
   const restores = profilesIn(calls).some((profile) => profile.restores);
   if (!canTellCallsApart || !restores) await firstRun.discard();
   if (!canTellCallsApart) {
+    checkNeedsNoRaces(flags);
     display.leaveOut('races', 'faults');
     return await testLock(signal, { calls });
   }
@@ -109,6 +120,7 @@ export const testData = async (
     onInternalError,
     signal: trialSignal,
     shard: flags.shard,
+    isRacesOnly: flags.racesOnly,
     onSighting: (sighting) => record.announceSighting(sighting),
     onFind: (found, name) => record.addDataFind(found, name),
   });
@@ -117,7 +129,6 @@ export const testData = async (
     ...(warnings.size > 0 && { warnings: firstOf(withLateWritesJoined([...warnings])) }),
   }));
   display.follow('races', () => ({ work: workOf(sweep, 'races'), isPlanned: true }));
-  display.follow('faults', () => ({ work: workOf(sweep, 'faults'), isPlanned: false }));
   const skipLock = (reason: string, lockError?: string): void => {
     record.skipLock(reason, lockError);
     display.leaveOut('scenarios', 'queries');
@@ -125,6 +136,11 @@ export const testData = async (
     const { shard } = flags;
     if (shard) context.record.shard = partWithoutRuns({ ...flags, shard }, service.source);
   };
+  if (flags.racesOnly) {
+    skipLock(RACES_ONLY);
+    return await sweep.race();
+  }
+  display.follow('faults', () => ({ work: workOf(sweep, 'faults'), isPlanned: false }));
   // The scenarios of a lock run a command again and again, and cannot send a `--request`. This is
   // noted now, so that a test that runs out of time does not list them as still to do.
   const { load, requests } = service.source.service ?? {};

@@ -48,8 +48,8 @@ const isSpoiled = (result: RunResult): boolean =>
   result.failure !== undefined && classified(result).failureClass !== 'bug';
 
 export class TestRecord {
-  /** The values of `--require` and `--ignore`. */
-  readonly rules: Pick<TestFacts, 'required' | 'ignored'>;
+  /** The values of `--require`, `--ignore` and `--races-only`. */
+  readonly rules: Pick<TestFacts, 'required' | 'ignored' | 'isRacesOnly'>;
   readonly #context: Pick<CommandContext, 'record' | 'clock' | 'say'>;
   readonly #timeLimit: Millis;
   /**
@@ -79,12 +79,12 @@ export class TestRecord {
   #sweep: TestFacts['sweep'] = { requests: 0, trials: 0, tried: 0 };
 
   constructor(
-    { require: required = [], ignore: ignored = [] }: RunFlags,
+    { require: required = [], ignore: ignored = [], racesOnly }: RunFlags,
     context: Pick<CommandContext, 'record' | 'clock' | 'say'>,
     timeLimit: Millis,
   ) {
     this.#timeLimit = timeLimit;
-    this.rules = { required, ignored };
+    this.rules = { required, ignored, ...(racesOnly && { isRacesOnly: true }) };
     this.#context = context;
   }
 

@@ -159,6 +159,17 @@ export const APPLICATION_OPTIONS = {
     stored: 'service',
     changesVerdict: true,
   },
+  racesOnly: {
+    flags: '--races-only',
+    description:
+      'Try only the races, and inject no faults, for example to check each pull request. The test then passes if its races do.',
+    groups: { test: 'data' },
+    api: BOOLEAN,
+    apiMethods: ['test'],
+    needs: ['data check'],
+    stored: 'never',
+    changesVerdict: true,
+  },
   showValues: {
     flags: '--show-values',
     description:

@@ -70,6 +70,7 @@ const dataFaults = z.record(
 export const testFactsSchema = z.object({
   required: names('the ids of the situations that the lock must survive'),
   ignored: names('the names of known bugs, which do not fail the test'),
+  isRacesOnly: z.exactOptional(z.literal(true).describe('--races-only: no fault was to be tried')),
   occasional: names('the scenarios that a correct lock of this kind fails only in some runs'),
   unfinished: names('the scenarios that have no result, since the test ended early'),
   isOutOfTime: z.boolean(),

@@ -4,6 +4,7 @@
  * Every run that did not pass gets an error, and the skipped runs share one notice.
  */
 import { plural } from '../../model/phrases.ts';
+import { RACES_ONLY } from '../../model/test-facts.ts';
 import { narrativeOf, reasonOf, shortTitleOf } from '../outcome/run-in-words.ts';
 import type { Reported } from '../report.ts';
 import { scorecardOf } from '../scorecard/scorecard.ts';
@@ -89,6 +90,9 @@ export const renderGithub = (reported: Reported): string => {
             lines: hidden,
           }),
         ]
+      : []),
+    ...(reported.test?.isRacesOnly
+      ? [annotationLine('notice', { title: 'Faults skipped', lines: [RACES_ONLY] })]
       : []),
     ...(skipped.length > 0
       ? [

@@ -5,6 +5,7 @@
  */
 
 import { EXIT } from '../../model/errors.ts';
+import { RACES_ONLY } from '../../model/test-facts.ts';
 import { narrativeOf, reasonOf, titleOf } from '../outcome/run-in-words.ts';
 import { durationOf } from '../outcome/trials.ts';
 import type { Reported } from '../report.ts';
@@ -65,6 +66,21 @@ const objectionsIn = (reported: Reported): TestCase[] =>
     lines: [objectionInWords(objection)],
   }));
 
+/** Without this, a test of the races alone would look like a full one. */
+const untriedFaultsIn = ({ test }: Reported): TestCase[] =>
+  test?.isRacesOnly
+    ? [
+        {
+          suite: 'redlock-chaos',
+          name: 'faults',
+          seconds: 0,
+          outcome: 'skipped',
+          message: RACES_ONLY,
+          lines: [],
+        },
+      ]
+    : [];
+
 const testsOf = ({ skipped, failure, display, ...commandRuns }: Reported): TestCase[] => [
   ...scoredRunsOf(commandRuns).map((run) => testOf(run, display.cwd, commandRuns.test)),
   ...skipped.map(
@@ -108,7 +124,7 @@ const resultElement = ({ outcome, message, lines }: TestCase): string => {
 };
 
 export const renderJunit = (reported: Reported): string => {
-  const tests = [...testsOf(reported), ...objectionsIn(reported)];
+  const tests = [...testsOf(reported), ...objectionsIn(reported), ...untriedFaultsIn(reported)];
   // GitLab merges tests with the same name, so repeated names get a number.
   const uses = new Map<string, number>();
   const uniqueNameOf = ({ name }: TestCase): string => {

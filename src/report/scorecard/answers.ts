@@ -15,7 +15,7 @@ import { grouped } from '../../model/grouped.ts';
 import { plural } from '../../model/phrases.ts';
 import { QUESTION_IDS, type QuestionId, questionOfRole } from '../../model/question.ts';
 import { type SubjectWords, wordsOfRuns } from '../../model/subject.ts';
-import type { DataFacts, DataFaultFacts } from '../../model/test-facts.ts';
+import { type DataFacts, type DataFaultFacts, RACES_ONLY } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { testStatusOf } from '../outcome/test-status.ts';
 import { type Colour, isToleratedMistake } from '../outcome/verdict-in-words.ts';
@@ -348,7 +348,8 @@ const answerFromData = (
   // `withoutLock` says why the lock itself was not tested. No run can answer the question then.
   if (data.withoutLock === undefined) return undefined;
   if (trials) return { ...NOT_TESTED, ...saying(whyDataIsOpen(results, id)) };
-  return { ...NOT_TESTED, ...saying(id === 'deploy' ? DEPLOY_NEEDS_ROLES : data.withoutLock) };
+  const needsRoles = id === 'deploy' && data.withoutLock !== RACES_ONLY;
+  return { ...NOT_TESTED, ...saying(needsRoles ? DEPLOY_NEEDS_ROLES : data.withoutLock) };
 };
 
 /** Answers a question about one instance for each role, from the trials and runs that aim at it. */

@@ -19,6 +19,7 @@ import {
   failedCheckInWords,
   type SeenOnce,
   sumOfTrials,
+  type TestFacts,
   trialsLeftIn,
 } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
@@ -160,7 +161,8 @@ const checksInWords = ({ serial, hasInvariant }: DataFacts): string => {
 };
 
 /** Sentences on how the data was checked. What was left out is in test-gaps.ts. */
-export const dataInWords = (data: DataFacts): string[] => {
+export const dataInWords = ({ data, isRacesOnly }: TestFacts): string[] => {
+  if (!data) return [];
   // `requests` counts the queries of one request to the service. It is 0 if there were no trials.
   if (data.requests === 0) return ['The data was checked after each scenario.'];
   const { pairs } = data;
@@ -168,7 +170,7 @@ export const dataInWords = (data: DataFacts): string[] => {
     ? `, and skipped ${pairs.skipped} in which neither request changes a table or key that the other uses`
     : '';
   return [
-    `A trial delays or interrupts the work at one of its queries. Then the test ${checksInWords(data)}.`,
+    `A trial ${isRacesOnly ? 'delays' : 'delays or interrupts'} the work at one of its queries. Then the test ${checksInWords(data)}.`,
     ...(pairs ? [`The test raced ${plural(pairs.raced, 'pair')} of requests${skipped}.`] : []),
   ];
 };

@@ -7,7 +7,7 @@ import { NO_LOCK_SEEN, RACE_FIRST } from '../../model/data.ts';
 import { grouped } from '../../model/grouped.ts';
 import { duration, list, plural } from '../../model/phrases.ts';
 import type { SubjectWords } from '../../model/subject.ts';
-import type { DataFacts, TestFacts } from '../../model/test-facts.ts';
+import { type DataFacts, RACES_ONLY, type TestFacts } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { Answer } from './answers.ts';
 import { hasUncheckedData, keptInvariants } from './data-answers.ts';
@@ -118,7 +118,14 @@ interface Coverage {
   readonly subject: SubjectWords;
 }
 
-export const gapsOfTest = ({ runs, rows, facts, subject }: Coverage): string[] => {
+/** One gap stands for all situations that need a fault, and for the test of the lock. */
+const gapsOfRacesOnly = ({ rows, facts: { data }, subject }: Coverage): Gaps => [
+  'faults, such as crashes, pauses and lost replies (to try them, leave out --races-only)',
+  ...untestedSituations(rows.filter(({ effect }) => effect !== RACES_ONLY)),
+  ...(data ? gapsOfTrials(data, subject) : []),
+];
+
+const gapsOfFullTest = ({ runs, rows, facts, subject }: Coverage): Gaps => {
   const { data, sweep } = facts;
   const sawOnlyLockTraffic = runs.some(({ witness }) => witness === 'requests');
   const unverified = data ? withoutInvariants(rows).map(({ question }) => question) : [];
@@ -128,7 +135,7 @@ export const gapsOfTest = ({ runs, rows, facts, subject }: Coverage): string[] =
   // If the subject has a blind spot, this situation has a row only if it was tested after all.
   const restart = subject.situations['server-restart'];
   const isRestartTested = rows.some(({ question }) => question === restart);
-  const gaps: Gaps = [
+  return [
     ...untestedSituations(rows),
     !isRestartTested && subject.blindSpot,
     unverified.length > 0 &&
@@ -150,5 +157,9 @@ export const gapsOfTest = ({ runs, rows, facts, subject }: Coverage): string[] =
       sweep.leftOut > 0 &&
       `delays and errors in ${plural(sweep.leftOut, 'further query', 'further queries')} (the command \`hunt\` tries more)`,
   ];
+};
+
+export const gapsOfTest = (coverage: Coverage): string[] => {
+  const gaps = coverage.facts.isRacesOnly ? gapsOfRacesOnly(coverage) : gapsOfFullTest(coverage);
   return gaps.filter((gap) => typeof gap === 'string');
 };

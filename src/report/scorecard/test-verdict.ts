@@ -194,6 +194,10 @@ const risksInWords = (results: TestResults): string[] => {
   const { situations: rows, runs } = results;
   const tested = rows.filter(({ outcome }) => outcome !== 'not-tested');
   const harmed = tested.filter(({ outcome }) => outcome !== 'survives');
+  if (results.facts.isRacesOnly) {
+    const hasWarnings = harmed.some(({ hasOnlyCaveats }) => hasOnlyCaveats);
+    return [...(hasWarnings ? ['There are warnings'] : []), 'The test tried races, and no faults'];
+  }
   const situations = plural(tested.length, 'tested situation');
   const risks = risksOf(harmed.length > 0 ? harmed.flatMap((row) => row.runs) : runs);
   const canHappen = `Work can ${RISKS.filter((risk) => risks.includes(risk)).join(' or ') || 'go wrong'}`;
@@ -326,7 +330,7 @@ export const testVerdictOf = (results: TestResults): TestVerdict => {
     remedies: remediesOf(runs, situations, facts, subject),
     // The objection already says that nothing else was tested.
     untested: facts.endedBy === CALLS_IN_TURN ? [] : gaps,
-    method: facts.data ? dataInWords(facts.data) : [],
+    method: dataInWords(facts),
     sweep: sweepInWords(facts.sweep),
     ...pin,
     ...replayOf(results),

@@ -27,9 +27,9 @@ const moreTimeInWords = ({ timeLimit }: TestFacts): string => {
   return `--for ${Math.max(USUAL_MINUTES, Math.ceil((MORE_TIME_FACTOR * timeLimit) / MINUTE))}m`;
 };
 
-const scenariosLeft = ({ unfinished, endedBy }: TestFacts): string[] => {
+const scenariosLeft = ({ unfinished, endedBy, isRacesOnly }: TestFacts): string[] => {
   // This placeholder means that the test ended before it had chosen its scenarios.
-  if (unfinished.includes(ALL_SCENARIOS)) return ['all faults'];
+  if (unfinished.includes(ALL_SCENARIOS)) return [isRacesOnly ? 'all races' : 'all faults'];
   const count = unfinished.filter((name) => name !== endedBy).length;
   return count > 0 ? [plural(count, 'scenario')] : [];
 };

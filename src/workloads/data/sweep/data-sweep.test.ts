@@ -44,7 +44,7 @@ const sweepWith = async (play: Play, options: Partial<DataSweepOptions> = {}) =>
     ...options,
   });
   await sweep.race();
-  if (!options.signal?.aborted) {
+  if (!options.signal?.aborted && !options.isRacesOnly) {
     await sweep.planFaults();
     await sweep.injectFaults();
   }
@@ -443,6 +443,17 @@ describe('the parts of --shard', () => {
     expect(verdictOf(...parts.map(({ facts }) => facts)).exitCode).toBe(0);
   });
 
+  it('share the races if no faults follow', async () => {
+    const racesOf = (options = {}) => sweepWith(() => HOLDS, { isRacesOnly: true, ...options });
+    const whole = await racesOf();
+    const parts = await Promise.all(PARTS.map((shard) => racesOf({ shard })));
+    expect(parts.flatMap(({ trialsOf }) => trialsOf('race')).sort()).toEqual(
+      namesOf(whole.played).sort(),
+    );
+    expect(parts.map(({ facts }) => facts.faults).reduce(joinedFaults)).toEqual(whole.facts.faults);
+    expect(verdictOf(...parts.map(({ facts }) => facts)).exitCode).toBe(0);
+  });
+
   it('each keep the failure that they have seen once', async () => {
     const trials = ['race-at-1-first', SUSPECT];
     const parts = await Promise.all(trials.map((name) => sweepWith(withOutcomes(name, RACE))));
@@ -632,6 +643,12 @@ describe('an application with a worker', () => {
     const { facts, trialsOf } = await sweepOfRoles(() => HOLDS, { calls: deaf });
     expect(trialsOf('deploy')).toEqual(['deploy-at-1-enqueue']);
     expect(facts.faults['deploy']?.skipped).toBe('it ignores SIGTERM, because sh swallows it');
+  });
+
+  it('leaves no fault of any role open if only races are asked for', async () => {
+    const { facts } = await sweepOfRoles(() => HOLDS, { isRacesOnly: true });
+    expect(Object.keys(facts.faults)).toEqual(['race']);
+    expect(verdictOf(facts).exitCode).toBe(0);
   });
 
   it('holds a worker only in races of two instances', async () => {

@@ -64,6 +64,8 @@ export interface DataSweepOptions extends DataSearchOptions {
   /** The bugs of `--ignore`. */
   readonly ignored: readonly string[];
   readonly shard?: ShardPart | undefined;
+  /** No faults follow the races, so none count as untried. */
+  readonly isRacesOnly?: boolean | undefined;
   readonly onInternalError: OnInternalError;
 }
 
@@ -75,6 +77,8 @@ export class DataSweep {
   /** Runs the trials for the search, and keeps the latest outcome of each in `outcomes`. */
   readonly #rules: DataSearchRules;
   readonly #search: Search<DataCase, DataSuspicion, PlayedBatch>;
+  /** The faults that follow the races. */
+  readonly #faults: readonly DataFault[];
   /** The pairs that this machine tests. */
   readonly #pairs: readonly PairSweep[];
   /** By the name of a trial: why its latest try got no answer. */
@@ -94,6 +98,7 @@ export class DataSweep {
     const { service, calls, runs, signal, ignored, shard, onInternalError } = options;
     this.#options = options;
     this.#rules = new DataSearchRules(options);
+    this.#faults = options.isRacesOnly ? [] : injectedFaultsOf(service);
     const { outcomes } = this.#rules;
     // The parts of `--shard` share the pairs. A single pair is shared trial by trial.
     this.#pairs = pairsOf(calls)
@@ -105,6 +110,7 @@ export class DataSweep {
             service,
             calls,
             outcomes,
+            faults: this.#faults,
             shard: calls.others ? undefined : shard,
           }),
       );
@@ -159,7 +165,7 @@ export class DataSweep {
 
   /** How far each trial is that has been planned so far. */
   get progress(): DataWork[] {
-    const faults = injectedFaultsOf(this.#options.service);
+    const faults = this.#faults;
     const queued = this.#search.progress;
     const queuedNames = new Set(queued.map(({ trial }) => trial.name));
     const ofLaterRounds = (['race', ...faults] as const)
@@ -245,9 +251,6 @@ export class DataSweep {
     return this.#pairs.filter(({ isSelf }) => isSelf);
   }
 
-  /**
-   * With a single pair, every part of `--shard` runs all races, since the faults depend on them.
-   */
   async race(): Promise<void> {
     // Every pair gets its likeliest race before any gets its second, beginning with different
     // requests.
@@ -284,7 +287,7 @@ export class DataSweep {
 
   /** A deploy may end in a kill, so it is planned when the kills have their answers. */
   get #faultsBeforeDeploys(): DataFault[] {
-    return injectedFaultsOf(this.#options.service).filter((fault) => fault !== 'deploy');
+    return this.#faults.filter((fault) => fault !== 'deploy');
   }
 
   /** Why a deploy of this role could show nothing that a kill does not. */
@@ -341,7 +344,7 @@ export class DataSweep {
 
   /** Call it after `planFaults`. */
   async injectFaults(): Promise<void> {
-    const faults = injectedFaultsOf(this.#options.service);
+    const faults = this.#faults;
     if (faults.includes('deploy')) {
       // The kills decide which deploys are needed. With the pauses, they also give the best proofs.
       await this.#inject(['pause', 'kill'], { isLast: false });

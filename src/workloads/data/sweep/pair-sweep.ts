@@ -15,13 +15,12 @@ import {
 import { rolesOf } from '../../../model/roles.ts';
 import { appRequestsOf } from '../../../model/service.ts';
 import { trialsLeftIn } from '../../../model/test-facts.ts';
-import type { ShardPart } from '../../../search/planned-trial.ts';
+import { isInShard, type ShardPart } from '../../../search/planned-trial.ts';
 import type { DataService } from '../data-service.ts';
 import { aimedAtPair } from '../plan/pairs.ts';
 import { type DataCase, topologyOfCases } from '../plan/plan-data.ts';
 import {
   type FaultPlan,
-  injectedFaultsOf,
   isLeased,
   planFault,
   type SoundRequest,
@@ -40,6 +39,8 @@ interface PairSweepOptions {
   readonly calls: CallProfile;
   /** The latest outcome of each trial, by its name. It grows during the search. */
   readonly outcomes: ReadonlyMap<string, TrialOutcome>;
+  /** The faults that follow the races. */
+  readonly faults: readonly DataFault[];
   readonly shard: ShardPart | undefined;
 }
 
@@ -61,11 +62,10 @@ export class PairSweep {
   readonly #options: PairSweepOptions;
 
   constructor(options: PairSweepOptions) {
-    const { pair, outcomes, shard, service } = options;
+    const { pair, outcomes, shard, service, faults } = options;
     this.#options = options;
     this.pair = pair;
     this.profile = this.#profilesOf(1).held;
-    const faults = injectedFaultsOf(service);
     this.tally = new DataTally(outcomes, shard, faults);
     const places = this.#sides.flatMap((side) => this.#profilesOf(side).held.requests);
     const workers = rolesOf(service.source).filter(({ name }) =>
@@ -78,8 +78,11 @@ export class PairSweep {
       ),
     ]);
     const plans = this.#sides.map((side) => ({ side, ...this.#racesOf(side) }));
+    // Faults are planned from all races, so the parts of `--shard` share those only if none follow.
     const casesOf = (stage: 'first' | 'later'): DataCase[] =>
-      plans.flatMap((plan) => plan[stage].map((race) => this.aimed(race, plan.side)));
+      plans
+        .flatMap((plan) => plan[stage].map((race) => this.aimed(race, plan.side)))
+        .filter(({ name }) => faults.length > 0 || isInShard(name, shard));
     const leftOut = plans.reduce((sum, plan) => sum + plan.leftOut, 0);
     this.races = { first: casesOf('first'), later: casesOf('later'), leftOut };
     this.tally.setPlan('race', { cases: [...this.races.first, ...this.races.later], leftOut });
