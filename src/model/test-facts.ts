@@ -30,6 +30,10 @@ export interface TestFacts {
   readonly isOutOfTime: boolean;
   /** The milliseconds of `--for`. Present if they ran out. */
   readonly timeLimit?: number;
+  /** Present if the time ran out. Reports of earlier releases lack it. */
+  readonly timeSpent?: TimeSpent;
+  /** Present if the time ran out after the test had measured its pace. */
+  readonly timeNeeded?: TimeNeeded;
   /** The scenario that showed a bug without a fault, which ended the test. */
   readonly endedBy?: string;
   /** Present if the command has an invariant or the serial check. */
@@ -49,6 +53,23 @@ export interface TestFacts {
     /** Why the sweep does not apply to this lock. */
     readonly skipped?: string;
   };
+}
+
+/**
+ * The phases of a test, in their order. Once the races begin, the first run is known to have been
+ * `start`, which lasts until the instances are ready and includes `--setup`, and then `learning`.
+ */
+export const PHASES = ['firstRun', 'start', 'learning', 'races', 'faults'] as const;
+export type Phase = (typeof PHASES)[number];
+
+/** The milliseconds of each phase that has begun. */
+export type TimeSpent = Readonly<Partial<Record<Phase, number>>>;
+
+/** How long the whole test takes at the pace that it has measured, including the time so far. */
+export interface TimeNeeded {
+  readonly millis: number;
+  /** Some faults are not planned yet, so their time comes on top. */
+  readonly isAtLeast?: true;
 }
 
 /** The trials of the user's data under one kind of fault. */

@@ -11,6 +11,7 @@ import {
 import type { RunResult } from '../model/verdict.ts';
 import { renderGithub } from './formats/github.ts';
 import { renderMarkdown } from './formats/markdown.ts';
+import { mergeParts } from './outcome/merge-parts.ts';
 import type { Reported } from './report.ts';
 import { reported } from './reported.fixture.ts';
 import { check, result } from './result.fixture.ts';
@@ -76,6 +77,8 @@ describe('a service without a lock', () => {
   const lateTest = testOf([firstRun()], {
     isOutOfTime: true,
     timeLimit: 240_000,
+    timeSpent: { start: 40_000, learning: 20_000, races: 180_000 },
+    timeNeeded: { millis: 3_000_000, isAtLeast: true },
     unfinished: [ALL_SCENARIOS],
     sweep: { requests: 0, trials: 0, tried: 0 },
     data: {
@@ -103,8 +106,48 @@ describe('a service without a lock', () => {
     const text = printed(lateTest);
     expect(text.match(/ran out|ended early|gave no/g)).toEqual(['ran out']);
     expect(text).toMatch(/^ Your service \(node app\.js\) .* Not part of this test – /);
-    expect(text).toMatch(/Not finished – what happens if two requests run at once – what happens/);
-    expect(text).toMatch(/\(--for 4m\)\. To finish the test, run it again with --for 12m\./);
+    expect(text).toMatch(/Not finished – 9 races – what happens/);
+    expect(text).toContain(
+      '(--for 4m). It went to start and setup (40 s), learning the requests (20 s) and races (3 min). At this pace the test needs at least 50 min, since it has not planned all faults yet. Run it again with --for 60m or more.',
+    );
+  });
+
+  it('gets no advice from a guess if the report has no measured pace', () => {
+    const { timeSpent: _, timeNeeded: __, ...earlier } = lateTest.test as TestFacts;
+    expect(printed({ ...lateTest, test: earlier })).toContain(
+      'The time ran out (--for 4m). To finish the test, run it again with a longer --for.',
+    );
+  });
+
+  it('finds its unfinished races among the unfinished work, also after a race has failed', () => {
+    const { data, ...facts } = lateTest.test as TestFacts & { data: DataFacts };
+    const race = { trials: 90, held: 10, isBroken: true, left: 70 } as const;
+    const pairs = { requests: 2, raced: 1, skipped: 0, unfinished: ['a with itself', 'a with b'] };
+    const test = { ...facts, data: { ...data, pairs, faults: { ...data.faults, race } } };
+    const [unfinished, leftOut] = printed({ ...lateTest, test }).split('Not part of this test');
+    expect(unfinished).toContain('Not finished – 70 races of a with itself and a with b – what');
+    expect(leftOut).not.toContain('a with b');
+  });
+
+  it('is told the time of the slowest part of --shard, in whichever order they are merged', () => {
+    const facts = lateTest.test as TestFacts;
+    const quicker = {
+      ...facts,
+      timeLimit: 60_000,
+      timeSpent: { start: 30_000, learning: 10_000, races: 20_000 },
+      timeNeeded: { millis: 90_000 },
+    };
+    const { timeSpent: _, timeNeeded: __, timeLimit: ___, ...finished } = facts;
+    const parts = [quicker, facts, { ...finished, isOutOfTime: false }].map((test, index) => ({
+      ...lateTest,
+      test,
+      file: 'part.json',
+      shard: { index: index + 1, total: 3, options: {}, runs: [] },
+    }));
+    const { timeLimit, timeSpent, timeNeeded } = facts;
+    for (const order of [parts, parts.toReversed()]) {
+      expect(mergeParts(order).test).toMatchObject({ timeLimit, timeSpent, timeNeeded });
+    }
   });
 
   it('is asked for an invariant only if it has none', () => {

@@ -195,7 +195,7 @@ export class Search<
     const { admit, signal, onInternalError } = this.#options;
     const queue = new TrialQueue(trials, round);
     this.#queues.push(queue);
-    queue.drop((trial) => this.#isNeedless(trial));
+    queue.drop((trial) => this.isNeedless(trial));
     await runBatches(queue, {
       admit,
       signal,
@@ -245,7 +245,7 @@ export class Search<
 
     const { judged, absent, failed, unreached, suspicions, whyNoAnswer, isOverloaded } =
       await this.#rules.outcomeOf(result, batch.taken);
-    const dropNeedlessTrials = (): void => queue.drop((trial) => this.#isNeedless(trial));
+    const dropNeedlessTrials = (): void => queue.drop((trial) => this.isNeedless(trial));
     queue.giveBack(unreached, failed);
     dropNeedlessTrials();
     if (!signal.aborted) {
@@ -311,8 +311,8 @@ export class Search<
     return this.#options.ignored.includes(bug);
   }
 
-  /** An essential trial is always run, because later plans depend on its outcome. */
-  #isNeedless(trial: Trial): boolean {
+  /** Whether its group is settled. An essential trial is always run, since plans depend on it. */
+  isNeedless(trial: Trial): boolean {
     return !trial.isEssential && this.#isSettled(trial);
   }
 

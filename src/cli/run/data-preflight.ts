@@ -12,6 +12,7 @@ import { CrashError, EXIT, UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import { CUSTOM_LOCK_SERVERS } from '../../model/options/server-options.ts';
 import { appRequestsOf, checksData } from '../../model/service.ts';
+import { type Millis, nanosToMillis } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { type ExecuteOptions, writeResult } from '../../run/conductor/execute.ts';
 import { StoryRunner } from '../../search/story-runner.ts';
@@ -44,6 +45,8 @@ export interface LearnedData extends AsyncDisposable {
   readonly result: RunResult;
   /** Its servers and instances are still up, so that trials can use them. */
   readonly firstRun: LiveRun;
+  /** When its instances were ready, on the clock of the command. */
+  readonly readyAt: Millis;
   /** Makes further runs of the data. */
   readonly runner: StoryRunner;
   /** Plays serial orders on fresh servers, and shares them among runs. */
@@ -130,6 +133,7 @@ export const preflightOfData = async (
     signal.throwIfAborted();
     return run.profile ?? throwFailureOf(await run.keep(), context);
   };
+  const began = nanosToMillis(context.clock.now());
   const firstRun = await startRun(0);
   const close = async (): Promise<void> => {
     using _ = runner;
@@ -152,7 +156,8 @@ export const preflightOfData = async (
     for (const sentence of limitsInWords(calls)) context.say(sentence);
     const result = await firstRun.snapshotOfLearning();
     const learned = { service: { ...service, calls }, calls, result, deployment, warnings };
-    return { ...learned, firstRun, runner, serialChecks, [Symbol.asyncDispose]: close };
+    const readyAt = began + firstRun.startTime;
+    return { ...learned, firstRun, readyAt, runner, serialChecks, [Symbol.asyncDispose]: close };
   } catch (error) {
     await close();
     throw error;

@@ -98,7 +98,7 @@ export const makeTestRuns = async (
     let hasEnded = false;
     display.follow('queries', () => {
       const work = sweep.progress.map(({ usual, state }) => ({ usual, state, situations: [] }));
-      return { work, isPlanned: !signal.aborted && (hasEnded || work.length > 0) };
+      return { work, isPlanned: !display.isGivenUp(signal) && (hasEnded || work.length > 0) };
     });
     await sweep.run();
     hasEnded = true;

@@ -13,6 +13,7 @@ import { reported } from '../../report/reported.fixture.ts';
 import { check } from '../../report/result.fixture.ts';
 import { scorecardOf } from '../../report/scorecard/scorecard.ts';
 import { renderConclusion } from '../../report/terminal/conclusion.ts';
+import * as deadline from '../../run/conductor/run-deadline.ts';
 import type { StoryRunner } from '../../search/story-runner.ts';
 import { SERVICE } from '../../workloads/data/service.fixture.ts';
 import {
@@ -39,6 +40,8 @@ afterEach(() => {
 
 type Flags = Parameters<typeof withDefaults>[0];
 
+const RACES_ONLY = { racesOnly: true, load: ['true'], verifySerial: true } as const;
+
 const FIRST_RUN = {
   scenario: CALLS_IN_TURN,
   lock: 'node shop.js',
@@ -56,6 +59,7 @@ const testWith = async (fakes: FakeRuns, flags: Flags = {}, calls = CALLS) => {
     calls,
     result: { ...PREFLIGHT, ...FIRST_RUN },
     firstRun,
+    readyAt: 0,
     runner: {} as StoryRunner,
     deployment: { mode: 'local' },
     warnings: new Set(),
@@ -119,8 +123,6 @@ it('exits with 3 after a failure that was seen once, and keeps its folder', asyn
 });
 
 describe('--races-only', () => {
-  const RACES_ONLY = { racesOnly: true, load: ['true'], verifySerial: true } as const;
-
   it('passes after the races, and says in each report that it tried no faults', async () => {
     const fakes = new FakeRuns();
     const { exitCode, report } = await testWith(fakes, RACES_ONLY);
@@ -149,5 +151,40 @@ describe('--races-only', () => {
   it('is refused if the first run has found nothing to race', async () => {
     const test = exitCodeWith(new FakeRuns(), RACES_ONLY, { ...CALLS, requests: [] });
     await expect(test).rejects.toThrow('no request or job that it could race');
+  });
+});
+
+describe('the time limit', () => {
+  /** Lets the limit pass as the fourth race ends. */
+  const cutShort = async (flags: Flags) => {
+    const limit = new AbortController();
+    vi.spyOn(deadline, 'withDeadline').mockReturnValue({
+      signal: limit.signal,
+      [Symbol.dispose]() {},
+    });
+    const fakes: FakeRuns = new FakeRuns(() => {
+      if (fakes.played.length === 4) limit.abort();
+      return HOLDS;
+    });
+    const { exitCode, report } = await testWith(fakes, flags);
+    return { exitCode, facts: report.test, text: printed(report) };
+  };
+
+  it('leaves the phases and the pace in the facts, as a lower bound before the faults', async () => {
+    const { exitCode, facts, text } = await cutShort({});
+    expect([exitCode, facts.timeNeeded?.isAtLeast]).toEqual([3, true]);
+    expect(Object.keys(facts.timeSpent ?? {})).toEqual(['start', 'learning', 'races']);
+    expect(text).toMatch(/Not finished – \d+ races .* It went to start and setup .* at least/);
+  });
+
+  it('gives a whole estimate with --races-only, and calls no fault unfinished', async () => {
+    const { exitCode, text } = await cutShort(RACES_ONLY);
+    expect(exitCode).toBe(3);
+    expect(text).toMatch(/Not finished – \d+ races Not part of this test – faults.* needs about/);
+  });
+
+  it('leaves no times in the facts of a test that finishes', async () => {
+    const { test } = (await testWith(new FakeRuns())).report;
+    expect([test.timeSpent, test.timeNeeded]).toEqual([undefined, undefined]);
   });
 });

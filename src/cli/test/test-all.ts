@@ -7,7 +7,9 @@
 import type { Source } from '../../model/custom-lock.ts';
 import { EXIT, RedlockChaosError, UsageError } from '../../model/errors.ts';
 import type { Scenario } from '../../model/scenario.ts';
+import { nanosToMillis } from '../../model/time.ts';
 import { scorecardOf } from '../../report/scorecard/scorecard.ts';
+import { timeNeededIn } from '../../report/terminal/test-progress.ts';
 import { withDeadline } from '../../run/conductor/run-deadline.ts';
 import { StoppedWorkError } from '../../workloads/application/preflight/stopped-preflight.ts';
 import { sourcesOf } from '../custom-lock/load-lock.ts';
@@ -26,6 +28,7 @@ import type { TestContext } from './test-context.ts';
 import { testData } from './test-data.ts';
 import { TestDisplay } from './test-display.ts';
 import { testLock } from './test-lock.ts';
+import { TestPhases } from './test-phases.ts';
 import { TestRecord } from './test-record.ts';
 
 /** @throws UsageError unless exactly one program or module is named */
@@ -99,9 +102,18 @@ export const testAll = async (
       return pool.testbedStarts.hasQueue ? 'busy' : load;
     },
   );
-  const display = new TestDisplay(context, record, { limit: timeLimit, signal: deadline.signal });
+  const phases = new TestPhases(() => nanosToMillis(context.clock.now()));
+  const display = new TestDisplay(context, record, {
+    limit: timeLimit,
+    signal: deadline.signal,
+    phases,
+  });
+  // A moment later, the work that is left has been dropped.
+  deadline.signal.addEventListener('abort', () =>
+    record.setTimes(phases.timeSpent, timeNeededIn(display.state)),
+  );
   if (flags.racesOnly) display.leaveOut('faults', 'scenarios', 'queries');
-  const test = { context, scheduler, record, display };
+  const test = { context, scheduler, record, display, phases };
   const testTheLock = (lockSignal: AbortSignal, data: DataShare = {}): Promise<void> =>
     testLock({ source, scenarios, retries, data, signal: lockSignal }, test);
   try {

@@ -3,6 +3,7 @@
 import type { CommandContext } from '../run/run-context.ts';
 import type { Scheduler } from '../scheduling/scheduler.ts';
 import type { TestDisplay } from './test-display.ts';
+import type { TestPhases } from './test-phases.ts';
 import type { TestRecord } from './test-record.ts';
 
 export interface TestContext {
@@ -14,4 +15,5 @@ export interface TestContext {
   /** Collects the runs and the bugs for the report. */
   readonly record: TestRecord;
   readonly display: TestDisplay;
+  readonly phases: TestPhases;
 }

@@ -77,9 +77,19 @@ interface DataTestSettings {
  * @throws the first error, once both parts have cleaned up
  */
 export const testData = async (
-  { service, calls, result, deployment, firstRun, runner, serialChecks, warnings }: LearnedData,
+  {
+    service,
+    calls,
+    result,
+    deployment,
+    firstRun,
+    runner,
+    serialChecks,
+    warnings,
+    readyAt,
+  }: LearnedData,
   { testLock, ...settings }: DataTestSettings,
-  { context, scheduler, record, display }: TestContext,
+  { context, scheduler, record, display, phases }: TestContext,
 ): Promise<void> => {
   const { flags, onInternalError } = context;
   const failure = new AbortController();
@@ -98,6 +108,7 @@ export const testData = async (
     return await testLock(signal, { calls });
   }
 
+  phases.beginRaces(readyAt);
   const trialSignal = AbortSignal.any([signal, record.signal]);
   await using runs = new LiveRuns({
     first: firstRun,
@@ -152,6 +163,7 @@ export const testData = async (
   const hasLock = profilesIn(calls).some(({ locks }) => locks);
   if (hasWorkers || lacksLoad) skipLock(hasLock ? obstacle : NO_LOCK_SEEN);
   await sweep.race();
+  phases.beginFaults();
   // The situations that the planned faults cover, such as a paused holder.
   const asked = await sweep.planFaults();
   if (signal.aborted) return;

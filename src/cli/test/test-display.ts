@@ -23,12 +23,14 @@ import {
   progressOf,
   type TestPart,
   type TestProgress,
+  type TestState,
   type TestWork,
 } from '../../report/terminal/test-progress.ts';
 import type { RunPlan } from '../../run/planning/plan-run.ts';
 import type { CommandRuns } from '../output/run-output.ts';
 import { terminalOptions } from '../output/terminal.ts';
 import type { CommandContext } from '../run/run-context.ts';
+import type { TestPhases } from './test-phases.ts';
 import type { TestRecord } from './test-record.ts';
 
 type PartReader = () => Omit<TestPart, 'name'>;
@@ -38,6 +40,7 @@ interface DisplaySettings {
   readonly limit: Millis;
   /** Aborts at the time limit, and when the user interrupts the command. */
   readonly signal: AbortSignal;
+  readonly phases: TestPhases;
 }
 
 const NOT_PLANNED: PartReader = () => ({ work: [], isPlanned: false });
@@ -102,8 +105,9 @@ export class TestDisplay {
    */
   planScenarios(signal: AbortSignal): (plan: RunPlan, usual: Millis) => CountedRun {
     const { progress } = this.#context;
+    this.#settings.phases.beginFaults();
     const work: (TestWork & { state: PlannedWork['state'] })[] = [];
-    this.follow('scenarios', () => ({ work, isPlanned: !signal.aborted }));
+    this.follow('scenarios', () => ({ work, isPlanned: !this.isGivenUp(signal) }));
     return (plan, usual) => {
       const { scenario, story, topology, workload } = plan;
       this.#plannedSubject = subjectOfHistory(workload.traitsIn(plan), undefined);
@@ -128,6 +132,19 @@ export class TestDisplay {
     };
   }
 
+  /** Whether the plan with this signal was given up. A plan that the time limit cuts short stands. */
+  isGivenUp(planSignal: AbortSignal): boolean {
+    return planSignal.aborted && !this.#settings.signal.aborted;
+  }
+
+  get state(): TestState {
+    const parts = [...this.#readers].map(([name, read]): TestPart => {
+      const { work, isPlanned } = read();
+      return { name, isPlanned, work: work.filter(({ state }) => state !== 'dropped') };
+    });
+    return { parts, phase: this.#settings.phases.current, elapsed: this.#elapsed };
+  }
+
   get #elapsed(): Millis {
     return nanosToMillis(this.#context.clock.now());
   }
@@ -145,12 +162,10 @@ export class TestDisplay {
 
   #view(steps: readonly string[]): TestView {
     const { limit, signal } = this.#settings;
-    const parts = [...this.#readers].map(([name, read]): TestPart => {
-      const { work, isPlanned } = read();
-      return { name, isPlanned, work: work.filter(({ state }) => state !== 'dropped') };
-    });
+    const { state } = this;
+    const { parts } = state;
     const isStopping = signal.aborted || this.#record.signal.aborted;
-    const progress = progressOf(parts, this.#elapsed, limit, this.#progress);
+    const progress = progressOf(state, limit, this.#progress);
     // Work that is dropped because the test stops must not look like progress.
     const share = isStopping ? (this.#progress?.share ?? 0) : progress.share;
     this.#progress = { ...progress, share };

@@ -22,6 +22,8 @@ import {
   failureInWords,
   SWEEP_PREFIX,
   type TestFacts,
+  type TimeNeeded,
+  type TimeSpent,
 } from '../../model/test-facts.ts';
 import { type Millis, nanosToMillis } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
@@ -76,6 +78,7 @@ export class TestRecord {
   #data: DataFacts | undefined;
   /** Returns what the trials of the data have shown so far, once they have begun. */
   #readTrials: (() => DataFacts) | undefined;
+  #times: Pick<TestFacts, 'timeSpent' | 'timeNeeded'> = {};
   #sweep: TestFacts['sweep'] = { requests: 0, trials: 0, tried: 0 };
 
   constructor(
@@ -198,6 +201,11 @@ export class TestRecord {
     };
   }
 
+  /** They reach the report only if the time has run out. */
+  setTimes(timeSpent: TimeSpent, timeNeeded: TimeNeeded | undefined): void {
+    this.#times = { timeSpent, ...(timeNeeded && { timeNeeded }) };
+  }
+
   skipSweep(reason: string): void {
     this.#sweep = { ...this.#sweep, skipped: reason };
   }
@@ -219,7 +227,7 @@ export class TestRecord {
       ...this.rules,
       // The scenarios that even a correct lock of this kind fails in some runs.
       occasional: namesOf(({ plan }) => failsOccasionally(plan.reference?.expectation)) ?? [],
-      ...(isOutOfTime && { timeLimit: this.#timeLimit }),
+      ...(isOutOfTime && { timeLimit: this.#timeLimit, ...this.#times }),
       unfinished: namesOf((cell) => !isShown(this.#finished.get(cell))) ?? [ALL_SCENARIOS],
       isOutOfTime,
       ...(this.#data && { data: { ...this.#data, ...this.#readTrials?.() } }),

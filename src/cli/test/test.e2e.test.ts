@@ -61,6 +61,6 @@ it('says what is left when the time runs out', async () => {
   const { code, answer } = await answerOf(command);
   expect([code, answer?.notes[0]]).toEqual([
     3,
-    expect.stringMatching(/^The time ran out \(--for 5s\)\. .* with --for 10m\..* Not finished: /),
+    expect.stringMatching(/^The time ran out \(--for 5s\)\. It went to .* Not finished: /),
   ]);
 });

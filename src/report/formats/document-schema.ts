@@ -75,6 +75,27 @@ export const testFactsSchema = z.object({
   unfinished: names('the scenarios that have no result, since the test ended early'),
   isOutOfTime: z.boolean(),
   timeLimit: z.exactOptional(z.number().describe('the ms of --for; present if they ran out')),
+  timeSpent: z.exactOptional(
+    z
+      .object({
+        firstRun: z.exactOptional(
+          millis.describe('stands for start and learning if no race began'),
+        ),
+        start: z.exactOptional(millis.describe('until the instances were ready, with --setup')),
+        learning: z.exactOptional(millis.describe('the requests, sent one after the other')),
+        races: z.exactOptional(millis),
+        faults: z.exactOptional(millis),
+      })
+      .describe('the ms of each phase that has begun; present if the time ran out'),
+  ),
+  timeNeeded: z.exactOptional(
+    z
+      .object({
+        millis: millis.describe('for the whole test, at the measured pace'),
+        isAtLeast: z.exactOptional(z.literal(true).describe('some faults were not planned yet')),
+      })
+      .describe('present if the time ran out after the test had measured its pace'),
+  ),
   endedBy: z.exactOptional(
     z.string().describe('the scenario that showed a bug without a fault, which ended the test'),
   ),

@@ -166,15 +166,28 @@ const joinData = (first: DataFacts, second: DataFacts): DataFacts => {
   };
 };
 
-const joinTests = (first: TestFacts, second: TestFacts): TestFacts => ({
-  ...second,
-  ...first,
-  occasional: [...first.occasional, ...second.occasional],
-  unfinished: [...first.unfinished, ...second.unfinished],
-  isOutOfTime: first.isOutOfTime || second.isOutOfTime,
-  ...(first.data && second.data && { data: joinData(first.data, second.data) }),
-  sweep: joinSweeps(first.sweep, second.sweep),
-});
+/** A part that ran out of time without a measured pace needs at least its time limit. */
+const leastTimeOf = ({ timeNeeded, timeLimit = 0 }: TestFacts): number =>
+  timeNeeded?.millis ?? timeLimit;
+
+const joinTests = (first: TestFacts, second: TestFacts): TestFacts => {
+  // The parts run side by side, so the slowest decides which `--for` is enough. Its times belong
+  // together, and are not mixed with those of another.
+  const slowest = leastTimeOf(second) > leastTimeOf(first) ? second : first;
+  const { timeLimit: _, timeSpent: __, timeNeeded: ___, ...shared } = { ...second, ...first };
+  const { timeLimit, timeSpent, timeNeeded } = slowest;
+  return {
+    ...shared,
+    ...(timeLimit !== undefined && { timeLimit }),
+    ...(timeSpent && { timeSpent }),
+    ...(timeNeeded && { timeNeeded }),
+    occasional: [...first.occasional, ...second.occasional],
+    unfinished: [...first.unfinished, ...second.unfinished],
+    isOutOfTime: first.isOutOfTime || second.isOutOfTime,
+    ...(first.data && second.data && { data: joinData(first.data, second.data) }),
+    sweep: joinSweeps(first.sweep, second.sweep),
+  };
+};
 
 /** The runs are in the order of the command, as if one machine had made them all. */
 export const mergeParts = (parts: readonly ShardReport[]): MergedRuns => {

@@ -134,6 +134,12 @@ export const isJobBug = ({ name }: { readonly name: string }): boolean =>
 export const isApplicationBug = (bug: { readonly name: string }): boolean =>
   isDataBug(bug) || isJobBug(bug);
 
+/** The number of races that still need an answer. */
+export const racesLeft = (data: DataFacts | undefined): number => {
+  const races = data?.faults['race'];
+  return races ? trialsLeftIn(races) : 0;
+};
+
 /** The number of trials of all faults that still need an answer. */
 export const dataTrialsLeft = (data: DataFacts | undefined): number =>
   Object.values(data?.faults ?? {}).reduce((sum, facts) => sum + trialsLeftIn(facts), 0);

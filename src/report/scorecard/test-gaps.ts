@@ -10,7 +10,7 @@ import type { SubjectWords } from '../../model/subject.ts';
 import { type DataFacts, RACES_ONLY, type TestFacts } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { Answer } from './answers.ts';
-import { hasUncheckedData, keptInvariants } from './data-answers.ts';
+import { hasUncheckedData, keptInvariants, racesLeft } from './data-answers.ts';
 
 /** Such as `what happens if a server restarts or a clock jumps`. */
 export const situationsInWords = (rows: readonly Answer[]): string => {
@@ -62,6 +62,13 @@ const firstNames = (names: readonly string[]): string =>
       : names,
   );
 
+/** Such as `70 races of pay with itself and pay with cancel`. Empty if all have an answer. */
+export const unfinishedRaces = (data: DataFacts | undefined): string[] => {
+  const count = racesLeft(data);
+  const pairs = data?.pairs?.unfinished;
+  return count === 0 ? [] : [`${plural(count, 'race')}${pairs ? ` of ${firstNames(pairs)}` : ''}`];
+};
+
 /** An entry is false or undefined if it does not apply. */
 type Gaps = (string | false | undefined)[];
 
@@ -81,7 +88,6 @@ const uncompared = ({ serial }: DataFacts): Gaps => {
 };
 
 const gapsOfTrials = (data: DataFacts, { hasLock }: SubjectWords): Gaps => [
-  data.pairs?.unfinished && `some of the races of ${firstNames(data.pairs.unfinished)}`,
   data.serial &&
     !data.hasInvariant &&
     'bugs that also occur with one request at a time (to find those, state a rule for your data with --verify-sql)',

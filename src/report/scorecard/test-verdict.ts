@@ -29,7 +29,7 @@ import { dataInWords, isDataBug, isJobBug, unconfirmedInWords } from './data-ans
 import { risksOf } from './effects.ts';
 import type { Headline } from './headline.ts';
 import type { ScoredRun } from './scored-run.ts';
-import { gapsOfTest, withoutInvariants } from './test-gaps.ts';
+import { gapsOfTest, unfinishedRaces, withoutInvariants } from './test-gaps.ts';
 import { remediesOf } from './test-notes.ts';
 import { workLeftOf } from './work-left.ts';
 
@@ -316,12 +316,19 @@ export const testVerdictOf = (results: TestResults): TestVerdict => {
     ...(isIncomplete ? [EXIT.infrastructure] : []),
   ];
   const exitCode = EXIT_CODE_PRIORITY.find((code) => codes.includes(code)) ?? EXIT.asExpected;
-  const gaps = gapsOfTest({
-    runs: runs.map(({ result }) => result),
-    rows: situations.filter((row) => workLeft === undefined || !cutOff.includes(row)),
-    facts,
-    subject,
-  });
+  const races = unfinishedRaces(facts.data);
+  const isUnfinished = (row: Answer): boolean =>
+    cutOff.includes(row) || (row.question === subject.race && races.length > 0);
+  const gaps = [
+    // After an error or Ctrl-C, no objection lists the work that is left.
+    ...(workLeft ? [] : races),
+    ...gapsOfTest({
+      runs: runs.map(({ result }) => result),
+      rows: situations.filter((row) => workLeft === undefined || !isUnfinished(row)),
+      facts,
+      subject,
+    }),
+  ];
   const pin = exitCode === EXIT.asExpected && pinOf(results);
   return {
     exitCode,

@@ -7,25 +7,10 @@ import { CALLS_IN_TURN } from '../../model/data.ts';
 import { plural } from '../../model/phrases.ts';
 import type { SubjectWords } from '../../model/subject.ts';
 import { ALL_SCENARIOS, type TestFacts } from '../../model/test-facts.ts';
-import type { Millis } from '../../model/time.ts';
 import type { Answer } from './answers.ts';
-import { dataTrialsLeft } from './data-answers.ts';
-import { situationsInWords } from './test-gaps.ts';
-
-const MINUTE: Millis = 60_000;
-/** The least `--for` that is worth suggesting, which is also its default. */
-const USUAL_MINUTES = 10;
-/** Later parts of a test are planned only when earlier ones are done, so no estimate is better. */
-const MORE_TIME_FACTOR = 3;
-
-/** As the user would write it after `--for`. */
-const timeLimitInWords = (limit: Millis): string =>
-  limit % MINUTE === 0 ? `${limit / MINUTE}m` : `${limit / 1_000}s`;
-
-const moreTimeInWords = ({ timeLimit }: TestFacts): string => {
-  if (timeLimit === undefined) return 'a longer --for';
-  return `--for ${Math.max(USUAL_MINUTES, Math.ceil((MORE_TIME_FACTOR * timeLimit) / MINUTE))}m`;
-};
+import { dataTrialsLeft, racesLeft } from './data-answers.ts';
+import { outOfTimeInWords } from './out-of-time.ts';
+import { situationsInWords, unfinishedRaces } from './test-gaps.ts';
 
 const scenariosLeft = ({ unfinished, endedBy, isRacesOnly }: TestFacts): string[] => {
   // This placeholder means that the test ended before it had chosen its scenarios.
@@ -51,17 +36,6 @@ export interface WorkLeft {
   readonly unfinished: readonly string[];
 }
 
-const outOfTimeInWords = (facts: TestFacts, { hasLock }: SubjectWords): string => {
-  const { timeLimit } = facts;
-  return [
-    `The time ran out${timeLimit === undefined ? '' : ` (--for ${timeLimitInWords(timeLimit)})`}.`,
-    `To finish the test, run it again with ${moreTimeInWords(facts)}.`,
-    ...(hasLock
-      ? ['A shorter lease also saves time, since the test often waits for its end.']
-      : []),
-  ].join(' ');
-};
-
 /**
  * Undefined if no work is left.
  * @param cutOff the situations that have no result because the test ended early
@@ -72,19 +46,22 @@ export const workLeftOf = (
   subject: SubjectWords,
 ): WorkLeft | undefined => {
   const { isOutOfTime, endedBy, data, sweep, unfinished } = facts;
-  const trialCount = dataTrialsLeft(data);
+  const races = unfinishedRaces(data);
+  const trialCount = dataTrialsLeft(data) - racesLeft(data);
   const trials = trialCount > 0 ? [`${plural(trialCount, 'trial')} of the data`] : [];
   const counted = [...trials, ...scenariosLeft(facts)];
-  if (counted.length + queriesLeft(facts).length === 0) return undefined;
+  if (races.length + counted.length + queriesLeft(facts).length === 0) return undefined;
   if (endedBy === CALLS_IN_TURN) {
     return {
       reason: 'Nothing else was tested, since the data goes wrong even with one request at a time.',
       unfinished: [],
     };
   }
+  const situations = cutOff.filter(({ question }) => question !== subject.race);
   // Until the scenarios are chosen, it is not known whether the trials at each query apply.
   const left = [
-    ...(cutOff.length > 0 ? cutOff.map((row) => situationsInWords([row])) : counted),
+    ...races,
+    ...(situations.length > 0 ? situations.map((row) => situationsInWords([row])) : counted),
     ...(unfinished.includes(ALL_SCENARIOS) ? [] : queriesLeft(facts)),
   ];
   if (endedBy !== undefined) {
@@ -94,6 +71,6 @@ export const workLeftOf = (
     };
   }
   if (isOutOfTime) return { reason: outOfTimeInWords(facts, subject), unfinished: left };
-  const doubt = (trials.length > 0 ? data?.doubt : sweep.doubt) ?? '';
+  const doubt = (dataTrialsLeft(data) > 0 ? data?.doubt : sweep.doubt) ?? '';
   return { reason: `A part of the test got no result. ${doubt}`.trim(), unfinished: left };
 };

@@ -46,6 +46,16 @@ it('words an upper bound as one, and never fills the bar', () => {
   );
 });
 
+it.each([
+  [3_000_000, true, 'At this pace the test needs at least 50 min, so --for will cut it short.'],
+  [102_000, false, 'The work planned so far needs about 40 s more.'],
+])('says what the pace shows before all is planned (%i ms)', (millis, isTooLong, sentence) => {
+  const needed = { millis, isAtLeast: true, isTooLong } as const;
+  const view = { ...VIEW, progress: { ...VIEW.progress, needed } };
+  expect(drawTestProgress(view, SCREEN)[1]).toBe(sentence);
+  expect(testProgressInWords(view)).toContain(sentence);
+});
+
 it('keeps the failures and the running situations on a short terminal', () => {
   expect(drawTestProgress(VIEW, { ...SCREEN, height: 5 }).slice(2)).toEqual([
     '> the holder is cut off  running, 1 of 4 done',

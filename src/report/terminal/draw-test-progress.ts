@@ -17,7 +17,7 @@ import type { TestProgress } from './test-progress.ts';
 import { roughly } from './time-left.ts';
 
 export interface TestView {
-  readonly progress: Pick<TestProgress, 'elapsed' | 'share' | 'left'>;
+  readonly progress: Pick<TestProgress, 'elapsed' | 'share' | 'left' | 'needed'>;
   /** What the test is doing, as a sentence without its full stop. */
   readonly stage: string;
   /** After Ctrl-C, the time limit or an early end, the test only cleans up. */
@@ -53,6 +53,19 @@ const timesInWords = ({ progress: { elapsed, left }, isStopping }: TestView): st
   `${clockOf(elapsed)} elapsed`,
   ...(isStopping ? [] : [`${left.isBound ? 'at most' : 'about'} ${roughly(left.time)} left`]),
 ];
+
+/** What the pace says if the time that is left is only known to end at the limit. */
+const forecastInWords = ({ progress: { elapsed, needed }, isStopping }: TestView): string[] => {
+  if (!needed || isStopping) return [];
+  const { millis, isAtLeast, isTooLong } = needed;
+  if (isTooLong) {
+    const time = `${isAtLeast ? 'at least' : 'about'} ${roughly(millis)}`;
+    return [`At this pace the test needs ${time}, so --for will cut it short.`];
+  }
+  return isAtLeast
+    ? [`The work planned so far needs about ${roughly(millis - elapsed)} more.`]
+    : [];
+};
 
 const barLine = (view: TestView, { width, unicode }: Screen, style: Style): string => {
   const times = timesInWords(view).join(', ');
@@ -131,6 +144,7 @@ export const drawTestProgress = (view: TestView, screen: Screen): string[] => {
   const fitted = (text: string): string => cutTo(style.text(text), width);
   const head = [
     barLine(view, screen, style),
+    ...forecastInWords(view).map(fitted),
     fitted(situations.length > 0 ? `${stage}. What if ...` : `${stage}.`),
   ];
   // The first step keeps its line, since it may say why nothing moves.
@@ -145,7 +159,7 @@ export const drawTestProgress = (view: TestView, screen: Screen): string[] => {
 /** Such as `Injecting faults: 1:00 elapsed, about 40 s left. Situations done: 4 of 9.` */
 export const testProgressInWords = (view: TestView): string => {
   const { stage, situations } = view;
-  const sentences = [`${stage}: ${timesInWords(view).join(', ')}.`];
+  const sentences = [`${stage}: ${timesInWords(view).join(', ')}.`, ...forecastInWords(view)];
   // The row without work stands for the situations that are not planned yet.
   const isPlanned = situations.length > 0 && situations.every(({ total }) => total !== undefined);
   const done = situations.filter(({ state }) => state === 'done').length;

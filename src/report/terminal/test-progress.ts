@@ -3,12 +3,13 @@
  *
  * The test plans its work in parts, because each part depends on what an earlier one has shown. For
  * example, the faults are planned only after the races. So the bar gives each part a fixed share,
- * and the remaining time is estimated only when every part has been planned.
+ * and until every part has been planned, the pace says only how long the test needs at least.
  */
 
 import type { PlannedWork } from '../../model/planned-work.ts';
 import type { QuestionId } from '../../model/question.ts';
 import { sum } from '../../model/sum.ts';
+import type { Phase, TimeNeeded } from '../../model/test-facts.ts';
 import type { Millis } from '../../model/time.ts';
 
 /**
@@ -36,6 +37,19 @@ export interface TestPart {
   readonly isPlanned: boolean;
 }
 
+export interface CurrentPhase {
+  readonly name: Phase;
+  readonly began: Millis;
+}
+
+/** Where a test stands. Times count from its start. */
+export interface TestState {
+  /** The parts of the test that apply, whether finished or not. */
+  readonly parts: readonly TestPart[];
+  readonly phase: CurrentPhase;
+  readonly elapsed: Millis;
+}
+
 /** How much work, in its usual time, had been done at a moment. */
 interface Reading {
   readonly at: Millis;
@@ -48,14 +62,15 @@ export interface TestProgress {
   readonly share: number;
   /** `isBound`: nothing better is known than the time that `--for` still allows. */
   readonly left: { readonly time: Millis; readonly isBound: boolean };
-  /** The reading when every part had been planned. The pace is measured from there. */
-  readonly whenPlanned?: Reading | undefined;
+  /** Absent while the pace is unknown. `isTooLong`: `--for` will cut the test short. */
+  readonly needed?: (TimeNeeded & { readonly isTooLong: boolean }) | undefined;
   /** The reading when a piece of work was last finished. */
   readonly whenAdvanced: Reading;
 }
 
-/** The pace is known once this share of the work that was left at its planning has been done. */
+/** The pace is known once this share of a phase's work has been done, or this many pieces of it. */
 const SAMPLE_SHARE = 0.15;
+const SAMPLE_SIZE = 10;
 /** No estimate is shorter, since the servers must still be removed. */
 const SHORTEST_ESTIMATE: Millis = 5_000;
 /** An estimate is withdrawn if nothing is finished for this long, unless some work is longer. */
@@ -80,55 +95,58 @@ const shareOf = (parts: readonly TestPart[]): number => {
   return done / (FIRST_RUN_WEIGHT + sum(parts.map(({ name }) => WEIGHTS[name])));
 };
 
+const longestOf = (work: readonly PlannedWork[]): Millis =>
+  work.reduce((most, piece) => Math.max(most, timeToDo(piece)), 0);
+
 /**
- * The remaining work at the pace so far, which reflects both the speed of the machine and the number
- * of runs at once. Undefined while that pace is unknown, and when it has ceased to hold.
+ * Adds the remaining work to the time so far, at the pace of the current phase. That pace reflects
+ * the speed of the machine, the number of runs at once, and the time for confirming bugs. Races say
+ * nothing about the pace of faults, which mostly wait. Undefined while the pace is unknown.
  */
-const estimateOf = (
-  work: readonly PlannedWork[],
-  whenPlanned: Reading,
-  whenAdvanced: Reading,
-  now: Millis,
-): Millis | undefined => {
-  const done = whenAdvanced.done - whenPlanned.done;
+export const timeNeededIn = ({ parts, phase, elapsed }: TestState): TimeNeeded | undefined => {
+  const work = parts
+    .filter(({ name }) => (name === 'races' ? 'races' : 'faults') === phase.name)
+    .flatMap((part) => part.work);
+  const done = timeDone(work);
   const toDo = sum(work.map(timeToDo));
-  if (done <= 0 || done < SAMPLE_SHARE * (done + toDo)) return undefined;
-  const atThisPace = (toDo * (now - whenPlanned.at)) / done;
+  const hasSample =
+    done >= SAMPLE_SHARE * (done + toDo) ||
+    work.filter(({ state }) => state === 'done').length >= SAMPLE_SIZE;
+  if (done <= 0 || !hasSample) return undefined;
+  const atThisPace = (toDo * (elapsed - phase.began)) / done;
   // However many runs there are at once, the test cannot end before its longest piece of work.
-  const longest = work.reduce((most, piece) => Math.max(most, timeToDo(piece)), 0);
-  const estimate = Math.max(atThisPace, longest, SHORTEST_ESTIMATE);
-  const isOverdue = now - whenAdvanced.at > Math.max(LONGEST_LULL, 2 * longest);
-  return isOverdue ? undefined : estimate;
+  const left = Math.max(atThisPace, longestOf(work), SHORTEST_ESTIMATE);
+  return {
+    millis: Math.round(elapsed + left),
+    ...(parts.some(({ isPlanned }) => !isPlanned) && { isAtLeast: true }),
+  };
 };
 
 /**
- * The progress at the time `elapsed`.
- * @param parts the parts of the test that apply, whether finished or not
  * @param limit the time of `--for`
  * @param before the result of the previous call, if there was one
  */
 export const progressOf = (
-  parts: readonly TestPart[],
-  elapsed: Millis,
+  state: TestState,
   limit: Millis,
   before?: TestProgress,
 ): TestProgress => {
+  const { parts, elapsed } = state;
   const work = parts.flatMap((part) => part.work);
   const reading = { at: elapsed, done: timeDone(work) };
-  const isPlanned = parts.every((part) => part.isPlanned);
-  const whenPlanned = isPlanned ? (before?.whenPlanned ?? reading) : undefined;
   const whenAdvanced = before?.whenAdvanced.done === reading.done ? before.whenAdvanced : reading;
-  const estimate = whenPlanned && estimateOf(work, whenPlanned, whenAdvanced, elapsed);
-  const bound = Math.max(0, limit - elapsed);
+  const isOverdue = elapsed - whenAdvanced.at > Math.max(LONGEST_LULL, 2 * longestOf(work));
+  const needed = timeNeededIn(state);
+  const isTooLong = needed !== undefined && needed.millis >= limit;
+  const knowsEnd = needed !== undefined && !needed.isAtLeast && !isTooLong && !isOverdue;
   return {
     elapsed,
     // The test ends at its time limit, so it is at least as far as the clock says.
     share: Math.min(1, Math.max(before?.share ?? 0, shareOf(parts), elapsed / limit)),
-    left:
-      estimate !== undefined && estimate < bound
-        ? { time: estimate, isBound: false }
-        : { time: bound, isBound: true },
-    whenPlanned,
+    left: knowsEnd
+      ? { time: needed.millis - elapsed, isBound: false }
+      : { time: Math.max(0, limit - elapsed), isBound: true },
+    needed: needed && { ...needed, isTooLong },
     whenAdvanced,
   };
 };

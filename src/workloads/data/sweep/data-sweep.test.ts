@@ -127,7 +127,7 @@ describe('a correct service', () => {
     expect(verdictOf(facts)).toMatchObject({
       exitCode: 3,
       objections:
-        'A part of the test got no result. In the trial race-at-2-second, redis-1 did not start. Not finished: 1 trial of the data.',
+        'A part of the test got no result. In the trial race-at-2-second, redis-1 did not start. Not finished: 1 race.',
     });
   });
 
@@ -504,6 +504,31 @@ describe('several requests', () => {
     ]);
     expect(facts.pairs).toEqual({ requests: 3, raced: 4, skipped: 2 });
     expect(verdictOf(facts).exitCode).toBe(0);
+  });
+
+  it.each([true, false])(
+    'are each raced with itself, then with the others, and then get faults (restores: %s)',
+    async (restores) => {
+      const { played } = await sweepWith(() => HOLDS, { calls: { ...calls, restores } });
+      const stages = played.map(({ trial: { fault, pair } }) => {
+        if (fault !== 'race') return 'faults';
+        return pair?.[0] === pair?.[1] ? 'itself' : 'others';
+      });
+      expect(stages.filter((stage, index) => stage !== stages[index - 1])).toEqual([
+        'itself',
+        'others',
+        'faults',
+      ]);
+    },
+  );
+
+  it('each get one race before any gets a second', async () => {
+    const { played } = await sweepWith(() => HOLDS, { calls });
+    expect(played.slice(0, 3).map(({ trial }) => pairNameOf(trial.pair))).toEqual([
+      '1-with-1',
+      '2-with-2',
+      '3-with-3',
+    ]);
   });
 
   it('give one finding for each pair that races, although the bug has one name', async () => {

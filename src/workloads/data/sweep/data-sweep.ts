@@ -170,7 +170,7 @@ export class DataSweep {
     const queuedNames = new Set(queued.map(({ trial }) => trial.name));
     const ofLaterRounds = (['race', ...faults] as const)
       .flatMap((fault) => this.#tallies.flatMap((tally) => tally.casesToRun(fault)))
-      .filter(({ name }) => !queuedNames.has(name))
+      .filter((trial) => !queuedNames.has(trial.name) && !this.#search.isNeedless(trial))
       .map((trial) => ({ trial, usual: this.#timeOf(trial), state: 'waiting' as const }));
     const work = [...queued, ...ofLaterRounds].map(({ trial: { trial }, usual, state }) => ({
       usual,
@@ -211,7 +211,9 @@ export class DataSweep {
 
   get #pairFacts(): PairFacts {
     const { calls } = this.#options;
-    const unfinished = this.#pairs.filter(({ isRaced }) => !isRaced).map(({ inWords }) => inWords);
+    const unfinished = [...this.#selfPairs, ...this.#mixedPairs]
+      .filter(({ isRaced }) => !isRaced)
+      .map(({ inWords }) => inWords);
     return {
       requests: profilesIn(calls).length,
       raced: this.#pairs.length - unfinished.length,
@@ -251,10 +253,21 @@ export class DataSweep {
     return this.#pairs.filter(({ isSelf }) => isSelf);
   }
 
+  get #mixedPairs(): PairSweep[] {
+    return this.#pairs.filter(({ isSelf }) => !isSelf);
+  }
+
+  /**
+   * Most reported races are those of a request with itself, so these come first. A test that is
+   * cut short has then done the most useful part.
+   */
   async race(): Promise<void> {
-    // Every pair gets its likeliest race before any gets its second, beginning with different
-    // requests.
-    const pairs = this.#pairs.toSorted((one, other) => Number(one.isSelf) - Number(other.isSelf));
+    await this.#racePairs(this.#selfPairs);
+    await this.#racePairs(this.#mixedPairs);
+  }
+
+  /** Every pair gets its likeliest race before any gets its second. */
+  async #racePairs(pairs: readonly PairSweep[]): Promise<void> {
     const racesOf = (stage: 'first' | 'later'): DataCase[] =>
       pairs
         .flatMap(({ races }) => races[stage].map((race, rank) => ({ race, rank })))

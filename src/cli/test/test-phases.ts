@@ -1,0 +1,47 @@
+/**
+ * Notes when each phase of `test` begins. The pace is measured within the current phase, and a test
+ * that runs out of time says how long each has taken.
+ */
+
+import type { Phase, TimeSpent } from '../../model/test-facts.ts';
+import type { Millis } from '../../model/time.ts';
+import type { CurrentPhase } from '../../report/terminal/test-progress.ts';
+
+export class TestPhases {
+  readonly #now: () => Millis;
+  /** In the order in which they have begun. */
+  #beginnings = new Map<Phase, Millis>([['firstRun', 0]]);
+
+  constructor(now: () => Millis) {
+    this.#now = now;
+  }
+
+  /** @param readyAt when the instances of the first run were ready, so that the learning began */
+  beginRaces(readyAt: Millis): void {
+    this.#beginnings = new Map<Phase, Millis>([
+      ['start', 0],
+      ['learning', readyAt],
+      ['races', this.#now()],
+    ]);
+  }
+
+  /** The faults of the data and those of the lock run side by side, so the first call counts. */
+  beginFaults(): void {
+    if (!this.#beginnings.has('faults')) this.#beginnings.set('faults', this.#now());
+  }
+
+  get current(): CurrentPhase {
+    const [name, began] = [...this.#beginnings].at(-1) as [Phase, Millis];
+    return { name, began };
+  }
+
+  get timeSpent(): TimeSpent {
+    const phases = [...this.#beginnings];
+    return Object.fromEntries(
+      phases.map(([name, began], index) => {
+        const ended = phases[index + 1]?.[1] ?? this.#now();
+        return [name, Math.max(0, Math.round(ended - began))];
+      }),
+    );
+  }
+}
