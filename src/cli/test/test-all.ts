@@ -47,19 +47,12 @@ const onlySourceOf = (flags: RunFlags, command: readonly string[]): Source => {
   return source;
 };
 
-/** @throws UsageError if `--races-only` contradicts another option */
-const checkRacesOnly = ({ racesOnly, require: required = [] }: RunFlags, source: Source): void => {
-  if (!racesOnly) return;
-  if (source.kind !== 'program') {
-    throw new UsageError('--races-only races the requests of a service, and a module has none', {
-      hint: 'Leave it out, or name your service after --, and add --request.',
-    });
-  }
-  if (required.length > 0) {
-    throw new UsageError(`--require ${required.join()} needs faults, and --races-only tries none`, {
-      hint: 'Leave out one of them. If --require is in redlock-chaos.yaml, move it to the command of your full test.',
-    });
-  }
+/** @throws UsageError if `--races-only` contradicts `--require` */
+const checkRacesOnly = ({ racesOnly, require: required = [] }: RunFlags): void => {
+  if (!racesOnly || required.length === 0) return;
+  throw new UsageError(`--require ${required.join()} needs faults, and --races-only tries none`, {
+    hint: 'Leave out one of them. If --require is in redlock-chaos.yaml, move it to the command of your full test.',
+  });
 };
 
 /**
@@ -76,7 +69,7 @@ export const testAll = async (
   const concurrencyFor = concurrencyOf(flags);
   const timeLimit = timeLimitOf(flags);
   const source = onlySourceOf(flags, command);
-  checkRacesOnly(flags, source);
+  checkRacesOnly(flags);
   await using context = new CommandContext(flags, { isBrief: !flags.verbose });
   const { progress, signal, pool } = context;
   const output = await options.outputOf(flags, {
