@@ -1,15 +1,12 @@
 import { expect, it } from 'vitest';
 import { backgroundOf, withoutBackground } from './background.ts';
-import type { Exchange } from './traffic.ts';
+import { recorded, redis } from './exchanges.fixture.ts';
 
 const CALL = { from: 10, returnedAt: 20, settledAt: 50 };
 
 const keysOfCall = (times: Record<string, number[]>): unknown[] => {
   const requests = Object.entries(times).flatMap(([key, all]) =>
-    all.map(
-      (at) =>
-        ({ at, node: 'redis-1', shape: 'SET', keys: [key], reply: {} }) as unknown as Exchange,
-    ),
+    recorded(...all.map((at) => redis('SET', key, { at }))),
   );
   const sinceCall = requests.filter(({ at }) => at >= CALL.from);
   return withoutBackground(sinceCall, backgroundOf(requests, CALL)).flatMap(({ keys }) => keys);

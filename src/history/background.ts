@@ -9,8 +9,8 @@ import type { CallProfile } from '../model/data.ts';
 import { grouped } from '../model/grouped.ts';
 import type { Nanos } from '../model/time.ts';
 import { keyFamilyOf } from '../model/trap.ts';
-import { plainName } from './call-effects.ts';
 import { hasSucceeded, signatureOf, useOf } from './call-requests.ts';
+import { plainName } from './queries/sql-names.ts';
 import type { Exchange } from './traffic.ts';
 
 /**

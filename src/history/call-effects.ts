@@ -9,12 +9,9 @@
  */
 
 import type { Nanos } from '../model/time.ts';
-import { hasSucceeded, isSqlWork, locksIn, subjectOf, useOf } from './call-requests.ts';
+import { WORK_NODE } from '../model/work-route.ts';
+import { deletesKeys, hasSucceeded, locksIn, useOf } from './call-requests.ts';
 import type { Exchange } from './traffic.ts';
-
-/** Functions that take or release a lock, or hand out an id. They change no table. */
-const HARMLESS_FUNCTION =
-  /advisory|^(?:get_lock|release_lock|(?:next|curr|last)val|last_insert_id|pg_sleep|sleep|now)$/;
 
 /**
  * When a request had certainly been carried out. A held or blocked request is carried out long
@@ -22,37 +19,24 @@ const HARMLESS_FUNCTION =
  */
 export const doneAt = ({ at, reply }: Exchange): Nanos => reply?.at ?? at;
 
-/** `public."Order"` gives `order`. In quotes, a dot is part of the name, and `""` is one quote. */
-export const plainName = (table: string): string => {
-  const last = table.match(/"(?:[^"]|"")*"|[^."]+/g)?.at(-1) ?? table;
-  return last
-    .replace(/^"(.*)"$/s, '$1')
-    .replaceAll('""', '"')
-    .toLowerCase();
-};
-
-/** The key or table that the request is mainly about. For a write, that is the one it changes. */
-export const targetOf = (request: Exchange): string | undefined => {
-  const subject = subjectOf(request);
-  return subject !== undefined && isSqlWork(request) ? plainName(subject) : subject;
-};
+/**
+ * The key, table or function that the request is mainly about. For a write, that is the one it
+ * changes. The work address counts as one table.
+ */
+export const targetOf = ({ node, traits, keys }: Exchange): string | undefined =>
+  node === WORK_NODE ? WORK_NODE : (keys?.[0] ?? traits.target);
 
 /** Whether the request names this key or table anywhere, also in a join or a subquery. */
-export const touches = (request: Exchange, name: string | undefined): boolean =>
-  name !== undefined &&
-  (targetOf(request) === name || [request.tables ?? [], request.keys ?? []].flat().includes(name));
-
-/** A query such as `SELECT transfer(?, ?)`, which may write although it looks like a read. */
-export const callsFunction = (request: Exchange): boolean => {
-  const name = targetOf(request);
-  if (useOf(request) !== 'read' || !isSqlWork(request) || name === undefined) return false;
-  const isFunction = request.text.toLowerCase().replaceAll(/[" ]/g, '').includes(`${name}(`);
-  return isFunction && !HARMLESS_FUNCTION.test(name);
+export const touches = (request: Exchange, name: string | undefined): boolean => {
+  const { reads = [], writes = [] } = request.traits;
+  return (
+    name !== undefined && [targetOf(request), reads, writes, request.keys].flat().includes(name)
+  );
 };
 
 /** A write, or a request that may be one, such as a script or bytes that the proxy cannot read. */
 export const mayWrite = (request: Exchange): boolean =>
-  ['write', 'unknown'].includes(useOf(request)) || callsFunction(request);
+  ['write', 'unknown'].includes(useOf(request)) || request.traits.hasUnknownEffects === true;
 
 /**
  * The commit of the transaction that this request was part of. Undefined if the request was outside
@@ -64,7 +48,7 @@ export const commitAfter = (
 ): Exchange | undefined => {
   // The reply to a write says whether it waits for a commit. That to a function does not.
   const mayBeInTransaction =
-    request.reply?.deferred || !hasSucceeded(request) || callsFunction(request);
+    request.reply?.deferred || !hasSucceeded(request) || request.traits.hasUnknownEffects;
   if (!mayBeInTransaction) return undefined;
   return requests.find(
     ({ commits, connection, segment, line }) =>
@@ -96,15 +80,16 @@ export const followsRead = (write: Exchange, requests: readonly Exchange[]): boo
  * that key.
  */
 const fillsCache = (write: Exchange, requests: readonly Exchange[]): boolean => {
-  if (!/^(?:P?SETEX|SET)$/.test(write.shape)) return false;
+  const { verb, takesLock } = write.traits;
   const expires =
-    /^P?SETEX/.test(write.shape) || write.changes.some(({ ttl }) => ttl !== undefined);
+    ['SETEX', 'PSETEX'].includes(verb) ||
+    (verb === 'SET' && !takesLock && write.changes.some(({ ttl }) => ttl !== undefined));
   return expires && followsRead(write, requests);
 };
 
 /** Whether the write fills a cache, or removes a key with which the same call fills one. */
 export const writesCache = (write: Exchange, requests: readonly Exchange[]): boolean =>
-  /^(?:DEL|UNLINK)$/.test(write.shape)
+  deletesKeys(write)
     ? requests.some((fill) => touches(fill, targetOf(write)) && fillsCache(fill, requests))
     : fillsCache(write, requests);
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { Body, HistoryEvent } from '../model/event.ts';
-import { createLineUpgrader } from './older-lines.ts';
+import type { Body, EventOf, HistoryEvent } from '../model/event.ts';
+import { createLineUpgrader, createTraitsReader } from './older-lines.ts';
 
 const ON = { by: 'c1', node: 'redis-1', connection: 1 };
 
@@ -39,4 +39,16 @@ it.each([
 it('reads no text of a line that has its facts', () => {
   const lines = conversation('INCR orders', '0', { keys: ['orders'] });
   expect(lines.map(createLineUpgrader())).toEqual(lines);
+});
+
+it.each([
+  ['WITH a 3f2a1b', 'WITH b AS (SELECT x FROM a) SELECT x FROM b', { use: 'unknown' }],
+  ['SELECT a 3f2a1b', 'SELECT x, … = $1 FOR UPDATE', { target: 'a', rowLock: 'update' }],
+  ['SELECT pg_advisory_lock 3f2a1b', 'SELECT x, … FROM a', { takesLock: 'session' }],
+  ['UPDATE "A" 3f2a1b', 'UPDATE "A" SET … = $1', { use: 'write', writes: ['a'], reads: [] }],
+  ['ROLLBACK', 'ROLLBACK', { use: 'control', transaction: 'rollback' }],
+  ['SET NX', 'SET orders c1 NX', { use: 'write', takesLock: 'key' }],
+])('derives the traits of %s', (shape, text, traits) => {
+  const [line] = conversation(text, 'OK', { shape });
+  expect(createTraitsReader()(line as EventOf<'request'>)).toMatchObject(traits);
 });

@@ -2,12 +2,16 @@
  * Upgrades the lines of histories that older versions recorded, so that stored runs can still be
  * judged. There, the proxy described a Redis request or reply only by a text for people, such as
  * `WAIT 2 100`. Current lines have fields for such facts (`replicas: 2`), and this file derives
- * them from the text. Apart from the reports, nothing else reads that text. The wording that is
- * parsed here is frozen in stored runs.
+ * them from the text, as it does the `traits` of a query. Apart from the reports, nothing else
+ * reads that text. The wording that is parsed here is frozen in stored runs.
  */
 
 import type { ErrorKind } from '../model/conversation.ts';
 import type { EventOf, HistoryEvent } from '../model/event.ts';
+import type { QueryTraits } from '../model/query-traits.ts';
+import { classifyCommand } from './queries/classify-command.ts';
+import { classifySql, useOfVerb } from './queries/classify-sql.ts';
+import { plainName } from './queries/sql-names.ts';
 
 const WAIT = /^WAIT ([1-9]\d*)/i;
 /** Errors of a Redis that cannot serve any client at the moment. */
@@ -86,5 +90,73 @@ export const createLineUpgrader = (): ((event: HistoryEvent) => HistoryEvent) =>
     const request = olderRequests.get(event.request) ?? '';
     if (event.type === 'reply') return withFacts(event, replyFacts(event, request));
     return withFacts(event, changeFacts(event.command ?? request));
+  };
+};
+
+/**
+ * The shape of a statement that does work: its verb, its table or function, and a digest. A name in
+ * quotes may have spaces.
+ */
+const STATEMENT = /^([A-Z]+) (?:(\S+|\S*".*"\S*) )?[\da-f]{6}$/;
+const SQL_CONTROL = /^(?:BEGIN|START|SAVEPOINT|RELEASE|ROLLBACK|ABORT)\b/;
+/** The shapes of SQL's settings and DDL, and of the steps of a protocol. */
+const SETUP =
+  /^(?:connect|disconnect|prepare|cancel|SET|SHOW|CREATE|ALTER|DROP|PREPARE|DEALLOCATE)\b/;
+
+/** The middle of a long text is missing, so its names come from `shape` and `tables`. */
+const traitsOfStatement = (
+  { text, tables = [] }: EventOf<'request'>,
+  verb: string,
+  subject: string | undefined,
+): QueryTraits => {
+  const use = useOfVerb(verb, subject);
+  const target = subject === undefined ? undefined : plainName(subject);
+  const writes = use === 'write' && target !== undefined ? [target] : [];
+  const { traits } = classifySql(
+    text.includes('…') && target?.includes('advisory') ? `${text}, ${target}()` : text,
+  );
+  const { target: _, reads = [], hasUnknownEffects, ...others } = traits;
+  return {
+    ...others,
+    use,
+    verb,
+    ...(target !== undefined && { target }),
+    reads: (tables.length > 0 ? tables : reads).filter((table) => !writes.includes(table)),
+    writes,
+    ...(hasUnknownEffects && use !== 'chatter' && { hasUnknownEffects }),
+  };
+};
+
+const deriveTraits = (line: EventOf<'request'>): QueryTraits => {
+  const { shape, text, topic, commits } = line;
+  const [, verb, subject] = STATEMENT.exec(shape) ?? [];
+  if (verb !== undefined) return traitsOfStatement(line, verb, subject);
+  if (SQL_CONTROL.test(shape) && !commits) {
+    return { ...classifySql(text).traits, use: 'control', verb: shape };
+  }
+  const traits = classifyCommand(shape);
+  if (commits) return { ...traits, use: 'commit' };
+  const isChatter = topic === 'heartbeat' || (topic === 'other' && SETUP.test(shape));
+  if (isChatter) return { ...traits, use: 'chatter' };
+  return traits.use === 'chatter' && topic !== 'other' ? { ...traits, use: 'unknown' } : traits;
+};
+
+/**
+ * Returns a function that gives the traits of any request. It derives them if the line has none,
+ * because it is older, or of a protocol other than SQL and Redis. A derived `use` must stay what
+ * older versions made of the line, since the profiles in their histories quote it. For example,
+ * each WITH query is `unknown` there.
+ */
+export const createTraitsReader = (): ((line: EventOf<'request'>) => QueryTraits) => {
+  const known = new Map<string, QueryTraits>();
+  return (line) => {
+    if (line.traits) return line.traits;
+    const { shape, topic, commits, tables, text } = line;
+    // The text of any other request may have values, and then never repeats.
+    const isSql = STATEMENT.test(shape) || SQL_CONTROL.test(shape);
+    const key = `${topic} ${commits} ${shape} ${tables} ${isSql ? text : ''}`;
+    const traits = known.get(key) ?? deriveTraits(line);
+    known.set(key, traits);
+    return traits;
   };
 };

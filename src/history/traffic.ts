@@ -6,13 +6,16 @@
  */
 
 import type { EventOf, HistoryEvent } from '../model/event.ts';
+import type { QueryTraits } from '../model/query-traits.ts';
 import type { Nanos } from '../model/time.ts';
+import { createTraitsReader } from './older-lines.ts';
 import { SpanIndex } from './span-index.ts';
 import type { TimeSpan } from './time-span.ts';
 
 /** A request, with its reply and its effects. Its span is the moment when it was sent. */
 export interface Exchange extends EventOf<'request'>, TimeSpan {
   readonly line: number;
+  readonly traits: QueryTraits;
   /**
    * Numbers the parts of its connection between two starts or ends of a transaction. So a write and
    * the commit that makes it last have the same number.
@@ -45,9 +48,6 @@ export const shapesOf = (
       .filter((shape) => !except.includes(shape)),
   );
 
-const BOUNDARY = /^(?:BEGIN|START|ROLLBACK|ABORT|MULTI|DISCARD)$/;
-const TO_SAVEPOINT = /\bto\b/i;
-
 type Connection = EventOf<'connection'> & TimeSpan;
 
 export class Traffic {
@@ -56,11 +56,11 @@ export class Traffic {
   readonly #connections = new SpanIndex<Connection>();
   /** The current segment of each connection that has had a transaction. */
   readonly #segments = new Map<number, number>();
+  readonly #traitsOf = createTraitsReader();
 
-  #segmentOf({ connection, shape, text, commits }: EventOf<'request'>): number {
+  #segmentOf({ connection, commits }: EventOf<'request'>, { transaction }: QueryTraits): number {
     const segment = this.#segments.get(connection) ?? 0;
-    const isBoundary = commits || (BOUNDARY.test(shape) && !TO_SAVEPOINT.test(text));
-    if (isBoundary) this.#segments.set(connection, segment + 1);
+    if (commits || transaction) this.#segments.set(connection, segment + 1);
     return segment;
   }
 
@@ -69,8 +69,9 @@ export class Traffic {
     if (event.type === 'connection') {
       this.#connections.add(event.by, { ...event, from: at, to: at });
     } else if (event.type === 'request') {
-      const segment = this.#segmentOf(event);
-      const exchange: Exchange = { ...event, line, segment, from: at, to: at, changes: [] };
+      const traits = this.#traitsOf(event);
+      const segment = this.#segmentOf(event, traits);
+      const exchange: Exchange = { ...event, line, traits, segment, from: at, to: at, changes: [] };
       this.#byId.set(event.id, exchange);
       this.#exchanges.add(event.by, exchange);
     } else if (event.type === 'reply') {

@@ -22,6 +22,7 @@ import {
 } from '../model/event.ts';
 import { expectationSchema, referenceSchema } from '../model/expectation-schema.ts';
 import { foundLockSchema } from '../model/found-lock-schema.ts';
+import { QUERY_USES } from '../model/query-traits.ts';
 import { QUESTION_IDS } from '../model/question.ts';
 import { WITNESSES } from '../model/service.ts';
 import { isThreshold } from '../model/threshold.ts';
@@ -275,6 +276,23 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     shape: text,
     keys: optional(list(text)),
     tables: optional(list(text)),
+    traits: optional(
+      fields({
+        use: oneOf(...QUERY_USES),
+        verb: text,
+        target: optional(text),
+        reads: optional(list(text)),
+        writes: optional(list(text)),
+        hasUnknownEffects: optional(isTrue),
+        rowLock: optional(oneOf('update', 'share')),
+        skipsLocked: optional(isTrue),
+        takesLock: optional(oneOf('session', 'transaction', 'key')),
+        releasesLock: optional(isTrue),
+        transaction: optional(oneOf('begin', 'rollback')),
+        aggregates: optional(isTrue),
+        hasSubquery: optional(isTrue),
+      }),
+    ),
     replicas: optional(count),
     commits: optional(isTrue),
     unlocks: optional(isTrue),

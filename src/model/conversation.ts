@@ -8,6 +8,7 @@
  * a better wording changes no verdict.
  */
 
+import type { QueryTraits } from './query-traits.ts';
 import type { Witness } from './service.ts';
 import type { Millis, Nanos } from './time.ts';
 
@@ -57,6 +58,8 @@ export interface RequestLine extends OnConnection {
    * `script 3f2a1b`, `create`.
    */
   readonly shape: string;
+  /** Absent in the lines of older versions, and for protocols other than SQL and Redis. */
+  readonly traits?: QueryTraits;
   /**
    * The keys and channels of the lock that it names. A very long one ends in `…`. Only the lines of
    * older versions lack this field.

@@ -14,8 +14,8 @@ const QUOTINGS: Record<string, [(sql: string) => SqlStatement, (name: string) =>
   MySQL: [describeMysql, (name) => `\`my shop\`.\`${name.replaceAll('`', '``')}\``],
 };
 
-const exchangeOf = ({ shape, sql }: SqlStatement) =>
-  ({ node: 'db', topic: 'lock', shape, text: sql }) as Exchange;
+const exchangeOf = ({ shape, sql, traits }: SqlStatement) =>
+  ({ node: 'db', topic: 'lock', shape, text: sql, traits }) as Exchange;
 
 it.each(
   Object.entries(QUOTINGS).flatMap(([server, quoting]) =>

@@ -8,7 +8,7 @@
  */
 
 import { unescape as unescapeText } from 'node:querystring';
-import { plainName } from '../history/call-effects.ts';
+import { plainName } from '../history/queries/sql-names.ts';
 import { DATA_NODE } from '../model/data.ts';
 import { within } from '../model/deadline.ts';
 import { firstLineOf, InfrastructureError } from '../model/errors.ts';

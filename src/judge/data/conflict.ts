@@ -34,8 +34,6 @@ export interface ConflictEvidence {
   readonly inTurn: readonly Exchange[];
 }
 
-const AGGREGATE = /\b(?:count|sum|exists|max) ?\(/i;
-
 interface Conflict {
   readonly target: string | undefined;
   /** The write that took effect last, and all requests of its call. */
@@ -59,7 +57,7 @@ const preferring = <Item>(
  */
 const guards = (read: Exchange, write: Exchange): boolean =>
   locksRows(read) &&
-  !write.shape.startsWith('INSERT') &&
+  write.traits.verb !== 'INSERT' &&
   write.reply?.deferred === true &&
   read.connection === write.connection &&
   read.segment === write.segment;
@@ -152,23 +150,23 @@ const decisiveRead = (
   );
   const fitting = preferring(
     differing,
-    (read) => write.shape.startsWith('INSERT') || hasSucceeded(read),
+    (read) => write.traits.verb === 'INSERT' || hasSucceeded(read),
   );
-  return preferring(fitting, ({ text }) => AGGREGATE.test(text)).at(-1);
+  return preferring(fitting, ({ traits }) => traits.aggregates === true).at(-1);
 };
 
 /** Whether locking the rows of this read cannot help, so that another row has to be locked. */
 const needsParentRow = (write: Exchange, read: Exchange): boolean =>
-  isSqlWork(write) && (write.shape.startsWith('INSERT') || AGGREGATE.test(read.text));
+  isSqlWork(write) && (write.traits.verb === 'INSERT' || read.traits.aggregates === true);
 
 const adviceOn = (write: Exchange, read: Exchange): string => {
   if (!isSqlWork(write)) {
     return 'Read and write in one step: with an atomic command such as INCR or SET NX, with a Lua script, or between WATCH and EXEC.';
   }
-  if (write.shape.startsWith('INSERT')) {
+  if (write.traits.verb === 'INSERT') {
     return 'Both requests checked for the row before either had inserted it, and a row that does not exist yet cannot be locked. Add a unique index or another constraint. Or first lock a row that both requests need, such as the parent row.';
   }
-  if (AGGREGATE.test(read.text)) {
+  if (read.traits.aggregates) {
     return 'Both requests counted or summed rows before either had written, and such a query cannot lock its result. First lock a row that both requests need, such as the parent row, or add a constraint.';
   }
   return locksRows(read)

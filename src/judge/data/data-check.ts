@@ -14,7 +14,8 @@
  * nothing.
  */
 
-import { hasSucceeded, isSqlWork, subjectOf, useOf } from '../../history/call-requests.ts';
+import { targetOf } from '../../history/call-effects.ts';
+import { hasSucceeded, isSqlWork, useOf } from '../../history/call-requests.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
 import type { Exchange } from '../../history/traffic.ts';
@@ -65,9 +66,9 @@ const writesOfWork = (requests: readonly Exchange[], faultAt: Nanos): Exchange[]
     const lockTables = new Set(
       possibleWrites
         .filter((request) => request.topic === 'lock' && revealsLockTable(request))
-        .map(subjectOf),
+        .map(targetOf),
     );
-    const elsewhere = writes.filter((request) => !lockTables.has(subjectOf(request)));
+    const elsewhere = writes.filter((request) => !lockTables.has(targetOf(request)));
     return elsewhere.length > 0 ? elsewhere : writes;
   };
   const changedLock = ({ changes }: Exchange): boolean => changes.length > 0;

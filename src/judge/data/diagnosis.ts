@@ -45,7 +45,7 @@ const rivalCallInWords = (race: Race, calls: Interleaving): string =>
 /** A key that the first call had created as one does a lock, by SET NX or a script, has expired. */
 const expiryOfLock = ({ releasedAt }: Race, { first }: Interleaving, run: RunState) => {
   const changes = first
-    .filter((request) => /^SET ?NX/.test(request.shape) || useOf(request) === 'unknown')
+    .filter((request) => request.traits.takesLock === 'key' || useOf(request) === 'unknown')
     .flatMap((request) => request.changes);
   return run.entries.all.find(
     ({ created, ended }) =>

@@ -13,15 +13,15 @@
  * sending.
  */
 
-import { doneAt, effectOf } from '../../history/call-effects.ts';
-import { hasSucceeded, locksIn, subjectOf, useOf } from '../../history/call-requests.ts';
+import { doneAt, effectOf, targetOf } from '../../history/call-effects.ts';
+import { hasSucceeded, locksIn, useOf } from '../../history/call-requests.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { CallMistake } from './call-mistake.ts';
 import type { Interleaving } from './interleaving.ts';
 
 /** Whether both requests are about the same table or key, on the same server. */
 const isSameSubject = (one: Exchange, other: Exchange): boolean =>
-  one.node === other.node && subjectOf(one) !== undefined && subjectOf(one) === subjectOf(other);
+  one.node === other.node && targetOf(one) !== undefined && targetOf(one) === targetOf(other);
 
 /** The successful writes of a call, without those of its locks. */
 const dataWrites = (requests: readonly Exchange[]): Exchange[] => {

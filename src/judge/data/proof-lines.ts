@@ -56,26 +56,26 @@ const withoutOrmNoise = (sql: string): string =>
  * `SET NX`, has them. A long query is recorded without its middle, which may have had its table.
  */
 export const requestInWords = (request: Exchange): string => {
-  const { text, shape, keys = [] } = request;
+  const { text, shape, traits, keys = [] } = request;
   if (keys.length > 0 && /^[A-Z]+ [A-Z]+$/.test(shape)) return `${shape} ${keys.join(' ')}`;
   const sql = withoutOrmNoise(scriptInWords(text));
   const [, tail] = sql.split(' … ');
-  if (!shape.startsWith('SELECT ') || tail === undefined) return sql;
+  if (traits.verb !== 'SELECT' || tail === undefined) return sql;
   const aggregate = /^SELECT (count|sum|max) ?\(/i.exec(sql)?.[1];
   const from = /\bFROM\b.*/i.exec(tail)?.[0] ?? `FROM ${targetOf(request)} … ${tail}`;
   return `SELECT ${aggregate ? `${aggregate}(…)` : '…'} ${from}`;
 };
 
 /** A request that takes, tries or releases a lock, or a script, which may do so. */
-const concernsLock = ({ shape }: Exchange): boolean =>
-  /^SET ?NX|^script |advisory|_lock /.test(shape);
+const concernsLock = ({ traits }: Exchange): boolean =>
+  traits.takesLock !== undefined || traits.releasesLock === true || traits.verb === 'script';
 
 /** Leaves out the reads and writes of keys that only cache what the database has. */
 const withoutCacheTraffic = (requests: readonly Exchange[], remarks: Remarks): Exchange[] => {
   const writesData = (request: Exchange): boolean =>
     mayWrite(request) &&
     !writesCache(request, requests) &&
-    !/^(?:DEL|UNLINK|P?EXPIRE)/.test(request.shape);
+    !/^(?:DEL|UNLINK|P?EXPIRE)/.test(request.traits.verb);
   const keysThatMatter = requests
     .filter((request) => remarks.has(request) || concernsLock(request) || writesData(request))
     .flatMap(({ keys = [] }) => keys);

@@ -7,11 +7,10 @@ import type { Exchange } from '../../history/traffic.ts';
 import type { CallMistake } from './call-mistake.ts';
 import type { Interleaving } from './interleaving.ts';
 
-export const locksRows = ({ text }: Exchange): boolean => /\bfor (?:no key )?update\b/i.test(text);
+export const locksRows = ({ traits }: Exchange): boolean => traits.rowLock === 'update';
 
 /** A worker that claims its job with `SKIP LOCKED` does not mean to wait for another one. */
-const waitsForRows = (read: Exchange): boolean =>
-  locksRows(read) && !/\bskip locked\b/i.test(read.text);
+const waitsForRows = (read: Exchange): boolean => locksRows(read) && !read.traits.skipsLocked;
 
 /** The history does not show which of these reasons applies, so none is named as the cause. */
 const ADVICE =

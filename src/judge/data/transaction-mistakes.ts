@@ -9,7 +9,6 @@
  */
 
 import {
-  callsFunction,
   commitAfter,
   doneAt,
   effectOf,
@@ -29,11 +28,9 @@ export const sharedConnection = (race: Race, { traffic }: RunState): CallMistake
   if (race.first !== race.rival) return undefined;
   const open = new Map<number, Exchange>();
   for (const request of traffic.sentBy(race.rival, race.from, race.at)) {
-    const { shape, text, connection, commits } = request;
-    // A rollback to a savepoint leaves the transaction open.
-    const rollsBack = /^(?:ROLLBACK|ABORT)/.test(shape) && !/\bto\b/i.test(text);
-    if (commits || rollsBack) open.delete(connection);
-    if (!/^(?:BEGIN|START)/.test(shape)) continue;
+    const { traits, connection, commits } = request;
+    if (commits || traits.transaction === 'rollback') open.delete(connection);
+    if (traits.transaction !== 'begin' || traits.verb === 'MULTI') continue;
     const earlier = open.get(connection);
     if (earlier) {
       return {
@@ -58,7 +55,7 @@ export const checkInOneStatement = ({ first, rival }: Interleaving): CallMistake
   const [write, ...more] = lastingWrites(first);
   const otherWrite = lastingWrites(rival).find(({ shape }) => shape === write?.shape);
   if (!write || !otherWrite || more.length > 0) return undefined;
-  const hasOwnCheck = callsFunction(write) || /\b(?:select|exists)\b/i.test(write.text);
+  const hasOwnCheck = write.traits.hasUnknownEffects || write.traits.hasSubquery;
   const hasEarlierRead = first.some(
     (read) => read.line < write.line && useOf(read) === 'read' && touches(read, targetOf(write)),
   );

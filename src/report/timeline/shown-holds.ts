@@ -112,14 +112,15 @@ export const holdsAround = (finding: Finding, window: TimeSpan, run: RunState): 
 
 /** An advisory lock ends with its release, its transaction or its connection. */
 const holdOfAdvisoryLock = (lock: CallLock, until: Nanos, { traffic }: RunState): ShownHold => {
-  const { by: holder, connection, shape, line } = lock.acquire;
+  const { by: holder, connection, traits, line } = lock.acquire;
   const from = doneAt(lock.acquire);
-  const endOfTransaction = shape.includes('_xact_')
-    ? traffic
-        .sentBy(holder, lock.acquire.at, until)
-        .filter((query) => query.connection === connection && query.line > line)
-        .find((query) => query.commits || query.shape === 'ROLLBACK')
-    : undefined;
+  const endOfTransaction =
+    traits.takesLock === 'transaction'
+      ? traffic
+          .sentBy(holder, lock.acquire.at, until)
+          .filter((query) => query.connection === connection && query.line > line)
+          .find((query) => query.commits || query.traits.transaction === 'rollback')
+      : undefined;
   const release = lock.release ?? endOfTransaction;
   const closed = traffic
     .connectionsOf(holder, from, release ? doneAt(release) : until)

@@ -22,10 +22,17 @@ const SCHEMA = [
   'CREATE TABLE tills (id int PRIMARY KEY, cash int)',
   'INSERT INTO tills VALUES (1, 100), (2, 100)',
   'CREATE TABLE traces (id serial PRIMARY KEY)',
+  'CREATE TABLE bills (stay int)',
 ];
+
+/** It checks before it inserts, so two calls at once can bill one stay twice. */
+const BILLING = `CREATE FUNCTION bill(id int) RETURNS text LANGUAGE sql AS $$
+  INSERT INTO bills SELECT id WHERE NOT EXISTS (SELECT FROM bills WHERE stay = id);
+  SELECT 'billed' $$`;
 
 if (mode === 'migrate') {
   for (const statement of SCHEMA) await sql(statement);
+  if (DATABASE_URL.startsWith('postgres')) await sql(BILLING);
   process.exit();
 }
 
@@ -72,6 +79,9 @@ const ROUTES = {
   '/move': withLogin(editStay('room', 'private-cellar', 'guest')),
   '/review': async () => {
     await sql(`INSERT INTO reviews (token) VALUES ('${newToken()}')`);
+  },
+  '/bill': async () => {
+    await sql('SELECT bill(id) FROM stays WHERE id = 1');
   },
   '/claim/ann': claimSuite('private-ann'),
   '/claim/bob': claimSuite('private-bob'),

@@ -117,6 +117,16 @@ it.concurrent('passes the mended requests, and lists the columns that it could n
   expect(data?.serial?.columns).toEqual(['reviews.id', 'reviews.token']);
 });
 
+it.concurrent('races a request that writes only through a stored function in a SELECT', async () => {
+  using command = start(POSTGRESQL, { bill: 'POST /bill', review: 'POST /review' });
+  const { verdict, data, said } = await answerOf(command);
+  expect({ code: verdict.code, pairs: data?.pairs }, said).toEqual({
+    code: 1,
+    pairs: { requests: 2, raced: 3, skipped: 0 },
+  });
+  expect((await proofOf(command)).difference?.ignorable).toEqual(['table:bills']);
+});
+
 it.concurrent('finds the same race on MySQL, and shows no value', async () => {
   using command = start(MYSQL, EDITS);
   const { difference } = await stopAtProof(command);

@@ -29,8 +29,8 @@ import { RecentMap } from '../../links/tap/recent-map.ts';
 import {
   describeStatement,
   protocolStep,
+  recordOf,
   type SqlStatement,
-  shortenedSql,
 } from '../postgresql/tap/statement.ts';
 import { MessageBuffer } from '../postgresql/tap/wire.ts';
 import { CertificateProof } from './tap-certificate-proof.ts';
@@ -107,16 +107,6 @@ const topicOf = (kind: SqlStatement['kind']): Request['topic'] => {
 /** The SQL of a query or a PREPARE. MySQL 8 puts the number of query attributes before it. */
 const sqlIn = (packet: Buffer): string =>
   packet.toString('utf8', HEADER + (packet[HEADER + 1] === 0 ? 3 : 1));
-
-/** The request's line in the history. `shape` is what all repetitions of a statement share. */
-const requestOf = (id: number, { sql, shape, kind, tables, commits }: SqlStatement): Request => ({
-  id,
-  topic: topicOf(kind),
-  text: shortenedSql(sql) || shape,
-  shape,
-  ...(tables.length > 1 && { tables }),
-  ...(commits && { commits }),
-});
 
 /** A request that awaits the end of its response. */
 interface Pending {
@@ -235,7 +225,7 @@ class MysqlProtocol implements Protocol {
     const response = new Response(RESPONSE_FORMS[command ?? 0] ?? 'packet', this.#dialect.hasEof);
     const outcome = new Outcome(statement, command !== QUERY);
     this.#queue.push({ id, statement, response, outcome, preparing });
-    this.#context.toServer(packet, requestOf(id, statement));
+    this.#context.toServer(packet, { id, topic: topicOf(statement.kind), ...recordOf(statement) });
   }
 
   /** A packet that runs no SQL becomes a `protocolStep`, which has only a name. */

@@ -11,6 +11,7 @@ import { closeSync, openSync } from 'node:fs';
 import { writeLine } from '../../../history/writer.ts';
 import { type ConversationLine, MOST_TAP_MEGABYTES, TAP } from '../../../model/conversation.ts';
 import type { Gap } from '../../../model/event.ts';
+import type { QueryTraits } from '../../../model/query-traits.ts';
 import { every } from '../../../model/ticks.ts';
 import { type Clock, type Millis, millisToNanos, type Nanos } from '../../../model/time.ts';
 import { Overload } from './overload.ts';
@@ -35,6 +36,16 @@ const MAX_KEYS = 12;
 export const boundedKeys = (keys: readonly string[] = []): string[] =>
   keys.slice(0, MAX_KEYS).map((key) => bounded(key, LONGEST_NAME));
 
+const boundedNames = (names: readonly string[]): string[] => names.map((name) => bounded(name));
+
+const boundedTraits = (traits: QueryTraits): QueryTraits => ({
+  ...traits,
+  verb: bounded(traits.verb),
+  ...(traits.target && { target: bounded(traits.target) }),
+  ...(traits.reads && { reads: boundedNames(traits.reads) }),
+  ...(traits.writes && { writes: boundedNames(traits.writes) }),
+});
+
 const withBoundedTexts = (line: ConversationLine | Gap): ConversationLine | Gap => {
   if (line.type === 'request') {
     return {
@@ -42,7 +53,8 @@ const withBoundedTexts = (line: ConversationLine | Gap): ConversationLine | Gap 
       text: bounded(line.text),
       shape: bounded(line.shape),
       keys: boundedKeys(line.keys),
-      ...(line.tables && { tables: line.tables.map((table) => bounded(table)) }),
+      ...(line.tables && { tables: boundedNames(line.tables) }),
+      ...(line.traits && { traits: boundedTraits(line.traits) }),
     };
   }
   if (line.type === 'reply') return { ...line, text: bounded(line.text) };

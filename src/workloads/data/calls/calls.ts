@@ -345,7 +345,10 @@ export class Calls implements Disposable {
     const { at: returnedAt = 0, reply = noReply('') } = call.returned() ?? {};
     const begin = this.#bed
       .sentBy(call.copy, call.from)
-      .find(({ shape, at }) => /^(?:BEGIN|START)$/.test(shape) && at < returnedAt);
+      .find(
+        ({ traits, at }) =>
+          traits.transaction === 'begin' && traits.verb !== 'MULTI' && at < returnedAt,
+      );
     return {
       from: call.from,
       returnedAt,

@@ -49,6 +49,8 @@ it('takes every table of a WITH query for written', () => {
 
 it.each([
   ['a function', sql('SELECT transfer', { text: 'SELECT transfer($1, $2)' })],
+  ['a function beside a table', sql('SELECT orders', { text: 'SELECT pay(id) FROM orders' })],
+  ['a function in WITH', sql('WITH r', { text: 'WITH r AS (SELECT pay(?)) SELECT * FROM r' })],
   ['a procedure', sql('CALL transfer')],
   ['a view', sql('SELECT summary')],
   ['a script without keys', redis('EVAL', '', { keys: [] })],

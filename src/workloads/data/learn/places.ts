@@ -9,7 +9,6 @@
 
 import { type Background, isPollWithWork, withoutBackground } from '../../../history/background.ts';
 import {
-  callsFunction,
   commitAfter,
   followsRead,
   lockRequestsIn,
@@ -25,8 +24,6 @@ import { keyFamilyOf } from '../../../model/trap.ts';
 import { type RoleNames, workerOf } from '../../../model/workers.ts';
 import type { FinishedCall } from '../calls/calls.ts';
 import { namesIn } from './data-access.ts';
-
-const LOCKING_READ = /\bfor (?:no key )?(?:update|share)\b|advisory_(?:xact_)?lock|\bget_lock\b/i;
 
 const roleOfWrite = (write: Exchange, requests: readonly Exchange[]): RequestRole => {
   if (write.reply?.deferred || commitAfter(write, requests)) return 'write';
@@ -46,11 +43,13 @@ const rolesIn = (
   const lockRequests = lockRequestsIn(requests);
   const writes = requests.filter((write) => mayWrite(write) && !lockRequests.includes(write));
   const commits = writes.map((write) => commitAfter(write, requests));
-  const written = [...new Set([...writes, ...others.filter(mayWrite)].map(targetOf))];
-  // A function may write any table.
-  const mayWriteAnything = writes.some(callsFunction);
+  const written = [...writes, ...others.filter(mayWrite)].flatMap((write) => [
+    targetOf(write),
+    ...(write.traits.writes ?? []),
+  ]);
+  const mayWriteAnything = writes.some(({ traits }) => traits.hasUnknownEffects);
   const roleOfRead = (read: Exchange): RequestRole => {
-    if (LOCKING_READ.test(read.text)) return 'lock';
+    if (read.traits.rowLock || read.traits.takesLock) return 'lock';
     return mayWriteAnything || written.some((target) => touches(read, target)) ? 'read' : 'other';
   };
   return (request) => {
@@ -123,18 +122,18 @@ const placesOf = (
         acquire.line < request.line && request.line < (release?.line ?? Number.POSITIVE_INFINITY),
     );
     const names = namesIn(request);
-    const traits = {
+    const facts = {
       role,
       ...(!['lock', 'read', 'other'].includes(role) && { writes: true as const }),
       ...(!certain.has(request) && { isShared: true as const }),
       ...(isLocked && { isLocked: true as const }),
       ...(names.length > 0 && { touches: names }),
     };
-    const needsAnchor = isCommit || (role === 'write' && traits.isShared);
+    const needsAnchor = isCommit || (role === 'write' && facts.isShared);
     const anchor = needsAnchor ? anchorOf(request, requests.slice(0, index), certain) : undefined;
     if ((isCommit && !anchor) || fetchesJob(anchor ?? request)) return [];
     const place = countedPlaceOf(anchor ?? request, requests, idleKeys);
-    return { ...place, ...(anchor && { followedBy: request.shape }), ...traits, ...sender };
+    return { ...place, ...(anchor && { followedBy: request.shape }), ...facts, ...sender };
   });
 };
 
@@ -177,7 +176,9 @@ export const firstOnlyPlaces = (
   roles: RoleNames = [],
 ): CallRequest[] => {
   const ofWeb = firstOnly.filter(({ by }) => !workerOf(roles, by));
-  if (ofWeb.every((write) => write.shape === 'SADD' && !followsRead(write, requests))) return [];
+  const onlyAdds = (write: Exchange): boolean =>
+    write.traits.verb === 'SADD' && !followsRead(write, requests);
+  if (ofWeb.every(onlyAdds)) return [];
   return profileOfCall(requests, background, roles)
     .requests.filter(
       ({ writes, shape, worker }) =>

@@ -16,7 +16,7 @@ import { namesIn } from './data-access.ts';
 
 /** The commands that look into a collection for entries, take one out, or may do so. */
 const TAKES_ENTRY =
-  /^(?:B?[LRZ]POP|B?LMOVE|SPOP|[LSZ]REM|HDEL|XACK|XDEL|LTRIM|LRANGE|ZRANGE|script |function )/;
+  /^(?:B?[LRZ]POP|B?LMOVE|SPOP|[LSZ]REM|HDEL|XACK|XDEL|LTRIM|LRANGE|ZRANGE|script$|function$)/;
 
 export interface QueueEvidence {
   /** Everything that the instances have sent since they started, and the workers' share of it. */
@@ -32,16 +32,16 @@ const REGISTERS = /^(?:[SZ]ADD|HM?SET|PUBLISH)/;
 const keyQueuesIn = ({ sent, isByWorker, busySince }: QueueEvidence): string[] => {
   const commands = sent.filter((request) => isByWorker(request) && !isSqlWork(request));
   const registries = commands
-    .filter(({ at, shape }) => at < busySince && REGISTERS.test(shape))
+    .filter(({ at, traits }) => at < busySince && REGISTERS.test(traits.verb))
     .flatMap(namesIn);
   const lockKeys = [
-    ...commands.filter(({ shape }) => /^SET ?NX/.test(shape)).flatMap(namesIn),
+    ...commands.filter(({ traits }) => traits.takesLock).flatMap(namesIn),
     ...locksIn(commands).flatMap(({ key, lease }) =>
       key && lease ? keyFamilyOf({ keys: [key] }) : [],
     ),
   ];
   return commands
-    .filter(({ shape }) => TAKES_ENTRY.test(shape))
+    .filter(({ traits }) => TAKES_ENTRY.test(traits.verb))
     .flatMap(namesIn)
     .filter((name) => !lockKeys.includes(name) && !registries.includes(name));
 };

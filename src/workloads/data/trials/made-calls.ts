@@ -3,7 +3,7 @@
  * `unanswered` is a query whose reply the test has dropped after the server had carried it out.
  */
 
-import { callsFunction, lastingWrites, targetOf } from '../../../history/call-effects.ts';
+import { lastingWrites, targetOf } from '../../../history/call-effects.ts';
 import {
   doesWorkOf,
   hasSucceeded,
@@ -51,7 +51,8 @@ const ownRequestsOf = (call: AppCall, made: readonly AppCall[]): Exchange[] => {
 const isCompared = (write: Exchange): boolean => isSqlWork(write) || write.node === WORK_NODE;
 
 const observedWriteOf = (write: Exchange): ObservedWrite => {
-  const namesItsTable = isCompared(write) && useOf(write) === 'write' && !callsFunction(write);
+  const namesItsTable =
+    isCompared(write) && useOf(write) === 'write' && !write.traits.hasUnknownEffects;
   return { shape: write.shape, table: namesItsTable ? targetOf(write) : undefined };
 };
 
@@ -65,7 +66,7 @@ export const observedCallsOf = (
     const { outcome, inShort, steps } = call.returned()?.reply ?? noReply('');
     const requests = ownRequestsOf(call, made);
     const reads = requests.flatMap((request) =>
-      namesIn(request).slice(request.shape.startsWith('INSERT') && hasSucceeded(request) ? 1 : 0),
+      namesIn(request).slice(request.traits.verb === 'INSERT' && hasSucceeded(request) ? 1 : 0),
     );
     const writes = lastingWrites(requests, unanswered)
       .filter((write) => state !== undefined || isCompared(write))

@@ -115,8 +115,8 @@ export class RoundStarter {
       this.#profile,
     );
     // Idle workers take a lock now and then, as Celery's do to look for overdue jobs.
-    const isLockOfWorker = ({ by, shape }: Exchange): boolean =>
-      bed.workers.includes(by) && /^SET ?NX/.test(shape);
+    const isLockOfWorker = ({ by, traits }: Exchange): boolean =>
+      bed.workers.includes(by) && traits.takesLock === 'key';
     const writes = requests.filter(
       (request) => useOf(request) === 'write' && hasSucceeded(request) && !isLockOfWorker(request),
     );

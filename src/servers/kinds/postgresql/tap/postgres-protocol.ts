@@ -32,7 +32,7 @@ import {
 } from './errors.ts';
 import { MARK, type SentStatement, type Sessions, type TappedSession } from './sessions.ts';
 import { splitExecute, splitQuery } from './split-statement.ts';
-import { protocolStep, type SqlStatement, shortenedSql } from './statement.ts';
+import { protocolStep, recordOf, type SqlStatement } from './statement.ts';
 import {
   booleanIn,
   HEADER,
@@ -94,6 +94,7 @@ const DISCONNECT: SqlStatement = { ...protocolStep('disconnect'), mayRelease: tr
 const UNKNOWN: SqlStatement = {
   ...protocolStep('call', 'call a function or a cursor'),
   kind: 'work',
+  traits: { use: 'unknown', verb: 'call', hasUnknownEffects: true },
 };
 const STATES: Readonly<Record<string, TransactionState>> = { I: 'idle', T: 'open', E: 'failed' };
 const NAMES_REMEMBERED = 5_000;
@@ -217,7 +218,7 @@ export class PostgresProtocol implements Protocol {
 
   /** Creates the request for a statement, and queues it for its reply. */
   #begin(statement: SqlStatement, endsWhenReady: boolean, message?: Buffer): void {
-    const { sql, shape, tables, commits, unlocks, mayRelease } = statement;
+    const { shape, traits, unlocks, mayRelease } = statement;
     const id = this.#context.newId();
     const offset = sizeOf(this.#output.client);
     const pending: Pending = {
@@ -241,13 +242,10 @@ export class PostgresProtocol implements Protocol {
     this.#request = {
       id,
       topic,
-      text: shortenedSql(sql) || shape,
-      shape,
-      ...(tables.length > 1 && { tables }),
+      ...recordOf(statement),
       ...(isFirstOfShape && { errors: errorsFor(statement, 'open') }),
-      ...(commits && { commits }),
       ...(unlocks && { unlocks }),
-      ...(shape.startsWith('LISTEN') && { listens: true }),
+      ...(traits.verb === 'LISTEN' && { listens: true }),
     };
     this.#pendingOf.set(this.#request, pending);
   }

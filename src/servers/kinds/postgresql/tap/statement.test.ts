@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { errorsFor } from './errors.ts';
-import { describeStatement, withoutValues } from './statement.ts';
+import { describeStatement, recordOf, withoutValues } from './statement.ts';
 
 it.each([
   [
@@ -53,3 +53,19 @@ it.each([
 ])('knows whether %s can be put into a transaction', (sql, fits) =>
   expect(describeStatement(sql).fitsTransaction).toBe(fits),
 );
+
+it('records what a long statement does in the middle that its text lacks', () => {
+  const columns = Array.from({ length: 30 }, (_, index) => `o.column_${index}`).join(', ');
+  const { text, traits } = recordOf(
+    describeStatement(`SELECT ${columns}, pay(o.id), ${columns} FROM orders o`),
+  );
+  expect(text).not.toContain('pay');
+  expect(traits).toMatchObject({ reads: ['orders'], hasUnknownEffects: true });
+});
+
+it('does not know the effects of a statement whose hidden end has another table', () => {
+  const { traits } = describeStatement(
+    "select from a where x like $1 escape '\\' union select from b",
+  );
+  expect(traits).toMatchObject({ reads: ['a'], hasUnknownEffects: true });
+});

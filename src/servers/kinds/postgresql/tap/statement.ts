@@ -1,15 +1,12 @@
 /**
  * Describes an SQL statement for the run's history, without any of its values:
  * `UPDATE leases SET owner = 'c1'` becomes `UPDATE leases SET owner = ?`.
- *
- * It also guesses traits of the statement with regular expressions, such as whether it writes or
- * may wait for a lock. The test uses them to choose faults that fit the statement. They are
- * heuristics, so no verdict rests on them alone.
  */
 import { createHash } from 'node:crypto';
-import { tablesIn } from './tables.ts';
+import { classifySql, type SqlClass } from '../../../../history/queries/classify-sql.ts';
+import type { Request } from '../../../links/tap/protocol.ts';
 
-export interface SqlStatement {
+export interface SqlStatement extends Omit<SqlClass, 'work' | 'subject'> {
   /** Without comments, and with `?` for each literal. */
   readonly sql: string;
   /**
@@ -17,30 +14,6 @@ export interface SqlStatement {
    * `UPDATE leases 3f2a1b`.
    */
   readonly shape: string;
-  /**
-   * - `control`: it begins or ends a transaction or a savepoint.
-   * - `setup`: a setting, DDL, or a step of the protocol.
-   * - `ping`: it only shows that the connection works.
-   * - `work`: anything else.
-   */
-  readonly kind: 'control' | 'setup' | 'ping' | 'work';
-  readonly namesTable: boolean;
-  /** All tables in `sql`, including those of joins and subqueries. */
-  readonly tables: readonly string[];
-  /** It changes or locks rows. */
-  readonly writes: boolean;
-  /** It may wait for a lock of another session. */
-  readonly mayWait: boolean;
-  readonly commits: boolean;
-  /**
-   * It only reads and writes rows, so it acts the same inside a transaction block. DDL, VACUUM,
-   * CALL and transaction control do not.
-   */
-  readonly fitsTransaction: boolean;
-  /** It calls `pg_advisory_unlock` or a variant. */
-  readonly unlocks: boolean;
-  /** It may end a lock of its session or transaction. */
-  readonly mayRelease: boolean;
 }
 
 /**
@@ -99,32 +72,6 @@ export const withoutValues = (sql: string, hidesUncertain = true): string => {
   return (text + sql.slice(at)).replaceAll(/\s+/g, ' ').replaceAll(/^ | ?;? ?$/g, '');
 };
 
-const CONTROL = /^(?:begin|start|commit|end|rollback|abort|savepoint|release)\b/;
-const SETUP =
-  /^(?:set|reset|show|create|alter|drop|comment|grant|prepare|deallocate)\b|^select (?:pg_catalog\.)?(?:version|current_schema|current_setting|set_config)\([^()]*\)$/;
-const PING = /^(?:select \?(?: as \S+)?)?$/;
-/** Captures the first table that a statement names. `FOR UPDATE` and `FROM f(...)` name none. */
-const TABLE =
-  /\b(?:into|(?<!for |key |do )update|lock table|from(?! [\p{L}\w$."]+ ?\()) (?:only )?([\p{L}\w$."]+)/du;
-const ON_ROWS = /^[( ]*(?:select|insert|update|delete|merge|replace|with)\b/;
-const WRITE = /\b(?:insert|update|delete|merge|for (?:key )?share)\b/;
-
-/** Hides the letters of quoted names, so that none is taken for SQL. The length stays the same. */
-const withoutNames = (sql: string): string =>
-  sql.replaceAll(/"[^"]*"/g, (name) => `"${'_'.repeat(name.length - 2)}"`);
-
-const kindOf = (part: string): SqlStatement['kind'] => {
-  if (CONTROL.test(part)) return 'control';
-  if (SETUP.test(part)) return 'setup';
-  return PING.test(part) ? 'ping' : 'work';
-};
-
-const singleStatementsOf = (sql: string): string[] => {
-  const separators = [...withoutNames(sql).matchAll(/ ?; ?/g)];
-  const starts = [0, ...separators.map(({ 0: separator, index }) => index + separator.length)];
-  return starts.map((start, position) => sql.slice(start, separators[position]?.index));
-};
-
 /** A short hash of a statement, which ignores the signs of values and the lengths of lists. */
 const digestOf = (sql: string): string =>
   createHash('sha256')
@@ -132,45 +79,36 @@ const digestOf = (sql: string): string =>
     .digest('hex')
     .slice(0, 6);
 
-/** A simple query may have several statements. It is named after the first that does work. */
+/**
+ * Classifies a query whose end `withoutValues` has hidden. What it does may come from that end, but
+ * no name may, since it could be a part of a value.
+ */
+const classifyPartly = (source: string, shown: string): SqlClass => {
+  const whole = classifySql(withoutValues(source, false));
+  const { subject, tables, traits: named } = classifySql(shown);
+  const { target: _, ...traits } = whole.traits;
+  return {
+    ...whole,
+    subject,
+    tables,
+    traits: {
+      ...traits,
+      verb: named.verb,
+      ...(named.target !== undefined && { target: named.target }),
+      ...(whole.work && { reads: named.reads ?? [], writes: named.writes ?? [] }),
+      ...(whole.tables.length > tables.length && { hasUnknownEffects: true }),
+    },
+  };
+};
+
 export const describeStatement = (source: string): SqlStatement => {
   const sql = withoutValues(source);
-  // The traits reveal no text, so they may come from a part that `withoutValues` has hidden. The
-  // shape may use only words that are shown.
-  const isShown = (word: string | undefined): boolean =>
-    word !== undefined && sql.toLowerCase().includes(word.toLowerCase());
-  const parts = singleStatementsOf(
-    (sql.endsWith('…') ? withoutValues(source, false) : sql).toLowerCase(),
-  );
-  // `parts` are the single statements of the query. The traits come from those that do work, so
-  // `begin; update jobs …; commit` is described as an UPDATE of `jobs`.
-  const workParts = parts.filter((part) => kindOf(part) === 'work');
-  const work = workParts.join('; ');
-  const main = workParts[0] ?? parts.find((part) => CONTROL.test(part)) ?? parts[0] ?? '';
-  const verb = /\w+/.exec(main)?.[0].toUpperCase() ?? 'empty query';
-  const syntax = withoutNames(work);
-  const tablePlace = TABLE.exec(syntax)?.indices?.[1];
-  const table = tablePlace && work.slice(...tablePlace);
-  // What the statement is about: an advisory lock function, or else a table, or else any function.
-  const subject = /pg_\w*advisory\w+/.exec(work)?.[0] ?? table ?? /(\w+) ?\(/.exec(work)?.[1];
-  const writes = WRITE.test(syntax);
-  const unlocks = work.includes('pg_advisory_unlock');
-  return {
-    sql,
-    shape: work ? [...[verb, subject].filter(isShown), digestOf(work)].join(' ') : verb,
-    kind: kindOf(main),
-    namesTable: table !== undefined,
-    tables: work ? tablesIn(sql) : [],
-    writes,
-    mayWait:
-      (writes || /pg_advisory_(?:xact_)?lock|^lock /.test(work)) &&
-      !/\b(?:skip locked|nowait)\b/.test(syntax),
-    commits: parts.some((part) => /^(?:commit|end)\b/.test(part)),
-    fitsTransaction: parts.every((part) => ON_ROWS.test(part)),
-    unlocks,
-    mayRelease:
-      unlocks || parts.some((part) => /^(?:commit|end|rollback|abort|discard)\b/.test(part)),
-  };
+  const { work, subject, ...sqlClass } = sql.endsWith('…')
+    ? classifyPartly(source, sql)
+    : classifySql(sql);
+  const { verb } = sqlClass.traits;
+  const shape = work ? [verb, subject ?? [], digestOf(work)].flat().join(' ') : verb;
+  return { ...sqlClass, sql, shape };
 };
 
 /** Describes a step of the protocol that runs no SQL, such as `connect`. */
@@ -179,6 +117,7 @@ export const protocolStep = (shape: string, sql = shape): SqlStatement => ({
   kind: 'setup',
   shape,
   sql,
+  traits: { use: 'chatter', verb: shape },
 });
 
 const KEPT_HEAD = 56;
@@ -189,3 +128,17 @@ export const shortenedSql = (sql: string): string =>
   sql.length > KEPT_HEAD + KEPT_TAIL + 3
     ? `${sql.slice(0, KEPT_HEAD).replace(/ \S*$/, '')} … ${sql.slice(-KEPT_TAIL).replace(/^\S* /, '')}`
     : sql;
+
+const MAX_TABLES = 12;
+
+/** What the history records of a statement, on PostgreSQL and MySQL alike. */
+export const recordOf = (statement: SqlStatement): Omit<Request, 'id' | 'topic'> => {
+  const { sql, shape, traits, tables, commits } = statement;
+  return {
+    text: shortenedSql(sql) || shape,
+    shape,
+    traits,
+    ...(tables.length > 1 && { tables: tables.slice(0, MAX_TABLES) }),
+    ...(commits && { commits }),
+  };
+};

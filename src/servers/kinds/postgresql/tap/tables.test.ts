@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { describeStatement } from './statement.ts';
+import { describeStatement, recordOf } from './statement.ts';
 
 it.each([
   ['SELECT * FROM "public"."Carts" c LEFT JOIN shop.items i USING (id)', ['carts', 'items']],
@@ -17,7 +17,8 @@ it.each([
   expect(describeStatement(sql).tables).toEqual(tables),
 );
 
-it('lists at most twelve tables', () => {
+it('records at most twelve `tables`, but all of them in the traits', () => {
   const names = Array.from({ length: 20 }, (_, index) => `t${index}`);
-  expect(describeStatement(`select from ${names.join()}`).tables).toEqual(names.slice(0, 12));
+  const { tables, traits } = recordOf(describeStatement(`select from ${names.join()}`));
+  expect([tables, traits?.reads]).toEqual([names.slice(0, 12), names]);
 });

@@ -102,8 +102,22 @@ it.each([
   send('GET orders', command);
   answer(bulk('c1'), answered);
   const text = expect.any(String);
-  expect(seen.requests[1]).toEqual({ id: 2, topic: text, text, shape: text, ...ofRequest });
+  const usual = { id: 2, topic: text, text, shape: text, traits: expect.any(Object) };
+  expect(seen.requests[1]).toEqual({ ...usual, ...ofRequest });
   expect(seen.replies[1]).toEqual({ request: 2, text, ...ofReply });
+});
+
+it.each([
+  ['HGET stock tea', { use: 'read', verb: 'HGET' }],
+  ['SET stock 7', { use: 'write', verb: 'SET' }],
+  ['set orders c1 px 100 nx', { use: 'write', verb: 'SET', takesLock: 'key' }],
+  ['EVAL return(0) 1 orders', { use: 'unknown', verb: 'script' }],
+  ['MULTI', { use: 'control', verb: 'MULTI', transaction: 'begin' }],
+  ['CLIENT SETNAME web', { use: 'chatter', verb: 'CLIENT' }],
+])('classifies %s', (command, traits) => {
+  const { seen, send } = open();
+  send(command);
+  expect(seen.requests[0]?.traits).toEqual(traits);
 });
 
 describe.each([

@@ -8,6 +8,7 @@
  *
  * A request's shape is its command without key and values, such as `SET NX`.
  */
+import { classifyCommand } from '../../../../history/queries/classify-command.ts';
 import type { RedisError } from '../../../../model/trap.ts';
 import type { LockKeys } from '../../../links/tap/lock-keys.ts';
 import type { ConnectionContext, Protocol, Request } from '../../../links/tap/protocol.ts';
@@ -214,6 +215,7 @@ export class RedisProtocol implements Protocol {
       topic,
       text,
       shape,
+      traits: classifyCommand(shape),
       keys,
       ...(replicas && Number.isSafeInteger(replicas) && replicas > 0 && { replicas }),
       ...(name === 'EXEC' && { commits: true }),

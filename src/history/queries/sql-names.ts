@@ -1,15 +1,11 @@
 /**
- * Finds the tables that an SQL statement names, for PostgreSQL and MySQL. The history shortens a
- * long statement, and an ORM often puts the deciding table into a join or a subquery, so the
- * recorded text alone does not show what a statement reads.
+ * Finds the tables that an SQL statement names, for PostgreSQL and MySQL. An ORM often puts the
+ * deciding table into a join or a subquery.
  */
 
-import { plainName } from '../../../../history/call-effects.ts';
-
-const MAX_TABLES = 12;
-/** A name with its schema and quotes, or any other single character. */
-const TOKEN = /(?:"[^"]*"|[\p{L}\w$.])+|\S/gu;
-const NAME = /^["\p{L}_]/u;
+/** A name with its schema and quotes, a cast's `::`, or any other single character. */
+const TOKEN = /(?:"[^"]*"|[\p{L}\w$.])+|::|\S/gu;
+export const NAME = /^["\p{L}_]/u;
 /** After these words, a comma separates tables. */
 const BEGINS_LIST = /^(?:from|update|using)$/;
 const BEFORE_TABLE = /^(?:join|straight_join|into)$/;
@@ -21,6 +17,17 @@ const BEGINS_QUERY = /^(?:select|with|values)$/;
 const HAS_KEYWORDS = /^(?:extract|substring|substr|trim|overlay|convert|char)$/;
 /** After these words, UPDATE and FROM name no table: `FOR UPDATE`, `IS DISTINCT FROM`. */
 const QUALIFIER = /^(?:for|key|do|then|distinct)$/;
+
+/** `public."Order"` gives `order`. In quotes, a dot is part of the name, and `""` is one quote. */
+export const plainName = (table: string): string => {
+  const last = table.match(/"(?:[^"]|"")*"|[^."]+/g)?.at(-1) ?? table;
+  return last
+    .replace(/^"(.*)"$/s, '$1')
+    .replaceAll('""', '"')
+    .toLowerCase();
+};
+
+export const tokensOf = (sql: string): string[] => sql.toLowerCase().match(TOKEN) ?? [];
 
 /** The statement itself, or what one pair of parentheses encloses. */
 interface Level {
@@ -54,7 +61,7 @@ const tableAfter = (tokens: readonly string[], at: number): string | undefined =
  * no values or comments left, because words in them would be taken for tables.
  */
 export const tablesIn = (sql: string): string[] => {
-  const tokens = sql.toLowerCase().match(TOKEN) ?? [];
+  const tokens = tokensOf(sql);
   const tables = new Set<string | undefined>();
   /** The names that a WITH clause defines, which are no tables. */
   const defined = new Set<string>();
@@ -73,8 +80,5 @@ export const tablesIn = (sql: string): string[] => {
       tables.add(tableAfter(tokens, at));
     }
   }
-  return [...tables]
-    .filter((table) => table !== undefined)
-    .filter((table) => !defined.has(table))
-    .slice(0, MAX_TABLES);
+  return [...tables].filter((table) => table !== undefined).filter((table) => !defined.has(table));
 };

@@ -1,0 +1,190 @@
+/**
+ * Classifies an SQL query of PostgreSQL or MySQL. The proxy does that once, with the whole query,
+ * and records the result in the history, whose own text of a long query lacks the middle.
+ */
+
+import type { QueryTraits, QueryUse } from '../../model/query-traits.ts';
+import { functionsIn, touchesNoTable } from './sql-functions.ts';
+import { plainName, tablesIn } from './sql-names.ts';
+
+export interface SqlClass {
+  /**
+   * - `control`: it begins or ends a transaction or a savepoint.
+   * - `setup`: a setting, DDL, or a step of the protocol.
+   * - `ping`: it only shows that the connection works.
+   * - `work`: anything else.
+   */
+  readonly kind: 'control' | 'setup' | 'ping' | 'work';
+  /** The statements that do work, in lower case. Empty if there are none. */
+  readonly work: string;
+  /** The `target` of its traits, with its schema and quotes. */
+  readonly subject: string | undefined;
+  readonly namesTable: boolean;
+  /** All tables, including those of joins and subqueries. */
+  readonly tables: readonly string[];
+  /** It changes or locks rows. */
+  readonly writes: boolean;
+  /** It may wait for a lock of another session. */
+  readonly mayWait: boolean;
+  readonly commits: boolean;
+  /**
+   * It only reads and writes rows, so it acts the same inside a transaction block. DDL, VACUUM,
+   * CALL and transaction control do not.
+   */
+  readonly fitsTransaction: boolean;
+  /** It calls `pg_advisory_unlock` or a variant. */
+  readonly unlocks: boolean;
+  /** It may end a lock of its session or transaction. */
+  readonly mayRelease: boolean;
+  readonly traits: QueryTraits;
+}
+
+const CONTROL = /^(?:begin|start|commit|end|rollback|abort|savepoint|release)\b/;
+const SETUP =
+  /^(?:set|reset|show|create|alter|drop|comment|grant|prepare|deallocate)\b|^select (?:pg_catalog\.)?(?:version|current_schema|current_setting|set_config)\([^()]*\)$/;
+const PING = /^(?:select \?(?: as \S+)?)?$/;
+/** Captures the first table that a statement names. `FOR UPDATE` and `FROM f(...)` name none. */
+const TABLE =
+  /\b(?:into|(?<!for |key |do )update|lock table|from(?! [\p{L}\w$."]+ ?\()) (?:only )?([\p{L}\w$."]+)/du;
+/** The system tables, which a driver or an ORM reads when it is first used. */
+const CATALOGUE =
+  /^"?(?:information_schema|pg_(?:catalog|type|class|attribute|index|range|enum|namespace|constraint))\b/;
+const ON_ROWS = /^[( ]*(?:select|insert|update|delete|merge|replace|with)\b/;
+const CHANGES_ROWS = /\b(?:insert|(?<!for |for no key )update|delete|merge|into)\b/;
+/** Captures the strength of a row lock. */
+const LOCKS_ROWS = /\b(?:for (?:no key |key )?|lock in )(update|share)\b/;
+/** Matches a write from its verb to the last table that it changes. MySQL allows several. */
+const HEAD_OF_WRITE =
+  /^(?:update .*?(?:\bset\b|$)|delete from .*?(?:\busing\b|\bwhere\b|$)|delete .*|.*?\binto [^ (]+|\w+ (?:ignore )?[^ (]+)/;
+/** These statements neither read nor write a table. */
+const WITHOUT_TABLES = /^(?:NOTIFY|LISTEN|UNLISTEN|DISCARD)$/;
+
+/** Hides the letters of quoted names, so that none is taken for SQL. The length stays the same. */
+const withoutNames = (sql: string): string =>
+  sql.replaceAll(/"[^"]*"/g, (name) => `"${'_'.repeat(name.length - 2)}"`);
+
+const kindOf = (part: string): SqlClass['kind'] => {
+  if (CONTROL.test(part)) return 'control';
+  // MySQL runs the function in `SET @paid = pay(7)`.
+  if (part.startsWith('set @') && !functionsIn(part).every(touchesNoTable)) return 'work';
+  if (SETUP.test(part)) return 'setup';
+  return PING.test(part) ? 'ping' : 'work';
+};
+
+const singleStatementsOf = (sql: string): string[] => {
+  const separators = [...withoutNames(sql).matchAll(/ ?; ?/g)];
+  const starts = [0, ...separators.map(({ 0: separator, index }) => index + separator.length)];
+  return starts.map((start, position) => sql.slice(start, separators[position]?.index));
+};
+
+/** The use of a statement that does work, as far as its verb and its subject tell. */
+export const useOfVerb = (verb: string, subject = ''): QueryUse => {
+  if (CATALOGUE.test(subject)) return 'chatter';
+  if (/^(?:INSERT|UPDATE|DELETE|MERGE|REPLACE)$/.test(verb)) return 'write';
+  return verb === 'SELECT' ? 'read' : 'unknown';
+};
+
+const tablesWrittenBy = (write: string): string[] => {
+  const head = write.slice(0, HEAD_OF_WRITE.exec(withoutNames(write))?.[0].length ?? 0);
+  // In MySQL, a table may follow the verb directly, as in `INSERT stock VALUES (1)`.
+  return tablesIn(/^\w+ (?:ignore )?\S+$/.test(head) ? head.replace(/^\w+/, 'into') : head);
+};
+
+const locksOf = (syntax: string, functions: readonly string[]): Partial<QueryTraits> => {
+  const rowLock = LOCKS_ROWS.exec(syntax)?.[1] as QueryTraits['rowLock'];
+  const lock = functions.find((name) =>
+    /^pg_(?:try_)?advisory_(?:xact_)?lock|^get_lock$/.test(name),
+  );
+  const releases = functions.some((name) => /^pg_advisory_unlock|^release_lock$/.test(name));
+  return {
+    ...(rowLock && { rowLock }),
+    ...(/\bskip locked\b/.test(syntax) && { skipsLocked: true }),
+    ...(lock && { takesLock: lock.includes('_xact_') ? 'transaction' : 'session' }),
+    ...(releases && { releasesLock: true }),
+  };
+};
+
+/** @param hasSeveral the query has further statements, besides those that control a transaction */
+const traitsOfWork = (
+  { work, subject, tables }: Pick<SqlClass, 'work' | 'subject' | 'tables'>,
+  verb: string,
+  hasSeveral: boolean,
+): QueryTraits => {
+  const syntax = withoutNames(work);
+  const functions = functionsIn(work);
+  const changesRows = CHANGES_ROWS.test(syntax);
+  const use = useOfVerb(verb === 'WITH' && !changesRows ? 'SELECT' : verb, subject);
+  const written = use === 'write' ? tablesWrittenBy(work) : [];
+  const isUnderstood: Record<string, boolean> = {
+    read: !changesRows,
+    write: written.length > 0,
+    unknown: WITHOUT_TABLES.test(verb),
+  };
+  const hasUnknownEffects =
+    use !== 'chatter' && (hasSeveral || !isUnderstood[use] || !functions.every(touchesNoTable));
+  return {
+    use,
+    verb,
+    ...(subject !== undefined && { target: plainName(subject) }),
+    reads: tables.filter((table) => !written.includes(table)),
+    writes: written,
+    ...(hasUnknownEffects && { hasUnknownEffects }),
+    ...locksOf(syntax, functions),
+    ...(/\b(?:count|sum|exists|max) ?\(/.test(syntax) && { aggregates: true }),
+    ...(/.\bselect\b/.test(syntax) && { hasSubquery: true }),
+  };
+};
+
+const traitsOfControl = (statement: string, verb: string): QueryTraits => {
+  if (/^(?:BEGIN|START)$/.test(verb)) return { use: 'control', verb, transaction: 'begin' };
+  // A rollback to a savepoint leaves the transaction open.
+  const rollsBack = /^(?:ROLLBACK|ABORT)$/.test(verb) && !/\bto\b/.test(statement);
+  return { use: 'control', verb, ...(rollsBack && { transaction: 'rollback' }) };
+};
+
+/**
+ * A query may have several statements. It is named after the first that does work, so
+ * `begin; update jobs …; commit` is an UPDATE of `jobs`.
+ * @param sql must have no values or comments left, because words in them would be taken for SQL
+ */
+export const classifySql = (sql: string): SqlClass => {
+  const parts = singleStatementsOf(sql.toLowerCase());
+  const workParts = parts.filter((part) => kindOf(part) === 'work');
+  const work = workParts.join('; ');
+  const main = workParts[0] ?? parts.find((part) => CONTROL.test(part)) ?? parts[0] ?? '';
+  const kind = kindOf(main);
+  const verb = /\w+/.exec(main)?.[0].toUpperCase() ?? 'empty query';
+  const syntax = withoutNames(work);
+  const tablePlace = TABLE.exec(syntax)?.indices?.[1];
+  const table = tablePlace && work.slice(...tablePlace);
+  const subject = /pg_\w*advisory\w+/.exec(work)?.[0] ?? table ?? /(\w+) ?\(/.exec(work)?.[1];
+  const tables = work ? tablesIn(sql) : [];
+  const commits = parts.some((part) => /^(?:commit|end)\b/.test(part));
+  const traitsOf = (): QueryTraits => {
+    const hasSeveral = parts.filter((part) => part && !CONTROL.test(part)).length > 1;
+    if (work) return traitsOfWork({ work, subject, tables }, verb, hasSeveral);
+    if (commits) return { use: 'commit', verb };
+    return kind === 'control' ? traitsOfControl(main, verb) : { use: 'chatter', verb };
+  };
+  const traits = traitsOf();
+  const writes = /\b(?:insert|update|delete|merge)\b/.test(syntax) || traits.rowLock !== undefined;
+  const unlocks = work.includes('pg_advisory_unlock');
+  return {
+    kind,
+    work,
+    subject,
+    namesTable: table !== undefined,
+    tables,
+    writes,
+    mayWait:
+      (writes || /pg_advisory_(?:xact_)?lock|^lock /.test(work)) &&
+      !traits.skipsLocked &&
+      !/\bnowait\b/.test(syntax),
+    commits,
+    fitsTransaction: parts.every((part) => ON_ROWS.test(part)),
+    unlocks,
+    mayRelease:
+      unlocks || parts.some((part) => /^(?:commit|end|rollback|abort|discard)\b/.test(part)),
+    traits,
+  };
+};

@@ -1,0 +1,48 @@
+/**
+ * What an SQL query or a Redis command does. The proxy records this in each `request` line, so that
+ * nothing later has to parse a text. It has names of tables and functions, and never a value.
+ */
+
+/**
+ * - `chatter`: it sets up or tests a connection, or manages or reads the schema.
+ * - `control`: it begins a transaction, sets a savepoint, or rolls back.
+ * - `unknown`: its verb does not tell whether it reads or writes, as with a script or a CALL.
+ */
+export const QUERY_USES = ['chatter', 'control', 'commit', 'read', 'write', 'unknown'] as const;
+export type QueryUse = (typeof QUERY_USES)[number];
+
+export interface QueryTraits {
+  readonly use: QueryUse;
+  /** Its first word, such as `SELECT` or `HSET`. A script of Redis has `script` or `function`. */
+  readonly verb: string;
+  /**
+   * What an SQL statement is mainly about: the function of an advisory lock, or else its first
+   * table, or else its first function. Names are in lower case, and without schema and quotes.
+   */
+  readonly target?: string;
+  /** The tables that it names besides `writes`. Every SQL statement that does work has both lists. */
+  readonly reads?: readonly string[];
+  /** The tables that an INSERT, UPDATE, DELETE, MERGE or REPLACE changes. */
+  readonly writes?: readonly string[];
+  /**
+   * It may read and write any table, whatever its use and its lists say. For example,
+   * `SELECT pay(id) FROM orders` is a read of `orders` with unknown effects.
+   */
+  readonly hasUnknownEffects?: true;
+  /** It locks the rows that it reads, as with `FOR UPDATE` or `FOR SHARE`. */
+  readonly rowLock?: 'update' | 'share';
+  /** It has `SKIP LOCKED`. */
+  readonly skipsLocked?: true;
+  /**
+   * It asks for an advisory lock that ends with its `session` or its `transaction`, or it sets a
+   * `key` unless that exists.
+   */
+  readonly takesLock?: 'session' | 'transaction' | 'key';
+  /** It releases an advisory lock. */
+  readonly releasesLock?: true;
+  /** It begins a transaction, or rolls a whole one back. */
+  readonly transaction?: 'begin' | 'rollback';
+  /** It has `count`, `sum`, `max` or `exists`, whose result no row lock can protect. */
+  readonly aggregates?: true;
+  readonly hasSubquery?: true;
+}
