@@ -1,12 +1,13 @@
 /* Runs a command of the user so that the test is asked before any of its processes opens a
    connection. That is how the test keeps it away from the user's own databases.
 
-       guard SOCKET NAME PROGRAM ARGUMENT...    runs the program, and ends as that ends
-       guard --check                            exits with 0 if this machine allows all of this
+       guard [--sqlite] SOCKET NAME PROGRAM ARGUMENT...    runs the program, and ends as that ends
+       guard --check                                       exits with 0 if this machine allows that
 
    The kernel stops each `connect` of the program and its descendants, and reports it here (see
    seccomp_unotify(2)). So this also holds for static programs, and after `env -i`. This file decides
    nothing: it passes each question to the Unix socket SOCKET, where src/testbed/database-guard/ answers.
+   With --sqlite, it also asks before a SQLite file is changed, replaced or removed.
 
    It protects against mistakes. A program that wants to get around it can. */
 #define _GNU_SOURCE
@@ -40,14 +41,17 @@
 #define ARCHITECTURE AUDIT_ARCH_X86_64
 #else
 #define ARCHITECTURE AUDIT_ARCH_AARCH64
-#define SYS_open SYS_openat /* arm64 has only the newer call */
+/* arm64 has only the newer calls. No call has these numbers. */
+#define SYS_open 10001
+#define SYS_unlink 10002
+#define SYS_rename 10003
 #endif
 
 /* The exit code for a failure of this program, as with env(1). */
 #define FAILED 125
 
 /* src/testbed/database-guard/messages.ts has the same layout, and explains each kind. */
-enum kind { HELLO, CONNECT, JOURNAL, PRIVILEGED, UNREADABLE, WITHDRAWN, ALLOW, TRUST, FAIL, REDIRECT };
+enum kind { HELLO, CONNECT, JOURNAL, DESTROY, PRIVILEGED, UNREADABLE, WITHDRAWN, ALLOW, TRUST, FAIL, REDIRECT };
 struct message {
   uint64_t id;
   uint32_t kind;
@@ -59,6 +63,7 @@ struct message {
 
 static int listener; /* reports the system calls that have been stopped */
 static int test;     /* the connection to SOCKET */
+static uint32_t on_file = SECCOMP_RET_ALLOW;
 
 static void die(const char *what) {
   fprintf(stderr, "redlock-chaos: the database guard cannot %s: %s\n", what, strerror(errno));
@@ -68,11 +73,12 @@ static void die(const char *what) {
 #define LOAD(field) BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, field))
 #define RETURN(action) BPF_STMT(BPF_RET | BPF_K, action)
 #define ON(call, action) BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, call, 0, 1), RETURN(action)
-/* SQLite opens its journals with exactly these flags. Few other files are opened that way. */
-#define ON_JOURNAL(call, flags)                                               \
-  BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, call, 0, 5), LOAD(flags),               \
-  BPF_STMT(BPF_ALU | BPF_AND | BPF_K, 3 | O_CREAT | O_TRUNC | O_EXCL),        \
-  ON(O_RDWR | O_CREAT, SECCOMP_RET_USER_NOTIF), RETURN(SECCOMP_RET_ALLOW)
+/* Only two kinds of `open` matter: one that empties a file, and one with SQLite's flags for a journal. */
+#define ON_OPEN(call, flags)                                                  \
+  BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, call, 0, 7), LOAD(flags),               \
+  BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, O_TRUNC, 0, 1), RETURN(on_file),       \
+  BPF_STMT(BPF_ALU | BPF_AND | BPF_K, 3 | O_CREAT | O_EXCL),                  \
+  ON(O_RDWR | O_CREAT, on_file), RETURN(SECCOMP_RET_ALLOW)
 
 static int install_filter(uint32_t on_exec) {
   struct sock_filter filter[] = {
@@ -84,8 +90,13 @@ static int install_filter(uint32_t on_exec) {
       ON(SYS_execve, on_exec),
       /* io_uring connects without that call. Docker forbids it too, so programs do without. */
       ON(SYS_io_uring_setup, SECCOMP_RET_ERRNO | ENOSYS),
-      ON_JOURNAL(SYS_openat, args[2]),
-      ON_JOURNAL(SYS_open, args[1]),
+      ON(SYS_unlink, on_file),
+      ON(SYS_unlinkat, on_file),
+      ON(SYS_rename, on_file),
+      ON(SYS_renameat, on_file),
+      ON(SYS_renameat2, on_file),
+      ON_OPEN(SYS_openat, args[2]),
+      ON_OPEN(SYS_open, args[1]),
       RETURN(SECCOMP_RET_ALLOW),
   };
   struct sock_fprog program = {sizeof filter / sizeof *filter, filter};
@@ -142,10 +153,12 @@ static int read_text(pid_t pid, uint64_t address, char *text, size_t room) {
   return size > 0;
 }
 
-/* The path under which we find what that process calls `path`. */
-static const char *as_seen_by(pid_t pid, const char *path) {
-  static char found[1100];
-  snprintf(found, sizeof found, "/proc/%d/%s/%s", pid, *path == '/' ? "root" : "cwd", path);
+/* The path under which we find what that process calls `path`, relative to its descriptor `folder`. */
+static const char *as_seen_by(pid_t pid, int folder, const char *path) {
+  static char found[sizeof((struct message *)0)->data];
+  if (*path == '/') snprintf(found, sizeof found, "/proc/%d/root%s", pid, path);
+  else if (folder == AT_FDCWD) snprintf(found, sizeof found, "/proc/%d/cwd/%s", pid, path);
+  else snprintf(found, sizeof found, "/proc/%d/fd/%d/%s", pid, folder, path);
   return found;
 }
 
@@ -195,7 +208,8 @@ static int may_be_a_server(const struct message *question) {
     return address->sun_family == AF_INET || address->sun_family == AF_INET6;
   }
   const char *path = question->data + offsetof(struct sockaddr_un, sun_path);
-  return *path == '\0' || access(as_seen_by(question->pid, path), F_OK) == 0 || errno != ENOENT;
+  return *path == '\0' || access(as_seen_by(question->pid, AT_FDCWD, path), F_OK) == 0 ||
+         errno != ENOENT;
 }
 
 /* Some programs call `connect` a second time, to learn how the first has ended. */
@@ -231,12 +245,41 @@ static int ends_with(const char *text, const char *end) {
   return size >= strlen(end) && strcmp(text + size - strlen(end), end) == 0;
 }
 
-static void on_open(struct message *question, uint64_t path_at) {
-  char *path = question->data;
-  read_text(question->pid, path_at, path, sizeof question->data);
-  question->size = strlen(path);
+/* Puts a path of the process into the question, as we can open it. */
+static const char *read_path(struct message *question, int folder, uint64_t path_at) {
+  read_text(question->pid, path_at, question->data, sizeof question->data);
+  strcpy(question->data, as_seen_by(question->pid, folder, question->data));
+  question->size = strlen(question->data);
+  return question->data;
+}
+
+/* It looks first, since opening a pipe or a device would have effects. */
+static int is_sqlite(const char *path, int follows_link) {
+  struct stat state;
+  if ((follows_link ? stat : lstat)(path, &state) != 0 || !S_ISREG(state.st_mode)) return 0;
+  char head[sizeof "SQLite format 3"] = "";
+  int file = state.st_size >= (off_t)sizeof head ? open(path, O_RDONLY | O_CLOEXEC) : -1;
+  ssize_t size = read(file, head, sizeof head);
+  close(file);
+  return size == sizeof head && memcmp(head, "SQLite format 3", sizeof head) == 0;
+}
+
+static void on_open(struct message *question, int folder, uint64_t path_at, int flags) {
+  const char *path = read_path(question, folder, path_at);
   if (ends_with(path, "-journal") || ends_with(path, "-wal")) tell(question, JOURNAL);
+  else if ((flags & O_TRUNC) && is_sqlite(path, 1)) tell(question, DESTROY);
   else let_continue(question->id);
+}
+
+static void on_unlink(struct message *question, int folder, uint64_t path_at) {
+  if (is_sqlite(read_path(question, folder, path_at), 0)) tell(question, DESTROY);
+  else let_continue(question->id);
+}
+
+/* The file that is replaced is lost, and the one that is moved is no longer where its owner looks. */
+static void on_rename(struct message *question, int folder, uint64_t from, int to_folder, uint64_t to) {
+  if (is_sqlite(read_path(question, to_folder, to), 0)) tell(question, DESTROY);
+  else on_unlink(question, folder, from);
 }
 
 static int gains_privileges(const char *path) {
@@ -250,7 +293,7 @@ static void on_exec(struct message *question, uint64_t path_at) {
   char *path = question->data;
   read_text(question->pid, path_at, path, sizeof question->data);
   question->size = strlen(path);
-  if (gains_privileges(as_seen_by(question->pid, path))) tell(question, PRIVILEGED);
+  if (gains_privileges(as_seen_by(question->pid, AT_FDCWD, path))) tell(question, PRIVILEGED);
   else let_continue(question->id);
 }
 
@@ -258,9 +301,17 @@ static void on_call(void) {
   struct seccomp_notif call = {0};
   if (syscall(SYS_ioctl, listener, SECCOMP_IOCTL_NOTIF_RECV, &call) != 0) return;
   struct message question = {.id = call.id, .pid = call.pid};
-  if (call.data.nr == SYS_connect) on_connect(&question, call.data.args);
-  else if (call.data.nr == SYS_execve) on_exec(&question, call.data.args[0]);
-  else on_open(&question, call.data.args[call.data.nr == SYS_openat ? 1 : 0]);
+  const __u64 *at = call.data.args;
+  switch (call.data.nr) {
+    case SYS_connect: return on_connect(&question, at);
+    case SYS_execve: return on_exec(&question, at[0]);
+    case SYS_open: return on_open(&question, AT_FDCWD, at[0], at[1]);
+    case SYS_openat: return on_open(&question, at[0], at[1], at[2]);
+    case SYS_unlink: return on_unlink(&question, AT_FDCWD, at[0]);
+    case SYS_unlinkat: return on_unlink(&question, at[0], at[1]);
+    case SYS_rename: return on_rename(&question, AT_FDCWD, at[0], AT_FDCWD, at[1]);
+    default: return on_rename(&question, at[0], at[1], at[2], at[3]);
+  }
 }
 
 /* Connects the program's own socket, so that it keeps its options and its place in an epoll set. */
@@ -389,6 +440,11 @@ static void close_inherited(void) {
 
 int main(int count, char **words) {
   if (count == 2 && strcmp(words[1], "--check") == 0) return check();
+  if (count > 1 && strcmp(words[1], "--sqlite") == 0) {
+    on_file = SECCOMP_RET_USER_NOTIF;
+    words++;
+    count--;
+  }
   if (count < 4) return FAILED;
   greet(words[1], words[2]);
   /* Many systems let a process look only into its descendants, so orphans must stay ours. */

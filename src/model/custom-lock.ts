@@ -291,8 +291,8 @@ export interface CopyAssignment extends Templates {
   readonly values: Readonly<Record<string, string>>;
   /** Where its filled-in files go. */
   readonly fileFolder: string;
-  /** The program of native/guard.c, and where it asks. Absent if no guard can run here. */
-  readonly databaseGuard?: { readonly program: string; readonly socket: string };
+  /** The program of native/guard.c, and its arguments. Absent if no guard can run here. */
+  readonly databaseGuard?: readonly [program: string, ...words: string[]];
 }
 
 /** Everything that a contender needs to connect to a custom lock. */

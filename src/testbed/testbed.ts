@@ -16,7 +16,7 @@ import {
   serviceOptionsOf,
   setupLimitOf,
 } from '../model/custom-lock.ts';
-import type { RedlockChaosError } from '../model/errors.ts';
+import type { BypassError, RedlockChaosError } from '../model/errors.ts';
 import { checksData } from '../model/service.ts';
 import type { Millis, Origin } from '../model/time.ts';
 import type { LockServers } from '../model/topology.ts';
@@ -59,7 +59,7 @@ export interface TestbedOptions
   readonly onFailure: (error: RedlockChaosError) => void;
   /** Absent for a built-in lock. */
   readonly program?: UsersProgram | undefined;
-  /** Shared by all runs of a command. It ends them if one meets a database of the user. */
+  /** Shared by all runs of a command. It ends them if one reaches for the user's own data. */
   readonly otherDatabases?: OtherDatabases | undefined;
   readonly history: LiveHistory;
   /** The origin of the history's clock. */
@@ -207,6 +207,11 @@ export class Testbed implements AsyncDisposable {
       clock,
       onWrite: () => watch.look(),
     });
+    const others = options.otherDatabases ?? new OtherDatabases();
+    const onRefusal = (error: BypassError): void => {
+      options.onFailure(error);
+      others.endCommand(error);
+    };
     let cluster: Cluster | undefined;
     let dockerGuard: DockerGuard | undefined;
     try {
@@ -219,8 +224,8 @@ export class Testbed implements AsyncDisposable {
           program,
           plan,
           project: runtime.project,
-          others: options.otherDatabases ?? new OtherDatabases(),
-          onFailure: options.onFailure,
+          others,
+          onRefusal,
         }));
       cluster = await startCluster({
         runtime,
@@ -236,7 +241,7 @@ export class Testbed implements AsyncDisposable {
           environment: program.environment,
           services: runtime.stackServices,
           instanceNamed: (name) => containers?.of(name),
-          onRefusal: options.onFailure,
+          onRefusal,
         });
       }
       databaseGuard?.addServersOf(cluster);

@@ -36,7 +36,7 @@ it.each<Partial<RunFlags>>([
 ])('runs no setup on %j, also no stored one', (flags) => {
   expect(() =>
     usersServersIn(withDefaults(flags), { kind: 'program', command: ['app'], setup: 'init' }),
-  ).toThrow('--setup prepares');
+  ).toThrow(/^--setup (does not )?prepare/);
 });
 
 it('prefers typed servers to configured ones', () => {

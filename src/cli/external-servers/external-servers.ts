@@ -79,13 +79,17 @@ const checkServerFlags = (flags: ServerFlags, source: Source | undefined): void 
   }
   const hasSetup = (flags.setup ?? source?.setup) !== undefined;
   if (hasSetup && !startsServersForSetup(flags, source)) {
+    if (flags.servers) {
+      throw new UsageError(
+        '--setup does not prepare the servers of --stack for the test of a lock',
+        {
+          hint: 'Make it a setup service of the compose file, or add --request or an invariant.',
+        },
+      );
+    }
     throw new UsageError(
       '--setup prepares the servers that the test starts for your own program, and there are none',
-      {
-        hint: flags.servers
-          ? 'Make it a setup service of the compose file.'
-          : "Use it with --on or --server 'COMMAND', or leave it out.",
-      },
+      { hint: "Use it with --on or --server 'COMMAND', or leave it out." },
     );
   }
   const [first, second] = SERVER_OPTIONS.filter((option) => flags[option]);

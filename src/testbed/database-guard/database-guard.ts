@@ -6,9 +6,8 @@
 import { rmSync, statSync } from 'node:fs';
 import { relative, sep } from 'node:path';
 import type { CopyAssignment, Templates } from '../../model/custom-lock.ts';
-import { BypassError } from '../../model/errors.ts';
+import type { BypassError } from '../../model/errors.ts';
 import { runsInContainers } from '../../model/roles.ts';
-import { shellWords } from '../../model/shell-words.ts';
 import type { LockServers } from '../../model/topology.ts';
 import type { Cluster } from '../../servers/cluster.ts';
 import { postgresVariables } from '../../servers/kinds/postgresql/clients.ts';
@@ -23,16 +22,15 @@ import {
   type DatabaseAddress,
   type Destination,
   isLocalhost,
-  leadsTo,
   realPathOf,
 } from './database-address.ts';
 import { databaseUrlsIn, hostAddressIn } from './database-urls.ts';
 import { guardProgramIn, whyNoGuard } from './guard-program.ts';
-import { GuardServer, type Trespass } from './guard-server.ts';
+import { GuardServer } from './guard-server.ts';
 import type { OtherDatabases } from './other-databases.ts';
 import { adviceFor, type OwnSqlServer, ownSqlServerOf } from './own-sql-server.ts';
 import { allowedDatabasesIn, passedDatabases } from './passed-databases.ts';
-import { projectDatabases } from './project-databases.ts';
+import { trespassError } from './trespass-error.ts';
 
 export interface DatabaseGuardOptions {
   readonly program: UsersProgram;
@@ -40,7 +38,7 @@ export interface DatabaseGuardOptions {
   /** The name of the run. */
   readonly project: string;
   readonly others: OtherDatabases;
-  readonly onFailure: (error: BypassError) => void;
+  readonly onRefusal: (error: BypassError) => void;
 }
 
 /** Tools keep caches of their own in such folders, and many of those are SQLite files. */
@@ -70,18 +68,14 @@ const commandsOf = ({ source }: UsersProgram, { setupCommand }: ClusterPlan): st
   ...(setupCommand?.service.command ?? []),
 ];
 
-const fileThatNames = async (destination: Destination): Promise<string | undefined> => {
-  for (const { address, file } of projectDatabases()) {
-    if (await leadsTo(address, destination)) return file;
-  }
-  return undefined;
-};
-
 export class DatabaseGuard implements Disposable {
   readonly #options: DatabaseGuardOptions;
   readonly #folder: string;
   readonly #sqlServer: OwnSqlServer | undefined;
   readonly #allowed: readonly DatabaseAddress[];
+  /** Those of `#allowed` that are surely databases. A plain `host:port` may be any server. */
+  readonly #named: readonly DatabaseAddress[];
+  readonly #used = new Set<string>();
   /** The addresses of the run's servers and proxies. */
   readonly #own: DatabaseAddress[] = [];
   /** Both are undefined if no guard can run here. */
@@ -100,9 +94,13 @@ export class DatabaseGuard implements Disposable {
       ...Object.values(variables),
       ...Object.values(files).map(({ text }) => text),
     ];
+    this.#named = [
+      ...texts.flatMap(databaseUrlsIn),
+      ...(program.source.allowDatabase ?? []).flatMap(allowedDatabasesIn),
+    ];
     this.#allowed = [
       ...passedDatabases({ texts, variables, hasSqlServer: Boolean(this.#sqlServer) }),
-      ...(program.source.allowDatabase ?? []).flatMap(allowedDatabasesIn),
+      ...this.#named,
     ];
     this.#folder = makeTempFolder(project);
   }
@@ -141,35 +139,26 @@ export class DatabaseGuard implements Disposable {
     this.#server = await GuardServer.open({
       project,
       folder: makeShortPath(this.#folder),
-      isAllowed: (destination) => anyLeadsTo([...this.#own, ...this.#allowed], destination),
-      // Without an SQL server in the test, a SQLite file is how the application keeps its data.
-      isUsersFile: (path) => Boolean(this.#sqlServer) && isUsersFile(path),
-      onTrespass: (trespass) => this.#fail(() => this.#errorFor(trespass)),
+      isAllowed: (destination) => this.#isAllowed(destination),
+      isUsersFile,
+      onTrespass: (trespass) => this.#fail(() => trespassError(trespass, this.advice)),
       onUnguardable: (error) => this.#fail(async () => error),
     });
-    this.#access = { program: guardProgramIn(this.#folder), socket: this.#server.socketPath };
+    // Without an SQL server in the test, a SQLite file is how the application keeps its data.
+    const options = this.#sqlServer ? ['--sqlite'] : [];
+    this.#access = [guardProgramIn(this.#folder), ...options, this.#server.socketPath];
+  }
+
+  async #isAllowed(destination: Destination): Promise<boolean> {
+    if (await anyLeadsTo(this.#own, destination)) return true;
+    if (await anyLeadsTo(this.#named, destination)) this.#used.add(addressInWords(destination));
+    return await anyLeadsTo(this.#allowed, destination);
   }
 
   /** The command ends before the guard answers, so the crash that follows cannot hide the cause. */
   async #fail(errorOf: () => Promise<BypassError>): Promise<void> {
     this.#failure ??= errorOf();
-    const error = await this.#failure;
-    this.#options.onFailure(error);
-    this.#options.others.endCommand(error);
-  }
-
-  async #errorFor({ by, product, destination }: Trespass): Promise<BypassError> {
-    const isFile = product === 'SQLite';
-    const full = addressInWords(destination);
-    const address = isFile ? relative(realPathOf('.'), full) : full;
-    const file = isFile ? undefined : await fileThatNames(destination);
-    const attempt = isFile
-      ? `open the SQLite file ${address} for writing, which is not the test's database. The test stopped it before any change`
-      : `log in to ${product} at ${address}, which the test did not start. The test stopped it before the login`;
-    const origin = file === undefined ? '' : `That address is in ${file}. `;
-    return new BypassError(`${by} tried to ${attempt}`, {
-      hint: `${origin}${this.advice} If it is meant to use that database, and the test may change the data there, add --allow-database ${shellWords([address])}.`,
-    });
+    this.#options.onRefusal(await this.#failure);
   }
 
   /** How to lead the application to the test's database. */
@@ -179,9 +168,12 @@ export class DatabaseGuard implements Disposable {
 
   /** Whether the user has said that the application uses another database. */
   get hasAllowances(): boolean {
-    const { source, environment } = this.#options.program;
-    const isPassed = (value: string): boolean => databaseUrlsIn(value).length > 0;
-    return Boolean(source.allowDatabase?.length) || Object.values(environment).some(isPassed);
+    return this.#named.length > 0;
+  }
+
+  /** The addresses of those databases to which a command has connected so far. */
+  get usedDatabases(): string[] {
+    return [...this.#used];
   }
 
   /** Makes the commands of this instance run under a guard. */
@@ -197,8 +189,7 @@ export class DatabaseGuard implements Disposable {
     const { service } = setupCommand;
     // A plan names its first program without a path. Its texts are templates, in which `$$` stands
     // for a dollar sign.
-    const { program, socket } = this.#access;
-    const guard = ['sh', '-c', 'exec "$0" "$@"', program, socket, '--setup'].map((word) =>
+    const guard = ['sh', '-c', 'exec "$0" "$@"', ...this.#access, '--setup'].map((word) =>
       word.split('$').join('$$'),
     );
     const entrypoint = [...guard, ...(service.entrypoint ?? [])];

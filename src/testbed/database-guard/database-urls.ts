@@ -37,7 +37,8 @@ export const hostAddressIn = (text: string, usualPort?: number): DatabaseAddress
 export const databaseUrlsIn = (text: string): DatabaseAddress[] =>
   [...text.matchAll(URL)].flatMap(([, scheme = '', hosts = '', rest = '']) => {
     const usualPort = usualPortOf(scheme);
-    if (usualPort === undefined) return [];
+    // A bare scheme is no address, as in `replace('postgres://', 'postgresql://')`.
+    if (usualPort === undefined || `${hosts}${rest}` === '') return [];
     const query = new URLSearchParams(rest.split('?')[1]);
     const port = Number(query.get('port') ?? usualPort);
     const host = query.get('unix_socket') ?? query.get('socket') ?? query.get('host');

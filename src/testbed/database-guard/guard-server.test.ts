@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -48,9 +48,13 @@ describe.skipIf(await whyNoGuard(tmpdir()))('a command under the guard', () => {
 
   const run = async (...command: string[]) => {
     let output = '';
-    const child = execFile(guardProgramIn(folder), [server.socketPath, '--setup', ...command], {
-      cwd: folder,
-    });
+    const child = execFile(
+      guardProgramIn(folder),
+      ['--sqlite', server.socketPath, '--setup', ...command],
+      {
+        cwd: folder,
+      },
+    );
     for (const stream of [child.stdout, child.stderr]) {
       stream?.on('data', (chunk) => {
         output += chunk;
@@ -142,6 +146,27 @@ s = socket.socket(socket.AF_UNIX); s.connect('own'); socket.send_fds(s, [${ASKS_
 print(len(socket.recv_fds(server.accept()[0], 8, 1)[1]))`);
     expect(output).toBe('1');
     expect(trespasses).toEqual([]);
+  });
+
+  it.each([
+    'rm -f data/own.db',
+    'rm -r data',
+    'cp seed.db data/own.db',
+    'mv seed.db data/own.db',
+    'mv data/own.db old.db',
+    `python3 -c "import os; os.unlink('data/own.db')"`,
+  ])('cannot get rid of a SQLite file with %s', async (script) => {
+    const bytes = Buffer.from('SQLite format 3\0 and its rows');
+    mkdirSync(join(folder, 'data'));
+    writeFileSync(join(folder, 'data/own.db'), bytes);
+    await run(
+      'sh',
+      '-c',
+      `printf 'SQLite format 3\\0' >seed.db; cp seed.db copy.db; rm copy.db; ${script}`,
+    );
+    expect(trespasses[0]).toMatchObject({ destination: { path: join(folder, 'data/own.db') } });
+    expect(readFileSync(join(folder, 'data/own.db'))).toEqual(bytes);
+    expect(existsSync(join(folder, 'copy.db'))).toBe(false);
   });
 
   it.each(['delete', 'wal'])('cannot change a SQLite file with the journal %s', async (mode) => {

@@ -15,12 +15,17 @@ import { destinationIn, encodedLike, type Message, onMessages, send } from './me
 import type { SqlProduct } from './sql-greeting.ts';
 import { WatchedConnection } from './watched-connection.ts';
 
+/** `open` is for WAL mode, in which a write looks like a read. */
+type FileAction = 'change' | 'remove or replace' | 'open';
+
 /** An attempt to use a database that is not the test's. */
 export interface Trespass {
   /** The command, such as `--setup`. */
   readonly by: string;
   readonly product: SqlProduct | 'SQLite';
   readonly destination: Destination;
+  /** Only for SQLite. */
+  readonly action?: FileAction;
 }
 
 export interface GuardServerOptions {
@@ -113,8 +118,13 @@ export class GuardServer implements Disposable {
     switch (kind) {
       case 'connect':
         return await this.#onConnect(question, guard);
-      case 'journal':
-        return await this.#onJournal(pathFor(pid, String(data)), guard);
+      case 'journal': {
+        // SQLite opens the journal before it changes the database beside it.
+        const path = String(data).replace(/-(journal|wal)$/, '');
+        return await this.#onFile(path, String(data).endsWith('-wal') ? 'open' : 'change', guard);
+      }
+      case 'destroy':
+        return await this.#onFile(String(data), 'remove or replace', guard);
       case 'privileged':
         return await this.#giveUp(`${guard.name} runs ${data}, which needs privileges`);
       case 'unreadable': {
@@ -135,12 +145,11 @@ export class GuardServer implements Disposable {
     return DENY;
   }
 
-  /** SQLite opens the journal before it changes the database beside it. */
-  async #onJournal(journal: string, { name }: Guard): Promise<Answer> {
+  async #onFile(path: string, action: FileAction, { name }: Guard): Promise<Answer> {
     const { isUsersFile, isAllowed, onTrespass } = this.#options;
-    const destination = { path: journal.replace(/-(journal|wal)$/, '') };
+    const destination = { path: realPathOf(path) };
     if (!isUsersFile(destination.path) || (await isAllowed(destination))) return ALLOW;
-    await onTrespass({ by: name, product: 'SQLite', destination });
+    await onTrespass({ by: name, product: 'SQLite', destination, action });
     return DENY;
   }
 

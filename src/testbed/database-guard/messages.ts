@@ -9,8 +9,10 @@ const KINDS = [
   'hello',
   // `data` is the socket address to which a process wants to connect.
   'connect',
-  // `data` is the path of a file that may be a journal of SQLite.
+  // `data` is the path in /proc of a file that may be a journal of SQLite.
   'journal',
+  // `data` is the path in /proc of a SQLite file that is about to be removed, moved or emptied.
+  'destroy',
   // `data` is the path of a program that needs privileges, which the guard has taken away.
   'privileged',
   // The guard may not look into the process.

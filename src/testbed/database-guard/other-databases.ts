@@ -78,7 +78,7 @@ const earlierAnswers = (): string[] =>
 export class OtherDatabases {
   readonly #options: OtherDatabasesOptions;
   readonly #stop = new AbortController();
-  /** Aborts when a guard has stopped something, since no run of the command may go on then. */
+  /** Aborts when the guard of databases or of Docker has refused something, since no run may go on then. */
   readonly signal = this.#stop.signal;
   #agreement: Promise<void> | undefined;
 

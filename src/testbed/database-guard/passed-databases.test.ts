@@ -31,6 +31,7 @@ describe('a database that the user passes to the test', () => {
     [{ REPORTS: 'host=localhost port=5433 dbname=reports' }, local(5433)],
     [{ REPORTS: 'Server=localhost,14330;Database=reports' }, local(14330)],
     [{ REPORTS_HOST: 'localhost', REPORTS_PORT: '5433' }, local(5433)],
+    [{ REPORTS: '{"host":"localhost","port":5433}' }, local(5433)],
     [{ REPORTS_DB_PORT: '5433' }, local(5433)],
     [{ REPORTS_DB_HOST: '10.0.0.7' }, { host: '10.0.0.7', port: 5432 }],
     ['./migrate && psql -h localhost -p 5433 -f seed.sql', local(5433)],

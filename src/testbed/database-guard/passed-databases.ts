@@ -49,6 +49,12 @@ const inKeywords = (text: string): HostAndPort | undefined => {
   return { host, port: portAfterComma ?? /(?<![\w-])port=([^\s;"']+)/i.exec(text)?.[1] };
 };
 
+/** As in `{"host": "db", "port": 5433}`, or the same on two lines of YAML. */
+const inObjects = (text: string): HostAndPort[] =>
+  [...text.matchAll(/\bhost["']?:\s*["']?([\w.-]+)["']?[\s,]+["']?port["']?:\s*["']?(\d+)/g)].map(
+    ([, host, port]) => ({ host, port }),
+  );
+
 /** As in `REPORTS_DB_HOST=db` with `REPORTS_DB_PORT=5433`. */
 const inVariables = (variables: Passed['variables']): HostAndPort[] => {
   const prefixes = Object.keys(variables).flatMap(
@@ -97,6 +103,7 @@ export const passedDatabases = ({ texts, variables, hasSqlServer }: Passed): Dat
   const commands = texts.flatMap((text) => text.split(/\n|&&|\|\|?|;\s/));
   const pairs = [
     ...[variables, ...texts.map(assignmentsIn)].flatMap(inVariables),
+    ...texts.flatMap(inObjects),
     ...commands.flatMap((command) => [inOptions(command) ?? [], inKeywords(command) ?? []].flat()),
   ];
   return [

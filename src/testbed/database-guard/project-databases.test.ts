@@ -59,6 +59,21 @@ it.each([
     '127.0.0.1:3306',
   ],
   ['main.go', 'sql.Open("pgx", "host=localhost port=5433 dbname=shop")', 'localhost:5433'],
+  [
+    'db.py',
+    'psycopg.connect(host="localhost", port=5433, user="dev", dbname="shop")',
+    'localhost:5433',
+  ],
+  [
+    'db.js',
+    "new Pool({\n  user: 'dev',\n  database: 'shop',\n  host: 'db.internal',\n})",
+    'db.internal',
+  ],
+  [
+    'config.json',
+    '{"cache": {"host": "c", "port": 6379}, "db": {"port": 5433, "database": "shop"}}',
+    'localhost:5433',
+  ],
   ['bin/reset.sh', 'sudo -u postgres dropdb shop', 'localhost:5432'],
 ])('finds the database in %s, without its login', (file, text, address) => {
   expect(foundIn({ [file]: text })).toEqual([`${address} (${file})`]);
@@ -75,6 +90,8 @@ it('finds nothing in a project that takes its database from the environment', ()
     'knexfile.js':
       "// e.g. postgres://localhost/shop\nexport default { client: 'pg', connection: process.env.DATABASE_URL };",
     'db.js': 'new Pool({ connectionString: `postgres://${user}@${host}:${port}/shop` })',
+    'app.py':
+      'url.replace("postgres://", "postgresql://"); connect(host=host, port=port, dbname=name)',
     '.env.example': 'DATABASE_URL=postgres://localhost/shop',
     '.env': 'REDIS_URL=redis://localhost:6379\nSMTP_HOST=localhost',
     'compose.yaml': 'DATABASE_URL: postgres://db/shop',

@@ -31,6 +31,8 @@ const ENGINE =
   /(?:adapter|engine|client|dialect|type|driver|db_connection)["']?\s*(?:=>|[:=]).*?\b(postgres(?:ql)?|postgis|pgsql|pg|mysql2?|mariadb|trilogy|mssql)(?:_psycopg2)?\b/i;
 /** The settings of one database stand within this many lines of its engine. */
 const BLOCK_REACH = 14;
+/** Characters. */
+const ARGUMENT_REACH = 300;
 /** sudo drops the variables that lead such a client to the test's server. */
 const CLIENT_UNDER_SUDO = /\bsudo\b.*\b(psql|createdb|dropdb|pg_restore|mysql|mariadb)\b/g;
 
@@ -49,12 +51,16 @@ const literalIn = (value: string): string | undefined => {
     .findLast((literal) => !/^[A-Z][A-Z\d_]+$/.test(literal));
 };
 
+/** In code, a word without quotes is a variable. */
+const quotedIn = (value: string): string | undefined =>
+  /["'][\w./-]+["']|^localhost\s*$/.test(value) ? literalIn(value) : undefined;
+
 /** The first value of a key that is written out. */
-const valueIn = (lines: readonly string[], key: string): string | undefined => {
+const valueIn = (lines: readonly string[], key: string, read = literalIn): string | undefined => {
   const setting = new RegExp(`(?:^|[\\s{,"'])(?:${key})["']?\\s*(?:=>|[:=])\\s*(.+)`, 'i');
   return lines
     .map((line) => setting.exec(line)?.[1]?.replace(/,\s*["']?\w+["']?\s*:.*|\s*\}.*/, '') ?? '')
-    .map(literalIn)
+    .map(read)
     .find((literal) => literal !== undefined);
 };
 
@@ -86,17 +92,36 @@ const inVariables = (text: string): DatabaseAddress[] =>
     },
   );
 
+/**
+ * The arguments of a driver, as in `connect(host="localhost", dbname="shop")`, or the keys of an
+ * object. Only the name of a database tells them from those of another server.
+ */
+const inArguments = (text: string): DatabaseAddress[] =>
+  [...text.matchAll(/\b(?:dbname|database)["']?\s*(?:=>|[:=])/gi)].flatMap(({ index }) => {
+    const before = text
+      .slice(Math.max(0, index - ARGUMENT_REACH), index)
+      .split(/\n\s*\n|\{/)
+      .at(-1);
+    const [after] = text.slice(index, index + ARGUMENT_REACH).split(/\n\s*\n|\}/);
+    const lines = `${before}${after}`.split(/\n|[(,](?=\s*["']?\w+["']?\s*[:=])/);
+    const host = valueIn(lines, 'host|unix_socket|socketPath', quotedIn);
+    const port = Number(valueIn(lines, 'port')) || undefined;
+    return host === undefined && port === undefined ? [] : [addressAt(host ?? 'localhost', port)];
+  });
+
 /** A connection string of libpq or of .NET, and that of Go's driver for MySQL. */
 const inStrings = (text: string): DatabaseAddress[] => [
-  ...[...text.matchAll(/["'`]([^"'`\n]*\b(?:dbname|Database)=[^"'`\n]*)/g)].flatMap(
-    ([, line = '']) => {
-      const [, host] = /\b(?:host|server)=([\w./-]+)/i.exec(line) ?? [];
-      const [, port] = /\bport=(\d+)/i.exec(line) ?? [];
-      return host === undefined
-        ? []
-        : [addressAt(host, port === undefined ? undefined : Number(port))];
-    },
-  ),
+  ...[
+    ...text.matchAll(
+      /["'`](\w+=[^"'`\n]*\b(?:dbname|Database)=[^"'`\n]*|(?:dbname|Database)=[^"'`\n]*)/g,
+    ),
+  ].flatMap(([, line = '']) => {
+    const [, host] = /\b(?:host|server)=([\w./-]+)/i.exec(line) ?? [];
+    const [, port] = /\bport=(\d+)/i.exec(line) ?? [];
+    return host === undefined
+      ? []
+      : [addressAt(host, port === undefined ? undefined : Number(port))];
+  }),
   ...[...text.matchAll(/@tcp\(([\w.-]+):(\d+)\)/g)].map(([, host = '', port]) =>
     addressAt(host, Number(port)),
   ),
@@ -111,7 +136,7 @@ export const databasesInSettings = (settings: string): DatabaseAddress[] => {
   );
   return [
     ...databaseUrlsIn(text),
-    ...(blocks.length > 0 ? blocks : inVariables(text)),
+    ...(blocks.length > 0 ? blocks : [...inVariables(text), ...inArguments(text)]),
     ...inStrings(text),
     ...underSudo,
   ];
@@ -127,11 +152,11 @@ const hasSqliteHeader = (path: string): boolean => {
   return head.toString('latin1') === 'SQLite format 3';
 };
 
-/** Each address once, with the first file that names it. */
-export const projectDatabases = (folder = '.'): ProjectDatabase[] => {
+/** An address comes once for each place that names it. */
+export const mentionsOfDatabases = (folder = '.'): ProjectDatabase[] => {
   const files = filesInFolder(folder);
   const paths = files.list(DEPTH).filter((path) => !UNUSED_FILE.test(basename(path)));
-  const found = [
+  return [
     ...paths
       .filter((path) => SETTINGS_FILE.test(basename(path)))
       .slice(0, MOST_FILES)
@@ -142,6 +167,11 @@ export const projectDatabases = (folder = '.'): ProjectDatabase[] => {
       .filter((path) => SQLITE_FILE.test(path) && hasSqliteHeader(join(folder, path)))
       .map((path) => ({ address: { path }, file: path, isSqlite: true })),
   ];
+};
+
+/** Each address once, with the first file that names it. */
+export const projectDatabases = (folder = '.'): ProjectDatabase[] => {
+  const found = mentionsOfDatabases(folder);
   const words = found.map(({ address }) => addressInWords(address));
   return found.filter((_, index) => words.indexOf(words[index] ?? '') === index);
 };

@@ -9,7 +9,8 @@ export const shellUnderGuard = (
   guard: CopyAssignment['databaseGuard'],
   name: string,
   shellArguments: readonly string[],
-): [file: string, words: string[]] =>
-  guard
-    ? [guard.program, [guard.socket, name, '/bin/sh', ...shellArguments]]
-    : ['/bin/sh', [...shellArguments]];
+): [file: string, words: string[]] => {
+  if (!guard) return ['/bin/sh', [...shellArguments]];
+  const [program, ...words] = guard;
+  return [program, [...words, name, '/bin/sh', ...shellArguments]];
+};

@@ -23,7 +23,7 @@ import type { DataService } from './data-service.ts';
 import { learnDeafRoles } from './learn/deaf-roles.ts';
 import { type Learned, learnCalls } from './learn/learn-calls.ts';
 import { learnLoop } from './learn/learn-loop.ts';
-import { warnIfDatabaseIsUnused, withUnusedDatabase } from './learn/unused-database.ts';
+import { warnOfOtherDatabases, withUnusedDatabase } from './learn/unused-database.ts';
 import type { Observation, SerialOrder } from './serial/observation.ts';
 import type { SerialChecks } from './serial/serial-checks.ts';
 import { workTraitsOf } from './serial/work-traits.ts';
@@ -112,7 +112,7 @@ class Instances implements AsyncDisposable {
     }
     const learning = bed.isSelfDriven ? this.#learnLoop(step) : this.#learnRequests(step, index);
     const { learned, deaf } = await learning.catch((error) => withUnusedDatabase(bed, error));
-    warnIfDatabaseIsUnused(bed);
+    warnOfOtherDatabases(bed);
     if (!learned) return undefined;
     for (const warning of tlsWarningsOf(bed.testbed.tap.tlsSigns)) bed.warn(warning);
     const workTraits = workTraitsOf(bed.workCalls.all, learned.profile);

@@ -137,12 +137,26 @@ describe('a connection to the database in the settings', () => {
   });
 });
 
+it('ends the test of a lock with the whole advice if its setup reaches for a container', async () => {
+  // Without --stack, this is refused before any engine is asked.
+  using tools = temporaryFolder();
+  writeFileSync(join(tools.path, 'docker'), '#!/bin/sh', { mode: 0o755 });
+  const options = ['--on', 'single', '--setup', 'docker compose exec db psql'];
+  expect(await testShop({}, options, { PATH: `${tools.path}:${process.env['PATH']}` })).toEqual({
+    code: 64,
+    said: expect.stringMatching(/redlock-chaos: the test has refused a Docker command .*\. $/),
+  });
+});
+
 describe('a second database', () => {
   const options = ['--on', 'postgresql-single', ...PRODUCTION, '--setup', MIGRATE, ...ORDER];
 
   it('may be used if its address is passed to the test', async () => {
     const result = await testShop({}, [...options, '--env', `REPORTS_URL=${own.url}`]);
-    expect(result).toEqual({ code: 0, said: expect.any(String) });
+    expect(result).toEqual({
+      code: 0,
+      said: expect.stringContaining(`also uses 127.0.0.1:${own.port}`),
+    });
   });
 
   it("does not stand in for the test's own", async () => {
@@ -190,7 +204,7 @@ http.server.HTTPServer(('127.0.0.1', int(os.environ['PORT'])), Shop).serve_forev
     using command = new RunningCommand(words, {}, {}, ['env', '-C', project.path]);
     expect(await command.finished).toMatchObject({
       code: 64,
-      stderr: expect.stringContaining('--setup tried to open the SQLite file db.sqlite3'),
+      stderr: expect.stringContaining('--setup tried to change the SQLite file db.sqlite3'),
     });
     expect(readFileSync(join(project.path, 'db.sqlite3'))).toEqual(bytes);
   });

@@ -5,6 +5,7 @@
  */
 
 import { BypassError, CrashError, UsageError } from '../../../model/errors.ts';
+import { list } from '../../../model/phrases.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 
 const OTHER_DATABASE =
@@ -49,7 +50,13 @@ export const checkDatabaseIsUsed = async (bed: DataBed): Promise<void> => {
 };
 
 /** Call this when every request has been sent. By then, a setup is no excuse any more. */
-export const warnIfDatabaseIsUnused = (bed: DataBed): void => {
+export const warnOfOtherDatabases = (bed: DataBed): void => {
+  const used = bed.testbed.databaseGuard?.usedDatabases ?? [];
+  if (used.length > 0) {
+    bed.warn(
+      `Your application or a command also uses ${list(used)}. The test neither compares nor restores the data there, so only a check of your own can find a race in it.`,
+    );
+  }
   if (!hasHadNoQuery(bed)) return;
   bed.warn(`No instance sent a query to the test's SQL database. ${OTHER_DATABASE}`);
 };
