@@ -84,11 +84,11 @@ export const anyLeadsTo = async (
 ): Promise<boolean> =>
   (await Promise.all(addresses.map((address) => leadsTo(address, destination)))).includes(true);
 
-/** Where a client would connect for this address. Empty if the name of its host is unknown. */
+/** Where a client would connect for this address. Empty if there is no such host or port. */
 export const destinationsOf = async (address: DatabaseAddress): Promise<Destination[]> => {
   if ('path' in address) return [{ path: realPathOf(address.path) }];
   const ports = address.port === undefined ? Object.values(USUAL_PORTS) : [address.port];
-  const hosts = await ipAddressesOf(address.host);
+  const hosts = ports.every((port) => port < 2 ** 16) ? await ipAddressesOf(address.host) : [];
   return hosts.flatMap((host) => ports.map((port) => ({ host, port })));
 };
 

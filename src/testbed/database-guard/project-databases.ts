@@ -31,7 +31,8 @@ const ENGINE =
   /(?:adapter|engine|client|dialect|type|driver|db_connection)["']?\s*(?:=>|[:=]).*?\b(postgres(?:ql)?|postgis|pgsql|pg|mysql2?|mariadb|trilogy|mssql)(?:_psycopg2)?\b/i;
 /** The settings of one database stand within this many lines of its engine. */
 const BLOCK_REACH = 14;
-/** Characters. */
+/** Both count characters. */
+const LONGEST_LINE = 2_000;
 const ARGUMENT_REACH = 300;
 /** sudo drops the variables that lead such a client to the test's server. */
 const CLIENT_UNDER_SUDO = /\bsudo\b.*\b(psql|createdb|dropdb|pg_restore|mysql|mariadb)\b/g;
@@ -39,7 +40,12 @@ const CLIENT_UNDER_SUDO = /\bsudo\b.*\b(psql|createdb|dropdb|pg_restore|mysql|ma
 /** `${DB_HOST:localhost}` becomes `localhost`, since the test sets few such variables. */
 const withDefaults = (text: string): string => text.replace(/\$\{[\w.]+:-?([^}]*)\}/g, '$1');
 
-const withoutComments = (text: string): string => text.replace(/^\s*(#|\/\/|\*).*/gm, '');
+/** Leaves out comments, and the long lines of minified code, on which the patterns would be slow. */
+const writtenLinesOf = (text: string): string =>
+  text
+    .split('\n')
+    .map((line) => (line.length > LONGEST_LINE || /^\s*(#|\/\/|\*)/.test(line) ? '' : line))
+    .join('\n');
 
 /** Of `os.getenv('DB_HOST', 'localhost')`, that is `localhost`. Undefined if it is only a variable. */
 const literalIn = (value: string): string | undefined => {
@@ -129,7 +135,7 @@ const inStrings = (text: string): DatabaseAddress[] => [
 
 /** The databases that one file or command names. */
 export const databasesInSettings = (settings: string): DatabaseAddress[] => {
-  const text = withDefaults(withoutComments(settings));
+  const text = withDefaults(writtenLinesOf(settings));
   const blocks = inBlocks(text);
   const underSudo = [...text.matchAll(CLIENT_UNDER_SUDO)].map(([, client = '']) =>
     addressAt('localhost', usualPortOf(client.startsWith('m') ? 'mysql' : 'postgresql')),
