@@ -70,10 +70,12 @@ export const openTap = async (
     const { product, password } = known[name] ?? {};
     const isOurs = role !== 'other' && plan.nodes.some((planned) => planned.name === name);
     const admin = isOurs || product === 'redis' ? cluster.addresses.get(name) : undefined;
+    // As with a `rediss://` address of `--own-redis`.
+    const speaksTls = cluster.addresses.get(name)?.tls !== undefined;
     return {
       name,
       role,
-      ignoresHandshakes: ignoresHandshakes(node, product),
+      ignoresHandshakes: !speaksTls && ignoresHandshakes(node, product),
       ...(admin && { admin: { ...admin, ...(password && { password }) } }),
     };
   });
