@@ -32,11 +32,11 @@ const decodeAddress = (address: string): string => {
     .join('.')}:${Number.parseInt(port, 16)}`;
 };
 
-const orEmpty = <T>(read: () => readonly T[]): readonly T[] => {
+export const orEmpty = <T>(read: () => readonly T[]): readonly T[] => {
   try {
     return read();
   } catch {
-    return []; // the process has just ended
+    return []; // the process has just ended, or belongs to another user
   }
 };
 
@@ -55,7 +55,8 @@ const socketsOf = (pid: number): readonly string[] =>
 
 const TABLES = ['tcp', 'tcp6'] as const;
 
-const linesOf = (table: string, line: RegExp): readonly RegExpMatchArray[] =>
+/** The matching lines of a table of sockets in /proc/net, such as `tcp` or `unix`. */
+export const linesOf = (table: string, line: RegExp): readonly RegExpMatchArray[] =>
   orEmpty(() => [...readFileSync(`/proc/self/net/${table}`, 'utf8').matchAll(line)]);
 
 /** A line of /proc/net/tcp: local address, remote address and state. */

@@ -3,9 +3,10 @@
  * test's processes has started it, such as a connection pooler that an instance brings along.
  */
 
-import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { readdirSync, readlinkSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { basename } from 'node:path';
+import { linesOf, orEmpty } from '../../servers/runtime/connections.ts';
 import { processTable } from '../../servers/runtime/process-table.ts';
 import { type Destination, ipAddressIn, realPathOf } from './database-address.ts';
 
@@ -14,19 +15,6 @@ const TCP_LISTENER = /^ *\d+: (\w+):(\w+) \S+ 0A(?: +\S+){5} +(\d+)/gm;
 /** The inode and the path. */
 const UNIX_LISTENER = /^\S+ \S+ \S+ 00010000 \S+ \S+ +(\d+) (.+)/gm;
 const EVERY_ADDRESS = ['0.0.0.0', '::'];
-
-/** A process may end at any moment, and may belong to another user. */
-const orNothing = <T>(read: () => T): T | undefined => {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
-};
-
-const linesOf = (table: string, line: RegExp): RegExpMatchArray[] => [
-  ...(orNothing(() => readFileSync(`/proc/self/net/${table}`, 'utf8')) ?? '').matchAll(line),
-];
 
 const isOfThisMachine = (host: string): boolean =>
   host.startsWith('127.') ||
@@ -52,10 +40,10 @@ const listenersAt = (destination: Destination): string[] => {
     .map(([, , , inode = '']) => inode);
 };
 
-/** Its working folder, and what its descriptors lead to. */
-const placesOf = (pid: number): string[] =>
-  ['cwd', ...(orNothing(() => readdirSync(`/proc/${pid}/fd`)) ?? []).map((fd) => `fd/${fd}`)].map(
-    (link) => orNothing(() => readlinkSync(`/proc/${pid}/${link}`)) ?? '',
+/** The working folder of a process, and the files and sockets that it has open. */
+const openFilesOf = (pid: number): string[] =>
+  ['cwd', ...orEmpty(() => readdirSync(`/proc/${pid}/fd`)).map((fd) => `fd/${fd}`)].flatMap(
+    (link) => orEmpty(() => [readlinkSync(`/proc/${pid}/${link}`)]),
   );
 
 /**
@@ -67,16 +55,16 @@ const placesOf = (pid: number): string[] =>
 export const ownerOf = (destination: Destination, project: string): 'test' | 'other' | 'nobody' => {
   const sockets = listenersAt(destination).map((inode) => `socket:[${inode}]`);
   if (sockets.length === 0) return 'nobody';
-  const hasListener = (places: string[]): boolean => sockets.some((one) => places.includes(one));
-  if (hasListener(placesOf(process.pid))) return 'test';
+  const hasListener = (files: string[]): boolean => sockets.some((one) => files.includes(one));
+  if (hasListener(openFilesOf(process.pid))) return 'test';
   const all = new Map(processTable.relations().map((entry) => [entry.pid, entry]));
   const descendsFromUs = (pid: number | undefined): boolean =>
     pid !== undefined && (pid === process.pid || descendsFromUs(all.get(pid)?.parent));
   const ownStart = all.get(process.pid)?.startedAt ?? 0;
   const isOurs = [...all.values()].some(({ pid, startedAt }) => {
-    const places = startedAt >= ownStart ? placesOf(pid) : [];
+    const files = startedAt >= ownStart ? openFilesOf(pid) : [];
     return (
-      hasListener(places) && (descendsFromUs(pid) || places.some((one) => one.includes(project)))
+      hasListener(files) && (descendsFromUs(pid) || files.some((one) => one.includes(project)))
     );
   });
   return isOurs ? 'test' : 'other';
