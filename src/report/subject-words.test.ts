@@ -129,7 +129,7 @@ describe('a service without a lock', () => {
     expect(leftOut).not.toContain('a with b');
   });
 
-  it('is told the time of the slowest part of --shard, in whichever order they are merged', () => {
+  it('reports the times of the slowest shard, in whichever order the shards are merged', () => {
     const facts = lateTest.test as TestFacts;
     const quicker = {
       ...facts,

@@ -20,7 +20,10 @@ type Variables = Readonly<Record<string, string>>;
 
 const isMysql = (server: RunFlags['server']): boolean => server?.join() === MYSQL;
 
-/** The typed variables: those that neither the configuration file nor `--on mysql` supplies. */
+/**
+ * The variables that the user gave with `--env` on the command line. `env` also has the variables of
+ * the configuration file and of `--on mysql`.
+ */
 const typedVariables = ({ env = {}, server }: Flags, configured: Flags): Variables => {
   const implied = isMysql(server) ? databaseVariables(MYSQL, '{host}', '{port}') : {};
   const supplied: Variables = { ...implied, ...configured.env };

@@ -104,11 +104,11 @@ const locksOf = (syntax: string, functions: readonly string[]): Partial<QueryTra
   };
 };
 
-/** @param hasSeveral the query has further statements, besides those that control a transaction */
+/** @param hasSeveralStatements does not count transaction control, such as BEGIN and COMMIT */
 const traitsOfWork = (
   { work, subject, tables }: Pick<SqlClass, 'work' | 'subject' | 'tables'>,
   verb: string,
-  hasSeveral: boolean,
+  hasSeveralStatements: boolean,
 ): QueryTraits => {
   const syntax = withoutNames(work);
   const functions = functionsIn(work);
@@ -121,7 +121,8 @@ const traitsOfWork = (
     unknown: WITHOUT_TABLES.test(verb),
   };
   const hasUnknownEffects =
-    use !== 'chatter' && (hasSeveral || !isUnderstood[use] || !functions.every(touchesNoTable));
+    use !== 'chatter' &&
+    (hasSeveralStatements || !isUnderstood[use] || !functions.every(touchesNoTable));
   return {
     use,
     verb,
@@ -161,8 +162,8 @@ export const classifySql = (sql: string): SqlClass => {
   const tables = work ? tablesIn(sql) : [];
   const commits = parts.some((part) => /^(?:commit|end)\b/.test(part));
   const traitsOf = (): QueryTraits => {
-    const hasSeveral = parts.filter((part) => part && !CONTROL.test(part)).length > 1;
-    if (work) return traitsOfWork({ work, subject, tables }, verb, hasSeveral);
+    const hasSeveralStatements = parts.filter((part) => part && !CONTROL.test(part)).length > 1;
+    if (work) return traitsOfWork({ work, subject, tables }, verb, hasSeveralStatements);
     if (commits) return { use: 'commit', verb };
     return kind === 'control' ? traitsOfControl(main, verb) : { use: 'chatter', verb };
   };

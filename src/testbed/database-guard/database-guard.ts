@@ -73,9 +73,12 @@ export class DatabaseGuard implements Disposable {
   readonly #folder: string;
   readonly #sqlServer: OwnSqlServer | undefined;
   readonly #allowed: readonly DatabaseAddress[];
-  /** Those of `#allowed` that are surely databases. A plain `host:port` may be any server. */
-  readonly #named: readonly DatabaseAddress[];
-  readonly #used = new Set<string>();
+  /**
+   * The addresses from SQL URLs and from `--allow-database`. `#allowed` also has each plain
+   * `host:port` in a command, which may be any kind of server.
+   */
+  readonly #declaredDatabases: readonly DatabaseAddress[];
+  readonly #usedDatabases = new Set<string>();
   /** The addresses of the run's servers and proxies. */
   readonly #own: DatabaseAddress[] = [];
   /** Both are undefined if no guard can run here. */
@@ -94,13 +97,13 @@ export class DatabaseGuard implements Disposable {
       ...Object.values(variables),
       ...Object.values(files).map(({ text }) => text),
     ];
-    this.#named = [
+    this.#declaredDatabases = [
       ...texts.flatMap(databaseUrlsIn),
       ...(program.source.allowDatabase ?? []).flatMap(allowedDatabasesIn),
     ];
     this.#allowed = [
       ...passedDatabases({ texts, variables, hasSqlServer: Boolean(this.#sqlServer) }),
-      ...this.#named,
+      ...this.#declaredDatabases,
     ];
     this.#folder = makeTempFolder(project);
   }
@@ -151,7 +154,8 @@ export class DatabaseGuard implements Disposable {
 
   async #isAllowed(destination: Destination): Promise<boolean> {
     if (await anyLeadsTo(this.#own, destination)) return true;
-    if (await anyLeadsTo(this.#named, destination)) this.#used.add(addressInWords(destination));
+    if (await anyLeadsTo(this.#declaredDatabases, destination))
+      this.#usedDatabases.add(addressInWords(destination));
     return await anyLeadsTo(this.#allowed, destination);
   }
 
@@ -168,12 +172,12 @@ export class DatabaseGuard implements Disposable {
 
   /** Whether the user has said that the application uses another database. */
   get hasAllowances(): boolean {
-    return this.#named.length > 0;
+    return this.#declaredDatabases.length > 0;
   }
 
   /** The addresses of those databases to which a command has connected so far. */
   get usedDatabases(): string[] {
-    return [...this.#used];
+    return [...this.#usedDatabases];
   }
 
   /** Makes the commands of this instance run under a guard. */

@@ -1,6 +1,6 @@
 /**
- * What all runs of one command share about databases that the test did not start: whether one has
- * ended the command, and the question that replaces the guard where none can run.
+ * What all runs of one command share about the user's own data: whether a guard has ended the
+ * command, and the question that replaces the database guard where that cannot run.
  */
 
 import { once } from 'node:events';
@@ -53,7 +53,7 @@ export interface UnguardedStart {
 }
 
 /** Another machine is not contacted, so it is enough that its name is known. */
-const isThere = async (destination: Destination): Promise<boolean> => {
+const mayExist = async (destination: Destination): Promise<boolean> => {
   if ('path' in destination) return existsSync(destination.path);
   if (!isLocalhost(destination.host)) return true;
   const socket = connect(destination);
@@ -67,7 +67,7 @@ const isAtRisk = async (
 ): Promise<boolean> => {
   const destinations = await destinationsOf(address);
   const risks = destinations.map(
-    async (destination) => !(await anyLeadsTo(allowed, destination)) && isThere(destination),
+    async (destination) => !(await anyLeadsTo(allowed, destination)) && mayExist(destination),
   );
   return (await Promise.all(risks)).includes(true);
 };
@@ -78,7 +78,7 @@ const earlierAnswers = (): string[] =>
 export class OtherDatabases {
   readonly #options: OtherDatabasesOptions;
   readonly #stop = new AbortController();
-  /** Aborts when the guard of databases or of Docker has refused something, since no run may go on then. */
+  /** Aborts when a connection or a Docker command has been refused. No run may go on then. */
   readonly signal = this.#stop.signal;
   #agreement: Promise<void> | undefined;
 
@@ -126,7 +126,7 @@ export class OtherDatabases {
     const addresses = found.map(({ address }) => addressInWords(address));
     const warning = `your project names ${list(found.map(projectDatabaseInWords))}, and ${cannotStop}`;
     const agreed = await ask?.(
-      `Take care: ${warning}.\nIf your application uses such a database, the test will migrate and fill it. ${start.advice}\nAre you sure that it uses none of them? A yes is kept in ${ANSWERS}.`,
+      `Take care: ${warning}.\nIf your application uses such a database, the test will migrate and fill it. ${start.advice}\nAre you sure that it uses none of them? If you answer yes, the test notes that in ${ANSWERS}, and does not ask again.`,
     );
     if (!agreed) {
       const options = shellWords(addresses.flatMap((address) => ['--allow-database', address]));

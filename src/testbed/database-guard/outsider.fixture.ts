@@ -43,7 +43,7 @@ export class Outsider implements AsyncDisposable {
     return outsider;
   }
 
-  /** Ends the server. Resolves to the number of bytes that each connection has brought. */
+  /** Ends the server. Resolves to the number of bytes that it received on each connection. */
   received(): Promise<number[]> {
     this.#received ??= once(this.#lines, 'line').then(([line]) => JSON.parse(line));
     this.#input.end();

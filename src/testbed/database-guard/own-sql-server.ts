@@ -29,14 +29,14 @@ export const ownSqlServerOf = (
   return name === undefined ? undefined : { prefix: `${name}.`, setsUrl: false };
 };
 
-/** One or two sentences. */
+/** How to point the application at the test's database, as sentences for a hint. */
 export const adviceFor = (server: OwnSqlServer | undefined): string => {
   if (!server) {
     return 'Give the application a database of the test, with --data postgresql or --data mysql, and let it read the address from DATABASE_URL.';
   }
   const { prefix, setsUrl } = server;
-  const example = `--env 'DB_HOST={${prefix}host}' --env 'DB_PORT={${prefix}port}'`;
+  const example = `The test replaces the names in braces with the address of its own database, as in --env 'DB_HOST={${prefix}host}' --env 'DB_PORT={${prefix}port}'.`;
   return setsUrl
-    ? `Let the application read its database from DATABASE_URL in the settings that it uses here, or set the variables that it does read, as in ${example}.`
-    : `Give the application the address of the test's copy in the variables that it reads, as in ${example}.`;
+    ? `Let the application read its database from DATABASE_URL in the settings that it uses here, or set the variables that it does read. ${example}`
+    : `Give the application the address of the test's copy in the variables that it reads. ${example}`;
 };

@@ -13,7 +13,8 @@ import { OPENING_SIZE, type SqlProduct, sqlProductOf } from './sql-greeting.ts';
 
 /**
  * The process stands still until it learns whether the server accepts it, even in a `connect` that
- * should not block. After this time it is told yes, and a later failure looks like a reset.
+ * should not block. After this time its `connect` succeeds anyway, and a later failure reaches it
+ * as a reset of the connection.
  */
 const LONGEST_WAIT: Millis = 500;
 

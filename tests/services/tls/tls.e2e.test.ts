@@ -13,22 +13,33 @@ it.for([
   ['postgresql', 'postgresql-single', 'sslmode=disable'],
   ['mysql', 'mysql', 'sslMode=DISABLED'],
   ['redis', 'single', 'rediss://'],
-] as const)('is told how to turn TLS off for %s', async ([client, on, advice]) => {
-  const failures = {
-    setup: [...DATA_TEST, '--setup', `node ${CLIENT} ${client} now`, '--', 'node', CLIENT, client],
-    start: [...DATA_TEST, '--', 'node', CLIENT, client, 'now'],
-    request: [...DATA_TEST, '--', 'node', CLIENT, client],
-    // On MariaDB, that test lets a program fail for 30 s, in case the server is not ready.
-    ...(client !== 'mysql' && {
-      'start in a test of its lock': ['--', 'node', CLIENT, client, 'now'],
-    }),
-  };
-  for (const [failure, words] of Object.entries(failures)) {
-    const { code, stderr } = await test(on, ...words);
-    expect.soft(code, `${failure}: ${stderr}`).toBe(64);
-    expect.soft(stderr, failure).toContain(advice);
-  }
-});
+] as const)(
+  'the error says how to turn TLS off in a client of %s',
+  async ([client, on, advice]) => {
+    const failures = {
+      setup: [
+        ...DATA_TEST,
+        '--setup',
+        `node ${CLIENT} ${client} now`,
+        '--',
+        'node',
+        CLIENT,
+        client,
+      ],
+      start: [...DATA_TEST, '--', 'node', CLIENT, client, 'now'],
+      request: [...DATA_TEST, '--', 'node', CLIENT, client],
+      // On MariaDB, that test lets a program fail for 30 s, in case the server is not ready.
+      ...(client !== 'mysql' && {
+        'start in a test of its lock': ['--', 'node', CLIENT, client, 'now'],
+      }),
+    };
+    for (const [failure, words] of Object.entries(failures)) {
+      const { code, stderr } = await test(on, ...words);
+      expect.soft(code, `${failure}: ${stderr}`).toBe(64);
+      expect.soft(stderr, failure).toContain(advice);
+    }
+  },
+);
 
 it('does not blame TLS if a client has gone on without it', async () => {
   const setup = 'psql sslmode=prefer -c nonsense';

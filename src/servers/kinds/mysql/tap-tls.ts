@@ -1,8 +1,9 @@
 /**
  * Lets the tap read a MySQL connection that uses TLS. MySQL 8 and MariaDB 11.4 offer that by
- * default, and most clients take it. Hiding the offer would break those that require it, and the
- * first login of those that send a password only over TLS. So the tap ends the client's TLS, and
- * opens its own to the server. Both sides exchange the same packets as they would without the tap.
+ * default, and most clients take it. The tap cannot simply hide that the server offers TLS: some
+ * clients require it, and others need it to send the password at an account's first login. So the
+ * tap terminates the client's TLS, and opens a TLS connection of its own to the server. Both sides
+ * exchange the same packets as they would without the tap.
  *
  * It does so only if the server has generated its certificate by itself. No client can know such a
  * certificate in advance, so the tap's serves as well. A certificate that the user has configured

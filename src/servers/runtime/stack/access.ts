@@ -74,7 +74,7 @@ const ROOT_PASSWORD = /^(?:MYSQL|MARIADB)_ROOT_PASSWORD(?:_FILE)?$/;
 /**
  * A server's service as the test's copy runs it. The test needs MySQL's root, which sees all
  * databases and all waits for a lock. So root may connect from anywhere, and gets a known password
- * in place of a random one. No application can depend on a password that nobody knows.
+ * in place of a random one. That breaks no application, since none can have the random password.
  */
 export const withAdminLogin = (service: Service, { product }: StackServer): Service => {
   if (product !== 'mysql') return service;
