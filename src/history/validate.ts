@@ -310,6 +310,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     errorKind: optional(oneOf(...ERROR_KINDS)),
     refused: optional(isTrue),
     deferred: optional(isTrue),
+    answer: optional(count),
     replicas: optional(count),
     injected: optional(isTrue),
   }),

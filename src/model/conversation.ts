@@ -130,6 +130,13 @@ export interface ReplyLine extends OnConnection {
   readonly refused?: true;
   /** The request is part of a transaction, and takes effect with its commit. */
   readonly deferred?: true;
+  /**
+   * Within one run, two replies to requests of the same `shape` have the same number if they
+   * returned the same content in the same encoding, and only then. The content is the values of all
+   * rows in their order, the counts of changed rows and an error's code, or a whole reply of Redis.
+   * Each shape counts from 1. Absent means unknown, as for a cursor, or in a test of a lock.
+   */
+  readonly answer?: number;
   /** For a request with `replicas`: how many replicas have the writes. */
   readonly replicas?: number;
   /** The tap gave this error in the server's place, and the request never arrived. */

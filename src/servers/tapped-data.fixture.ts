@@ -27,6 +27,8 @@ export interface TappedData {
   trap(holds: TrapSpec['holds'], more?: Partial<TrapSpec>): Promise<Trap>;
   /** The requests and replies of `c1` since the last call, without their envelopes. */
   news(): object[];
+  /** The `answer` of the latest reply to any client. It uses up the news. */
+  lastAnswer(): number | undefined;
 }
 
 const summaryOf = (line: HistoryEvent): object[] => {
@@ -76,5 +78,6 @@ export const withTappedData = async (
         ...more,
       }),
     news: () => [...tail.read()].flatMap(summaryOf),
+    lastAnswer: () => [...tail.read()].findLast((line) => line.type === 'reply')?.answer,
   });
 };

@@ -4,9 +4,11 @@
  */
 
 import { plural } from '../../../model/phrases.ts';
+import type { ReplyContent } from '../../links/tap/answers.ts';
 import type { Reply } from '../../links/tap/protocol.ts';
 import type { SqlStatement } from '../postgresql/tap/statement.ts';
 import {
+  affectedRowsIn,
   CURSOR_EXISTS,
   HEADER,
   IN_TRANSACTION,
@@ -43,6 +45,8 @@ const reportsRow = (packet: Buffer, { shape }: SqlStatement): boolean => {
 export class Outcome {
   readonly #statement: SqlStatement;
   readonly #isBinary: boolean;
+  /** Undefined if the reply gets no `answer`. */
+  #content: ReplyContent | undefined;
   #error: number | undefined;
   #hasResultSet = false;
   #rows = 0;
@@ -50,13 +54,15 @@ export class Outcome {
   #isLockRefused = false;
   #isInTransaction = false;
 
-  constructor(statement: SqlStatement, isBinary: boolean) {
+  constructor(statement: SqlStatement, isBinary: boolean, content: ReplyContent | undefined) {
+    this.#content = content;
     this.#statement = statement;
     this.#isBinary = isBinary;
   }
 
   /** `columns` is 0 unless the response has a result set. */
   add(packet: Buffer, role: PacketRole, columns: number): void {
+    if (this.#content) this.#addContent(this.#content, packet, role);
     if (role === 'error') {
       this.#error = packet.readUInt16LE(HEADER + 1);
     } else if (role === 'row') {
@@ -73,7 +79,27 @@ export class Outcome {
     }
   }
 
-  get reply(): Reply {
+  #addContent(content: ReplyContent, packet: Buffer, role: PacketRole): void {
+    if (role === 'row' || role === 'continuation') {
+      content.add(`row ${packet.length}:`);
+      content.add(packet.subarray(HEADER));
+    } else if (role === 'head') {
+      content.add('result');
+    } else if (role === 'error') {
+      content.add(`error ${packet.readUInt16LE(HEADER + 1)}`);
+    } else if (role === 'status' && (statusIn(packet) & CURSOR_EXISTS) !== 0) {
+      this.#content = undefined;
+    } else if (role === 'status' && packet[HEADER] === OK) {
+      content.add(reportsRow(packet, this.#statement) ? 'matched' : 'unmatched');
+      content.add(affectedRowsIn(packet));
+    }
+  }
+
+  finish(): Reply {
+    return { ...this.#summary, ...this.#content?.finish(this.#statement.shape) };
+  }
+
+  get #summary(): Reply {
     if (this.#error !== undefined) return { text: `error ${this.#error}`, error: true };
     if (this.#isLockRefused) return { text: 'not granted', refused: true };
     const { shape, writes } = this.#statement;

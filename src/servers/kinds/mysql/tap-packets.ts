@@ -64,6 +64,10 @@ const NUMBER_SIZES: Readonly<Record<number, number>> = { 252: 2, 253: 3, 254: 8 
 const afterNumber = (packet: Buffer, at: number): number =>
   at + 1 + (NUMBER_SIZES[packet.readUInt8(at)] ?? 0);
 
+/** The count of rows in an OK packet, as it is encoded there. */
+export const affectedRowsIn = (packet: Buffer): Buffer =>
+  packet.subarray(HEADER + 1, afterNumber(packet, HEADER + 1));
+
 /** Where an OK or EOF packet has its status flags. */
 export const statusOffsetIn = (packet: Buffer): number =>
   packet[HEADER] === EOF && packet.length === EOF_SIZE
@@ -81,8 +85,11 @@ export const statusIn = (packet: Buffer): number => packet.readUInt16LE(statusOf
  */
 export type ResponseForm = 'results' | 'prepared' | 'rows' | 'packet';
 
-/** `status` is a packet with status flags. */
-export type PacketRole = 'status' | 'row' | 'error' | 'other';
+/**
+ * `status` is a packet with status flags, `head` begins a result set, and `continuation` has more of
+ * a huge row.
+ */
+export type PacketRole = 'status' | 'head' | 'row' | 'continuation' | 'error' | 'other';
 
 /** Follows the response to one command, packet by packet. */
 export class Response {
@@ -108,7 +115,7 @@ export class Response {
   read(packet: Buffer): PacketRole {
     const isContinuation = this.#isContinued;
     this.#isContinued = isFull(packet);
-    if (isContinuation) return 'other';
+    if (isContinuation) return 'continuation';
     if (packet[HEADER] === ERROR) {
       if (packet.readUInt16LE(HEADER + 1) === PROGRESS) return 'other';
       this.#next = 'nothing';
@@ -143,7 +150,7 @@ export class Response {
     // A further byte of 0 says that the definitions are left out, since the client knows them.
     this.#missing = (packet[end] === 0 ? 0 : this.columns) + Number(this.#hasEof);
     this.#next = this.#missing > 0 ? 'columns' : 'rows';
-    return 'other';
+    return 'head';
   }
 
   #beginPrepared(packet: Buffer): PacketRole {

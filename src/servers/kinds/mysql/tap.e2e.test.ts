@@ -1,4 +1,6 @@
 /** The tap on a real MariaDB: what it records of replies, and its traps around the commit. */
+import { once } from 'node:events';
+import { connect as connectSocket } from 'node:net';
 import { type Connection, createConnection } from 'mysql2/promise';
 import { expect, it, onTestFinished } from 'vitest';
 import { type TappedData, withTappedData } from '../../tapped-data.fixture.ts';
@@ -144,3 +146,69 @@ it.each(METHODS)('records whether %s() did anything', (method) =>
     expect(data.news().at(-2)).toEqual({ verb: 'SELECT', tables: ['seats', 'carts'] });
   }),
 );
+
+it.each(METHODS)('numbers the answers to %s()', (method) =>
+  withClients(async (data, one, other) => {
+    await other.query('create table notes (id int auto_increment primary key)');
+    // The status flags of the two clients then differ.
+    await other.query("set sql_mode = 'NO_BACKSLASH_ESCAPES'");
+    const huge = (last: string) => `select repeat('a', 16777215), '${last}'`;
+    for (const [client, sql, answer] of [
+      [one, "insert into seats values (1, 'a')", 1],
+      [other, "insert into seats values (2, 'b')", 1],
+      [one, "insert into seats values (3, 'a')", 1],
+      [one, "insert into seats values (1, 'a')", 2],
+      [one, "insert into seats values (2, 'a')", 2],
+      [one, 'insert into notes values ()', 1],
+      [one, 'insert into notes values ()', 1],
+      [one, 'select name from seats where id = 1', 1],
+      [one, 'select name from seats where id = 2', 2],
+      [other, 'select name from seats where id = 3', 1],
+      [one, 'select name from seats where id = 9', 3],
+      [one, 'select name from seats where id = 2', 2],
+      [one, "update seats set name = 'c' where id < 2", 1],
+      [one, "update seats set name = 'd' where id < 3", 2],
+      [other, "update seats set name = 'e' where id < 2", 1],
+      [one, huge('a'), 1],
+      [one, huge('b'), 2],
+      [other, huge('a'), 1],
+    ] as const) {
+      await run(client, method, sql).catch(() => {});
+      expect(data.lastAnswer(), sql).toBe(answer);
+    }
+  }),
+);
+
+it('gives a cursor no answer, and records a bulk as its statement', () =>
+  withTappedData('mysql', async (data) => {
+    await (await connect(data, 'c2')).query('create table seats select 1 as id');
+    // mysql2 can send neither command.
+    const { host, port } = data.addressOf('c1');
+    const socket = connectSocket(port, host).on('error', () => {});
+    onTestFinished(() => void socket.destroy());
+    await once(socket, 'data');
+    const send = async (sequence: number, ...parts: (string | number[])[]) => {
+      const body = Buffer.concat(parts.map((part) => Buffer.from(part)));
+      socket.write(Buffer.concat([Buffer.from([body.length, 0, 0, sequence]), body]));
+      await once(socket, 'data');
+    };
+    const capabilities = [0x08, 0x82, 0, 0];
+    const allowsBulks = [4, 0, 0, 0];
+    await send(1, capabilities, [0, 0, 0, 1, 8], '\0'.repeat(19), allowsBulks, 'app\0\0app\0');
+    const lastPrepared = [0xff, 0xff, 0xff, 0xff];
+
+    await send(0, [0x16], 'select id from seats');
+    const execute = (cursor: number) => send(0, [0x17], lastPrepared, [cursor, 1, 0, 0, 0]);
+    await execute(0);
+    expect(data.lastAnswer()).toBe(1);
+    await execute(1);
+    expect(data.lastAnswer()).toBeUndefined();
+
+    await send(0, [0x16], 'delete from seats where id = ?');
+    const oneTinyParameter = [0x80, 0, 1, 0];
+    await send(0, [0xfa], lastPrepared, oneTinyParameter, [0, 8], [0, 9]);
+    expect(data.news().slice(-2)).toEqual([
+      { verb: 'DELETE' },
+      { text: 'no row changed', refused: true },
+    ]);
+  }));

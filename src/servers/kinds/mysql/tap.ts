@@ -222,8 +222,10 @@ class MysqlProtocol implements Protocol {
     if (/(?:^|; ?)(?:lock|flush) tables?\b/i.test(statement.sql)) this.#mayHaveTableLocks = true;
     else if (/^unlock tables?$/i.test(statement.sql)) this.#mayHaveTableLocks = false;
     const id = this.#context.newId();
-    const response = new Response(RESPONSE_FORMS[command ?? 0] ?? 'packet', this.#dialect.hasEof);
-    const outcome = new Outcome(statement, command !== QUERY);
+    const form = RESPONSE_FORMS[command ?? 0] ?? 'packet';
+    const response = new Response(form, this.#dialect.hasEof);
+    const content = form === 'results' ? this.#context.answers?.begin() : undefined;
+    const outcome = new Outcome(statement, command !== QUERY, content);
     this.#queue.push({ id, statement, response, outcome, preparing });
     this.#context.toServer(packet, { id, topic: topicOf(statement.kind), ...recordOf(statement) });
   }
@@ -231,7 +233,7 @@ class MysqlProtocol implements Protocol {
   /** A packet that runs no SQL becomes a `protocolStep`, which has only a name. */
   #statementIn(packet: Buffer, command: number | undefined): SqlStatement {
     if (command === QUERY) return describeMysql(sqlIn(packet));
-    if (command === EXECUTE) {
+    if (command === EXECUTE || command === BULK_EXECUTE) {
       return this.#prepared.get(packet.readUInt32LE(HEADER + 1)) ?? describeMysql('execute');
     }
     // The empty statement counts as a ping.
@@ -278,7 +280,7 @@ class MysqlProtocol implements Protocol {
     outcome.add(packet, role, response.columns);
     if (!response.isComplete) return undefined;
     this.#queue.shift();
-    if (packet[HEADER] !== SEND_FILE) return { request: id, ...outcome.reply };
+    if (packet[HEADER] !== SEND_FILE) return { request: id, ...outcome.finish() };
     this.#unfinished = 'file';
     return { request: id, text: 'send the file' };
   }

@@ -12,6 +12,7 @@ import type { ChangeLine, ReplyLine, RequestLine, WatchLine } from '../../../mod
 import type { Clock } from '../../../model/time.ts';
 import type { Address, Endpoint, NodeRole } from '../../../model/topology.ts';
 import type { ServerError } from '../../../model/trap.ts';
+import type { Answers } from './answers.ts';
 import type { LockKeys } from './lock-keys.ts';
 
 /** The fields that the tap adds to each message of a connection. */
@@ -51,6 +52,8 @@ export interface ConnectionContext {
   readonly connection: number;
   /** The id for the next request. */
   newId(): number;
+  /** Undefined unless the run records everything. */
+  readonly answers?: Answers | undefined;
   /** A trap holds back the bytes of a request, and all that follow. */
   readonly toServer: Emit<Request>;
   readonly toClient: Emit<Reply>;

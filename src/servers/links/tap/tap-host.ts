@@ -19,6 +19,7 @@ import type { ServerError, TrapSpec } from '../../../model/trap.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
 import type { LinkState } from '../links.ts';
 import type { TlsSign } from '../tls-watch.ts';
+import { Answers } from './answers.ts';
 import { Listener } from './listener.ts';
 import { LockKeys } from './lock-keys.ts';
 import type { FromTap, Route, TapCall, TapCalls, TapPlan } from './messages.ts';
@@ -52,6 +53,7 @@ class TapHost implements TapCalls {
   /** Each server's name with a sign that the main thread has heard of. */
   readonly #postedSigns = new Set<string>();
   #servers: readonly TappedServer[] = [];
+  #answers: Answers | undefined;
   #log: TapLog | undefined;
   #clock: Clock | undefined;
 
@@ -72,6 +74,7 @@ class TapHost implements TapCalls {
     this.#log = log;
     this.#clock = clock;
     this.#servers = plan.servers;
+    if (plan.keys.recordsAll) this.#answers = new Answers();
     const protocols = this.#openKinds(plan, log, clock);
     for (const route of plan.routes) {
       // A route leads from one contender (`by`) to one server (`node`). Without a protocol to parse
@@ -146,6 +149,7 @@ class TapHost implements TapCalls {
       client,
       link: route.linkAddress,
       newId: () => ++this.#lastIds.request,
+      answers: this.#answers,
       traps: this.#traps,
       onTlsSign: (sign) => this.#onTlsSign(connection, sign),
       onGone: () => {

@@ -54,6 +54,7 @@ export interface TappedConnectionOptions {
   readonly link: Address;
   readonly protocol: KindTap['protocol'];
   readonly newId: () => number;
+  readonly answers: ConnectionContext['answers'];
   readonly log: TapLog;
   readonly traps: ConnectionTraps;
   readonly clock: Clock;
@@ -89,6 +90,7 @@ export class TappedConnection {
     link,
     protocol,
     newId,
+    answers,
     log,
     traps,
     clock,
@@ -134,6 +136,7 @@ export class TappedConnection {
     const context: ConnectionContext = {
       ...name,
       newId,
+      answers,
       resume: () => this.pass(),
       replaceSockets: (unread, wrap) => void this.#replaceSockets(unread, wrap),
       toServer: (bytes, message) => {

@@ -4,7 +4,7 @@
  * statements are under way, so that changes of the lock can be traced to them.
  *
  * A request is a simple query, or an Execute with the messages that prepare it. Its reply is the
- * command's tag, such as `UPDATE 1`, or the error's code. Parameters and rows pass unread, except
+ * command's tag, such as `UPDATE 1`, or the error's code. No parameter or row is recorded, except
  * for the boolean result of an advisory lock function.
  *
  * Each message has a type character:
@@ -30,6 +30,7 @@ import {
   substituteFor,
   type TransactionState,
 } from './errors.ts';
+import { ResultContent } from './result-content.ts';
 import { MARK, type SentStatement, type Sessions, type TappedSession } from './sessions.ts';
 import { splitExecute, splitQuery } from './split-statement.ts';
 import { protocolStep, recordOf, type SqlStatement } from './statement.ts';
@@ -69,7 +70,9 @@ interface Pending extends SentStatement {
   /** The tags of its CommandComplete messages so far, such as `UPDATE 1`. */
   readonly tags: string[];
   /** The result of an advisory lock function. */
-  answer?: boolean | undefined;
+  lockResult?: boolean | undefined;
+  /** Undefined if its reply gets no `answer`. */
+  content?: ResultContent | undefined;
   /** Set if a fault has replaced the statement by one that fails. */
   substitute?: Substitute;
 }
@@ -111,6 +114,8 @@ export class PostgresProtocol implements Protocol {
   readonly #output: Record<'client' | 'server', Buffer[]> = { client: [], server: [] };
   readonly #prepared = new RecentMap<string, SqlStatement>(NAMES_REMEMBERED);
   readonly #portals = new RecentMap<string, SqlStatement>(NAMES_REMEMBERED);
+  /** The portals that have not been executed yet. Any other returns only the rest of its rows. */
+  readonly #freshPortals = new RecentMap<string, true>(NAMES_REMEMBERED);
   /** What the server has yet to answer, in order. */
   readonly #queue: (Pending | typeof READY)[] = [];
   readonly #pendingOf = new WeakMap<Request, Pending>();
@@ -191,9 +196,10 @@ export class PostgresProtocol implements Protocol {
         break;
       case 'B':
         this.#portals.set(first, this.#prepared.get(second) ?? UNKNOWN);
+        this.#freshPortals.set(first, true);
         break;
       case 'E':
-        this.#begin(this.#portals.get(first) ?? UNKNOWN, AT_FIRST_TAG, message);
+        this.#beginExecute(first, message);
         break;
       case 'S':
       case 'H':
@@ -205,7 +211,7 @@ export class PostgresProtocol implements Protocol {
         }
         break;
       case 'Q':
-        this.#begin(this.#options.describe(first), AT_READY, message);
+        this.#collectContent(this.#begin(this.#options.describe(first), AT_READY, message));
         break;
       case 'F':
         this.#begin(UNKNOWN, AT_READY);
@@ -216,8 +222,19 @@ export class PostgresProtocol implements Protocol {
     return !'PBDEC'.includes(type);
   }
 
+  #beginExecute(portal: string, message: Buffer): void {
+    const pending = this.#begin(this.#portals.get(portal) ?? UNKNOWN, AT_FIRST_TAG, message);
+    if (this.#freshPortals.has(portal)) this.#collectContent(pending);
+    this.#freshPortals.delete(portal);
+  }
+
+  #collectContent(pending: Pending): void {
+    const { answers } = this.#context;
+    if (answers) pending.content = new ResultContent(answers.begin());
+  }
+
   /** Creates the request for a statement, and queues it for its reply. */
-  #begin(statement: SqlStatement, endsWhenReady: boolean, message?: Buffer): void {
+  #begin(statement: SqlStatement, endsWhenReady: boolean, message?: Buffer): Pending {
     const { shape, traits, unlocks, mayRelease } = statement;
     const id = this.#context.newId();
     const offset = sizeOf(this.#output.client);
@@ -248,6 +265,7 @@ export class PostgresProtocol implements Protocol {
       ...(traits.verb === 'LISTEN' && { listens: true }),
     };
     this.#pendingOf.set(this.#request, pending);
+    return pending;
   }
 
   #emitRequest(): void {
@@ -301,6 +319,7 @@ export class PostgresProtocol implements Protocol {
   #readReply(message: Buffer): void {
     const type = typeOf(message);
     const pending = this.#current;
+    pending?.content?.add(message);
     if (type === 'Z') {
       this.#readReady(message);
     } else if (type === 'E') {
@@ -323,7 +342,7 @@ export class PostgresProtocol implements Protocol {
       // After a Flush, no ReadyForQuery follows ParseComplete.
       this.#answer(pending, { text: 'OK' });
     } else if (type === 'D' && pending.statement.shape.includes('advisory')) {
-      pending.answer ??= booleanIn(message);
+      pending.lockResult ??= booleanIn(message);
     } else if (type === 'G' && !pending.endsWhenReady && this.#queue[1] === READY) {
       // The server ignores a Sync while it reads the data of a COPY.
       this.#queue.splice(1, 1);
@@ -354,12 +373,12 @@ export class PostgresProtocol implements Protocol {
     this.#uncommitted = new WeakSet();
     this.#isSkipping = false;
     for (let pending = this.#current; pending; pending = this.#current) {
-      this.#answer(
-        pending,
-        pending.endsWhenReady || pending.tags.length > 0
-          ? this.#resultOf(pending)
-          : { text: 'skipped after an error', error: true },
-      );
+      if (pending.endsWhenReady || pending.tags.length > 0) {
+        this.#answer(pending, this.#resultOf(pending), this.#state === 'idle');
+      } else {
+        pending.content = undefined;
+        this.#answer(pending, { text: 'skipped after an error', error: true });
+      }
     }
     this.#queue.shift();
   }
@@ -405,24 +424,28 @@ export class PostgresProtocol implements Protocol {
    * A successful reply. It counts as `refused` if the result is false or no row was affected, and
    * as `deferred` if its write takes effect only with a later COMMIT.
    */
-  #resultOf({ tags, answer, statement }: Pending): Reply {
+  #resultOf({ tags, lockResult, statement }: Pending): Reply {
     const counts = tags.filter((tag) => /\d$/.test(tag));
     const isRefused =
-      answer === false || (counts.length > 0 && counts.every((tag) => tag.endsWith(' 0')));
+      lockResult === false || (counts.length > 0 && counts.every((tag) => tag.endsWith(' 0')));
     const awaitsCommit =
       this.#state === 'open' &&
       statement.writes &&
       !counts.every((tag) => tag.startsWith('SELECT'));
     return {
-      text: answer === undefined ? tags.join('; ') || 'OK' : String(answer),
+      text: lockResult === undefined ? tags.join('; ') || 'OK' : String(lockResult),
       ...(isRefused ? { refused: true } : awaitsCommit && { deferred: true }),
     };
   }
 
-  #answer(pending: Pending, reply: Reply): void {
+  #answer(pending: Pending, reply: Reply, hasTransactionEnded = false): void {
     this.#queue.shift();
     this.#options.sessions.replied(this.#session, pending, reply);
-    this.#emitReply({ request: pending.request, ...reply });
+    this.#emitReply({
+      request: pending.request,
+      ...reply,
+      ...pending.content?.finish(pending.statement.shape, hasTransactionEnded),
+    });
   }
 
   #emitReply(reply?: Reply): void {
@@ -485,6 +508,7 @@ export class PostgresProtocol implements Protocol {
     const pending = this.#pendingOf.get(request);
     if (!pending?.message) return bytes;
     const { statement, message, offset, endsWhenReady } = pending;
+    pending.content = undefined;
     pending.substitute = substituteFor(statement, error, endsWhenReady);
     return Buffer.concat([
       bytes.subarray(0, offset),

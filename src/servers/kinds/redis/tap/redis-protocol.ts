@@ -10,8 +10,9 @@
  */
 import { classifyCommand } from '../../../../history/queries/classify-command.ts';
 import type { RedisError } from '../../../../model/trap.ts';
+import type { ReplyContent } from '../../../links/tap/answers.ts';
 import type { LockKeys } from '../../../links/tap/lock-keys.ts';
-import type { ConnectionContext, Protocol, Request } from '../../../links/tap/protocol.ts';
+import type { ConnectionContext, Protocol, Reply, Request } from '../../../links/tap/protocol.ts';
 import { ConnectionState, type PlacedCommand } from './connection-state.ts';
 import {
   type Command,
@@ -107,6 +108,21 @@ type OwnReply = 'marker' | 'script flush';
 const textOfReply = (value: RespValue, { results, disclosure }: PlacedCommand): string =>
   results ? describeResults(value, results) : describeReply(value, disclosure);
 
+const replyTo = (
+  { command, sent }: AwaitedReply,
+  value: RespValue,
+  content: ReplyContent | undefined,
+): Reply => {
+  const facts = replyFacts(value, command);
+  return {
+    request: sent.request.id,
+    text: textOfReply(value, command),
+    ...facts,
+    // The result of a queued command comes with the reply to EXEC.
+    ...(!facts.deferred && content?.finish(command.shape)),
+  };
+};
+
 export class RedisProtocol implements Protocol {
   readonly #connection: ConnectionContext;
   readonly #options: RedisProtocolOptions;
@@ -128,6 +144,8 @@ export class RedisProtocol implements Protocol {
   /** How often the watch had attached when the last marker was sent. */
   #markedAt: number | undefined;
   #isStream = false;
+  /** The server's current message. Its parsed value would not do, because that is cut short. */
+  #content: ReplyContent | undefined;
 
   constructor(connection: ConnectionContext, options: RedisProtocolOptions) {
     this.#connection = connection;
@@ -242,13 +260,16 @@ export class RedisProtocol implements Protocol {
   fromServer(chunk: Buffer): void {
     for (const { value, bytes } of this.#readers.server.push(chunk)) {
       this.#isMidway.server = !value;
-      if (value) this.#reply(value, bytes);
+      const content = this.#content ?? this.#connection.answers?.begin();
+      content?.add(bytes);
+      this.#content = value ? undefined : content;
+      if (value) this.#reply(value, bytes, content);
       else this.#connection.toClient(bytes);
       this.#emitInjected();
     }
   }
 
-  #reply(value: RespValue, bytes: Buffer): void {
+  #reply(value: RespValue, bytes: Buffer, content: ReplyContent | undefined): void {
     const { by, toClient } = this.#connection;
     const { keys, sampler } = this.#options;
     const [next] = this.#awaited;
@@ -270,17 +291,7 @@ export class RedisProtocol implements Protocol {
     const error = isError(value) && errorFacts(errorCodeOf(value));
     if (awaited) {
       this.#onAnswered(awaited, value);
-      const { command, sent } = awaited;
-      toClient(
-        bytes,
-        sent.isRecorded
-          ? {
-              request: sent.request.id,
-              text: textOfReply(value, command),
-              ...replyFacts(value, command),
-            }
-          : undefined,
-      );
+      toClient(bytes, awaited.sent.isRecorded ? replyTo(awaited, value, content) : undefined);
     } else if (next === undefined) {
       // The server has sent this without a request.
       toClient(bytes, { text: describeReply(value, 'nothing'), ...error });

@@ -23,6 +23,7 @@ import { planCluster } from '../../../runtime/compose/plan-cluster.ts';
 import { composePath } from '../../../runtime/package-root.ts';
 import type { Runtime } from '../../../runtime/runtime.ts';
 import { startCluster } from '../../../start-cluster.ts';
+import { withTappedData } from '../../../tapped-data.fixture.ts';
 import { redisOf } from '../server.ts';
 import { encodeCommand, RespReader } from './resp-reader.ts';
 
@@ -349,3 +350,36 @@ it('passes on data that it cannot read, and says so', async () => {
   expect(String(Buffer.concat(await socket.toArray()))).toBe('+PONG\r\n+OK\r\n');
   expect(written()).toContainEqual(expect.objectContaining({ type: 'unreadable', by: 'c1' }));
 });
+
+it.each(['2', '3'])('numbers the answers of RESP%s in a test of the data', (version) =>
+  withTappedData('redis-server --port {port} --save ""', async (data) => {
+    const { host, port } = data.addressOf('c1');
+    const socket = connect(port, host).on('error', () => {});
+    using _ = { [Symbol.dispose]: () => socket.destroy() };
+    const reader = new RespReader('server');
+    socket.on('data', (chunk: Buffer) => {
+      if (reader.push(chunk).some(({ value }) => value)) socket.emit('reply');
+    });
+    const half = 'a'.repeat(1_000_000);
+    const items = 'a '.repeat(2_000);
+    for (const [command, answer] of [
+      [`HELLO ${version}`, 1],
+      [`MSET a ${half}1${half} b ${half}2${half} c ${half}1${half}`, 1],
+      ['GET a', 1],
+      ['GET b', 2],
+      ['GET none', 3],
+      ['GET c', 1],
+      [`RPUSH one ${items}1`, 1],
+      [`RPUSH other ${items}2`, 1],
+      ['LRANGE one 0 -1', 1],
+      ['LRANGE other 0 -1', 2],
+      ['MULTI', 1],
+      ['GET a', undefined],
+      ['EXEC', 1],
+    ] as const) {
+      socket.write(encodeCommand(...command.split(' ')));
+      await once(socket, 'reply');
+      expect(data.lastAnswer(), command.slice(0, 20)).toBe(answer);
+    }
+  }),
+);
