@@ -9,7 +9,7 @@
 import type { ErrorKind } from '../model/conversation.ts';
 import type { EventOf, HistoryEvent } from '../model/event.ts';
 import type { QueryTraits } from '../model/query-traits.ts';
-import { classifyCommand } from './queries/classify-command.ts';
+import { classifyCommand, olderUseOf } from './queries/classify-command.ts';
 import { classifySql, useOfVerb } from './queries/classify-sql.ts';
 import { plainName } from './queries/sql-names.ts';
 
@@ -134,7 +134,7 @@ const deriveTraits = (line: EventOf<'request'>): QueryTraits => {
   if (SQL_CONTROL.test(shape) && !commits) {
     return { ...classifySql(text).traits, use: 'control', verb: shape };
   }
-  const traits = classifyCommand(shape);
+  const traits = { ...classifyCommand(shape), use: olderUseOf(shape) };
   if (commits) return { ...traits, use: 'commit' };
   const isChatter = topic === 'heartbeat' || (topic === 'other' && SETUP.test(shape));
   if (isChatter) return { ...traits, use: 'chatter' };

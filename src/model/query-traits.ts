@@ -4,7 +4,7 @@
  */
 
 /**
- * - `chatter`: it sets up or tests a connection, or manages or reads the schema.
+ * - `chatter`: it sets up, tests or resets a connection, or manages or reads the schema.
  * - `control`: it begins a transaction, sets a savepoint, or rolls back.
  * - `unknown`: its verb does not tell whether it reads or writes, as with a script or a CALL.
  */

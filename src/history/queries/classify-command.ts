@@ -17,9 +17,36 @@ const USES: readonly (readonly [QueryUse, RegExp])[] = [
   ['write', /^(?:[HMP]*SET|H?INCR|DECR|H?DEL\b|UNLINK|[LR]PUSH|[LRS]POP|[SXZ]ADD|[LSZ]REM|APPEND)/],
 ];
 
+/** The use that the versions without recorded traits gave to a command. It must not change. */
+export const olderUseOf = (shape: string): QueryUse =>
+  USES.find(([, pattern]) => pattern.test(shape))?.[0] ?? 'unknown';
+
+/** The reads beyond `USES` whose first argument is their only key. */
+export const MORE_READS_OF_ONE_KEY = `
+  BITCOUNT BITFIELD_RO BITPOS DUMP EXPIRETIME GETBIT GETRANGE PEXPIRETIME SUBSTR
+  GEODIST GEOHASH GEOPOS GEORADIUS_RO GEORADIUSBYMEMBER_RO GEOSEARCH
+  HEXPIRETIME HKEYS HPEXPIRETIME HPTTL HRANDFIELD HSCAN HTTL HVALS JSON.GET JSON.TYPE
+  LINDEX LPOS SMISMEMBER SRANDMEMBER SSCAN XPENDING XRANGE XREVRANGE
+  ZCOUNT ZLEXCOUNT ZMSCORE ZRANDMEMBER ZRANK ZREVRANGE ZREVRANGEBYLEX ZREVRANGEBYSCORE ZREVRANK ZSCAN`;
+
+const MORE_READS = new Set(
+  `${MORE_READS_OF_ONE_KEY} DBSIZE JSON.MGET KEYS LCS OBJECT PFCOUNT RANDOMKEY SCAN SDIFF SINTER
+  SORT_RO SUNION TOUCH XINFO XREAD ZDIFF ZINTER ZUNION`
+    .trim()
+    .split(/\s+/),
+);
+
+const verbOf = (shape: string): string => shape.split(' ', 1)[0] ?? shape;
+
+const useOfCommand = (shape: string): QueryUse => {
+  // `USES` mistakes it for a variant of ZRANGE, but it writes a key that the proxy does not record.
+  if (shape === 'ZRANGESTORE') return 'unknown';
+  return MORE_READS.has(verbOf(shape)) ? 'read' : olderUseOf(shape);
+};
+
 export const classifyCommand = (shape: string): QueryTraits => ({
-  use: USES.find(([, pattern]) => pattern.test(shape))?.[0] ?? 'unknown',
-  verb: shape.split(' ', 1)[0] ?? shape,
+  use: useOfCommand(shape),
+  verb: verbOf(shape),
   ...(/^SET ?NX/.test(shape) && { takesLock: 'key' }),
   ...(shape === 'MULTI' && { transaction: 'begin' }),
   ...(shape === 'DISCARD' && { transaction: 'rollback' }),

@@ -92,3 +92,45 @@ it.each([
   ['END', { use: 'commit', verb: 'END' }],
   ['SET @@SESSION.sql_mode = CONCAT(@@sql_mode, ?)', { use: 'chatter', verb: 'SET' }],
 ])('knows that %s does no work', (sql, traits) => expect(traitsOf(sql)).toEqual(traits));
+
+describe('the housekeeping of a pool', () => {
+  const RESET = 'SELECT pg_advisory_unlock_all(); CLOSE ALL; UNLISTEN *; RESET ALL';
+
+  it.each([
+    RESET,
+    'SET SESSION AUTHORIZATION DEFAULT;SELECT pg_advisory_unlock_all();DISCARD TEMP',
+    'DISCARD ALL',
+    'UNLISTEN *',
+    'USE app',
+    'SELECT @@session.transaction_read_only',
+    'SELECT VERSION(), @@sql_mode, CONVERT_TZ(?, ?, ?) IS NOT NULL',
+    'SELECT pg_catalog.pg_backend_pid(); SHOW search_path',
+    'SELECT current_user',
+  ])('includes %s', (sql) => {
+    expect(traitsOf(sql).use).toBe('chatter');
+    expect(traitsOf(sql).hasUnknownEffects).toBeUndefined();
+  });
+
+  it.each([
+    ['SELECT pg_advisory_unlock_all()', 'read'],
+    ['SELECT pg_advisory_unlock(?); RESET ALL', 'read'],
+    ['SELECT GET_LOCK(DATABASE(), ?)', 'read'],
+    ['SELECT nextval(current_setting(?))', 'read'],
+    ['SELECT @@sql_mode, pay(?)', 'read'],
+    ['SELECT @@sql_mode FROM orders', 'read'],
+    ['SELECT now()', 'read'],
+    ['UNLISTEN *; DELETE FROM carts', 'unknown'],
+    ['DO ?', 'unknown'],
+    ['COMMIT; DISCARD ALL', 'commit'],
+    [`ROLLBACK; ${RESET}`, 'control'],
+  ])('does not include %s', (sql, use) => expect(traitsOf(sql).use).toBe(use));
+
+  it('still ends the locks of its session', () => {
+    expect(classifySql(RESET)).toMatchObject({
+      kind: 'work',
+      unlocks: true,
+      mayRelease: true,
+      traits: { use: 'chatter', releasesLock: true },
+    });
+  });
+});

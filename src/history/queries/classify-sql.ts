@@ -5,6 +5,7 @@
 
 import type { QueryTraits, QueryUse } from '../../model/query-traits.ts';
 import { functionsIn, touchesNoTable } from './sql-functions.ts';
+import { isHousekeeping, type SqlDialect } from './sql-housekeeping.ts';
 import { plainName, tablesIn } from './sql-names.ts';
 
 export interface SqlClass {
@@ -57,7 +58,7 @@ const LOCKS_ROWS = /\b(?:for (?:no key |key )?|lock in )(update|share)\b/;
 const HEAD_OF_WRITE =
   /^(?:update .*?(?:\bset\b|$)|delete from .*?(?:\busing\b|\bwhere\b|$)|delete .*|.*?\binto [^ (]+|\w+ (?:ignore )?[^ (]+)/;
 /** These statements neither read nor write a table. */
-const WITHOUT_TABLES = /^(?:NOTIFY|LISTEN|UNLISTEN|DISCARD)$/;
+const WITHOUT_TABLES = /^(?:NOTIFY|LISTEN)$/;
 
 /** Hides the letters of quoted names, so that none is taken for SQL. The length stays the same. */
 const withoutNames = (sql: string): string =>
@@ -136,7 +137,11 @@ const traitsOfWork = (
   };
 };
 
-const traitsOfControl = (statement: string, verb: string): QueryTraits => {
+const verbOf = (statement: string): string =>
+  /\w+/.exec(statement)?.[0].toUpperCase() ?? 'empty query';
+
+const traitsOfControl = (statement: string): QueryTraits => {
+  const verb = verbOf(statement);
   if (/^(?:BEGIN|START)$/.test(verb)) return { use: 'control', verb, transaction: 'begin' };
   // A rollback to a savepoint leaves the transaction open.
   const rollsBack = /^(?:ROLLBACK|ABORT)$/.test(verb) && !/\bto\b/.test(statement);
@@ -148,13 +153,14 @@ const traitsOfControl = (statement: string, verb: string): QueryTraits => {
  * `begin; update jobs …; commit` is an UPDATE of `jobs`.
  * @param sql must have no values or comments left, because words in them would be taken for SQL
  */
-export const classifySql = (sql: string): SqlClass => {
+export const classifySql = (sql: string, dialect: SqlDialect = 'postgresql'): SqlClass => {
   const parts = singleStatementsOf(sql.toLowerCase());
   const workParts = parts.filter((part) => kindOf(part) === 'work');
   const work = workParts.join('; ');
-  const main = workParts[0] ?? parts.find((part) => CONTROL.test(part)) ?? parts[0] ?? '';
+  const control = parts.find((part) => CONTROL.test(part));
+  const main = workParts[0] ?? control ?? parts[0] ?? '';
   const kind = kindOf(main);
-  const verb = /\w+/.exec(main)?.[0].toUpperCase() ?? 'empty query';
+  const verb = verbOf(main);
   const syntax = withoutNames(work);
   const tablePlace = TABLE.exec(syntax)?.indices?.[1];
   const table = tablePlace && work.slice(...tablePlace);
@@ -163,9 +169,12 @@ export const classifySql = (sql: string): SqlClass => {
   const commits = parts.some((part) => /^(?:commit|end)\b/.test(part));
   const traitsOf = (): QueryTraits => {
     const hasSeveralStatements = parts.filter((part) => part && !CONTROL.test(part)).length > 1;
-    if (work) return traitsOfWork({ work, subject, tables }, verb, hasSeveralStatements);
-    if (commits) return { use: 'commit', verb };
-    return kind === 'control' ? traitsOfControl(main, verb) : { use: 'chatter', verb };
+    if (!workParts.every((part) => isHousekeeping(part, !hasSeveralStatements, dialect))) {
+      return traitsOfWork({ work, subject, tables }, verb, hasSeveralStatements);
+    }
+    const shared = { verb, ...locksOf(syntax, functionsIn(work)) };
+    if (commits) return { use: 'commit', ...shared };
+    return control ? { ...traitsOfControl(control), ...shared } : { use: 'chatter', ...shared };
   };
   const traits = traitsOf();
   const writes = /\b(?:insert|update|delete|merge)\b/.test(syntax) || traits.rowLock !== undefined;

@@ -87,3 +87,8 @@ it('gives the error of a held commit in place of the last packet of a result set
   split?.fromServer(deadlock(1));
   expect(split?.takeReply()).toEqual(Buffer.concat([...rows(2), deadlock(5)]));
 });
+
+it('takes DO for a ping unless it calls a function', () => {
+  const uses = ['DO 1', 'DO pay(1)'].map((sql) => describeMysql(sql).traits.use);
+  expect(uses).toEqual(['chatter', 'unknown']);
+});

@@ -96,6 +96,7 @@ export const describeMysql = (sql: string): SqlStatement =>
       if (name !== undefined) return standardName(name);
       return comment ? ' ' : '?';
     }),
+    'mysql',
   );
 
 /** Classifies a statement for the history. Any real work may be a part of the lock. */

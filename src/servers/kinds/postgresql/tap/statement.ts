@@ -4,6 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { classifySql, type SqlClass } from '../../../../history/queries/classify-sql.ts';
+import type { SqlDialect } from '../../../../history/queries/sql-housekeeping.ts';
 import type { Request } from '../../../links/tap/protocol.ts';
 
 export interface SqlStatement extends Omit<SqlClass, 'work' | 'subject'> {
@@ -101,11 +102,11 @@ const classifyPartly = (source: string, shown: string): SqlClass => {
   };
 };
 
-export const describeStatement = (source: string): SqlStatement => {
+export const describeStatement = (source: string, dialect?: SqlDialect): SqlStatement => {
   const sql = withoutValues(source);
   const { work, subject, ...sqlClass } = sql.endsWith('…')
     ? classifyPartly(source, sql)
-    : classifySql(sql);
+    : classifySql(sql, dialect);
   const { verb } = sqlClass.traits;
   const shape = work ? [verb, subject ?? [], digestOf(work)].flat().join(' ') : verb;
   return { ...sqlClass, sql, shape };

@@ -7,6 +7,7 @@
  * unrelated key has the topic `other`, and just `SET` as its text.
  */
 import { createHash } from 'node:crypto';
+import { MORE_READS_OF_ONE_KEY } from '../../../../history/queries/classify-command.ts';
 import type { LockKeys } from '../../../links/tap/lock-keys.ts';
 import type { Request } from '../../../links/tap/protocol.ts';
 
@@ -52,7 +53,7 @@ const KEYS_AND_TIMEOUT = setOf('BLPOP BRPOP BZPOPMIN BZPOPMAX');
 const BLOCKING = setOf(
   'SUBSCRIBE PSUBSCRIBE SSUBSCRIBE BLPOP BRPOP BZPOPMIN BZPOPMAX BLMOVE BRPOPLPUSH BLMPOP BZMPOP',
 );
-const ONE_KEY = setOf(`
+const ONE_KEY = setOf(`${MORE_READS_OF_ONE_KEY}
   GET SET SETNX SETEX PSETEX GETSET GETDEL GETEX DELEX DELIFEQ APPEND STRLEN INCR INCRBY INCRBYFLOAT DECR DECRBY TYPE PUBLISH SPUBLISH
   EXPIRE PEXPIRE EXPIREAT PEXPIREAT PERSIST TTL PTTL EXPIRETIME PEXPIRETIME
   HSET HSETNX HMSET HGET HMGET HGETALL HDEL HEXISTS HINCRBY HINCRBYFLOAT HKEYS HVALS HLEN
