@@ -34,6 +34,12 @@ export const touches = (request: Exchange, name: string | undefined): boolean =>
   );
 };
 
+/** Whether any of these texts, such as `stock.units` or an invariant, names what the query writes. */
+export const isNamedIn = (texts: readonly string[], write: Exchange): boolean =>
+  texts
+    .flatMap((text) => text.toLowerCase().split(/[^\p{L}\w:-]+/u))
+    .includes(targetOf(write)?.toLowerCase() ?? ' ');
+
 /** A write, or a request that may be one, such as a script or bytes that the proxy cannot read. */
 export const mayWrite = (request: Exchange): boolean =>
   ['write', 'unknown'].includes(useOf(request)) || request.traits.hasUnknownEffects === true;

@@ -29,6 +29,8 @@ export const isWork = (exchange: Exchange): boolean =>
 
 export const isSqlWork = ({ traits }: Exchange): boolean => traits.reads !== undefined;
 
+export const locksRows = ({ traits }: Exchange): boolean => traits.rowLock === 'update';
+
 /** Whether it is a Redis command that removes its keys. */
 export const deletesKeys = ({ traits }: Exchange): boolean =>
   ['DEL', 'UNLINK'].includes(traits.verb);

@@ -11,7 +11,7 @@ import { z } from 'zod';
 import { contractSchema } from '../model/contract-schema.ts';
 import { CHANGES, ERROR_KINDS, TOPICS } from '../model/conversation.ts';
 import { DATA_FAULT_NAMES, KEPT_OUT, VERIFY_MOMENTS, VERIFY_RESULTS } from '../model/data.ts';
-import { callProfileSchema } from '../model/data-schema.ts';
+import { callProfileSchema, raceCauseSchema } from '../model/data-schema.ts';
 import { DELIVERIES } from '../model/delivery.ts';
 import {
   type Body,
@@ -352,6 +352,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     enteredAfter: optional(number),
     pair: optional(list(count)),
     names: optional(list(text)),
+    cause: optional((value) => value === 'unknown' || raceCauseSchema.safeParse(value).success),
   }),
   verify: fields({
     step: text,

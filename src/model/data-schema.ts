@@ -5,7 +5,7 @@
  */
 
 import { z } from 'zod';
-import { DATA_FAULT_NAMES, REQUEST_ROLES } from './data.ts';
+import { CAUSE_KINDS, DATA_FAULT_NAMES, REQUEST_ROLES } from './data.ts';
 
 const flag = z.literal(true).optional();
 const signatures = z.array(z.string());
@@ -30,6 +30,14 @@ const request = z.strictObject({
   isQueue: flag,
 });
 
+export const raceCauseSchema = z.strictObject({
+  kind: z.enum(CAUSE_KINDS),
+  opensWith: position,
+  closesWith: position.optional(),
+  write: position.optional(),
+  isFurther: flag,
+});
+
 export const dataTrialSchema = z.strictObject({
   fault: z.enum([...DATA_FAULT_NAMES, 'learn']),
   at: request.optional(),
@@ -45,6 +53,8 @@ export const dataTrialSchema = z.strictObject({
   sides: z.array(side).optional(),
   pair: z.tuple([position, position]).optional(),
   heldSide: side.optional(),
+  isProbe: flag,
+  cause: raceCauseSchema.optional(),
 });
 
 const profileOfOneRequest = z.object({
@@ -74,6 +84,7 @@ const profileOfOneRequest = z.object({
   whyNoComparison: z.string().optional(),
   writesEvery: time.optional(),
   preparationGap: time.optional(),
+  needsPreparing: flag,
   steps: position.optional(),
   access: z.object({ reads: names, writes: names, isOpen: flag, isIdle: flag }).optional(),
 });

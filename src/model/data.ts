@@ -118,6 +118,30 @@ export interface CallRequest {
   readonly isQueue?: true;
 }
 
+/**
+ * What the query is after which the rival begins to do harm.
+ * - `stale-read`: a read whose answer the rival changes.
+ * - `old-snapshot`: the first read of a transaction, which hides the rival's writes from later ones.
+ * - `exposure`: any other query, such as the release of a lock, or a write that shows too early.
+ */
+export const CAUSE_KINDS = ['stale-read', 'old-snapshot', 'exposure'] as const;
+
+/**
+ * What the races on both sides of some queries of the held call have shown. In a trial, the numbers
+ * are positions in that call's profile. In a history, they are the ids of requests.
+ */
+export interface RaceCause {
+  readonly kind: (typeof CAUSE_KINDS)[number];
+  /** The rival does harm just after this query, and none just before it. */
+  readonly opensWith: number;
+  /** The rival does harm just before this query, and none just after it. */
+  readonly closesWith?: number | undefined;
+  /** The write that depends on the opening read. */
+  readonly write?: number | undefined;
+  /** The same pair of requests has a clearer mistake, with a finding of its own. */
+  readonly isFurther?: true;
+}
+
 /** The part of a trial that is about the data. */
 export interface DataTrial {
   /** `learn`: no fault. The calls are made one after the other, to see which requests they send. */
@@ -157,6 +181,13 @@ export interface DataTrial {
   readonly pair?: Pair;
   /** The side whose call begins, and is held back. Default: 1. */
   readonly heldSide?: Side;
+  /**
+   * The pair has a confirmed race, and this trial only looks for its cause. It proves nothing, so
+   * its checks look for no innocent reason for a failure.
+   */
+  readonly isProbe?: true;
+  /** What other trials have shown about the failure that this one proves. */
+  readonly cause?: RaceCause;
 }
 
 /** The tables and key patterns, such as `cart:*`, that a call uses. */
@@ -234,6 +265,8 @@ export interface CallProfile {
   readonly writesEvery?: Millis;
   /** Its preparation leaves work behind, which pauses for up to this long between two requests. */
   readonly preparationGap?: Millis;
+  /** It uses up something of its preparation that no restore brings back, such as a file. */
+  readonly needsPreparing?: true;
   /** How many HTTP requests its command sends. Absent unless that is more than one. */
   readonly steps?: number;
   /** Only a test of several `--request`s has it. */
@@ -326,6 +359,8 @@ export interface RaceLine extends Pick<DataTrial, 'pair' | 'heldSide'> {
   readonly names?: readonly [string, string];
   /** The first call has made all its writes. */
   readonly isComplete: boolean;
+  /** Absent in the runs of older versions, which made no experiments on the cause. */
+  readonly cause?: RaceCause | 'unknown';
 }
 
 /**

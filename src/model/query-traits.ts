@@ -45,4 +45,6 @@ export interface QueryTraits {
   /** It has `count`, `sum`, `max` or `exists`, whose result no row lock can protect. */
   readonly aggregates?: true;
   readonly hasSubquery?: true;
+  /** It is an INSERT that changes an existing row instead, if it meets one. */
+  readonly updatesOnConflict?: true;
 }

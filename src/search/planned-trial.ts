@@ -25,8 +25,6 @@ export interface PlannedTrial {
   readonly series?: string;
   /** It must meet servers that nothing has used yet, so its run has no warm-up. */
   readonly isCold?: true;
-  /** Later plans depend on its outcome, so it is run whatever other trials have found. */
-  readonly isEssential?: true;
 }
 
 /** The part of the work that one machine does, as in `--shard 2/4`. */

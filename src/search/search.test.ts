@@ -124,14 +124,15 @@ it('tries a trial without an answer three times, and tells the reason', async ()
   });
 });
 
-it('drops the rest of a group after a bug, except for essential trials', async () => {
+it('drops the rest of a group after a bug', async () => {
   const rules = ONE_GROUP;
   expect((await searchWith(trialsOf('a:theft b c'), { rules })).batches).toEqual(['a']);
-  const essential = trialsOf('a:theft b c:stall', { isEssential: true });
-  expect(await searchWith(essential, { rules })).toMatchObject({
-    batches: ['a', 'b c'],
-    decisions: ['a bug', 'c needless'],
-  });
+});
+
+it('plays the follow-ups of a batch before the trials that are waiting', async () => {
+  const followUps = trialsOf('next');
+  const rules = { followUpsOf: () => followUps.splice(0) };
+  expect((await searchWith(trialsOf('a:theft b'), { rules })).batches).toEqual(['a', 'next b']);
 });
 
 it('ends only one batch for an ignored bug, and finds the bug behind it', async () => {

@@ -108,6 +108,8 @@ export interface SearchRules<Trial, Suspected, Run = RunResult> {
    * every trial is run.
    */
   groupOf?(trial: Trial): string;
+  /** The further trials that a batch has shown to be needed. It is asked after the decisions. */
+  followUpsOf?(result: Run): readonly Trial[];
 }
 
 export interface SearchOptions<Trial, Suspected, Run = RunResult> {
@@ -257,6 +259,8 @@ export class Search<
       if ((await this.decide(suspicion, result)) === 'undecided') undecided.add(suspicion.blamed);
       dropNeedlessTrials();
     }
+    queue.addFirst(this.#rules.followUpsOf?.(result) ?? []);
+    dropNeedlessTrials();
     onDone?.({ tried: judged.filter((trial) => !undecided.has(trial)), absent });
     return isOverloaded ? 'overloaded' : 'done';
   }
@@ -275,7 +279,7 @@ export class Search<
 
   async #examine(suspicion: Suspected, firstRun: Run): Promise<Decision> {
     const { bug, blamed } = suspicion;
-    if (this.#isSettled(blamed)) return 'needless';
+    if (this.isNeedless(blamed)) return 'needless';
 
     const control = await this.#control(suspicion, firstRun);
     if (control === undefined) return 'undecided';
@@ -311,12 +315,8 @@ export class Search<
     return this.#options.ignored.includes(bug);
   }
 
-  /** Whether its group is settled. An essential trial is always run, since plans depend on it. */
-  isNeedless(trial: Trial): boolean {
-    return !trial.isEssential && this.#isSettled(trial);
-  }
-
-  #isSettled(trial: Trial | undefined): boolean {
+  /** Whether its group is settled. */
+  isNeedless(trial: Trial | undefined): boolean {
     return this.#settledGroups.has(this.#groupOf(trial));
   }
 

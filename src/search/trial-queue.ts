@@ -25,6 +25,8 @@ export interface TimeEstimates<Trial> {
   readonly warmUp?: Millis;
   /** The most runs that work on the same trials, for trials that keep a processor busy. */
   readonly mostRuns?: number;
+  /** How much work a run takes at most. Default: two minutes. */
+  readonly longestBatch?: Millis;
 }
 
 export interface TrialProgress<Trial> extends PlannedWork {
@@ -129,7 +131,7 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
     const batch = new Batch([first, ...[...rest, ...followers].slice(0, MOST_STEPS)], {
       waiting: this.#waiting,
       timeOf,
-      longest: LONGEST_BATCH,
+      longest: this.#options.longestBatch ?? LONGEST_BATCH,
       onClose: () => this.#onClose(),
     });
     this.#batches.push(batch);
@@ -154,6 +156,12 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
     if (failed.series === undefined) {
       this.#trials = [...this.#trials.filter((trial) => trial !== failed), failed];
     }
+  }
+
+  /** Puts further trials in front of those that are waiting. */
+  addFirst(trials: readonly Trial[]): void {
+    this.#trials = [...new Set([...trials, ...this.#trials])];
+    this.giveBack(trials, []);
   }
 
   /** Takes trials back, to deal each of them alone. */

@@ -134,6 +134,7 @@ const traitsOfWork = (
     ...locksOf(syntax, functions),
     ...(/\b(?:count|sum|exists|max) ?\(/.test(syntax) && { aggregates: true }),
     ...(/.\bselect\b/.test(syntax) && { hasSubquery: true }),
+    ...(/\b(?:do|duplicate key) update\b/.test(syntax) && { updatesOnConflict: true }),
   };
 };
 

@@ -13,10 +13,12 @@ export type Remark = readonly [query: Exchange, comment: string, decides?: Decid
 export interface CallMistake {
   /** Replaces the general title of the bug. */
   readonly title?: string;
-  /** Replaces the general advice. */
+  /** Replaces the general advice. It is empty if no remedy is known to fit. */
   readonly advice?: string;
   /** The queries that prove it. */
   readonly remarks: readonly Remark[];
+  /** The proof shows no other queries than these. */
+  readonly isWholeProof?: true;
 }
 
 /** The name of a bug in the handling of data. `BREACHES` has the usual advice for each name. */

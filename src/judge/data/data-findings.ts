@@ -197,11 +197,11 @@ export const raceFinding = (
   const requests = [...new Set([...bothCalls(calls), ...remarks.map(([query]) => query)])];
   const lines = [
     ...startLines(race, starts),
-    ...requestLines(requests, remarks),
+    ...requestLines(requests, remarks, diagnosis),
     ...faultLines(run, race.from, race.at),
     ...(expiry ? [changeLine(expiry, remarkOnExpiry(expiry, run))] : []),
   ];
-  const wording = { ...(title && { title }), ...(advice && { advice }) };
+  const wording = { ...(title && { title }), ...(advice !== undefined && { advice }) };
   return withRoleNames(findingFor(name, answer, happened, lines, wording), run);
 };
 

@@ -5,25 +5,23 @@
  * pause, may hit the first call meanwhile. The fault `race` means that there was none.
  */
 
-import { isSqlWork, locksIn, useOf } from '../../history/call-requests.ts';
+import { locksIn, useOf } from '../../history/call-requests.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Change, Exchange } from '../../history/traffic.ts';
 import { type CallProfile, interruptsCall } from '../../model/data.ts';
 import { BREACHES } from '../../model/failures.ts';
-import type { CallMistake, DataBreach, Diagnosis } from './call-mistake.ts';
-import { type ConflictEvidence, decidingRequests, hasUsualConflict } from './conflict.ts';
-import { bothCalls, type Interleaving, interleavingOf, nameOf, type Race } from './interleaving.ts';
+import type { DataBreach, Diagnosis } from './call-mistake.ts';
+import { hasUsualConflict } from './conflict.ts';
+import { type Interleaving, interleavingOf, nameOf, type Race } from './interleaving.ts';
 import { doubledJob, jobDiagnosisOf, missingJob, repeatedJob } from './job-mistakes.ts';
 import { ignoredRefusal, isSurelyData, lateWrite, mistakeOfLock } from './lock-mistakes.ts';
+import { type ConflictEvidence, mistakeOfOlderRace } from './older-races.ts';
 import { requestInWords } from './proof-lines.ts';
-import { despiteRowLocks } from './row-locks.ts';
+import { mistakeShownBy } from './race-cause.ts';
 import {
-  announcedBeforeCommit,
-  checkInOneStatement,
   overtakenByTimeout,
   repeatedOutsideTransaction,
   repeatedWrite,
-  sharedConnection,
 } from './transaction-mistakes.ts';
 
 const TOKEN_FROM_DATA =
@@ -32,8 +30,6 @@ const HEED_REFUSAL =
   'The store refused a stale write. Check how many rows that write has changed, and roll the whole transaction back if it changed none.';
 const OTHER_SERVICE =
   'The lock does not reach the server that gets the late request. Let that server refuse it, by an idempotency key, a condition or a fencing token.';
-const ADVICE_WITHOUT_SQL =
-  'Let no other request come between a read and the write that depends on it. Use an atomic or conditional write of your store, a unique index, or a lock around both.';
 
 const haveSameRequest = ({ names }: Race): boolean => names?.[0] === names?.[1];
 
@@ -177,22 +173,6 @@ const raceInWords = (race: Race, calls: Interleaving): string => {
     : `${rival} got the same request while ${nameOf(held.by, calls)}'s ${request} was under way.`;
 };
 
-/** The most specific mistake that the requests of two overlapping calls prove. */
-const mistakeOfRace = (
-  race: Race,
-  calls: Interleaving,
-  run: RunState,
-  evidence: ConflictEvidence,
-): Partial<CallMistake> | undefined =>
-  sharedConnection(race, run) ??
-  // The rules on locks must know which call has sent each request.
-  (calls.isOneInstance ? undefined : mistakeOfLock(calls)) ??
-  announcedBeforeCommit(calls) ??
-  checkInOneStatement(calls) ??
-  decidingRequests(calls, evidence) ??
-  despiteRowLocks(calls) ??
-  (bothCalls(calls).some(isSqlWork) ? undefined : { advice: ADVICE_WITHOUT_SQL });
-
 export const diagnosisOf = (
   race: Race,
   calls: Interleaving,
@@ -209,7 +189,9 @@ export const diagnosisOf = (
   return {
     name: 'data:race',
     happened: raceInWords(race, calls),
-    ...mistakeOfRace(race, calls, run, evidence),
+    ...(race.cause
+      ? mistakeShownBy(race, calls, run, [evidence.invariant])
+      : mistakeOfOlderRace(race, calls, run, evidence)),
   };
 };
 

@@ -42,7 +42,7 @@ const readsOf = (write: Exchange, requests: readonly Exchange[]): Exchange[] =>
 type Rule = (own: readonly Exchange[], other: readonly Exchange[]) => CallMistake[];
 
 /** Both calls took a lock, but they have no key in common, so neither kept the other out. */
-const differentKeys: Rule = (own, other) => {
+export const differentKeys: Rule = (own, other) => {
   const locks = locksIn(own);
   const otherLocks = locksIn(other);
   const [lock] = locks;
@@ -64,7 +64,7 @@ const differentKeys: Rule = (own, other) => {
 };
 
 /** `own` released its lock before its write took effect, and `other` read the old data between. */
-const releaseBeforeCommit: Rule = (own, other) =>
+export const releaseBeforeCommit: Rule = (own, other) =>
   locksIn(own).flatMap(({ acquire, release }) =>
     dataWrites(own).flatMap((write): CallMistake[] => {
       const commit = effectOf(write, own);
@@ -92,6 +92,12 @@ const releaseBeforeCommit: Rule = (own, other) =>
     }),
   );
 
+export const READ_BEFORE_LOCK = {
+  title: 'It reads before it locks',
+  advice:
+    'Read the data after the lock is granted. An ORM may need to be told to load the row again.',
+};
+
 /**
  * `own` read the data, `other` changed it, and only then did `own` get the lock. It went on to
  * write without reading the data again.
@@ -110,9 +116,7 @@ const readBeforeLock: Rule = (own, other) =>
       if (!read || !nextWrite || readsAgain || wasChangedAfterGrant) return [];
       return [
         {
-          title: 'It reads before it locks',
-          advice:
-            'Read the data after the lock is granted. An ORM may need to be told to load the row again.',
+          ...READ_BEFORE_LOCK,
           remarks: [
             [read, 'reads without the lock', 'read'],
             [write, 'changes what was read'],

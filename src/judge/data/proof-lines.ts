@@ -26,7 +26,7 @@ import { grouped } from '../../model/grouped.ts';
 import { plural } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
 import { replyInWords, scriptInWords } from '../evidence/exchange-in-words.ts';
-import type { Remark } from './call-mistake.ts';
+import type { CallMistake, Remark } from './call-mistake.ts';
 
 export const REQUESTS_SHOWN = 16;
 /**
@@ -153,11 +153,15 @@ const rankerOf = (requests: readonly Exchange[], remarks: Remarks) => {
 export const requestLines = (
   all: readonly Exchange[],
   remarked: readonly Remark[] = [],
+  { isWholeProof }: Pick<CallMistake, 'isWholeProof'> = {},
 ): ProofLine[] => {
   const remarks: Remarks = new Map(
-    withReadOfDecidingWrite(remarked, all).map((remark) => [remark[0], remark]),
+    (isWholeProof ? remarked : withReadOfDecidingWrite(remarked, all)).map((remark) => [
+      remark[0],
+      remark,
+    ]),
   );
-  const requests = withoutCacheTraffic(all, remarks);
+  const requests = isWholeProof ? [...remarks.keys()] : withoutCacheTraffic(all, remarks);
   // A release is usually a script, whose hash says nothing.
   const releases = [...grouped(all, ({ by }) => by).values()]
     .flatMap((own) => locksIn(own))

@@ -13,6 +13,7 @@ import { type RepeatedCall, WORK_NODE } from '../../model/work-route.ts';
 import type { DataBreach, Diagnosis, Remark } from './call-mistake.ts';
 import { type Interleaving, nameOf, type Race } from './interleaving.ts';
 import { requestInWords } from './proof-lines.ts';
+import { mistakeShownBy } from './race-cause.ts';
 
 const CHANGING_KEY =
   'Each try sends a new idempotency key, as some client libraries do by default, so the API takes it for a new call. Derive the key from the order, so that every try has the same one.';
@@ -63,11 +64,16 @@ export const repeatedCallDiagnosisOf = (
     return [call, call === calls.held && !call.reply ? '' : 'takes effect'];
   };
   const title = titleOfRepeat(race.fault);
-  return {
+  const diagnosis = {
     name: bugOfRepeat(race.fault),
     happened: `${causeInWords(race, calls)}, and the call "${route}" to ${WORK_NODE} was repeated.`,
     remarks: effects.map(remarkOn),
     advice: hasChangingKey ? CHANGING_KEY : BREACHES['data:repeated-call'].advice,
     ...(title && { title }),
   };
+  if (race.fault !== 'race' || !race.cause) return diagnosis;
+  // In a race, the second call is only a consequence of the mistake.
+  const mistake = mistakeShownBy(race, calls, run, []);
+  const consequences = diagnosis.remarks.map(([call, comment]): Remark => [call, comment]);
+  return { ...diagnosis, ...mistake, remarks: [...consequences, ...mistake.remarks] };
 };

@@ -49,10 +49,15 @@ export const sharedConnection = (race: Race, { traffic }: RunState): CallMistake
 };
 
 /**
- * Each call wrote with nothing but one statement that has its own check, and the two overlapped.
+ * Each call wrote with one statement that has its own check, and the two overlapped.
+ * @param suspect the statement that an experiment has singled out. Without one, the first call must
+ *   have no other write, and no earlier read of that table.
  */
-export const checkInOneStatement = ({ first, rival }: Interleaving): CallMistake | undefined => {
-  const [write, ...more] = lastingWrites(first);
+export const checkInOneStatement = (
+  { first, rival }: Interleaving,
+  suspect?: Exchange,
+): CallMistake | undefined => {
+  const [write, ...more] = suspect ? [suspect] : lastingWrites(first);
   const otherWrite = lastingWrites(rival).find(({ shape }) => shape === write?.shape);
   if (!write || !otherWrite || more.length > 0) return undefined;
   const hasOwnCheck = write.traits.hasUnknownEffects || write.traits.hasSubquery;
@@ -62,7 +67,7 @@ export const checkInOneStatement = ({ first, rival }: Interleaving): CallMistake
   const overlap =
     write.at < doneAt(effectOf(otherWrite, rival)) &&
     otherWrite.at < doneAt(effectOf(write, first));
-  if (!hasOwnCheck || hasEarlierRead || !overlap) return undefined;
+  if (!hasOwnCheck || (hasEarlierRead && !suspect) || !overlap) return undefined;
   const [earlier, later] =
     doneAt(write) < doneAt(otherWrite) ? [write, otherWrite] : [otherWrite, write];
   return {
@@ -80,8 +85,12 @@ export const checkInOneStatement = ({ first, rival }: Interleaving): CallMistake
  * A call wrote to another server, for example by pushing a job to Redis, while its database
  * transaction was still open. A query that usually finds the new row then ran before the COMMIT,
  * and found nothing.
+ * @param suspect the query with which an experiment has seen the harm begin
  */
-export const announcedBeforeCommit = (calls: Interleaving): CallMistake | undefined => {
+export const announcedBeforeCommit = (
+  calls: Interleaving,
+  suspect?: Exchange,
+): CallMistake | undefined => {
   const requests = bothCalls(calls);
   const writes = lastingWrites(requests);
   const usuallyFinds = (read: Exchange): boolean =>
@@ -92,6 +101,7 @@ export const announcedBeforeCommit = (calls: Interleaving): CallMistake | undefi
     if (!commit) continue;
     const message = writes.find(
       (one) =>
+        (!suspect || effectOf(one, requests) === suspect) &&
         one.by === write.by &&
         one.node !== write.node &&
         write.line < one.line &&

@@ -207,7 +207,7 @@ const breachesAmong = (findings: readonly Finding[], mistakes: readonly string[]
               kind: 'bug',
               name: breach.name,
               title: breach.title ?? BREACHES[breach.name]?.title ?? breach.name,
-              advice: breach.advice,
+              ...(breach.advice !== '' && { advice: breach.advice }),
               breach,
               text,
               ...(repeatedErrors && { hasRepeatedError: true }),

@@ -74,7 +74,7 @@ export const APPLICATION_OPTIONS = {
   prepare: {
     flags: '--prepare <command>',
     description:
-      'Run this shell command before each race, for example to log in or to create an order. If it prints `id=7` or a JSON object with that field, a request can use the value as `${id}`.',
+      'Run this shell command before the races, for example to log in or to create an order. If it prints `id=7` or a JSON object with that field, a request can use the value as `${id}`.',
     groups: { test: 'requests' },
     api: COMMAND,
     inFile: 'code',

@@ -246,7 +246,7 @@ const breach = z.looseObject({
   ),
   name: nameOf<BreachName>('such as release:foreign-delete'),
   summary: z.exactOptional(z.string().describe('what happened, in a sentence')),
-  advice: z.string().describe('what to change'),
+  advice: z.string().describe('what to change, or empty if no remedy is known to fit'),
   difference: z.exactOptional(difference),
   proof: z.array(proofLine).describe('in the order of time'),
   zero: z.exactOptional(

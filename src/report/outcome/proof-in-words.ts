@@ -27,7 +27,9 @@ export const DECIDING_MARK = '>';
 /** Explains the mark. Empty if no line of the proof has it. */
 export const legendOf = ({ proof }: Proof): string[] => {
   const has = (part: DecidingPart): boolean => proof.some(({ decides }) => decides === part);
-  if (!has('write')) return [];
+  if (!has('write')) {
+    return has('read') ? [`${DECIDING_MARK} marks the read that missed the latest data.`] : [];
+  }
   const read = has('read') ? ', and the read that missed the latest data' : '';
   return [`${DECIDING_MARK} marks the write that does the harm${read}.`];
 };

@@ -43,7 +43,7 @@ export const entriesByMistake = (runs: readonly ScoredRun[]): ScorecardEntry[] =
       const summary = breach && (breach.summary ?? text);
       // Take only the advice that belongs to the proof that is shown.
       const advice = breach
-        ? [breach.advice]
+        ? [breach.advice].filter(Boolean)
         : [...new Set(sameMistake.flatMap(({ mistake }) => mistake.advice ?? []))];
       const shownBy = [...new Set([shown, ...sameMistake])].map(({ run }) => run);
       const ownRuns = shownBy.filter(({ mistakes }) => mistakes[0]?.title === title);

@@ -17,7 +17,14 @@ import type { Trap } from '../../../model/trap.ts';
 import { WEB_INSTANCES } from '../../../model/workers.ts';
 import { lateStartError } from '../../../testbed/drivers/service-start.ts';
 import type { Shell } from '../../../testbed/shell.ts';
-import { Clients, type Homes, portOf, type SendOptions } from '../clients/clients.ts';
+import {
+  Clients,
+  type Homes,
+  portOf,
+  type SendOptions,
+  type Sessions,
+} from '../clients/clients.ts';
+import { UNPREPARED } from '../clients/preparation.ts';
 import type { CallReply } from '../clients/reply.ts';
 import type { DataBed } from './data-bed.ts';
 import { endOfStart, isServing } from './readiness.ts';
@@ -35,7 +42,9 @@ export interface Caller extends AsyncDisposable {
    * Says which request each side is to send from now on, and runs their preparations.
    * @throws PreparationError
    */
-  prepare(pair: Pair, homes: Homes): Promise<void>;
+  prepare(pair: Pair, homes: Homes): Promise<Sessions>;
+  /** The same, with the results of an earlier preparation. */
+  assign(pair: Pair, sessions: Sessions): void;
   /**
    * Resolves when the call has returned.
    * @throws PreparationError
@@ -101,6 +110,7 @@ export const requestCaller = (bed: DataBed): Promise<Caller> =>
         readyLives.set(copy, bed.lifeOf(copy));
       },
       prepare: (pair, homes) => clients.prepare(pair, homes),
+      assign: (pair, sessions) => clients.assign(pair, sessions),
       call: (copy, sending) => clients.send(copy, sending),
       restsAt: () => undefined,
       async forget() {},
@@ -145,7 +155,8 @@ export const loopCaller = async (
         );
       }
     },
-    async prepare() {},
+    prepare: async () => ({ 1: UNPREPARED, 2: UNPREPARED }),
+    assign() {},
     async call(copy, { signal }) {
       const earlier = await setStop(copy);
       await earlier?.lift();

@@ -17,7 +17,7 @@ import type { CallProfile } from '../../../model/data.ts';
 import { messageOf, TooLateError } from '../../../model/errors.ts';
 import { duration } from '../../../model/phrases.ts';
 import type { Millis, Nanos } from '../../../model/time.ts';
-import { HOMES, type Homes, type SendOptions } from '../clients/clients.ts';
+import { HOMES, type Homes, type SendOptions, type Sessions } from '../clients/clients.ts';
 import { PreparationError } from '../clients/preparation.ts';
 import { type CallReply, noReply } from '../clients/reply.ts';
 import { Turns } from '../clients/turns.ts';
@@ -149,22 +149,33 @@ export class Calls implements Disposable {
     return this.#bed.options.requests?.[this.#pair[side - 1] as number]?.name;
   }
 
+  #beginRound(pair: Pair): void {
+    const from = this.#bed.now;
+    this.#pair = pair;
+    this.#round.endedAt = from;
+    this.#round = { from };
+    this.#unprepared = undefined;
+  }
+
+  /** Takes the place of `prepare`, when the data of an earlier preparation has been restored. */
+  assign(pair: Pair, sessions: Sessions): void {
+    this.#beginRound(pair);
+    this.caller.assign(pair, sessions);
+  }
+
   /**
    * Says which request each side sends in later calls, and lets them prepare. Call it whenever the
    * data has been restored, since that undoes a login.
    * @throws PreparationError
    */
-  async prepare(pair: Pair, homes: Homes = HOMES): Promise<void> {
+  async prepare(pair: Pair, homes: Homes = HOMES): Promise<Sessions> {
     const bed = this.#bed;
     const from = bed.now;
-    this.#pair = pair;
-    this.#round.endedAt = from;
-    this.#round = { from };
-    this.#unprepared = undefined;
-    await this.caller.prepare(pair, homes);
+    this.#beginRound(pair);
+    const sessions = await this.caller.prepare(pair, homes);
     const endedAt = bed.now;
     this.#busyTimes.push({ from, to: endedAt });
-    if (!this.hasPreparation) return;
+    if (!this.hasPreparation) return sessions;
     // A preparation may leave work behind too, which must not be taken for that of a call.
     const rhythms = pair.map((index) => this.#rhythmOf(index));
     const gaps = rhythms.flatMap(
@@ -173,6 +184,7 @@ export class Calls implements Disposable {
     const quiet = gaps.length > 0 ? quietTimeOf({ gap: Math.max(...gaps) }) : 0;
     const last = () => withoutBackground(bed.requestsOf(bed.instances, from), rhythms[0]).at(-1);
     await bed.until(() => this.#silenceAfter(last(), endedAt) >= quiet, QUIET_LIMIT);
+    return sessions;
   }
 
   /** Call it when a hold or a fault ends. A job may go on then, long after its call has returned. */
@@ -183,6 +195,11 @@ export class Calls implements Disposable {
   /** When a client first turned to the application. */
   get busySince(): Nanos {
     return this.#busyTimes[0]?.from ?? this.#bed.now;
+  }
+
+  /** When a client next turned to the application after this moment, or else the present. */
+  firstBusyAfter(at: Nanos): Nanos {
+    return this.#busyTimes.find(({ from }) => from >= at)?.from ?? this.#bed.now;
   }
 
   /** Whether a client was waiting for the application at this moment. */

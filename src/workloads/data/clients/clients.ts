@@ -52,6 +52,9 @@ interface Client {
   readonly prepared: Prepared;
 }
 
+/** What each side knows after its preparation. */
+export type Sessions = Readonly<Record<Side, Prepared>>;
+
 export const portOf = (shell: Shell): number => Number(shell.fill(LISTEN));
 
 /** The variables that lead to the instance, such as `PORT`, with another port in them. */
@@ -87,7 +90,7 @@ export class Clients {
    * Runs `--prepare` once, and then each side's own preparation.
    * @throws PreparationError
    */
-  async prepare(pair: Pair, homes: Homes): Promise<void> {
+  async prepare(pair: Pair, homes: Homes): Promise<Sessions> {
     const { options, shellOf, signal } = this.#options;
     const run = (name: string, command: string | undefined, side: Side, known: Prepared) => {
       if (command === undefined) return known;
@@ -98,13 +101,20 @@ export class Clients {
       return runPreparation({ command: filled, name, shell, variables, cookieFile, signal }, known);
     };
     const shared = await run('--prepare', options.prepare, 1, UNPREPARED);
+    const runOwn = (side: Side) => {
+      const { name, prepare } = this.#requests[pair[side - 1] as number] as ReadRequest;
+      return run(`the preparation of "${name}"`, prepare, side, shared);
+    };
+    const sessions = { 1: await runOwn(1), 2: await runOwn(2) };
+    this.assign(pair, sessions);
+    return sessions;
+  }
+
+  /** Gives each side its request, and what an earlier preparation has left it. */
+  assign(pair: Pair, sessions: Sessions): void {
     for (const side of SIDES) {
       const request = this.#requests[pair[side - 1] as number] as ReadRequest;
-      const name = `the preparation of "${request.name}"`;
-      this.#clients.set(side, {
-        request,
-        prepared: await run(name, request.prepare, side, shared),
-      });
+      this.#clients.set(side, { request, prepared: sessions[side] });
     }
   }
 

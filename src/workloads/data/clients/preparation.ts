@@ -105,7 +105,7 @@ export const runPreparation = async (
   if (end !== 0) {
     const ending = readExit({ end, output: withoutTokens(output) }).output;
     throw new PreparationError(`${name} failed (${ending})`, {
-      hint: 'It runs before each trial, on the data of --setup, and must exit with 0.',
+      hint: 'It runs several times, each time on the data of --setup, and must exit with 0.',
     });
   }
   return {

@@ -4,15 +4,23 @@
  */
 
 import { withoutBackground } from '../../../history/background.ts';
+import { missingFrom } from '../../../history/call-requests.ts';
 import { type CallProfile, SERIAL_CHECK } from '../../../model/data.ts';
 import { pause } from '../../../model/deadline.ts';
 import { UsageError } from '../../../model/errors.ts';
 import { appRequestsOf } from '../../../model/service.ts';
-import type { Millis, Nanos } from '../../../model/time.ts';
+import type { Nanos } from '../../../model/time.ts';
+import { VICTIM } from '../../../model/trial.ts';
 import { asStoreError, type SavedData, StoreError } from '../../../testbed/stores.ts';
 import type { Caller } from '../calls/callers.ts';
 import { Calls } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
+import {
+  commandsOf,
+  type PreparedState,
+  prepareAnew,
+  restoreState,
+} from '../calls/prepared-state.ts';
 import { AS_IN_TURN } from '../serial/serial-words.ts';
 import { checkEffects } from './check-effects.ts';
 import { accessOf } from './data-access.ts';
@@ -21,14 +29,12 @@ import { learnFirstRequest, learnFurtherRequest } from './learn-request.ts';
 import type { LearnedRequest, Learning } from './learning.ts';
 import { withQueues } from './queues.ts';
 
-/** Beside calls that take longer than this, waiting for `--settle` after each costs little. */
-const QUICK_CALL: Millis = 100;
-
 /** What the trials of the same run can go on with. */
 export interface Learned {
   readonly profile: CallProfile;
   /** The data of `--setup`. Undefined if it could not be saved. */
   readonly saved: SavedData | undefined;
+  readonly states?: readonly PreparedState[];
 }
 
 /** @throws UsageError unless every invariant holds */
@@ -78,8 +84,32 @@ const hasWorkBetweenCalls = ({ bed, calls }: Learning, from: Nanos): boolean =>
   );
 
 /**
+ * Sends each request once more. Late work of one may fall into the next, where only its queries give
+ * it away.
+ * @returns whether any call has sent a query that it usually does not
+ */
+const hasWorkWithinCalls = async (
+  learning: Learning,
+  saved: SavedData,
+  learned: readonly LearnedRequest[],
+): Promise<boolean> => {
+  const { bed, calls, states, step } = learning;
+  const remembered = learned.flatMap(({ profile }) => profile.remembered ?? []);
+  const restoring = { bed, calls, saved, remembered };
+  for (const { index, profile } of learned.slice(1).filter(({ profile }) => profile.restores)) {
+    const pair = [index, index] as const;
+    const state = !profile.needsPreparing && states.get(commandsOf(bed, pair));
+    if (state) await restoreState(restoring, pair, state);
+    else await prepareAnew(restoring, pair);
+    const call = await calls.make(step, VICTIM);
+    if (missingFrom(profile.first, call.signatures()).length > 0) return true;
+  }
+  return false;
+};
+
+/**
  * Work after a reply may begin until `--settle` is over, and waiting that long after each of many
- * requests would be slow. So in a quick service without background jobs, one wait at the end must
+ * requests would be slow. So in a service without background jobs, one wait at the end must
  * show that there is no such work. If there is any, each request is learned again, with its own
  * wait.
  */
@@ -99,11 +129,12 @@ const learnFurtherRequests = async (
     }
     return learned;
   };
-  const { background, isAsync, duration = 0 } = first.profile;
-  if (background.length > 0 || isAsync || duration > QUICK_CALL) return learnAll(true);
+  const { background, isAsync } = first.profile;
+  if (background.length > 0 || isAsync) return learnAll(true);
   const from = bed.now;
   const learned = await learnAll(false);
   if (!learned) return undefined;
+  if (await hasWorkWithinCalls(learning, saved, learned)) return learnAll(true);
   await pause(bed.invariants.settle, bed.signal);
   return hasWorkBetweenCalls(learning, from) ? learnAll(true) : learned;
 };
@@ -140,7 +171,7 @@ export const learnCalls = async (
   index = 0,
 ): Promise<Learned | undefined> => {
   using calls = new Calls(bed, caller, [{ background: [], gap: 0, isAsync: false }]);
-  const learning = { bed, calls, step, changes: new DataChanges(bed) };
+  const learning = { bed, calls, step, changes: new DataChanges(bed), states: new Map() };
   const { first, saved } = await learnFirstRequest(learning, index, () => checkData(bed, step));
   if (!first) return undefined;
   const hasSeveral = appRequestsOf(bed.options).length > 1;
@@ -165,5 +196,9 @@ export const learnCalls = async (
       ? { ...profile, access: { ...accessOf(sent, indirectNames), ...(isIdle && { isIdle }) } }
       : profile,
   );
-  return { profile: joinedProfiles(withJobs(learning, profiles)), saved: restorable };
+  return {
+    profile: joinedProfiles(withJobs(learning, profiles)),
+    saved: restorable,
+    states: [...learning.states.values()],
+  };
 };

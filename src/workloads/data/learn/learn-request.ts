@@ -87,6 +87,7 @@ const profileOfWarmCalls = (
     ],
     second: warm.second.requests.map(signatureOf),
     restores: true,
+    ...(warm.needsPreparing && { needsPreparing: warm.needsPreparing }),
     ...(warm.remembered.length > 0 && { remembered: warm.remembered }),
   };
 };

@@ -8,24 +8,29 @@
  * *signature* is its text without values, with its kind of reply.
  */
 
+import { isDeepStrictEqual } from 'node:util';
 import { lastingWrites, targetOf } from '../../../history/call-effects.ts';
-import { missingFrom, signatureOf } from '../../../history/call-requests.ts';
+import { isSqlWork, missingFrom, signatureOf } from '../../../history/call-requests.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { RIVAL, VICTIM } from '../../../model/trial.ts';
-import type { SavedData } from '../../../testbed/stores.ts';
-import type { AppCall, Calls, FinishedCall } from '../calls/calls.ts';
-import type { DataBed } from '../calls/data-bed.ts';
+import { type SavedData, StoreError } from '../../../testbed/stores.ts';
+import type { AppCall, FinishedCall } from '../calls/calls.ts';
 import { failureAmong } from '../calls/invariants.ts';
-import { restoreData } from '../calls/restore-data.ts';
+import {
+  commandsOf,
+  makeState,
+  type PreparedState,
+  prepareAnew,
+  restoreState,
+} from '../calls/prepared-state.ts';
+import type { Learning } from './learning.ts';
 
 /** The instances do not work on restored data. The message says why, as a clause. */
 export class NoRestoreError extends Error {}
 
-interface RestoreTest {
-  readonly bed: DataBed;
-  readonly calls: Calls;
-  /** The name under which the calls go into the run's history. */
-  readonly step: string;
+interface RestoreTest extends Learning {
+  /** The state from which each call begins. Without one, the clients prepare for each. */
+  readonly state?: PreparedState;
   /** The position of the `--request` that is learned. */
   readonly index: number;
   /** Whether it changes the data of `--setup`. */
@@ -46,6 +51,8 @@ export interface WarmCalls {
   readonly firstOnly: readonly Exchange[];
   /** The tables and keys that only those writes change. A restore must leave them alone. */
   readonly remembered: readonly string[];
+  /** The request does not repeat its work on the state of an earlier preparation. */
+  readonly needsPreparing?: true;
 }
 
 const errorsOf = ({ requests }: Pick<FinishedCall, 'requests'>): string[] =>
@@ -73,9 +80,10 @@ const callOnRestoredData = async (
   instance: string,
   remembered: readonly string[],
 ): Promise<FinishedCall> => {
-  const { bed, calls, saved, index } = test;
-  await restoreData(bed, saved, [...test.remembered, ...remembered]);
-  await calls.prepare([index, index]);
+  const { bed, index, state } = test;
+  const restoring = { ...test, remembered: [...test.remembered, ...remembered] };
+  if (state) await restoreState(restoring, [index, index], state);
+  else await prepareAnew(restoring, [index, index]);
   const before = await bed.stores.fingerprint();
   const call = await checkedCall(test, instance);
   const hasWritten = lastingWrites(call.sent).length > 0;
@@ -88,9 +96,8 @@ const callOnRestoredData = async (
 };
 
 /** @throws NoRestoreError, StoreError */
-export const learnRestore = async (test: RestoreTest): Promise<WarmCalls> => {
-  const { bed, fresh } = test;
-  const afterWarmUp = await bed.stores.save();
+const warmCallsOf = async (test: RestoreTest, afterWarmUp: SavedData): Promise<WarmCalls> => {
+  const { fresh } = test;
   const earlier = await callOnRestoredData(test, VICTIM, []);
 
   // An instance may reserve a block of ids in a table, and keep it in memory. If a restore set that
@@ -111,4 +118,44 @@ export const learnRestore = async (test: RestoreTest): Promise<WarmCalls> => {
   // Both instances call on the same data, as in a trial.
   const second = await checkedCall(test, RIVAL);
   return { first: [earlier, latest], second, firstOnly, remembered };
+};
+
+/** Whether the calls on a prepared state have gone as the call after a real preparation did. */
+const areAsPrepared = ({ first }: WarmCalls, [prepared]: RestoreTest['fresh']): boolean => {
+  // The very first call may overlap the jobs of its preparation, so only its own rows count.
+  const rowWritesOf = ({ requests }: FinishedCall): string[] =>
+    lastingWrites(requests.filter(({ by }) => by === VICTIM))
+      .filter(isSqlWork)
+      .map(signatureOf);
+  return first.every(
+    (call) =>
+      call.reply.inShort === prepared.reply.inShort &&
+      call.reply.outcome === prepared.reply.outcome &&
+      isDeepStrictEqual(rowWritesOf(call), rowWritesOf(prepared)),
+  );
+};
+
+/** @throws NoRestoreError, PreparationError, StoreError */
+export const learnRestore = async (test: RestoreTest): Promise<WarmCalls> => {
+  const { bed, states, index, fresh } = test;
+  const afterWarmUp = await bed.stores.save();
+  const commands = commandsOf(bed, [index, index]);
+  if (commands === undefined) return warmCallsOf(test, afterWarmUp);
+  // The user's commands may check what no restore reaches, such as a file that the preparation empties.
+  if (bed.options.state !== undefined || bed.options.verify?.length) {
+    return { ...(await warmCallsOf(test, afterWarmUp)), needsPreparing: true };
+  }
+  const state = states.get(commands) ?? (await makeState(test, [index, index]));
+  const replayed = await warmCallsOf({ ...test, state }, afterWarmUp).catch((error: unknown) => {
+    if (!(error instanceof NoRestoreError || error instanceof StoreError)) throw error;
+  });
+  if (replayed && areAsPrepared(replayed, fresh)) {
+    states.set(commands, state);
+    return replayed;
+  }
+  states.delete(commands);
+  const prepared = await warmCallsOf(test, afterWarmUp);
+  // They may have differed only by the writes that an instance makes once.
+  const isReplayable = replayed && areAsPrepared(replayed, prepared.first);
+  return isReplayable ? prepared : { ...prepared, needsPreparing: true };
 };

@@ -4,12 +4,15 @@ import type { Exchange } from '../../../history/traffic.ts';
 import type { CallProfile } from '../../../model/data.ts';
 import type { Calls, FinishedCall } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
+import type { PreparedState } from '../calls/prepared-state.ts';
 import type { DataChanges } from './data-changes.ts';
 
 export interface Learning {
   readonly bed: DataBed;
   readonly calls: Calls;
   readonly changes: DataChanges;
+  /** The first prepared state of each preparation, by its commands. */
+  readonly states: Map<string | undefined, PreparedState>;
   /** The name under which the calls go into the run's history. */
   readonly step: string;
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { CallProfile, DataAccess } from '../../../model/data.ts';
-import { place, profileOf } from '../service.fixture.ts';
-import { aimedAtPair, concerns, pairNameOf, pairsOf } from './pairs.ts';
+import { profileOf } from '../service.fixture.ts';
+import { aimedAtPair, pairNameOf, pairsOf } from './pairs.ts';
 import { caseOf } from './plan-data.ts';
 
 const using = (access: Partial<DataAccess>): CallProfile =>
@@ -37,16 +37,6 @@ it('races each writer with itself, and counts the pairs that it skips', () => {
 
 it('always races a single request', () => {
   expect(pairsOf(profileOf([]))).toEqual({ raced: [[0, 0]], skipped: 0 });
-});
-
-it.each([
-  ['read', ['bills', 'orders'], true],
-  ['read', ['users'], false],
-  ['write', ['users'], true],
-  ['write', ['bills'], false],
-  ['read', undefined, true],
-] as const)('says whether a %s of %j concerns the writer: %s', (role, touches, matters) => {
-  expect(concerns(place(role, touches && { touches }), WRITER)).toBe(matters);
 });
 
 describe('a trial', () => {

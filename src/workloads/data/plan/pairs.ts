@@ -4,7 +4,7 @@
  */
 
 import { ONLY_PAIR, type Pair, type Side } from '../../../model/app-request.ts';
-import { type CallProfile, type CallRequest, profilesIn } from '../../../model/data.ts';
+import { type CallProfile, profilesIn } from '../../../model/data.ts';
 import type { DataCase } from './plan-data.ts';
 
 /** Whether a call with this profile may write any of these tables or keys. */
@@ -15,12 +15,6 @@ const usedBy = ({ access }: CallProfile): string[] => [
   ...(access?.reads ?? []),
   ...(access?.writes ?? []),
 ];
-
-/** Whether it matters to the call `other` when this query runs, or the other way round. */
-export const concerns = ({ touches, writes }: CallRequest, other: CallProfile): boolean =>
-  touches === undefined ||
-  mayWriteAny(other, touches) ||
-  (writes === true && touches.some((name) => usedBy(other).includes(name)));
 
 const writesAnything = ({ access, requests }: CallProfile): boolean =>
   !access || access.writes.length > 0 || requests.some(({ writes }) => writes);

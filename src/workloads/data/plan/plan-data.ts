@@ -131,6 +131,11 @@ export const faultControlOf = ({ name, trial, ...servers }: DataCase): DataCase 
   };
 };
 
+export const probeOf = (race: DataCase): DataCase => ({
+  ...race,
+  trial: { ...race.trial, data: { ...race.trial.data, isProbe: true } },
+});
+
 /** The calls of a failed trial one after the other, without any fault. */
 export const inTurnOf = (
   {
@@ -176,10 +181,6 @@ export const stalePlacesIn = ({ requests }: CallProfile): CallRequest[] => {
       effects.includes(at) || (at.role === 'write' && requests[index - 1]?.role !== 'write'),
   );
 };
-
-/** Those of `stalePlacesIn` at which the call has a lock that its requests show. */
-export const lockedPlacesIn = (calls: CallProfile): CallRequest[] =>
-  stalePlacesIn(calls).filter(({ isLocked }) => isLocked);
 
 /**
  * The places at which a kill is tried. All statements of a transaction vanish together, so its

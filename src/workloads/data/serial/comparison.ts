@@ -8,6 +8,7 @@
  */
 
 import type { RequestOutcome } from '../../../model/app-request.ts';
+import { without } from '../../../model/without.ts';
 import type { ObservedCall, ObservedWrite, PlannedCall } from './observation.ts';
 import { differingChanges, type RowChange, tablesOf } from './row-changes.ts';
 
@@ -44,6 +45,13 @@ const repliesFit = (trial: Result, sample: Result, clientOf: ClientOf): boolean 
 const effectsOf = ({ calls }: Result): number =>
   calls.filter(({ outcome, writes }) => outcome === 'accepted' || writes.length > 0).length;
 
+/** How many of the trial's calls have made other writes in the sample, and so took another path. */
+const otherPathsIn = (sample: Result, trial: Result): number => {
+  const pathOf = ({ side, writes }: ObservedCall): string =>
+    [side, ...new Set(shapesOf(writes).sort())].join();
+  return without(trial.calls, sample.calls, pathOf).length;
+};
+
 /** Undefined if a sample explains the trial. */
 export const mismatchOf = (
   trial: Result,
@@ -58,15 +66,18 @@ export const mismatchOf = (
       sample,
       differing: differingChanges(trial.changes, sample.changes),
       missingEffects: Math.abs(effectsOf(trial) - effectsOf(sample)),
+      otherPaths: otherPathsIn(sample, trial),
     }),
   );
   if (fitting.length > 0 && candidates.some(({ differing }) => differing.length === 0)) {
     return undefined;
   }
-  // A failed call that has written is best compared with an order in which it takes part.
+  // A failed call that has written is best compared with an order in which it takes part. And if the
+  // calls decide alike in some order, what differs from that order is what the race has spoiled.
   const [closest] = candidates.toSorted(
     (one, other) =>
       one.missingEffects - other.missingEffects ||
+      one.otherPaths - other.otherPaths ||
       one.differing.length - other.differing.length ||
       other.sample.calls.length - one.sample.calls.length,
   );
@@ -76,6 +87,19 @@ export const mismatchOf = (
     tables: tablesOf(closest.differing),
     hasOtherReplies: fitting.length === 0,
   };
+};
+
+/**
+ * The tables in which a race differs from the order that begins with its second call. They have the
+ * writes that the first call would not have made like this, had it seen the second.
+ */
+export const dependentTablesOf = (trial: Result, samples: readonly Result[]): string[] => {
+  const reversed = trial.calls
+    .map(({ side }) => side)
+    .reverse()
+    .join();
+  const sample = samples.find(({ calls }) => calls.map(({ side }) => side).join() === reversed);
+  return sample ? tablesOf(differingChanges(trial.changes, sample.changes)) : [];
 };
 
 const shapesOf = (writes: readonly ObservedWrite[]): string[] => writes.map(({ shape }) => shape);

@@ -160,6 +160,12 @@ export const differenceOf = (
   };
 };
 
+/** The names of all columns and tables that differ, and `REPLIES` if those do. */
+export const harmOf = (trial: Result, { nearest, hasOtherReplies }: Mismatch): string[] => [
+  ...(hasOtherReplies ? [REPLIES] : []),
+  ...new Set(linesOf(nearest, trial, false).differing.map(({ what }) => what)),
+];
+
 const MOST_NAMED = 3;
 
 /** What differs, such as `the replies and orders.state`. It has no values. */

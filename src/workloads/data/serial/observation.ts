@@ -56,6 +56,8 @@ export interface SerialOrder {
   readonly idleFor?: Millis;
   /** That time comes after the last call, and the data is observed before and after it. */
   readonly isIdleAtEnd?: true;
+  /** Its clients prepare, although the state of an earlier preparation would do. */
+  readonly isPreparedAnew?: true;
 }
 
 /**

@@ -84,6 +84,7 @@ const bugOf = (evidence: RepeatEvidence): SerialAnswer => {
     result: 'broken',
     output: `"${repeat.route}" took effect ${effects.length} times, and only ${inTurn === 1 ? 'once' : `${inTurn} times`} one after the other`,
     difference: differenceOf(evidence),
+    harm: [WORK_NODE],
     repeat,
   };
 };

@@ -10,13 +10,14 @@ import type { Difference } from '../../../model/duty.ts';
 import { hasInvariant, type ServiceOptions } from '../../../model/service.ts';
 import { type RepeatedCall, WORK_NODE } from '../../../model/work-route.ts';
 import {
+  dependentTablesOf,
   type Mismatch,
   mayBeStray,
   mismatchOf,
   type Result,
   unfinishedWriterOf,
 } from './comparison.ts';
-import { differenceInWords, differenceOf } from './difference.ts';
+import { differenceInWords, differenceOf, harmOf } from './difference.ts';
 import type { Observation } from './observation.ts';
 import { interleavingsOf, MOST_ORDERS } from './orders.ts';
 import { type Reference, THE_REPLIES } from './samples.ts';
@@ -25,6 +26,10 @@ import * as words from './serial-words.ts';
 export interface SerialAnswer extends InvariantReading {
   /** Set if the result is `broken`. */
   readonly difference?: Difference;
+  /** Everything that differs. The table of `difference` may show only a part of it. */
+  readonly harm?: readonly string[];
+  /** The tables that end otherwise if the second call comes first. */
+  readonly dependentTables?: readonly string[];
   /** The tables that differ. */
   readonly tables?: readonly string[];
   /** A rare background job may have made the difference, so the trial should be played again. */
@@ -165,9 +170,18 @@ const answerIfUnexplained = (evidence: Evidence, mismatch: Mismatch): SerialAnsw
   if (hasSeveralSteps && interleavingsOf(observation.calls).length > MOST_ORDERS) {
     return { result: 'error', output: words.tooManySteps(what) };
   }
-  const isStray = mayBeStray(reference.resultOf(observation), reference.serial, mismatch);
+  const trial = reference.resultOf(observation);
+  const isStray = mayBeStray(trial, reference.serial, mismatch);
   const output = words.differs(what);
-  return { result: 'broken', output, difference, tables, ...(isStray && { mayBeStray: true }) };
+  return {
+    result: 'broken',
+    output,
+    difference,
+    harm: harmOf(trial, mismatch),
+    dependentTables: dependentTablesOf(trial, reference.serial),
+    tables,
+    ...(isStray && { mayBeStray: true }),
+  };
 };
 
 export const answerOn = (evidence: Evidence): SerialAnswer => {

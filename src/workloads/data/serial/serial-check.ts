@@ -22,6 +22,7 @@ import { type CallProfile, type DataFault, profilesIn } from '../../../model/dat
 import { appRequestsOf, type ServiceOptions } from '../../../model/service.ts';
 import type { Millis } from '../../../model/time.ts';
 import { HOMES } from '../clients/clients.ts';
+import type { Mismatch } from './comparison.ts';
 import { ordersWithLateJob } from './late-jobs.ts';
 import type {
   Observation,
@@ -80,6 +81,9 @@ export interface EndedTrial {
   readonly worker?: string | undefined;
   /** What was held back is a call to the work address, or its answer. */
   readonly hitsWork?: boolean;
+  readonly isProbe?: boolean | undefined;
+  /** The proxy has seen no write that a background job could have made. */
+  readonly hasOnlyUsualWrites?: boolean;
   /** In milliseconds since 1970. */
   readonly beganAt: number;
   /** The work after a reply was still going on when the test stopped waiting for it. */
@@ -98,6 +102,11 @@ export class SerialCheck {
   readonly #unexplained = new Map<string, Sighting>();
   /** The kinds of mismatch for which the slowest experiments have been made. */
   readonly #examined = new Set<string>();
+  /**
+   * For each column of a pair, in how many races no experiment has explained its difference. All
+   * experiments have been made by the second.
+   */
+  readonly #harmCounts = new Map<string, number>();
   /** How many rounds have been judged for each pair. */
   readonly #rounds = new Map<string, number>();
 
@@ -171,8 +180,13 @@ export class SerialCheck {
       side,
       instance: 'http' in (this.#requestsOf(pair)[side - 1] ?? {}) ? HOMES[side] : instance,
     }));
-    for (const order of this.#ordersOf(pair, usual)) {
-      await this.#playUntil(SAMPLES_OF_ORDER, order, play);
+    const orders = this.#ordersOf(pair, usual);
+    for (const order of orders) await this.#playUntil(1, order, play);
+    // Only a second preparation shows which values, such as ids, come from the preparation.
+    for (const [index, order] of orders.entries()) {
+      const playNext: PlayOrder = (next) =>
+        play(index === 0 ? { ...next, isPreparedAnew: true } : next);
+      await this.#playUntil(SAMPLES_OF_ORDER, order, playNext);
     }
     await this.#examineIrregularities(pair, jobTime, play);
   }
@@ -215,28 +229,56 @@ export class SerialCheck {
     }
   }
 
-  /**
-   * Call it after `prepare`, when the calls are over. It may play orders, which replaces the data.
-   */
-  async judge(trial: EndedTrial, profile: CallProfile, play: PlayOrder): Promise<SerialAnswer> {
-    const { pair, fault, beganAt } = trial;
-    const sighting = { at: beganAt, round: (this.#rounds.get(pair.join()) ?? 0) + 1 };
-    this.#rounds.set(pair.join(), sighting.round);
-    const evidenceOf = (observation: Observation): Evidence => ({
+  #evidenceOf(
+    { pair, fault, worker, hitsWork }: EndedTrial,
+    profile: CallProfile,
+    observation: Observation,
+  ): Evidence {
+    return {
       observation,
       fault,
-      worker: trial.worker,
-      hitsWork: trial.hitsWork,
+      worker,
+      hitsWork,
       reference: this.#samples.referenceOf(pair),
       requests: this.#requestsOf(pair),
       options: this.#options,
       queues: queuesIn(profile, pair),
-    });
-    const isExplained = (observation: Observation): boolean => !mismatchIn(evidenceOf(observation));
+    };
+  }
 
+  /**
+   * Call it after `prepare`, when the calls are over. It may play orders, which replaces the data.
+   */
+  async judge(trial: EndedTrial, profile: CallProfile, play: PlayOrder): Promise<SerialAnswer> {
+    const { pair, fault, isProbe } = trial;
     const first = await trial.observe();
-    const mismatch = mismatchIn(evidenceOf(first));
-    if (!mismatch) return answerOn(evidenceOf(first));
+    const evidence = this.#evidenceOf(trial, profile, first);
+    const atFirstSight = answerOn(evidence);
+    if (isProbe) return atFirstSight;
+    this.#rounds.set(pair.join(), (this.#rounds.get(pair.join()) ?? 0) + 1);
+    const namesOf = ({ harm = [] }: SerialAnswer): string[] =>
+      fault === 'race' ? harm.map((name) => `${pair} ${name}`) : [];
+    const counts = namesOf(atFirstSight).map((name) => this.#harmCounts.get(name) ?? 0);
+    const mismatch = mismatchIn(evidence);
+    if (!mismatch || (counts.length > 0 && Math.min(...counts) >= 2)) return atFirstSight;
+    const answer = await this.#examine(trial, { first, mismatch }, profile, play);
+    for (const name of namesOf(answer)) {
+      this.#harmCounts.set(name, (this.#harmCounts.get(name) ?? 0) + 1);
+    }
+    return answer;
+  }
+
+  /** Looks for an innocent reason for the mismatch that the `first` observation has. */
+  async #examine(
+    trial: EndedTrial,
+    { first, mismatch }: { readonly first: Observation; readonly mismatch: Mismatch },
+    profile: CallProfile,
+    play: PlayOrder,
+  ): Promise<SerialAnswer> {
+    const { pair, fault, beganAt } = trial;
+    const sighting = { at: beganAt, round: this.#rounds.get(pair.join()) ?? 0 };
+    const evidenceOf = (observation: Observation) => this.#evidenceOf(trial, profile, observation);
+    const isExplained = (observation: Observation): boolean => !mismatchIn(evidenceOf(observation));
     const lasted = this.#now() - beganAt;
     const kind = [
       pair,
@@ -260,7 +302,7 @@ export class SerialCheck {
 
     const jobTime = jobTimeOf(profile);
     const isWarning = warningOn(evidenceOf(last), remaining) !== undefined;
-    const effort = isWarning ? NO_EFFORT : this.#effortFor(kind, fault, lasted, sighting);
+    const effort = isWarning ? NO_EFFORT : this.#effortFor(kind, trial, lasted, sighting);
     const experiments = this.#experimentsOn(pair, first.calls, effort, profile, play);
     for (const experiment of isWarning && earlier ? [] : experiments) {
       await experiment;
@@ -274,7 +316,12 @@ export class SerialCheck {
   }
 
   /** The slowest experiments are made once, when a mismatch shows for the second time. */
-  #effortFor(kind: string, fault: DataFault, lasted: Millis, latest: Sighting): Effort {
+  #effortFor(
+    kind: string,
+    { fault, hasOnlyUsualWrites }: EndedTrial,
+    lasted: Millis,
+    latest: Sighting,
+  ): Effort {
     const earlier = this.#examined.has(kind) ? undefined : this.#unexplained.get(kind);
     if (earlier) this.#examined.add(kind);
     const samples = earlier ? SAMPLES_PER_ROUND * (latest.round - earlier.round) : 0;
@@ -283,7 +330,7 @@ export class SerialCheck {
       samples,
       // Whole seconds let similar trials share their samples.
       pauseFor: fault === 'race' ? 0 : Math.min(1_000 * Math.ceil(lasted / 1_000), LONGEST_WATCH),
-      period: earlier ? Math.min(latest.at - earlier.at, LONGEST_WATCH) : 0,
+      period: earlier && !hasOnlyUsualWrites ? Math.min(latest.at - earlier.at, LONGEST_WATCH) : 0,
     };
   }
 

@@ -23,9 +23,12 @@ import { callOn } from '../calls/calls.ts';
 import type { DataService } from '../data-service.ts';
 import { FIRST_CALLERS } from '../learn/learn-request.ts';
 import { pairNameOf } from '../plan/pairs.ts';
-import { type DataCase, faultControlOf, inTurnOf } from '../plan/plan-data.ts';
+import { type DataCase, faultControlOf, inTurnOf, probeOf } from '../plan/plan-data.ts';
+import type { PairRaces } from '../races/pair-races.ts';
+import { harmIn } from '../races/windows.ts';
 import type { PlannedCall } from '../serial/observation.ts';
 import type { TrialOutcome } from '../trials/trial-outcome.ts';
+import { explainRace, type RaceProof } from './explain-race.ts';
 import type { LiveRun, PlayedTrial } from './live-run.ts';
 import type { LiveRuns } from './live-runs.ts';
 import { type Sighting, Sightings } from './sightings.ts';
@@ -52,6 +55,8 @@ export interface PlayedBatch {
    */
   readonly runs: [LiveRun, ...LiveRun[]];
   readonly outcomes: ReadonlyMap<DataCase, PlayedTrial>;
+  /** The races whose probes gave no answer. A test that ignores the race still needs one. */
+  readonly undecidedProbes: DataCase[];
 }
 
 export interface DataSearchOptions {
@@ -88,10 +93,13 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
   serialFacts = NO_SERIAL_FACTS;
   readonly #options: DataSearchOptions;
   readonly #sightings = new Sightings();
-  /** For each bug and its subject, the trial whose run is the proof. */
-  readonly #provingTrials = new Map<string, string>();
+  /** For each bug and its subject, the trials whose runs are the proofs. */
+  readonly #provingTrials = new Map<string, string[]>();
+  readonly #racesOf: (dataCase: DataCase) => PairRaces;
 
-  constructor(options: DataSearchOptions) {
+  /** @param racesOf gives the races of a trial's pair */
+  constructor(options: DataSearchOptions, racesOf: (dataCase: DataCase) => PairRaces) {
+    this.#racesOf = racesOf;
     this.#options = options;
   }
 
@@ -99,9 +107,9 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
     return this.#sightings.all;
   }
 
-  /** The trial whose run proves this bug. Undefined unless the bug is confirmed. */
-  provingTrialOf(suspicion: DataSuspicion): string | undefined {
-    return this.#provingTrials.get(findingOf(suspicion));
+  /** The trials whose runs prove this bug. There are none unless the bug is confirmed. */
+  provingTrialsOf(suspicion: DataSuspicion): string[] {
+    return this.#provingTrials.get(findingOf(suspicion)) ?? [];
   }
 
   /**
@@ -113,21 +121,46 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
     return `${fault} ${subjectOf(dataCase, fault === 'race')}`;
   }
 
-  /** Stops at the first failure, so that its repeat comes next. */
+  #record({ name }: DataCase, outcome: TrialOutcome): void {
+    this.outcomes.set(name, outcome);
+    this.serialFacts = joinedSerialFacts(this.serialFacts, outcome.serial);
+  }
+
+  /** The race of the same pair that comes after this one. */
+  #raceAfter(dataCase: DataCase): DataCase | undefined {
+    const { fault, at } = dataCase.trial.data;
+    return fault === 'race' && !at?.isFirstOnly ? this.#racesOf(dataCase).next : undefined;
+  }
+
+  /**
+   * Stops at the first failure, so that its repeat comes next. A race is followed by the others of
+   * its pair, because answers can be compared only within one run.
+   */
   async run(cases: readonly DataCase[], { isWanted, onStep }: BatchHooks): Promise<PlayedBatch> {
-    const run = await this.#options.runs.take(cases[0] as DataCase);
+    const { runs, signal } = this.#options;
+    const run = await runs.take(cases[0] as DataCase);
     const outcomes = new Map<DataCase, PlayedTrial>();
-    for (const dataCase of cases) {
-      // Another run may have taken the trial meanwhile.
-      if ((await isWanted?.(dataCase.name, '')) === false) continue;
+    const playFrom = async (dataCase: DataCase | undefined): Promise<boolean> => {
+      if (!dataCase) return true;
       onStep?.(dataCase.name);
       const outcome = await run.play(dataCase);
       outcomes.set(dataCase, outcome);
-      this.outcomes.set(dataCase.name, outcome);
-      this.serialFacts = joinedSerialFacts(this.serialFacts, outcome.serial);
-      if (outcome.result === 'broken' || !run.isReusable || this.#options.signal.aborted) break;
+      this.#record(dataCase, outcome);
+      const goesOn = outcome.result !== 'broken' && run.isReusable && !signal.aborted;
+      return goesOn && playFrom(this.#raceAfter(dataCase));
+    };
+    for (const dataCase of cases) {
+      // Another run may have taken the trial meanwhile.
+      if ((await isWanted?.(dataCase.name, '')) === false) continue;
+      if (!(await playFrom(dataCase))) break;
     }
-    return { runs: [run], outcomes };
+    return { runs: [run], outcomes, undecidedProbes: [] };
+  }
+
+  followUpsOf({ outcomes, undecidedProbes }: PlayedBatch): DataCase[] {
+    const last = [...outcomes.keys()].at(-1);
+    const next = last && this.#raceAfter(last);
+    return [...(next ? [next] : []), ...undecidedProbes];
   }
 
   async outcomeOf({ outcomes }: PlayedBatch): Promise<BatchOutcome<DataCase, DataSuspicion>> {
@@ -219,24 +252,53 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
       this.#explainSighting(suspicion, repeat);
       return false;
     }
-    // The serial check has played the calls in turn already, which is slow on fresh servers.
-    const needsControl = !(repeat.isSerial && blamed.isCold);
-    const controls = needsControl ? await this.#passInTurn(blamed, repeat.calls, batch) : [];
+    // The serial check has played the calls in turn already.
+    const controls = repeat.isSerial ? [] : await this.#passInTurn(blamed, repeat.calls, batch);
     if (typeof controls === 'string') {
       this.#explainSighting(suspicion, controls);
       return false;
     }
     // A repeat may break the data in another way. The proof is then that of the first failure.
     const failures = [{ ...failure, run: batch.runs[0] }, ...(repeat.bug === bug ? [repeat] : [])];
+    const isWalked = bug === 'data:race' && data.fault === 'race' && !data.at?.isFirstOnly;
+    const explained = isWalked ? await this.#explain(blamed, repeat.harm, batch) : [];
+    const proofs =
+      explained.length > 0
+        ? explained.map(({ race, played }) => ({ race, failures: [played] }))
+        : [{ race: repeated, failures }];
+    for (const proof of proofs) await this.#report(proof.race, proof.failures, controls);
+    this.#sightings.drop(findingOf(suspicion));
+    this.#provingTrials.set(
+      findingOf(suspicion),
+      proofs.map(({ race }) => race.name),
+    );
+    return true;
+  }
+
+  #explain(
+    blamed: DataCase,
+    harm: readonly string[],
+    batch: PlayedBatch,
+  ): Promise<RaceProof<Replayed>[]> {
+    const play = (race: DataCase): Promise<Replayed> => this.#playAgain(race, batch);
+    const probe = async (race: DataCase): Promise<void> => {
+      const outcome = await play(probeOf(race));
+      this.#record(race, outcome);
+      if (!harmIn(outcome) && outcome.result !== 'absent') batch.undecidedProbes.push(race);
+    };
+    return explainRace(this.#racesOf(blamed), harm, { probe, play, signal: this.#options.signal });
+  }
+
+  async #report(
+    dataCase: DataCase,
+    failures: readonly Replayed[],
+    controls: readonly Replayed[],
+  ): Promise<void> {
     const { run } = failures.at(-1) as Replayed;
     const about = [...failures, ...controls]
       .filter((played) => played.run === run)
       .map(({ step }) => step);
-    const proof = await run.snapshot(repeated, { about });
-    this.#sightings.drop(findingOf(suspicion));
-    this.#provingTrials.set(findingOf(suspicion), blamed.name);
-    this.#options.onFind(proof, blamed.name);
-    return true;
+    this.#options.onFind(await run.snapshot(dataCase, { about }), dataCase.name);
   }
 
   /** @returns the repeat that has failed, or else why there is none */

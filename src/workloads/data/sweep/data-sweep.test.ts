@@ -193,7 +193,7 @@ describe('a failure', () => {
 
   it('of plain calls is repeated for more rounds, since they collide by chance', async () => {
     const { finds, played } = await sweepWith(withOutcomes('race-plain', RACE, RACE));
-    const [first = 0, repeat] = played.map(({ trial }) => trial.rounds);
+    const [first = 0, repeat] = played.flatMap(({ trial }) => trial.rounds ?? []);
     expect(repeat).toBeGreaterThan(first);
     expect(finds).toEqual(['race-plain']);
   });
@@ -294,9 +294,14 @@ describe('a failure is seen once', () => {
 describe('a proved race', () => {
   const everyRace: Play = ({ fault, inTurn }) => (fault === 'race' && !inTurn ? RACE : HOLDS);
 
-  it('drops the other races, and the faults that could only repeat it', async () => {
+  it('completes its walk, and drops the races and faults that could only repeat it', async () => {
     const { sweep, facts, trialsOf } = await sweepWith(everyRace);
-    expect(trialsOf('race')).toEqual(['race-plain', 'race-plain']);
+    expect(trialsOf('race')).toEqual([
+      'race-at-3-third',
+      'race-at-3-third',
+      'race-at-1-first',
+      'race-at-2-second',
+    ]);
     expect([sweep.hasRace, facts.faults['delay']?.skipped]).toEqual([true, RACE_FIRST]);
     expect(facts.faults['kill']).toEqual({ trials: 3, held: 3 });
   });
@@ -305,10 +310,10 @@ describe('a proved race', () => {
     const calls = profileOf(['command', place('command', { isLocked: true })]);
     const play: Play = (trial, name) => {
       if (trial.fault === 'pause') return breaking('data:stale-holder');
-      return trial.at ? HOLDS : everyRace(trial, name);
+      return trial.at?.isLocked ? HOLDS : everyRace(trial, name);
     };
     const { finds } = await sweepWith(play, { calls });
-    expect(finds).toEqual(['race-plain', 'pause-at-2-command']);
+    expect(finds).toEqual(['race-at-1-command', 'pause-at-2-command']);
   });
 });
 
@@ -443,13 +448,10 @@ describe('the parts of --shard', () => {
     expect(verdictOf(...parts.map(({ facts }) => facts)).exitCode).toBe(0);
   });
 
-  it('share the races if no faults follow', async () => {
+  it('count each race once if no faults follow', async () => {
     const racesOf = (options = {}) => sweepWith(() => HOLDS, { isRacesOnly: true, ...options });
     const whole = await racesOf();
     const parts = await Promise.all(PARTS.map((shard) => racesOf({ shard })));
-    expect(parts.flatMap(({ trialsOf }) => trialsOf('race')).sort()).toEqual(
-      namesOf(whole.played).sort(),
-    );
     expect(parts.map(({ facts }) => facts.faults).reduce(joinedFaults)).toEqual(whole.facts.faults);
     expect(verdictOf(...parts.map(({ facts }) => facts)).exitCode).toBe(0);
   });
@@ -522,18 +524,22 @@ describe('several requests', () => {
     },
   );
 
-  it('each get one race before any gets a second', async () => {
-    const { played } = await sweepWith(() => HOLDS, { calls });
-    expect(played.slice(0, 3).map(({ trial }) => pairNameOf(trial.pair))).toEqual([
+  it('are raced pair by pair, also if a failure interrupts one', async () => {
+    const play = withOutcomes('race-at-1-orders-of-1-with-1', RACE);
+    const { played } = await sweepWith(play, { calls, isRacesOnly: true });
+    const pairs = played.map(({ trial }) => pairNameOf(trial.pair));
+    expect(pairs.filter((pair, index) => pair !== pairs[index - 1])).toEqual([
       '1-with-1',
       '2-with-2',
       '3-with-3',
+      '1-with-2',
     ]);
+    expect(namesOf(played)).toContain('race-plain-of-1-with-1');
   });
 
   it('give one finding for each pair that races, although the bug has one name', async () => {
     const { finds, kept } = await sweepWith(racingIn(...PAIRS), { calls });
-    expect(finds.toSorted()).toEqual(PAIRS.map((pair) => `race-plain-of-${pair}`));
+    expect(finds.map((name) => name.split('-of-')[1]).sort()).toEqual(PAIRS);
     expect(kept).toHaveLength(PAIRS.length);
   });
 

@@ -37,6 +37,7 @@ import {
 import type { Millis } from '../../../model/time.ts';
 import { isInShard, type ShardPart } from '../../../search/planned-trial.ts';
 import { type RoundOptions, Search } from '../../../search/search.ts';
+import type { TrialProgress } from '../../../search/trial-queue.ts';
 import { quietTimeOf } from '../calls/calls.ts';
 import { pairNameOf, pairsOf } from '../plan/pairs.ts';
 import type { DataCase } from '../plan/plan-data.ts';
@@ -59,6 +60,9 @@ import {
 } from './data-search.ts';
 import type { DataTally } from './data-tally.ts';
 import { PairSweep, type RoleFault } from './pair-sweep.ts';
+
+/** Before any walk has shown its pace, one place in ten is expected to need a race. */
+const FIRST_GUESS = { races: 2, places: 20 };
 
 export interface DataSweepOptions extends DataSearchOptions {
   /** The bugs of `--ignore`. */
@@ -97,7 +101,7 @@ export class DataSweep {
   constructor(options: DataSweepOptions) {
     const { service, calls, runs, signal, ignored, shard, onInternalError } = options;
     this.#options = options;
-    this.#rules = new DataSearchRules(options);
+    this.#rules = new DataSearchRules(options, (dataCase) => this.#pairOf(dataCase).races);
     this.#faults = options.isRacesOnly ? [] : injectedFaultsOf(service);
     const { outcomes } = this.#rules;
     // The parts of `--shard` share the pairs. A single pair is shared trial by trial.
@@ -121,15 +125,19 @@ export class DataSweep {
       onInternalError,
       discard: (batch) => runs.giveBack(batch.runs, this.#hasMoreTrials),
       onDecision: (suspicion, decision) =>
-        this.#pairs
-          .find(({ pair }) => pairNameOf(pair) === pairNameOf(suspicion.blamed.trial.data.pair))
-          ?.tallies.get(suspicion.blamed.trial.data.at?.worker)
-          ?.addDecision(suspicion, decision, this.#rules.provingTrialOf(suspicion)),
+        this.#pairOf(suspicion.blamed)
+          .tallies.get(suspicion.blamed.trial.data.at?.worker)
+          ?.addDecision(suspicion, decision, this.#rules.provingTrialsOf(suspicion)),
       onNoAnswer: ({ name }, reason) => {
         this.#doubts.set(name, reason);
         this.#doubt = reason && `In the trial ${name}, ${reason.replace(/\.$/, '')}.`;
       },
     });
+  }
+
+  #pairOf({ trial }: DataCase): PairSweep {
+    const name = pairNameOf(trial.data.pair);
+    return this.#pairs.find(({ pair }) => pairNameOf(pair) === name) as PairSweep;
   }
 
   /** What has been tried so far. It may be read at any time, also after an error. */
@@ -166,24 +174,51 @@ export class DataSweep {
   /** How far each trial is that has been planned so far. */
   get progress(): DataWork[] {
     const faults = this.#faults;
-    const queued = this.#search.progress;
+    const queued = this.#search.progress.filter(({ trial }) => trial.trial.data.fault !== 'race');
     const queuedNames = new Set(queued.map(({ trial }) => trial.name));
-    const ofLaterRounds = (['race', ...faults] as const)
+    const ofLaterRounds = faults
       .flatMap((fault) => this.#tallies.flatMap((tally) => tally.casesToRun(fault)))
       .filter((trial) => !queuedNames.has(trial.name) && !this.#search.isNeedless(trial))
       .map((trial) => ({ trial, usual: this.#timeOf(trial), state: 'waiting' as const }));
-    const work = [...queued, ...ofLaterRounds].map(({ trial: { trial }, usual, state }) => ({
-      usual,
-      state,
-      fault: trial.data.fault as DataFault,
-      worker: trial.data.at?.worker,
-    }));
+    const work = [...this.#progressOfRaces, ...queued, ...ofLaterRounds].map(
+      ({ trial: { trial }, usual, state }) => ({
+        usual,
+        state,
+        fault: trial.data.fault as DataFault,
+        worker: trial.data.at?.worker,
+      }),
+    );
     if (this.#areDeploysPlanned || !faults.includes('deploy')) return work;
     // Deploys are planned last, and aim at the same queries as the kills, which stand in for them.
     const deploys = work
       .filter(({ fault }) => fault === 'kill')
       .map((kill): DataWork => ({ ...kill, fault: 'deploy', state: 'waiting' }));
     return [...work, ...deploys];
+  }
+
+  /** How many races the walks have needed for each place so far. */
+  get #racesPerPlace(): number {
+    const headways = this.#pairs.map(({ races }) => races.headway);
+    const races = headways.reduce((sum, headway) => sum + headway.races, FIRST_GUESS.races);
+    return races / headways.reduce((sum, one) => sum + one.placesPassed, FIRST_GUESS.places);
+  }
+
+  /** The known races of a pair, and stand-ins for those that its walks have yet to choose. */
+  #likelyRacesOf({ races }: PairSweep, racesPerPlace: number): DataCase[] {
+    const { cases, next, headway } = races;
+    const length = Math.floor(racesPerPlace * headway.placesAhead);
+    return next ? [...cases, ...Array.from({ length }, () => next)] : cases;
+  }
+
+  get #progressOfRaces(): TrialProgress<DataCase>[] {
+    const racesPerPlace = this.#racesPerPlace;
+    const stateOf = (race: DataCase): PlannedWork['state'] => {
+      if (this.#rules.outcomes.has(race.name)) return 'done';
+      return this.#search.isNeedless(race) ? 'dropped' : 'waiting';
+    };
+    return this.#pairs
+      .flatMap((pair) => this.#likelyRacesOf(pair, racesPerPlace))
+      .map((trial) => ({ trial, usual: this.#timeOf(trial), state: stateOf(trial) }));
   }
 
   get #tallies(): DataTally[] {
@@ -262,21 +297,31 @@ export class DataSweep {
    * cut short has then done the most useful part.
    */
   async race(): Promise<void> {
-    await this.#racePairs(this.#selfPairs);
-    await this.#racePairs(this.#mixedPairs);
+    const pairs = [...this.#selfPairs, ...this.#mixedPairs];
+    // The queue keeps the order only of trials that can share a run.
+    const areInOrder = profilesIn(this.#options.calls).every(({ restores }) => restores);
+    for (const stage of areInOrder ? [pairs] : [this.#selfPairs, this.#mixedPairs])
+      await this.#racePairs(stage);
   }
 
-  /** Every pair gets its likeliest race before any gets its second. */
   async #racePairs(pairs: readonly PairSweep[]): Promise<void> {
-    const racesOf = (stage: 'first' | 'later'): DataCase[] =>
-      pairs
-        .flatMap(({ races }) => races[stage].map((race, rank) => ({ race, rank })))
-        .sort((one, other) => one.rank - other.rank)
-        .map(({ race }) => race);
-    // For one pair, the start of further instances would only slow down its likeliest races.
+    const racesPerPlace = this.#racesPerPlace;
+    // The first race of a pair stands for all of them in the queue.
+    const times = new Map(
+      pairs.map((pair) => [
+        pair.races.next,
+        this.#likelyRacesOf(pair, racesPerPlace).reduce((sum, race) => sum + this.#timeOf(race), 0),
+      ]),
+    );
     const mostRuns = availableParallelism();
-    await this.#tryAll(racesOf('first'), { mostRuns: this.#pairs.length > 1 ? mostRuns : 1 });
-    await this.#tryAll(racesOf('later'), { mostRuns });
+    await this.#tryAll(
+      [...times.keys()].filter((race) => race !== undefined),
+      { mostRuns, timeOf: (race) => times.get(race) ?? this.#timeOf(race) },
+    );
+    await this.#tryAll(
+      pairs.flatMap(({ races }) => races.fresh),
+      { mostRuns },
+    );
   }
 
   /**
@@ -408,6 +453,7 @@ export class DataSweep {
       timeOf: this.#timeOf,
       startTime: runs.startTime,
       hasIdleRun: () => runs.hasIdleRun,
+      longestBatch: Number.POSITIVE_INFINITY,
       ...options,
     });
   }

@@ -31,8 +31,6 @@ export class DataTally {
   readonly #proofs = new Map<DataFault, Set<string>>();
   /** The bugs that are both confirmed and ignored. */
   readonly #ignoredBugs = new Set<string>();
-  /** The bug that each trial has shown, by the name of the trial, whether or not it repeated. */
-  readonly #bugsOfTrials = new Map<string, string>();
   readonly #faults: readonly DataFault[];
   /** The tally that counts the races, which belong to no single role. */
   readonly #races: DataTally;
@@ -85,21 +83,21 @@ export class DataTally {
   /**
    * Records what the search has decided about a suspected `bug`, which showed in the trial
    * `blamed`.
-   * @param provingTrial the trial that has confirmed the bug, which may be an earlier one
+   * @param provingTrials the trials whose runs prove the bug, which may be earlier ones
    */
   addDecision(
     { bug, blamed }: DataSuspicion,
     decision: Decision,
-    provingTrial: string | undefined,
+    provingTrials: readonly string[],
   ): void {
     const fault = blamed.trial.data.fault as DataFault;
     // A race may show in any trial, and says nothing about that trial's fault.
     const culprit = bug === RACE ? 'race' : fault;
     const owner = culprit === 'race' ? this.#races : this;
-    (fault === 'race' ? this.#races : this).#bugsOfTrials.set(blamed.name, bug);
-    if (provingTrial !== undefined && (decision === 'bug' || decision === 'ignored-bug')) {
-      const proofs = owner.#proofs.get(culprit) ?? new Set();
-      owner.#proofs.set(culprit, proofs.add(DATA_PREFIX + provingTrial));
+
+    if (provingTrials.length > 0 && (decision === 'bug' || decision === 'ignored-bug')) {
+      const proofs = provingTrials.map((name) => DATA_PREFIX + name);
+      owner.#proofs.set(culprit, new Set([...(owner.#proofs.get(culprit) ?? []), ...proofs]));
     }
     if (decision === 'bug') {
       owner.#faultsWithBug.add(culprit);
@@ -170,7 +168,8 @@ export class DataTally {
 
   /** Such a trial has its answer, even if it was another trial that confirmed the bug. */
   #showedIgnoredBug(trial: string): boolean {
-    const bug = this.#bugsOfTrials.get(trial);
+    const outcome = this.#outcomes.get(trial);
+    const bug = outcome?.result === 'broken' ? outcome.bug : undefined;
     return bug !== undefined && this.#races.#ignoredBugs.has(bug);
   }
 

@@ -38,6 +38,7 @@ export const breaking = (bug: string | undefined): TrialOutcome => ({
   race: KEPT_OUT,
   bug,
   output: 'false, orders = 2',
+  harm: ['orders'],
   calls: [
     { instance: 'c1', side: 1 },
     { instance: 'c2', side: 2 },

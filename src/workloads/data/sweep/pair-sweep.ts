@@ -15,8 +15,7 @@ import {
 import { rolesOf } from '../../../model/roles.ts';
 import { appRequestsOf } from '../../../model/service.ts';
 import { trialsLeftIn } from '../../../model/test-facts.ts';
-import { isInShard, type ShardPart } from '../../../search/planned-trial.ts';
-import type { DataService } from '../data-service.ts';
+import type { ShardPart } from '../../../search/planned-trial.ts';
 import { aimedAtPair } from '../plan/pairs.ts';
 import { type DataCase, topologyOfCases } from '../plan/plan-data.ts';
 import {
@@ -27,18 +26,11 @@ import {
   type Takeover,
 } from '../plan/plan-faults.ts';
 import { timingOfJob } from '../plan/plan-jobs.ts';
-import { planRaces, planRacesWith, type RacePlan } from '../plan/plan-races.ts';
 import { takeoverInWorker } from '../plan/takeover.ts';
-import type { TrialOutcome } from '../trials/trial-outcome.ts';
+import { PairRaces, type PairRacesOptions } from '../races/pair-races.ts';
 import { DataTally } from './data-tally.ts';
 
-interface PairSweepOptions {
-  readonly pair: Pair;
-  readonly service: DataService;
-  /** The profile of all requests. */
-  readonly calls: CallProfile;
-  /** The latest outcome of each trial, by its name. It grows during the search. */
-  readonly outcomes: ReadonlyMap<string, TrialOutcome>;
+interface PairSweepOptions extends PairRacesOptions {
   /** The faults that follow the races. */
   readonly faults: readonly DataFault[];
   readonly shard: ShardPart | undefined;
@@ -56,7 +48,7 @@ export class PairSweep {
   readonly tally: DataTally;
   /** That tally under `undefined`, and one for each worker that a request of the pair gives a job. */
   readonly tallies: ReadonlyMap<string | undefined, DataTally>;
-  readonly races: RacePlan;
+  readonly races: PairRaces;
   /** The profile of side 1's request. */
   readonly profile: CallProfile;
   readonly #options: PairSweepOptions;
@@ -65,9 +57,10 @@ export class PairSweep {
     const { pair, outcomes, shard, service, faults } = options;
     this.#options = options;
     this.pair = pair;
+    this.races = new PairRaces(options);
     this.profile = this.#profilesOf(1).held;
     this.tally = new DataTally(outcomes, shard, faults);
-    const places = this.#sides.flatMap((side) => this.#profilesOf(side).held.requests);
+    const places = this.races.sides.flatMap((side) => this.#profilesOf(side).held.requests);
     const workers = rolesOf(service.source).filter(({ name }) =>
       places.some(({ worker }) => worker === name),
     );
@@ -77,15 +70,7 @@ export class PairSweep {
         ({ name }) => [name, new DataTally(outcomes, shard, faults, this.tally)] as const,
       ),
     ]);
-    const plans = this.#sides.map((side) => ({ side, ...this.#racesOf(side) }));
-    // Faults are planned from all races, so the parts of `--shard` share those only if none follow.
-    const casesOf = (stage: 'first' | 'later'): DataCase[] =>
-      plans
-        .flatMap((plan) => plan[stage].map((race) => this.aimed(race, plan.side)))
-        .filter(({ name }) => faults.length > 0 || isInShard(name, shard));
-    const leftOut = plans.reduce((sum, plan) => sum + plan.leftOut, 0);
-    this.races = { first: casesOf('first'), later: casesOf('later'), leftOut };
-    this.tally.setPlan('race', { cases: [...this.races.first, ...this.races.later], leftOut });
+    this.tally.setPlan('race', this.races);
   }
 
   /** Whether a request is paired with itself. */
@@ -106,31 +91,12 @@ export class PairSweep {
     return races !== undefined && trialsLeftIn(races) === 0;
   }
 
-  /** The sides whose calls are held back. */
-  get #sides(): Side[] {
-    return this.isSelf ? [1] : [1, 2];
-  }
-
   #profilesOf(heldSide: Side) {
     return profilesOfTrial(this.#options.calls, { pair: this.pair, heldSide });
   }
 
   aimed(dataCase: DataCase, heldSide: Side = 1): DataCase {
     return aimedAtPair(dataCase, this.#options.calls, this.pair, heldSide);
-  }
-
-  #racesOf(side: Side): RacePlan {
-    const { held, rival } = this.#profilesOf(side);
-    const options = this.#options.service.source.service ?? {};
-    const plan = this.isSelf
-      ? planRaces(held, appRequestsOf(options).length)
-      : planRacesWith(held, rival, side);
-    // The serial check needs the data of `--setup` for each round of plain calls at once. It must
-    // also try each order of their HTTP requests, and commands that run side by side have many.
-    const fitsPlainRounds =
-      held.restores && rival.restores && (held.steps ?? 1) * (rival.steps ?? 1) <= 4;
-    if (!options.verifySerial || fitsPlainRounds) return plan;
-    return { ...plan, first: plan.first.filter(({ trial }) => trial.data.at) };
   }
 
   /**
@@ -141,14 +107,8 @@ export class PairSweep {
    * timeout of the application, and only a fault that does so on purpose can prove that bug.
    */
   soundRequests(heldSide: Side = 1): SoundRequest[] {
-    const races = [...this.races.first, ...this.races.later].filter(
-      ({ trial: { data } }) =>
-        !data.oneInstance && !data.beforeCommit && (data.heldSide ?? 1) === heldSide,
-    );
     const hasProvedBug = this.tally.faults['race']?.isBroken === true;
-    return this.#profilesOf(heldSide).held.requests.flatMap((at) => {
-      const name = races.find(({ trial }) => trial.data.at === at)?.name ?? '';
-      const { result, race } = this.#options.outcomes.get(name) ?? {};
+    return this.races.coveredOn(heldSide).flatMap(({ place: at, outcome: { result, race } }) => {
       const isSound = result === 'holds' || (result === 'broken' && !hasProvedBug);
       return isSound && race ? { ...race, at } : [];
     });
@@ -204,7 +164,7 @@ export class PairSweep {
     const soundOn = (side: Side): SoundRequest[] =>
       this.soundRequests(side).filter(({ at }) => at.worker === worker);
     if (this.isSelf) return this.#planFor(aim, 1, soundOn(1), takeoverOf(this.pair[0]));
-    const cases = this.#sides.flatMap((side) => {
+    const cases = this.races.sides.flatMap((side) => {
       const locked = soundOn(side).filter(({ at, keptOut }) => at.isLocked && keptOut);
       const isUseful = fault === 'pause' && this.#profilesOf(side).rival.locks && locked.length > 0;
       if (!isUseful) return [];

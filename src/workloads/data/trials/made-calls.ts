@@ -8,6 +8,7 @@ import {
   doesWorkOf,
   hasSucceeded,
   isSqlWork,
+  missingFrom,
   signatureOf,
   useOf,
 } from '../../../history/call-requests.ts';
@@ -18,6 +19,7 @@ import type { ServiceOptions } from '../../../model/service.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
 import { WEB_INSTANCES } from '../../../model/workers.ts';
 import type { AppCall } from '../calls/calls.ts';
+import type { DataBed } from '../calls/data-bed.ts';
 import { noReply } from '../clients/reply.ts';
 import { namesIn } from '../learn/data-access.ts';
 import type { ObservedCall, ObservedWrite } from '../serial/observation.ts';
@@ -73,6 +75,18 @@ export const observedCallsOf = (
       .map(observedWriteOf);
     return { side: call.side, instance: call.copy, outcome, inShort, steps, writes, reads };
   });
+
+/** Whether the instances have written no more than these two calls do by themselves. */
+export const hasOnlyUsualWrites = (
+  bed: DataBed,
+  made: readonly AppCall[],
+  { held, rival }: Readonly<Record<'held' | 'rival', CallProfile>>,
+): boolean => {
+  const writes = lastingWrites(bed.requestsOf(bed.instances, made[0]?.from ?? 0)).filter(
+    (write) => bed.options.state !== undefined || isCompared(write),
+  );
+  return missingFrom([...held.first, ...rival.first], writes.map(signatureOf)).length === 0;
+};
 
 export const hasWritten = (made: readonly AppCall[], unanswered: Exchange | undefined): boolean =>
   made.some((call) => lastingWrites(call.possibleRequests(), unanswered).length > 0);

@@ -10,8 +10,14 @@ import { withoutBackground } from '../../../history/background.ts';
 import { targetOf } from '../../../history/call-effects.ts';
 import { doesWorkOf, hasSucceeded, useOf } from '../../../history/call-requests.ts';
 import type { Exchange } from '../../../history/traffic.ts';
+import { interleavingOf } from '../../../judge/data/interleaving.ts';
 import { ONLY_PAIR } from '../../../model/app-request.ts';
-import { type CallProfile, profilesIn, profilesOfTrial } from '../../../model/data.ts';
+import {
+  type CallProfile,
+  profilesIn,
+  profilesOfTrial,
+  type RaceLine,
+} from '../../../model/data.ts';
 import type { Nanos } from '../../../model/time.ts';
 import { keyFamilyOf } from '../../../model/trap.ts';
 import { WEB_INSTANCES } from '../../../model/workers.ts';
@@ -19,12 +25,15 @@ import type { TrialsOptions } from '../../../run/nemesis/trial-runner.ts';
 import type { SavedData } from '../../../testbed/stores.ts';
 import type { Calls } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
+import type { PreparedState, Restoring } from '../calls/prepared-state.ts';
 import { restoreData } from '../calls/restore-data.ts';
 import { HOMES } from '../clients/clients.ts';
 import { PreparationError } from '../clients/preparation.ts';
 import type { Learned } from '../learn/learn-calls.ts';
+import { type RaceTrace, traceOf } from '../races/trace.ts';
 import { plannedCallsOf } from './interpreter.ts';
 import { lateWriteWarning } from './late-writes.ts';
+import { Preparations, type RoundStart } from './preparations.ts';
 import { Round, type RoundTrial } from './round.ts';
 import type { Script } from './script.ts';
 
@@ -43,19 +52,28 @@ export class RoundStarter {
    */
   readonly #warm = new Map<string, { readonly life: number; readonly requests: Set<number> }>();
   #saved: SavedData | undefined;
+  readonly #knownStates: readonly PreparedState[];
+  #preparations: Preparations | undefined;
   #fingerprint: string | undefined;
+  #ofRun: Pick<RaceTrace, 'run' | 'indirectNames'> | undefined;
   /** Since when no call has been under way. Undefined if writes would be no surprise. */
   idleSince: Nanos | undefined;
   /** Counts the rounds of all trials, to give their faults unique names. */
   #rounds = 0;
 
   /** `learned.saved` is set if this run has learned the profile, and so has warm instances. */
-  constructor(bed: DataBed, calls: Calls, { profile, saved }: Learned, nemesis: TrialsOptions) {
+  constructor(
+    bed: DataBed,
+    calls: Calls,
+    { profile, saved, states = [] }: Learned,
+    nemesis: TrialsOptions,
+  ) {
     this.#bed = bed;
     this.#calls = calls;
     this.#profile = profile;
     this.#nemesis = nemesis;
     this.#saved = saved;
+    this.#knownStates = states;
     const profiles = profilesIn(profile);
     this.isCold = nemesis.settings.cold === true || !profiles.some(({ restores }) => restores);
     for (const copy of saved && !profile.loop ? WEB_INSTANCES : []) {
@@ -72,16 +90,32 @@ export class RoundStarter {
     await Promise.all(this.#bed.instances.map((copy) => this.#calls.caller.ready(copy)));
   }
 
-  async #restore(): Promise<void> {
+  async #restoring(): Promise<Restoring> {
     this.#saved ??= await this.#bed.stores.save();
-    await restoreData(this.#bed, this.#saved, this.#profile.remembered);
+    const { remembered = [] } = this.#profile;
+    return { bed: this.#bed, calls: this.#calls, saved: this.#saved, remembered };
+  }
+
+  async #prepare(start: RoundStart): Promise<void> {
+    this.#preparations ??= new Preparations(
+      await this.#restoring(),
+      this.#profile,
+      this.#knownStates,
+    );
+    await this.#preparations.start(start);
+  }
+
+  /** Makes the clients of the next round prepare, although a prepared state would do. */
+  renew(): void {
+    this.#preparations?.renew();
   }
 
   /** Equal for runs whose rounds begin with the same data. Undefined if this run is cold. */
   async fingerprint(): Promise<string | undefined> {
     if (this.isCold || this.#fingerprint !== undefined) return this.#fingerprint;
     await this.#ready();
-    await this.#restore();
+    const { saved, remembered } = await this.#restoring();
+    await restoreData(this.#bed, saved, remembered);
     this.#fingerprint = await this.#bed.stores.fingerprint();
     return this.#fingerprint;
   }
@@ -91,15 +125,17 @@ export class RoundStarter {
     const known = this.#warm.get(copy);
     const requests = known?.life === this.#lifeOf(copy) ? known.requests : new Set<number>();
     if (requests.has(index)) return;
-    await this.#restore();
-    this.idleSince = undefined;
+
     const isWarm = async (): Promise<boolean> => {
-      await calls.prepare([index, index], { 1: copy, 2: copy });
+      await this.#prepare({ step, pair: [index, index], homes: { 1: copy, 2: copy }, waitsFor: 0 });
       const call = await calls.make(step, copy);
       return doesWorkOf(profilesIn(this.#profile)[index]?.first ?? [], call.signatures());
     };
     // The first call after a restart of a server may meet a dead connection.
-    if (!(await isWarm().catch(asUnprepared))) await isWarm();
+    if (!(await isWarm().catch(asUnprepared))) {
+      this.renew();
+      await isWarm();
+    }
     // A program that ends after each round of its loop never stays warm.
     this.#warm.set(copy, { life: this.#lifeOf(copy), requests: requests.add(index) });
   }
@@ -110,8 +146,9 @@ export class RoundStarter {
   #noticeLateWrites(): void {
     const bed = this.#bed;
     if (this.idleSince === undefined || this.#profile.loop) return;
+    const idleUntil = this.#calls.firstBusyAfter(this.idleSince);
     const requests = withoutBackground(
-      bed.requestsOf(bed.instances, this.idleSince),
+      bed.requestsOf(bed.instances, this.idleSince).filter(({ at }) => at < idleUntil),
       this.#profile,
     );
     // Idle workers take a lock now and then, as Celery's do to look for overdue jobs.
@@ -136,17 +173,22 @@ export class RoundStarter {
     const bed = this.#bed;
     const { pair = ONLY_PAIR } = trial;
     await this.#ready();
-    if (!this.isCold) {
+    // A side prepares at the instance that gets its first call.
+    const firstCalls = plannedCallsOf(script).map(({ side, instance }) => [side, instance]);
+    const homes = { ...HOMES, ...Object.fromEntries(firstCalls.toReversed()) };
+    if (this.isCold) {
+      await this.#calls.prepare(pair, homes);
+    } else {
       for (const copy of WEB_INSTANCES) {
         for (const index of pair) await this.#warmUp(step, copy, index);
       }
-      await this.#restore();
+      const waitsFor = script.reduce((sum, next) => sum + ('for' in next ? next.for : 0), 0);
+      await this.#prepare({ step, pair, homes, waitsFor });
     }
     this.#noticeLateWrites();
-    // A side prepares at the instance that gets its first call.
-    const homes = plannedCallsOf(script).map(({ side, instance }) => [side, instance]);
-    await this.#calls.prepare(pair, { ...HOMES, ...Object.fromEntries(homes.toReversed()) });
     const { held: profile, rival: rivalProfile } = profilesOfTrial(this.#profile, trial);
+    this.#ofRun ??= { run: Symbol(), indirectNames: await bed.stores.indirectNames() };
+    const ofRun = this.#ofRun;
     const context = {
       bed,
       calls: this.#calls,
@@ -156,6 +198,12 @@ export class RoundStarter {
       readChanges: bed.options.verifySerial ? await bed.comparedData.watch() : undefined,
       storedBefore: trial.jobDeadline === undefined ? undefined : await bed.stores.parts(),
       readWorkCalls: bed.workCalls.watch(),
+      traceOf: (race: RaceLine) =>
+        traceOf(
+          interleavingOf({ ...race, at: bed.now }, bed.run, this.#profile),
+          race.releasedAt,
+          ofRun,
+        ),
       onDisturbed: (instance: string): void =>
         bed.workerOf(instance) ? this.#warm.clear() : void this.#warm.delete(instance),
     };

@@ -26,6 +26,7 @@ import type { WorkCall } from '../../../testbed/work-address/call-ledger.ts';
 import { type AppCall, CALL_LIMIT, type Calls } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { failureAmong, type InvariantAnswer } from '../calls/invariants.ts';
+import { causeIn, type RaceTrace } from '../races/trace.ts';
 import type { Observation, PlannedCall } from '../serial/observation.ts';
 import { tableOfEffects } from '../serial/work-effects.ts';
 import type { Actions } from './interpreter.ts';
@@ -55,12 +56,16 @@ export interface RoundContext {
   readonly storedBefore: StoredParts | undefined;
   /** Lists the calls that have arrived at the work address since the round began. */
   readonly readWorkCalls: () => WorkCall[];
+  readonly traceOf: (race: RaceLine) => RaceTrace | undefined;
   readonly nemesis: Pick<TrialsOptions, 'inject' | 'heal'>;
   /** Is called when an instance has lost its connections. */
   readonly onDisturbed: (instance: string) => void;
 }
 
-export type RoundTrial = Pick<DataTrial, 'pair' | 'heldSide' | 'jobDeadline'> & {
+export type RoundTrial = Pick<
+  DataTrial,
+  'pair' | 'heldSide' | 'jobDeadline' | 'isProbe' | 'cause'
+> & {
   readonly fault: DataFault;
 };
 
@@ -73,6 +78,7 @@ export class Round implements Actions {
   readonly observations: Observation[] = [];
   /** What the calls did. Undefined until they have ended, and in a control. */
   race: RaceLine | undefined;
+  trace: RaceTrace | undefined;
   /** When its calls had ended. */
   endedAt: Nanos | undefined;
   /** The invariant that did not hold at the end, if any. */
@@ -326,12 +332,12 @@ export class Round implements Actions {
   }
 
   #recordRace(): void {
-    const { bed, calls, profile } = this.#context;
-    const { fault, pair, heldSide } = this.#trial;
+    const { bed, calls, profile, traceOf } = this.#context;
+    const { fault, pair, heldSide, cause } = this.#trial;
     const [first, second = first] = this.made as [AppCall, ...AppCall[]];
     const held = this.#held;
     const [name, rivalName] = [first, second].map(({ side }) => calls.nameOf(side));
-    this.race = {
+    const race: RaceLine = {
       type: 'race',
       step: this.#step,
       fault,
@@ -350,6 +356,8 @@ export class Round implements Actions {
       ...this.#rival?.facts,
       isComplete: !this.#isKilled && doesWorkOf(profile.first, first.signatures()),
     };
+    this.trace = fault === 'race' ? traceOf(race) : undefined;
+    this.race = { ...race, cause: causeIn(this.trace?.queries, cause) };
     bed.write(this.race);
   }
 
@@ -366,7 +374,9 @@ export class Round implements Actions {
     while (profile.loop && !settleTime.aborted && failureAmong(await invariants.ask())) {
       for (const copy of WEB_INSTANCES) await calls.make(this.#step, copy);
     }
-    this.failure = await invariants.verify(this.#step, after, profile.loop ? 0 : invariants.settle);
+    const mayBeMended = !this.#trial.isProbe || profile.background.length > 0;
+    const patience = mayBeMended && !profile.loop ? invariants.settle : 0;
+    this.failure = await invariants.verify(this.#step, after, patience);
   }
 
   async observe(): Promise<Observation> {

@@ -2,11 +2,14 @@
 
 import type { JobFate, RaceLine } from '../../../model/data.ts';
 import type { SerialFacts } from '../../../model/test-facts.ts';
+import type { RaceTrace } from '../races/trace.ts';
 import type { PlannedCall } from '../serial/observation.ts';
 
 export type TrialOutcome = {
   /** What the two calls did. Undefined in a control, and if the held request was never let go. */
   readonly race?: RaceLine | undefined;
+  /** Only a race of two instances with a held query has one. */
+  readonly trace?: RaceTrace | undefined;
   /** What the serial check has left out, or could not judge. Undefined if it is off. */
   readonly serial?: SerialFacts | undefined;
 } & (
@@ -21,6 +24,10 @@ export type TrialOutcome = {
       readonly result: 'broken';
       /** What the failed check printed, such as `false, orders = 2`. */
       readonly output: string;
+      /** What has gone wrong: the columns and tables that differ, and the invariant that failed. */
+      readonly harm: readonly string[];
+      /** The tables that end otherwise if the rival comes first. Only the serial check knows them. */
+      readonly dependentTables?: readonly string[] | undefined;
       /** No invariant has failed, but only the serial check. */
       readonly isSerial?: true;
       /** The judge's name for the failure, such as `data:race`. Undefined in a control. */

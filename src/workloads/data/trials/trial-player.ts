@@ -5,6 +5,7 @@
  * for several rounds.
  */
 
+import { polledTablesOf } from '../../../history/background.ts';
 import { bugOfTrial } from '../../../judge/data/diagnosis.ts';
 import { bugOfRepeat } from '../../../judge/data/repeated-call.ts';
 import { ONLY_PAIR } from '../../../model/app-request.ts';
@@ -34,7 +35,7 @@ import { AS_IN_TURN, strayWrite } from '../serial/serial-words.ts';
 import { plannedCallsOf, playScript } from './interpreter.ts';
 import { UnfinishedJobError } from './job-watch.ts';
 import { awaitLateCalls } from './late-calls.ts';
-import { failureInRace } from './made-calls.ts';
+import { failureInRace, hasOnlyUsualWrites } from './made-calls.ts';
 import { type Round, UnprovedError } from './round.ts';
 import { RoundStarter } from './round-starter.ts';
 import { type Script, type StoredTrial, scriptOf, scriptOfOrder } from './script.ts';
@@ -109,6 +110,7 @@ export class TrialPlayer {
   /** Plays a serial order on this run's servers. */
   async observe(step: string, order: SerialOrder): Promise<Observation[]> {
     const script = scriptOfOrder(order);
+    if (order.isPreparedAnew) this.#starter.renew();
     const round = await this.#starter.start(step, script, {
       fault: 'race',
       pair: order.pair,
@@ -140,7 +142,11 @@ export class TrialPlayer {
       await check?.prepare(pair, plannedCallsOf(script), this.#profile, (order) =>
         this.#playOrder(step, order),
       );
-      return await this.#playRounds({ step, data, script, check });
+      const outcome = await this.#playRounds({ step, data, script, check });
+      // A background job may act on prepared rows once they are old, so the repeat gets new ones.
+      const isSuspect = outcome.result === 'broken' && !data.isProbe;
+      if (isSuspect && polledTablesOf(this.#profile).length > 0) this.#starter.renew();
+      return outcome;
     } catch (error) {
       if (error instanceof PreparationError || error instanceof StateError) {
         return { result: 'open', why: error.message };
@@ -175,7 +181,11 @@ export class TrialPlayer {
     for (let catches = 0; catches < MOST_BACKGROUND_CATCHES; catches += 1) {
       const ended = await this.#playWithoutStrays(playing);
       if (!ended) return outcomeWithout(playing.data.at);
-      const outcome = { ...this.#outcomeOf(ended), serial: this.#serialFactsOf(playing, ended) };
+      const outcome = {
+        ...this.#outcomeOf(ended),
+        trace: ended.round.trace,
+        serial: this.#serialFactsOf(playing, ended),
+      };
       if (outcome.result === 'holds') this.#warnOfFailedCalls(playing, ended.round);
       const { hasCaughtBackground, hasPrefetched } = ended.round;
       const isWasted = (hasCaughtBackground || hasPrefetched) && 'isVacuous' in outcome;
@@ -192,6 +202,7 @@ export class TrialPlayer {
   async #playWithoutStrays(playing: Playing): Promise<EndedRound | undefined> {
     const { step } = playing;
     let ended = await this.#playRound(playing);
+    if (playing.data.isProbe) return ended;
     const stray = ended?.serial;
     if (stray?.mayBeStray && !ended?.round.failure && !this.#starter.isCold) {
       ended = await this.#playRound(playing);
@@ -235,6 +246,10 @@ export class TrialPlayer {
         hitsWork,
         worker: data.at?.worker,
         beganAt,
+        isProbe: data.isProbe,
+        hasOnlyUsualWrites:
+          data.fault === 'race' &&
+          hasOnlyUsualWrites(bed, round.made, profilesOfTrial(this.#profile, data)),
         isUnfinished: round.made.some(({ isRestless }) => isRestless()),
         observe: () => round.observe(),
         settle: (passes) => bed.until(passes, patience, SETTLE_INTERVAL),
@@ -266,7 +281,7 @@ export class TrialPlayer {
 
   #warnOfFailedCalls({ data, check }: Playing, { race, made }: Round): void {
     const { fault, pair = ONLY_PAIR } = data;
-    if (fault !== 'race' || !race) return;
+    if (fault !== 'race' || !race || data.isProbe) return;
     for (const call of made) {
       const index = pair[call.side - 1] as number;
       const name = this.#bed.options.requests?.[index]?.name;
@@ -289,6 +304,11 @@ export class TrialPlayer {
         race,
         bug: race && bugOfTrial({ ...race, at: round.endedAt ?? 0 }, this.#bed.run, this.#profile),
         output,
+        harm: [
+          ...(failure?.result === 'broken' ? [failure.invariant] : []),
+          ...(serial?.harm ?? []),
+        ],
+        dependentTables: serial?.dependentTables,
         isRestoreInDoubt: tables.some((table) => this.#starter.writtenLate.has(table)),
         calls,
       }) as const;

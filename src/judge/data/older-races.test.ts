@@ -9,8 +9,9 @@ import {
   type Sent,
   sql,
 } from '../../history/exchanges.fixture.ts';
-import { decidingRequests, hasUsualConflict } from './conflict.ts';
+import { hasUsualConflict } from './conflict.ts';
 import type { Interleaving } from './interleaving.ts';
+import { decidingRequests } from './older-races.ts';
 
 const byRival = (requests: readonly Sent[]): Sent[] =>
   requests.map((request) => ({ ...request, by: 'c2', connection: 2 }));

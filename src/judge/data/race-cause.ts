@@ -1,0 +1,191 @@
+/**
+ * Describes the mistake behind a race from the `cause` in its history, which races on both sides of
+ * each query have established. A query that they have not singled out is never marked.
+ */
+
+import {
+  doneAt,
+  effectOf,
+  isNamedIn,
+  lastingWrites,
+  targetOf,
+  touches,
+} from '../../history/call-effects.ts';
+import { locksIn, locksRows, useOf } from '../../history/call-requests.ts';
+import type { RunState } from '../../history/run-state.ts';
+import type { Exchange } from '../../history/traffic.ts';
+import type { RaceCause } from '../../model/data.ts';
+import { grouped } from '../../model/grouped.ts';
+import type { CallMistake, Remark } from './call-mistake.ts';
+import { bothCalls, type Interleaving, nameOf, type Race } from './interleaving.ts';
+import { differentKeys, READ_BEFORE_LOCK, releaseBeforeCommit } from './lock-mistakes.ts';
+import { OLD_SNAPSHOT, remedyOf, type StaleRead } from './remedies.ts';
+import {
+  announcedBeforeCommit,
+  checkInOneStatement,
+  sharedConnection,
+} from './transaction-mistakes.ts';
+
+/** A proof must fit one screen. */
+const MOST_WRITES_SHOWN = 2;
+
+/** A race whose cause is unknown gets no remedy. */
+const NO_REMEDY = '';
+
+const unremarked = (queries: readonly (Exchange | undefined)[]): Remark[] =>
+  queries.flatMap((query) => (query ? [[query, ''] as const] : []));
+
+/** The first write of each call to each table that has gone wrong. */
+const writesOfHarm = ({ first, rival }: Interleaving, harm: readonly string[]): Exchange[] =>
+  [first, rival].flatMap((call) => {
+    const writes = lastingWrites(call).filter((write) => isNamedIn(harm, write));
+    const firstWrites = [...grouped(writes, targetOf).values()].map(([write]) => write);
+    return firstWrites.slice(0, MOST_WRITES_SHOWN);
+  });
+
+/** The writes of the rival, or of a job, that took effect after the read, and concern its data. */
+const writesMissedBy = (
+  reads: readonly Exchange[],
+  race: Race,
+  calls: Interleaving,
+): Exchange[] => {
+  const { held } = calls;
+  const meanwhile = bothCalls(calls).filter(
+    (query) => query.line > (held?.line ?? 0) && doneAt(query) < race.releasedAt,
+  );
+  return lastingWrites(meanwhile).filter((write) =>
+    reads.some((read) => touches(read, targetOf(write))),
+  );
+};
+
+/** The query between the read and the write that takes a lock which the rival takes too. */
+const lateLockOf = ({ read, write }: StaleRead, { first, rival }: Interleaving) => {
+  const acquiresIn = (call: readonly Exchange[]): Exchange[] => [
+    ...locksIn(call).map(({ acquire }) => acquire),
+    ...call.filter(locksRows),
+  ];
+  const taken = acquiresIn(rival).map(targetOf);
+  const shared = acquiresIn(first).filter((acquire) => taken.includes(targetOf(acquire)));
+  if (shared.some(({ line }) => line <= read.line)) return undefined;
+  return shared.find(({ line }) => line < write.line);
+};
+
+const wordingOf = (staleRead: StaleRead, calls: Interleaving): CallMistake => {
+  const lateLock = lateLockOf(staleRead, calls);
+  if (lateLock) return { ...READ_BEFORE_LOCK, remarks: [[lateLock, 'locks only now']] };
+  const isUnderLock = locksIn(calls.first).some(
+    ({ acquire, release }) =>
+      acquire.line < staleRead.read.line && staleRead.write.line < (release?.line ?? 0),
+  );
+  const [ofKeys] = isUnderLock ? differentKeys(calls.first, calls.rival) : [];
+  return ofKeys ?? { advice: remedyOf(staleRead, calls) ?? NO_REMEDY, remarks: [] };
+};
+
+interface CauseQueries {
+  readonly opening: Exchange;
+  readonly closing: Exchange | undefined;
+  readonly write: Exchange | undefined;
+}
+
+const remarksOnEnd = ({ closing, write }: CauseQueries): Remark[] => {
+  if (write) return [...unremarked([closing]), [write, 'the conflicting write', 'write']];
+  return closing ? [[closing, 'after this, the other request does no harm']] : [];
+};
+
+const remarksOnMissed = (missed: readonly Exchange[], calls: Interleaving): Remark[] => {
+  const shown = missed.slice(-MOST_WRITES_SHOWN);
+  return unremarked([...shown, ...shown.map((write) => effectOf(write, bothCalls(calls)))]);
+};
+
+const ofStaleRead = (queries: CauseQueries, race: Race, calls: Interleaving): CallMistake => {
+  const { opening: read, write } = queries;
+  const missed = writesMissedBy([read], race, calls);
+  const writer = missed[0]?.by ?? read.by;
+  const whose = writer === read.by ? "the other request's" : `${nameOf(writer, calls)}'s`;
+  const wording = write && wordingOf({ read, write, missed }, calls);
+  return {
+    advice: NO_REMEDY,
+    ...wording,
+    remarks: [
+      ...(wording?.remarks ?? []),
+      ...remarksOnMissed(missed, calls),
+      [read, `too early to see ${whose} write`, 'read'],
+      ...remarksOnEnd(queries),
+    ],
+  };
+};
+
+const ofOldSnapshot = (queries: CauseQueries, race: Race, calls: Interleaving): CallMistake => {
+  const { opening } = queries;
+  const laterReads = calls.first.filter(
+    (read) =>
+      useOf(read) === 'read' &&
+      read.line > opening.line &&
+      read.connection === opening.connection &&
+      read.segment === opening.segment,
+  );
+  const outdated = laterReads.filter((read) => writesMissedBy([read], race, calls).length > 0);
+  return {
+    title: 'It reads from an old snapshot',
+    advice: OLD_SNAPSHOT,
+    remarks: [
+      ...unremarked([laterReads.find(locksRows), ...outdated.slice(0, MOST_WRITES_SHOWN)]),
+      ...remarksOnMissed(writesMissedBy(outdated, race, calls), calls),
+      [opening, 'fixes the snapshot of its transaction', 'read'],
+      ...remarksOnEnd(queries),
+    ],
+  };
+};
+
+/** A known pattern is named only if the harm begins with the query that the pattern blames. */
+const ofExposure = (queries: CauseQueries, _: Race, calls: Interleaving): CallMistake => {
+  const { opening, closing } = queries;
+  const pattern =
+    releaseBeforeCommit(calls.first, calls.rival).find(
+      ({ remarks }) => remarks[0]?.[0] === opening,
+    ) ?? announcedBeforeCommit(calls, opening);
+  if (!pattern) {
+    const start: Remark = [opening, 'after this, the other request does harm'];
+    return { advice: NO_REMEDY, remarks: [start, ...remarksOnEnd(queries)] };
+  }
+  const isSingledOut = (query: Exchange): boolean =>
+    query === closing || effectOf(query, calls.first) === opening;
+  const remarks = pattern.remarks.map(
+    (remark): Remark => (isSingledOut(remark[0]) ? remark : [remark[0], remark[1]]),
+  );
+  return { ...pattern, remarks };
+};
+
+const DESCRIBERS = {
+  'stale-read': ofStaleRead,
+  'old-snapshot': ofOldSnapshot,
+  exposure: ofExposure,
+} satisfies Record<RaceCause['kind'], unknown>;
+
+/** @param harm the invariant that has failed, and the columns and tables that differ */
+export const mistakeShownBy = (
+  race: Race,
+  calls: Interleaving,
+  run: RunState,
+  harm: readonly string[],
+): CallMistake => {
+  const { cause } = race;
+  const { traffic } = run;
+  const opening = typeof cause === 'object' && traffic.exchange(cause.opensWith);
+  if (!opening) {
+    // A commit is held only after the races before and after its statement have passed.
+    const inStatement = race.beforeCommit && checkInOneStatement(calls, calls.held);
+    return sharedConnection(race, run) ?? inStatement ?? { advice: NO_REMEDY, remarks: [] };
+  }
+  const closing = traffic.exchange(cause.closesWith);
+  const write = traffic.exchange(cause.write);
+  const mistake = DESCRIBERS[cause.kind]({ opening, closing, write }, race, calls);
+  // Reports join the findings that have the same title.
+  const title = `It also writes ${(write && targetOf(write)) ?? 'data'} after a stale read of ${targetOf(opening)}`;
+  return {
+    ...mistake,
+    ...(cause.isFurther && { title }),
+    remarks: [...unremarked(writesOfHarm(calls, harm)), ...mistake.remarks],
+    isWholeProof: true,
+  };
+};

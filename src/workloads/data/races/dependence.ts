@@ -1,0 +1,133 @@
+/**
+ * Decides whether it can matter that the rival comes just before a query of the held call, or just
+ * after it. The evidence is a race in which the rival came before that query, and one in which the
+ * query ran undisturbed. Whatever those leave unknown counts as a conflict.
+ */
+
+import { commitAfter, mayWrite } from '../../../history/call-effects.ts';
+import { isSqlWork, signatureOf, useOf } from '../../../history/call-requests.ts';
+import type { Exchange } from '../../../history/traffic.ts';
+import type { CallRequest } from '../../../model/data.ts';
+import { namesIn } from '../learn/data-access.ts';
+import { hasSameAnswer, type RaceTrace } from './trace.ts';
+
+/**
+ * - `conflict`: the other order may end differently, so it needs a race of its own.
+ * - `latent`: the query has not met the rival, but it may change what a later write or lock meets.
+ *   For example, it fixes the snapshot of its transaction, or locks a row through a foreign key.
+ * - `none`: both orders are the same.
+ */
+export type Dependence = 'conflict' | 'latent' | 'none';
+
+/** The name of an advisory lock is a value, so all of them count as one. */
+const ADVISORY_LOCKS = 'advisory locks';
+
+/** WATCH always gets the same answer, and yet a later write to its key fails the transaction. */
+const locks = ({ traits }: Exchange): boolean =>
+  Boolean(traits.rowLock ?? traits.takesLock ?? traits.releasesLock) || traits.verb === 'WATCH';
+
+export const isPlainRead = (query: Exchange): boolean =>
+  useOf(query) === 'read' && !mayWrite(query) && !locks(query);
+
+const writesOrLocks = (query: Exchange): boolean => mayWrite(query) || locks(query);
+
+/** The tables, keys and locks that it uses. Undefined if it may use any. */
+const dataOf = (query: Exchange, { indirectNames }: RaceTrace): readonly string[] | undefined => {
+  const { traits, keys = [] } = query;
+  if (useOf(query) === 'commit') return [];
+  if (!isSqlWork(query)) return keys.length > 0 ? keys : undefined;
+  const names = namesIn(query);
+  if (traits.hasUnknownEffects || names.some((name) => indirectNames.includes(name))) {
+    return undefined;
+  }
+  return traits.takesLock || traits.releasesLock ? [...names, ADVISORY_LOCKS] : names;
+};
+
+/** Two new rows can only collide in a constraint, and that shows in the reply. */
+const onlyAdds = ({ traits }: Exchange): boolean =>
+  traits.verb === 'INSERT' && !traits.hasSubquery && !traits.updatesOnConflict;
+
+/** Whether the query may use data that one of the others uses too. */
+export const meets = (query: Exchange, others: readonly Exchange[], trace: RaceTrace): boolean => {
+  const names = dataOf(query, trace);
+  return others.some((other) => {
+    // A primary and its replica are two servers with the same data.
+    if (isSqlWork(other) !== isSqlWork(query) || useOf(other) === 'commit') return false;
+    const otherNames = dataOf(other, trace);
+    if (!names || !otherNames) return true;
+    return !(onlyAdds(query) && onlyAdds(other)) && names.some((name) => otherNames.includes(name));
+  });
+};
+
+/**
+ * The queries of its transaction. For a query outside any, these are its neighbours up to the next
+ * transaction.
+ */
+export const transactionOf = (query: Exchange, { own }: RaceTrace): Exchange[] =>
+  own.filter(
+    ({ connection, segment }) => connection === query.connection && segment === query.segment,
+  );
+
+/** Under REPEATABLE READ, a transaction sees the data as it was at its first plain read. */
+export const mayFixSnapshot = (query: Exchange, trace: RaceTrace): boolean => {
+  const transaction = transactionOf(query, trace);
+  return (
+    isSqlWork(query) &&
+    transaction.some(({ commits, reply }) => commits || reply?.deferred) &&
+    transaction.find(isPlainRead) === query
+  );
+};
+
+/** Whether the transaction ends with this query, and so frees or reveals what the rival needs. */
+const endsSharedTransaction = (query: Exchange, trace: RaceTrace): boolean => {
+  const { meanwhile, waiting } = trace;
+  const transaction = transactionOf(query, trace);
+  // A ROLLBACK is no place, so the last query before it stands for it.
+  if (transaction.at(-1) !== query) return false;
+  if (waiting.some(({ node }) => node === query.node)) return true;
+  // Redis carries out all commands of a transaction at its end, including the reads.
+  const lasting = transaction.filter(
+    (member) => locks(member) || member.reply?.deferred || (query.commits && mayWrite(member)),
+  );
+  return lasting.some((member) => meets(member, meanwhile, trace));
+};
+
+const ofWriteOrLock = (query: Exchange, trace: RaceTrace): Dependence => {
+  const { meanwhile, waiting } = trace;
+  const isDeferred = query.reply?.deferred || commitAfter(query, trace.own) !== undefined;
+  if (isDeferred && !isSqlWork(query)) return 'none';
+  const showsAtOnce = (mayWrite(query) && !isDeferred) || query.traits.releasesLock;
+  const affected = showsAtOnce ? [...meanwhile, ...waiting] : meanwhile.filter(writesOrLocks);
+  if (meets(query, affected, trace)) return 'conflict';
+  return showsAtOnce ? 'none' : 'latent';
+};
+
+/**
+ * @param position that of the place in the profile
+ * @param trace a race that was held at this place or before it, with no conflict in between
+ * @param undisturbed a race that was held after it
+ */
+export const dependenceAt = (
+  place: CallRequest,
+  position: number,
+  trace: RaceTrace,
+  undisturbed: RaceTrace | undefined,
+): Dependence => {
+  const query = trace.queries.get(position);
+  if (!query || endsSharedTransaction(query, trace)) return 'conflict';
+  const usual = undisturbed?.queries.get(position);
+  if (usual && signatureOf(usual) !== signatureOf(query)) return 'conflict';
+  if (useOf(query) === 'commit') return 'none';
+  if (!isPlainRead(query)) return ofWriteOrLock(query, trace);
+  // The answer at a shared place may be that to a background job.
+  const isUnchanged = !place.isShared && hasSameAnswer(position, trace, undisturbed);
+  // An answer may also vary by itself, as the id of a new row does.
+  if (!isUnchanged && meets(query, visibleWritesIn(trace), trace)) return 'conflict';
+  return mayFixSnapshot(query, trace) ? 'latent' : 'none';
+};
+
+/** What the others have changed during the hold, including the keys of their locks. */
+export const visibleWritesIn = ({ meanwhile }: RaceTrace): Exchange[] =>
+  meanwhile.filter(
+    (write) => mayWrite(write) && (!write.reply?.deferred || commitAfter(write, meanwhile)),
+  );

@@ -1,0 +1,137 @@
+/**
+ * Chooses the races of one pair of requests, each from the outcomes of the earlier ones. Every role
+ * of either request has its walk. The races that can name no cause come after the walks.
+ */
+
+import type { Pair, Side } from '../../../model/app-request.ts';
+import { type CallProfile, profilesOfTrial } from '../../../model/data.ts';
+import { rolesOf } from '../../../model/roles.ts';
+import type { DataService } from '../data-service.ts';
+import { aimedAtPair } from '../plan/pairs.ts';
+import { caseOf, type DataCase, effectsIn } from '../plan/plan-data.ts';
+import { plainRaces, racesInOneInstance, racesOfFirstCall } from '../plan/plan-races.ts';
+import type { TrialOutcome } from '../trials/trial-outcome.ts';
+import { mistakesIn, type RaceMistake } from './causes.ts';
+import { Walk } from './walk.ts';
+import { narrowingRaceOf } from './windows.ts';
+
+export interface PairRacesOptions {
+  readonly pair: Pair;
+  readonly service: DataService;
+  /** The profile of all requests. */
+  readonly calls: CallProfile;
+  /** The latest outcome of each trial, by its name. It grows during the search. */
+  readonly outcomes: ReadonlyMap<string, TrialOutcome>;
+}
+
+/** Lets our tests show that the walks miss nothing. */
+const holdsEveryQuery = (): boolean => process.env['REDLOCK_CHAOS_HOLD'] === 'every-query';
+
+export class PairRaces {
+  /** The sides whose calls are held back. */
+  readonly sides: readonly Side[];
+  /** The races that need fresh instances. They depend on no other race. */
+  readonly fresh: readonly DataCase[];
+  readonly #options: PairRacesOptions;
+  readonly #walks: readonly { readonly side: Side; readonly walk: Walk }[];
+  readonly #further: readonly DataCase[];
+  readonly #freshLeftOut: number;
+
+  constructor(options: PairRacesOptions) {
+    const { pair, service } = options;
+    this.#options = options;
+    const isSelf = pair[0] === pair[1];
+    this.sides = isSelf ? [1] : [1, 2];
+    // A race in the request itself is quicker to play, since it need not wait for a job to begin.
+    const workers = rolesOf(service.source).slice(1);
+    this.#walks = [undefined, ...workers.map(({ name }) => name)].flatMap((worker) =>
+      this.sides.map((side) => ({ side, walk: this.#walkOf(side, worker) })),
+    );
+    const { held, rival } = this.#profilesOf(1);
+    const inOneInstance = this.sides.flatMap((side) =>
+      racesInOneInstance(this.#profilesOf(side).held, isSelf).map((race) =>
+        this.#aimed(race, side),
+      ),
+    );
+    const plain = plainRaces(held, rival, service.source.service ?? {}, isSelf);
+    this.#further = [...inOneInstance, ...plain.map((race) => this.#aimed(race, 1))];
+    const { cases, leftOut } = isSelf ? racesOfFirstCall(held) : { cases: [], leftOut: 0 };
+    this.fresh = cases.map((race) => this.#aimed(race, 1));
+    this.#freshLeftOut = leftOut;
+  }
+
+  #profilesOf(heldSide: Side) {
+    return profilesOfTrial(this.#options.calls, { pair: this.#options.pair, heldSide });
+  }
+
+  #aimed(race: DataCase, side: Side): DataCase {
+    return aimedAtPair(race, this.#options.calls, this.#options.pair, side);
+  }
+
+  #walkOf(side: Side, worker: string | undefined): Walk {
+    const { held } = this.#profilesOf(side);
+    const stops = held.requests.flatMap((place, position) =>
+      place.worker === worker && !place.isFirstOnly
+        ? { place, position, race: this.#aimed(caseOf({ fault: 'race', at: place }, held), side) }
+        : [],
+    );
+    // Any effect may start the request's own job, which then races with the rest of that request.
+    const racesWithItsJob = held.isAsync && !worker && this.sides.length === 1;
+    const jobStarts = racesWithItsJob ? effectsIn(held.requests) : [];
+    const conflicts = holdsEveryQuery() ? held.requests : jobStarts;
+    return new Walk({ stops, outcomes: this.#options.outcomes, conflicts });
+  }
+
+  get #ofWalks(): DataCase[] {
+    return this.#walks.flatMap(({ walk }) => walk.races);
+  }
+
+  /** A statement may check and write in one, and the rival then has to come before its commit. */
+  get #withinStatements(): DataCase[] {
+    return this.#walks.flatMap(({ side, walk }) => {
+      const { held } = this.#profilesOf(side);
+      return walk.conflictingStatements.map((at) =>
+        this.#aimed(caseOf({ fault: 'race', at, beforeCommit: true }, held), side),
+      );
+    });
+  }
+
+  /** The races that are known to be needed. The list grows as the walks go on. */
+  get cases(): DataCase[] {
+    return [...this.#ofWalks, ...this.#withinStatements, ...this.#further, ...this.fresh];
+  }
+
+  /** How many places get no race, because there are too many. */
+  get leftOut(): number {
+    return this.#walks.reduce((sum, { walk }) => sum + walk.leftOut, this.#freshLeftOut);
+  }
+
+  /** How far the walks are. */
+  get headway(): { races: number; placesPassed: number; placesAhead: number } {
+    const places = this.#walks.reduce((sum, { walk }) => sum + walk.stops.length, 0);
+    const placesAhead = this.#walks.reduce((sum, { walk }) => sum + walk.placesAhead, 0);
+    const races = this.#ofWalks.filter((race) => !this.#isUnplayed(race)).length;
+    return { races, placesPassed: places - placesAhead, placesAhead };
+  }
+
+  readonly #isUnplayed = ({ name }: DataCase): boolean => !this.#options.outcomes.has(name);
+
+  /** The next race that can share a run with the earlier ones. */
+  get next(): DataCase | undefined {
+    return this.cases.find((race) => this.#isUnplayed(race) && !this.fresh.includes(race));
+  }
+
+  /** The next race that helps to find the causes of a confirmed failure. */
+  get nextProbe(): DataCase | undefined {
+    const [narrowing] = this.#walks.flatMap(({ walk }) => narrowingRaceOf(walk, walk.races) ?? []);
+    return this.#ofWalks.find(this.#isUnplayed) ?? narrowing;
+  }
+
+  get mistakes(): RaceMistake[] {
+    return mistakesIn(this.#walks.map(({ walk }) => walk));
+  }
+
+  coveredOn(heldSide: Side): Walk['covered'] {
+    return this.#walks.flatMap(({ side, walk }) => (side === heldSide ? walk.covered : []));
+  }
+}

@@ -1,0 +1,97 @@
+/**
+ * Picks out what the search needs to know of a race with a held query: which answer the held call
+ * got at each of its places, and what the others did while it was held.
+ */
+
+import { doneAt } from '../../../history/call-effects.ts';
+import type { Exchange } from '../../../history/traffic.ts';
+import { bothCalls, type Interleaving } from '../../../judge/data/interleaving.ts';
+import type { CallRequest, RaceCause } from '../../../model/data.ts';
+import type { Nanos } from '../../../model/time.ts';
+import { keyFamilyOf } from '../../../model/trap.ts';
+import { workerOf } from '../../../model/workers.ts';
+
+export interface RaceTrace {
+  /** Identifies the run. Answers are numbered in each run, so only its own can be compared. */
+  readonly run: symbol;
+  /** What the held role has sent for the held call. */
+  readonly own: readonly Exchange[];
+  /** Those of `own` that are places, by their positions in the profile. */
+  readonly queries: ReadonlyMap<number, Exchange>;
+  /** The queries of the rival, and of any job, that were answered during the hold. */
+  readonly meanwhile: readonly Exchange[];
+  /** Their queries that were still waiting in a server when the hold ended. */
+  readonly waiting: readonly Exchange[];
+  /** The views, and the tables whose changes cause further changes. */
+  readonly indirectNames: readonly string[];
+}
+
+/** Finds a place among the queries of a call, in the same way as a trap does. */
+const queryAt = (place: CallRequest, own: readonly Exchange[]): Exchange | undefined => {
+  const { node, shape, count, followedBy, notOn = [] } = place;
+  const counted = own.filter(
+    (query) => query.node === node && query.shape === shape && !notOn.includes(keyFamilyOf(query)),
+  )[count - 1];
+  if (!counted || followedBy === undefined) return counted;
+  return own.find(
+    (query) =>
+      query.line > counted.line &&
+      query.connection === counted.connection &&
+      query.shape === followedBy,
+  );
+};
+
+/** Undefined if nothing was held, or if the two calls cannot be told apart. */
+export const traceOf = (
+  calls: Interleaving,
+  releasedAt: Nanos,
+  ofRun: Pick<RaceTrace, 'run' | 'indirectNames'>,
+): RaceTrace | undefined => {
+  const { first, held, isOneInstance, profile, roles = [] } = calls;
+  if (!held || !profile || isOneInstance) return undefined;
+  const worker = workerOf(roles, held.by);
+  const own = first.filter(({ by }) => workerOf(roles, by) === worker);
+  // A trap counts in each instance, and the jobs of one call may have gone to several.
+  const byInstance = [true, false].map((isHeld) =>
+    own.filter(({ by }) => (by === held.by) === isHeld),
+  );
+  const queries = profile.requests.flatMap((place, position) => {
+    const [query] =
+      place.worker === worker ? byInstance.flatMap((sent) => queryAt(place, sent) ?? []) : [];
+    return query ? [[position, query] as const] : [];
+  });
+  const isAnswered = (query: Exchange): boolean => doneAt(query) < releasedAt;
+  const others = bothCalls(calls).filter(
+    (query) =>
+      query.connection !== held.connection && doneAt(query) > held.at && query.at < releasedAt,
+  );
+  return {
+    ...ofRun,
+    own,
+    queries: new Map(queries),
+    meanwhile: others.filter(isAnswered),
+    waiting: others.filter((query) => !isAnswered(query)),
+  };
+};
+
+/** Whether a place has got the same answer in two races. Undefined if that is not known. */
+export const hasSameAnswer = (
+  position: number,
+  one: RaceTrace,
+  other: RaceTrace | undefined,
+): boolean | undefined => {
+  const answers = [one, other].map((trace) => trace?.queries.get(position)?.reply?.answer);
+  if (one.run !== other?.run || answers.includes(undefined)) return undefined;
+  return answers[0] === answers[1];
+};
+
+/** The cause with the ids of this race's queries. A replay may meet code that sends other ones. */
+export const causeIn = (
+  queries: RaceTrace['queries'] | undefined,
+  cause: RaceCause | undefined,
+): RaceCause | 'unknown' => {
+  const idAt = (position = -1): number | undefined => queries?.get(position)?.id;
+  const opensWith = idAt(cause?.opensWith);
+  if (!cause || opensWith === undefined) return 'unknown';
+  return { ...cause, opensWith, closesWith: idAt(cause.closesWith), write: idAt(cause.write) };
+};

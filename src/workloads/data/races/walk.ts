@@ -1,0 +1,147 @@
+/**
+ * Walks along the places that one role sends for a call, and chooses those at which a race holds
+ * it. Each race shows the next query at which the order can matter, and the next race lets the rival
+ * in just after that query. README.md in this folder has an example.
+ */
+
+import { lastingWrites } from '../../../history/call-effects.ts';
+import type { CallRequest } from '../../../model/data.ts';
+import type { DataCase } from '../plan/plan-data.ts';
+import type { TrialOutcome } from '../trials/trial-outcome.ts';
+import { type Dependence, dependenceAt } from './dependence.ts';
+
+/** The most races of one walk. */
+const MOST_RACES = 200;
+
+/** A place, with the race that holds the call just before it. */
+export interface Stop {
+  readonly place: CallRequest;
+  /** The position of the place in the profile. */
+  readonly position: number;
+  readonly race: DataCase;
+}
+
+interface WalkOptions {
+  readonly stops: readonly Stop[];
+  /** The latest outcome of each trial, by its name. It grows during the search. */
+  readonly outcomes: ReadonlyMap<string, TrialOutcome>;
+  /** The places after which the rival gets in, whatever the races show. */
+  readonly conflicts: readonly CallRequest[];
+}
+
+export class Walk {
+  readonly stops: readonly Stop[];
+  readonly #options: WalkOptions;
+  /**
+   * The stop of the last write. Its race comes first, because it is the likeliest to fail, and it
+   * shows the undisturbed answers of all earlier queries.
+   */
+  readonly #lastWrite: number;
+  /** The progress display asks for the route many times a second. */
+  readonly #nextStops = new Map<number, { outcome: TrialOutcome; next: number }>();
+
+  constructor(options: WalkOptions) {
+    this.stops = options.stops;
+    this.#options = options;
+    const lastWrite = this.stops.findLastIndex(({ place }) => place.writes);
+    this.#lastWrite = lastWrite === -1 ? this.stops.length - 1 : lastWrite;
+  }
+
+  outcomeAt(stop: number): TrialOutcome | undefined {
+    return this.#options.outcomes.get(this.stops[stop]?.race.name ?? '');
+  }
+
+  #dependenceAt(stop: number, { trace, race }: TrialOutcome): Dependence {
+    const { place, position } = this.stops[stop] as Stop;
+    if (!trace || this.#options.conflicts.includes(place)) return 'conflict';
+    // The rival waits for something that the proxy cannot see, which may end after any query.
+    if (race?.keptOut === 'silent' && trace.waiting.length === 0) return 'conflict';
+    const undisturbed = stop < this.#lastWrite ? this.outcomeAt(this.#lastWrite) : undefined;
+    return dependenceAt(place, position, trace, undisturbed?.trace);
+  }
+
+  /**
+   * What a call reads after its last write can change the data only by leading to a further write,
+   * as when it completes an order once all items are packed.
+   */
+  #mayWriteLater(from: number, outcome: TrialOutcome): boolean {
+    const { trace, race } = outcome;
+    if (from === this.#lastWrite) {
+      return this.stops.some(
+        (_, stop) => stop > from && this.#dependenceAt(stop, outcome) === 'conflict',
+      );
+    }
+    const writes = trace ? lastingWrites(trace.own) : [];
+    return writes.some(({ at }) => at > (race?.releasedAt ?? 0));
+  }
+
+  /** The first stop at which a race may go otherwise than the one at `from` has. */
+  #stopAfter(from: number, outcome: TrialOutcome): number {
+    const end = this.stops.length;
+    if (from >= this.#lastWrite && !this.#mayWriteLater(from, outcome)) return end;
+    let hasLatent = false;
+    for (let stop = from; stop < end; stop += 1) {
+      const { role, writes, isQueue } = (this.stops[stop] as Stop).place;
+      const isCommit = stop === this.#lastWrite || (role === 'commit' && !isQueue);
+      if (stop > from && isCommit) return stop;
+      const dependence = this.#dependenceAt(stop, outcome);
+      if (dependence === 'conflict') {
+        return hasLatent && (writes || role === 'lock') ? stop : stop + 1;
+      }
+      hasLatent ||= dependence === 'latent';
+    }
+    return end;
+  }
+
+  /** The stops that need a race, up to the first that has had none. `reach` is that one. */
+  #route(): { route: number[]; reach: number } {
+    const route: number[] = [];
+    let reach = 0;
+    while (reach < this.stops.length && route.length < MOST_RACES) {
+      route.push(reach);
+      const outcome = this.outcomeAt(reach);
+      if (!outcome) break;
+      const known = this.#nextStops.get(reach);
+      const next = known?.outcome === outcome ? known.next : this.#stopAfter(reach, outcome);
+      this.#nextStops.set(reach, { outcome, next });
+      reach = next;
+    }
+    return { route, reach };
+  }
+
+  /** The races that are known to be needed, in the order in which they are played. */
+  get races(): DataCase[] {
+    const needed = new Set([this.#lastWrite, ...this.#route().route]);
+    return [...needed].flatMap((stop) => this.stops[stop]?.race ?? []);
+  }
+
+  /** How many places the walk has not reached. */
+  get placesAhead(): number {
+    return this.stops.length - this.#route().reach;
+  }
+
+  /** How many of them it will never reach, because it has had too many races. */
+  get leftOut(): number {
+    return this.#route().route.length < MOST_RACES ? 0 : this.placesAhead;
+  }
+
+  /** Each place, with the outcome of its own race or of the one that stands for it. */
+  get covered(): { place: CallRequest; outcome: TrialOutcome }[] {
+    const { route, reach } = this.#route();
+    return this.stops.slice(0, this.#lastWrite + 1).flatMap(({ place }, stop) => {
+      const standIn = stop < reach ? route.findLast((earlier) => earlier <= stop) : undefined;
+      const outcome = this.outcomeAt(stop) ?? this.outcomeAt(standIn ?? stop);
+      return outcome ? { place, outcome } : [];
+    });
+  }
+
+  /** The statements outside a transaction that may conflict with the rival. */
+  get conflictingStatements(): CallRequest[] {
+    return this.covered
+      .filter(({ place, outcome }) => {
+        const stop = this.stops.findIndex((candidate) => candidate.place === place);
+        return place.role === 'statement' && this.#dependenceAt(stop, outcome) === 'conflict';
+      })
+      .map(({ place }) => place);
+  }
+}

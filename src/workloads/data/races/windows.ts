@@ -1,0 +1,97 @@
+/**
+ * Finds the windows of a walk: the stretches of a call in which the rival does harm. A window opens
+ * with a query if the rival is harmless just before it, and harmful just after it. Each column has
+ * its own window, so a call that loses two updates has two.
+ */
+
+import { isDeepStrictEqual } from 'node:util';
+import type { DataCase } from '../plan/plan-data.ts';
+import type { TrialOutcome } from '../trials/trial-outcome.ts';
+import type { Walk } from './walk.ts';
+
+type Played = Pick<Walk, 'stops' | 'outcomeAt'>;
+
+/** The numbers are those of stops. */
+export interface HarmWindow {
+  readonly opensWith: number;
+  /** Undefined if the races on both sides of its end have not both given an answer. */
+  readonly closesWith: number | undefined;
+  /** What goes wrong in it, such as `stock.units`. */
+  readonly harm: readonly string[];
+}
+
+interface Reading {
+  readonly stop: number;
+  readonly harm: readonly string[];
+}
+
+/** Undefined if the race has no answer, or has shown a bug that is no race. */
+export const harmIn = (outcome: TrialOutcome | undefined): readonly string[] | undefined => {
+  if (outcome?.result === 'holds') return [];
+  return outcome?.result === 'broken' && outcome.bug === 'data:race' ? outcome.harm : undefined;
+};
+
+/** Each two neighbours among the races with an answer. */
+const stepsOf = (walk: Played): { before: Reading; after: Reading }[] => {
+  const readings = walk.stops.flatMap((_, stop) => {
+    const harm = harmIn(walk.outcomeAt(stop));
+    return harm ? { stop, harm } : [];
+  });
+  // A rival that comes after the last query makes a serial order.
+  const serialOrder = { stop: walk.stops.length, harm: [] };
+  return readings.map((before, index) => ({ before, after: readings[index + 1] ?? serialOrder }));
+};
+
+const missingIn = (harm: readonly string[], other: readonly string[]): string[] =>
+  harm.filter((name) => !other.includes(name));
+
+/** The stops between two readings, apart from those whose query the call does not send. */
+const stopsBetween = (walk: Played, before: Reading, after: Reading): number[] =>
+  [...walk.stops.keys()]
+    .slice(before.stop + 1, after.stop)
+    .filter((stop) => walk.outcomeAt(stop)?.result !== 'absent');
+
+/**
+ * The next race that narrows a change of the harm down to a single query. The walk has chosen the
+ * later race because of the query just before it, so that query is tried first.
+ * @param chosen the races of the walk itself
+ */
+export const narrowingRaceOf = (
+  walk: Played,
+  chosen: readonly DataCase[],
+): DataCase | undefined => {
+  for (const { before, after } of stepsOf(walk)) {
+    const isAlike = isDeepStrictEqual(before.harm.toSorted(), after.harm.toSorted());
+    const untried = stopsBetween(walk, before, after).filter((stop) => !walk.outcomeAt(stop));
+    if (isAlike || untried.length === 0) continue;
+    const later = walk.stops[after.stop]?.race;
+    if (!later) return walk.stops[untried[0] as number]?.race;
+    const stop = untried.at(chosen.includes(later) ? -1 : Math.floor(untried.length / 2));
+    return walk.stops[stop as number]?.race;
+  }
+  return undefined;
+};
+
+/**
+ * Follows some harm until a part of it ends. A further stale read may only change its form, as when
+ * a wrong total becomes a missing row, and the window then goes on.
+ */
+const closingOf = (walk: Played, opensWith: number, harm: readonly string[]) => {
+  let followed = harm;
+  for (const { before, after } of stepsOf(walk)) {
+    if (before.stop <= opensWith || missingIn(followed, after.harm).length === 0) continue;
+    const others = missingIn(before.harm, followed);
+    followed = missingIn(after.harm, others);
+    if (followed.length > 0 && !walk.stops[before.stop]?.place.writes) continue;
+    return stopsBetween(walk, before, after).length === 0 ? before.stop : undefined;
+  }
+  return undefined;
+};
+
+export const windowsOf = (walk: Played): HarmWindow[] =>
+  stepsOf(walk).flatMap(({ before, after }) => {
+    const harm = missingIn(after.harm, before.harm);
+    const hasGrown = harm.length > 0 && missingIn(before.harm, after.harm).length === 0;
+    if (!hasGrown || stopsBetween(walk, before, after).length > 0) return [];
+    return { opensWith: before.stop, closesWith: closingOf(walk, before.stop, harm), harm };
+  });
