@@ -372,7 +372,11 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
   }),
   'call-profile': fields({ profile: (value) => callProfileSchema.safeParse(value).success }),
   'tap-full': () => true,
-  end: fields({ counts: values(count), about: optional(list(text)) }),
+  end: fields({
+    counts: values(count),
+    about: optional(list(text)),
+    omitted: optional(values(count)),
+  }),
 };
 
 /** The fields that every line has. */

@@ -275,6 +275,8 @@ export const hidesHolds = ({ type }: Blindness, witness: Witness | undefined): b
 
 /** The most that the tap adds to one history. */
 export const MOST_TAP_MEGABYTES = 64;
+/** The same for a run of the data, which needs three times its history's size in memory. */
+export const MOST_TAP_BYTES_OF_DATA = 256 * 1_024 * 1_024;
 
 export const blindnessInWords = (line: Blindness): string => {
   if (line.type === 'unreadable') {

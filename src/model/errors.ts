@@ -126,8 +126,8 @@ export const reportingTo =
 export class TooLateError extends InfrastructureError {}
 
 /**
- * The proxy no longer records the requests that show when a service holds its lock, so the run
- * cannot prove anything. Exit 3.
+ * The proxy no longer records the requests that show when a service holds its lock, or what a
+ * trial of the data does, so the run cannot prove anything. Exit 3.
  */
 export class BlindTapError extends RedlockChaosError {
   readonly exitCode = EXIT.inconclusive;

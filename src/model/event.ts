@@ -625,6 +625,11 @@ export interface End {
    * as the evidence of these steps, and the checks after other steps are not judged.
    */
   readonly about?: readonly string[];
+  /**
+   * The snapshot is an excerpt, and lacks this many lines of each writer, which belong to other
+   * steps. `seq` and `counts` do not count them.
+   */
+  readonly omitted?: Readonly<Record<string, number>>;
   /** An invariant failed in those steps, and no repeat had confirmed that yet. */
   readonly isUnconfirmed?: true;
 }

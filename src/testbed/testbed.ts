@@ -51,7 +51,7 @@ export interface TestbedOptions
   /** Names of the contenders to start. */
   readonly contenders: readonly string[];
   /** The options of the tap. Its `contenders` lists every contender of the run, started or not. */
-  readonly tap: Pick<TapOptions, 'contenders' | 'keys'>;
+  readonly tap: Pick<TapOptions, 'contenders' | 'keys' | 'mostBytes'>;
   /**
    * Called if the tap fails, if an instance turns out to be out of the reach of faults, or if a
    * command of the user is kept away from their containers or databases.

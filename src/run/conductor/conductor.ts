@@ -11,8 +11,9 @@
 import { setMaxListeners } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { hidesHolds, isBlindness } from '../../model/conversation.ts';
+import { hidesHolds, isBlindness, MOST_TAP_BYTES_OF_DATA } from '../../model/conversation.ts';
 import { BlindTapError, BypassError, CrashError } from '../../model/errors.ts';
+import type { HistoryEvent } from '../../model/event.ts';
 import { plural } from '../../model/phrases.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
 import { contenderNames, hasTrials, isLongWork, longestHold } from '../../model/scenario.ts';
@@ -135,7 +136,8 @@ export class Conductor implements Disposable {
       // The tap reports when it is full, is overloaded or cannot parse the traffic. That ends the
       // run if the test relies on those requests to tell when the application held its lock.
       const hasLostHolds = isBlindness(event) && hidesHolds(event, this.#history.begin.witness);
-      if (hasLostHolds) {
+      const hasLostTrials = event.type === 'tap-full' && this.#keys.tapped.recordsAll;
+      if (hasLostHolds || hasLostTrials) {
         this.#failure.abort(
           new BlindTapError(
             'the run was ended early, because the proxy could not follow its requests',
@@ -290,6 +292,21 @@ export class Conductor implements Disposable {
     );
   }
 
+  /**
+   * Keeps the lines that the run reads anyway, so that no snapshot has to parse them again. Call it
+   * before `run`.
+   * @returns a function that gives the history so far
+   */
+  collectEvents(): () => readonly HistoryEvent[] {
+    const { watch } = this.#history;
+    const events: HistoryEvent[] = [];
+    watch.onEvent((event) => events.push(event));
+    return () => {
+      watch.look();
+      return events;
+    };
+  }
+
   /** When each step was triggered, injected, proved and healed. */
   get schedule(): Schedule['entries'] {
     return this.#history.schedule.entries;
@@ -324,7 +341,11 @@ export class Conductor implements Disposable {
       contenders,
       clockSteps: plan.needs.contenderClocks,
       mayEnd,
-      tap: { contenders, keys: this.#keys.tapped },
+      tap: {
+        contenders,
+        keys: this.#keys.tapped,
+        mostBytes: this.#keys.tapped.recordsAll ? MOST_TAP_BYTES_OF_DATA : undefined,
+      },
       onFailure: (error) => this.#failure.abort(error),
       program: workload.program && {
         source: workload.program.source,

@@ -7,9 +7,12 @@
  * is still judged, and the error becomes part of the result.
  */
 
+import { statSync } from 'node:fs';
+import { Readable } from 'node:stream';
 import { checkHistory, type Judged } from '../../judge/check-history.ts';
 import { crashesIn } from '../../judge/checkers/guarded-checker.ts';
 import { BypassError, InternalError, type OnInternalError } from '../../model/errors.ts';
+import type { HistoryEvent } from '../../model/event.ts';
 import { newSeed } from '../../model/random.ts';
 import { type RunProgress, SILENT } from '../../model/run-progress.ts';
 import { type Clock, clockFrom, type Nanos, nanosToMillis, newOrigin } from '../../model/time.ts';
@@ -24,15 +27,29 @@ import { type Deployment, infraOf, keyPrefixOf, redisServersOf } from '../../tes
 import type { TestbedPool } from '../../testbed/testbed-pool.ts';
 import type { RunPlan } from '../planning/plan-run.ts';
 import { Conductor } from './conductor.ts';
+import { copyLogs } from './copy-logs.ts';
 import { createRunFolder, type RunFolder, writeIn } from './folder.ts';
 import { outcomeOf } from './outcome.ts';
 import { writeRecipe } from './recipe.ts';
 import { deadlineOf, withDeadline } from './run-deadline.ts';
 import { serversBesideTopology } from './server-names.ts';
-import { copyRun, type TakeSnapshot } from './snapshot.ts';
+import { endedHistory, type TakeSnapshot } from './snapshot.ts';
 
 /** When to leave the servers running at the end. */
 export type Keep = 'never' | 'on-failure' | 'always';
+
+/** What a run offers to a caller that directs it. It works for as long as its folder exists. */
+export interface RunHandle {
+  readonly takeSnapshot: TakeSnapshot;
+  historyBytes(): number;
+  /**
+   * Lets the run end without judging its history, which takes seconds if that is long. Its result
+   * then has its `failure`, but no checks, and is not stored.
+   */
+  skipJudging(): void;
+  /** Makes up for `skipJudging` once the run has ended, and stores the result. */
+  judge(): Promise<RunResult>;
+}
 
 export interface ExecuteOptions {
   /** Ends the run early. The history is judged up to that point. */
@@ -61,8 +78,7 @@ export interface ExecuteOptions {
   readonly pool?: TestbedPool;
   /** Asked before each step, with the file of the history. If it says no, that step is skipped. */
   readonly isWanted?: ((step: string, history: string) => Promise<boolean>) | undefined;
-  /** Gets a function that saves the run so far as a run of its own. */
-  readonly onBegin?: ((takeSnapshot: TakeSnapshot) => void) | undefined;
+  readonly onBegin?: ((run: RunHandle) => void) | undefined;
   /**
    * Only a few runs may start their servers at once. This is the run's permission, if the caller
    * already has it. Default: the run waits for one.
@@ -180,16 +196,30 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
     };
   };
   let isRunning = true;
-  options.onBegin?.(async (replayPlan, subject) => {
-    // A run that has ended has saved the logs of its servers already.
-    if (runtime && isRunning) await conductor.keepLogs(runtime);
-    const copy = newFolder(replayPlan);
-    writeRecipe(copy, replayPlan, recipe);
-    copyRun(folder, copy, subject);
-    const snapshot = resultOf(replayPlan, await checkHistory(copy.history), copy);
-    writeResult(snapshot);
-    return snapshot;
+  let skipsJudging = false;
+  let ending: RunEnding = {};
+  const storeResult = async (ofPlan: RunPlan, inFolder: RunFolder, runEnding?: RunEnding) => {
+    const stored = resultOf(ofPlan, await checkHistory(inFolder.history), inFolder, runEnding);
+    writeResult(stored);
+    return stored;
+  };
+  const handleOf = (eventsSoFar: () => readonly HistoryEvent[]): RunHandle => ({
+    async takeSnapshot(replayPlan, subject) {
+      // A run that has ended has saved the logs of its servers already.
+      if (runtime && isRunning) await conductor.keepLogs(runtime);
+      const copy = newFolder(replayPlan);
+      writeRecipe(copy, replayPlan, recipe);
+      copy.write('history.jsonl', endedHistory(eventsSoFar(), subject));
+      copyLogs(folder.logs, copy.logs);
+      return storeResult(replayPlan, copy);
+    },
+    historyBytes: () => statSync(folder.history).size,
+    skipJudging() {
+      skipsJudging = true;
+    },
+    judge: () => storeResult(plan, folder, ending),
   });
+  options.onBegin?.(handleOf(conductor.collectEvents()));
   if (runtime) {
     await conductor.run(runtime).catch(addTo(runErrors));
     isRunning = false;
@@ -198,7 +228,8 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
 
   progress.doing('checking the history');
   const judging = clock.now();
-  const judged = await checkHistory(folder.history).catch(async (error: unknown) => {
+  const history = skipsJudging ? Readable.from([]) : folder.history;
+  const judged = await checkHistory(history).catch(async (error: unknown) => {
     // The command may go on without this run.
     await runtime?.[Symbol.asyncDispose]();
     throw error;
@@ -222,12 +253,9 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
   // If steps were skipped, a replay must skip them too.
   if (wantedSteps.size > 0) writeRecipe(folder, withOnlySteps(wantedSteps, plan), recipe);
   folder.write('schedule.json', `${JSON.stringify(conductor.schedule, null, 2)}\n`);
-  const result = resultOf(plan, judged, folder, {
-    errors: runErrors,
-    removalErrors,
-    lastPhases: [checks, removal],
-  });
-  writeResult(result);
+  ending = { errors: runErrors, removalErrors, lastPhases: [checks, removal] };
+  const result = resultOf(plan, judged, folder, ending);
+  if (!skipsJudging) writeResult(result);
   reportErrors([...runErrors, ...removalErrors], options.onInternalError);
   return result;
 };

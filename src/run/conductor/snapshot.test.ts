@@ -1,6 +1,7 @@
 import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { HistoryBuilder } from '../../history/history-builder.fixture.ts';
+import { readEvents } from '../../history/read-history.ts';
 import { checkHistory } from '../../judge/check-history.ts';
 import type { VerifyLine } from '../../model/data.ts';
 import type { HistoryEvent } from '../../model/event.ts';
@@ -11,10 +12,11 @@ const textOf = (events: readonly HistoryEvent[]): string =>
 
 describe('the history of a snapshot', () => {
   const running = () => new HistoryBuilder().refused('c1').restart('c1').refused('c1');
-  const text = textOf(running().events);
+  const { events } = running();
+  const text = textOf(events);
 
   it('keeps every line, and ends with the count of each process and with its subject', () => {
-    const ended = endedHistory(text, { about: ['race'], isUnconfirmed: true });
+    const ended = endedHistory(events, { about: ['race'], isUnconfirmed: true });
     expect(ended.startsWith(text)).toBe(true);
     expect(JSON.parse(ended.slice(text.length))).toEqual({
       ...running().finish().at(-1),
@@ -24,13 +26,9 @@ describe('the history of a snapshot', () => {
     });
   });
 
-  it('leaves out a line that is still being written', () => {
-    expect(endedHistory(`${text}{"writer":"c1","se`, {})).toBe(endedHistory(text, {}));
-  });
-
   it('replaces the end of a run that is over', () => {
     const subject = { about: ['race'] };
-    expect(endedHistory(textOf(running().finish()), subject)).toBe(endedHistory(text, subject));
+    expect(endedHistory(running().finish(), subject)).toBe(endedHistory(events, subject));
   });
 });
 
@@ -57,7 +55,7 @@ describe('the judge of a snapshot', () => {
   verify('failed-control', 'control', 'broken');
 
   const judge = async (subject: SnapshotSubject) => {
-    const ended = endedHistory(textOf(history.events), subject);
+    const ended = endedHistory(history.events, subject);
     const { verdict, checks } = await checkHistory(Readable.from([Buffer.from(ended)]));
     return { verdict, findings: checks.find(({ name }) => name === 'data')?.findings };
   };
@@ -82,5 +80,76 @@ describe('the judge of a snapshot', () => {
 
   it.each(['failed-control', 'never-played'])('gives no answer about the step %s', async (step) => {
     expect((await judge({ about: [step] })).verdict).toBe('inconclusive');
+  });
+});
+
+describe('an excerpt', () => {
+  const history = new HistoryBuilder();
+  const connection = { by: 'c1', node: 'redis-1', connection: 1 };
+  const send = (id: number) =>
+    history.line('tap', {
+      type: 'request',
+      ...connection,
+      id,
+      topic: 'lock',
+      text: '',
+      shape: '',
+      keys: [],
+    });
+  const answer = (request: number) =>
+    history.line('tap', { type: 'reply', ...connection, request, text: '' });
+  const write = (key: string, what: 'created' | 'overwritten') =>
+    history.line('tap', { type: 'change', key, what });
+  const trial = (step: string, play: () => void): void => {
+    history.line('conductor', { type: 'call', step, copy: 'c1', state: 'begins' });
+    play();
+    history.line('conductor', {
+      type: 'verify',
+      step,
+      after: 'trial',
+      result: 'holds',
+      invariant: '',
+      output: '',
+    });
+  };
+  trial('earlier', () => {
+    for (const id of [1, 2, 3]) send(id);
+    answer(1);
+    write('cart', 'created');
+    write('stock', 'created');
+  });
+  trial('chosen', () => {
+    answer(2);
+    send(4);
+    write('stock', 'overwritten');
+  });
+  trial('later', () => {
+    send(5);
+    for (const id of [4, 5]) answer(id);
+  });
+  const excerptOf = (events: readonly HistoryEvent[]) =>
+    Readable.from([Buffer.from(endedHistory(events, { about: ['chosen'] }))]);
+
+  it('has the traffic that reaches into its step, and counts the rest', async () => {
+    const events = await readEvents(excerptOf(history.events));
+    expect(events.filter(({ writer }) => writer === 'tap')).toMatchObject([
+      { id: 2 },
+      { id: 3 },
+      { key: 'stock', what: 'created' },
+      { request: 2 },
+      { id: 4 },
+      { key: 'stock', what: 'overwritten' },
+      { request: 4 },
+    ]);
+    expect(events.at(-1)).toMatchObject({ omitted: { 'tap#1': 5, 'conductor#1': 4 } });
+  });
+
+  it('is damaged only if its run has lost a line', async () => {
+    expect((await checkHistory(excerptOf(history.events))).damage).toEqual([]);
+    const damaged = history.events.filter((event) => event.type !== 'request' || event.id !== 4);
+    expect((await checkHistory(excerptOf(damaged))).damage).toMatchObject([
+      { kind: 'lost' },
+      { kind: 'count' },
+    ]);
   });
 });

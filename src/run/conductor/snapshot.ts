@@ -3,16 +3,15 @@
  * plays many experiments on the same processes. When one of them fails, the user needs a run folder
  * at once, which `report`, `check` and `run --replay` can open.
  *
- * A *snapshot* is such a folder. Its history (the event log) has every line that the run has
- * written so far, unchanged, and an `end` line that says which steps the snapshot is about.
+ * A *snapshot* is such a folder. Its history is an excerpt, whose `end` line says which steps it is
+ * about, and how many lines were left out.
  */
 
-import { cpSync, readFileSync } from 'node:fs';
 import type { End, HistoryEvent } from '../../model/event.ts';
 import { incarnationName } from '../../model/life.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { RunPlan } from '../planning/plan-run.ts';
-import type { RunFolder } from './folder.ts';
+import { excerptFilter } from './excerpt.ts';
 
 export type SnapshotSubject = Pick<End, 'about' | 'isUnconfirmed'>;
 
@@ -24,36 +23,36 @@ export type TakeSnapshot = (replayPlan: RunPlan, subject: SnapshotSubject) => Pr
 
 const CONDUCTOR = 'conductor';
 
-/** Undefined for a damaged line, which the judge will report. */
-const eventIn = (line: string): HistoryEvent | undefined => {
-  try {
-    return JSON.parse(line) as HistoryEvent;
-  } catch {
-    return undefined;
-  }
-};
-
-/** Ends the text of a history after its last complete line. */
-export const endedHistory = (history: string, subject: SnapshotSubject): string => {
+/**
+ * The text of a snapshot's history. Each `seq` is lowered by the number of its writer's lines that
+ * were left out before it, so a line that was really lost still leaves a gap.
+ */
+export const endedHistory = (events: readonly HistoryEvent[], subject: SnapshotSubject): string => {
+  const isKept = subject.about ? excerptFilter(events, subject.about) : () => true;
   const counts: Record<string, number> = {};
+  const omitted: Record<string, number> = {};
   const lines: string[] = [];
   let at = 0;
-  // The part after the last line break is empty, or a line that is still being written.
-  for (const line of history.split('\n').slice(0, -1)) {
-    const event = eventIn(line);
-    if (event?.type === 'end') break;
-    lines.push(line);
-    if (!event) continue;
-    counts[incarnationName(event.writer, event.incarnation)] = event.seq;
+  for (const event of events) {
+    if (event.type === 'end') break;
+    const writer = incarnationName(event.writer, event.incarnation);
+    const omittedSoFar = omitted[writer] ?? 0;
+    if (isKept(event)) lines.push(JSON.stringify({ ...event, seq: event.seq - omittedSoFar }));
+    else omitted[writer] = omittedSoFar + 1;
+    counts[writer] = event.seq - (omitted[writer] ?? 0);
     at = Math.max(at, event.at);
   }
   const seq = (counts[incarnationName(CONDUCTOR, 1)] ?? 0) + 1;
   counts[incarnationName(CONDUCTOR, 1)] = seq;
-  const end = { writer: CONDUCTOR, incarnation: 1, seq, at, type: 'end', counts, ...subject };
+  const end = {
+    writer: CONDUCTOR,
+    incarnation: 1,
+    seq,
+    at,
+    type: 'end',
+    counts,
+    ...subject,
+    ...(Object.keys(omitted).length > 0 && { omitted }),
+  };
   return `${[...lines, JSON.stringify(end)].join('\n')}\n`;
-};
-
-export const copyRun = (run: RunFolder, copy: RunFolder, subject: SnapshotSubject): void => {
-  copy.write('history.jsonl', endedHistory(readFileSync(run.history, 'utf8'), subject));
-  cpSync(run.logs, copy.logs, { recursive: true });
 };

@@ -1,4 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
+import { MOST_TAP_BYTES_OF_DATA } from '../../../model/conversation.ts';
 import type { RunPlan } from '../../../run/planning/plan-run.ts';
 import type { StoryRun, StoryRunner } from '../../../search/story-runner.ts';
 import * as workloads from '../data-workload.ts';
@@ -20,11 +21,17 @@ const start = async (play: Play, dataCase?: DataCase) => {
   const limit = new AbortController();
   const dataWorkload = vi.spyOn(workloads, 'dataWorkload');
   const replays: RunPlan[] = [];
-  const run = async ({ signal, onBegin }: StoryRun) => {
-    onBegin?.(async (plan) => {
+  const handle = {
+    async takeSnapshot(plan: RunPlan) {
       replays.push(plan);
       return PREFLIGHT;
-    });
+    },
+    historyBytes: vi.fn(() => 0),
+    skipJudging: vi.fn(),
+    judge: vi.fn(async () => PREFLIGHT),
+  };
+  const run = async ({ signal, onBegin }: StoryRun) => {
+    onBegin?.(handle);
     const director = dataWorkload.mock.lastCall?.[1]?.director;
     const failure = await director
       ?.direct(
@@ -39,14 +46,14 @@ const start = async (play: Play, dataCase?: DataCase) => {
       .catch(({ message }: Error) => message);
     return { ...PREFLIGHT, ...(failure && { failure }) };
   };
-  const runner = { run } as StoryRunner;
+  const runner = { run, keep(_) {}, discard(_) {} } as StoryRunner;
   const options = {
     seed: 'a',
     signal: limit.signal,
     onWarning() {},
     ...(dataCase && { dataCase }),
   };
-  return { run: await LiveRun.start(runner, SERVICE, options), limit, replays };
+  return { run: await LiveRun.start(runner, SERVICE, options), limit, replays, handle };
 };
 
 it('gives each try of a trial a name of its own', async () => {
@@ -96,4 +103,24 @@ it('stores the calls for the replay of a trial, and lets that of the learning le
     { story: { steps: [{ name: LEARNING.name }] } },
   ]);
   expect(replays.map(({ workload }) => workload.program?.traits.calls)).toEqual([CALLS, undefined]);
+});
+
+it('takes no further trials long before its history is full, and trusts none after that', async () => {
+  const { run, handle } = await start(() => HOLDS);
+  handle.historyBytes.mockReturnValue(0.6 * MOST_TAP_BYTES_OF_DATA);
+  expect(await run.play(PLAIN)).toMatchObject(HOLDS);
+  expect(run.isReusable).toBe(false);
+  handle.historyBytes.mockReturnValue(MOST_TAP_BYTES_OF_DATA);
+  expect(await run.play(PLAIN)).toMatchObject({ result: 'open' });
+});
+
+it.each([
+  ['discard', 0],
+  ['keep', 1],
+] as const)('is judged only if it is kept: %s', async (end, judgements) => {
+  const { run, handle } = await start(() => HOLDS);
+  await run[end]();
+  expect(handle.skipJudging).toHaveBeenCalled();
+  expect(handle.judge).toHaveBeenCalledTimes(judgements);
+  expect([run.profile, run.startTime]).toEqual([CALLS, 1]);
 });

@@ -4,15 +4,18 @@
  * trials, and repeats the trials that fail.
  *
  * The run's own folder is only a workspace, and is removed with it. What the user should see is
- * saved as a *snapshot*: a run folder of its own, with the history so far (see
+ * saved as a *snapshot*: a run folder of its own, with an excerpt of the history (see
  * run/conductor/snapshot.ts). A *case* is a planned trial.
  */
 
 import { askedBy } from '../../../model/asked-by.ts';
+import { MOST_TAP_BYTES_OF_DATA } from '../../../model/conversation.ts';
 import { CALLS_IN_TURN, type CallProfile } from '../../../model/data.ts';
+import { BlindTapError } from '../../../model/errors.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { RunResult } from '../../../model/verdict.ts';
-import type { SnapshotSubject, TakeSnapshot } from '../../../run/conductor/snapshot.ts';
+import type { RunHandle } from '../../../run/conductor/execute.ts';
+import type { SnapshotSubject } from '../../../run/conductor/snapshot.ts';
 import type { PlannedTrial } from '../../../search/planned-trial.ts';
 import { planStory, type StoryRunner } from '../../../search/story-runner.ts';
 import type { DataService } from '../data-service.ts';
@@ -24,6 +27,9 @@ import type { SerialChecks } from '../serial/serial-checks.ts';
 import type { TrialOutcome } from '../trials/trial-outcome.ts';
 
 const SCENARIO = 'data';
+/** It leaves ample room for the last trial and its serial orders. */
+const MOST_BYTES_TO_REUSE = MOST_TAP_BYTES_OF_DATA / 2;
+const HISTORY_IS_FULL = 'the application sent more queries than one run can record';
 
 interface LiveRunOptions extends Pick<Director, 'onWarning' | 'learns'> {
   readonly serialChecks?: SerialChecks | undefined;
@@ -48,7 +54,9 @@ export class LiveRun {
   #directed: DirectedRun | undefined;
   /** Ends the run. An error becomes its failure. Undefined unless the run waits for trials. */
   #end: ((error?: unknown) => void) | undefined;
-  #takeSnapshot: TakeSnapshot | undefined;
+  #handle: RunHandle | undefined;
+  /** What is still known of a run that has been discarded. */
+  #remains: Pick<LiveRun, 'profile' | 'startTime'> | undefined;
   /** How often each trial has been played here. */
   readonly #tries = new Map<string, number>();
 
@@ -77,13 +85,17 @@ export class LiveRun {
     const direct = (directed: DirectedRun, runSignal: AbortSignal) =>
       new Promise<void>((resolve, reject) => {
         this.#directed = directed;
+        // From here on, the evidence is in snapshots.
+        this.#handle?.skipJudging();
+        const onAbort = (): void => this.#end?.(runSignal.reason);
         this.#end = (error) => {
+          runSignal.removeEventListener('abort', onAbort);
           this.#end = undefined;
           if (error === undefined) resolve();
           else reject(error);
         };
         runSignal.throwIfAborted();
-        runSignal.addEventListener('abort', () => this.#end?.(runSignal.reason));
+        runSignal.addEventListener('abort', onAbort);
         onReady();
       });
     return this.#runner.run({
@@ -101,24 +113,42 @@ export class LiveRun {
       signal,
       onDoing,
       mayBePartial: true,
-      onBegin: (takeSnapshot) => {
-        this.#takeSnapshot = takeSnapshot;
+      onBegin: (handle) => {
+        this.#handle = handle;
       },
     });
   }
 
   get profile(): CallProfile | undefined {
-    return this.#directed?.profile;
+    return (this.#directed ?? this.#remains)?.profile;
   }
 
   /** How long its servers and instances took to start. It is 0 until they have. */
   get startTime(): Millis {
-    return this.#directed?.startTime ?? 0;
+    return (this.#directed ?? this.#remains)?.startTime ?? 0;
   }
 
   /** Whether it is still up, and can play further trials. */
   get isReusable(): boolean {
-    return this.#end !== undefined && !this.#options.dataCase?.isAlone;
+    return (
+      this.#end !== undefined &&
+      !this.#options.dataCase?.isAlone &&
+      !this.#hasRecorded(MOST_BYTES_TO_REUSE)
+    );
+  }
+
+  #hasRecorded(bytes: number): boolean {
+    return (this.#handle?.historyBytes() ?? 0) >= bytes;
+  }
+
+  /** A run ends by itself when its proxy stops recording, but a trial may return just before that. */
+  async #closeIfFull(): Promise<boolean> {
+    const isFull = this.#hasRecorded(MOST_TAP_BYTES_OF_DATA);
+    if (isFull) {
+      this.#end?.(new BlindTapError(HISTORY_IS_FULL));
+      await this.close();
+    }
+    return isFull;
   }
 
   canPlay({ isAlone, series }: DataCase): boolean {
@@ -134,6 +164,7 @@ export class LiveRun {
     const outcome =
       this.#end &&
       (await this.#directed?.play(step, trial).catch((error: unknown) => this.#end?.(error)));
+    if (await this.#closeIfFull()) return { result: 'open', why: HISTORY_IS_FULL, step };
     if (outcome && !('spoilsRun' in outcome)) return { ...outcome, step };
     const result = await this.close();
     return { result: 'open', why: result?.failure ?? 'its run has ended', ...outcome, step };
@@ -141,7 +172,8 @@ export class LiveRun {
 
   /** Plays an order for the serial check. Undefined if the run has ended. */
   async observe(order: SerialOrder): Promise<Observation[] | undefined> {
-    return this.#end && this.#directed?.observe('serial-order', order);
+    const observations = this.#end && (await this.#directed?.observe('serial-order', order));
+    return (await this.#closeIfFull()) ? undefined : observations;
   }
 
   async #snapshot(
@@ -149,7 +181,7 @@ export class LiveRun {
     name: string,
     subject: SnapshotSubject,
   ): Promise<RunResult> {
-    if (!this.#takeSnapshot) throw new Error('the run has not begun');
+    if (!this.#handle) throw new Error('the run has no history');
     // A replay of the learning must learn again.
     const calls = replayed === LEARNING ? undefined : (this.#service.calls ?? this.profile);
     const service = { ...this.#service, calls };
@@ -163,7 +195,7 @@ export class LiveRun {
     );
     // The situation under which a report lists the run, such as a paused holder.
     const asked = askedBy(story, topology);
-    return { ...(await this.#takeSnapshot(plan, subject)), ...(asked && { asked }) };
+    return { ...(await this.#handle.takeSnapshot(plan, subject)), ...(asked && { asked }) };
   }
 
   /** Saves the evidence of a trial. It works until the run is discarded. */
@@ -186,11 +218,15 @@ export class LiveRun {
     const result = await this.close();
     if (!result) throw new Error('the run has not begun');
     this.#runner.keep(result);
-    return result;
+    return this.#directed && this.#handle ? this.#handle.judge() : result;
   }
 
   async discard(): Promise<void> {
     const result = await this.close();
+    // The test remembers all its runs, and these two would keep their histories in memory.
+    this.#remains = { profile: this.profile, startTime: this.startTime };
+    this.#directed = undefined;
+    this.#handle = undefined;
     if (result) this.#runner.discard(result);
   }
 }

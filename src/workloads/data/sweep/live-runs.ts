@@ -29,11 +29,13 @@ export class LiveRuns implements AsyncDisposable {
   /** The batches that wait for a place. */
   readonly #waiting: ((place: Disposable) => void)[] = [];
   readonly #all: LiveRun[];
+  readonly #wasFirstIdle: boolean;
 
   constructor(options: LiveRunsOptions) {
     this.#options = options;
     this.#all = [options.first];
-    this.#idle = options.first.isReusable ? [options.first] : [];
+    this.#wasFirstIdle = options.first.isReusable;
+    this.#idle = this.#wasFirstIdle ? [options.first] : [];
   }
 
   /** The quickest start so far. The first run may have made a slow setup that later runs skip. */
@@ -73,6 +75,8 @@ export class LiveRuns implements AsyncDisposable {
     if (idle) return idle;
     // The caller's place may be that of an idle run, which must then make room.
     if (this.#idle.length > this.#keptPlaces.length) await this.#idle.pop()?.discard();
+    // The first run may have filled its history before it could become idle.
+    if (!this.#wasFirstIdle) await this.#options.first.close();
     const run = await this.#options.start(dataCase, this.#all.length);
     this.#all.push(run);
     return run;
