@@ -16,6 +16,7 @@ import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { RaceCause } from '../../model/data.ts';
 import { grouped } from '../../model/grouped.ts';
+import { keyFamilyOf } from '../../model/trap.ts';
 import type { CallMistake, Remark } from './call-mistake.ts';
 import { bothCalls, type Interleaving, nameOf, type Race } from './interleaving.ts';
 import { differentKeys, READ_BEFORE_LOCK, releaseBeforeCommit } from './lock-mistakes.ts';
@@ -181,7 +182,9 @@ export const mistakeShownBy = (
   const write = traffic.exchange(cause.write);
   const mistake = DESCRIBERS[cause.kind]({ opening, closing, write }, race, calls);
   // Reports join the findings that have the same title.
-  const title = `It also writes ${(write && targetOf(write)) ?? 'data'} after a stale read of ${targetOf(opening)}`;
+  const dataOf = (query: Exchange | undefined): string =>
+    (query && (keyFamilyOf(query) || targetOf(query))) ?? 'data';
+  const title = `It also writes ${dataOf(write)} after a stale read of ${dataOf(opening)}`;
   return {
     ...mistake,
     ...(cause.isFurther && { title }),

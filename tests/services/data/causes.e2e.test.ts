@@ -36,6 +36,7 @@ it.concurrent.each<[keyof typeof RACES, ...object[]]>([
     finding('SELECT visits', 'UPDATE branches', 'FOR UPDATE'),
     finding('SELECT debt', 'UPDATE members', 'FOR UPDATE'),
   ],
+  ['parallel', finding('SELECT debt', 'UPDATE members', 'FOR UPDATE')],
   ['lastShelf', { marks: [], advice: '', differs: ['inventories'] }],
 ])('names the cause in the race "%s", as far as it is known', async (name, ...expected) => {
   const { code, findings, said } = await raced(RACES[name]);

@@ -29,6 +29,7 @@ export const RACES = {
   ),
   wholeRow: raceOf(['/wait', '/reserve']),
   twoMistakes: raceOf(['/return-late']),
+  parallel: raceOf(['/fine']),
   lastShelf: raceOf(['/count/1', '/count/2']),
 };
 

@@ -110,7 +110,12 @@ const ROUTES = {
     await sql(`UPDATE branches SET visits = ${visits + 1}`);
     await sql(`UPDATE members SET debt = ${debt + 1}`);
   },
-  /** Whoever counts the last shelf files the inventory, so neither does that by itself. */
+  /** Holding its first read does not hold its second. */
+  '/fine': async () => {
+    const [, debt] = await Promise.all([sql('SELECT fee FROM books'), sql('SELECT debt FROM members')]);
+    await sql(`UPDATE members SET debt = ${debt + 1}`);
+  },
+/** Whoever counts the last shelf files the inventory, so neither does that by itself. */
   '/count/1': countShelf(1),
   '/count/2': countShelf(2),
   '/login': async (_, response) => {

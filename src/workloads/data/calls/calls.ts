@@ -24,6 +24,7 @@ import { Turns } from '../clients/turns.ts';
 import type { PlannedCall } from '../serial/observation.ts';
 import type { Caller } from './callers.ts';
 import type { DataBed } from './data-bed.ts';
+import { Endings } from './endings.ts';
 import { areJobsDone, isJobDue, isJobUnacknowledged } from './job-progress.ts';
 
 /** How long a call may take. It may have to wait for the lease of a dead lock holder. */
@@ -33,6 +34,8 @@ export const CALL_LIMIT: Millis = WORK_LIMIT;
  * between requests.
  */
 const QUIET: Millis = 250;
+/** The same, if earlier calls have ended after exactly the same queries. */
+const QUIET_AT_KNOWN_END: Millis = 30;
 /** The same, if the workers have visibly done every job that was enqueued. */
 const QUIET_AFTER_JOB: Millis = 120;
 /** If the instances never come to rest, the call counts as over after this time. */
@@ -56,6 +59,8 @@ export type Rhythm = Pick<
 export interface AppCall {
   readonly copy: string;
   readonly side: Side;
+  /** The position of its `--request`. */
+  readonly requestIndex: number;
   readonly from: Nanos;
   /** When it returned, and how. Undefined until then. */
   readonly returned: () => { readonly at: Nanos; readonly reply: CallReply } | undefined;
@@ -120,6 +125,7 @@ export class Calls implements Disposable {
   readonly #underWay = new Map<AbortController, string>();
   /** The times in which a client was waiting for a reply or was preparing. */
   readonly #busyTimes: { readonly from: Nanos; readonly to: Nanos }[] = [];
+  readonly #endings = new Endings();
   #pair = ONLY_PAIR;
   /** The calls since the latest preparation share it. The next preparation sets its `endedAt`. */
   #round: { readonly from: Nanos; endedAt?: Nanos } = { from: 0 };
@@ -288,13 +294,14 @@ export class Calls implements Disposable {
     };
     const requests = (): Exchange[] => withoutBackground(sent(), rhythm());
     const isAtRest = (returnedAt: Nanos): boolean =>
-      !rhythm().isAsync || this.#isAtRest(requests(), rhythm(), returnedAt);
+      !rhythm().isAsync || this.#isAtRest(call, rhythm(), returnedAt);
     const isOverdue = (returnedAt: Nanos): boolean =>
       bed.since(Math.max(returnedAt, this.#resumedAt)) >
       QUIET_LIMIT + (bed.workers.length > 0 ? bed.invariants.settle : 0) + quietTimeOf(rhythm());
-    return {
+    const call: AppCall = {
       copy,
       side,
+      requestIndex: index,
       from: heldRequest?.at ?? from,
       returned: () => returned,
       sent,
@@ -305,15 +312,22 @@ export class Calls implements Disposable {
       isRestless: () => returned !== undefined && isOverdue(returned.at) && !isAtRest(returned.at),
       abandon: () => abandoned.abort(),
     };
+    return call;
   }
 
   /** Whether the work that a call has left behind is over. */
-  #isAtRest(requests: readonly Exchange[], rhythm: Rhythm, returnedAt: Nanos): boolean {
+  #isAtRest(call: AppCall, rhythm: Rhythm, returnedAt: Nanos): boolean {
     const bed = this.#bed;
     const quiet = quietTimeOf(rhythm);
-    if (bed.workers.length === 0) return this.#silenceAfter(requests.at(-1), returnedAt) > quiet;
+    const requests = call.requests();
     // Several jobs may be under way, so the last request alone does not tell.
-    if (requests.some((request) => bed.isPending(request))) return false;
+    const isWaiting = (): boolean => requests.some((request) => bed.isPending(request));
+    if (bed.workers.length === 0) {
+      const silence = this.#silenceAfter(requests.at(-1), returnedAt);
+      const mayBeOver = silence > quiet - QUIET + QUIET_AT_KNOWN_END;
+      return silence > quiet || (mayBeOver && !isWaiting() && this.#endings.isKnown(call));
+    }
+    if (isWaiting()) return false;
     const replies = requests.map(({ reply }) => reply?.at ?? 0);
     const silence = bed.since(Math.max(returnedAt, this.#resumedAt, ...replies));
     if (silence <= QUIET_AFTER_JOB) return false;
@@ -343,6 +357,9 @@ export class Calls implements Disposable {
       }
     }
     if (this.#unprepared) throw this.#unprepared;
+    for (const call of calls) {
+      if (this.#rhythmOf(call.requestIndex).isAsync && !call.isRestless()) this.#endings.add(call);
+    }
   }
 
   /**

@@ -8,6 +8,7 @@ import { isSqlWork, useOf } from '../../../history/call-requests.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import type { DataAccess } from '../../../model/data.ts';
 import { keyFamilyOf } from '../../../model/trap.ts';
+import { WORK_NODE } from '../../../model/work-route.ts';
 
 /** Its tables, or its keys with `*` in place of their ids. */
 export const namesIn = (request: Exchange): string[] => {
@@ -23,10 +24,13 @@ const writtenBy = (write: Exchange): readonly string[] => {
   return use === 'write' && writes && !hasUnknownEffects ? writes : namesIn(write);
 };
 
-/** A script that names no key, or an unknown protocol, may write anything too. */
+const readsAnyKey = (request: Exchange): boolean =>
+  useOf(request) === 'read' && !isSqlWork(request) && request.node !== WORK_NODE;
+
+/** A script or a SCAN that names no key, or an unknown protocol, may use anything too. */
 const hidesItsTables = (request: Exchange): boolean =>
   request.traits.hasUnknownEffects ??
-  (useOf(request) === 'unknown' && namesIn(request).length === 0);
+  (namesIn(request).length === 0 && (useOf(request) === 'unknown' || readsAnyKey(request)));
 
 /** @param indirectNames the views, and the tables whose changes cause further changes */
 export const accessOf = (

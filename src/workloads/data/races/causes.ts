@@ -22,12 +22,17 @@ import { type HarmWindow, harmIn, windowsOf } from './windows.ts';
 export interface RaceMistake {
   /** The race that shows it best. It carries the cause into the history of its run. */
   readonly proof: DataCase;
+  /** The race just before its window, which must not show the harm. */
+  readonly control: DataCase;
   readonly harm: readonly string[];
+  /** The walks of jobs cannot replace it, so it can be reported before they are played. */
+  readonly isFinal: boolean;
 }
 
 interface Candidate {
   readonly walk: Walk;
   readonly race: DataCase;
+  readonly control: DataCase;
   readonly cause: RaceCause;
   readonly harm: readonly string[];
   /** How directly the cause accounts for the harm, from 0. */
@@ -81,18 +86,35 @@ const dependentWriteOf = (
   return dependent?.stop ?? closesWith;
 };
 
+/** With parallel queries, a further read may have changed sides between the two races. */
+const hasOtherSuspect = (
+  kind: RaceCause['kind'],
+  opening: number,
+  harmless: RaceTrace,
+  harmful: RaceTrace,
+): boolean => {
+  // After a write, such a read belongs to a job that the write has started.
+  const query = harmful.queries.get(opening);
+  if (kind === 'exposure' && query && useOf(query) !== 'read') return false;
+  return harmful.overtaking.some(
+    (position) =>
+      !harmless.overtaking.includes(position) &&
+      kindOfOpening(position, harmless, harmful) === 'stale-read',
+  );
+};
+
 const candidateOf = (walk: Walk, window: HarmWindow): Candidate[] => {
-  const { opensWith, closesWith, harm } = window;
+  const { opensWith, inside, closesWith, harm } = window;
   const { stops } = walk;
   const showsHarm = (stop: number): boolean =>
     harm.every((name) => harmIn(walk.outcomeAt(stop))?.includes(name));
-  const inside = stops.findIndex((_, stop) => stop > opensWith && showsHarm(stop));
   const harmless = walk.outcomeAt(opensWith)?.trace;
   const failure = walk.outcomeAt(inside);
   if (!harmless || failure?.result !== 'broken' || !failure.trace) return [];
   const { trace: harmful, dependentTables = harm } = failure;
   const positionOf = (stop: number): number => (stops[stop] as Stop).position;
   const kind = kindOfOpening(positionOf(opensWith), harmless, harmful);
+  if (hasOtherSuspect(kind, positionOf(opensWith), harmless, harmful)) return [];
   const write =
     kind === 'exposure' ? undefined : dependentWriteOf(walk, window, harmful, dependentTables);
   const cause = {
@@ -112,7 +134,17 @@ const candidateOf = (walk: Walk, window: HarmWindow): Candidate[] => {
     written !== undefined,
     written !== undefined && isNamedIn(harm, written),
   ].filter(Boolean).length;
-  return [{ walk, race: (stops[isAlike ? last : inside] as Stop).race, cause, harm, clarity }];
+  const raceAt = (stop: number): DataCase => (stops[stop] as Stop).race;
+  return [
+    {
+      walk,
+      race: raceAt(isAlike ? last : inside),
+      control: raceAt(opensWith),
+      cause,
+      harm,
+      clarity,
+    },
+  ];
 };
 
 /** Two stale reads that feed one write are mended together, and so are two views of one harm. */
@@ -122,17 +154,28 @@ const isApartFrom = (one: Candidate, other: Candidate): boolean =>
     ? one.cause.write !== other.cause.write
     : !one.harm.some((name) => other.harm.includes(name)));
 
+const isFinal = ({ race, cause }: Candidate): boolean =>
+  cause.write !== undefined && race.trial.data.at?.worker === undefined;
+
 export const mistakesIn = (walks: readonly Walk[]): RaceMistake[] => {
   const chosen: Candidate[] = [];
   const candidates = walks
     .flatMap((walk) => windowsOf(walk).flatMap((window) => candidateOf(walk, window)))
-    .toSorted((one, other) => other.clarity - one.clarity);
+    .toSorted(
+      (one, other) => Number(isFinal(other)) - Number(isFinal(one)) || other.clarity - one.clarity,
+    );
   for (const candidate of candidates) {
     if (chosen.every((other) => isApartFrom(candidate, other))) chosen.push(candidate);
   }
-  return chosen.map(({ race, cause, harm }, index) => {
+  return chosen.map((candidate, index) => {
+    const { race, control, cause, harm } = candidate;
     const isFurther = index > 0;
     const data = { ...race.trial.data, cause: { ...cause, ...(isFurther && { isFurther }) } };
-    return { proof: { ...race, trial: { ...race.trial, data } }, harm };
+    return {
+      proof: { ...race, trial: { ...race.trial, data } },
+      control,
+      harm,
+      isFinal: isFinal(candidate),
+    };
   });
 };

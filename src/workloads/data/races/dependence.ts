@@ -113,7 +113,10 @@ export const dependenceAt = (
   trace: RaceTrace,
   undisturbed: RaceTrace | undefined,
 ): Dependence => {
-  const query = trace.queries.get(position);
+  // Several jobs are dealt to the workers by chance, so a place may have another number this time.
+  const alike = ({ shape }: Exchange): boolean =>
+    place.worker !== undefined && !place.followedBy && shape === place.shape;
+  const query = trace.queries.get(position) ?? trace.own.find(alike);
   if (!query || endsSharedTransaction(query, trace)) return 'conflict';
   const usual = undisturbed?.queries.get(position);
   if (usual && signatureOf(usual) !== signatureOf(query)) return 'conflict';

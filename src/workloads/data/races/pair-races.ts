@@ -8,10 +8,11 @@ import { type CallProfile, profilesOfTrial } from '../../../model/data.ts';
 import { rolesOf } from '../../../model/roles.ts';
 import type { DataService } from '../data-service.ts';
 import { aimedAtPair } from '../plan/pairs.ts';
-import { caseOf, type DataCase, effectsIn } from '../plan/plan-data.ts';
+import { caseOf, type DataCase } from '../plan/plan-data.ts';
 import { plainRaces, racesInOneInstance, racesOfFirstCall } from '../plan/plan-races.ts';
 import type { TrialOutcome } from '../trials/trial-outcome.ts';
 import { mistakesIn, type RaceMistake } from './causes.ts';
+import { jobStartsIn, placesToWalk } from './stops.ts';
 import { Walk } from './walk.ts';
 import { narrowingRaceOf } from './windows.ts';
 
@@ -70,14 +71,13 @@ export class PairRaces {
 
   #walkOf(side: Side, worker: string | undefined): Walk {
     const { held } = this.#profilesOf(side);
-    const stops = held.requests.flatMap((place, position) =>
-      place.worker === worker && !place.isFirstOnly
-        ? { place, position, race: this.#aimed(caseOf({ fault: 'race', at: place }, held), side) }
-        : [],
-    );
-    // Any effect may start the request's own job, which then races with the rest of that request.
-    const racesWithItsJob = held.isAsync && !worker && this.sides.length === 1;
-    const jobStarts = racesWithItsJob ? effectsIn(held.requests) : [];
+    const isSelf = this.sides.length === 1;
+    const stops = placesToWalk(held, worker, isSelf).map((place) => ({
+      place,
+      position: held.requests.indexOf(place),
+      race: this.#aimed(caseOf({ fault: 'race', at: place }, held), side),
+    }));
+    const jobStarts = isSelf ? jobStartsIn(held) : [];
     const conflicts = holdsEveryQuery() ? held.requests : jobStarts;
     return new Walk({ stops, outcomes: this.#options.outcomes, conflicts });
   }
@@ -123,8 +123,10 @@ export class PairRaces {
 
   /** The next race that helps to find the causes of a confirmed failure. */
   get nextProbe(): DataCase | undefined {
-    const [narrowing] = this.#walks.flatMap(({ walk }) => narrowingRaceOf(walk, walk.races) ?? []);
-    return this.#ofWalks.find(this.#isUnplayed) ?? narrowing;
+    const [probe] = this.#walks.flatMap(
+      ({ walk }) => walk.races.find(this.#isUnplayed) ?? narrowingRaceOf(walk, walk.races) ?? [],
+    );
+    return probe;
   }
 
   get mistakes(): RaceMistake[] {

@@ -18,6 +18,11 @@ export interface RaceTrace {
   readonly own: readonly Exchange[];
   /** Those of `own` that are places, by their positions in the profile. */
   readonly queries: ReadonlyMap<number, Exchange>;
+  /**
+   * The positions of the later places that were answered during the hold. The call has not waited
+   * for the held query then, as with `Promise.all`.
+   */
+  readonly overtaking: readonly number[];
   /** The queries of the rival, and of any job, that were answered during the hold. */
   readonly meanwhile: readonly Exchange[];
   /** Their queries that were still waiting in a server when the hold ended. */
@@ -61,7 +66,11 @@ export const traceOf = (
     return query ? [[position, query] as const] : [];
   });
   const isAnswered = (query: Exchange): boolean => doneAt(query) < releasedAt;
-  const others = bothCalls(calls).filter(
+  const overtaking = queries.filter(
+    ([, query]) => query.by === held.by && query.line > held.line && isAnswered(query),
+  );
+  const asksForJob = ({ by, listens }: Exchange) => listens && workerOf(roles, by) !== undefined;
+  const others = (profile.isAsync ? bothCalls(calls) : calls.rival).filter(
     (query) =>
       query.connection !== held.connection && doneAt(query) > held.at && query.at < releasedAt,
   );
@@ -69,8 +78,9 @@ export const traceOf = (
     ...ofRun,
     own,
     queries: new Map(queries),
+    overtaking: overtaking.map(([position]) => position),
     meanwhile: others.filter(isAnswered),
-    waiting: others.filter((query) => !isAnswered(query)),
+    waiting: others.filter((query) => !isAnswered(query) && !asksForJob(query)),
   };
 };
 

@@ -75,15 +75,21 @@ export class Walk {
     return writes.some(({ at }) => at > (race?.releasedAt ?? 0));
   }
 
+  /** A transaction of Redis holds no lock and no snapshot before its EXEC, unlike one of SQL. */
+  #needsOwnRace(stop: number, { trace }: TrialOutcome): boolean {
+    const { place, position } = this.stops[stop] as Stop;
+    const isSqlCommit = place.role === 'commit' && place.followedBy !== 'EXEC';
+    return stop === this.#lastWrite || isSqlCommit || trace?.overtaking.includes(position) === true;
+  }
+
   /** The first stop at which a race may go otherwise than the one at `from` has. */
   #stopAfter(from: number, outcome: TrialOutcome): number {
     const end = this.stops.length;
     if (from >= this.#lastWrite && !this.#mayWriteLater(from, outcome)) return end;
     let hasLatent = false;
     for (let stop = from; stop < end; stop += 1) {
-      const { role, writes, isQueue } = (this.stops[stop] as Stop).place;
-      const isCommit = stop === this.#lastWrite || (role === 'commit' && !isQueue);
-      if (stop > from && isCommit) return stop;
+      if (stop > from && this.#needsOwnRace(stop, outcome)) return stop;
+      const { role, writes } = (this.stops[stop] as Stop).place;
       const dependence = this.#dependenceAt(stop, outcome);
       if (dependence === 'conflict') {
         return hasLatent && (writes || role === 'lock') ? stop : stop + 1;

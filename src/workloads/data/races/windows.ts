@@ -14,6 +14,8 @@ type Played = Pick<Walk, 'stops' | 'outcomeAt'>;
 /** The numbers are those of stops. */
 export interface HarmWindow {
   readonly opensWith: number;
+  /** The first stop at which the rival does this harm. */
+  readonly inside: number;
   /** Undefined if the races on both sides of its end have not both given an answer. */
   readonly closesWith: number | undefined;
   /** What goes wrong in it, such as `stock.units`. */
@@ -31,11 +33,22 @@ export const harmIn = (outcome: TrialOutcome | undefined): readonly string[] | u
   return outcome?.result === 'broken' && outcome.bug === 'data:race' ? outcome.harm : undefined;
 };
 
+/** Whether the call has not stopped there: it did not send that query, or went on to write. */
+const isPassed = (walk: Played, stop: number): boolean => {
+  const { result, trace } = walk.outcomeAt(stop) ?? {};
+  const nextWrite = walk.stops.slice(stop + 1).find(({ place }) => place.writes);
+  const isRead = !walk.stops[stop]?.place.writes;
+  return (
+    result === 'absent' ||
+    (isRead && trace?.overtaking.includes(nextWrite?.position ?? -1) === true)
+  );
+};
+
 /** Each two neighbours among the races with an answer. */
 const stepsOf = (walk: Played): { before: Reading; after: Reading }[] => {
   const readings = walk.stops.flatMap((_, stop) => {
     const harm = harmIn(walk.outcomeAt(stop));
-    return harm ? { stop, harm } : [];
+    return harm && !isPassed(walk, stop) ? { stop, harm } : [];
   });
   // A rival that comes after the last query makes a serial order.
   const serialOrder = { stop: walk.stops.length, harm: [] };
@@ -45,11 +58,9 @@ const stepsOf = (walk: Played): { before: Reading; after: Reading }[] => {
 const missingIn = (harm: readonly string[], other: readonly string[]): string[] =>
   harm.filter((name) => !other.includes(name));
 
-/** The stops between two readings, apart from those whose query the call does not send. */
+/** The stops between two readings, apart from those that the call has passed. */
 const stopsBetween = (walk: Played, before: Reading, after: Reading): number[] =>
-  [...walk.stops.keys()]
-    .slice(before.stop + 1, after.stop)
-    .filter((stop) => walk.outcomeAt(stop)?.result !== 'absent');
+  [...walk.stops.keys()].slice(before.stop + 1, after.stop).filter((stop) => !isPassed(walk, stop));
 
 /**
  * The next race that narrows a change of the harm down to a single query. The walk has chosen the
@@ -93,5 +104,10 @@ export const windowsOf = (walk: Played): HarmWindow[] =>
     const harm = missingIn(after.harm, before.harm);
     const hasGrown = harm.length > 0 && missingIn(before.harm, after.harm).length === 0;
     if (!hasGrown || stopsBetween(walk, before, after).length > 0) return [];
-    return { opensWith: before.stop, closesWith: closingOf(walk, before.stop, harm), harm };
+    return {
+      opensWith: before.stop,
+      inside: after.stop,
+      closesWith: closingOf(walk, before.stop, harm),
+      harm,
+    };
   });

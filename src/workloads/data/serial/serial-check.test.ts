@@ -51,6 +51,8 @@ describe('a lost update', () => {
       result: 'broken',
       output: 'it found a difference in shop.stock',
       tables: ['shop'],
+      harm: ['shop.stock'],
+      dependentTables: ['shop'],
       difference: {
         rows: [
           { what: 'replies', inTurn: '200, 200', atOnce: '200, 200' },

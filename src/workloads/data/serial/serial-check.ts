@@ -3,7 +3,7 @@
  * needs no knowledge of the application, because the application itself supplies the expected
  * results.
  *
- * Before a trial, it plays each order of the trial's calls twice. If the trial then ends
+ * Before a trial, it plays each order of the trial's calls. If the trial then ends
  * differently, it first looks for an innocent reason, each time by an experiment:
  * - The application may still be at work, so it waits for `--settle`.
  * - A command may send several HTTP requests, so it lets those take turns.
@@ -181,9 +181,11 @@ export class SerialCheck {
       instance: 'http' in (this.#requestsOf(pair)[side - 1] ?? {}) ? HOMES[side] : instance,
     }));
     const orders = this.#ordersOf(pair, usual);
+    // The first orders of a pair show what varies. Others are repeated only if a trial differs.
+    const repeated = this.#rounds.has(pair.join()) ? [] : orders;
     for (const order of orders) await this.#playUntil(1, order, play);
     // Only a second preparation shows which values, such as ids, come from the preparation.
-    for (const [index, order] of orders.entries()) {
+    for (const [index, order] of repeated.entries()) {
       const playNext: PlayOrder = (next) =>
         play(index === 0 ? { ...next, isPreparedAnew: true } : next);
       await this.#playUntil(SAMPLES_OF_ORDER, order, playNext);

@@ -23,12 +23,12 @@ import { callOn } from '../calls/calls.ts';
 import type { DataService } from '../data-service.ts';
 import { FIRST_CALLERS } from '../learn/learn-request.ts';
 import { pairNameOf } from '../plan/pairs.ts';
-import { type DataCase, faultControlOf, inTurnOf, probeOf } from '../plan/plan-data.ts';
+import { type DataCase, faultControlOf, inTurnOf } from '../plan/plan-data.ts';
 import type { PairRaces } from '../races/pair-races.ts';
 import { harmIn } from '../races/windows.ts';
 import type { PlannedCall } from '../serial/observation.ts';
 import type { TrialOutcome } from '../trials/trial-outcome.ts';
-import { explainRace, type RaceProof } from './explain-race.ts';
+import { explainRace } from './explain-race.ts';
 import type { LiveRun, PlayedTrial } from './live-run.ts';
 import type { LiveRuns } from './live-runs.ts';
 import { type Sighting, Sightings } from './sightings.ts';
@@ -261,35 +261,31 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
     // A repeat may break the data in another way. The proof is then that of the first failure.
     const failures = [{ ...failure, run: batch.runs[0] }, ...(repeat.bug === bug ? [repeat] : [])];
     const isWalked = bug === 'data:race' && data.fault === 'race' && !data.at?.isFirstOnly;
-    const explained = isWalked ? await this.#explain(blamed, repeat.harm, batch) : [];
-    const proofs =
-      explained.length > 0
-        ? explained.map(({ race, played }) => ({ race, failures: [played] }))
-        : [{ race: repeated, failures }];
-    for (const proof of proofs) await this.#report(proof.race, proof.failures, controls);
-    this.#sightings.drop(findingOf(suspicion));
-    this.#provingTrials.set(
-      findingOf(suspicion),
-      proofs.map(({ race }) => race.name),
-    );
+    for await (const { race, played } of isWalked
+      ? this.#explain(blamed, repeat.harm, batch)
+      : []) {
+      await this.#report(suspicion, race, [played], controls);
+    }
+    if (this.provingTrialsOf(suspicion).length === 0) {
+      await this.#report(suspicion, repeated, failures, controls);
+    }
     return true;
   }
 
-  #explain(
-    blamed: DataCase,
-    harm: readonly string[],
-    batch: PlayedBatch,
-  ): Promise<RaceProof<Replayed>[]> {
-    const play = (race: DataCase): Promise<Replayed> => this.#playAgain(race, batch);
-    const probe = async (race: DataCase): Promise<void> => {
-      const outcome = await play(probeOf(race));
-      this.#record(race, outcome);
-      if (!harmIn(outcome) && outcome.result !== 'absent') batch.undecidedProbes.push(race);
-    };
-    return explainRace(this.#racesOf(blamed), harm, { probe, play, signal: this.#options.signal });
+  #explain(blamed: DataCase, harm: readonly string[], batch: PlayedBatch) {
+    return explainRace(this.#racesOf(blamed), harm, {
+      play: (race) => this.#playAgain(race, batch),
+      record: (race, outcome) => {
+        this.#record(race, outcome);
+        if (!harmIn(outcome) && outcome.result !== 'absent') batch.undecidedProbes.push(race);
+      },
+      signal: this.#options.signal,
+    });
   }
 
+  /** Saves the proof of a bug, which replaces its sightings. */
   async #report(
+    suspicion: DataSuspicion,
     dataCase: DataCase,
     failures: readonly Replayed[],
     controls: readonly Replayed[],
@@ -298,7 +294,13 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
     const about = [...failures, ...controls]
       .filter((played) => played.run === run)
       .map(({ step }) => step);
-    this.#options.onFind(await run.snapshot(dataCase, { about }), dataCase.name);
+    const proof = await run.snapshot(dataCase, { about });
+    this.#sightings.drop(findingOf(suspicion));
+    this.#provingTrials.set(findingOf(suspicion), [
+      ...this.provingTrialsOf(suspicion),
+      dataCase.name,
+    ]);
+    this.#options.onFind(proof, dataCase.name);
   }
 
   /** @returns the repeat that has failed, or else why there is none */

@@ -293,26 +293,26 @@ export class DataSweep {
   }
 
   /**
-   * Most reported races are those of a request with itself, so these come first. A test that is
-   * cut short has then done the most useful part.
+   * Most reported races are those of a request with itself, so these come first, and the
+   * quickest pairs before the others. A test that is cut short has then done the most useful part.
    */
   async race(): Promise<void> {
-    const pairs = [...this.#selfPairs, ...this.#mixedPairs];
+    const groups = [this.#selfPairs, this.#mixedPairs].map((pairs) =>
+      pairs.toSorted((one, other) => this.#timeOfRaces(one) - this.#timeOfRaces(other)),
+    );
     // The queue keeps the order only of trials that can share a run.
     const areInOrder = profilesIn(this.#options.calls).every(({ restores }) => restores);
-    for (const stage of areInOrder ? [pairs] : [this.#selfPairs, this.#mixedPairs])
-      await this.#racePairs(stage);
+    for (const pairs of areInOrder ? [groups.flat()] : groups) await this.#racePairs(pairs);
+  }
+
+  #timeOfRaces(pair: PairSweep): Millis {
+    const races = this.#likelyRacesOf(pair, FIRST_GUESS.races / FIRST_GUESS.places);
+    return races.reduce((sum, race) => sum + this.#timeOf(race), 0);
   }
 
   async #racePairs(pairs: readonly PairSweep[]): Promise<void> {
-    const racesPerPlace = this.#racesPerPlace;
     // The first race of a pair stands for all of them in the queue.
-    const times = new Map(
-      pairs.map((pair) => [
-        pair.races.next,
-        this.#likelyRacesOf(pair, racesPerPlace).reduce((sum, race) => sum + this.#timeOf(race), 0),
-      ]),
-    );
+    const times = new Map(pairs.map((pair) => [pair.races.next, this.#timeOfRaces(pair)]));
     const mostRuns = availableParallelism();
     await this.#tryAll(
       [...times.keys()].filter((race) => race !== undefined),
@@ -423,7 +423,8 @@ export class DataSweep {
     const onProgress = (progress: { readonly waiting: number }): void => {
       this.#hasMoreTrials = progress.waiting > 0 || !isLast;
     };
-    await this.#tryAll(cases, { onProgress, mostRuns: availableParallelism() });
+    // Many faults mostly wait, so the processors have time for one more run.
+    await this.#tryAll(cases, { onProgress, mostRuns: availableParallelism() + 1 });
   }
 
   /** How long a trial is likely to wait for its job, from the longest such wait so far. */

@@ -3,7 +3,7 @@
  * pair, narrow each window down to single queries, and then prove each mistake.
  */
 
-import type { DataCase } from '../plan/plan-data.ts';
+import { type DataCase, probeOf } from '../plan/plan-data.ts';
 import type { RaceMistake } from '../races/causes.ts';
 import type { PairRaces } from '../races/pair-races.ts';
 import { harmIn } from '../races/windows.ts';
@@ -16,41 +16,56 @@ export interface RaceProof<Played> {
 }
 
 interface Experiments<Played> {
-  /** Plays a race, and records its outcome for the walks. */
-  readonly probe: (race: DataCase) => Promise<unknown>;
   readonly play: (race: DataCase) => Promise<Played>;
+  /** Keeps the outcome of a probe for the walks. */
+  readonly record: (race: DataCase, outcome: Played) => void;
   readonly signal: AbortSignal;
 }
 
-/** Harm that only probes have shown needs what any bug does: to fail twice under the full checks. */
+/**
+ * The races on both sides of the cause must repeat their results, or the timing of a job may have
+ * decided them. Harm that only probes have shown must also fail twice under the full checks.
+ */
 const proofOf = async <Played extends TrialOutcome>(
-  { proof: race, harm }: RaceMistake,
+  { proof: race, control, harm }: RaceMistake,
   confirmedHarm: readonly string[],
-  play: Experiments<Played>['play'],
+  { play, signal }: Experiments<Played>,
 ): Promise<RaceProof<Played>[]> => {
   const harmShownBy = (played: Played): string[] =>
     harm.filter((name) => harmIn(played)?.includes(name));
+  if (signal.aborted) return [];
+  const before = await play(probeOf(control));
+  if (signal.aborted || !harmIn(before) || harmShownBy(before).length > 0) return [];
   const first = await play(race);
   if (harmShownBy(first).length === 0) return [];
-  if (harmShownBy(first).some((name) => confirmedHarm.includes(name))) {
-    return [{ race, played: first }];
-  }
-  const repeat = await play(race);
-  return harmShownBy(repeat).length > 0 ? [{ race, played: repeat }] : [];
+  const isConfirmed = harmShownBy(first).some((name) => confirmedHarm.includes(name));
+  const played = isConfirmed ? first : await play(race);
+  return harmShownBy(played).length > 0 ? [{ race, played }] : [];
 };
 
-/** @returns no proofs if the experiments name no cause, or the time runs out */
-export const explainRace = async <Played extends TrialOutcome>(
+/** It yields nothing if the experiments name no cause, or the time runs out. */
+export async function* explainRace<Played extends TrialOutcome>(
   races: PairRaces,
   confirmedHarm: readonly string[],
-  { probe, play, signal }: Experiments<Played>,
-): Promise<RaceProof<Played>[]> => {
-  for (let race = races.nextProbe; race && !signal.aborted; race = races.nextProbe) {
-    await probe(race);
+  experiments: Experiments<Played>,
+): AsyncGenerator<RaceProof<Played>> {
+  const { play, record, signal } = experiments;
+  const probeWhile = async (isDue: (race: DataCase) => boolean): Promise<void> => {
+    for (
+      let race = races.nextProbe;
+      race && isDue(race) && !signal.aborted;
+      race = races.nextProbe
+    ) {
+      record(race, await play(probeOf(race)));
+    }
+  };
+  // The walks of jobs take long, and a mistake of the request itself need not wait for them.
+  await probeWhile(({ trial }) => trial.data.at?.worker === undefined);
+  for (const mistake of races.mistakes.filter(({ isFinal }) => isFinal)) {
+    yield* await proofOf(mistake, confirmedHarm, experiments);
   }
-  const proofs: RaceProof<Played>[] = [];
-  for (const mistake of races.mistakes) {
-    if (!signal.aborted) proofs.push(...(await proofOf(mistake, confirmedHarm, play)));
+  await probeWhile(() => true);
+  for (const mistake of races.mistakes.filter(({ isFinal }) => !isFinal)) {
+    yield* await proofOf(mistake, confirmedHarm, experiments);
   }
-  return proofs;
-};
+}

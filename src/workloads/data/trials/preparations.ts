@@ -82,8 +82,8 @@ export class Preparations {
     if (commands === undefined) return true;
     let lifetime = this.#lifetimes.get(index) ?? { proven: 0, hasEnded: false };
     const oldest = this.#oldest.get(commands);
-    const mayBeProved =
-      !lifetime.hasEnded && (!oldest || age < USED_SHARE * bed.since(oldest.madeAt));
+    // A replay is worth its time only if it lets the state serve for a good while longer.
+    const mayBeProved = !lifetime.hasEnded && (!oldest || age < bed.since(oldest.madeAt) / 2);
     if (age >= USED_SHARE * lifetime.proven && mayBeProved) {
       lifetime = await this.#replay(step, index, lifetime.proven);
       this.#lifetimes.set(index, lifetime);

@@ -41,7 +41,7 @@ export class Rival {
   facts: RivalFacts = {};
   readonly #bed: DataBed;
   readonly #profile: CallProfile;
-  /** The signatures of the writes that the held call had made for good before it was held. */
+  /** The signatures of the writes that the held call had made for good before the rival came. */
   readonly #doneByFirst: readonly string[];
   /** How many requests of a usual call the first try made before it was kept out. */
   #firstProgress = 0;

@@ -115,6 +115,9 @@ export class Round implements Actions {
 
   async start(call: PlannedCall): Promise<void> {
     this.#began ||= this.#context.bed.now;
+    if (this.#held) {
+      this.#rival ??= new Rival(this.#context.bed, this.#context.rivalProfile, this.#writesSoFar());
+    }
     // Another thread or child of a held worker may do the job of this call.
     const ignored = this.#held?.hold.at.worker ? undefined : this.#held?.copy;
     this.made.push(await this.#context.calls.begin(this.#step, call, ignored));
@@ -157,18 +160,18 @@ export class Round implements Actions {
     const words =
       held.request.hasRun && `hold back the commit of ${held.copy}'s ${held.request.text}`;
     await this.#injectAtHeld(hold.holds === 'reply' ? 'late-reply' : 'late-request', '', { words });
-    this.#rival = new Rival(bed, this.#context.rivalProfile, this.#writesBefore(held));
+
     await this.#noticeBackground();
     return held.copy;
   }
 
-  /** The signatures of the writes of the first call that had taken effect before it was held. */
-  #writesBefore({ request }: HeldRequest): string[] {
-    const sent = this.#latest.requests().filter(({ id }) => id !== request.id);
-    const writes = lastingWrites(sent);
-    return [...new Set([...writes, ...writes.map((write) => effectOf(write, sent))])].map(
-      signatureOf,
-    );
+  /** The signatures of the writes of the first call that have taken effect. */
+  #writesSoFar(): string[] {
+    const sent = this.#latest.requests();
+    const writes = lastingWrites(sent, this.#unanswered);
+    const done = new Set([...writes, ...writes.map((write) => effectOf(write, sent))]);
+    // The server has carried out the query whose reply the test has dropped.
+    return [...done].map((write) => signatureOf(write).replace(/pending$/, 'done'));
   }
 
   /** A call that returns although its request is held back did not send that request. */

@@ -200,23 +200,27 @@ export class TrialPlayer {
    * caused a difference, a second round decides.
    */
   async #playWithoutStrays(playing: Playing): Promise<EndedRound | undefined> {
-    const { step } = playing;
     let ended = await this.#playRound(playing);
     if (playing.data.isProbe) return ended;
-    const stray = ended?.serial;
+    // A proof repeats a race that has failed already.
+    const stray = playing.data.cause ? undefined : ended?.serial;
     if (stray?.mayBeStray && !ended?.round.failure && !this.#starter.isCold) {
       ended = await this.#playRound(playing);
       if (ended?.serial?.result !== 'broken') this.#bed.warn(strayWrite(stray.tables ?? []));
     }
+    if (ended) this.#recordSerialAnswer(playing, ended);
+    return ended;
+  }
+
+  #recordSerialAnswer({ step, data }: Playing, ended: EndedRound): void {
     // A control with calls in turn is a serial order itself.
-    const isSerialOrder = playing.data.inTurn && this.#bed.options.verifySerial;
-    if (!ended || !(ended.serial || isSerialOrder)) return ended;
+    const isSerialOrder = data.inTurn && this.#bed.options.verifySerial;
+    if (!ended.serial && !isSerialOrder) return;
     const { result = 'holds', output = AS_IN_TURN, difference, repeat } = ended.serial ?? {};
     const after = ended.round.race ? 'trial' : 'control';
     const answer = { invariant: SERIAL_CHECK, result, output, ...(difference && { difference }) };
     this.#bed.invariants.record(step, after, [{ ...answer, ...(repeat && { repeat }) }]);
     for (const warning of warningsOf(ended.serial)) this.#bed.warn(warning);
-    return ended;
   }
 
   /** Undefined if the request to hold back did not come. */

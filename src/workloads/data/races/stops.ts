@@ -1,0 +1,43 @@
+/** Lists the places of a call that its walks go along. */
+
+import type { CallProfile, CallRequest } from '../../../model/data.ts';
+import { effectsIn, ofRole } from '../plan/plan-data.ts';
+
+const isSameTrap = (one: CallRequest, other: CallRequest): boolean =>
+  (['node', 'shape', 'count', 'followedBy'] as const).every((field) => one[field] === other[field]);
+
+/** The places of web, or of this worker, at which a trap can hold a usual call. */
+export const placesToWalk = (
+  calls: CallProfile,
+  worker: string | undefined,
+  isSelf: boolean,
+): CallRequest[] => {
+  // A queue handles all jobs alike, so its own races show in the first job of a single request.
+  const repeatsQueue = ({ isQueue, count }: CallRequest) => isQueue && (!isSelf || count > 1);
+  const places = ofRole(calls, worker).requests.filter(
+    (place) => !place.isFirstOnly && !repeatsQueue(place) && !place.shape.endsWith('UNSUBSCRIBE'),
+  );
+  // Each worker counts its own queries, so two jobs of a call may have the same place.
+  return places.filter(
+    (place) => !worker || place === places.find((other) => isSameTrap(place, other)),
+  );
+};
+
+/** The effects of web that may start the call's job, which then races with the rest of the call. */
+export const jobStartsIn = (calls: CallProfile): CallRequest[] => {
+  const { requests, isAsync, queues = [] } = ofRole(calls, undefined);
+  if (!isAsync) return [];
+  const effects = effectsIn(requests);
+  const enqueues = effects.filter((effect) => {
+    const earlier = requests
+      .slice(0, requests.indexOf(effect))
+      .filter(({ node }) => node === effect.node);
+    const transaction = earlier.slice(
+      earlier.findLastIndex((place) => effects.includes(place)) + 1,
+    );
+    return [...transaction, effect].some(
+      ({ writes, touches = [] }) => writes && touches.some((name) => queues.includes(name)),
+    );
+  });
+  return enqueues.length > 0 ? enqueues : effects;
+};
