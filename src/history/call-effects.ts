@@ -35,10 +35,17 @@ export const touches = (request: Exchange, name: string | undefined): boolean =>
 };
 
 /** Whether any of these texts, such as `stock.units` or an invariant, names what the query writes. */
-export const isNamedIn = (texts: readonly string[], write: Exchange): boolean =>
-  texts
-    .flatMap((text) => text.toLowerCase().split(/[^\p{L}\w:-]+/u))
-    .includes(targetOf(write)?.toLowerCase() ?? ' ');
+export const isNamedIn = (texts: readonly string[], write: Exchange): boolean => {
+  const table = targetOf(write)?.toLowerCase() ?? ' ';
+  const { sets } = write.traits;
+  return texts
+    .flatMap((text) => text.toLowerCase().split(/[^\p{L}\w:.-]+/u))
+    .some((name) => {
+      const parts = name.split('.');
+      const column = parts[parts.indexOf(table) + 1];
+      return parts.includes(table) && (!column || !sets || sets.includes(column));
+    });
+};
 
 /** A write, or a request that may be one, such as a script or bytes that the proxy cannot read. */
 export const mayWrite = (request: Exchange): boolean =>

@@ -291,6 +291,8 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
         transaction: optional(oneOf('begin', 'rollback')),
         aggregates: optional(isTrue),
         hasSubquery: optional(isTrue),
+        updatesOnConflict: optional(isTrue),
+        sets: optional(list(text)),
       }),
     ),
     replicas: optional(count),

@@ -34,6 +34,7 @@ export const raceCauseSchema = z.strictObject({
   kind: z.enum(CAUSE_KINDS),
   opensWith: position,
   closesWith: position.optional(),
+  read: position.optional(),
   write: position.optional(),
   isFurther: flag,
 });

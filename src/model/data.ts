@@ -136,6 +136,8 @@ export interface RaceCause {
   readonly opensWith: number;
   /** The rival does harm just before this query, and none just after it. */
   readonly closesWith?: number | undefined;
+  /** With an old snapshot, the only later read whose answer it has changed. */
+  readonly read?: number | undefined;
   /** The write that depends on the opening read. */
   readonly write?: number | undefined;
   /** The same pair of requests has a clearer mistake, with a finding of its own. */

@@ -24,6 +24,8 @@ export interface QueryTraits {
   readonly reads?: readonly string[];
   /** The tables that an INSERT, UPDATE, DELETE, MERGE or REPLACE changes. */
   readonly writes?: readonly string[];
+  /** The columns that an UPDATE sets. Absent if they are not known, or are very many. */
+  readonly sets?: readonly string[];
   /**
    * It may read and write any table, whatever its use and its lists say. For example,
    * `SELECT pay(id) FROM orders` is a read of `orders` with unknown effects.

@@ -155,7 +155,7 @@ describe('--races-only', () => {
 });
 
 describe('the time limit', () => {
-  /** Lets the limit pass as the fourth race ends. */
+  /** Lets the limit pass as the sixth race ends. */
   const cutShort = async (flags: Flags) => {
     const limit = new AbortController();
     vi.spyOn(deadline, 'withDeadline').mockReturnValue({
@@ -163,7 +163,7 @@ describe('the time limit', () => {
       [Symbol.dispose]() {},
     });
     const fakes: FakeRuns = new FakeRuns(() => {
-      if (fakes.played.length === 4) limit.abort();
+      if (fakes.played.length === 6) limit.abort();
       return HOLDS;
     });
     const { exitCode, report } = await testWith(fakes, flags);

@@ -134,3 +134,11 @@ describe('the housekeeping of a pool', () => {
     });
   });
 });
+
+it.each([
+  ['UPDATE "users" SET "seen" = now(), users.Bal=coalesce(bal, ?) WHERE id = ?', ['seen', 'bal']],
+  ['UPDATE users SET seen = ?, (bal, name) = (?, ?)', undefined],
+  ['INSERT INTO users SET bal = ?', undefined],
+])('lists the columns that %s sets', (query, columns) => {
+  expect(classifySql(query).traits.sets).toEqual(columns);
+});

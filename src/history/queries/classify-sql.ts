@@ -91,6 +91,19 @@ const tablesWrittenBy = (write: string): string[] => {
   return tablesIn(/^\w+ (?:ignore )?\S+$/.test(head) ? head.replace(/^\w+/, 'into') : head);
 };
 
+/** An UPDATE with more columns saves a whole row, and its list would only fill the history. */
+const MOST_SET_COLUMNS = 8;
+
+const columnsSetBy = (work: string): Pick<QueryTraits, 'sets'> => {
+  const syntax = withoutNames(work);
+  // The form `SET (a, b) = …` is left unknown.
+  if (!/^update [^;]*$/.test(syntax) || /\) ?=/.test(syntax)) return {};
+  const sets = [...syntax.matchAll(/(?:\bset |, ?)([\p{L}\w$."]{1,200}) ?=/dgu)].map(
+    ({ indices }) => plainName(work.slice(...(indices?.[1] ?? []))),
+  );
+  return sets.length > 0 && sets.length <= MOST_SET_COLUMNS ? { sets } : {};
+};
+
 const locksOf = (syntax: string, functions: readonly string[]): Partial<QueryTraits> => {
   const rowLock = LOCKS_ROWS.exec(syntax)?.[1] as QueryTraits['rowLock'];
   const lock = functions.find((name) =>
@@ -130,6 +143,7 @@ const traitsOfWork = (
     ...(subject !== undefined && { target: plainName(subject) }),
     reads: tables.filter((table) => !written.includes(table)),
     writes: written,
+    ...columnsSetBy(work),
     ...(hasUnknownEffects && { hasUnknownEffects }),
     ...locksOf(syntax, functions),
     ...(/\b(?:count|sum|exists|max) ?\(/.test(syntax) && { aggregates: true }),

@@ -29,6 +29,7 @@ import {
 
 /** A proof must fit one screen. */
 const MOST_WRITES_SHOWN = 2;
+const MOST_READS_SHOWN = 3;
 
 /** A race whose cause is unknown gets no remedy. */
 const NO_REMEDY = '';
@@ -85,12 +86,13 @@ const wordingOf = (staleRead: StaleRead, calls: Interleaving): CallMistake => {
 interface CauseQueries {
   readonly opening: Exchange;
   readonly closing: Exchange | undefined;
+  readonly read: Exchange | undefined;
   readonly write: Exchange | undefined;
 }
 
 const remarksOnEnd = ({ closing, write }: CauseQueries): Remark[] => {
   if (write) return [...unremarked([closing]), [write, 'the conflicting write', 'write']];
-  return closing ? [[closing, 'after this, the other request does no harm']] : [];
+  return closing ? [[closing, 'the other request does harm until here']] : [];
 };
 
 const remarksOnMissed = (missed: readonly Exchange[], calls: Interleaving): Remark[] => {
@@ -103,13 +105,14 @@ const ofStaleRead = (queries: CauseQueries, race: Race, calls: Interleaving): Ca
   const missed = writesMissedBy([read], race, calls);
   const writer = missed[0]?.by ?? read.by;
   const whose = writer === read.by ? "the other request's" : `${nameOf(writer, calls)}'s`;
+  const alike = missed.filter(({ shape }) => shape === write?.shape);
   const wording = write && wordingOf({ read, write, missed }, calls);
   return {
     advice: NO_REMEDY,
     ...wording,
     remarks: [
       ...(wording?.remarks ?? []),
-      ...remarksOnMissed(missed, calls),
+      ...remarksOnMissed(alike.length > 0 ? alike : missed, calls),
       [read, `too early to see ${whose} write`, 'read'],
       ...remarksOnEnd(queries),
     ],
@@ -117,7 +120,7 @@ const ofStaleRead = (queries: CauseQueries, race: Race, calls: Interleaving): Ca
 };
 
 const ofOldSnapshot = (queries: CauseQueries, race: Race, calls: Interleaving): CallMistake => {
-  const { opening } = queries;
+  const { opening, read: staleRead } = queries;
   const laterReads = calls.first.filter(
     (read) =>
       useOf(read) === 'read' &&
@@ -125,17 +128,44 @@ const ofOldSnapshot = (queries: CauseQueries, race: Race, calls: Interleaving): 
       read.connection === opening.connection &&
       read.segment === opening.segment,
   );
-  const outdated = laterReads.filter((read) => writesMissedBy([read], race, calls).length > 0);
+  const lock = laterReads.find((read) => locksRows(read) || read.traits.takesLock);
+  const snapshot = 'fixes the snapshot of its transaction';
+  // Without a lock, that read would be stale under any isolation level.
+  if (staleRead && !(lock && lock.line < staleRead.line)) {
+    const mistake = ofStaleRead({ ...queries, opening: staleRead }, race, calls);
+    const advice = mistake.advice && `${mistake.advice} ${OLD_SNAPSHOT}`;
+    return {
+      ...mistake,
+      advice: advice ?? NO_REMEDY,
+      remarks: [[opening, snapshot], ...mistake.remarks],
+    };
+  }
+  const outdated = laterReads.filter(
+    (read) => !locksRows(read) && writesMissedBy([read], race, calls).length > 0,
+  );
+  const shown = staleRead ? [staleRead] : outdated.slice(0, MOST_READS_SHOWN);
   return {
     title: 'It reads from an old snapshot',
     advice: OLD_SNAPSHOT,
     remarks: [
-      ...unremarked([laterReads.find(locksRows), ...outdated.slice(0, MOST_WRITES_SHOWN)]),
-      ...remarksOnMissed(writesMissedBy(outdated, race, calls), calls),
-      [opening, 'fixes the snapshot of its transaction', 'read'],
+      ...unremarked([lock]),
+      ...shown.map((read): Remark => [read, 'sees that snapshot']),
+      ...remarksOnMissed(writesMissedBy(shown, race, calls), calls),
+      [opening, snapshot, 'read'],
       ...remarksOnEnd(queries),
     ],
   };
+};
+
+/** The rival's reads of what the held call writes, which may show what it has seen too early. */
+const readsOfRival = ({ first, rival }: Interleaving): Exchange[] => {
+  const written = lastingWrites(first).map(targetOf);
+  const reads = rival.filter(
+    (read) => useOf(read) === 'read' && written.some((name) => touches(read, name)),
+  );
+  return [...grouped(reads, ({ shape }) => shape).values()]
+    .map(([read]) => read)
+    .slice(0, MOST_READS_SHOWN);
 };
 
 /** A known pattern is named only if the harm begins with the query that the pattern blames. */
@@ -146,8 +176,11 @@ const ofExposure = (queries: CauseQueries, _: Race, calls: Interleaving): CallMi
       ({ remarks }) => remarks[0]?.[0] === opening,
     ) ?? announcedBeforeCommit(calls, opening);
   if (!pattern) {
-    const start: Remark = [opening, 'after this, the other request does harm'];
-    return { advice: NO_REMEDY, remarks: [start, ...remarksOnEnd(queries)] };
+    const start: Remark = [opening, 'the other request does harm from here on'];
+    return {
+      advice: NO_REMEDY,
+      remarks: [...unremarked(readsOfRival(calls)), start, ...remarksOnEnd(queries)],
+    };
   }
   const isSingledOut = (query: Exchange): boolean =>
     query === closing || effectOf(query, calls.first) === opening;
@@ -180,7 +213,11 @@ export const mistakeShownBy = (
   }
   const closing = traffic.exchange(cause.closesWith);
   const write = traffic.exchange(cause.write);
-  const mistake = DESCRIBERS[cause.kind]({ opening, closing, write }, race, calls);
+  const mistake = DESCRIBERS[cause.kind](
+    { opening, closing, read: traffic.exchange(cause.read), write },
+    race,
+    calls,
+  );
   // Reports join the findings that have the same title.
   const dataOf = (query: Exchange | undefined): string =>
     (query && (keyFamilyOf(query) || targetOf(query))) ?? 'data';

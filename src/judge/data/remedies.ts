@@ -17,7 +17,10 @@ export interface StaleRead {
 }
 
 export const OLD_SNAPSHOT =
-  'The first read of the transaction fixed its snapshot, so later reads saw old data, even after a lock. Take a lock before that first read, or use READ COMMITTED and read after the lock.';
+  'The first read of this transaction fixes its snapshot, and no lock makes a later plain read see newer data. So use READ COMMITTED, and read after a lock. Or use SERIALIZABLE, and retry a transaction that fails.';
+const UNCHECKED_EXEC =
+  'Redis refused the transaction, because a watched key had changed, but the request went on. Check the reply to EXEC, and begin again with WATCH if it is nil.';
+const LATE_WATCH = 'WATCH notices only the changes that come after it, so send it before the read.';
 const STALE_CACHE =
   'The cache was filled with a value that the other request had already replaced. Let the writer store the new value in the cache, and let readers fill only a missing entry, as with SET NX. Or put the version of the row into the key.';
 const ATOMIC_COMMAND =
@@ -58,6 +61,16 @@ const remedyOnRows = ({ read, write, missed }: StaleRead): string | undefined =>
   return ofItsTable.some(hasVerb('DELETE')) && hasVerb('INSERT')(write) ? DELETED_ROW : CHANGED_ROW;
 };
 
+const remedyOnKey = ({ read, write }: StaleRead, { first }: Interleaving): string | undefined => {
+  if (read.node !== write.node || !read.keys?.length) return undefined;
+  if (write.commits && write.reply?.refused) return UNCHECKED_EXEC;
+  const watch = first.find(
+    (command) => hasVerb('WATCH')(command) && touches(command, targetOf(read)),
+  );
+  if (!watch) return ATOMIC_COMMAND;
+  return watch.line > read.line ? LATE_WATCH : undefined;
+};
+
 /** Whether the write stores a key that the call had looked for in vain before it read the data. */
 const fillsCache = ({ read, write }: StaleRead, { first }: Interleaving): boolean =>
   targetOf(read) !== targetOf(write) &&
@@ -69,7 +82,7 @@ const fillsCache = ({ read, write }: StaleRead, { first }: Interleaving): boolea
 export const remedyOf = (staleRead: StaleRead, calls: Interleaving): string | undefined => {
   const { read, write, missed } = staleRead;
   if (isSqlWork(read) && fillsCache(staleRead, calls)) return STALE_CACHE;
-  if (!isSqlWork(read)) return read.node === write.node ? ATOMIC_COMMAND : undefined;
+  if (!isSqlWork(read)) return remedyOnKey(staleRead, calls);
   const usuallyChangesNothing = calls.usual.includes(signatureOf(write));
   if (isSqlWork(write) && write.reply?.refused && !usuallyChangesNothing) return UNCHECKED_WRITE;
   if (!read.reply?.refused) return remedyOnRows(staleRead);

@@ -37,6 +37,7 @@ it.concurrent.each<[keyof typeof RACES, ...object[]]>([
     finding('SELECT debt', 'UPDATE members', 'FOR UPDATE'),
   ],
   ['parallel', finding('SELECT debt', 'UPDATE members', 'FOR UPDATE')],
+  ['secondWrite', finding('SELECT debt', 'SET debt', 'FOR UPDATE')],
   ['lastShelf', { marks: [], advice: '', differs: ['inventories'] }],
 ])('names the cause in the race "%s", as far as it is known', async (name, ...expected) => {
   const { code, findings, said } = await raced(RACES[name]);

@@ -30,6 +30,7 @@ export const RACES = {
   wholeRow: raceOf(['/wait', '/reserve']),
   twoMistakes: raceOf(['/return-late']),
   parallel: raceOf(['/fine']),
+  secondWrite: raceOf(['/charge'], ['--on', 'mysql']),
   lastShelf: raceOf(['/count/1', '/count/2']),
 };
 

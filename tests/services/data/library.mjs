@@ -115,6 +115,12 @@ const ROUTES = {
     const [, debt] = await Promise.all([sql('SELECT fee FROM books'), sql('SELECT debt FROM members')]);
     await sql(`UPDATE members SET debt = ${debt + 1}`);
   },
+/** Its first write goes to the row that it has read, but does not depend on that read. */
+  '/charge': inTransaction(async (inside) => {
+    const debt = await inside('SELECT debt FROM members');
+    await inside('UPDATE members SET welcomed_at = now()');
+    await inside(`UPDATE members SET debt = ${debt + 1}`);
+  }),
 /** Whoever counts the last shelf files the inventory, so neither does that by itself. */
   '/count/1': countShelf(1),
   '/count/2': countShelf(2),

@@ -7,9 +7,11 @@ import { findingsOf, POSTGRESQL, raceOf } from './library.fixture.ts';
 
 afterAll(async () => expect(await leftBehind()).toEqual([]));
 
+/** Only a slow login lets the test run for long enough to reuse it. */
 const visit = {
   send: 'POST /visit',
-  prepare: 'printf $SIDE >> logins; curl -sf -c "$COOKIES" -X POST "http://127.0.0.1:$PORT/login"',
+  prepare:
+    'printf $SIDE >> logins; sleep 0.2; curl -sf -c "$COOKIES" -X POST "http://127.0.0.1:$PORT/login"',
 };
 
 const preparationsWith = async (sessions: string): Promise<number> => {

@@ -44,6 +44,7 @@ const boundedTraits = (traits: QueryTraits): QueryTraits => ({
   ...(traits.target && { target: bounded(traits.target) }),
   ...(traits.reads && { reads: boundedNames(traits.reads) }),
   ...(traits.writes && { writes: boundedNames(traits.writes) }),
+  ...(traits.sets && { sets: boundedNames(traits.sets) }),
 });
 
 const withBoundedTexts = (line: ConversationLine | Gap): ConversationLine | Gap => {

@@ -35,7 +35,10 @@ const writesOrLocks = (query: Exchange): boolean => mayWrite(query) || locks(que
 const dataOf = (query: Exchange, { indirectNames }: RaceTrace): readonly string[] | undefined => {
   const { traits, keys = [] } = query;
   if (useOf(query) === 'commit') return [];
-  if (!isSqlWork(query)) return keys.length > 0 ? keys : undefined;
+  // Other servers than Redis get no answers, and their requests may cover whole ranges of keys.
+  const isOpaque =
+    useOf(query) === 'unknown' && query.reply?.answer === undefined && !query.reply?.deferred;
+  if (!isSqlWork(query)) return keys.length > 0 && !isOpaque ? keys : undefined;
   const names = namesIn(query);
   if (traits.hasUnknownEffects || names.some((name) => indirectNames.includes(name))) {
     return undefined;

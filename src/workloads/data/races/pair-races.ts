@@ -11,7 +11,7 @@ import { aimedAtPair } from '../plan/pairs.ts';
 import { caseOf, type DataCase } from '../plan/plan-data.ts';
 import { plainRaces, racesInOneInstance, racesOfFirstCall } from '../plan/plan-races.ts';
 import type { TrialOutcome } from '../trials/trial-outcome.ts';
-import { mistakesIn, type RaceMistake } from './causes.ts';
+import { mistakesIn, type RaceMistake } from './mistakes.ts';
 import { jobStartsIn, placesToWalk } from './stops.ts';
 import { Walk } from './walk.ts';
 import { narrowingRaceOf } from './windows.ts';

@@ -103,5 +103,11 @@ export const causeIn = (
   const idAt = (position = -1): number | undefined => queries?.get(position)?.id;
   const opensWith = idAt(cause?.opensWith);
   if (!cause || opensWith === undefined) return 'unknown';
-  return { ...cause, opensWith, closesWith: idAt(cause.closesWith), write: idAt(cause.write) };
+  return {
+    ...cause,
+    opensWith,
+    closesWith: idAt(cause.closesWith),
+    read: idAt(cause.read),
+    write: idAt(cause.write),
+  };
 };

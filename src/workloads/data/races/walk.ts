@@ -132,22 +132,20 @@ export class Walk {
   }
 
   /** Each place, with the outcome of its own race or of the one that stands for it. */
-  get covered(): { place: CallRequest; outcome: TrialOutcome }[] {
+  get covered(): { stop: number; place: CallRequest; outcome: TrialOutcome }[] {
     const { route, reach } = this.#route();
     return this.stops.slice(0, this.#lastWrite + 1).flatMap(({ place }, stop) => {
       const standIn = stop < reach ? route.findLast((earlier) => earlier <= stop) : undefined;
       const outcome = this.outcomeAt(stop) ?? this.outcomeAt(standIn ?? stop);
-      return outcome ? { place, outcome } : [];
+      return outcome ? { stop, place, outcome } : [];
     });
   }
 
   /** The statements outside a transaction that may conflict with the rival. */
   get conflictingStatements(): CallRequest[] {
     return this.covered
-      .filter(({ place, outcome }) => {
-        const stop = this.stops.findIndex((candidate) => candidate.place === place);
-        return place.role === 'statement' && this.#dependenceAt(stop, outcome) === 'conflict';
-      })
+      .filter(({ place }) => place.role === 'statement')
+      .filter(({ stop, outcome }) => this.#dependenceAt(stop, outcome) === 'conflict')
       .map(({ place }) => place);
   }
 }

@@ -89,19 +89,6 @@ export const mismatchOf = (
   };
 };
 
-/**
- * The tables in which a race differs from the order that begins with its second call. They have the
- * writes that the first call would not have made like this, had it seen the second.
- */
-export const dependentTablesOf = (trial: Result, samples: readonly Result[]): string[] => {
-  const reversed = trial.calls
-    .map(({ side }) => side)
-    .reverse()
-    .join();
-  const sample = samples.find(({ calls }) => calls.map(({ side }) => side).join() === reversed);
-  return sample ? tablesOf(differingChanges(trial.changes, sample.changes)) : [];
-};
-
 const shapesOf = (writes: readonly ObservedWrite[]): string[] => writes.map(({ shape }) => shape);
 
 const failedStepsOf = ({ steps }: ObservedCall): number =>

@@ -160,11 +160,28 @@ export const differenceOf = (
   };
 };
 
+const differingNames = (sample: Result, trial: Result): string[] => [
+  ...new Set(linesOf(sample, trial, false).differing.map(({ what }) => what)),
+];
+
 /** The names of all columns and tables that differ, and `REPLIES` if those do. */
 export const harmOf = (trial: Result, { nearest, hasOtherReplies }: Mismatch): string[] => [
   ...(hasOtherReplies ? [REPLIES] : []),
-  ...new Set(linesOf(nearest, trial, false).differing.map(({ what }) => what)),
+  ...differingNames(nearest, trial),
 ];
+
+/**
+ * The columns and tables in which a race differs from the order that begins with its second call.
+ * The first call would have written them otherwise, had it seen the second.
+ */
+export const dependentDataOf = (trial: Result, samples: readonly Result[]): string[] => {
+  const reversed = trial.calls
+    .map(({ side }) => side)
+    .reverse()
+    .join();
+  const sample = samples.find(({ calls }) => calls.map(({ side }) => side).join() === reversed);
+  return sample ? differingNames(sample, trial) : [];
+};
 
 const MOST_NAMED = 3;
 

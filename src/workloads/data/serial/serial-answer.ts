@@ -10,14 +10,13 @@ import type { Difference } from '../../../model/duty.ts';
 import { hasInvariant, type ServiceOptions } from '../../../model/service.ts';
 import { type RepeatedCall, WORK_NODE } from '../../../model/work-route.ts';
 import {
-  dependentTablesOf,
   type Mismatch,
   mayBeStray,
   mismatchOf,
   type Result,
   unfinishedWriterOf,
 } from './comparison.ts';
-import { differenceInWords, differenceOf, harmOf } from './difference.ts';
+import { dependentDataOf, differenceInWords, differenceOf, harmOf } from './difference.ts';
 import type { Observation } from './observation.ts';
 import { interleavingsOf, MOST_ORDERS } from './orders.ts';
 import { type Reference, THE_REPLIES } from './samples.ts';
@@ -28,8 +27,8 @@ export interface SerialAnswer extends InvariantReading {
   readonly difference?: Difference;
   /** Everything that differs. The table of `difference` may show only a part of it. */
   readonly harm?: readonly string[];
-  /** The tables that end otherwise if the second call comes first. */
-  readonly dependentTables?: readonly string[];
+  /** What ends otherwise if the second call comes first. */
+  readonly dependentData?: readonly string[];
   /** The tables that differ. */
   readonly tables?: readonly string[];
   /** A rare background job may have made the difference, so the trial should be played again. */
@@ -178,7 +177,7 @@ const answerIfUnexplained = (evidence: Evidence, mismatch: Mismatch): SerialAnsw
     output,
     difference,
     harm: harmOf(trial, mismatch),
-    dependentTables: dependentTablesOf(trial, reference.serial),
+    dependentData: dependentDataOf(trial, reference.serial),
     tables,
     ...(isStray && { mayBeStray: true }),
   };

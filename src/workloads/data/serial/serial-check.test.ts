@@ -52,7 +52,7 @@ describe('a lost update', () => {
       output: 'it found a difference in shop.stock',
       tables: ['shop'],
       harm: ['shop.stock'],
-      dependentTables: ['shop'],
+      dependentData: ['shop.stock'],
       difference: {
         rows: [
           { what: 'replies', inTurn: '200, 200', atOnce: '200, 200' },

@@ -5,6 +5,7 @@
 
 import type { CallProfile } from '../../../model/data.ts';
 import type { ServiceOptions } from '../../../model/service.ts';
+import { Lifetimes } from './lifetimes.ts';
 import type { Observation, SerialOrder } from './observation.ts';
 import { RepeatCheck } from './repeat-check.ts';
 import { SerialCheck } from './serial-check.ts';
@@ -18,6 +19,7 @@ export type PlayOnFreshServers = (
 export class SerialChecks {
   /** For a run whose data cannot be restored, which cannot play the orders itself. */
   readonly playOnFreshServers: PlayOnFreshServers;
+  readonly lifetimes = new Lifetimes();
   readonly #options: ServiceOptions;
   readonly #checks = new Map<string | undefined, SerialCheck>();
   #repeatCheck: RepeatCheck | undefined;

@@ -52,6 +52,7 @@ import {
 } from '../plan/plan-faults.ts';
 import { ROUND_OVERHEAD } from '../plan/plan-races.ts';
 import { isLeaseTooLong, planTakeover } from '../plan/takeover.ts';
+import { likelyRacesOf } from '../races/forecast.ts';
 import {
   type DataSearchOptions,
   DataSearchRules,
@@ -60,9 +61,6 @@ import {
 } from './data-search.ts';
 import type { DataTally } from './data-tally.ts';
 import { PairSweep, type RoleFault } from './pair-sweep.ts';
-
-/** Before any walk has shown its pace, one place in ten is expected to need a race. */
-const FIRST_GUESS = { races: 2, places: 20 };
 
 export interface DataSweepOptions extends DataSearchOptions {
   /** The bugs of `--ignore`. */
@@ -196,29 +194,16 @@ export class DataSweep {
     return [...work, ...deploys];
   }
 
-  /** How many races the walks have needed for each place so far. */
-  get #racesPerPlace(): number {
-    const headways = this.#pairs.map(({ races }) => races.headway);
-    const races = headways.reduce((sum, headway) => sum + headway.races, FIRST_GUESS.races);
-    return races / headways.reduce((sum, one) => sum + one.placesPassed, FIRST_GUESS.places);
-  }
-
-  /** The known races of a pair, and stand-ins for those that its walks have yet to choose. */
-  #likelyRacesOf({ races }: PairSweep, racesPerPlace: number): DataCase[] {
-    const { cases, next, headway } = races;
-    const length = Math.floor(racesPerPlace * headway.placesAhead);
-    return next ? [...cases, ...Array.from({ length }, () => next)] : cases;
-  }
-
   get #progressOfRaces(): TrialProgress<DataCase>[] {
-    const racesPerPlace = this.#racesPerPlace;
     const stateOf = (race: DataCase): PlannedWork['state'] => {
       if (this.#rules.outcomes.has(race.name)) return 'done';
       return this.#search.isNeedless(race) ? 'dropped' : 'waiting';
     };
-    return this.#pairs
-      .flatMap((pair) => this.#likelyRacesOf(pair, racesPerPlace))
-      .map((trial) => ({ trial, usual: this.#timeOf(trial), state: stateOf(trial) }));
+    return likelyRacesOf(this.#pairs.map(({ races }) => races)).map((trial) => ({
+      trial,
+      usual: this.#timeOf(trial),
+      state: stateOf(trial),
+    }));
   }
 
   get #tallies(): DataTally[] {
@@ -306,8 +291,7 @@ export class DataSweep {
   }
 
   #timeOfRaces(pair: PairSweep): Millis {
-    const races = this.#likelyRacesOf(pair, FIRST_GUESS.races / FIRST_GUESS.places);
-    return races.reduce((sum, race) => sum + this.#timeOf(race), 0);
+    return likelyRacesOf([pair.races]).reduce((sum, race) => sum + this.#timeOf(race), 0);
   }
 
   async #racePairs(pairs: readonly PairSweep[]): Promise<void> {

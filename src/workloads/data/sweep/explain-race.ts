@@ -4,7 +4,7 @@
  */
 
 import { type DataCase, probeOf } from '../plan/plan-data.ts';
-import type { RaceMistake } from '../races/causes.ts';
+import type { RaceMistake } from '../races/mistakes.ts';
 import type { PairRaces } from '../races/pair-races.ts';
 import { harmIn } from '../races/windows.ts';
 import type { TrialOutcome } from '../trials/trial-outcome.ts';

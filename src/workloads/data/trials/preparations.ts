@@ -1,10 +1,11 @@
 /**
  * Decides for each round whether its clients must prepare, or a prepared state will do. A restore
  * brings back no session in an instance's memory, and does not make a token younger. So a state is
- * used only at an age at which a replay has shown that its requests still work.
+ * used only at an age at which a replay has shown that its requests still write the same rows as
+ * after a fresh preparation.
  *
  * For example, the first state is 30 s old, and the request does its usual work on it. Later states
- * then serve for 20 s. When one of them gets older, the first state is tried again.
+ * then serve for 18 s. When one of them gets older, the first state is tried again.
  */
 
 import { doesWorkOf } from '../../../history/call-requests.ts';
@@ -20,16 +21,14 @@ import {
   restoreState,
 } from '../calls/prepared-state.ts';
 import { HOMES, type Homes } from '../clients/clients.ts';
+import type { Lifetimes } from '../serial/lifetimes.ts';
+import { type RowChange, rowChangesOf } from '../serial/row-changes.ts';
 
-/** The rest of the proven age is left for the round itself. */
+/** The rest of the proven age, and this time, are left for the round itself. */
 const USED_SHARE = 2 / 3;
-
-/** What the replays of one request have shown. */
-interface Lifetime {
-  readonly proven: Millis;
-  /** A replay on an older state has failed. */
-  readonly hasEnded: boolean;
-}
+const ROUND_TIME: Millis = 2_000;
+/** Two fresh preparations show which values vary anyway. */
+const FRESH_SAMPLES = 2;
 
 export interface RoundStart {
   /** The round's name in the run's history. */
@@ -45,12 +44,17 @@ export class Preparations {
   readonly #profiles: readonly CallProfile[];
   /** The oldest state of each preparation, on which the replays are made. */
   readonly #oldest = new Map<string | undefined, PreparedState>();
-  /** By the position of the request. */
-  readonly #lifetimes = new Map<number, Lifetime>();
+  readonly #lifetimes: Lifetimes;
   #latest: PreparedState | undefined;
 
   /** @param known the states that the run has made while it learned the requests */
-  constructor(restoring: Restoring, profile: CallProfile, known: readonly PreparedState[]) {
+  constructor(
+    restoring: Restoring,
+    profile: CallProfile,
+    known: readonly PreparedState[],
+    lifetimes: Lifetimes,
+  ) {
+    this.#lifetimes = lifetimes;
     this.#restoring = restoring;
     this.#profiles = profilesIn(profile);
     for (const state of known) this.#oldest.set(state.commands, state);
@@ -61,34 +65,50 @@ export class Preparations {
     this.#latest = undefined;
   }
 
-  /** The replay goes to the instance that has not prepared, which has nothing in its memory. */
-  async #replay(step: string, index: number, proven: Millis): Promise<Lifetime> {
+  /**
+   * Sends the request to the instance that has not prepared, which has nothing in its memory.
+   * @returns undefined if it has not made its usual writes
+   */
+  async #changesOfCall(step: string, index: number): Promise<RowChange[] | undefined> {
     const { bed, calls } = this.#restoring;
-    const pair = [index, index] as const;
-    const state =
-      this.#oldest.get(commandsOf(bed, pair)) ?? (await makeState(this.#restoring, pair));
-    this.#oldest.set(state.commands, state);
-    await restoreState(this.#restoring, pair, state);
-    const age = bed.since(state.madeAt);
+    const { first, requests, background } = this.#profiles[index] as CallProfile;
+    const readChanges = await bed.stores.watchRows();
     const call = await calls.begin(step, { instance: HOMES[2], side: 1 });
     await calls.finish(call);
-    const works = doesWorkOf(this.#profiles[index]?.first ?? [], call.signatures());
-    return { proven: works ? age : proven, hasEnded: !works };
+    if (!doesWorkOf(first, call.signatures())) return undefined;
+    const isOfCall = ({ table }: RowChange): boolean =>
+      background.length === 0 || requests.some(({ touches }) => touches?.includes(table));
+    return rowChangesOf(await readChanges(), bed.options.ignoredData).filter(isOfCall);
+  }
+
+  async #replay(step: string, index: number, state: PreparedState): Promise<void> {
+    const restoring = this.#restoring;
+    const lifetime = this.#lifetimes.of(index);
+    await restoreState(restoring, [index, index], state);
+    const age = restoring.bed.since(state.madeAt);
+    const changes = await this.#changesOfCall(step, index);
+    const isAsFresh = (): boolean =>
+      changes !== undefined && lifetime.isAsFresh(changes, restoring.bed.wallClock());
+    for (let made = 0; changes && made < FRESH_SAMPLES && !isAsFresh(); made += 1) {
+      await prepareAnew(restoring, [index, index]);
+      lifetime.fresh.push((await this.#changesOfCall(step, index)) ?? []);
+    }
+    if (isAsFresh()) lifetime.proven = Math.max(lifetime.proven, age);
+    else lifetime.hasEnded = true;
   }
 
   async #lasts(step: string, index: number, age: Millis): Promise<boolean> {
     const { bed } = this.#restoring;
     const commands = commandsOf(bed, [index, index]);
-    if (commands === undefined) return true;
-    let lifetime = this.#lifetimes.get(index) ?? { proven: 0, hasEnded: false };
-    const oldest = this.#oldest.get(commands);
+    const lifetime = this.#lifetimes.of(index);
+    const isProved = (): boolean => age + ROUND_TIME < USED_SHARE * lifetime.proven;
+    if (commands === undefined || isProved()) return true;
+    if (lifetime.hasEnded) return false;
+    const oldest = this.#oldest.get(commands) ?? (await makeState(this.#restoring, [index, index]));
+    this.#oldest.set(commands, oldest);
     // A replay is worth its time only if it lets the state serve for a good while longer.
-    const mayBeProved = !lifetime.hasEnded && (!oldest || age < bed.since(oldest.madeAt) / 2);
-    if (age >= USED_SHARE * lifetime.proven && mayBeProved) {
-      lifetime = await this.#replay(step, index, lifetime.proven);
-      this.#lifetimes.set(index, lifetime);
-    }
-    return age < USED_SHARE * lifetime.proven;
+    if (age + ROUND_TIME < bed.since(oldest.madeAt) / 2) await this.#replay(step, index, oldest);
+    return isProved();
   }
 
   /**

@@ -31,6 +31,7 @@ import { HOMES } from '../clients/clients.ts';
 import { PreparationError } from '../clients/preparation.ts';
 import type { Learned } from '../learn/learn-calls.ts';
 import { type RaceTrace, traceOf } from '../races/trace.ts';
+import { Lifetimes } from '../serial/lifetimes.ts';
 import { plannedCallsOf } from './interpreter.ts';
 import { lateWriteWarning } from './late-writes.ts';
 import { Preparations, type RoundStart } from './preparations.ts';
@@ -53,6 +54,7 @@ export class RoundStarter {
   readonly #warm = new Map<string, { readonly life: number; readonly requests: Set<number> }>();
   #saved: SavedData | undefined;
   readonly #knownStates: readonly PreparedState[];
+  readonly #lifetimes: Lifetimes;
   #preparations: Preparations | undefined;
   #fingerprint: string | undefined;
   #ofRun: Pick<RaceTrace, 'run' | 'indirectNames'> | undefined;
@@ -67,6 +69,7 @@ export class RoundStarter {
     calls: Calls,
     { profile, saved, states = [] }: Learned,
     nemesis: TrialsOptions,
+    lifetimes = new Lifetimes(),
   ) {
     this.#bed = bed;
     this.#calls = calls;
@@ -74,6 +77,7 @@ export class RoundStarter {
     this.#nemesis = nemesis;
     this.#saved = saved;
     this.#knownStates = states;
+    this.#lifetimes = lifetimes;
     const profiles = profilesIn(profile);
     this.isCold = nemesis.settings.cold === true || !profiles.some(({ restores }) => restores);
     for (const copy of saved && !profile.loop ? WEB_INSTANCES : []) {
@@ -101,6 +105,7 @@ export class RoundStarter {
       await this.#restoring(),
       this.#profile,
       this.#knownStates,
+      this.#lifetimes,
     );
     await this.#preparations.start(start);
   }

@@ -26,8 +26,8 @@ export type TrialOutcome = {
       readonly output: string;
       /** What has gone wrong: the columns and tables that differ, and the invariant that failed. */
       readonly harm: readonly string[];
-      /** The tables that end otherwise if the rival comes first. Only the serial check knows them. */
-      readonly dependentTables?: readonly string[] | undefined;
+      /** What ends otherwise if the rival comes first. Only the serial check knows that. */
+      readonly dependentData?: readonly string[] | undefined;
       /** No invariant has failed, but only the serial check. */
       readonly isSerial?: true;
       /** The judge's name for the failure, such as `data:race`. Undefined in a control. */

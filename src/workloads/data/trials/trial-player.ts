@@ -99,7 +99,7 @@ export class TrialPlayer {
     this.#bed = bed;
     this.#profile = learned.profile;
     this.#nemesis = nemesis;
-    this.#starter = new RoundStarter(bed, calls, learned, nemesis);
+    this.#starter = new RoundStarter(bed, calls, learned, nemesis, serialChecks?.lifetimes);
     this.#serialChecks = serialChecks;
     this.#repeatCheck =
       this.#starter.isCold && serialChecks
@@ -312,7 +312,7 @@ export class TrialPlayer {
           ...(failure?.result === 'broken' ? [failure.invariant] : []),
           ...(serial?.harm ?? []),
         ],
-        dependentTables: serial?.dependentTables,
+        dependentData: serial?.dependentData,
         isRestoreInDoubt: tables.some((table) => this.#starter.writtenLate.has(table)),
         calls,
       }) as const;

@@ -87,7 +87,7 @@ const digestOf = (sql: string): string =>
 const classifyPartly = (source: string, shown: string): SqlClass => {
   const whole = classifySql(withoutValues(source, false));
   const { subject, tables, traits: named } = classifySql(shown);
-  const { target: _, ...traits } = whole.traits;
+  const { target: _target, sets: _sets, ...traits } = whole.traits;
   return {
     ...whole,
     subject,

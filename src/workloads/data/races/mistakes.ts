@@ -1,0 +1,103 @@
+/**
+ * Turns the windows of a pair of requests into its mistakes, each with the race that proves it. A
+ * mistake often has a window in both requests, and the clearest one then stands for it.
+ */
+
+import { isNamedIn, lastingWrites } from '../../../history/call-effects.ts';
+import type { RaceCause } from '../../../model/data.ts';
+import type { DataCase } from '../plan/plan-data.ts';
+import { causeOf } from './causes.ts';
+import type { Stop, Walk } from './walk.ts';
+import { type HarmWindow, harmIn, windowsOf } from './windows.ts';
+
+export interface RaceMistake {
+  /** The race that shows it best. It carries the cause into the history of its run. */
+  readonly proof: DataCase;
+  /** The race just before its window, which must not show the harm. */
+  readonly control: DataCase;
+  readonly harm: readonly string[];
+  /** The walks of jobs cannot replace it, so it can be reported before they are played. */
+  readonly isFinal: boolean;
+}
+
+interface Candidate {
+  readonly walk: Walk;
+  readonly race: DataCase;
+  readonly control: DataCase;
+  readonly cause: RaceCause;
+  readonly harm: readonly string[];
+  /** How directly the cause accounts for the harm, from 0. */
+  readonly clarity: number;
+}
+
+const candidateOf = (walk: Walk, window: HarmWindow): Candidate[] => {
+  const { opensWith, inside, closesWith, harm } = window;
+  const { stops } = walk;
+  const showsHarm = (stop: number): boolean =>
+    harm.every((name) => harmIn(walk.outcomeAt(stop))?.includes(name));
+  const harmless = walk.outcomeAt(opensWith)?.trace;
+  const failure = walk.outcomeAt(inside);
+  if (!harmless || failure?.result !== 'broken' || !failure.trace) return [];
+  const { trace: harmful, dependentData = harm } = failure;
+  const evidence = { harmless, harmful, dependentData };
+  const cause = causeOf(stops[opensWith] as Stop, stops[closesWith ?? -1], evidence);
+  if (!cause) return [];
+  // A proof that holds the write needs no third query. But the rival must still get through there.
+  const last = Math.max(
+    inside,
+    stops.findIndex(({ position }) => position === (cause.write ?? cause.closesWith)),
+  );
+  const standIn = stops.findLastIndex((_, stop) => stop <= last && walk.outcomeAt(stop));
+  const writesAt = (stop: number) => lastingWrites(walk.outcomeAt(stop)?.trace?.meanwhile ?? []);
+  const isAlike = showsHarm(standIn) && writesAt(standIn).length === writesAt(inside).length;
+  const written = harmful.queries.get(cause.write ?? -1);
+  const clarity = [
+    cause.kind !== 'exposure',
+    written !== undefined,
+    written !== undefined && isNamedIn(harm, written),
+  ].filter(Boolean).length;
+  const raceAt = (stop: number): DataCase => (stops[stop] as Stop).race;
+  return [
+    {
+      walk,
+      race: raceAt(isAlike ? last : inside),
+      control: raceAt(opensWith),
+      cause,
+      harm,
+      clarity,
+    },
+  ];
+};
+
+/** Two stale reads that feed one write are mended together, and so are two views of one harm. */
+const isApartFrom = (one: Candidate, other: Candidate): boolean =>
+  one.cause.write !== undefined &&
+  (one.walk === other.walk
+    ? one.cause.write !== other.cause.write
+    : !one.harm.some((name) => other.harm.includes(name)));
+
+const isFinal = ({ race, cause }: Candidate): boolean =>
+  cause.write !== undefined && race.trial.data.at?.worker === undefined;
+
+export const mistakesIn = (walks: readonly Walk[]): RaceMistake[] => {
+  const chosen: Candidate[] = [];
+  const candidates = walks
+    .flatMap((walk) => windowsOf(walk).flatMap((window) => candidateOf(walk, window)))
+    .toSorted(
+      (one, other) => Number(isFinal(other)) - Number(isFinal(one)) || other.clarity - one.clarity,
+    );
+  for (const candidate of candidates) {
+    if (chosen.every((other) => isApartFrom(candidate, other))) chosen.push(candidate);
+  }
+  return chosen.map((candidate, index) => {
+    const { race, control, cause, harm } = candidate;
+    const isFurther = index > 0;
+    const data = { ...race.trial.data, cause: { ...cause, ...(isFurther && { isFurther }) } };
+    return {
+      proof: { ...race, trial: { ...race.trial, data } },
+      control,
+      harm,
+      isFinal: isFinal(candidate),
+    };
+  });
+};
