@@ -140,7 +140,7 @@ export interface RaceCause {
   readonly read?: number | undefined;
   /** The write that depends on the opening read. */
   readonly write?: number | undefined;
-  /** The same pair of requests has a clearer mistake, with a finding of its own. */
+  /** The same request of this pair has a clearer mistake, with a finding of its own. */
   readonly isFurther?: true;
 }
 

@@ -91,7 +91,8 @@ it.concurrent('finds the one pair that races, shows no value, and replays it unt
   const { verdict, data, said } = await answerOf(command);
   expect(verdict, said).toEqual({
     code: 1,
-    bugs: [expect.stringMatching(/^(?:move races with rename|rename races with move)$/)],
+    // Each of the two saves the other's column.
+    bugs: ['move races with rename', 'rename races with move'],
   });
   expect(data?.pairs).toEqual({ requests: 3, raced: 4, skipped: 2 });
   for (const file of reports) {

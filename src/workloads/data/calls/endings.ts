@@ -17,6 +17,8 @@ interface EndingCall {
 
 export class Endings {
   readonly #sightings = new Map<string, number>();
+  /** A trial may wait for the same call several times. */
+  readonly #counted = new WeakSet<EndingCall>();
 
   #keyOf({ requestIndex, returned, signatures }: EndingCall): string {
     return [requestIndex, returned()?.reply.inShort, ...signatures().sort()].join();
@@ -24,6 +26,8 @@ export class Endings {
 
   /** Call it when the call has come to rest, and the test holds nothing back. */
   add(call: EndingCall): void {
+    if (this.#counted.has(call)) return;
+    this.#counted.add(call);
     const key = this.#keyOf(call);
     this.#sightings.set(key, (this.#sightings.get(key) ?? 0) + 1);
   }

@@ -91,7 +91,9 @@ export const mistakesIn = (walks: readonly Walk[]): RaceMistake[] => {
   }
   return chosen.map((candidate, index) => {
     const { race, control, cause, harm } = candidate;
-    const isFurther = index > 0;
+    const isFurther = chosen
+      .slice(0, index)
+      .some((earlier) => earlier.race.trial.data.heldSide === race.trial.data.heldSide);
     const data = { ...race.trial.data, cause: { ...cause, ...(isFurther && { isFurther }) } };
     return {
       proof: { ...race, trial: { ...race.trial, data } },

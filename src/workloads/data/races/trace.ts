@@ -67,7 +67,11 @@ export const traceOf = (
   });
   const isAnswered = (query: Exchange): boolean => doneAt(query) < releasedAt;
   const overtaking = queries.filter(
-    ([, query]) => query.by === held.by && query.line > held.line && isAnswered(query),
+    ([position, query]) =>
+      !profile.requests[position]?.isShared &&
+      query.by === held.by &&
+      query.line > held.line &&
+      isAnswered(query),
   );
   const asksForJob = ({ by, listens }: Exchange) => listens && workerOf(roles, by) !== undefined;
   const others = (profile.isAsync ? bothCalls(calls) : calls.rival).filter(

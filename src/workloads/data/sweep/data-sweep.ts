@@ -279,11 +279,13 @@ export class DataSweep {
 
   /**
    * Most reported races are those of a request with itself, so these come first, and the
-   * quickest pairs before the others. A test that is cut short has then done the most useful part.
+   * shortest pairs before the others. A test that is cut short has then done the most useful part.
    */
   async race(): Promise<void> {
+    // Pairs of a similar size keep the user's order, and so do their findings.
+    const sizeOf = ({ races }: PairSweep): number => Math.floor(races.headway.placesAhead / 10);
     const groups = [this.#selfPairs, this.#mixedPairs].map((pairs) =>
-      pairs.toSorted((one, other) => this.#timeOfRaces(one) - this.#timeOfRaces(other)),
+      pairs.toSorted((one, other) => sizeOf(one) - sizeOf(other)),
     );
     // The queue keeps the order only of trials that can share a run.
     const areInOrder = profilesIn(this.#options.calls).every(({ restores }) => restores);
