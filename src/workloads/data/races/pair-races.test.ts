@@ -31,6 +31,7 @@ interface Script {
   readonly harm?: Readonly<Record<number, string[]>>;
   readonly indirectNames?: string[];
   readonly hasFreshRuns?: boolean;
+  readonly keptOut?: 'refused';
 }
 
 const same = (table: string): Query => sql(`SELECT ${table}`, { reply: { answer: 1 } });
@@ -57,7 +58,7 @@ const outcomeOf = (script: Script, profile: CallProfile, position: number): Tria
   const trace = traceOf(calls, releasedAt, { run: hasFreshRuns ? Symbol() : RUN, indirectNames });
   const shown = harm?.[position + 1];
   const outcome = shown ? { ...breaking('data:race'), harm: shown } : HOLDS;
-  return { ...outcome, race: { releasedAt } as RaceLine, trace };
+  return { ...outcome, race: { releasedAt, keptOut: script.keptOut } as RaceLine, trace };
 };
 
 const searchOf = (script: Script) => {
@@ -118,6 +119,14 @@ describe('a walk', () => {
   it('goes past the last write only if the rival changes a later answer', () => {
     expect(searchOf({ held: [SALE, same('users')], rival: [SALE] }).heldAt).toEqual([1]);
     expect(searchOf({ held: [SALE, changed('stock')], rival: [SALE] }).heldAt).toEqual([1, 2]);
+  });
+
+  it('takes no rival for kept out that writes as much as before the first query', () => {
+    const keptOutOf = (rival: Sent[]) =>
+      searchOf({ held: [...READS, SALE], rival, keptOut: 'refused' })
+        .races.coveredOn(1)
+        .at(-1)?.outcome.race?.keptOut;
+    expect([keptOutOf([SALE]), keptOutOf([same('stock')])]).toEqual([undefined, 'refused']);
   });
 
   it('tells keys apart', () => {

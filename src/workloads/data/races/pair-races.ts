@@ -3,6 +3,8 @@
  * of either request has its walk. The races that can name no cause come after the walks.
  */
 
+import { lastingWrites } from '../../../history/call-effects.ts';
+import { missingFrom, signatureOf } from '../../../history/call-requests.ts';
 import type { Pair, Side } from '../../../model/app-request.ts';
 import { type CallProfile, profilesOfTrial } from '../../../model/data.ts';
 import { rolesOf } from '../../../model/roles.ts';
@@ -13,6 +15,7 @@ import { plainRaces, racesInOneInstance, racesOfFirstCall } from '../plan/plan-r
 import type { TrialOutcome } from '../trials/trial-outcome.ts';
 import { mistakesIn, type RaceMistake } from './mistakes.ts';
 import { jobStartsIn, placesToWalk } from './stops.ts';
+import type { RaceTrace } from './trace.ts';
 import { Walk } from './walk.ts';
 import { narrowingRaceOf } from './windows.ts';
 
@@ -27,6 +30,22 @@ export interface PairRacesOptions {
 
 /** Lets our tests show that the walks miss nothing. */
 const holdsEveryQuery = (): boolean => process.env['REDLOCK_CHAOS_HOLD'] === 'every-query';
+
+/**
+ * The rival may be another user, who lacks one of the usual writes in any case. It was not kept
+ * out if it has made the same writes as when it came before the first query.
+ */
+const withoutFalseRefusal = (outcome: TrialOutcome, walk: Walk): TrialOutcome => {
+  const { race, trace } = outcome;
+  const unhindered = walk.outcomeAt(0)?.trace;
+  if (race?.keptOut !== 'refused' || race.home || !trace || !unhindered) return outcome;
+  const writesIn = ({ meanwhile }: RaceTrace): string[] =>
+    lastingWrites(meanwhile).map(signatureOf);
+  const usual = writesIn(unhindered);
+  if (usual.length === 0 || missingFrom(writesIn(trace), usual).length > 0) return outcome;
+  const { keptOut: _keptOut, barrier: _barrier, foundDone: _foundDone, ...rest } = race;
+  return { ...outcome, race: rest };
+};
 
 export class PairRaces {
   /** The sides whose calls are held back. */
@@ -134,6 +153,10 @@ export class PairRaces {
   }
 
   coveredOn(heldSide: Side): Walk['covered'] {
-    return this.#walks.flatMap(({ side, walk }) => (side === heldSide ? walk.covered : []));
+    return this.#walks
+      .filter(({ side }) => side === heldSide)
+      .flatMap(({ walk }) =>
+        walk.covered.map((one) => ({ ...one, outcome: withoutFalseRefusal(one.outcome, walk) })),
+      );
   }
 }

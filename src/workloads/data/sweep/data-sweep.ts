@@ -293,7 +293,8 @@ export class DataSweep {
   }
 
   #timeOfRaces(pair: PairSweep): Millis {
-    return likelyRacesOf([pair.races]).reduce((sum, race) => sum + this.#timeOf(race), 0);
+    // The serial orders and the repeats of a pair take about as long again as its races.
+    return 2 * likelyRacesOf([pair.races]).reduce((sum, race) => sum + this.#timeOf(race), 0);
   }
 
   async #racePairs(pairs: readonly PairSweep[]): Promise<void> {
@@ -427,7 +428,7 @@ export class DataSweep {
     const roundTime = (held.duration ?? 0) + (rival.duration ?? 0) + ROUND_OVERHEAD;
     const jobTime = this.#expectedJobTime(data);
     return (
-      (data.rounds ?? 1) * (roundTime + (held.isAsyncInWorkers ? 2 * quietTimeOf(held) : 0)) +
+      (data.rounds ?? 1) * (roundTime + (held.isAsync ? 2 * quietTimeOf(held) : 0)) +
       jobTime +
       (data.fault === 'kill' ? runs.startTime / 2 : 0) +
       (data.holdsFor ?? (held.locks || data.fault === 'delay' ? (data.patience ?? 0) : 0))
