@@ -29,6 +29,10 @@ interface WalkOptions {
   readonly conflicts: readonly CallRequest[];
 }
 
+/** A transaction of Redis holds no lock and no snapshot before its EXEC, unlike one of SQL. */
+const isSqlCommit = ({ role, followedBy }: CallRequest): boolean =>
+  role === 'commit' && followedBy !== 'EXEC';
+
 export class Walk {
   readonly stops: readonly Stop[];
   readonly #options: WalkOptions;
@@ -75,11 +79,14 @@ export class Walk {
     return writes.some(({ at }) => at > (race?.releasedAt ?? 0));
   }
 
-  /** A transaction of Redis holds no lock and no snapshot before its EXEC, unlike one of SQL. */
   #needsOwnRace(stop: number, { trace }: TrialOutcome): boolean {
     const { place, position } = this.stops[stop] as Stop;
-    const isSqlCommit = place.role === 'commit' && place.followedBy !== 'EXEC';
-    return stop === this.#lastWrite || isSqlCommit || trace?.overtaking.includes(position) === true;
+
+    return (
+      stop === this.#lastWrite ||
+      isSqlCommit(place) ||
+      trace?.overtaking.includes(position) === true
+    );
   }
 
   /** The first stop at which a race may go otherwise than the one at `from` has. */
@@ -117,7 +124,13 @@ export class Walk {
 
   /** The races that are known to be needed, in the order in which they are played. */
   get races(): DataCase[] {
-    const needed = new Set([this.#lastWrite, ...this.#route().route]);
+    // Most races show at a commit, and a long call would take minutes to walk that far.
+    const commits = this.stops.flatMap(({ place }, stop) => (isSqlCommit(place) ? stop : []));
+    const needed = new Set([
+      this.#lastWrite,
+      ...commits.slice(-MOST_RACES).reverse(),
+      ...this.#route().route,
+    ]);
     return [...needed].flatMap((stop) => this.stops[stop]?.race ?? []);
   }
 
