@@ -53,6 +53,15 @@ const MISTAKES: Readonly<Record<string, Mistake>> = {
       ['SET paid:1', 'the conflicting write'],
     ],
   },
+  'old-snapshot': {
+    title: 'POST /borrow-locked races with itself: it reads from an old snapshot',
+    advice: 'use READ COMMITTED',
+    marks: [
+      ['SELECT books FROM branches', 'fixes the snapshot of its transaction'],
+      ['SELECT sum(weeks)', 'sees that snapshot'],
+      ['INSERT INTO loans', 'the conflicting write'],
+    ],
+  },
   'snapshot-before-row-lock': {
     title: 'POST /book races with itself',
     advice: 'already lock a row with FOR UPDATE',
