@@ -141,7 +141,8 @@ export const learnRestore = async (test: RestoreTest): Promise<WarmCalls> => {
   const afterWarmUp = await bed.stores.save();
   const commands = commandsOf(bed, [index, index]);
   if (commands === undefined) return warmCallsOf(test, afterWarmUp);
-  // The user's commands may check what no restore reaches, such as a file that the preparation empties.
+  // The user's commands may check what no restore reaches, such as a file that the preparation
+  // empties.
   if (bed.options.state !== undefined || bed.options.verify?.length) {
     return { ...(await warmCallsOf(test, afterWarmUp)), needsPreparing: true };
   }

@@ -31,6 +31,8 @@ interface Script {
   readonly harm?: Readonly<Record<number, string[]>>;
   readonly indirectNames?: string[];
   readonly hasFreshRuns?: boolean;
+  /** The first query fixes what all later ones see. */
+  readonly hasSnapshot?: boolean;
   readonly keptOut?: 'refused';
 }
 
@@ -41,7 +43,9 @@ const RUN = Symbol();
 const outcomeOf = (script: Script, profile: CallProfile, position: number): TrialOutcome => {
   const { held, rival, harm, indirectNames = [], hasFreshRuns } = script;
   const own = held.map((query, index) =>
-    index >= position && query.afterRival ? { ...query, reply: query.afterRival } : query,
+    (script.hasSnapshot ? 0 : index) >= position && query.afterRival
+      ? { ...query, reply: query.afterRival }
+      : query,
   );
   const others = rival.map((query) => ({ ...query, by: 'c2', connection: 2 }));
   const all = recorded(...own.slice(0, position + 1), ...others, ...own.slice(position + 1));
@@ -183,7 +187,9 @@ describe('the cause', () => {
     const writes = [inTransaction('UPDATE stock'), commit()];
     const held = [same('users'), same('prices'), changed('stock'), ...writes];
     const harm = { 2: LOST, 3: LOST, 4: LOST, 5: LOST };
-    expect(searchOf({ held, rival: writes, harm }).causes).toEqual(['old-snapshot 1, write 4']);
+    expect(searchOf({ held, rival: writes, harm, hasSnapshot: true }).causes).toEqual([
+      'old-snapshot 1, write 4',
+    ]);
   });
 
   it('may be an UPDATE that found no row', () => {
