@@ -78,6 +78,15 @@ export const commitAfter = (
 export const effectOf = (write: Exchange, requests: readonly Exchange[]): Exchange =>
   commitAfter(write, requests) ?? write;
 
+/**
+ * The queries of its transaction. For a query outside any, these are its neighbours up to the next
+ * transaction.
+ */
+export const transactionOf = (query: Exchange, sent: readonly Exchange[]): Exchange[] =>
+  sent.filter(
+    ({ connection, segment }) => connection === query.connection && segment === query.segment,
+  );
+
 /** The requests of one call that take or release a lock. */
 export const lockRequestsIn = (requests: readonly Exchange[]): Exchange[] =>
   locksIn(requests).flatMap(({ acquire, release }) => (release ? [acquire, release] : [acquire]));

@@ -158,7 +158,7 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
     }
   }
 
-  /** Puts further trials in front of those that are waiting. */
+  /** Adds trials at the front of the queue, so that they are played next. */
   addFirst(trials: readonly Trial[]): void {
     this.#trials = [...new Set([...trials, ...this.#trials])];
     this.giveBack(trials, []);

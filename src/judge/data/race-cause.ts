@@ -10,6 +10,7 @@ import {
   lastingWrites,
   targetOf,
   touches,
+  transactionOf,
 } from '../../history/call-effects.ts';
 import { locksIn, locksRows, useOf } from '../../history/call-requests.ts';
 import type { RunState } from '../../history/run-state.ts';
@@ -121,12 +122,8 @@ const ofStaleRead = (queries: CauseQueries, race: Race, calls: Interleaving): Ca
 
 const ofOldSnapshot = (queries: CauseQueries, race: Race, calls: Interleaving): CallMistake => {
   const { opening, read: staleRead } = queries;
-  const laterReads = calls.first.filter(
-    (read) =>
-      useOf(read) === 'read' &&
-      read.line > opening.line &&
-      read.connection === opening.connection &&
-      read.segment === opening.segment,
+  const laterReads = transactionOf(opening, calls.first).filter(
+    (read) => useOf(read) === 'read' && read.line > opening.line,
   );
   const lock = laterReads.find((read) => locksRows(read) || read.traits.takesLock);
   const snapshot = 'fixes the snapshot of its transaction';

@@ -6,7 +6,7 @@
  */
 
 import { withoutBackground } from '../../../history/background.ts';
-import { lastingWrites, mayWrite } from '../../../history/call-effects.ts';
+import { lastingWrites, mayWrite, transactionOf } from '../../../history/call-effects.ts';
 import { isSqlWork, isWork, locksIn } from '../../../history/call-requests.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import type { CallProfile, CallRequest } from '../../../model/data.ts';
@@ -61,9 +61,7 @@ const tableQueuesIn = ({ sent, isByWorker, busySince }: QueueEvidence, profile: 
 
 /** The writes that take effect together with this query: those of its transaction, or itself. */
 const writesWith = (query: Exchange, sent: readonly Exchange[]): Exchange[] => {
-  const transaction = sent.filter(
-    ({ connection, segment }) => connection === query.connection && segment === query.segment,
-  );
+  const transaction = transactionOf(query, sent);
   return (transaction.some(({ commits }) => commits) ? transaction : [query]).filter(mayWrite);
 };
 

@@ -1,16 +1,16 @@
 /** Names the queries behind a window, by comparing the races on both sides of its opening. */
 
-import { isNamedIn, mayWrite, targetOf, touches } from '../../../history/call-effects.ts';
+import {
+  isNamedIn,
+  mayWrite,
+  targetOf,
+  touches,
+  transactionOf,
+} from '../../../history/call-effects.ts';
 import { hasSucceeded, signatureOf, useOf } from '../../../history/call-requests.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import type { RaceCause } from '../../../model/data.ts';
-import {
-  isPlainRead,
-  mayFixSnapshot,
-  meets,
-  transactionOf,
-  visibleWritesIn,
-} from './dependence.ts';
+import { isPlainRead, mayFixSnapshot, meets, visibleWritesIn } from './dependence.ts';
 import { hasSameAnswer, type RaceTrace } from './trace.ts';
 import type { Stop } from './walk.ts';
 
@@ -46,7 +46,7 @@ const isStale = (position: number, { harmless, harmful }: Evidence): boolean => 
 const readsBehindSnapshot = (opening: Exchange, evidence: Evidence): Placed[] => {
   const { harmless, harmful } = evidence;
   if (!mayFixSnapshot(opening, harmful)) return [];
-  return placedAmong(transactionOf(opening, harmful).filter(isPlainRead), evidence).filter(
+  return placedAmong(transactionOf(opening, harmful.own).filter(isPlainRead), evidence).filter(
     ({ position }) => harmless.queries.has(position) && isStale(position, evidence),
   );
 };
@@ -58,7 +58,7 @@ const readsBehindSnapshot = (opening: Exchange, evidence: Evidence): Placed[] =>
  */
 const writeWithin = (commit: Exchange, read: Exchange, evidence: Evidence): number | undefined => {
   const { harmless, harmful, dependentData } = evidence;
-  const later = transactionOf(commit, harmful).filter(({ line }) => line > read.line);
+  const later = transactionOf(commit, harmful.own).filter(({ line }) => line > read.line);
   const writes = placedAmong(later.filter(mayWrite), evidence);
   const isSentAnyway = ({ position, query }: Placed): boolean => {
     const usual = harmless.queries.get(position);

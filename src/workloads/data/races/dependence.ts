@@ -4,7 +4,7 @@
  * query ran undisturbed. Whatever those leave unknown counts as a conflict.
  */
 
-import { commitAfter, mayWrite } from '../../../history/call-effects.ts';
+import { commitAfter, mayWrite, transactionOf } from '../../../history/call-effects.ts';
 import { isSqlWork, signatureOf, useOf } from '../../../history/call-requests.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import type { CallRequest } from '../../../model/data.ts';
@@ -62,18 +62,9 @@ export const meets = (query: Exchange, others: readonly Exchange[], trace: RaceT
   });
 };
 
-/**
- * The queries of its transaction. For a query outside any, these are its neighbours up to the next
- * transaction.
- */
-export const transactionOf = (query: Exchange, { own }: RaceTrace): Exchange[] =>
-  own.filter(
-    ({ connection, segment }) => connection === query.connection && segment === query.segment,
-  );
-
 /** Under REPEATABLE READ, a transaction sees the data as it was at its first plain read. */
 export const mayFixSnapshot = (query: Exchange, trace: RaceTrace): boolean => {
-  const transaction = transactionOf(query, trace);
+  const transaction = transactionOf(query, trace.own);
   return (
     isSqlWork(query) &&
     transaction.some(({ commits, reply }) => commits || reply?.deferred) &&
@@ -84,7 +75,7 @@ export const mayFixSnapshot = (query: Exchange, trace: RaceTrace): boolean => {
 /** Whether the transaction ends with this query, and so frees or reveals what the rival needs. */
 const endsSharedTransaction = (query: Exchange, trace: RaceTrace): boolean => {
   const { meanwhile, waiting } = trace;
-  const transaction = transactionOf(query, trace);
+  const transaction = transactionOf(query, trace.own);
   // A ROLLBACK is no place, so the last query before it stands for it.
   if (transaction.at(-1) !== query) return false;
   if (waiting.some(({ node }) => node === query.node)) return true;

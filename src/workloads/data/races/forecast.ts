@@ -1,6 +1,6 @@
 /**
- * Estimates how many races the pairs will need, for the progress display and the order of the
- * pairs. A walk chooses each race only when the previous one has ended.
+ * Estimates how many races the pairs will need, for the progress display and the number of
+ * runs. A walk chooses each race only when the previous one has ended.
  */
 
 import { sum } from '../../../model/sum.ts';
@@ -10,7 +10,10 @@ import type { PairRaces } from './pair-races.ts';
 /** Before any walk has shown its pace, one place in ten is expected to need a race. */
 const FIRST_GUESS = { races: 2, placesPassed: 20 };
 
-/** The known races of these pairs, and stand-ins for those that their walks have yet to choose. */
+/**
+ * The races that these pairs are expected to need. A pair's next race is listed once more for each
+ * race that is not chosen yet, since it takes about as long.
+ */
 export const likelyRacesOf = (pairs: readonly PairRaces[]): DataCase[] => {
   const headways = [FIRST_GUESS, ...pairs.map(({ headway }) => headway)];
   const racesPerPlace =

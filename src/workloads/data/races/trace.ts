@@ -46,7 +46,7 @@ const queryAt = (place: CallRequest, own: readonly Exchange[]): Exchange | undef
   );
 };
 
-/** Undefined if nothing was held, or if the two calls cannot be told apart. */
+/** Undefined if no query was held, or if both calls went to one instance and their queries mix. */
 export const traceOf = (
   calls: Interleaving,
   releasedAt: Nanos,

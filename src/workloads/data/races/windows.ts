@@ -58,7 +58,7 @@ const stepsOf = (walk: Played): { before: Reading; after: Reading }[] => {
 const missingIn = (harm: readonly string[], other: readonly string[]): string[] =>
   harm.filter((name) => !other.includes(name));
 
-/** The stops between two readings, apart from those that the call has passed. */
+/** The stops between two races, without the stops at which a race failed to hold the call. */
 const stopsBetween = (walk: Played, before: Reading, after: Reading): number[] =>
   [...walk.stops.keys()].slice(before.stop + 1, after.stop).filter((stop) => !isPassed(walk, stop));
 
