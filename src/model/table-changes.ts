@@ -4,6 +4,8 @@
  * contain the user's values, so they stay in memory and never enter a run's history.
  */
 
+import type { Millis } from './time.ts';
+
 /** The value of each column as text, by the column's name. Equal values have equal texts. */
 export type TableRow = Readonly<Record<string, string | null>>;
 
@@ -16,6 +18,8 @@ export interface TableChanges {
   readonly table: string;
   /** The columns of its primary key. Empty if it has none. */
   readonly key: readonly string[];
+  /** For each column that is a foreign key by itself, the table to which it refers. */
+  readonly references?: Readonly<Record<string, string>>;
   /** An updated row is in both lists: its new form is `added`, and its old form is `removed`. */
   readonly added: readonly TableRow[];
   readonly removed: readonly TableRow[];
@@ -29,3 +33,17 @@ export interface TableColumns {
 
 /** Lists the tables whose rows differ from those at the moment when this function was made. */
 export type ReadChanges = () => Promise<TableChanges[]>;
+
+export interface StoredKey {
+  /** A string as it is, and any other type as JSON. */
+  readonly value: string;
+  /** Its remaining time to live. Absent if it does not expire. */
+  readonly ttl?: Millis;
+}
+
+/** A key of Redis that has come or gone, has another value, or has gained or lost its expiry. */
+export interface KeyChange {
+  readonly key: string;
+  readonly before?: StoredKey;
+  readonly after?: StoredKey;
+}
