@@ -6,10 +6,21 @@
 
 import { createHash } from 'node:crypto';
 import { Redis } from 'ioredis';
+import { within } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Endpoint } from '../../../model/topology.ts';
-import { checkSize, STATEMENT_LIMIT, type Store } from '../../store.ts';
+import { checkSize, STATEMENT_LIMIT, type Store, UnrestorableData } from '../../store.ts';
+import type { PrimaryKeys } from './key-changes.ts';
+import { readKey, textOfBytes } from './key-text.ts';
 import { WATCH_CLIENT } from './watch-client.ts';
+
+export interface RedisStore extends Store {
+  /**
+   * Undefined if the server is a replica, is down, or does not begin to answer within `limit`.
+   * @throws UnrestorableData if there are too many keys, or the error with which Redis refuses
+   */
+  readKeys(limit: Millis): Promise<PrimaryKeys | undefined>;
+}
 
 interface Dump {
   readonly value: Buffer;
@@ -20,28 +31,66 @@ interface Dump {
 /** Keys are arbitrary bytes, and this encoding turns them into strings without loss. */
 const KEY_ENCODING = 'latin1';
 
+/** In one pipeline with all keys, the last commands could time out while they wait. */
+const BATCH_SIZE = 1_000;
+
 const keyOf = (part: string): Buffer =>
   Buffer.from(part.slice(part.indexOf(':') + 1), KEY_ENCODING);
 
+/**
+ * Reads the keys of each database in `info` in a pipeline, and returns them by `database:name`.
+ * `read` gives undefined for a key that has gone in the meantime.
+ */
+const readEach = async <T>(
+  client: Redis,
+  info: string,
+  read: (client: Redis, key: Buffer) => Promise<T | undefined>,
+  nameOf: (key: Buffer) => string,
+): Promise<Map<string, T>> => {
+  const values = new Map<string, T>();
+  for (const [, db = '', count] of info.matchAll(/^db(\d+):keys=(\d+)/gm)) {
+    checkSize(values.size + Number(count), 'keys');
+    await client.select(db);
+    const add = async (key: Buffer): Promise<void> => {
+      const value = await read(client, key);
+      if (value) values.set(`${db}:${nameOf(key)}`, value);
+    };
+    const keys = await client.keysBuffer('*');
+    for (let start = 0; start < keys.length; start += BATCH_SIZE) {
+      await Promise.all(keys.slice(start, start + BATCH_SIZE).map(add));
+    }
+  }
+  return values;
+};
+
+const dumpKey = async (client: Redis, key: Buffer): Promise<Dump | undefined> => {
+  const [ttl, value] = await Promise.all([client.pttl(key), client.dumpBuffer(key)]);
+  // RESTORE takes 0 for "no expiry", so a key in its last millisecond must get at least 1.
+  return value ? { value, ttl: ttl < 0 ? 0 : ttl + 1 } : undefined;
+};
+
 /** Dumps all keys, by part. A replica yields none, since its keys are its primary's. */
 const dumpAll = async (client: Redis): Promise<Map<string, Dump>> => {
-  const dumps = new Map<string, Dump>();
   const info = await client.info();
-  if (!info.includes('role:master')) return dumps;
-  for (const [, db = '', count] of info.matchAll(/^db(\d+):keys=(\d+)/gm)) {
-    checkSize(dumps.size + Number(count), 'keys');
-    await client.select(db);
-    const dump = async (key: Buffer): Promise<void> => {
-      const [ttl, value] = await Promise.all([client.pttl(key), client.dumpBuffer(key)]);
-      if (value) {
-        // RESTORE takes 0 for "no expiry", so a key in its last millisecond must get at least 1.
-        dumps.set(`${db}:${key.toString(KEY_ENCODING)}`, { value, ttl: ttl < 0 ? 0 : ttl + 1 });
-      }
-    };
-    await Promise.all((await client.keysBuffer('*')).map(dump));
-  }
-  return dumps;
+  if (!info.includes('role:master')) return new Map();
+  return readEach(client, info, dumpKey, (key) => key.toString(KEY_ENCODING));
 };
+
+const readPrimary = async (client: Redis, limit: Millis): Promise<PrimaryKeys | undefined> => {
+  const info = await within(limit, 'INFO', client.info());
+  if (!info.includes('role:master')) return undefined;
+  return {
+    keys: await readEach(client, info, readKey, textOfBytes),
+    replicationId: /^master_replid:(\w+)/m.exec(info)?.[1],
+    replacedId: /^master_replid2:(\w+)/m.exec(info)?.[1],
+  };
+};
+
+/** Whether a fault can explain the error, as opposed to a missing permission or too many keys. */
+const isOutage = (error: Error): boolean =>
+  error.name === 'ReplyError'
+    ? /^(?:LOADING|CLUSTERDOWN|MASTERDOWN|MOVED)\b/.test(error.message)
+    : !(error instanceof UnrestorableData);
 
 /** Restores the changed keys in one transaction, so that no client sees only some of them. */
 const restore = async (
@@ -71,7 +120,7 @@ const restore = async (
   if (failure) throw failure;
 };
 
-export const redisStore = (endpoint: Endpoint): Store => {
+export const redisStore = (endpoint: Endpoint): RedisStore => {
   const withClient = async <T>(work: (client: Redis) => Promise<T>): Promise<T> => {
     const client = new Redis({
       ...endpoint,
@@ -83,6 +132,10 @@ export const redisStore = (endpoint: Endpoint): Store => {
     return work(client).finally(() => client.disconnect());
   };
   return {
+    readKeys: (limit) =>
+      withClient((client) => readPrimary(client, limit)).catch((error: Error) =>
+        isOutage(error) ? undefined : Promise.reject(error),
+      ),
     async fingerprints() {
       const dumps = await withClient(dumpAll);
       return new Map(

@@ -1,0 +1,62 @@
+/**
+ * Compares the keys of several Redis at two moments. It does not matter which server has a key,
+ * because a failover moves it, and Redlock writes it to all of them.
+ */
+
+import type { KeyChange, StoredKey } from '../../../model/table-changes.ts';
+import { differenceOf } from '../../row-changes.ts';
+
+export interface PrimaryKeys {
+  /** By `database:key`. */
+  readonly keys: ReadonlyMap<string, StoredKey>;
+  readonly replicationId: string | undefined;
+  /** If it was promoted, this is the replication id of the primary that it has replaced. */
+  readonly replacedId: string | undefined;
+}
+
+/** The primaries that have answered, by the name of the server. */
+export type Primaries = ReadonlyMap<string, PrimaryKeys>;
+
+/** For some seconds after a failover, the old primary keeps its role and its outdated keys. */
+const withoutReplaced = (primaries: Primaries): Primaries => {
+  const replacedIds = [...primaries.values()].map(({ replacedId }) => replacedId);
+  return new Map(
+    [...primaries].filter(([, { replicationId: id }]) => !id || !replacedIds.includes(id)),
+  );
+};
+
+/**
+ * The keys of a primary that is down at the other moment have not come or gone. So it is left out,
+ * unless another server has its place then.
+ */
+const comparable = (primaries: Primaries, atOtherMoment: Primaries): PrimaryKeys[] => {
+  const hasSubstitute = [...atOtherMoment.keys()].some((name) => !primaries.has(name));
+  return [...primaries]
+    .filter(([name]) => hasSubstitute || atOtherMoment.has(name))
+    .map(([, primary]) => primary);
+};
+
+const identityOf = ({ value, ttl }: StoredKey): string => `${ttl === undefined} ${value}`;
+
+/** The distinct versions of a key. There are several only if the servers disagree. */
+const versionsOf = (part: string, primaries: readonly PrimaryKeys[]): StoredKey[] => {
+  const versions = primaries.flatMap(({ keys }) => keys.get(part) ?? []);
+  return [...new Map(versions.map((version) => [identityOf(version), version])).values()];
+};
+
+/** The result is sorted by the number of the database, as text, and then by the key. */
+export const keyChangesBetween = (earlier: Primaries, later: Primaries): KeyChange[] => {
+  const oldPrimaries = comparable(withoutReplaced(earlier), withoutReplaced(later));
+  const newPrimaries = comparable(withoutReplaced(later), withoutReplaced(earlier));
+  const parts = [...oldPrimaries, ...newPrimaries].flatMap(({ keys }) => [...keys.keys()]);
+  return [...new Set(parts)].sort().flatMap((part) => {
+    const oldVersions = versionsOf(part, oldPrimaries);
+    const newVersions = versionsOf(part, newPrimaries);
+    const { added, removed } = differenceOf(oldVersions, newVersions, identityOf);
+    if (added.length === 0 && removed.length === 0) return [];
+    const before = removed[0] ?? oldVersions[0];
+    const after = added[0] ?? newVersions[0];
+    const key = part.slice(part.indexOf(':') + 1);
+    return { key, ...(before && { before }), ...(after && { after }) };
+  });
+};

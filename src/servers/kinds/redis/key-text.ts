@@ -1,0 +1,93 @@
+/** Reads a key as a text that is equal for equal contents, however Redis has encoded them. */
+
+import { isUtf8 } from 'node:buffer';
+import { createHash } from 'node:crypto';
+import type { Redis } from 'ioredis';
+import type { StoredKey } from '../../../model/table-changes.ts';
+import { registersOf } from './hyperloglog.ts';
+
+/** What PTTL answers for a key that does not exist. */
+const NO_KEY = -2;
+
+export const textOfBytes = (bytes: Buffer): string =>
+  isUtf8(bytes) ? bytes.toString() : `0x${bytes.toString('hex')}`;
+
+const digestOf = (type: string, bytes: Uint8Array): string =>
+  `${type}:${createHash('sha1').update(bytes).digest('hex')}`;
+
+const textOfString = (bytes: Buffer): string => {
+  const registers = registersOf(bytes);
+  return registers ? digestOf('hyperloglog', registers) : textOfBytes(bytes);
+};
+
+/** JSON has no number for `inf` and `-inf`, so they stay strings. */
+const scoreOf = (bytes: Buffer): number | string =>
+  bytes.includes('inf') ? bytes.toString() : Number(bytes.toString());
+
+/** In `reply`, each name is followed by its value. */
+const objectOf = (
+  reply: readonly Buffer[],
+  parse: (bytes: Buffer) => number | string = textOfBytes,
+): string => {
+  const members = reply.flatMap((name, index) => {
+    const value = reply[index + 1];
+    if (index % 2 === 1 || !value) return [];
+    return `${JSON.stringify(textOfBytes(name))}:${JSON.stringify(parse(value))}`;
+  });
+  return `{${members.sort().join()}}`;
+};
+
+/** Null if the key has gone. Of all collections, only a stream exists without members. */
+const readValue = async (client: Redis, key: Buffer, type: string): Promise<string | null> => {
+  // With the command in upper case, ioredis does not decode the names of a hash's fields.
+  const membersBy = async (command: string, ...range: string[]): Promise<Buffer[] | null> => {
+    const reply = (await client.callBuffer(command, key, ...range)) as Buffer[];
+    return reply.length > 0 ? reply : null;
+  };
+  switch (type) {
+    case 'none':
+      return null;
+    case 'string': {
+      const bytes = await client.getBuffer(key);
+      return bytes && textOfString(bytes);
+    }
+    case 'hash': {
+      const fields = await membersBy('HGETALL');
+      return fields && objectOf(fields);
+    }
+    case 'list': {
+      const items = await membersBy('LRANGE', '0', '-1');
+      return items && JSON.stringify(items.map(textOfBytes));
+    }
+    case 'set': {
+      const members = await membersBy('SMEMBERS');
+      return members && JSON.stringify(members.map(textOfBytes).sort());
+    }
+    case 'zset': {
+      const members = await membersBy('ZRANGE', '0', '-1', 'WITHSCORES');
+      return members && objectOf(members, scoreOf);
+    }
+    case 'stream': {
+      const entries = await client.xrangeBuffer(key, '-', '+');
+      return `[${entries.map(([, fields]) => objectOf(fields)).join()}]`;
+    }
+    default: {
+      const dump: Buffer | null = await client.dumpBuffer(key);
+      return dump && digestOf(type, dump);
+    }
+  }
+};
+
+/** Undefined if the key has gone. Calls that are made together share two round trips. */
+export const readKey = async (client: Redis, key: Buffer): Promise<StoredKey | undefined> => {
+  const type = await client.type(key);
+  try {
+    const [value, ttl] = await Promise.all([readValue(client, key, type), client.pttl(key)]);
+    if (value === null || ttl === NO_KEY) return undefined;
+    return ttl < 0 ? { value } : { value, ttl };
+  } catch (error) {
+    // The application has just replaced the key with one of another type.
+    if (String(error).includes('WRONGTYPE')) return await readKey(client, key);
+    throw error;
+  }
+};
