@@ -16,6 +16,8 @@ export const textOfRow = (row: TableRow): string =>
 export interface TableChanges {
   /** Its name in lower case and without quotes. Its schema is in front only if it is needed. */
   readonly table: string;
+  /** Set if it is not in the application's main database. Its name is then `database.table`. */
+  readonly isInOtherDatabase?: true;
   /** The columns of its primary key. Empty if it has none. */
   readonly key: readonly string[];
   /** For each column that is a foreign key by itself, the table to which it refers. */

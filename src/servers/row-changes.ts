@@ -21,6 +21,12 @@ export const differenceOf = <Row>(
   removed: without(before, after, textOf),
 });
 
+/** The field `references` of a table's changes, which is absent if there are no foreign keys. */
+export const referencesField = (
+  targets: readonly (readonly [column: string, table: string])[],
+): Pick<TableChanges, 'references'> =>
+  targets.length === 0 ? {} : { references: Object.fromEntries(targets) };
+
 /**
  * Joins the entries of each table, and drops the rows that were both removed and added. A table
  * without any other rows is left out. The result is sorted by the name of the table.
@@ -34,5 +40,5 @@ export const netChanges = (changes: readonly TableChanges[]): TableChanges[] =>
       textOfRow,
     );
     if (added.length === 0 && removed.length === 0) return [];
-    return [{ table, key: entries.at(-1)?.key ?? [], added, removed }];
+    return [{ ...(entries.at(-1) as TableChanges), added, removed }];
   });

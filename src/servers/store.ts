@@ -64,9 +64,12 @@ export interface SqlStore extends Store, Disposable {
    * Remembers the committed rows as they are now. Each read of the changes sees one snapshot, and
    * waits for no transaction unless that has locked a whole table against readers. Materialized
    * views, large objects and id generators are left out. The database need not be restorable.
-   * @throws UnrestorableData if there are too many rows, as does a read of the changes
+   * The server's other databases are included, each with a snapshot of its own.
+   * @throws UnrestorableData if the main database has too many rows, as does a read of the changes
    */
   watchRows(): Promise<ReadChanges>;
+  /** The other databases that a watch has left out so far, because it could not read them. */
+  readonly unreadDatabases: ReadonlySet<string>;
   /**
    * The tables and columns that `watchRows` sees.
    * @throws UnrestorableData if there are too many rows

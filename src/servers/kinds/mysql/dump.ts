@@ -4,15 +4,16 @@
  * of running the command again.
  */
 
-import type { Session } from './session.ts';
+import { listDatabases } from './other-databases.ts';
+import { type Session, SYSTEM_DATABASES } from './session.ts';
 import { quotedName, readTable } from './table-rows.ts';
 import { checkRowCount, EXACT_ROWS, insertsOf, tablesOf } from './tables.ts';
 
-/** Finds what a dump would miss: triggers, routines, events, views and other databases. */
+/** Finds what a dump would miss: triggers, routines, events, views and other databases' tables. */
 const BEYOND_A_DUMP = `select 1 from information_schema.triggers where trigger_schema = database()
-  union select 1 from information_schema.routines where routine_schema = database()
-  union select 1 from information_schema.events where event_schema = database()
-  union select 1 from information_schema.tables where table_schema not in ('information_schema', 'performance_schema', 'mysql', 'sys')
+  union select 1 from information_schema.routines where routine_schema not in ${SYSTEM_DATABASES}
+  union select 1 from information_schema.events where event_schema not in ${SYSTEM_DATABASES}
+  union select 1 from information_schema.tables where table_schema not in ${SYSTEM_DATABASES}
     and (table_schema <> database() or table_type not in ('BASE TABLE', 'SEQUENCE'))`;
 
 /**
@@ -32,7 +33,13 @@ export const dumpDatabase = async (session: Session): Promise<string[] | undefin
   }
   const inserts: string[] = [];
   for (const { name } of tables) inserts.push(...insertsOf(name, await readTable(session, name)));
-  return [...definitions, ...inserts];
+  // The other databases are empty. They come last, because a failed load does not drop them.
+  const databases: string[] = [];
+  for (const name of (await listDatabases(session)).others) {
+    const [row] = await query(`show create database if not exists ${quotedName(name)}`);
+    databases.push(String(row?.[1]));
+  }
+  return [...definitions, ...inserts, ...databases];
 };
 
 export const loadDump = async (

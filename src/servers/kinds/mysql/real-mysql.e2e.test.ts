@@ -81,6 +81,26 @@ describe.for(MYSQL_SERVERS.filter(lookForProgram))('%s', (server) => {
     });
   });
 
+  it('watches and restores a second database, with foreign keys between the two', () =>
+    withTappedData(mysql.command, async (data) => {
+      using store = storeAt(data.addressOf('c2'));
+      const query = await connect(data.addressOf('c1'));
+      await query(`create database billing; create table users (id int primary key);
+        create table billing.wallets (id int primary key, foreign key (id) references app.users (id));
+        create table orders (wallet int, foreign key (wallet) references billing.wallets (id))`);
+      const restore = await store.save();
+      const readChanges = await store.watchRows();
+      await query(`insert into users values (1); insert into billing.wallets values (1);
+        insert into orders values (1)`);
+      expect(await readChanges()).toMatchObject([
+        { table: 'orders', references: { wallet: 'billing.wallets' } },
+        { table: 'users' },
+        { table: 'billing.wallets', key: ['id'], references: { id: 'users' } },
+      ]);
+      await restore(() => true);
+      expect(await readChanges()).toEqual([]);
+    }));
+
   it('saves, restores and dumps its types of columns, from the very first login', () =>
     withTappedData(mysql.command, async (data) => {
       using store = storeAt(data.addressOf('c2'));

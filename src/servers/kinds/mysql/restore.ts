@@ -10,6 +10,7 @@ import type { Session } from './session.ts';
 import { changedRows, type DatabaseRows, quotedName, type TableRows } from './table-rows.ts';
 import {
   checksumsOf,
+  EMPTY_CHECKSUM,
   inPieces,
   insertsOf,
   type Table,
@@ -97,7 +98,9 @@ export const restoreRows = async (
   );
   const restore = async ({ isOverdue }: Attempt): Promise<void> => {
     const checksums = await inShortTransaction(session, 0, () => checksumsOf(session, tables));
-    const changed = tables.filter(({ name }) => checksums.get(name) !== saved.get(name)?.checksum);
+    const changed = tables.filter(
+      ({ name }) => checksums.get(name) !== (saved.get(name)?.checksum ?? EMPTY_CHECKSUM),
+    );
     await inShortTransaction(session, isOverdue ? 1 : 0, async () => {
       // An overdue attempt takes no locks in advance, so it cannot rely on the rows that it reads.
       const locked = isOverdue ? [] : changed;

@@ -14,9 +14,11 @@ export interface Session {
   query(sql: string): Promise<unknown[][]>;
 }
 
+export const SYSTEM_DATABASES = "('information_schema', 'performance_schema', 'mysql', 'sys')";
+
 /** If nothing says which database the application uses, it is the one with the most tables. */
 const LARGEST_DATABASE = `select table_schema from information_schema.tables
-  where table_schema not in ('information_schema', 'performance_schema', 'mysql', 'sys')
+  where table_schema not in ${SYSTEM_DATABASES}
   group by table_schema order by count(*) desc, table_schema limit 1`;
 
 /**

@@ -6,10 +6,11 @@
 
 import type { FieldPacket, RowDataPacket } from 'mysql2/promise';
 import type { Endpoint } from '../../../model/topology.ts';
-import { betweenTransactions } from '../../between-transactions.ts';
+import { changesInOthers } from '../../other-databases.ts';
 import { type SqlStore, STATEMENT_LIMIT } from '../../store.ts';
 import { blockedStatements } from './blocked-statements.ts';
 import { dropTables, dumpDatabase, loadDump } from './dump.ts';
+import { type DatabaseNames, listDatabases, OtherDatabases } from './other-databases.ts';
 import { restorableTablesOf, restoreRows } from './restore.ts';
 import { keptSession, type Session, withSession } from './session.ts';
 import { changesBetween, type DatabaseRows, RowCache } from './table-rows.ts';
@@ -19,15 +20,12 @@ import {
   indirectNames,
   type Table,
   tablesOf,
-  withoutIdGenerators,
+  watchedTablesOf,
 } from './tables.ts';
-import { inShortTransaction, isConflict } from './transaction.ts';
+import { withSnapshot } from './transaction.ts';
 
 /** The protocol's number for the column type BIT. */
 const BIT = 16;
-
-const watchedTablesOf = async (session: Session): Promise<Table[]> =>
-  withoutIdGenerators(session, await tablesOf(session));
 
 /**
  * MySQL has 1 and 0 for true and false. They become booleans in a column of length 1, such as a
@@ -46,47 +44,71 @@ const withTruth = (
 
 export const mysqlStore = (endpoint: Endpoint, database: string | undefined): SqlStore => {
   const kept = keptSession(endpoint, database);
+  const others = new OtherDatabases(keptSession(endpoint, database));
   const cache = new RowCache();
   // This has a connection of its own, so it need not wait for a restore, and the user's SQL leaves
   // no settings or locks in the kept session.
   const connected = <T>(work: (session: Session) => Promise<T>): Promise<T> =>
     withSession(endpoint, database, work);
-  // All reads of `work` see the same snapshot of the tables.
-  const inSnapshot = <T>(
+  // The other databases have their own connection, so they are read while the main one is.
+  const readAll = <Main, Others>(
     listTables: (session: Session) => Promise<Table[]>,
-    work: (session: Session, tables: readonly Table[]) => Promise<T>,
-  ): Promise<T> =>
+    readMain: (session: Session, tables: readonly Table[]) => Promise<Main>,
+    readOthers: (names: readonly string[]) => Promise<Others>,
+  ): Promise<{ names: DatabaseNames; main: Main; others: Others }> =>
     kept.use(async (session) => {
+      const names = await listDatabases(session);
+      const ofOthers = readOthers(names.others);
+      ofOthers.catch(() => {}); // its failure must wait until this session's transaction has ended
       const tables = await listTables(session);
       await checkRowCount(session);
-      return betweenTransactions(
-        () => inShortTransaction(session, 0, () => work(session, tables)),
-        isConflict,
-      );
+      const main = await withSnapshot(session, () => readMain(session, tables));
+      return { names, main, others: await ofOthers };
     });
   const readRows = async (session: Session, tables: readonly Table[]): Promise<DatabaseRows> =>
     cache.read(session, await checksumsOf(session, tables));
+  const readWatched = () => readAll(watchedTablesOf, readRows, (names) => others.read(names));
   return {
-    fingerprints: () => inSnapshot(restorableTablesOf, checksumsOf),
+    async fingerprints() {
+      const checksums = await readAll(restorableTablesOf, checksumsOf, (names) =>
+        others.fingerprints(names),
+      );
+      return new Map([...checksums.main, ...checksums.others]);
+    },
     async save() {
       // A checksum does not show a renamed column, so a save reads all tables anew.
-      const saved = await inSnapshot(restorableTablesOf, async (session, tables) =>
-        new RowCache().read(session, await checksumsOf(session, tables)),
+      const saved = await readAll(
+        restorableTablesOf,
+        async (session, tables) => new RowCache().read(session, await checksumsOf(session, tables)),
+        (names) => others.save(names),
       );
-      cache.expect(saved);
+      cache.expect(saved.main);
       return (includes) =>
         kept.use(async (session) => {
-          await restoreRows(session, saved, includes, (tables) => readRows(session, tables));
-          cache.expect(saved);
+          await restoreRows(session, saved.main, includes, (tables) => readRows(session, tables));
+          cache.expect(saved.main);
+          await others.restore((await listDatabases(session)).others, saved.others, includes);
         });
     },
     async watchRows() {
-      const before = await inSnapshot(watchedTablesOf, readRows);
-      return async () => changesBetween(before, await inSnapshot(watchedTablesOf, readRows));
+      const before = await readWatched();
+      const compare = (oldRows: DatabaseRows, newRows: DatabaseRows, name: string) =>
+        changesBetween(oldRows, newRows, name, before.names.main);
+      return async () => {
+        const after = await readWatched();
+        return [
+          ...compare(before.main, after.main, before.names.main),
+          ...changesInOthers(before.others, after.others, compare),
+        ];
+      };
     },
+    unreadDatabases: others.unread,
     async columns() {
-      const tables = await inSnapshot(watchedTablesOf, readRows);
-      return [...tables].map(([name, { columns }]) => ({ table: name.toLowerCase(), columns }));
+      const tables = await readAll(watchedTablesOf, readRows, (names) => others.columns(names));
+      return [
+        ...[...tables.main].map(([name, { columns }]) => ({ table: name.toLowerCase(), columns })),
+        ...tables.others,
+      ];
     },
     indirectNames: () => kept.use(indirectNames),
     blockedStatements: () => connected(blockedStatements),
@@ -112,6 +134,9 @@ export const mysqlStore = (endpoint: Endpoint, database: string | undefined): Sq
           fields.map((field, index) => [field.name, withTruth(row[index], field, index)] as const),
         );
       }),
-    [Symbol.dispose]: () => kept[Symbol.dispose](),
+    [Symbol.dispose]() {
+      kept[Symbol.dispose]();
+      others[Symbol.dispose]();
+    },
   };
 };

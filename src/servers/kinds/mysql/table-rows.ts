@@ -6,9 +6,16 @@
 import type { RowDataPacket } from 'mysql2/promise';
 import type { TableChanges, TableRow } from '../../../model/table-changes.ts';
 import { canonicalJson } from '../../canonical-json.ts';
-import { differenceOf, netChanges, type RowDifference } from '../../row-changes.ts';
+import { nameInDatabase } from '../../other-databases.ts';
+import {
+  differenceOf,
+  netChanges,
+  type RowDifference,
+  referencesField,
+} from '../../row-changes.ts';
 import { STATEMENT_LIMIT } from '../../store.ts';
 import type { Session } from './session.ts';
+import { keysOf, type TableKeys } from './table-keys.ts';
 
 const BINARY_OBJECT = /^(?:vector|geom|(?:multi)?(?:point|linestring|polygon))/;
 /** How many adjacent new rows a comparison skips, before it falls back on a slower way. */
@@ -20,16 +27,14 @@ export interface Row {
   readonly literal: string;
 }
 
-export interface TableRows {
+export interface TableRows extends TableKeys {
   /** Generated columns are left out. */
   readonly columns: readonly string[];
   readonly jsonColumns: readonly string[];
-  /** The columns of the primary key. */
-  readonly key: readonly string[];
   readonly rows: readonly Row[];
 }
 
-interface CheckedRows extends TableRows {
+export interface CheckedRows extends TableRows {
   readonly checksum: string;
 }
 
@@ -47,15 +52,12 @@ const exactValue = (column: string, type: string): string => {
   return BINARY_OBJECT.test(type) ? `cast(${column} as binary)` : column;
 };
 
-export const readTable = async (
-  { query, connection }: Session,
-  name: string,
-): Promise<TableRows> => {
+export const readTable = async (session: Session, name: string): Promise<TableRows> => {
+  const { query, connection } = session;
   const isThisTable = `table_schema = database() and table_name = ${connection.escape(name)}`;
   const described = await query(`select column_name, data_type from information_schema.columns
     where ${isThisTable} and coalesce(generation_expression, '') = '' order by ordinal_position`);
-  const indexed = await query(`select column_name from information_schema.statistics
-    where ${isThisTable} and index_name = 'PRIMARY' order by seq_in_index`);
+  const { key, references } = await keysOf(session, name);
   const columns = described.map(([column]) => String(column));
   const selected = described.map(([column, type]) =>
     exactValue(quotedName(String(column)), String(type)),
@@ -67,7 +69,9 @@ export const readTable = async (
   return {
     columns,
     jsonColumns: columns.filter((_, index) => fields[index]?.extendedFormat === 'json'),
-    key: indexed.map(([column]) => String(column)),
+    // MariaDB adds this hidden column to the key of a system-versioned table.
+    key: key.filter((column) => column !== 'row_end' || columns.includes(column)),
+    references,
     rows: rows.map((values) => ({ values, literal: `(${connection.escape(values)})` })),
   };
 };
@@ -136,15 +140,27 @@ const namedValues = (rows: readonly Row[], table: TableRows | undefined): TableR
     ),
   );
 
-export const changesBetween = (before: DatabaseRows, after: DatabaseRows): TableChanges[] =>
-  netChanges(
-    [...new Map([...before, ...after])].map(([name, { key }]) => {
+/** Compares the tables of `database`. Only the tables of the `main` one go by their plain names. */
+export const changesBetween = (
+  before: DatabaseRows,
+  after: DatabaseRows,
+  database: string,
+  main: string,
+): TableChanges[] => {
+  const nameOf = (place: { database: string; table: string }): string =>
+    place.database === main
+      ? place.table.toLowerCase()
+      : nameInDatabase(place.database, place.table);
+  return netChanges(
+    [...new Map([...before, ...after])].map(([name, { key, references }]) => {
       const { added, removed } = changedRows(before.get(name), after.get(name));
       return {
-        table: name.toLowerCase(),
+        table: nameOf({ database, table: name }),
         key,
+        ...referencesField(references.map((target) => [target.column, nameOf(target)])),
         added: namedValues(added, after.get(name)),
         removed: namedValues(removed, before.get(name)),
       };
     }),
   );
+};

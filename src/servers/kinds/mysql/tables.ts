@@ -4,7 +4,7 @@
  */
 
 import { checkSize, ID_TABLE } from '../../store.ts';
-import type { Session } from './session.ts';
+import { type Session, SYSTEM_DATABASES } from './session.ts';
 import { quotedName, type TableRows } from './table-rows.ts';
 
 /**
@@ -25,6 +25,9 @@ const ROW_ESTIMATE =
 
 /** In characters. The server closes the connection on a statement of over 16 MB, or 4 MB if old. */
 const LONGEST_INSERT = 500_000;
+
+/** The checksum of a table without rows. */
+export const EMPTY_CHECKSUM = '0';
 
 export interface Table {
   readonly name: string;
@@ -52,6 +55,9 @@ export const withoutIdGenerators = async (
         ).flat();
   return tables.filter(({ name, type }) => type !== 'SEQUENCE' && !idTables.includes(name));
 };
+
+export const watchedTablesOf = async (session: Session): Promise<Table[]> =>
+  withoutIdGenerators(session, await tablesOf(session));
 
 /**
  * A checksum of each table's rows, by its name.
@@ -93,10 +99,12 @@ export const insertsOf = (
   return inPieces(rows.map(({ literal }) => literal)).map((piece) => `${head} values ${piece}`);
 };
 
-const INDIRECT_NAMES = `select table_name from information_schema.views where table_schema = database()
-  union all select event_object_table from information_schema.triggers where trigger_schema = database()
+const INDIRECT_NAMES = `select table_name from information_schema.views
+    where table_schema not in ${SYSTEM_DATABASES}
+  union all select event_object_table from information_schema.triggers
+    where trigger_schema not in ${SYSTEM_DATABASES}
   union all select referenced_table_name from information_schema.referential_constraints
-    where constraint_schema = database()
+    where constraint_schema not in ${SYSTEM_DATABASES}
     and (update_rule not in ('RESTRICT', 'NO ACTION') or delete_rule not in ('RESTRICT', 'NO ACTION'))`;
 
 export const indirectNames = async ({ query }: Session): Promise<string[]> =>

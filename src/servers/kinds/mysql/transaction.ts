@@ -1,5 +1,6 @@
 /** The transactions in which a store reads and writes a MySQL database. */
 
+import { betweenTransactions } from '../../between-transactions.ts';
 import type { Session } from './session.ts';
 import { EXACT_ROWS } from './tables.ts';
 
@@ -33,3 +34,7 @@ export const inShortTransaction = async <T>(
     throw error;
   }
 };
+
+/** All reads of `work` see the same snapshot of the tables. It is repeated after a conflict. */
+export const withSnapshot = <T>(session: Session, work: () => Promise<T>): Promise<T> =>
+  betweenTransactions(() => inShortTransaction(session, 0, work), isConflict);

@@ -7,16 +7,6 @@ import { ID_TABLE, UnrestorableData } from '../../store.ts';
 export const USERS_RELATIONS = `pg_class c join pg_namespace n
   on n.oid = relnamespace and nspname !~ '^(pg_|information_schema$|redlock_chaos$)'`;
 
-export const OTHER_DATABASES =
-  "select from pg_database where not datistemplate and datname not in ('postgres', current_database())";
-
-/** @throws UnrestorableData if some of the data may be in another database */
-export const checkOnlyDatabase = async (client: Client): Promise<void> => {
-  if ((await client.query(OTHER_DATABASES)).rows.length > 0) {
-    throw new UnrestorableData('a second PostgreSQL database');
-  }
-};
-
 /**
  * The extensions that create and drop tables by themselves, and keep a catalogue of them. Restoring
  * that catalogue would leave the tables without their entries. Most of them show by a column of the
@@ -56,7 +46,18 @@ export interface Relation {
   readonly columnsVersion: string;
   /** The columns of the primary key. A partition has its root's. */
   readonly key: readonly string[];
+  /** The foreign keys of a single column, with their targets. A partition has its root's. */
+  readonly references: readonly (TableName & { readonly column: string })[];
 }
+
+export type TableName = Pick<Relation, 'name' | 'schema'>;
+
+const REFERENCES = `select coalesce(json_agg(json_build_object(
+    'column', attname, 'name', lower(t.relname), 'schema', lower(s.nspname)) order by conname), '[]')
+  from pg_constraint join pg_attribute on attrelid = conrelid and conkey = array[attnum]
+    join pg_class t on t.oid = coalesce(pg_partition_root(confrelid), confrelid)
+    join pg_namespace s on s.oid = t.relnamespace
+  where conrelid = root.oid and contype = 'f'`;
 
 /** TimescaleDB stores a table's rows in chunks, which inherit from it, and count as partitions. */
 const TABLE_OF_CHUNK = `select inhparent from pg_inherits
@@ -70,7 +71,8 @@ const RELATIONS = `select format('%I.%I', n.nspname, c.relname) as id,
       from pg_attribute where attrelid = c.oid and attnum > 0 and not attisdropped) as columns,
     (select string_agg(xmin::text, ' ' order by attnum) from pg_attribute where attrelid = c.oid and attnum > 0) as "columnsVersion",
     array(select attname::text from pg_constraint join pg_attribute on attrelid = conrelid and attnum = any (conkey)
-      where conrelid = root.oid and contype = 'p' order by array_position(conkey, attnum)) as key
+      where conrelid = root.oid and contype = 'p' order by array_position(conkey, attnum)) as key,
+    (${REFERENCES}) as "references"
   from ${USERS_RELATIONS},
     lateral (select r.oid, r.relname, s.nspname from pg_class r join pg_namespace s on s.oid = r.relnamespace
       where r.oid = coalesce(pg_partition_root(c.oid), (${TABLE_OF_CHUNK}), c.oid)) root (oid, name, schema)

@@ -9,7 +9,7 @@ import { type Attempt, betweenTransactions } from '../../between-transactions.ts
 import { UnrestorableData } from '../../store.ts';
 import { checksumsOf, type Part, partsOf } from './data-parts.ts';
 import type { Mirror } from './mirror.ts';
-import { checkOnlyDatabase, type Relation, relationsOf, USERS_RELATIONS } from './relations.ts';
+import { type Relation, relationsOf, USERS_RELATIONS } from './relations.ts';
 import {
   changedRows,
   type DatabaseState,
@@ -132,7 +132,6 @@ export const restoreSnapshot = async (
   saved: Snapshot,
   includes: (name: string) => boolean,
 ): Promise<void> => {
-  await checkOnlyDatabase(client);
   const relations = (await mirror.relations(client)).filter(({ name }) => includes(name));
   const parts = partsOf(relations).filter(({ name }) => includes(name));
   const read = (): Promise<DatabaseState> => mirror.read(client, { anySize: true });

@@ -15,7 +15,7 @@ export interface StoreTarget {
 }
 
 /** The database that every server has. An application uses it only if there is no other. */
-const MAINTENANCE = 'postgres';
+export const MAINTENANCE = 'postgres';
 /** Finds the database with the most connections, and among equals that with the most commits. */
 const BUSIEST_DATABASE = `select datname from pg_stat_database join pg_database using (datname)
   where not datistemplate order by datname = '${MAINTENANCE}', numbackends desc, xact_commit desc limit 1`;

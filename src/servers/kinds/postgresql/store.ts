@@ -5,36 +5,32 @@
  */
 
 import type { Client } from 'pg';
-import { betweenTransactions } from '../../between-transactions.ts';
+import { changesInOthers } from '../../other-databases.ts';
 import { checkSize, type SqlStore } from '../../store.ts';
 import { blockedStatements } from './blocked-statements.ts';
 import { checksumsOf, partsOf, queryEach } from './data-parts.ts';
 import { dumpDatabase } from './dump.ts';
 import { Mirror } from './mirror.ts';
+import { listOtherDatabases, OtherDatabases } from './other-databases.ts';
 import {
   checkExtensions,
-  checkOnlyDatabase,
   indirectNames,
   MANAGING_EXTENSIONS,
-  OTHER_DATABASES,
   USERS_RELATIONS,
 } from './relations.ts';
 import { restoreSnapshot, type Snapshot } from './restore.ts';
 import { databaseOf, keptClient, type StoreTarget, withNewClient } from './store-connection.ts';
 import { changesBetween, checksumOf, columnsIn, rowCountOf } from './table-state.ts';
-import { inShortTransaction, isConflict, TRANSACTION_SETTINGS } from './transaction.ts';
+import { TRANSACTION_SETTINGS, withSnapshot } from './transaction.ts';
 
 const TABLES_AND_SEQUENCES = `select from ${USERS_RELATIONS} where relkind in ('r', 'S')`;
-/**
- * Finds what a dump of this database would miss, which are other databases and stored settings, or
- * what would need special steps to load.
- */
-const BEYOND_A_DUMP = `${OTHER_DATABASES} union all select from pg_db_role_setting
+/** Finds stored settings, which a dump would miss, and what would need special steps to load. */
+const BEYOND_A_DUMP = `select from pg_db_role_setting
   union all select from (${MANAGING_EXTENSIONS}) managing`;
 
 /** @throws UnrestorableData */
-const readData = async (client: Client, mirror: Mirror) => {
-  await checkOnlyDatabase(client);
+const readData = async (client: Client, mirror: Mirror, others: OtherDatabases) => {
+  await others.checkUnused(client);
   const tables = await mirror.read(client);
   const parts = partsOf(await mirror.relations(client));
   const { byPart, rowCount } = await checksumsOf(client, parts);
@@ -45,9 +41,13 @@ const readData = async (client: Client, mirror: Mirror) => {
   return { tables, parts, checksums: byPart };
 };
 
-const takeSnapshot = async (client: Client, mirror: Mirror): Promise<Snapshot> => {
+const takeSnapshot = async (
+  client: Client,
+  mirror: Mirror,
+  others: OtherDatabases,
+): Promise<Snapshot> => {
   await checkExtensions(client);
-  const { tables, parts, checksums } = await readData(client, mirror);
+  const { tables, parts, checksums } = await readData(client, mirror, others);
   const rows = await queryEach(
     client,
     parts.map(({ read }) => read),
@@ -62,14 +62,9 @@ const takeSnapshot = async (client: Client, mirror: Mirror): Promise<Snapshot> =
 export const postgresStore = (target: StoreTarget): SqlStore => {
   const connection = keptClient(target);
   const mirror = new Mirror();
-  // All statements of `work` see the same snapshot of the data.
+  const others = new OtherDatabases(target);
   const inSnapshot = <T>(work: (client: Client) => Promise<T>): Promise<T> =>
-    connection.use((client) =>
-      betweenTransactions(
-        () => inShortTransaction(client, 'repeatable read', () => work(client)),
-        isConflict,
-      ),
-    );
+    connection.use((client) => withSnapshot(client, () => work(client)));
   // This has a connection of its own, so it need not wait for a restore, and the user's SQL leaves
   // no settings or locks in the kept session.
   const inTransaction = <T>(work: (client: Client) => Promise<T>): Promise<T> =>
@@ -77,30 +72,50 @@ export const postgresStore = (target: StoreTarget): SqlStore => {
       await client.query(`begin isolation level repeatable read; ${TRANSACTION_SETTINGS}`);
       return work(client);
     });
-  const readTables = () => inSnapshot((client) => mirror.read(client));
+  const readTables = () =>
+    connection.use(async (client) => ({
+      main: await withSnapshot(client, () => mirror.read(client)),
+      others: await others.read(await listOtherDatabases(client)),
+    }));
   return {
     async fingerprints() {
-      const { tables, checksums } = await inSnapshot((client) => readData(client, mirror));
+      const { tables, checksums } = await inSnapshot((client) => readData(client, mirror, others));
       const ofTables = [...tables].map(([id, table]) => [id, checksumOf(table)] as const);
       return new Map([...ofTables, ...checksums]);
     },
     async save() {
-      const saved = await inSnapshot((client) => takeSnapshot(client, mirror));
+      const saved = await inSnapshot((client) => takeSnapshot(client, mirror, others));
       return (includes) =>
-        connection.use((client) => restoreSnapshot(client, mirror, saved, includes));
+        connection.use(async (client) => {
+          await others.checkUnused(client);
+          await restoreSnapshot(client, mirror, saved, includes);
+        });
     },
     async watchRows() {
       const before = await readTables();
-      return async () => changesBetween(before, await readTables());
+      return async () => {
+        const after = await readTables();
+        return [
+          ...changesBetween(before.main, after.main),
+          ...changesInOthers(before.others, after.others, changesBetween),
+        ];
+      };
     },
-    columns: async () => columnsIn(await readTables()),
+    unreadDatabases: others.unread,
+    async columns() {
+      const tables = await readTables();
+      const ofOthers = [...tables.others].flatMap(([name, state]) =>
+        state ? columnsIn(state, name) : [],
+      );
+      return [...columnsIn(tables.main), ...ofOthers];
+    },
     indirectNames: () => inSnapshot(indirectNames),
     blockedStatements: () => inTransaction(blockedStatements),
     isEmpty: () =>
       inTransaction(async (client) => (await client.query(TABLES_AND_SEQUENCES)).rows.length === 0),
     dump: () =>
       inTransaction(async (client) =>
-        (await client.query(BEYOND_A_DUMP)).rows.length > 0
+        (await client.query(BEYOND_A_DUMP)).rows.length > 0 || (await others.mayHaveData(client))
           ? undefined
           : [await dumpDatabase(target.endpoint, await databaseOf(target))],
       ),

@@ -6,8 +6,14 @@
  */
 
 import type { TableChanges, TableColumns } from '../../../model/table-changes.ts';
-import { differenceOf, netChanges, type RowDifference } from '../../row-changes.ts';
-import type { Relation } from './relations.ts';
+import { nameInDatabase } from '../../other-databases.ts';
+import {
+  differenceOf,
+  netChanges,
+  type RowDifference,
+  referencesField,
+} from '../../row-changes.ts';
+import type { Relation, TableName } from './relations.ts';
 import { parseRow } from './row-text.ts';
 
 /** An UPDATE never changes a version, but makes a new one. */
@@ -73,27 +79,40 @@ export const changedRows = (
 const namedValues = (rows: readonly RowVersion[], table: TableState | undefined) =>
   rows.map(({ text }) => parseRow(text, table?.relation.columns ?? []));
 
-const tableNameOf = ({ name, schema }: Relation, all: readonly Relation[]): string =>
-  all.some((other) => other.name === name && other.schema !== schema) ? `${schema}.${name}` : name;
+const tableNameOf = (
+  { name, schema }: TableName,
+  all: readonly Relation[],
+  otherDatabase: string | undefined,
+): string => {
+  const isAmbiguous = all.some((other) => other.name === name && other.schema !== schema);
+  const table = isAmbiguous ? `${schema}.${name}` : name;
+  return otherDatabase === undefined ? table : nameInDatabase(otherDatabase, table);
+};
 
-export const columnsIn = (state: DatabaseState): TableColumns[] =>
+export const columnsIn = (state: DatabaseState, otherDatabase?: string): TableColumns[] =>
   [...state.values()]
     .map(({ relation }) => relation)
     .map((relation, _, all) => ({
-      table: tableNameOf(relation, all),
+      table: tableNameOf(relation, all, otherDatabase),
       columns: relation.columns.map(({ name }) => name),
     }));
 
-export const changesBetween = (before: DatabaseState, after: DatabaseState): TableChanges[] => {
+export const changesBetween = (
+  before: DatabaseState,
+  after: DatabaseState,
+  otherDatabase?: string,
+): TableChanges[] => {
   const relations = [...new Map([...before, ...after]).values()].map(({ relation }) => relation);
+  const nameOf = (table: TableName): string => tableNameOf(table, relations, otherDatabase);
   return netChanges(
     relations.flatMap((relation) => {
-      const { id, key } = relation;
+      const { id, key, references } = relation;
       const { added, removed } = changedRows(before.get(id), after.get(id));
       if (added.length === 0 && removed.length === 0) return [];
       return {
-        table: tableNameOf(relation, relations),
+        table: nameOf(relation),
         key,
+        ...referencesField(references.map((target) => [target.column, nameOf(target)])),
         added: namedValues(added, after.get(id)),
         removed: namedValues(removed, before.get(id)),
       };

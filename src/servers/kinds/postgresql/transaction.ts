@@ -2,6 +2,7 @@
 
 import type { Client } from 'pg';
 import type { Millis } from '../../../model/time.ts';
+import { betweenTransactions } from '../../between-transactions.ts';
 import { STATEMENT_LIMIT } from '../../store.ts';
 
 /**
@@ -47,3 +48,7 @@ export const inShortTransaction = async <T>(
     throw error;
   }
 };
+
+/** All statements of `work` see the same snapshot of the data. It is repeated after a conflict. */
+export const withSnapshot = <T>(client: Client, work: () => Promise<T>): Promise<T> =>
+  betweenTransactions(() => inShortTransaction(client, 'repeatable read', work), isConflict);

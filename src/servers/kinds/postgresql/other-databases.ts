@@ -1,0 +1,97 @@
+/**
+ * Reads the other databases of a PostgreSQL server. Each read has a new connection, because an open
+ * one would keep the application from dropping that database, or from using it as a template.
+ */
+
+import type { Client } from 'pg';
+import { within } from '../../../model/deadline.ts';
+import type { OtherTables } from '../../other-databases.ts';
+import { STATEMENT_LIMIT, UnrestorableData } from '../../store.ts';
+import { Mirror } from './mirror.ts';
+import { MAINTENANCE, type StoreTarget, withNewClient } from './store-connection.ts';
+import type { DatabaseState, TableState } from './table-state.ts';
+import { withSnapshot } from './transaction.ts';
+
+/** The code of the error for a database that does not exist. */
+const NO_DATABASE = '3D000';
+
+const OTHER_DATABASES = `select oid, datname as name,
+    case when datname = '${MAINTENANCE}' and has_database_privilege(oid, 'connect')
+      then pg_database_size(oid) end as size
+  from pg_database where not datistemplate and datname <> current_database() order by datname`;
+
+interface Database {
+  readonly oid: number;
+  readonly name: string;
+  /** In bytes. It is only measured for the maintenance database. */
+  readonly size: string | null;
+}
+
+export const listOtherDatabases = async (client: Client): Promise<Database[]> =>
+  (await client.query<Database>(OTHER_DATABASES)).rows;
+
+export class OtherDatabases {
+  readonly unread = new Set<string>();
+  readonly #target: StoreTarget;
+  /** By oid, since a database may be dropped and created again under its name. */
+  readonly #mirrors = new Map<number, Mirror>();
+  /** The oids of the databases with too many rows, which would take long to count each time. */
+  readonly #tooLarge = new Set<number>();
+  /**
+   * The size at which the maintenance database had no tables. Nearly every server has it, so it is
+   * not worth a connection until it grows, which it does with the first row of a table.
+   */
+  #emptySize: string | undefined;
+
+  constructor(target: StoreTarget) {
+    this.#target = target;
+  }
+
+  /** It never throws. The databases are read in turn, so that only one connection is needed. */
+  async read(databases: readonly Database[]): Promise<OtherTables<TableState>> {
+    for (const oid of this.#mirrors.keys()) {
+      if (!databases.some((database) => database.oid === oid)) this.#mirrors.delete(oid);
+    }
+    const states = new Map<string, DatabaseState | undefined>();
+    for (const database of databases) {
+      const tables = await this.#tablesOf(database);
+      if (!tables) this.unread.add(database.name);
+      states.set(database.name, tables);
+    }
+    return states;
+  }
+
+  /** Whether some of the data may be outside the main database, to which `client` is connected. */
+  async mayHaveData(client: Client): Promise<boolean> {
+    const databases = await listOtherDatabases(client);
+    if (databases.some(({ name }) => name !== MAINTENANCE)) return true;
+    const [maintenance] = databases;
+    if (!maintenance) return false;
+    const tables = await this.#tablesOf(maintenance);
+    return tables ? tables.size > 0 : this.#tooLarge.has(maintenance.oid);
+  }
+
+  /** @throws UnrestorableData if they may have data */
+  async checkUnused(client: Client): Promise<void> {
+    if (await this.mayHaveData(client)) throw new UnrestorableData('a second PostgreSQL database');
+  }
+
+  async #tablesOf({ oid, name, size }: Database): Promise<DatabaseState | undefined> {
+    if (size === this.#emptySize) return new Map();
+    if (this.#tooLarge.has(oid)) return undefined;
+    const mirror = this.#mirrors.get(oid) ?? new Mirror();
+    this.#mirrors.set(oid, mirror);
+    try {
+      const tables = await withNewClient({ ...this.#target, database: name }, (client) => {
+        const reading = withSnapshot(client, () => mirror.read(client));
+        // PgBouncer lets a query wait for minutes if it gets no connection to the database.
+        return within(STATEMENT_LIMIT, name, reading);
+      });
+      if (size !== null) this.#emptySize = tables.size === 0 ? size : undefined;
+      return tables;
+    } catch (error) {
+      if (error instanceof UnrestorableData) this.#tooLarge.add(oid);
+      return (error as { code?: string }).code === NO_DATABASE ? new Map() : undefined;
+    }
+  }
+}
