@@ -69,6 +69,16 @@ it('restores a promoted standby, although the old primary still answers', async 
   });
 });
 
+it('names a database that PgBouncer cannot reach', async () => {
+  await withCluster('local', { topologies: ['postgresql-pooled'], apart: [] }, async (cluster) => {
+    await using bed = await openStores(cluster, 'postgresql-pooled');
+    await bed.connect().query('create database billing');
+    await bed.connect().query('create database closed allow_connections false');
+    await bed.stores.watchRows();
+    expect(bed.stores.unreadDatabases).toEqual(['closed']);
+  });
+});
+
 it('watches rows through PgBouncer, which gives it another session', async () => {
   await withCluster('local', { topologies: ['postgresql-pooled'], apart: [] }, async (cluster) => {
     await using bed = await openStores(cluster, 'postgresql-pooled');

@@ -33,13 +33,29 @@ describe.for(['postgresql', 'mysql'] as const)('on %s', (database) => {
         ],
       },
     ]);
-    expect(stores.serversWithoutRows).toEqual(['redis-1']);
+    expect(stores.redisServers).toEqual(['redis-1']);
+    expect(stores.unreadableServers).toEqual([]);
     expect(await stores.columns()).toEqual(
       expect.arrayContaining([
         { table: 'orders', columns: ['id', 'state'] },
         { table: 'log', columns: ['line'] },
       ]),
     );
+  });
+
+  it('names the target of each foreign key that has a single column', async ({ signal }) => {
+    await using bed = await startStores(database, signal);
+    await bed.query(`create table Carts (id int primary key);
+      create table slots (a int, b int, primary key (b, a));
+      create table items (id int primary key, cart int unique, parent int, a int, b int,
+        foreign key (cart) references Carts (id), foreign key (b, a) references slots (b, a))`);
+    const readChanges = await bed.stores.watchRows();
+    await bed.query(`alter table items add foreign key (parent) references items (id);
+      insert into items (id) values (1); insert into slots values (1, 2)`);
+    const [items, slots] = await readChanges();
+    expect(items?.references).toEqual({ cart: 'carts', parent: 'items' });
+    expect(slots?.key).toEqual(['b', 'a']);
+    expect(slots).not.toHaveProperty('references');
   });
 
   it('takes a JSON document in another spelling for the same value', async ({ signal }) => {
@@ -104,6 +120,21 @@ it('reads the values, partitions and schemas of PostgreSQL', async ({ signal }) 
   expect(await readChanges()).toEqual([
     { table: 'items', key: ['id'], added: [item], removed: [] },
     { table: 'shop.log', key: [], added: [{ n: '1' }], removed: [] },
+  ]);
+});
+
+it('names the target of a foreign key as in its own changes', async ({ signal }) => {
+  await using bed = await startStores('postgresql', signal);
+  await bed.query(`create schema shop; create table carts (id int);
+    create table shop.carts (id int primary key) partition by list (id);
+    create table all_carts partition of shop.carts default;
+    create table items (cart int references shop.carts) partition by list (cart);
+    create table all_items partition of items default`);
+  const readChanges = await bed.stores.watchRows();
+  await bed.query('insert into shop.carts values (1); insert into items values (1)');
+  expect(await readChanges()).toMatchObject([
+    { table: 'items', references: { cart: 'shop.carts' } },
+    { table: 'shop.carts' },
   ]);
 });
 

@@ -11,6 +11,7 @@ import { readComposeFile } from '../servers/runtime/compose/file.ts';
 import { planCluster } from '../servers/runtime/compose/plan-cluster.ts';
 import { LocalRuntime } from '../servers/runtime/local/runtime.ts';
 import { composePath } from '../servers/runtime/package-root.ts';
+import type { NodePlan } from '../servers/runtime/plan.ts';
 import { startCluster } from '../servers/start-cluster.ts';
 import { newProject } from './choose-mode.ts';
 import { Stores } from './stores.ts';
@@ -33,19 +34,35 @@ const connectTo = async (
   return connectToMysql({ host, port });
 };
 
-export const startStores = (database: Database, signal: AbortSignal) =>
+/** `serverOptions` are added to the command of the database. */
+export const startStores = (
+  database: Database,
+  signal: AbortSignal,
+  serverOptions: readonly string[] = [],
+) =>
   openTogether(async (open, close) => {
     const runtime = open(await LocalRuntime.open(newProject(), { kept: false }));
     const plan = withDataServer(
       planCluster(readComposeFile(composePath()), { topologies: ['single'], apart: [] }),
       database,
     );
-    const cluster = open(await startCluster({ runtime, plan, signal }));
+    const node = plan.dataNode as NodePlan;
+    const command = [...node.service.command, ...serverOptions];
+    const dataNode = { ...node, service: { ...node.service, command } };
+    const cluster = open(await startCluster({ runtime, plan: { ...plan, dataNode }, signal }));
     const servers = cluster.serversFor('c1');
     const redis = cluster.node('redis-1').server as RedisServer;
     const data = servers.data as Address;
     const variables = databaseVariables(database, data.host, String(data.port));
     const stores = open(new Stores({ servers, variables }, 'single'));
     const connect = async (): Promise<Query> => open(await connectTo(database, data)).query;
-    return { stores, redis, connect, query: await connect(), [Symbol.asyncDispose]: close };
+    return {
+      stores,
+      servers,
+      data,
+      redis,
+      connect,
+      query: await connect(),
+      [Symbol.asyncDispose]: close,
+    };
   });

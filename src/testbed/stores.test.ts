@@ -21,3 +21,10 @@ it.each([
 ])('leaves %s alone, which is not of the test', (url) => {
   expect(databaseIn(url)).toBeUndefined();
 });
+
+it('watches no keys of a Redis that is not of the test', async () => {
+  const stores = new Stores({ variables: { ANY: 'redis://cache.invalid:4711' }, servers }, 'other');
+  expect(stores.redisServers).toEqual([]);
+  expect(stores.unreadableServers).toEqual(['db']);
+  expect(await (await stores.watchKeys())()).toEqual([]);
+});

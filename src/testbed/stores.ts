@@ -7,25 +7,24 @@
  * be done ends in a StoreError with the reason, such as a denied permission.
  */
 
-import { unescape as unescapeText } from 'node:querystring';
 import { plainName } from '../history/queries/sql-names.ts';
-import { DATA_NODE } from '../model/data.ts';
 import { within } from '../model/deadline.ts';
 import { firstLineOf, InfrastructureError } from '../model/errors.ts';
-import type { ReadChanges, TableColumns } from '../model/table-changes.ts';
+import type { KeyChange, ReadChanges, TableColumns } from '../model/table-changes.ts';
 import type { Millis } from '../model/time.ts';
+import type { TopologyKind } from '../model/topology.ts';
+import { keyChangesBetween, type Primaries } from '../servers/kinds/redis/key-changes.ts';
+import { type SqlStore, STATEMENT_LIMIT, type Store, UnrestorableData } from '../servers/store.ts';
 import {
-  type Address,
-  type Endpoint,
-  hasAbility,
-  type KnownServer,
-  type TopologyKind,
-} from '../model/topology.ts';
-import { mysqlStore } from '../servers/kinds/mysql/store.ts';
-import { postgresStore } from '../servers/kinds/postgresql/store.ts';
-import { redisStore } from '../servers/kinds/redis/store.ts';
-import { type SqlStore, type Store, UnrestorableData } from '../servers/store.ts';
-import type { Shell } from './shell.ts';
+  type DataServer,
+  dataServersOf,
+  isRedis,
+  isSql,
+  type KeyServer,
+  POSTGRESQL,
+  type ServerAccess,
+  type SqlServer,
+} from './stores-servers.ts';
 
 /**
  * The data of a server could not be read, saved or restored. Its message is built to fit into
@@ -35,102 +34,8 @@ export class StoreError extends InfrastructureError {}
 
 /** A fault may have frozen the server, and a trial must not wait long for its list of locks. */
 const BLOCKED_LIMIT: Millis = 2_000;
-
-const POSTGRESQL = 'postgresql';
-
-type ServerAccess = Pick<Shell, 'variables' | 'servers'>;
-
-interface DataServer {
-  readonly name: string;
-  /** Undefined if the test has no client for this server. */
-  readonly store: Store | SqlStore | undefined;
-}
-
-interface SqlServer extends DataServer {
-  readonly store: SqlStore;
-}
-
-/** Only SQL stores have `read`. */
-const isSql = (server: DataServer): server is SqlServer =>
-  server.store !== undefined && 'read' in server.store;
-
-/** Captures the kind and the rest of a URL such as `mysql+pymysql://app@host:3306/shop`. */
-const URL_OF_STORE = /^(?:jdbc:)?(postgres|mysql|mariadb|redis)[\w+]*(:\/\/.+)/;
-
-/** JDBC passes the credentials in the query of its URL. */
-const endpointOf = ({ host, port }: Address, url: URL): Endpoint => {
-  const username = unescapeText(url.username) || url.searchParams.get('user');
-  const password = unescapeText(url.password) || url.searchParams.get('password');
-  return { host, port, ...(username && { username }), ...(password && { password }) };
-};
-
-/**
- * Finds the kind of a server and its credentials in the values of the program's variables. Only a
- * URL with the server's address counts, so no database outside the test is ever touched.
- */
-const storeAt = (address: Address, variables: readonly string[]): DataServer['store'] => {
-  for (const text of variables.flatMap((value) => value.split(','))) {
-    const [, kind, rest] = URL_OF_STORE.exec(text) ?? [];
-    if (!kind || !URL.canParse(`db${rest}`)) continue;
-    const url = new URL(`db${rest}`);
-    const isThisServer =
-      Number(url.port) === address.port && [address.host, 'localhost'].includes(url.hostname);
-    if (!isThisServer) continue;
-    const endpoint = endpointOf(address, url);
-    if (kind === 'redis') return redisStore(endpoint);
-    const database = unescapeText(url.pathname.slice(1)) || (endpoint.username ?? '');
-    return kind === 'postgres'
-      ? postgresStore({ endpoint, database, hasStandby: false })
-      : mysqlStore(endpoint, database);
-  }
-  return undefined;
-};
-
-/** The store of a server that was recognised in the user's compose file. */
-const storeOfKnown = (
-  { host, port }: Address,
-  { product, database, ...login }: KnownServer,
-): Store => {
-  const endpoint = { host, port, ...login };
-  if (product === 'redis') return redisStore(endpoint);
-  return product === 'postgresql'
-    ? postgresStore({ endpoint, database, hasStandby: false })
-    : mysqlStore(endpoint, database);
-};
-
-/**
- * The servers that may have data of the application. `nodes` are the lock's servers, and `data` is
- * the separate database of `--data`, if there is one. `on` is the kind of the lock's servers, or
- * `other` for the user's own.
- */
-const dataServersOf = (
-  { variables, servers: { nodes, data, known = {} } }: ServerAccess,
-  on: TopologyKind,
-): DataServer[] => {
-  const values = Object.values(variables);
-  const storeOf = (name: string, address: Address): DataServer['store'] =>
-    storeAt(address, values) ?? (known[name] && storeOfKnown(address, known[name]));
-  const ofDataOption = data ? [{ name: DATA_NODE, store: storeOf(DATA_NODE, data) }] : [];
-  if (on.startsWith('postgresql')) {
-    // A primary and its standby have one address.
-    const address = { host: variables['PGHOST'] ?? '', port: Number(variables['PGPORT']) };
-    const store = postgresStore({
-      endpoint: address,
-      database: 'postgres',
-      hasStandby: hasAbility(on, 'succession'),
-    });
-    return [{ name: POSTGRESQL, store }, ...ofDataOption];
-  }
-  // With `--data`, a server such as our etcd is taken to hold only locks. Redis and the user's own
-  // servers may still have data.
-  const isRedis = hasAbility(on, 'redis');
-  if (data && on !== 'other' && !isRedis) return ofDataOption;
-  const lockServers = nodes.map(({ name, address }) => ({
-    name,
-    store: isRedis ? redisStore(address) : storeOf(name, address),
-  }));
-  return [...ofDataOption, ...lockServers];
-};
+/** One of several Redis counts as down if it is silent for this long. */
+const SILENCE_LIMIT: Millis = 2_000;
 
 /** Runs an action on a server's store, and names the action and the server if it fails. */
 const withStore = async <T>(
@@ -186,6 +91,18 @@ const watchServer = async (server: SqlServer): Promise<ReadChanges> => {
   return () => withStore(server, 'comparing', readChanges);
 };
 
+const readPrimaries = async (servers: readonly KeyServer[]): Promise<Primaries> => {
+  const limit = servers.length > 1 ? SILENCE_LIMIT : STATEMENT_LIMIT;
+  const answers = servers.map(async (server) => {
+    const keys = await withStore(server, 'comparing', () => server.store.readKeys(limit));
+    return keys ? [[server.name, keys] as const] : [];
+  });
+  const primaries = new Map((await Promise.all(answers)).flat());
+  if (primaries.size > 0) return primaries;
+  const names = servers.map(({ name }) => `"${name}"`).join(', ');
+  throw new StoreError(`comparing the data on ${names} failed (no Redis primary answers)`);
+};
+
 export class Stores implements AsyncDisposable {
   readonly #servers: readonly DataServer[];
 
@@ -198,9 +115,19 @@ export class Stores implements AsyncDisposable {
     return this.#servers.filter(isSql).map(({ store }) => store);
   }
 
-  /** The names of the data servers that are no SQL database, and that `watchRows` does not see. */
-  get serversWithoutRows(): string[] {
-    return this.#servers.filter((server) => !isSql(server)).map(({ name }) => name);
+  /** The names of the servers that `watchKeys` sees. */
+  get redisServers(): string[] {
+    return this.#servers.filter(isRedis).map(({ name }) => name);
+  }
+
+  /** The names of the data servers for which the test has no client. */
+  get unreadableServers(): string[] {
+    return this.#servers.filter(({ store }) => !store).map(({ name }) => name);
+  }
+
+  /** The databases that `watchRows` has left out so far, because it could not read them. */
+  get unreadDatabases(): string[] {
+    return [...new Set(this.#databases.flatMap((store) => [...store.unreadDatabases]))].sort();
   }
 
   /** Whether the server of this name, as the history has it, is an SQL database. */
@@ -264,6 +191,20 @@ export class Stores implements AsyncDisposable {
   async watchRows(): Promise<ReadChanges> {
     const watches = await Promise.all(this.#servers.filter(isSql).map(watchServer));
     return async () => (await Promise.all(watches.map((readChanges) => readChanges()))).flat();
+  }
+
+  /**
+   * Remembers the keys of all Redis primaries, so that their changes can be listed. A key that is
+   * only on servers that are down counts as unchanged. A name is listed once for each database
+   * number in which it has changed.
+   * @throws StoreError if no primary answers, or if one refuses or has too many keys. So does a
+   *   read of the changes.
+   */
+  async watchKeys(): Promise<() => Promise<KeyChange[]>> {
+    const servers = this.#servers.filter(isRedis);
+    if (servers.length === 0) return async () => [];
+    const before = await readPrimaries(servers);
+    return async () => keyChangesBetween(before, await readPrimaries(servers));
   }
 
   /**
