@@ -8,6 +8,7 @@
  * `stock`, and it takes effect with the COMMIT.
  */
 
+import { coversKey } from '../model/data-names.ts';
 import type { Nanos } from '../model/time.ts';
 import { WORK_NODE } from '../model/work-route.ts';
 import { deletesKeys, hasSucceeded, locksIn, useOf } from './call-requests.ts';
@@ -38,6 +39,8 @@ export const touches = (request: Exchange, name: string | undefined): boolean =>
 export const isNamedIn = (texts: readonly string[], write: Exchange): boolean => {
   const table = targetOf(write)?.toLowerCase() ?? ' ';
   const { sets } = write.traits;
+  const names = texts.flatMap((text) => text.split(' '));
+  if (write.keys?.some((key) => names.some((name) => coversKey(name, key)))) return true;
   return texts
     .flatMap((text) => text.toLowerCase().split(/[^\p{L}\w:.-]+/u))
     .some((name) => {

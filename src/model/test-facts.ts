@@ -81,6 +81,8 @@ export interface DataFaultFacts {
   readonly warned?: number;
   /** In how many of those a call to the work address took effect again. */
   readonly repeated?: number;
+  /** How many of the trials in `held` prove nothing, since their results could not be compared. */
+  readonly unjudged?: number;
   /** A trial has broken an invariant, and did so again when it was repeated. */
   readonly isBroken?: true;
   /**
@@ -118,6 +120,7 @@ export const sumOfTrials = (first: DataFaultFacts, second: DataFaultFacts): Data
   const provedBy = [...new Set([first, second].flatMap((share) => share.provedBy ?? []))].sort();
   const warned = (first.warned ?? 0) + (second.warned ?? 0);
   const repeated = (first.repeated ?? 0) + (second.repeated ?? 0);
+  const unjudged = (first.unjudged ?? 0) + (second.unjudged ?? 0);
   const left = trialsLeftIn(first) + trialsLeftIn(second);
   const joined = {
     ...counts,
@@ -125,6 +128,7 @@ export const sumOfTrials = (first: DataFaultFacts, second: DataFaultFacts): Data
     held: first.held + second.held,
     ...(warned > 0 && { warned }),
     ...(repeated > 0 && { repeated }),
+    ...(unjudged > 0 && { unjudged }),
     ...(provedBy.length > 0 && { provedBy }),
   };
   return 'left' in counts || left !== trialsLeftIn(joined) ? { ...joined, left } : joined;
@@ -197,6 +201,14 @@ export interface SerialFacts {
    * A sentence for each pair of requests that could not be judged. It keeps the test from passing.
    */
   readonly unjudged: readonly string[];
+  /** The patterns of the changed keys that were left out. */
+  readonly keys?: readonly string[];
+  /** The further databases of an SQL server that could not be read. */
+  readonly databases?: readonly string[];
+  /** The requests of which no write was compared. */
+  readonly uncompared?: readonly string[];
+  /** Those of them that were not even seen to change anything. They alone cannot pass a test. */
+  readonly withoutData?: readonly string[];
 }
 
 export const NO_SERIAL_FACTS: SerialFacts = {
@@ -207,12 +219,19 @@ export const NO_SERIAL_FACTS: SerialFacts = {
 };
 
 export const joinedSerialFacts = (first: SerialFacts, second = NO_SERIAL_FACTS): SerialFacts => {
-  const unionOf = (field: keyof SerialFacts) => [...new Set([...first[field], ...second[field]])];
+  const unionOf = (field: keyof SerialFacts) => [
+    ...new Set([...(first[field] ?? []), ...(second[field] ?? [])]),
+  ];
   return {
     columns: unionOf('columns'),
     tablesOfJobs: unionOf('tablesOfJobs'),
     servers: unionOf('servers'),
     unjudged: unionOf('unjudged'),
+    ...Object.fromEntries(
+      (['keys', 'databases', 'uncompared', 'withoutData'] as const).flatMap((field) =>
+        unionOf(field).length > 0 ? [[field, unionOf(field)]] : [],
+      ),
+    ),
   };
 };
 

@@ -40,7 +40,7 @@ export const NO_MIGRATION =
   'Found nothing that creates the tables. Unless your application does that when it starts, put the command into `setup`.';
 
 export const NO_SQL =
-  'The test compares the rows of PostgreSQL and MySQL by itself. For your data, add an invariant with --verify, or a command that prints the data with --state.';
+  'The test compares the data of PostgreSQL, MySQL and Redis by itself. For data elsewhere, add an invariant with --verify, or a command that prints the data with --state.';
 
 const commented = (text: string): string => text.replace(/^(?=.)/gm, '# ');
 

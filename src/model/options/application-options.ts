@@ -139,7 +139,7 @@ export const APPLICATION_OPTIONS = {
   state: {
     flags: '--state <command>',
     description:
-      'Compare the JSON that this shell command prints, as well as the rows of your SQL database. Use it for data in Redis, MongoDB or another store.',
+      'Compare the JSON that this shell command prints, as well as the rows of your SQL database. Use it for data in MongoDB or another store, or to make a difference in a Redis cache a bug.',
     groups: { test: 'data' },
     api: COMMAND,
     inFile: 'code',

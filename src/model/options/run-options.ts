@@ -22,7 +22,7 @@ import { listOf, recordOf, wholeNumberFrom } from './rules.ts';
 export const HUNT_PARTS = ['single', 'further', 'drawn'] as const;
 
 /** Whether a value of `--ignore` names data, such as `column:orders.views`, and not a bug. */
-export const namesData = (ignored: string): boolean => /^(?:column|table):/.test(ignored);
+export const namesData = (ignored: string): boolean => /^(?:column|table|key):/.test(ignored);
 
 /**
  * What `--ignore` accepts: the names of the broken rules and of the violations that reports show.
@@ -34,22 +34,23 @@ export const questionNamed = (name: string): string =>
   oneOf('--require', QUESTION_IDS)(name.trim().toLowerCase());
 
 /** The names of a table and of a column may contain further dots, as in `shop.orders.views`. */
-const DATA_NAME = /^(?:table:[^.\s].*(?<!\.)|column:[^.\s].*\..*[^.])$/;
+const DATA_NAME = /^(?:key:.+|table:[^.\s].*(?<!\.)|column:[^.\s].*\..*[^.])$/;
 
 /**
- * Parses one value of `--ignore`: the name of a bug, `column:TABLE.COLUMN` or `table:TABLE`.
+ * Parses one value of `--ignore`: the name of a bug, `column:TABLE.COLUMN`, `table:TABLE` or
+ * `key:PATTERN`.
  * @throws UsageError
  */
 export const bugNamed = (typed: string): string => {
   const name = typed.trim().toLowerCase();
   if (BUG_NAMES.includes(name) || DATA_NAME.test(name)) return name;
   if (namesData(name)) {
-    throw new UsageError(`--ignore ${typed}: it names neither a table nor a table's column`, {
-      hint: 'Such as column:orders.views or table:audit_log.',
+    throw new UsageError(`--ignore ${typed}: it names no table, column or key`, {
+      hint: 'Such as column:orders.views, table:audit_log or key:views:*.',
     });
   }
   throw new UsageError(`--ignore ${typed}: no bug has this name`, {
-    hint: 'The report names each bug, such as release:foreign-delete. For data, write column:orders.views or table:audit_log.',
+    hint: 'The report names each bug, such as release:foreign-delete. For data, write column:orders.views, table:audit_log or key:views:*.',
   });
 };
 
@@ -108,7 +109,7 @@ export const RUN_OPTIONS = {
   ignore: {
     flags: '--ignore <names>',
     description:
-      'Let a known bug pass, by the name that the report gives it. To accept a harmless difference in the data, write `column:TABLE.COLUMN` or `table:TABLE`. Put commas between several names.',
+      'Let a known bug pass, by the name that the report gives it. To accept a harmless difference in the data, write `column:TABLE.COLUMN`, `table:TABLE` or `key:PATTERN`. Put commas between several names.',
     parse: eachName(BUG_NAMES, bugNamed),
     variants: {
       hunt: {

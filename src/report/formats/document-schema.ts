@@ -46,6 +46,9 @@ const dataFaults = z.record(
     repeated: z.exactOptional(
       count.describe('those with a warning that a call to the work address took effect again'),
     ),
+    unjudged: z.exactOptional(
+      count.describe('those of the held trials whose results could not be compared'),
+    ),
     isBroken: z.exactOptional(
       z.literal(true).describe('a trial has broken an invariant, and again in its repeat'),
     ),
@@ -134,6 +137,12 @@ export const testFactsSchema = z.object({
               tablesOfJobs: names('the rows that background jobs write to them were left out'),
               servers: names('their data was not compared'),
               unjudged: names('a sentence for each pair of requests that could not be judged'),
+              keys: z.exactOptional(names('the patterns of the changed keys that were left out')),
+              databases: z.exactOptional(names('the further databases that could not be read')),
+              uncompared: z.exactOptional(names('the requests of which no write was compared')),
+              withoutData: z.exactOptional(
+                names('those of them that were not seen to change any data'),
+              ),
             })
             .describe('present if the serial check is on'),
         ),

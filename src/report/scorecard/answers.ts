@@ -215,8 +215,11 @@ const DATA_SURVIVES = { ...SURVIVES, label: PASS_LABELS['DATA SAFE'], isOfData: 
  * The answer if no trial has proved a bug. A difference that is only a warning is no clean pass.
  */
 const passOfData = (trials: DataFaultFacts | undefined): Conclusion => {
-  const { held = 0, warned = 0, repeated = 0 } = trials ?? {};
-  if (warned === 0) return { ...DATA_SURVIVES, ...saying(`checked in ${plural(held, 'trial')}`) };
+  const { warned = 0, repeated = 0, unjudged = 0 } = trials ?? {};
+  const held = (trials?.held ?? 0) - unjudged;
+  const rest = unjudged > 0 ? `, and ${unjudged} more could not be judged` : '';
+  if (warned === 0)
+    return { ...DATA_SURVIVES, ...saying(`checked in ${plural(held, 'trial')}${rest}`) };
   return {
     ...DATA_SURVIVES,
     outcome: 'limit',
@@ -224,7 +227,7 @@ const passOfData = (trials: DataFaultFacts | undefined): Conclusion => {
     colour: 'yellow',
     label: 'warning',
     ...saying(
-      `${repeated > 0 ? `a call to the API is repeated in ${repeated}` : `the data differs in ${warned}`} of ${plural(held, 'trial')}`,
+      `${repeated > 0 ? `a call to the API is repeated in ${repeated}` : `the data differs in ${warned}`} of ${plural(held, 'trial')}${rest}`,
     ),
   };
 };

@@ -10,7 +10,7 @@
 
 import { DATA_FAULT_NAMES, DATA_FAULTS, type DataFault, RACE_FIRST } from '../../model/data.ts';
 import { checkOf } from '../../model/failures.ts';
-import { plural } from '../../model/phrases.ts';
+import { list, plural } from '../../model/phrases.ts';
 import type { QuestionId } from '../../model/question.ts';
 import {
   type DataFacts,
@@ -52,8 +52,32 @@ export const dataTrialsOf = (
   return first && more.reduce(sumOfTrials, first);
 };
 
-const hasUnjudged = (data: DataFacts | undefined): boolean =>
-  Number(data?.serial?.unjudged.length) > 0;
+/** Whether the trials that have passed are all of requests whose results could not be compared. */
+const areAllUnjudged = (data: DataFacts | undefined, question: QuestionId | undefined): boolean => {
+  const { held, unjudged } = dataTrialsOf(data, question) ?? {};
+  // An older report does not say which trials those were.
+  const hasCounts = Object.values(data?.faults ?? {}).some((facts) => facts.unjudged);
+  return hasCounts
+    ? unjudged !== undefined && unjudged === held
+    : Number(data?.serial?.unjudged.length) > 0;
+};
+
+const quoted = (names: readonly string[]): string => list(names.map((name) => `"${name}"`));
+
+/** The reasons for which the serial check keeps the test from passing. */
+export const whyUnjudged = (data: DataFacts | undefined): readonly string[] => {
+  const { unjudged = [], withoutData = [], uncompared = [] } = data?.serial ?? {};
+  const hasNoData = withoutData.length > 0 && withoutData.length === uncompared.length;
+  if (!hasNoData || !areAllUnjudged(data, undefined)) return unjudged;
+  return [
+    ...unjudged,
+    `The serial check saw no row or key that ${quoted(withoutData)} changed, apart from those of locks, queues and background jobs. If the data is there, or in another store, print it with --state.`,
+  ];
+};
+
+/** For the headline of a test that passes. Empty if some write of each request was compared. */
+export const uncomparedInWords = (data: DataFacts | undefined): string[] =>
+  data?.serial?.uncompared ? [`No write of ${quoted(data.serial.uncompared)} was compared`] : [];
 
 export const unconfirmedInWords = (seenOnce: readonly SeenOnce[]): string =>
   `${failedCheckInWords(seenOnce.every(({ isSerial }) => isSerial))} failed, and that is not confirmed`;
@@ -63,7 +87,7 @@ export const dataSurvives = (
   data: DataFacts | undefined,
   question: QuestionId | undefined,
 ): boolean => {
-  if (!hasHeld(dataTrialsOf(data, question)) || hasUnjudged(data)) return false;
+  if (!hasHeld(dataTrialsOf(data, question)) || areAllUnjudged(data, question)) return false;
   // A kill and a deploy need no second call at the same time.
   if (question === 'holder-dies' || question === 'deploy') return true;
   // Other faults are not tried at a request where a race already breaks the data. Their trials are
@@ -87,7 +111,7 @@ export const whyDataIsOpen = (
   if (seenOnce?.length) return unconfirmedInWords(seenOnce);
   if (trials?.skipped !== undefined) return trials.skipped;
   if (trials?.unfinishedJob !== undefined) return trials.unfinishedJob;
-  if (hasUnjudged(data)) return 'the results of some requests could not be compared';
+  if (areAllUnjudged(data, question)) return 'the results of some requests could not be compared';
   // Every trial passed, so only the requests that were left out because of a race are missing.
   if (hasHeld(trials)) return RACE_FIRST;
   // `left` counts the trials without a result. If there are none, then the trials that did not pass

@@ -74,13 +74,26 @@ type Gaps = (string | false | undefined)[];
 
 /** What could not be compared with the same requests one after the other. */
 const uncompared = ({ serial }: DataFacts): Gaps => {
-  const { columns = [], tablesOfJobs = [], servers = [] } = serial ?? {};
+  const {
+    columns = [],
+    tablesOfJobs = [],
+    servers = [],
+    keys = [],
+    databases = [],
+    uncompared: requests = [],
+  } = serial ?? {};
   // Nobody expects ids and times to be compared, so any other columns are named first.
   const surprising = columns.filter((name) => !ID_OR_TIME.test(name));
   const names = [...new Set([...surprising, ...columns])];
   return [
+    requests.length > 0 &&
+      `the writes of ${firstNames(requests.map((name) => `"${name}"`))} (only the replies were compared; if the data is in another store, print it with --state)`,
     columns.length > 0 &&
-      `the values of ${firstNames(names)} (they differ every time, so they cannot be compared)`,
+      `the exact values of ${firstNames(names)} (they differ every time, so only what stays the same about them was compared)`,
+    keys.length > 0 &&
+      `the Redis keys ${firstNames(keys)} (they belong to locks, queues or background jobs, or come and go by themselves)`,
+    databases.length > 0 &&
+      `the ${databases.length > 1 ? 'databases' : 'database'} ${firstNames(databases)}, which the test could not read`,
     tablesOfJobs.length > 0 && `the rows that background jobs write to ${firstNames(tablesOfJobs)}`,
     servers.length > 0 &&
       `the data on ${list(servers)} (to compare it, give --state a command that prints it)`,

@@ -25,7 +25,14 @@ import {
 } from '../../model/test-facts.ts';
 import { replayCommand } from '../outcome/run-in-words.ts';
 import type { Answer } from './answers.ts';
-import { dataInWords, isDataBug, isJobBug, unconfirmedInWords } from './data-answers.ts';
+import {
+  dataInWords,
+  isDataBug,
+  isJobBug,
+  uncomparedInWords,
+  unconfirmedInWords,
+  whyUnjudged,
+} from './data-answers.ts';
 import { risksOf } from './effects.ts';
 import type { Headline } from './headline.ts';
 import type { ScoredRun } from './scored-run.ts';
@@ -127,7 +134,7 @@ const failuresSeenOnce = ({ data }: TestFacts): TestObjection[] =>
   });
 
 const unjudgedRequests = ({ data }: TestFacts): TestObjection[] =>
-  (data?.serial?.unjudged ?? []).map((text) => ({
+  whyUnjudged(data).map((text) => ({
     title: 'the serial check can judge the requests',
     text,
     exitCode: EXIT.inconclusive,
@@ -261,9 +268,11 @@ const headlineOf = (results: TestResults, exitCode: number): Headline => {
     return {
       colour: 'green',
       parts: [
-        [`No bugs found${isPart ? ' in this part' : ''}${except}`, ...risksInWords(results)].join(
-          '. ',
-        ),
+        [
+          `No bugs found${isPart ? ' in this part' : ''}${except}`,
+          ...risksInWords(results),
+          ...uncomparedInWords(facts.data),
+        ].join('. '),
       ],
     };
   }

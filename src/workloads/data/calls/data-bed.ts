@@ -33,6 +33,7 @@ import type { Shell } from '../../../testbed/shell.ts';
 import { Stores } from '../../../testbed/stores.ts';
 import type { Testbed } from '../../../testbed/testbed.ts';
 import { CallLedger } from '../../../testbed/work-address/call-ledger.ts';
+import { namesIn } from '../learn/data-access.ts';
 import { ComparedData } from '../serial/compared-data.ts';
 import { Invariants } from './invariants.ts';
 
@@ -115,6 +116,7 @@ export class DataBed implements AsyncDisposable {
     this.comparedData = new ComparedData({
       options: this.options,
       stores: this.stores,
+      usedTables: () => new Set(this.requestsOf(this.instances, 0).flatMap(namesIn)),
       shell,
       signal,
     });

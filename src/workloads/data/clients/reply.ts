@@ -34,6 +34,8 @@ export interface CallReply {
   readonly inShort: string;
   /** For an error message. It may quote what the service or the command has printed. */
   readonly inFull: string;
+  /** The body of the last reply, if that is JSON. It has the user's data, and stays in memory. */
+  readonly json?: string;
   readonly steps: readonly (Omit<HttpStep, 'answer'> & { readonly outcome: RequestOutcome })[];
 }
 
@@ -65,6 +67,15 @@ const quotedBodyOf = ({ body, unreadCoding }: HttpAnswer): string =>
     ? textOf(body).slice(0, QUOTED_BODY)
     : `the test cannot read this body, which is compressed with ${unreadCoding}`;
 
+const isJson = (body: string): boolean => {
+  try {
+    JSON.parse(body);
+    return true;
+  } catch {
+    return false;
+  }
+};
+
 /** The last step decides, since the earlier ones may be a login or a try that was repeated. */
 export const replyOfSteps = (steps: readonly HttpStep[], refusedIf?: string): CallReply => {
   const answer = steps.at(-1)?.answer;
@@ -76,6 +87,7 @@ export const replyOfSteps = (steps: readonly HttpStep[], refusedIf?: string): Ca
     outcome,
     inShort,
     inFull: `${answer ? 'status ' : ''}${inShort}${detail ? `: ${detail}` : ''}`,
+    ...(answer && isJson(answer.body) && { json: answer.body }),
     steps: steps.map(({ from, to, answer }) => ({
       from,
       to,

@@ -19,7 +19,7 @@ type Attempt = Pick<LearnedRequest, 'index' | 'first' | 'hasChangedData'>;
 
 const READING_METHODS = ['GET', 'HEAD'];
 
-/** The serial check takes whatever a refused request leaves for a mere warning. */
+/** A request that is always refused has not got to the work that the user wants to test. */
 const isRefusedInVain = ({ options }: DataBed, { first }: Attempt): boolean =>
   first.reply.outcome !== 'accepted' && !hasInvariant(options);
 
@@ -128,7 +128,7 @@ export const checkEffects = async (
       : saved && (await afterAnother(learning, request, requests, saved));
     if (!usable && !(hasWriter && onlyReads(bed, request))) throw noEffectError(bed, request);
     const { name } = appRequestsOf(bed.options)[request.index] as AppRequest;
-    if (!usable) bed.warn(`"${name}" changes no data, so the test compared only its status.`);
+    if (!usable) bed.warn(`"${name}" changes no data, so the test compared only its reply.`);
     checked.push(usable ?? { ...request, isIdle: true });
   }
   return checked;

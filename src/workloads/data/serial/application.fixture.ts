@@ -100,7 +100,11 @@ export class Application {
     );
     this.#model = model;
     this.pair = [0, handlers.length - 1];
-    this.check = new SerialCheck({ requests, verifySerial: true, ...options }, () => this.now);
+    this.check = new SerialCheck(
+      { requests, verifySerial: true, ...options },
+      { areData: false, ofBackground: [] },
+      () => this.now,
+    );
   }
 
   #databaseFor(instance: string, writes: ObservedWrite[] = []): Database {
@@ -168,9 +172,10 @@ export class Application {
     return { calls: [...calls], changes };
   }
 
-  readonly #play: PlayOrder = async ({ calls, turns, idleFor, isIdleAtEnd }) => {
+  readonly #play: PlayOrder = async ({ calls, turns, idleFor, isIdleAtEnd, delay = 0 }) => {
     this.played += 1;
     this.#tables = SETUP;
+    this.#pass(delay);
     if (idleFor !== undefined && calls.length === 0) {
       this.#pass(idleFor);
       return [this.#observe([])];

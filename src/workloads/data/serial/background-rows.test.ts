@@ -30,7 +30,15 @@ it('keeps the other columns of a row that the job changes', () => {
   ]);
 });
 
-it('leaves out a column in every row if the job moves from row to row', () => {
-  const withoutJob = withoutJobsOf([[balance('1', '0')], [balance('2', '0')]]);
-  expect(withoutJob([balance('3', '0')])).toEqual([]);
+it('excuses no other row after a single watch', () => {
+  const withoutJob = withoutJobsOf([[balance('fees', '1'), entry('1', 'fees')]]);
+  const ofRequest = [balance('ann', '9'), entry('2', 'ann')];
+  expect(withoutJob([balance('fees', '2'), ...ofRequest])).toEqual(ofRequest);
+});
+
+it('keeps the rows of the requests if the job moves from row to row', () => {
+  const ofRequest = [balance('ann', '9')];
+  const watches = [[balance('1', '0')], [balance('2', '0')]];
+  const withoutJob = withoutJobsOf(watches, [[ofRequest, ofRequest]]);
+  expect(withoutJob([balance('3', '0'), ...ofRequest])).toEqual(ofRequest);
 });

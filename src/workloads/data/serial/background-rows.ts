@@ -8,52 +8,75 @@
  */
 
 import { grouped } from '../../../model/grouped.ts';
-import type { TableRow } from '../../../model/table-changes.ts';
-import { columnsOf, type RowChange, withoutEmpty } from './row-changes.ts';
+import { textOfRow } from '../../../model/table-changes.ts';
+import { columnsOf, type RowChange, withoutEmpty } from '../facts/row-changes.ts';
 
-/** What the jobs do to one table, by one kind of change. */
-interface Habit {
-  /** The values that they use in a column. A column that is absent can have any value. */
-  readonly values: ReadonlyMap<string, ReadonlySet<string | null | undefined>>;
-  /** The columns that they change in existing rows. */
-  readonly columns: ReadonlySet<string>;
-}
+/** For each watch, the changes of one kind in one table. */
+type Habit = readonly (readonly RowChange[])[];
 
 const habitNameOf = ({ table, kind }: RowChange): string => `${kind} ${table}`;
 
-/** What tells a job's row from a request's row. */
-const markOf = ({ kind, id, values }: RowChange): TableRow => (kind === 'changed' ? id : values);
+const rowNameOf = ({ table, id }: RowChange): string => `${table} ${textOfRow(id)}`;
 
-/** A column has a fixed set of values if the latest watch has added none to the earlier ones. */
-const habitOf = (watches: readonly (readonly RowChange[])[]): Habit => {
-  const earlier = watches.slice(0, -1).flat().map(markOf);
-  const latest = (watches.at(-1) ?? []).map(markOf);
-  const values = Object.keys(latest[0] ?? {})
-    .map((column) => [column, new Set(earlier.map((row) => row[column]))] as const)
-    .filter(([column, known]) => latest.every((row) => known.has(row[column])));
-  const columns = watches.flat().flatMap((change) => Object.keys(change.values));
-  return { values: new Map(values), columns: new Set(columns) };
+/** The columns that have changed in rows, each with the name of its row. */
+const cellsOf = (changes: readonly RowChange[]): string[] =>
+  changes
+    .filter(({ kind }) => kind === 'changed')
+    .flatMap((change) => Object.keys(change.values).map((name) => `${rowNameOf(change)} ${name}`));
+
+/** Whether the latest of several watches has a value that the earlier ones have not. */
+const keepsChanging = (habit: Habit, valueIn: (change: RowChange) => unknown): boolean => {
+  const earlier = new Set(habit.slice(0, -1).flat().map(valueIn));
+  return habit.length > 1 && habit.flat().some((change) => !earlier.has(valueIn(change)));
 };
 
-/** Returns a function that leaves out what background jobs may have written. */
+/** A new or removed row is a job's if it has the job's values, wherever those stay the same. */
+const withoutRowsOf = (habit: Habit) => {
+  const seen = habit.flat();
+  const marks = Object.keys(seen[0]?.values ?? {})
+    .filter((column) => column !== seen[0]?.idColumn)
+    .filter((column) => !keepsChanging(habit, ({ values }) => values[column]))
+    .map((column) => ({ column, known: new Set(seen.map(({ values }) => values[column])) }));
+  return (change: RowChange): RowChange[] =>
+    marks.every(({ column, known }) => known.has(change.values[column])) ? [] : [change];
+};
+
+/** A job that was seen to move from row to row may write any but the rows of the requests. */
+const withoutUpdatesOf = (habit: Habit, ofRequests: ReadonlySet<string>) => {
+  const seen = new Set(cellsOf(habit.flat()));
+  const moving = keepsChanging(habit, rowNameOf) ? habit.flat() : [];
+  const anywhere = new Set(moving.flatMap(({ values }) => Object.keys(values)));
+  return (change: RowChange): RowChange[] => {
+    const isKept = (column: string): boolean => {
+      const cell = `${rowNameOf(change)} ${column}`;
+      return !seen.has(cell) && (!anywhere.has(column) || ofRequests.has(cell));
+    };
+    return [{ ...change, values: columnsOf(change.values, isKept) }];
+  };
+};
+
+/**
+ * Returns a function that leaves out what background jobs have written.
+ * @param orders the changes of each serial order, in each of its repeats
+ */
 export const withoutJobsOf = (
   watches: readonly (readonly RowChange[])[],
+  orders: readonly (readonly (readonly RowChange[])[])[] = [],
 ): ((changes: readonly RowChange[]) => RowChange[]) => {
+  const ofRequests = new Set(
+    orders.flatMap((repeats) =>
+      [...grouped(repeats.flatMap(cellsOf), String)].flatMap(([cell, { length }]) =>
+        length > 1 && length === repeats.length ? cell : [],
+      ),
+    ),
+  );
   const parts = watches.flatMap((watch) => [...grouped(watch, habitNameOf).values()]);
-  const habits = new Map(
-    [...grouped(parts, ([first]) => habitNameOf(first))].map(([name, alike]) => [
+  const filters = new Map(
+    [...grouped(parts, ([first]) => habitNameOf(first))].map(([name, habit]) => [
       name,
-      habitOf(alike),
+      habit[0][0].kind === 'changed' ? withoutUpdatesOf(habit, ofRequests) : withoutRowsOf(habit),
     ]),
   );
-  const remainderOf = (change: RowChange): RowChange[] => {
-    const habit = habits.get(habitNameOf(change));
-    const mark = markOf(change);
-    if (!habit || [...habit.values].some(([column, known]) => !known.has(mark[column]))) {
-      return [change];
-    }
-    if (change.kind !== 'changed') return [];
-    return [{ ...change, values: columnsOf(change.values, (name) => !habit.columns.has(name)) }];
-  };
-  return (changes) => withoutEmpty(changes.flatMap(remainderOf));
+  return (changes) =>
+    withoutEmpty(changes.flatMap((change) => filters.get(habitNameOf(change))?.(change) ?? change));
 };

@@ -1,18 +1,20 @@
 /**
- * Reads the data that the serial check compares: the rows of the SQL databases, and the JSON that
- * the command of `--state` prints.
+ * Reads the data that the serial check compares: the rows of the SQL databases, the keys of Redis,
+ * and the JSON that the command of `--state` prints.
  */
 
+import { plainName } from '../../../history/queries/sql-names.ts';
+import { isKeyName } from '../../../model/data-names.ts';
 import { abortedAfter } from '../../../model/deadline.ts';
 import { UsageError } from '../../../model/errors.ts';
 import { parseExactJson } from '../../../model/exact-json.ts';
 import { isRecord } from '../../../model/is-record.ts';
 import { duration } from '../../../model/phrases.ts';
 import { hasInvariant, type ServiceOptions } from '../../../model/service.ts';
-import type { ReadChanges } from '../../../model/table-changes.ts';
+import type { KeyChange, ReadChanges } from '../../../model/table-changes.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Shell } from '../../../testbed/shell.ts';
-import type { Stores } from '../../../testbed/stores.ts';
+import { StoreError, type Stores } from '../../../testbed/stores.ts';
 import { readExit } from '../calls/invariants.ts';
 import { warningsOnIgnored } from './ignored-names.ts';
 import { jsonChanges, jsonTablesOf } from './json-tables.ts';
@@ -59,9 +61,13 @@ export const stateIn = (output: string): unknown => {
   });
 };
 
+export type ReadKeys = () => Promise<KeyChange[] | undefined>;
+
 interface ComparedDataOptions {
   readonly options: ServiceOptions;
   readonly stores: Stores;
+  /** The tables that the instances have named in their queries so far. */
+  readonly usedTables: () => ReadonlySet<string>;
   /** It reaches the servers directly. */
   readonly shell: Shell;
   readonly signal: AbortSignal;
@@ -71,6 +77,7 @@ export class ComparedData {
   /** Whether the output of `--state` has ever been seen to change. */
   hasStateChanged = false;
   readonly #options: ComparedDataOptions;
+  #hasUnreadKeys = false;
   /** JSON has no schema, so these are the columns that `--state` has printed so far, by table. */
   readonly #stateColumns = new Map<string, Set<string>>();
 
@@ -79,10 +86,13 @@ export class ComparedData {
     this.#options = options;
     const { verifySerial, state, call, delivery } = options.options;
     // With `--call` or `--delivery`, the calls to the work address are something to compare.
-    const hasData = options.stores.sql || (state ?? call ?? delivery) !== undefined;
+    const hasData =
+      options.stores.sql ||
+      options.stores.redisServers.length > 0 ||
+      (state ?? call ?? delivery) !== undefined;
     if (verifySerial && !hasData && !hasInvariant(options.options)) {
       throw new UsageError(
-        'the test finds races by comparing rows, and it has no PostgreSQL or MySQL to read them from',
+        'the test finds races by comparing data, and it has no PostgreSQL, MySQL or Redis to read it from',
         {
           hint: 'Add --data postgresql or --data mysql. For another store, give --state a command that prints its data as JSON. To compare only the requests that your application sends to {work}, name them with --call.',
         },
@@ -93,7 +103,32 @@ export class ComparedData {
   /** The servers whose data is not compared, such as `redis-1`. */
   get uncomparedServers(): string[] {
     const { options, stores } = this.#options;
-    return options.state === undefined ? stores.serversWithoutRows : [];
+    const unread = [
+      ...stores.unreadableServers,
+      ...(this.#hasUnreadKeys ? stores.redisServers : []),
+    ];
+    return options.state === undefined ? unread : [];
+  }
+
+  /**
+   * Whether Redis is the only store, so that a difference in its keys is a bug. One who has accepted
+   * a part of `--state` has said there what counts, and must not get the same difference as a key.
+   */
+  get areKeysData(): boolean {
+    const { options, stores } = this.#options;
+    const hasChosen =
+      options.state !== undefined && options.ignoredData?.some((name) => !isKeyName(name));
+    return !stores.sql && stores.unreadableServers.length === 0 && !hasChosen;
+  }
+
+  /** Beside another store, a Redis that cannot be read is only named in the answer. */
+  async watchKeys(): Promise<ReadKeys> {
+    const asUnread = (error: unknown): undefined => {
+      if (this.areKeysData || !(error instanceof StoreError)) throw error;
+      this.#hasUnreadKeys = true;
+    };
+    const readKeys = await this.#options.stores.watchKeys().catch(asUnread);
+    return async () => readKeys?.().catch(asUnread);
   }
 
   /** @throws StateError */
@@ -139,12 +174,26 @@ export class ComparedData {
   }
 
   /**
+   * A further database may belong to another service of a compose file, so only the tables that the
+   * instances use count there.
+   * @throws StoreError, and so does the function that it returns
+   */
+  async watchRows(): Promise<ReadChanges> {
+    const { stores, usedTables } = this.#options;
+    const readRows = await stores.watchRows();
+    return async () =>
+      (await readRows()).filter(
+        ({ table, isInOtherDatabase }) => !isInOtherDatabase || usedTables().has(plainName(table)),
+      );
+  }
+
+  /**
    * Remembers the data as it is now.
    * @throws StateError, StoreError, and so does the function that it returns
    */
   async watch(): Promise<ReadChanges> {
-    const { options, stores } = this.#options;
-    const readRows = await stores.watchRows();
+    const { options } = this.#options;
+    const readRows = await this.watchRows();
     const { state } = options;
     if (state === undefined) return readRows;
     const before = await this.#readState(state);

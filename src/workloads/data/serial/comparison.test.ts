@@ -1,14 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import {
-  type ClientOf,
-  type Mismatch,
-  mayBeStray,
-  mismatchOf,
-  type Result,
-  unfinishedWriterOf,
-} from './comparison.ts';
+import { type ClientOf, type Mismatch, mayBeStray, mismatchOf, type Result } from './comparison.ts';
 import type { ObservedCall } from './observation.ts';
 import { callOf, changedRow, newRow } from './observations.fixture.ts';
+import { unfinishedWriterOf } from './unfinished-calls.ts';
 
 const bySide: ClientOf = ({ side }) => `${side}`;
 const WRITES = ['UPDATE shop', 'INSERT orders'];
@@ -18,6 +12,7 @@ const SECOND = callOf(2, 'accepted', ...WRITES);
 /** So many units have left the stock, and there are so many orders. */
 const sold = (units: number, orders: number, ...calls: ObservedCall[]): Result => ({
   calls,
+  relations: [],
   changes: [
     ...(units > 0 ? [changedRow('shop', '1', { stock: `${10 - units}` })] : []),
     ...Array.from({ length: orders }, () => newRow('orders', {})),
@@ -53,7 +48,7 @@ it("does not take one side's effect for the other's", () => {
 });
 
 it('compares a lost update with an order that has the same replies', () => {
-  expect(mismatchOf(sold(1, 1, FIRST, SECOND), SAMPLES, bySide)).toEqual({
+  expect(mismatchOf(sold(1, 1, FIRST, SECOND), SAMPLES, bySide)).toMatchObject({
     nearest: SAMPLES[2],
     tables: ['shop', 'orders'],
     hasOtherReplies: false,
@@ -62,14 +57,16 @@ it('compares a lost update with an order that has the same replies', () => {
 
 it('compares one acceptance too many with a complete order', () => {
   const complete = sold(1, 1, FIRST, callOf(2, 'refused'));
-  expect(mismatchOf(sold(1, 1, FIRST, SECOND), [sold(1, 1, FIRST), complete], bySide)).toEqual({
+  expect(
+    mismatchOf(sold(1, 1, FIRST, SECOND), [sold(1, 1, FIRST), complete], bySide),
+  ).toMatchObject({
     nearest: complete,
     tables: [],
     hasOtherReplies: true,
   });
 });
 
-describe('a difference', () => {
+describe('a difference after a fault', () => {
   const mismatchIn = (trial: Result) => mismatchOf(trial, SAMPLES, bySide) as Mismatch;
 
   it.each([
@@ -83,7 +80,7 @@ describe('a difference', () => {
     ['was accepted after half of them', callOf(2, 'accepted', 'INSERT orders'), false],
   ])('is judged rightly beside a call that %s', (_, call, isExcused) => {
     const trial = sold(1, 2, FIRST, call);
-    expect(unfinishedWriterOf(trial, SAMPLES, mismatchIn(trial), bySide)).toBe(
+    expect(unfinishedWriterOf(mismatchIn(trial), SAMPLES, bySide)).toBe(
       isExcused ? call : undefined,
     );
   });
@@ -92,8 +89,8 @@ describe('a difference', () => {
     const refused = callOf(2, 'refused', 'INSERT audit');
     const excuseOf = (units: number, other = SECOND) => {
       const { calls, changes } = sold(units, 2, FIRST, refused, other);
-      const trial = { calls, changes: [...changes, newRow('audit', {})] };
-      return unfinishedWriterOf(trial, SAMPLES, mismatchIn(trial), bySide);
+      const trial = { calls, relations: [], changes: [...changes, newRow('audit', {})] };
+      return unfinishedWriterOf(mismatchIn(trial), SAMPLES, bySide);
     };
     expect(excuseOf(1)).toBeUndefined();
     expect(excuseOf(2)).toBe(refused);
@@ -105,11 +102,11 @@ describe('a difference', () => {
     const trial = sold(2, 1, failed, SECOND);
     // Coming second, this request makes only the write that the failed call has made.
     const samples = [...SAMPLES, sold(2, 2, SECOND, callOf(1, 'accepted', 'UPDATE shop'))];
-    expect(unfinishedWriterOf(trial, samples, mismatchIn(trial), bySide)).toBe(failed);
+    expect(unfinishedWriterOf(mismatchIn(trial), samples, bySide)).toBe(failed);
   });
 
   it('may come from a rare job only if its table has had an unusual write', () => {
-    const isStray = (trial: Result): boolean => mayBeStray(trial, SAMPLES, mismatchIn(trial));
+    const isStray = (trial: Result): boolean => mayBeStray(mismatchIn(trial), SAMPLES);
     const withCleanup = callOf(2, 'accepted', ...WRITES, 'DELETE orders');
     expect(isStray(sold(2, 1, FIRST, withCleanup))).toBe(true);
     expect(isStray(sold(2, 1, FIRST, SECOND))).toBe(false);

@@ -1,24 +1,25 @@
 import { expect, it } from 'vitest';
+import { ANY_VALUE } from '../facts/readings.ts';
+import type { RowChange } from '../facts/row-changes.ts';
 import { differenceInWords, differenceOf } from './difference.ts';
 import { callOf, changedRow, newRow, removedRow } from './observations.fixture.ts';
-import type { RowChange } from './row-changes.ts';
-import { ANY_VALUE } from './varying-columns.ts';
 
 const CALLS = [callOf(1), callOf(2)];
 const nameOf = (side: number): string => (side === 1 ? 'pay' : 'cancel');
 
 const described = (inTurn: RowChange[], atOnce: RowChange[], showsValues = true) => {
   const mismatch = {
-    nearest: { calls: CALLS, changes: inTurn },
+    trial: { calls: CALLS, changes: atOnce, relations: [] },
+    nearest: { calls: CALLS, changes: inTurn, relations: [] },
     tables: [],
     hasOtherReplies: false,
   };
-  const difference = differenceOf({ calls: CALLS, changes: atOnce }, mismatch, {
+  const difference = differenceOf(mismatch, {
     nameOf,
     showsValues,
   });
   const lines = difference.rows.slice(1).map((row) => Object.values(row).join(' | '));
-  return { ...difference, lines, words: differenceInWords(difference, mismatch) };
+  return { ...difference, lines, words: differenceInWords(mismatch) };
 };
 
 it('shows what differs first, and names only that', () => {
@@ -53,13 +54,18 @@ it('compares a new row with the most similar one', () => {
 });
 
 it.each([
-  [ANY_VALUE, 'not null'],
+  [ANY_VALUE, 'some value'],
   ['', "''"],
   ['two\nlines', 'two lines'],
   ['x'.repeat(41), `${'x'.repeat(39)}…`],
 ])('shows the value %j as %s', (value, text) => {
   const [line] = described([newRow('t', { c: value })], [newRow('t', { c: null })]).lines;
   expect(line).toBe(`t.c | ${text} | null`);
+});
+
+it('shows two long values from where they part', () => {
+  const rowWith = (end: string) => [newRow('t', { c: 'x'.repeat(60) + end })];
+  expect(described(rowWith('a'), rowWith('b')).lines[0]).toMatch(/^t\.c \| …x+a \| …x+b$/);
 });
 
 it('offers no --ignore for more differences than it shows', () => {
@@ -69,10 +75,10 @@ it('offers no --ignore for more differences than it shows', () => {
 });
 
 it('lists both columns of replies in the serial order, and counts the repeats', () => {
-  const nearest = { calls: [callOf(2), callOf(1, 'refused')], changes: [] };
+  const nearest = { calls: [callOf(2), callOf(1, 'refused')], changes: [], relations: [] };
   const calls = [callOf(1), ...Array.from({ length: 5 }, () => callOf(2, 'refused')), callOf(2)];
-  const mismatch = { nearest, tables: [], hasOtherReplies: true };
-  expect(differenceOf({ calls, changes: [] }, mismatch, { nameOf, showsValues: false })).toEqual({
+  const mismatch = { nearest, trial: { ...nearest, calls }, tables: [], hasOtherReplies: true };
+  expect(differenceOf(mismatch, { nameOf, showsValues: false })).toEqual({
     rows: [{ what: 'replies', inTurn: '200, 409', atOnce: '5 times 409, 200, 200' }],
     order: ['cancel', 'pay'],
     ignorable: [],

@@ -5,16 +5,21 @@
  */
 
 import type { Side } from '../../../model/app-request.ts';
+import { isKeyName } from '../../../model/data-names.ts';
 import { type Difference, type DifferenceRow, HIDDEN_VALUES } from '../../../model/duty.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { list, plural } from '../../../model/phrases.ts';
 import { textOfRow } from '../../../model/table-changes.ts';
 import { without } from '../../../model/without.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
+import { differingFacts } from '../facts/facts.ts';
+import { splitColumn } from '../facts/fields.ts';
+import { ANY_VALUE, DESCRIBED } from '../facts/readings.ts';
+import type { Relation } from '../facts/relations.ts';
+import { type RowChange, textOfChange } from '../facts/row-changes.ts';
 import type { Mismatch, Result } from './comparison.ts';
 import type { ObservedCall } from './observation.ts';
-import { type RowChange, textOfChange } from './row-changes.ts';
-import { ANY_VALUE } from './varying-columns.ts';
+import { isReplyTable } from './reply-rows.ts';
 
 const MOST_ROWS = 10;
 /** Pairing rows by their similarity takes quadratic time, and a few pairs show all that matters. */
@@ -30,11 +35,28 @@ interface DifferenceOptions {
 /** A line of the table, with the value of `--ignore` that would accept it. */
 type Line = DifferenceRow & { readonly ignorable: string };
 
-const valueInWords = (value: string | null | undefined): string => {
-  if (value === ANY_VALUE) return 'not null';
-  if (value === null || value === undefined) return 'null';
-  const text = value.replaceAll(/\s+/g, ' ') || "''";
-  return text.length > LONGEST_VALUE ? `${text.slice(0, LONGEST_VALUE - 1)}…` : text;
+/** The name of a line about a column, or else about a whole table. */
+const subjectOf = (table: string, column?: string): Pick<Line, 'what' | 'ignorable'> => {
+  const { root, path } = splitColumn(column ?? '');
+  if (isReplyTable(table)) return { what: path ? `the field ${path}` : 'the body', ignorable: '' };
+  if (isKeyName(table)) return { what: table, ignorable: table.toLowerCase() };
+  if (column === undefined) return { what: table, ignorable: `table:${table}` };
+  return { what: `${table}.${root}`, ignorable: `column:${table}.${root}`.toLowerCase() };
+};
+
+/** Two long values may begin alike, so both are shown from shortly before they part. */
+const valuesInWords = (values: readonly (string | null | undefined)[], path: string): string[] => {
+  const texts = values.map(
+    (value) => (value ?? 'null').replaceAll(DESCRIBED, '').replaceAll(/\s+/g, ' ') || "''",
+  );
+  const [one = '', other = ''] = texts;
+  const parting = `${one}\n`.split('').findIndex((letter, at) => letter !== other[at]);
+  return texts.map((whole) => {
+    const text =
+      parting < LONGEST_VALUE - 1 ? whole : `…${whole.slice(parting - LONGEST_VALUE / 2)}`;
+    const shown = text.length > LONGEST_VALUE ? `${text.slice(0, LONGEST_VALUE - 1)}…` : text;
+    return path ? `${path}: ${shown}` : shown;
+  });
 };
 
 const differingColumns = (one: RowChange | undefined, other: RowChange | undefined): string[] =>
@@ -56,12 +78,32 @@ const columnLines = (
   const { table, kind, before } = (inTurn ?? atOnce) as RowChange;
   return differingColumns(inTurn, atOnce).map((column) => {
     const values = [inTurn, atOnce].map((change) => change?.values[column]);
-    const [first = '', second = ''] = showsValues
-      ? values.map((value) => valueInWords(value === undefined ? before?.[column] : value))
-      : withoutValues(kind, values);
-    const what = `${table}.${column}`;
-    return { what, inTurn: first, atOnce: second, ignorable: `column:${what.toLowerCase()}` };
+    const shown = values.map((value) => (value === undefined ? before?.[column] : value));
+    const [first = '', second = ''] =
+      showsValues && !(values.includes(ANY_VALUE) && values.includes(undefined))
+        ? valuesInWords(shown, splitColumn(column).path)
+        : withoutValues(kind, values);
+    return { ...subjectOf(table, column), inTurn: first, atOnce: second };
   });
+};
+
+const twinsInWords = ({ items }: Pick<Relation, 'items'>): string => {
+  const most = items.reduce((largest, count) => Math.max(largest, Number(count)), 1);
+  return most === 1 ? 'all different' : `${most} are equal`;
+};
+
+const relationLine = (relation: Relation, trial: Result): Line => {
+  const { name, kind, table, column, target } = relation;
+  const found = trial.relations.find((other) => other.name === name) ?? { items: [] };
+  const [inTurn, atOnce] = (
+    {
+      twins: [twinsInWords(relation), twinsInWords(found)],
+      copy: [`as in a row of ${target}`, 'not as in that row'],
+      reference: ['refers to one row', 'refers to another row'],
+      renewal: ['changed', 'unchanged'],
+    } as const
+  )[kind];
+  return { ...subjectOf(table, column), inTurn, atOnce };
 };
 
 /** Compares each row with the most similar row of the other experiment. */
@@ -86,13 +128,8 @@ const pairedLines = (
 };
 
 const countLine = ({ table, kind }: RowChange, inTurn: number, atOnce: number): Line => {
-  const unit = table === WORK_NODE ? 'call' : `${kind} row`;
-  return {
-    what: table,
-    inTurn: plural(inTurn, unit),
-    atOnce: plural(atOnce, unit),
-    ignorable: `table:${table}`,
-  };
+  const unit = table === WORK_NODE ? 'call' : `${kind} ${isKeyName(table) ? 'key' : 'row'}`;
+  return { ...subjectOf(table), inTurn: plural(inTurn, unit), atOnce: plural(atOnce, unit) };
 };
 
 /** `context` has the tables with as many new or removed rows in both experiments. */
@@ -112,6 +149,8 @@ const linesOf = (inTurn: Result, atOnce: Result, showsValues: boolean) => {
       differing.push(...pairedLines(one, other, showsValues));
     }
   }
+  const { relations } = differingFacts(inTurn, atOnce);
+  differing.push(...relations.map((relation) => relationLine(relation, atOnce)));
   // Several rows may differ in one column, and the first stands for all.
   const byName = grouped(differing, ({ what, ignorable, inTurn: text }) =>
     ignorable.startsWith('table:') ? `${what} ${text}` : what,
@@ -136,8 +175,7 @@ export const repliesInWords = (calls: readonly ObservedCall[]): string => {
 };
 
 export const differenceOf = (
-  trial: Result,
-  { nearest, hasOtherReplies }: Mismatch,
+  { trial, nearest, hasOtherReplies }: Mismatch,
   { nameOf, showsValues }: DifferenceOptions,
 ): Difference => {
   const { differing, context } = linesOf(nearest, trial, showsValues);
@@ -165,7 +203,7 @@ const differingNames = (sample: Result, trial: Result): string[] => [
 ];
 
 /** The names of all columns and tables that differ, and `REPLIES` if those do. */
-export const harmOf = (trial: Result, { nearest, hasOtherReplies }: Mismatch): string[] => [
+export const harmOf = ({ trial, nearest, hasOtherReplies }: Mismatch): string[] => [
   ...(hasOtherReplies ? [REPLIES] : []),
   ...differingNames(nearest, trial),
 ];
@@ -186,13 +224,10 @@ export const dependentDataOf = (trial: Result, samples: readonly Result[]): stri
 const MOST_NAMED = 3;
 
 /** What differs, such as `the replies and orders.state`. It has no values. */
-export const differenceInWords = ({ rows }: Difference, { hasOtherReplies }: Mismatch): string => {
-  const names = [
-    ...(hasOtherReplies ? ['the replies'] : []),
-    ...new Set(
-      rows.slice(1).flatMap(({ what, inTurn, atOnce }) => (inTurn === atOnce ? [] : what)),
-    ),
-  ];
+export const differenceInWords = (mismatch: Mismatch): string => {
+  const names = harmOf(mismatch).map((name, at) =>
+    at === 0 && mismatch.hasOtherReplies ? 'the replies' : name,
+  );
   const named = names.length > MOST_NAMED + 1 ? [...names.slice(0, MOST_NAMED), 'more'] : names;
   return list(named) || 'the data';
 };

@@ -4,6 +4,7 @@
  */
 
 import { closest } from 'fastest-levenshtein';
+import { isKeyName } from '../../../model/data-names.ts';
 import type { TableColumns } from '../../../model/table-changes.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
 
@@ -38,7 +39,7 @@ export const warningsOnIgnored = (
     ])
     .map((name) => name.toLowerCase());
   return ignored
-    .filter((name) => !names.includes(name) && !CALLS.includes(name))
+    .filter((name) => !names.includes(name) && !CALLS.includes(name) && !isKeyName(name))
     .map((name) => {
       const nearest = nearestOf(name, names);
       const suggestion = nearest === undefined ? '' : ` The nearest name is ${nearest}.`;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import { rowChangesOf } from '../facts/row-changes.ts';
 import { jsonChanges, jsonTablesOf } from './json-tables.ts';
-import { rowChangesOf } from './row-changes.ts';
 
 const changesOf = (before: unknown, after: unknown) =>
   rowChangesOf(jsonChanges(jsonTablesOf(before), jsonTablesOf(after))).map(

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import type { RowChange } from '../facts/row-changes.ts';
 import { Lifetimes } from './lifetimes.ts';
-import type { RowChange } from './row-changes.ts';
 
 const sale = (quote: string, price: string): RowChange[] => [
   { table: 'sales', kind: 'new', id: {}, values: { quote, price } },

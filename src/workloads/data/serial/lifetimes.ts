@@ -5,8 +5,8 @@
  */
 
 import type { Millis } from '../../../model/time.ts';
-import { differingChanges, type RowChange } from './row-changes.ts';
-import { clockColumnsIn, maskOf, varyingColumnsIn } from './varying-columns.ts';
+import { agreementOf } from '../facts/facts.ts';
+import { differingChanges, type RowChange } from '../facts/row-changes.ts';
 
 class Lifetime {
   /** The greatest age at which a replay has gone as after a fresh preparation. */
@@ -18,13 +18,13 @@ class Lifetime {
 
   /** @param now in milliseconds since 1970 */
   isAsFresh(changes: readonly RowChange[], now: number): boolean {
-    const [first, ...repeats] = this.fresh;
-    if (!first) return false;
-    const mask = maskOf([
-      ...clockColumnsIn(changes, { from: now, to: now }),
-      ...repeats.flatMap((repeat) => varyingColumnsIn(first, repeat)),
-    ]);
-    return this.fresh.some((sample) => differingChanges(mask(sample), mask(changes)).length === 0);
+    const period = { from: now, to: now };
+    const samples = this.fresh.map((fresh) => ({ changes: fresh }));
+    const { factsOf } = agreementOf([samples], period);
+    const replayed = factsOf({ changes }, period).changes;
+    return samples.some(
+      (sample) => differingChanges(factsOf(sample, period).changes, replayed).length === 0,
+    );
   }
 }
 

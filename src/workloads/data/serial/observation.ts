@@ -6,7 +6,7 @@
 
 import type { Pair, Side } from '../../../model/app-request.ts';
 import type { CallRequest } from '../../../model/data.ts';
-import type { TableChanges } from '../../../model/table-changes.ts';
+import type { KeyChange, TableChanges } from '../../../model/table-changes.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { WorkCall } from '../../../testbed/work-address/call-ledger.ts';
 import type { CallReply } from '../clients/reply.ts';
@@ -30,12 +30,20 @@ export interface ObservedCall extends PlannedCall, Omit<CallReply, 'inFull'> {
   readonly writes: readonly ObservedWrite[];
   /** The tables on whose rows its queries depend, which leaves out a plain INSERT. */
   readonly reads: readonly string[];
+  /** The patterns of the keys with which it has taken a lock. */
+  readonly lockKeys?: readonly string[];
+  /** It has read with `SKIP LOCKED`, and so takes whichever row is free. */
+  readonly skipsLocked?: true;
 }
 
 export interface Observation {
   readonly calls: readonly ObservedCall[];
   /** Since both sides had prepared. */
   readonly changes: readonly TableChanges[];
+  /** Undefined if Redis was not read. */
+  readonly keys?: readonly KeyChange[] | undefined;
+  /** What the preparations had changed. */
+  readonly prepared?: readonly TableChanges[];
   /** The calls that have arrived at the work address in that time. */
   readonly workCalls?: readonly WorkCall[];
 }
@@ -56,6 +64,8 @@ export interface SerialOrder {
   readonly idleFor?: Millis;
   /** That time comes after the last call, and the data is observed before and after it. */
   readonly isIdleAtEnd?: true;
+  /** The first call begins this much later. */
+  readonly delay?: Millis;
   /** Its clients prepare, although the state of an earlier preparation would do. */
   readonly isPreparedAnew?: true;
 }

@@ -2,8 +2,8 @@
 
 import type { RequestOutcome, Side } from '../../../model/app-request.ts';
 import type { TableRow } from '../../../model/table-changes.ts';
+import type { RowChange } from '../facts/row-changes.ts';
 import type { ObservedCall } from './observation.ts';
-import type { RowChange } from './row-changes.ts';
 
 export const newRow = (table: string, values: TableRow): RowChange => ({
   table,

@@ -4,7 +4,7 @@
  */
 
 import { grouped } from '../../../model/grouped.ts';
-import type { ObservedCall, PlannedCall } from './observation.ts';
+import type { ObservedCall, PlannedCall, SerialOrder } from './observation.ts';
 
 /** Each order must be played on real servers, so more than this would take too long. */
 export const MOST_ORDERS = 40;
@@ -46,6 +46,16 @@ export const ordersOf = (
     const remaining = queues.map((queue) => [...queue]);
     return merge.flatMap((queue) => remaining[queue]?.shift() ?? []);
   });
+};
+
+/** Puts the order that begins with these calls in front. There must be at least one order. */
+export const nearestFirst = (orders: readonly SerialOrder[], start: readonly PlannedCall[]) => {
+  const fits = ({ calls }: SerialOrder): number =>
+    Number(start.every(({ side }, at) => calls[at]?.side === side));
+  return orders.toSorted((one, other) => fits(other) - fits(one)) as [
+    SerialOrder,
+    ...SerialOrder[],
+  ];
 };
 
 /**

@@ -3,7 +3,8 @@ import type { Pair } from '../../../model/app-request.ts';
 import type { TableRow } from '../../../model/table-changes.ts';
 import type { Observation, ObservedCall } from './observation.ts';
 import { callOf } from './observations.fixture.ts';
-import { Samples, THE_REPLIES } from './samples.ts';
+import { THE_REPLIES } from './reference.ts';
+import { Samples } from './samples.ts';
 
 const HTTP: Pair = [0, 0];
 const COMMAND: Pair = [1, 1];
@@ -18,6 +19,7 @@ const newSamples = (): Samples =>
         { name: 'import', command: './import' },
       ],
     },
+    { areData: false, ofBackground: [] },
     () => Date.UTC(2030, 0, 1),
   );
 

@@ -7,20 +7,18 @@
 import type { AppRequest, Side } from '../../../model/app-request.ts';
 import { type DataFault, type InvariantReading, interruptsCall } from '../../../model/data.ts';
 import type { Difference } from '../../../model/duty.ts';
-import { hasInvariant, type ServiceOptions } from '../../../model/service.ts';
+import type { ServiceOptions } from '../../../model/service.ts';
 import { type RepeatedCall, WORK_NODE } from '../../../model/work-route.ts';
-import {
-  type Mismatch,
-  mayBeStray,
-  mismatchOf,
-  type Result,
-  unfinishedWriterOf,
-} from './comparison.ts';
+import { differingFacts, within } from '../facts/facts.ts';
+import { type Mismatch, mayBeStray, mismatchOf, type Result } from './comparison.ts';
 import { dependentDataOf, differenceInWords, differenceOf, harmOf } from './difference.ts';
-import type { Observation } from './observation.ts';
+import { excuseFor } from './excuses.ts';
 import { interleavingsOf, MOST_ORDERS } from './orders.ts';
-import { type Reference, THE_REPLIES } from './samples.ts';
+import { type Reference, THE_REPLIES } from './reference.ts';
+import { isReplyTable } from './reply-rows.ts';
 import * as words from './serial-words.ts';
+import { mismatchBesideData } from './side-effects.ts';
+import { unfinishedWriterOf } from './unfinished-calls.ts';
 
 export interface SerialAnswer extends InvariantReading {
   /** Set if the result is `broken`. */
@@ -44,7 +42,7 @@ export interface SerialAnswer extends InvariantReading {
 
 /** How a trial has ended, and all that is known about its pair of requests. */
 export interface Evidence {
-  readonly observation: Observation;
+  readonly trial: Result;
   readonly fault: DataFault;
   /** The role of the worker that was held back, if one was. */
   readonly worker?: string | undefined;
@@ -62,22 +60,24 @@ const namesOf = ({ requests }: Evidence): string[] => requests.map(({ name }) =>
 
 const nameOf = (evidence: Evidence, side: Side): string => namesOf(evidence)[side - 1] ?? '';
 
-/** Undefined if a serial order explains the trial, also one of interleaved HTTP requests. */
-export const mismatchIn = ({ observation, reference }: Evidence): Mismatch | undefined => {
-  const { serial, interleaved, clientOf, resultOf } = reference;
-  return mismatchOf(resultOf(observation), [...serial, ...interleaved], clientOf);
+const dataOf = ({ reference }: Evidence, results: readonly Result[]): Result[] =>
+  results.map((result) => within(result, reference.isData));
+
+const mismatchInData = (evidence: Evidence, samples: readonly Result[]): Mismatch | undefined => {
+  const { isData, clientOf } = evidence.reference;
+  return mismatchOf(within(evidence.trial, isData), dataOf(evidence, samples), clientOf);
 };
 
-const described = (evidence: Evidence, mismatch: Mismatch) => {
-  const { observation, reference, fault, options } = evidence;
-  const difference: Difference = {
-    ...differenceOf(reference.resultOf(observation), mismatch, {
-      nameOf: (side) => nameOf(evidence, side),
-      showsValues: options.showValues === true,
-    }),
-    ...(fault !== 'race' && { hasFault: true }),
-  };
-  return { difference, what: differenceInWords(difference, mismatch) };
+/**
+ * Undefined if a serial order explains the trial, also one of interleaved HTTP requests. A fault may
+ * rightly change a cache or a reply, so only its data is compared.
+ */
+export const mismatchIn = (evidence: Evidence): Mismatch | undefined => {
+  const { trial, reference, fault } = evidence;
+  return (
+    mismatchInData(evidence, [...reference.serial, ...reference.interleaved]) ??
+    (fault === 'race' ? mismatchBesideData(trial, reference) : undefined)
+  );
 };
 
 /** The answer if the pair cannot pass, whatever its trials show. */
@@ -85,77 +85,95 @@ const answerIfUnjudged = (
   evidence: Evidence,
   leastOddSamples: number,
 ): SerialAnswer | undefined => {
-  const { irregularities, serial, hasChanges } = evidence.reference;
+  const { irregularities } = evidence.reference;
   const irregular = irregularities.filter(({ oddSamples }) => oddSamples >= leastOddSamples);
-  const isBlind =
-    !hasChanges &&
-    !hasInvariant(evidence.options) &&
-    serial.every(({ calls }) => calls.every(({ outcome }) => outcome === 'accepted'));
-  if (irregular.length === 0 && !isBlind) return undefined;
-  const names = namesOf(evidence);
-  const unjudged = isBlind ? words.nothingToCompare(names) : words.doesNotRepeat(names, irregular);
+  if (irregular.length === 0) return undefined;
+  const unjudged = words.doesNotRepeat(namesOf(evidence), irregular);
   return { result: 'error', output: unjudged, unjudged };
 };
 
 const answerIfExplained = (evidence: Evidence): SerialAnswer => {
-  const { serial, clientOf, resultOf } = evidence.reference;
   const passed = { result: 'holds', output: words.AS_IN_TURN } as const;
-  const withWholeCalls = mismatchOf(resultOf(evidence.observation), serial, clientOf);
+  const withWholeCalls = mismatchInData(evidence, evidence.reference.serial);
   if (!withWholeCalls) return passed;
-  const { what } = described(evidence, withWholeCalls);
-  const hasSeveralSteps = evidence.observation.calls.some(({ steps }) => steps.length > 1);
+  const what = differenceInWords(withWholeCalls);
+  const hasSeveralSteps = evidence.trial.calls.some(({ steps }) => steps.length > 1);
   const inWords = hasSeveralSteps ? words.interleaves : words.overtakesJob;
   return { ...passed, warning: inWords(namesOf(evidence), what) };
 };
 
 /**
  * Whether only a queue's own rows differ, while the jobs have had the same effects. A worker
- * rightly counts another attempt after a fault, and two requests at once may share one waiting job.
+ * rightly counts another attempt after a fault. Two requests at once may share one waiting job, or
+ * a worker may claim both jobs with one token.
  */
 const isBookkeeping = (
-  evidence: Evidence,
-  { nearest, tables, hasOtherReplies }: Mismatch,
+  { fault, queues }: Evidence,
+  { trial, nearest, tables, hasOtherReplies }: Mismatch,
 ): boolean => {
-  const { observation, reference, fault, queues } = evidence;
   const jobsIn = ({ changes }: Result): number =>
     changes.filter(({ table, kind }) => kind === 'new' && tables.includes(table)).length;
-  const furtherJobs = jobsIn(reference.resultOf(observation)) - jobsIn(nearest);
+  const furtherJobs = jobsIn(trial) - jobsIn(nearest);
+  const mayDiffer = fault !== 'race' || differingFacts(nearest, trial).changes.length === 0;
   return (
     !hasOtherReplies &&
     tables.every((table) => queues.includes(table)) &&
-    (fault === 'race' ? furtherJobs < 0 : furtherJobs <= 0)
+    (furtherJobs < 0 || (furtherJobs === 0 && mayDiffer))
   );
 };
 
-/** The warning, if the mismatch proves no bug. */
-export const warningOn = (evidence: Evidence, mismatch: Mismatch): string | undefined => {
-  const { observation, reference, fault, worker, requests } = evidence;
-  const { serial, clientOf, resultOf } = reference;
-  const { what } = described(evidence, mismatch);
-  const inQueue = isBookkeeping(evidence, mismatch) && words.inQueue(namesOf(evidence), what);
-  if (worker && interruptsCall(fault)) {
-    return inQueue || words.afterJobInterruption(worker, fault, nameOf(evidence, 1), what);
-  }
-  if (fault === 'kill' || fault === 'deploy') return words.afterKill(nameOf(evidence, 1), what);
-  const writer = unfinishedWriterOf(resultOf(observation), serial, mismatch, clientOf);
+/** The warnings that only a fault can earn. */
+const warningOnFault = (evidence: Evidence, mismatch: Mismatch, what: string) => {
+  const { reference, fault, worker } = evidence;
+  const name = nameOf(evidence, 1);
+  if (worker && interruptsCall(fault)) return words.afterJobInterruption(worker, fault, name, what);
+  if (fault === 'kill' || fault === 'deploy') return words.afterKill(name, what);
+  const writer = unfinishedWriterOf(
+    mismatch,
+    dataOf(evidence, reference.serial),
+    reference.clientOf,
+  );
   if (writer) return words.leftBehind(nameOf(evidence, writer.side), writer, fault, what);
   // An application may rightly record that an API has failed it, and what a fault may do to its
   // calls depends on `--delivery`.
   const isAboutWork = evidence.hitsWork || mismatch.tables.join() === WORK_NODE;
-  if (fault !== 'race' && isAboutWork && !mismatch.hasOtherReplies) {
-    return inQueue || words.aroundWorkCall(nameOf(evidence, 1), what);
+  return isAboutWork && !mismatch.hasOtherReplies ? words.aroundWorkCall(name, what) : undefined;
+};
+
+const warningOnData = (evidence: Evidence, mismatch: Mismatch, what: string) => {
+  const { trial, reference, fault, requests } = evidence;
+  const names = namesOf(evidence);
+  const excuse = excuseFor(trial, reference);
+  if (excuse?.kind === 'added-rows') {
+    return words.leftBehind(nameOf(evidence, excuse.call.side), excuse.call, fault, what);
   }
-  if (inQueue) return inQueue;
+  if (excuse)
+    return (excuse.kind === 'numbers' ? words.otherNumbers : words.otherRows)(names, what);
   // HTTP promises only that a repeated DELETE has no further effect, and not how it is answered.
   const areDeletions = requests.every((one) => 'http' in one && one.http.method === 'DELETE');
-  return areDeletions && mismatch.tables.length === 0
-    ? words.deletedTwice(namesOf(evidence))
-    : undefined;
+  return areDeletions && mismatch.tables.length === 0 ? words.deletedTwice(names) : undefined;
+};
+
+/** The warning, if the mismatch proves no bug. */
+export const warningOn = (evidence: Evidence, mismatch: Mismatch): string | undefined => {
+  const { reference, fault, worker } = evidence;
+  const { tables } = mismatch;
+  const names = namesOf(evidence);
+  const what = differenceInWords(mismatch);
+  if (tables.some(isReplyTable)) return words.otherBodies(names, what);
+  if (!tables.every(reference.isData)) return words.otherKeys(names, tables);
+  const inQueue = isBookkeeping(evidence, mismatch) ? words.inQueue(names, what) : undefined;
+  const ofFault = fault === 'race' ? undefined : warningOnFault(evidence, mismatch, what);
+  // If a web instance has died, a missing job is work that is half done.
+  return (
+    (worker ? (inQueue ?? ofFault) : (ofFault ?? inQueue)) ??
+    warningOnData(evidence, mismatch, what)
+  );
 };
 
 const answerIfUnexplained = (evidence: Evidence, mismatch: Mismatch): SerialAnswer => {
-  const { observation, reference } = evidence;
-  const { tables, hasOtherReplies } = mismatch;
+  const { reference, fault, options } = evidence;
+  const { trial, tables, hasOtherReplies } = mismatch;
   const isIrregular = (name: string): boolean =>
     reference.irregularities.some(({ what }) => what === name);
   const isInDoubt = isIrregular(THE_REPLIES) || (!hasOtherReplies && tables.every(isIrregular));
@@ -164,20 +182,23 @@ const answerIfUnexplained = (evidence: Evidence, mismatch: Mismatch): SerialAnsw
 
   const warning = warningOn(evidence, mismatch);
   if (warning !== undefined) return { result: 'holds', output: warning, warning, tables };
-  const { difference, what } = described(evidence, mismatch);
-  const hasSeveralSteps = observation.calls.some(({ steps }) => steps.length > 1);
-  if (hasSeveralSteps && interleavingsOf(observation.calls).length > MOST_ORDERS) {
+  const what = differenceInWords(mismatch);
+  const hasSeveralSteps = trial.calls.some(({ steps }) => steps.length > 1);
+  if (hasSeveralSteps && interleavingsOf(trial.calls).length > MOST_ORDERS) {
     return { result: 'error', output: words.tooManySteps(what) };
   }
-  const trial = reference.resultOf(observation);
-  const isStray = mayBeStray(trial, reference.serial, mismatch);
-  const output = words.differs(what);
+  const samples = dataOf(evidence, reference.serial);
+  const isStray = mayBeStray(mismatch, samples);
+  const difference = differenceOf(mismatch, {
+    nameOf: (side) => nameOf(evidence, side),
+    showsValues: options.showValues === true,
+  });
   return {
     result: 'broken',
-    output,
-    difference,
-    harm: harmOf(trial, mismatch),
-    dependentData: dependentDataOf(trial, reference.serial),
+    output: words.differs(what),
+    difference: { ...difference, ...(fault !== 'race' && { hasFault: true }) },
+    harm: harmOf(mismatch),
+    dependentData: dependentDataOf(trial, samples),
     tables,
     ...(isStray && { mayBeStray: true }),
   };

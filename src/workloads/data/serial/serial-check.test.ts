@@ -206,7 +206,7 @@ describe.each<[string, () => Work, string]>([
     const shop = new Application({ handlers: [buying(isRacy, workOf())] });
     await shop.prepare();
     shop.now += 5_000;
-    return { answer: await shop.race(), ...shop.check.uncomparedFor(shop.pair) };
+    return { answer: await shop.race(), ...shop.check.factsFor(shop.pair) };
   };
 
   it('passes, and that column is listed as not compared', async () => {
@@ -241,7 +241,7 @@ describe('a background job', () => {
   it('raises no alarm, and its tables are listed', async () => {
     const shop = new Application({ handlers: [buying(false, booking)], job });
     expect(await shop.race({ afterCalls: job })).toEqual(PASSES);
-    expect(shop.check.uncomparedFor(shop.pair).tablesOfJobs).toEqual(['shop', 'entries']);
+    expect(shop.check.factsFor(shop.pair).tablesOfJobs).toEqual(['shop', 'entries']);
   });
 
   it('hides no lost update in the row that it changes', async () => {
@@ -353,16 +353,14 @@ describe('a request that changes no row', () => {
     return 200;
   };
 
-  it('does not pass, since nothing was compared', async () => {
-    expect(await raceOf(elsewhere)).toMatchObject({
-      result: 'error',
-      unjudged: expect.stringContaining('--state'),
-    });
-  });
-
-  it('is left to an invariant if there is one', async () => {
-    const shop = new Application({ handlers: [elsewhere], options: { verify: ['./check'] } });
-    expect(await shop.race()).toEqual(PASSES);
+  it.each([
+    ['is named as one without data', {}, ['vote']],
+    ['stays so with an unrelated --ignore', { ignoredData: ['column:orders.views'] }, ['vote']],
+    ['is left to an invariant if there is one', { verify: ['./check'] }, []],
+  ])('%s', async (_, options, names) => {
+    const shop = new Application({ handlers: [elsewhere], options });
+    await shop.race();
+    expect(shop.check.factsFor(shop.pair)).toMatchObject({ uncompared: names, withoutData: names });
   });
 });
 
@@ -393,17 +391,34 @@ describe('a command with several HTTP requests', () => {
   });
 });
 
-it('does not pass a request that changes no row because of an unrelated --ignore', async () => {
-  const shop = new Application({
-    handlers: [
-      function* vote() {
-        yield;
-        return 200;
+it('names a request whose only write is ignored', async () => {
+  const options = { ignoredData: ['column:shop.stock'] };
+  const shop = new Application({ handlers: [buying(true)], options });
+  await shop.race();
+  expect(shop.check.factsFor(shop.pair)).toMatchObject({ uncompared: ['buy'], withoutData: [] });
+});
+
+it('blames no flag on which the first repeats agree by chance', async () => {
+  const next = counter();
+  // The ninth request is in the trial, and the nineteenth in the sixth repeat of an order.
+  const flagging: Work = ({ insert }) => insert('orders', { flag: `${[9, 19].includes(next())}` });
+  expect(await raceOf(buying(false, flagging))).toEqual(PASSES);
+});
+
+it('blames no token that only the next second changes', async () => {
+  let isHeld = false;
+  const signing: Work = ({ insert, now }) =>
+    insert('logins', { token: `jwt-${Math.floor(now() / 1_000) + Number(isHeld)}` });
+  const shop = new Application({ handlers: [buying(false, signing)] });
+  await shop.prepare();
+  isHeld = true;
+  expect(
+    await shop.race({
+      afterCalls: () => {
+        isHeld = false;
       },
-    ],
-    options: { ignoredData: ['column:orders.views'] },
-  });
-  expect((await shop.race()).result).toBe('error');
+    }),
+  ).toEqual(PASSES);
 });
 
 it('finds a lost update of a deadline that lies within a day', async () => {

@@ -7,6 +7,7 @@ import type { CallProfile } from '../../../model/data.ts';
 import type { ServiceOptions } from '../../../model/service.ts';
 import { Lifetimes } from './lifetimes.ts';
 import type { Observation, SerialOrder } from './observation.ts';
+import type { KeyRules } from './reference.ts';
 import { RepeatCheck } from './repeat-check.ts';
 import { SerialCheck } from './serial-check.ts';
 
@@ -40,8 +41,8 @@ export class SerialChecks {
    * @param fingerprint that of the data which the run restores. Undefined on fresh servers.
    * @param now gives the milliseconds since 1970
    */
-  checkFor(fingerprint: string | undefined, now: () => number): SerialCheck {
-    const check = this.#checks.get(fingerprint) ?? new SerialCheck(this.#options, now);
+  checkFor(fingerprint: string | undefined, keys: KeyRules, now: () => number): SerialCheck {
+    const check = this.#checks.get(fingerprint) ?? new SerialCheck(this.#options, keys, now);
     this.#checks.set(fingerprint, check);
     return check;
   }

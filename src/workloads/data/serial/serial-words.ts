@@ -4,11 +4,13 @@
  */
 
 import type { DataFault } from '../../../model/data.ts';
+import { isKeyName } from '../../../model/data-names.ts';
 import { list } from '../../../model/phrases.ts';
 import { anInstanceOf } from '../../../model/question.ts';
+import { shellWords } from '../../../model/shell-words.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
 import type { ObservedCall } from './observation.ts';
-import { type Irregularity, THE_REPLIES } from './samples.ts';
+import { type Irregularity, THE_REPLIES } from './reference.ts';
 
 export const AS_IN_TURN = 'as one after the other';
 export const UNFINISHED =
@@ -31,12 +33,9 @@ export const doesNotRepeat = (
   const parts = varying.map((what) => (what === THE_REPLIES ? what : `the rows of ${what}`));
   const remedy = varying.includes(THE_REPLIES)
     ? 'Look for state that the test does not restore, such as a rate limit in memory.'
-    : `If that is harmless, add --ignore ${tables.map((table) => `table:${table}`).join(',')}.`;
+    : `If that is harmless, add --ignore ${tables.map((table) => (isKeyName(table) ? table : `table:${table}`)).join(',')}.`;
   return `Even one after the other, ${pairInWords(names)} did not end the same way each time: ${list(parts)} vary. ${remedy}`;
 };
-
-export const nothingToCompare = (names: readonly string[]): string =>
-  `The serial check saw no row that ${pairInWords(names)} changed. If the data is in another store, such as Redis, print it with --state.`;
 
 export const tooManySteps = (what: string): string =>
   `the serial check found a difference in ${what}, but the command sends too many HTTP requests to try every order. Race only one of them, and move the earlier ones into a preparation`;
@@ -76,6 +75,18 @@ export const aroundWorkCall = (name: string, what: string): string =>
 
 export const inQueue = (names: readonly string[], what: string): string =>
   `The jobs of ${pairInWords(names)} can leave other rows in their queue than they do one after the other. That shows in ${what}, and all other data is the same. ${NO_BUG}`;
+
+export const otherNumbers = (names: readonly string[], what: string): string =>
+  `At once, ${pairInWords(names)} can draw numbers in another order, or leave a gap between them. That shows in ${what}, and no number is given twice. ${NO_BUG}`;
+
+export const otherRows = (names: readonly string[], what: string): string =>
+  `At once, ${pairInWords(names)} can make the same changes to other rows, as with SKIP LOCKED. That shows in ${what}. ${NO_BUG}`;
+
+export const otherBodies = (names: readonly string[], what: string): string =>
+  `At once, ${pairInWords(names)} can give replies that no serial order gives, although the data is right. They differ in ${what}. That is harmless for a count of likes, but not for a ticket number that two callers get.`;
+
+export const otherKeys = (names: readonly string[], keys: readonly string[]): string =>
+  `At once, ${pairInWords(names)} can leave Redis as no serial order does, as with a stale cache or a session that has come back. All other data is right. The difference is in ${list(keys)}. To make that a bug, print it with --state. To accept it, add ${shellWords(['--ignore', keys.join(',')])}.`;
 
 export const deletedTwice = (names: readonly string[]): string =>
   `Two clients can both succeed with ${pairInWords(names)} at once, although one is refused when they take turns. The data is the same.`;

@@ -141,6 +141,7 @@ export class DataTally {
       names.filter((name) => mark in (this.#outcomes.get(name) ?? {})).length;
     const warned = countWith('hasWarning');
     const repeated = countWith('hasRepeat');
+    const unjudged = names.filter((name) => this.#hasHeld(name) && this.#isUnjudged(name)).length;
     const proofs = this.#proofs.get(fault);
     const counts = {
       trials,
@@ -148,6 +149,7 @@ export class DataTally {
       ...(proofs && { provedBy: [...proofs].sort() }),
       ...(warned > 0 && { warned }),
       ...(repeated > 0 && { repeated }),
+      ...(unjudged > 0 && { unjudged }),
       ...(unfinishedJob && { unfinishedJob }),
     };
     if (this.#faultsWithBug.has(fault)) return { ...counts, isBroken: true };
@@ -160,6 +162,11 @@ export class DataTally {
   #whyUnfinished(trial: string): string | undefined {
     const outcome = this.#outcomes.get(trial);
     return outcome?.result === 'unfinished-job' ? outcome.why : undefined;
+  }
+
+  #isUnjudged(trial: string): boolean {
+    const { unjudged = [], uncompared = [] } = this.#outcomes.get(trial)?.serial ?? {};
+    return unjudged.length + uncompared.length > 0;
   }
 
   #hasHeld(trial: string): boolean {

@@ -2,7 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { place } from '../service.fixture.ts';
 import { type Actions, playScript } from './interpreter.ts';
-import type { Hold, Script } from './script.ts';
+import { type Hold, type Script, scriptOfOrder } from './script.ts';
 
 const hold: Hold = { at: place('statement'), holds: 'request', scope: 'connection' };
 const HOLD = { do: 'start', on: 'c1', side: 1, hold } as const;
@@ -77,4 +77,16 @@ it('checks nothing if the request to hold back never comes', async () => {
     isComplete: false,
     done: [['startHeld', FIRST, hold]],
   });
+});
+
+it('begins no second call of a serial order while the first waits for its late job', async () => {
+  const done: unknown[] = [];
+  const actions = new Proxy({} as Actions, {
+    get: (_, action) => () => Promise.resolve(done.push(action) && action === 'startHeld' && 'c3'),
+  });
+  await playScript(
+    scriptOfOrder({ pair: [0, 0], calls: [FIRST, SECOND], lateJob: hold.at }),
+    actions,
+  );
+  expect(done).toEqual(['startHeld', 'awaitReply', 'release', 'finish']);
 });

@@ -23,6 +23,8 @@ export interface Actions {
   startHeld(call: PlannedCall, hold: Hold): Promise<string | undefined>;
   /** Resolves when the latest call is done, or is seen to be kept out. */
   awaitLatest(): Promise<void>;
+  /** @returns false if the latest call has got no reply in its usual time */
+  awaitReply(): Promise<boolean>;
   retryLatest(patience: Millis): Promise<void>;
   repairWithLatest(limit: Millis): Promise<void>;
   insist(): Promise<void>;
@@ -40,7 +42,7 @@ export interface Actions {
 
 /** The steps that do not depend on which instance is held. */
 const act = (
-  step: Exclude<ScriptStep, { do: 'start' | 'inject' }>,
+  step: Exclude<ScriptStep, { do: 'start' | 'inject' | 'await-reply' }>,
   actions: Actions,
 ): Promise<unknown> => {
   switch (step.do) {
@@ -89,25 +91,35 @@ export const plannedCallsOf = (script: Script): PlannedCall[] => {
 const aimedAt = (instance: string, fault: FaultSpec): FaultSpec =>
   'contender' in fault ? { ...fault, contender: instance } : fault;
 
-/** @returns false if the request to hold back did not come, which ends the script there */
+const awaitReply = async (actions: Actions): Promise<boolean> => {
+  if (await actions.awaitReply()) return true;
+  await actions.release();
+  await actions.finish();
+  return false;
+};
+
+/** @returns false if the request to hold back or a reply did not come, which ends the script there */
 export const playScript = async (script: Script, actions: Actions): Promise<boolean> => {
   let held: string = VICTIM;
   // Faults hit the held instance, but a call can only go to web, even if a worker is held.
   let heldWeb: string = VICTIM;
+  const startHeld = async (call: PlannedCall, hold: Hold): Promise<boolean> => {
+    const sender = await actions.startHeld(call, hold);
+    if (sender === undefined) return false;
+    held = sender;
+    heldWeb = WEB_INSTANCES.includes(sender) ? sender : call.instance;
+    return true;
+  };
+  const play = async (step: ScriptStep): Promise<boolean> => {
+    if (step.do === 'await-reply') return awaitReply(actions);
+    if (step.do === 'inject') await actions.inject(step.name, aimedAt(held, step.fault));
+    else if (step.do !== 'start') await act(step, actions);
+    else if (step.hold) return startHeld(callOf(step, heldWeb), step.hold);
+    else await actions.start(callOf(step, heldWeb));
+    return true;
+  };
   for (const step of script) {
-    if (step.do === 'inject') {
-      await actions.inject(step.name, aimedAt(held, step.fault));
-    } else if (step.do !== 'start') {
-      await act(step, actions);
-    } else if (step.hold) {
-      const call = callOf(step, heldWeb);
-      const sender = await actions.startHeld(call, step.hold);
-      if (sender === undefined) return false;
-      held = sender;
-      heldWeb = WEB_INSTANCES.includes(sender) ? sender : call.instance;
-    } else {
-      await actions.start(callOf(step, heldWeb));
-    }
+    if (!(await play(step))) return false;
   }
   return true;
 };

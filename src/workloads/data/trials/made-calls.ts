@@ -8,6 +8,7 @@ import {
   doesWorkOf,
   hasSucceeded,
   isSqlWork,
+  locksIn,
   missingFrom,
   signatureOf,
   useOf,
@@ -15,7 +16,7 @@ import {
 import type { Exchange } from '../../../history/traffic.ts';
 import { requestInWords } from '../../../judge/data/proof-lines.ts';
 import type { CallProfile } from '../../../model/data.ts';
-import type { ServiceOptions } from '../../../model/service.ts';
+import { keyFamilyOf } from '../../../model/trap.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
 import { WEB_INSTANCES } from '../../../model/workers.ts';
 import type { AppCall } from '../calls/calls.ts';
@@ -50,30 +51,45 @@ const ownRequestsOf = (call: AppCall, made: readonly AppCall[]): Exchange[] => {
   });
 };
 
-const isCompared = (write: Exchange): boolean => isSqlWork(write) || write.node === WORK_NODE;
+const changesRows = (write: Exchange): boolean => isSqlWork(write) || write.node === WORK_NODE;
 
 const observedWriteOf = (write: Exchange): ObservedWrite => {
   const namesItsTable =
-    isCompared(write) && useOf(write) === 'write' && !write.traits.hasUnknownEffects;
+    changesRows(write) && useOf(write) === 'write' && !write.traits.hasUnknownEffects;
   return { shape: write.shape, table: namesItsTable ? targetOf(write) : undefined };
 };
 
-/** Without `--state`, the serial check compares only SQL databases and the work address. */
+/** Whether it may change something in which a difference is a bug. */
+const changesData = (write: Exchange, { options, comparedData }: DataBed): boolean =>
+  changesRows(write) || options.state !== undefined || comparedData.areKeysData;
+
+/** A script that takes a lock may have further keys, but those can also be the data. */
+const lockKeysOf = (requests: readonly Exchange[]): string[] =>
+  locksIn(requests).flatMap(({ key }) => (key === undefined ? [] : keyFamilyOf({ keys: [key] })));
+
 export const observedCallsOf = (
   made: readonly AppCall[],
   unanswered: Exchange | undefined,
-  { state }: ServiceOptions,
+  bed: DataBed,
 ): ObservedCall[] =>
   made.map((call) => {
-    const { outcome, inShort, steps } = call.returned()?.reply ?? noReply('');
+    const { inFull: _, ...reply } = call.returned()?.reply ?? noReply('');
     const requests = ownRequestsOf(call, made);
     const reads = requests.flatMap((request) =>
       namesIn(request).slice(request.traits.verb === 'INSERT' && hasSucceeded(request) ? 1 : 0),
     );
     const writes = lastingWrites(requests, unanswered)
-      .filter((write) => state !== undefined || isCompared(write))
+      .filter((write) => changesData(write, bed))
       .map(observedWriteOf);
-    return { side: call.side, instance: call.copy, outcome, inShort, steps, writes, reads };
+    return {
+      side: call.side,
+      instance: call.copy,
+      ...reply,
+      writes,
+      reads,
+      lockKeys: lockKeysOf(requests),
+      ...(requests.some(({ traits }) => traits.skipsLocked) && { skipsLocked: true as const }),
+    };
   });
 
 /** Whether the instances have written no more than these two calls do by themselves. */
@@ -82,8 +98,8 @@ export const hasOnlyUsualWrites = (
   made: readonly AppCall[],
   { held, rival }: Readonly<Record<'held' | 'rival', CallProfile>>,
 ): boolean => {
-  const writes = lastingWrites(bed.requestsOf(bed.instances, made[0]?.from ?? 0)).filter(
-    (write) => bed.options.state !== undefined || isCompared(write),
+  const writes = lastingWrites(bed.requestsOf(bed.instances, made[0]?.from ?? 0)).filter((write) =>
+    changesData(write, bed),
   );
   return missingFrom([...held.first, ...rival.first], writes.map(signatureOf)).length === 0;
 };

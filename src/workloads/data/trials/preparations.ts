@@ -21,8 +21,8 @@ import {
   restoreState,
 } from '../calls/prepared-state.ts';
 import { HOMES, type Homes } from '../clients/clients.ts';
+import { type RowChange, rowChangesOf } from '../facts/row-changes.ts';
 import type { Lifetimes } from '../serial/lifetimes.ts';
-import { type RowChange, rowChangesOf } from '../serial/row-changes.ts';
 
 /** The rest of the proven age, and this time, are left for the round itself. */
 const USED_SHARE = 2 / 3;
@@ -72,7 +72,7 @@ export class Preparations {
   async #changesOfCall(step: string, index: number): Promise<RowChange[] | undefined> {
     const { bed, calls } = this.#restoring;
     const { first, requests, background } = this.#profiles[index] as CallProfile;
-    const readChanges = await bed.stores.watchRows();
+    const readChanges = await bed.comparedData.watchRows();
     const call = await calls.begin(step, { instance: HOMES[2], side: 1 });
     await calls.finish(call);
     if (!doesWorkOf(first, call.signatures())) return undefined;

@@ -18,6 +18,7 @@ import {
   profilesOfTrial,
   type RaceLine,
 } from '../../../model/data.ts';
+import type { ReadChanges } from '../../../model/table-changes.ts';
 import type { Nanos } from '../../../model/time.ts';
 import { keyFamilyOf } from '../../../model/trap.ts';
 import { WEB_INSTANCES } from '../../../model/workers.ts';
@@ -35,7 +36,7 @@ import { Lifetimes } from '../serial/lifetimes.ts';
 import { plannedCallsOf } from './interpreter.ts';
 import { lateWriteWarning } from './late-writes.ts';
 import { Preparations, type RoundStart } from './preparations.ts';
-import { Round, type RoundTrial } from './round.ts';
+import { Round, type RoundContext, type RoundTrial } from './round.ts';
 import type { Script } from './script.ts';
 
 export class RoundStarter {
@@ -57,6 +58,8 @@ export class RoundStarter {
   readonly #lifetimes: Lifetimes;
   #preparations: Preparations | undefined;
   #fingerprint: string | undefined;
+  /** Lists the rows that have changed since the data was that of `--setup`. */
+  #readSinceSetup: ReadChanges | undefined;
   #ofRun: Pick<RaceTrace, 'run' | 'indirectNames'> | undefined;
   /** Since when no call has been under way. Undefined if writes would be no surprise. */
   idleSince: Nanos | undefined;
@@ -122,6 +125,7 @@ export class RoundStarter {
     const { saved, remembered } = await this.#restoring();
     await restoreData(this.#bed, saved, remembered);
     this.#fingerprint = await this.#bed.stores.fingerprint();
+    this.#readSinceSetup = await this.#bed.comparedData.watchRows();
     return this.#fingerprint;
   }
 
@@ -170,6 +174,15 @@ export class RoundStarter {
     }
   }
 
+  async #watchData({ fault }: RoundTrial): Promise<RoundContext['readData']> {
+    const { comparedData } = this.#bed;
+    const prepared = (this.#calls.hasPreparation && (await this.#readSinceSetup?.())) || [];
+    const readChanges = await comparedData.watch();
+    const needsKeys = fault === 'race' || comparedData.areKeysData;
+    const readKeys = needsKeys ? await comparedData.watchKeys() : undefined;
+    return async () => ({ changes: await readChanges(), keys: await readKeys?.(), prepared });
+  }
+
   /**
    * @param step the round's name in the run's history
    * @throws PreparationError, StateError, StoreError, TooLateError
@@ -182,6 +195,7 @@ export class RoundStarter {
     const firstCalls = plannedCallsOf(script).map(({ side, instance }) => [side, instance]);
     const homes = { ...HOMES, ...Object.fromEntries(firstCalls.toReversed()) };
     if (this.isCold) {
+      if (bed.options.verifySerial) this.#readSinceSetup = await bed.comparedData.watchRows();
       await this.#calls.prepare(pair, homes);
     } else {
       for (const copy of WEB_INSTANCES) {
@@ -200,7 +214,7 @@ export class RoundStarter {
       profile,
       rivalProfile,
       nemesis: this.#nemesis,
-      readChanges: bed.options.verifySerial ? await bed.comparedData.watch() : undefined,
+      readData: bed.options.verifySerial ? await this.#watchData(trial) : undefined,
       storedBefore: trial.jobDeadline === undefined ? undefined : await bed.stores.parts(),
       readWorkCalls: bed.workCalls.watch(),
       traceOf: (race: RaceLine) =>

@@ -17,7 +17,6 @@ import type { CallProfile, DataFault, DataTrial, JobFate, RaceLine } from '../..
 import { abortedAfter, pause } from '../../../model/deadline.ts';
 import { TooLateError } from '../../../model/errors.ts';
 import type { FaultSpec } from '../../../model/fault-kinds.ts';
-import type { ReadChanges } from '../../../model/table-changes.ts';
 import type { Millis, Nanos } from '../../../model/time.ts';
 import { WEB_INSTANCES } from '../../../model/workers.ts';
 import type { TrialsOptions } from '../../../run/nemesis/trial-runner.ts';
@@ -37,6 +36,8 @@ import { Rival } from './rival.ts';
 import type { Hold } from './script.ts';
 
 const REPAIR_INTERVAL: Millis = 2_000;
+/** A request whose reply is this much later than usual waits for its job. */
+const LATE_REPLY: Millis = 3_000;
 const MOST_INSISTING_CALLS = 6;
 /** The pause before each of those calls grows by this much. */
 const INSISTING_PAUSE: Millis = 300;
@@ -50,8 +51,8 @@ export interface RoundContext {
   /** What the first run has learned about the call that begins, and about the rival's. */
   readonly profile: CallProfile;
   readonly rivalProfile: CallProfile;
-  /** Lists the rows that have changed since the round began. Only the serial check needs it. */
-  readonly readChanges: ReadChanges | undefined;
+  /** Lists what has changed since the round began. Only the serial check needs it. */
+  readonly readData: (() => Promise<Omit<Observation, 'calls'>>) | undefined;
   /** What the servers stored when the round began. Only a trial that waits for a job needs it. */
   readonly storedBefore: StoredParts | undefined;
   /** Lists the calls that have arrived at the work address since the round began. */
@@ -189,6 +190,12 @@ export class Round implements Actions {
     if (isJobHeld && this.#trial.fault === 'race' && this.#rival?.facts.keptOut) {
       this.hasPrefetched = hasPrefetched(bed, held.copy, this.#latest, rivalProfile);
     }
+  }
+
+  awaitReply(): Promise<boolean> {
+    const { bed, profile, rivalProfile } = this.#context;
+    const usual = Math.max(profile.duration ?? 0, rivalProfile.duration ?? 0);
+    return bed.until(() => this.#latest.returned() !== undefined, LATE_REPLY + 2 * usual);
   }
 
   async retryLatest(patience: Millis): Promise<void> {
@@ -383,13 +390,14 @@ export class Round implements Actions {
   }
 
   async observe(): Promise<Observation> {
-    const { bed, readChanges } = this.#context;
-    const rows = (await readChanges?.()) ?? [];
+    const { bed, readData } = this.#context;
+    const data = await readData?.();
     const { workCalls } = this;
-    const changes = [...rows, ...tableOfEffects(workCalls)];
-    const calls = observedCallsOf(this.made, this.#unanswered, bed.options);
-    this.observations.push({ calls, changes, workCalls });
-    return { calls, changes, workCalls };
+    const changes = [...(data?.changes ?? []), ...tableOfEffects(workCalls)];
+    const calls = observedCallsOf(this.made, this.#unanswered, bed);
+    const observation = { ...data, calls, changes, workCalls };
+    this.observations.push(observation);
+    return observation;
   }
 
   /** The calls to the work address. Those of a loop's later rounds belong to no call of ours. */

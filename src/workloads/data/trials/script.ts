@@ -59,6 +59,8 @@ export type ScriptStep =
     }
   /** Waits until the latest call is done, or is seen to be kept out. */
   | { readonly do: 'await' }
+  /** Waits for the reply of the latest call. If it waits for the held job, the script ends here. */
+  | { readonly do: 'await-reply' }
   /** Repeats the latest call for as long as it is kept out, but no longer than `for`. */
   | { readonly do: 'retry'; readonly for: Millis }
   /** The same, but only for as long as an invariant is false. */
@@ -292,21 +294,26 @@ export const scriptOf = ({ data, fault }: StoredTrial, context: ScriptContext): 
     : steps;
 };
 
+const waiting = (time: Millis | undefined): Script =>
+  time === undefined ? [] : [{ do: 'wait', for: time }];
+
 /** Plays a serial order for the serial check. */
 export const scriptOfOrder = (order: SerialOrder): Script => {
-  const { calls, turns, lateJob, idleFor, isIdleAtEnd } = order;
+  const { calls, turns, lateJob, idleFor, isIdleAtEnd, delay } = order;
   if (lateJob) {
     const hold = { at: lateJob, holds: 'request', scope: 'connection' } as const;
     const starts = calls.map(
       ({ instance: on, side }, index) =>
         ({ do: 'start', on, side, ...(index === 0 && { hold }) }) as const,
     );
-    return [...starts, { do: 'await' }, RELEASE, FINISH, OBSERVE];
+    const inTurn = starts.flatMap((start) => [start, { do: 'await-reply' } as const]);
+    return [...inTurn, { do: 'await' }, RELEASE, FINISH, OBSERVE];
   }
   if (turns) return [{ do: 'start-together', calls, turns }, FINISH, OBSERVE];
-  const idle: Script = idleFor === undefined ? [] : [{ do: 'wait', for: idleFor }];
+  const idle = waiting(idleFor);
   if (isIdleAtEnd) return [...callsInTurn(calls, OBSERVE), ...idle, OBSERVE];
   return [
+    ...waiting(delay),
     ...callsInTurn(calls.slice(0, 1)),
     ...idle,
     OBSERVE,

@@ -25,6 +25,7 @@ import type { DataBed } from '../calls/data-bed.ts';
 import { PreparationError } from '../clients/preparation.ts';
 import type { Learned } from '../learn/learn-calls.ts';
 import { StateError } from '../serial/compared-data.ts';
+import { backgroundKeysOf } from '../serial/key-rows.ts';
 import type { Observation, PlannedCall, PlayOrder, SerialOrder } from '../serial/observation.ts';
 import { withRepeat } from '../serial/repeat-answer.ts';
 import { RepeatCheck } from '../serial/repeat-check.ts';
@@ -138,7 +139,11 @@ export class TrialPlayer {
     try {
       const checks =
         data.inTurn || !this.#bed.options.verifySerial ? undefined : this.#serialChecks;
-      const check = checks?.checkFor(await this.#starter.fingerprint(), this.#bed.wallClock);
+      const keys = {
+        areData: this.#bed.comparedData.areKeysData,
+        ofBackground: backgroundKeysOf(this.#profile),
+      };
+      const check = checks?.checkFor(await this.#starter.fingerprint(), keys, this.#bed.wallClock);
       await check?.prepare(pair, plannedCallsOf(script), this.#profile, (order) =>
         this.#playOrder(step, order),
       );
@@ -276,8 +281,9 @@ export class TrialPlayer {
   #serialFactsOf({ check, data }: Playing, { serial }: EndedRound): TrialOutcome['serial'] {
     return (
       check && {
-        ...check.uncomparedFor(data.pair ?? ONLY_PAIR),
+        ...check.factsFor(data.pair ?? ONLY_PAIR),
         servers: this.#bed.comparedData.uncomparedServers,
+        databases: this.#bed.stores.unreadDatabases,
         unjudged: serial?.unjudged === undefined ? [] : [serial.unjudged],
       }
     );

@@ -14,10 +14,11 @@ export interface RowChange {
   readonly id: TableRow;
   /** The whole row, or the new values of the columns that have changed. */
   readonly values: TableRow;
-  /** A changed row as it was. It is only shown, and not compared. */
+  /** A changed row as it was. */
   readonly before?: TableRow;
   /** For a new row: the column that is its primary key and looks like a counter, such as `id`. */
   readonly idColumn?: string;
+  readonly references?: TableChanges['references'];
 }
 
 /** The name of a column that identifies a row, or refers to one. */
@@ -29,7 +30,7 @@ export const columnsOf = (row: TableRow, isKept: (column: string) => boolean): T
 export const textOfChange = ({ table, kind, id, values }: RowChange): string =>
   `${table} ${kind} ${textOfRow(id)} ${textOfRow(values)}`;
 
-const changesOfTable = ({ table, key, added, removed }: TableChanges): RowChange[] => {
+const changesOfTable = ({ table, key, added, removed, references }: TableChanges): RowChange[] => {
   const idOf = (row: TableRow): TableRow => columnsOf(row, (column) => key.includes(column));
   const oldRows = new Map(key.length > 0 ? removed.map((row) => [textOfRow(idOf(row)), row]) : []);
   const updated = new Set<TableRow>();
@@ -52,7 +53,7 @@ const changesOfTable = ({ table, key, added, removed }: TableChanges): RowChange
   const gone = removed
     .filter((row) => !updated.has(row))
     .map((values): RowChange => ({ table, kind: 'removed', id: {}, values }));
-  return [...written, ...gone];
+  return [...written, ...gone].map((change) => (references ? { ...change, references } : change));
 };
 
 /** Drops the changed rows of which no column is left, after some have been taken out. */
@@ -82,6 +83,6 @@ export const differingChanges = (
   other: readonly RowChange[],
 ): RowChange[] => [...without(one, other, textOfChange), ...without(other, one, textOfChange)];
 
-export const tablesOf = (changes: readonly RowChange[]): string[] => [
+export const tablesOf = (changes: readonly { readonly table: string }[]): string[] => [
   ...new Set(changes.map(({ table }) => table)),
 ];

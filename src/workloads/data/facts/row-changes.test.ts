@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { TableChanges, TableRow } from '../../../model/table-changes.ts';
-import { changedRow, newRow, removedRow } from './observations.fixture.ts';
+import { changedRow, newRow, removedRow } from '../serial/observations.fixture.ts';
 import { differingChanges, rowChangesOf } from './row-changes.ts';
 
 const OLD = { id: '1', state: 'new', Views: '0' };

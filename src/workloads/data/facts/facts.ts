@@ -1,0 +1,131 @@
+/** Reduces the effects of some requests to the facts on which repeats agree. See the README. */
+
+import { type TableRow, textOfRow } from '../../../model/table-changes.ts';
+import { without } from '../../../model/without.ts';
+import {
+  type Effects,
+  type Field,
+  namePartsIn,
+  type Repeat,
+  type Row,
+  repeatOf,
+  splitColumn,
+  valuesIn,
+} from './fields.ts';
+import { type PlaceRules, placeRulesOf } from './place-rules.ts';
+import { isRenewal, read } from './readings.ts';
+import { brokenRelations, disputedAmong, type Relation, relationsIn } from './relations.ts';
+import { differingChanges, type RowChange, tablesOf, withoutEmpty } from './row-changes.ts';
+import type { Period } from './times.ts';
+import { vocabularyOf } from './vocabulary.ts';
+
+/** A row change in which each field is what its reading gives. */
+export interface RowFacts extends RowChange {
+  /** The id that a sequence has given to a new row. It is not compared. */
+  readonly countedId?: number;
+}
+
+export interface Facts {
+  readonly changes: readonly RowFacts[];
+  readonly relations: readonly Relation[];
+}
+
+export interface Agreement {
+  factsOf(effects: Effects, now: Period): Facts;
+  /** The columns whose values, or some leaves of them, are not compared. */
+  readonly varying: readonly { readonly table: string; readonly column: string }[];
+}
+
+const factsOfRow = ({ table, change, fields }: Row, rules: PlaceRules, now: Period) => {
+  const partOf = (wanted: Field['part']): TableRow =>
+    Object.fromEntries(
+      fields
+        .filter(({ part }) => part === wanted)
+        .flatMap((field) => {
+          const text = read(field, rules.ruleOf(field).reading, now);
+          return text === undefined ? [] : [[field.column, text]];
+        }),
+    );
+  const { kind, idColumn, values } = change;
+  return {
+    table,
+    kind,
+    id: partOf('id'),
+    values: partOf('values'),
+    before: partOf('before'),
+    ...(idColumn && { countedId: Number(values[idColumn]) }),
+  };
+};
+
+const factsIn = ({ rows }: Repeat, rules: PlaceRules, now: Period): Facts => {
+  const described = new Map(rows.map((row) => [row, factsOfRow(row, rules, now)]));
+  const factsOf = (row: Row) => described.get(row) as ReturnType<typeof factsOfRow>;
+  const originOf = (field: Field) => rules.ruleOf(field).origin;
+  const ofKind = (wanted: Row['kind']): Row[] => rows.filter(({ kind }) => kind === wanted);
+  // A row that was replaced by one with another id or time has not changed. A new token is a change.
+  const contentOf = (row: Row): string => {
+    const tokens = valuesIn(row.fields.filter((field) => originOf(field) === 'token'));
+    return `${row.table} ${textOfRow(factsOf(row).values)} ${tokens}`;
+  };
+  const changed = [
+    ...ofKind('changed'),
+    ...without(ofKind('new'), ofKind('removed'), contentOf),
+    ...without(ofKind('removed'), ofKind('new'), contentOf),
+  ];
+  return {
+    changes: withoutEmpty(changed.map(factsOf)),
+    relations: relationsIn(
+      { rows: [...changed, ...ofKind('prepared')] },
+      {
+        originOf,
+        isSureRenewal: (field) => isRenewal(field, now) && rules.showsEveryRenewal(field),
+        describe: (row, parts) => parts.map((part) => textOfRow(factsOf(row)[part])).join(),
+      },
+    ),
+  };
+};
+
+/** @param groups the repeats of each serial order */
+export const agreementOf = (groups: readonly (readonly Effects[])[], period: Period): Agreement => {
+  const vocabulary = vocabularyOf(groups.map((group) => group.map(namePartsIn)));
+  const repeats = groups.map((group) => group.map((effects) => repeatOf(effects, vocabulary)));
+  const rules = placeRulesOf(repeats, period);
+  const facts = repeats.map((group) => group.map((repeat) => factsIn(repeat, rules, period)));
+  const disputed = disputedAmong(facts.map((group) => group.map(({ relations }) => relations)));
+  const known = new Map(groups.flat().map((effects, at) => [effects, facts.flat()[at]]));
+  return {
+    factsOf(effects, now) {
+      const { changes, relations } =
+        known.get(effects) ?? factsIn(repeatOf(effects, vocabulary), rules, now);
+      return { changes, relations: relations.filter(({ name }) => !disputed.has(name)) };
+    },
+    varying: rules.varying.map(({ row, column }) => ({
+      table: row.table,
+      column: splitColumn(column).root,
+    })),
+  };
+};
+
+/** The facts about some of the tables. */
+export const within = <Some extends Facts>(
+  facts: Some,
+  includes: (table: string) => boolean,
+): Some => ({
+  ...facts,
+  changes: facts.changes.filter(({ table }) => includes(table)),
+  relations: facts.relations.filter(({ table, target }) => includes(table) && includes(target)),
+});
+
+/** The row changes that only one of the two has, and the sample's relations that the trial lacks. */
+export const differingFacts = (sample: Facts, trial: Facts): Facts => {
+  const changes = differingChanges(trial.changes, sample.changes);
+  return {
+    changes,
+    relations: brokenRelations(sample.relations, trial.relations, tablesOf(changes)),
+  };
+};
+
+export const listOfFacts = ({ changes, relations }: Facts): (RowFacts | Relation)[] => [
+  ...changes,
+  ...relations,
+];

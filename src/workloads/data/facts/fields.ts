@@ -1,0 +1,154 @@
+/** Splits row changes into fields, whose places have the same names in all repeats. */
+
+import { isKeyName, KEY_PREFIX } from '../../../model/data-names.ts';
+import { grouped } from '../../../model/grouped.ts';
+import type { TableRow } from '../../../model/table-changes.ts';
+import { leavesOf } from './leaves.ts';
+import type { RowChange } from './row-changes.ts';
+import type { Vocabulary } from './vocabulary.ts';
+
+/** It stands between a column and a path in its JSON, as in `cart->lines.*.sku`. */
+const INTO = '->';
+/** The column that has the generated parts of a key's name. */
+export const KEY_ID = 'id';
+/** Such a first part is no token, so it also names a key that no repeat has. */
+const NAMESPACE = /^[a-z]{3,}(?:[_.-][a-z]+)*$/;
+
+/** What one playing of some requests has done. */
+export interface Effects {
+  readonly changes: readonly RowChange[];
+  /** What the preparations had changed before. */
+  readonly prepared?: readonly RowChange[];
+}
+
+export interface Leaf {
+  /** The parts of its path for which the pattern has a `*`. */
+  readonly index: string;
+  readonly value: string | null;
+}
+
+/** The id of a new row varies, while the same column says which old row has changed. */
+type Part = 'id' | 'values' | 'before';
+
+export interface Field {
+  readonly place: string;
+  readonly part: Part;
+  readonly column: string;
+  readonly leaves: readonly Leaf[];
+  /** What the field had before it was changed. */
+  readonly old?: readonly Leaf[];
+  readonly row: Row;
+}
+
+export interface Row {
+  /** For a key, its pattern. */
+  readonly table: string;
+  readonly kind: RowChange['kind'] | 'prepared';
+  readonly change: RowChange;
+  readonly fields: Field[];
+}
+
+/** The column of the table, and the path within it, which may be empty. */
+export const splitColumn = (column: string): { readonly root: string; readonly path: string } => {
+  const [root = '', ...path] = column.split(INTO);
+  return { root, path: path.join(INTO) };
+};
+
+const partsOfKey = (table: string): string[] =>
+  isKeyName(table) ? table.slice(KEY_PREFIX.length).split(':') : [];
+
+/** The parts of the names of all keys, and of the paths of all leaves. */
+export const namePartsIn = ({ changes, prepared = [] }: Effects): string[] =>
+  [...changes, ...prepared].flatMap(({ table, values, before = {} }) => [
+    ...partsOfKey(table),
+    ...[...Object.values(values), ...Object.values(before)].flatMap((value) =>
+      leavesOf(value).flatMap(({ path }) => path),
+    ),
+  ]);
+
+const generatedIn = (parts: readonly string[], patterns: readonly string[]): string =>
+  parts
+    .flatMap((part, at) => (part === patterns[at] ? [] : part.slice(patterns[at]?.indexOf('*'))))
+    .join(':');
+
+const leavesByColumn = (values: TableRow, { patternOf }: Vocabulary): Map<string, Leaf[]> => {
+  const leaves = Object.entries(values).flatMap(([name, whole]) =>
+    leavesOf(whole).map(({ path, value }) => {
+      const patterns = path.map(patternOf);
+      const column = path.length > 0 ? name + INTO + patterns.join('.') : name;
+      return { column, index: generatedIn(path, patterns), value };
+    }),
+  );
+  return grouped(leaves, ({ column }) => column);
+};
+
+/** The keys of one pattern form a table, and the rest of their names is their id. */
+const withPattern = (change: RowChange, { patternOf }: Vocabulary): RowChange => {
+  const parts = partsOfKey(change.table);
+  const patterns = parts.map((part, at) =>
+    at === 0 && NAMESPACE.test(part) ? part : patternOf(part),
+  );
+  const id = { [KEY_ID]: generatedIn(parts, patterns) };
+  if (id[KEY_ID] === '') return change;
+  const table = KEY_PREFIX + patterns.join(':');
+  return change.kind === 'changed'
+    ? { ...change, table, id, before: { ...id, ...change.before } }
+    : { ...change, table, values: { ...id, ...change.values } };
+};
+
+const textOfLeaves = (leaves: readonly Leaf[]): string =>
+  JSON.stringify(leaves.map(({ index, value }) => [index, value]).sort());
+
+const rowOf = (change: RowChange, kind: Row['kind'], vocabulary: Vocabulary): Row => {
+  const { table, id, values, before = {} } = change;
+  const row: Row = { table, kind, change, fields: [] };
+  const add = (part: Part, column: string, leaves: Leaf[], old?: Leaf[]): void => {
+    const place = `${part} ${table} ${column}`;
+    row.fields.push({ place, part, column, leaves, row, ...(old && { old }) });
+  };
+  const earlier = leavesByColumn(
+    kind === 'prepared' ? { ...before, ...values } : before,
+    vocabulary,
+  );
+  for (const [column, leaves] of earlier) add('before', column, leaves);
+  if (kind === 'prepared') return row;
+  for (const [column, leaves] of leavesByColumn(id, vocabulary)) add('id', column, leaves);
+  const later = leavesByColumn(values, vocabulary);
+  const rewritten = [...earlier.keys()].filter((column) => splitColumn(column).root in values);
+  for (const column of new Set([...later.keys(), ...rewritten])) {
+    const leaves = later.get(column) ?? [];
+    const old = kind === 'changed' ? (earlier.get(column) ?? []) : undefined;
+    if (!old || textOfLeaves(old) !== textOfLeaves(leaves)) add('values', column, leaves, old);
+  }
+  return row;
+};
+
+const rowsOf = ({ changes, prepared = [] }: Effects, vocabulary: Vocabulary): Row[] => [
+  ...changes.map((change) => rowOf(withPattern(change, vocabulary), change.kind, vocabulary)),
+  ...prepared.map((change) => rowOf(change, 'prepared', vocabulary)),
+];
+
+export const valuesIn = (fields: readonly Field[] = []): string[] =>
+  fields.flatMap(({ leaves }) => leaves.flatMap(({ value }) => value ?? []));
+
+/** The rows of one playing, and their fields by place. */
+export interface Repeat {
+  readonly rows: readonly Row[];
+  readonly fields: ReadonlyMap<string, readonly [Field, ...Field[]]>;
+}
+
+export const repeatOf = (effects: Effects, vocabulary: Vocabulary): Repeat => {
+  const rows = rowsOf(effects, vocabulary);
+  const fields = rows.flatMap((row) => row.fields);
+  return { rows, fields: grouped(fields, ({ place }) => place) };
+};
+
+/** The repeats of each serial order. */
+export type Groups = readonly (readonly Repeat[])[];
+
+/** Each place, with its fields in all repeats. */
+export const placesIn = (groups: Groups): Map<string, [Field, ...Field[]]> =>
+  grouped(
+    groups.flat().flatMap(({ rows }) => rows.flatMap(({ fields }) => fields)),
+    ({ place }) => place,
+  );

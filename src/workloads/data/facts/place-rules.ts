@@ -1,0 +1,81 @@
+/** Learns from the repeats how each field is read, and where its values come from. */
+
+import { grouped } from '../../../model/grouped.ts';
+import { type Field, type Groups, placesIn, type Repeat, valuesIn } from './fields.ts';
+import { isCountedId, mayFollowNewIds, type Origin, originOf } from './origins.ts';
+import { isRenewal, type Reading, readingOf, steadyRowsAt } from './readings.ts';
+import { isClockReading, isPrecise, isRefreshed, type Period } from './times.ts';
+
+export interface Rule {
+  readonly reading: Reading;
+  readonly origin?: Origin | undefined;
+}
+
+export interface PlaceRules {
+  ruleOf(field: Field): Rule;
+  /** A time in whole seconds stays the same if it is renewed just after the preparation. */
+  showsEveryRenewal(field: Field): boolean;
+  /** One field of each place that the requests write, and whose values are not compared. */
+  readonly varying: readonly Field[];
+}
+
+const EXACT: Rule = { reading: 'exact' };
+const COUNTED: Rule = { reading: 'changed', origin: 'counter' };
+
+const forEachRepeat = <T>(groups: Groups, derive: (fields: Field[]) => T) => {
+  const results = new Map(
+    groups.flat().map((repeat) => [repeat, derive(repeat.rows.flatMap(({ fields }) => fields))]),
+  );
+  return (repeat: Repeat): T => results.get(repeat) as T;
+};
+
+const wereLongAgo = (fields: readonly Field[], now: Period): boolean =>
+  fields.every(({ old = [] }) =>
+    old.every(({ value }) => !isClockReading(value, now) && !isRefreshed(value, value, now)),
+  );
+
+export const placeRulesOf = (groups: Groups, now: Period): PlaceRules => {
+  const places = [...placesIn(groups)];
+  const readings = new Map(places.map(([place, all]) => [place, readingOf(all, groups, now)]));
+  const varies = ({ place }: Field): boolean =>
+    !['exact', 'unordered', undefined].includes(readings.get(place));
+  const preparedIn = forEachRepeat(
+    groups,
+    (fields) => new Set(valuesIn(fields.filter((one) => one.part === 'before' && varies(one)))),
+  );
+  const newIdsIn = forEachRepeat(groups, (fields) =>
+    grouped(
+      fields.filter((one) => one.row.kind === 'new' && isCountedId(one)),
+      (one) => valuesIn([one]).join(),
+    ),
+  );
+  const rules = new Map(
+    places.map(([place, all]): [string, Rule] => {
+      const reading = readings.get(place) as Reading;
+      if (varies(all[0]))
+        return [place, { reading, origin: originOf(all, groups, preparedIn, now) }];
+      const isCounted = all.some((one) => one.row.kind === 'new' && isCountedId(one));
+      return [place, isCounted || mayFollowNewIds(all, groups, newIdsIn) ? COUNTED : { reading }];
+    }),
+  );
+  const written = places.filter(([, [{ part }]]) => part !== 'before');
+  const steadyRows = new Map(
+    written
+      .filter(([, [field]]) => varies(field))
+      .map(([place]) => [place, steadyRowsAt(place, groups, now)]),
+  );
+  const isSteady = (field: Field): boolean =>
+    field.old !== undefined &&
+    steadyRows.get(field.place)?.(field) === true &&
+    !field.row.fields.some((one) => one.part === 'id' && varies(one));
+  const hasClock = (field: Field): boolean =>
+    isRenewal(field, now) || valuesIn([field]).some((value) => isClockReading(value, now));
+  const withSureRenewals = new Map(
+    written.filter(([, all]) => valuesIn(all).some(isPrecise) || wereLongAgo(all, now)),
+  );
+  return {
+    ruleOf: (field) => (isSteady(field) ? EXACT : (rules.get(field.place) ?? EXACT)),
+    showsEveryRenewal: ({ place }) => withSureRenewals.has(place),
+    varying: written.flatMap(([, all]) => (varies(all[0]) || all.some(hasClock) ? all[0] : [])),
+  };
+};

@@ -1,0 +1,118 @@
+/** Chooses for each place the most exact reading on which all repeats agree. */
+
+import { grouped } from '../../../model/grouped.ts';
+import { textOfRow } from '../../../model/table-changes.ts';
+import { without } from '../../../model/without.ts';
+import { type Field, type Groups, type Leaf, type Repeat, valuesIn } from './fields.ts';
+import { hasTime, hoursAhead, isClockReading, isRefreshed, type Period } from './times.ts';
+
+/** It begins a text that describes a value, and so can never be equal to one. */
+export const DESCRIBED = '\0';
+export const ANY_VALUE = `${DESCRIBED}some value`;
+const NOW = `${DESCRIBED}the present time`;
+
+/**
+ * From the most exact to the least:
+ * - `unordered` leaves out the positions in a list, and the generated keys of an object;
+ * - `hours` says how far a time lies ahead, which tells one renewal of a month from two;
+ * - `changed` says whether the field is null, and whether it has kept its value;
+ * - `present` says only whether it is null.
+ */
+const READINGS = ['exact', 'unordered', 'hours', 'changed', 'present', 'none'] as const;
+export type Reading = (typeof READINGS)[number];
+
+const textOfValue = (value: string | null, reading: Reading, now: Period): string | null => {
+  if (value === null) return null;
+  if (reading === 'changed' || reading === 'present') return ANY_VALUE;
+  if (isClockReading(value, now)) return NOW;
+  if (reading !== 'hours') return value;
+  const hours = hoursAhead(value, now);
+  return hours === undefined ? ANY_VALUE : `${DESCRIBED}in ${hours} hours`;
+};
+
+const textOfLeaves = (leaves: readonly Leaf[], reading: Reading, now: Period): string | null => {
+  const texts = leaves.map(({ index, value }) => {
+    const text = textOfValue(value, reading, now);
+    return index && reading === 'exact' ? `${index}: ${text}` : text;
+  });
+  return texts.length > 1 ? texts.map(String).sort().join(', ') : (texts[0] ?? null);
+};
+
+/** Whether a time has only moved with the clock, as `updated_at` does. */
+export const isRenewal = ({ leaves, old }: Field, now: Period): boolean =>
+  old?.length === leaves.length &&
+  leaves.every(({ value }, at) => {
+    const oldValue = old[at]?.value ?? null;
+    if (oldValue === null || value === oldValue) return leaves.length > 1 && value === oldValue;
+    return isClockReading(value, now) || isRefreshed(value, oldValue, now);
+  }) &&
+  leaves.some(({ value }, at) => value !== old[at]?.value);
+
+/** Undefined if this reading sees no change in the field, or nothing at all. */
+export const read = (field: Field, reading: Reading, now: Period): string | null | undefined => {
+  if (reading === 'none' || isRenewal(field, now)) return undefined;
+  const text = textOfLeaves(field.leaves, reading, now);
+  const isKept =
+    field.old && reading !== 'changed' && text === textOfLeaves(field.old, reading, now);
+  return isKept ? undefined : text;
+};
+
+/** How many of these texts differ from the most frequent one. */
+export const oddOnesAmong = (texts: readonly string[]): number =>
+  texts.length - Math.max(0, ...[...grouped(texts, String).values()].map(({ length }) => length));
+
+const rowCountIn = ({ rows }: Repeat, { row }: Field): number =>
+  rows.filter(({ table, kind }) => table === row.table && kind === row.kind).length;
+
+/**
+ * Repeats disagree if each has a value that the other lacks. A mere extra row, or a single extra
+ * change, may be the work of a rare background job, which must not blind the check to a column.
+ */
+const agree = (group: readonly Repeat[], field: Field, reading: Reading, now: Period): boolean => {
+  const lists = group.map(({ fields }) =>
+    (fields.get(field.place) ?? []).flatMap((one) => {
+      const text = read(one, reading, now);
+      return text === undefined ? [] : `${one.row.kind} ${JSON.stringify(text)}`;
+    }),
+  );
+  const oddOnes = oddOnesAmong(lists.map((texts) => texts.sort().join()));
+  if (oddOnes === 0) return true;
+  const lacksAny = (one: string[], other: string[]) => without(one, other, String).length > 0;
+  if (lists.some((one) => lists.some((other) => lacksAny(one, other) && lacksAny(other, one)))) {
+    return false;
+  }
+  if (field.row.kind === 'changed') return field.part !== 'values' || oddOnes < 2;
+  return new Set(group.map((repeat) => rowCountIn(repeat, field))).size > 1;
+};
+
+/** @param fields those of one place, in all repeats */
+export const readingOf = (fields: readonly Field[], groups: Groups, now: Period): Reading => {
+  const examples = [...grouped(fields, ({ row }) => row.kind).values()].map(([first]) => first);
+  const hasTimes = (): boolean => valuesIn(fields).some((value) => hasTime(value, now));
+  const suits = (reading: Reading): boolean => {
+    if (reading === 'hours') return fields[0]?.part === 'values' && hasTimes();
+    return reading !== 'changed' || !hasTimes();
+  };
+  const isAgreed = (reading: Reading): boolean =>
+    groups.every((group) => examples.some((field) => agree(group, field, reading, now)));
+  return READINGS.find((reading) => suits(reading) && isAgreed(reading)) ?? 'none';
+};
+
+const idOf = ({ row }: Field): string => textOfRow(row.change.id);
+
+/**
+ * A table of settings may keep a token in one row and a counter in the next. This tells the changed
+ * rows in which a place has the same value in all repeats, although it varies in other rows.
+ */
+export const steadyRowsAt = (place: string, groups: Groups, now: Period) => {
+  const isSteady = new Map<string, boolean>();
+  for (const group of groups.filter(({ length }) => length > 1)) {
+    const changed = group.flatMap(({ fields }) => fields.get(place) ?? []).filter(({ old }) => old);
+    for (const [id, alike] of grouped(changed, idOf)) {
+      const texts = new Set(alike.map((field) => read(field, 'exact', now)));
+      const agrees = alike.length === group.length && texts.size === 1;
+      isSteady.set(id, agrees && isSteady.get(id) !== false);
+    }
+  }
+  return (field: Field): boolean => isSteady.get(idOf(field)) === true;
+};

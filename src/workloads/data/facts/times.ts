@@ -1,0 +1,66 @@
+/**
+ * Recognises times among the values of rows. Two repeats may fall into the same second, so they
+ * alone would not show that a value comes from the clock.
+ */
+
+import type { Millis } from '../../../model/time.ts';
+
+/** A time may be rounded, and the clock of a container may differ a little from ours. */
+const CLOCK_MARGIN: Millis = 60_000;
+const HOUR: Millis = 3_600_000;
+const YEAR_AND_MORE: Millis = 400 * 24 * HOUR;
+/** Hardly any deadline is 23 minutes past a whole hour, so the rounding changes there. */
+const ROUNDING_SHIFT: Millis = 7 * 60_000;
+
+const DATE_AND_TIME = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d)[\d:.]*(?:([+-]\d\d):?(\d\d)?|Z| UTC)?$/;
+/** Seconds, milliseconds, microseconds or nanoseconds since 1970. This captures the seconds. */
+const UNIX_TIME = /^(\d{10})(?:\d{3}){0,3}(?:\.\d+)?$/;
+
+/** The time of the test so far. Both ends are in milliseconds since 1970. */
+export interface Period {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** A time without a zone may be in UTC or in local time, so it has two meanings. */
+const momentsIn = (value: string | null | undefined): number[] => {
+  const seconds = UNIX_TIME.exec(value ?? '')?.[1];
+  if (seconds) return [1_000 * Number(seconds)];
+  const [, date, time, hours, minutes = '00'] = DATE_AND_TIME.exec(value ?? '') ?? [];
+  const zones = hours ? [`${hours}:${minutes}`] : ['Z', ''];
+  return date ? zones.map((zone) => Date.parse(`${date}T${time}${zone}`)) : [];
+};
+
+export const isClockReading = (value: string | null, { from, to }: Period): boolean =>
+  momentsIn(value).some((at) => at >= from - CLOCK_MARGIN && at <= to + CLOCK_MARGIN);
+
+/**
+ * A session's expiry, for example, is set a little later by each request. A large amount of money
+ * looks like a Unix time too, so only the coming year counts.
+ */
+export const isRefreshed = (
+  value: string | null,
+  oldValue: string | null | undefined,
+  now: Period,
+): boolean => {
+  const [at = Number.NaN] = momentsIn(oldValue);
+  return (
+    at > now.from && at < now.to + YEAR_AND_MORE && isClockReading(value, { from: at, to: at })
+  );
+};
+
+/** How far a time lies ahead, in whole hours. Undefined for any other value. */
+export const hoursAhead = (value: string | null, now: Period): number | undefined => {
+  const ahead = (momentsIn(value)[0] ?? Number.NaN) - now.to;
+  return Math.abs(ahead) < 5 * YEAR_AND_MORE
+    ? Math.round((ahead + ROUNDING_SHIFT) / HOUR)
+    : undefined;
+};
+
+/** It also accepts a text around a time of day, as in a date of HTTP. */
+export const hasTime = (value: string | null, now: Period): boolean =>
+  /\d:\d\d:\d\d/.test(value ?? '') || hoursAhead(value, now) !== undefined;
+
+/** Whether it has fractions of a second, so that a later reading of the clock is another value. */
+export const isPrecise = (value: string | null): boolean =>
+  /\.0*[1-9]|^\d{10}0*[1-9]/.test(value ?? '');

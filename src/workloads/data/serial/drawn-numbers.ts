@@ -1,0 +1,127 @@
+/**
+ * Recognises numbers that are drawn from a counter, such as those of orders. At once, two requests
+ * may rightly draw them in the other order, and a request that is refused leaves a gap. But no two
+ * may get the same number.
+ */
+
+import { isKeyName } from '../../../model/data-names.ts';
+import { grouped } from '../../../model/grouped.ts';
+import type { Result } from './comparison.ts';
+
+/** A column of a table, as `nameOfColumn` gives it. */
+type Column = string;
+
+export const nameOfColumn = (table: string, column: string): Column => `${table} ${column}`;
+
+const cellsOf = ({ changes }: Result) =>
+  changes
+    .filter(({ kind }) => kind !== 'removed')
+    .flatMap((row) =>
+      Object.entries(row.values).flatMap(([column, value]) =>
+        value === null
+          ? []
+          : {
+              name: nameOfColumn(row.table, column),
+              row,
+              column,
+              value,
+              old: row.before?.[column],
+            },
+      ),
+    );
+
+type Cell = ReturnType<typeof cellsOf>[number];
+
+/** A key that is counted up need not exist before. */
+const isCounter = ({ row, column, value, old }: Cell): boolean =>
+  /^\d+$/.test(value) && (isKeyName(row.table) ? column === 'value' : Boolean(old));
+
+/** Reads the one number in which texts such as `INV-2030-007` differ, or else their last number. */
+const numberReaderOf = (texts: readonly string[]): ((text: string) => number) | undefined => {
+  const numbersIn = (text: string): string[] => text.match(/\d+/g) ?? [];
+  const first = numbersIn(texts[0] ?? '');
+  const moving = [...first.keys()].filter((at) =>
+    texts.some((text) => numbersIn(text)[at] !== first[at]),
+  );
+  const forms = new Set(texts.map((text) => text.replaceAll(/\d+/g, '0')));
+  if (forms.size > 1 || first.length === 0 || moving.length > 1) return undefined;
+  return (text) => Number(numbersIn(text).at(moving[0] ?? -1));
+};
+
+/** What one result has in a column. */
+interface Draw {
+  /** Distinct and sorted. */
+  readonly numbers: readonly number[];
+  readonly cells: readonly Cell[];
+  /** The counters that have moved past all of these numbers. */
+  readonly counters: readonly Cell[];
+}
+
+/** A counter keeps either the last number that it has given, or the next. */
+const hasGiven = ({ value, old }: Cell, numbers: readonly number[]): boolean =>
+  [0, 1].some((lead) =>
+    numbers.every((number) => number + lead > Number(old ?? 0) && number + lead <= Number(value)),
+  );
+
+/** Whether each sample has the same first number, and then the next ones. */
+const areConsecutive = (draws: readonly Draw[]): boolean =>
+  draws.every(({ numbers }) =>
+    numbers.every((number, at) => number === Number(draws[0]?.numbers[0]) + at),
+  );
+
+/** The counters that have given the numbers every time, and have moved by one for each in a sample. */
+const sourcesOf = (atOnce: Draw, inTurn: readonly Draw[]): Column[] =>
+  atOnce.counters
+    .map(({ name }) => name)
+    .filter((name) => {
+      const unused = inTurn.map(({ counters, numbers }) => {
+        const counter = counters.find((one) => one.name === name);
+        return Number(counter?.value) - Number(counter?.old ?? 0) - numbers.length;
+      });
+      return Math.min(...unused) === 0;
+    });
+
+export interface DrawnNumbers {
+  readonly columns: ReadonlySet<Column>;
+  readonly counters: ReadonlySet<Column>;
+}
+
+/** Pass the results with their keys, since the counter is often in Redis. */
+export const drawnNumbersIn = (trial: Result, samples: readonly Result[]): DrawnNumbers => {
+  const results = [trial, ...samples].map(cellsOf).map((cells) => ({
+    counters: cells.filter(isCounter),
+    given: grouped(
+      cells.filter((cell) => !cell.old && !isCounter(cell)),
+      ({ name }) => name,
+    ),
+  }));
+  const found = [...(results[0]?.given.keys() ?? [])].flatMap((name) => {
+    const having = results.filter(({ given }) => given.has(name));
+    const texts = having.flatMap(({ given }) => given.get(name) ?? []).map(({ value }) => value);
+    const numberIn = numberReaderOf(texts);
+    // Too many things are 1 in a small test, such as a quantity and the id of the only user.
+    const isOnlyOne = (text: string): boolean => numberIn?.(text) === 1 && !/001/.test(text);
+    if (!numberIn || texts.every(isOnlyOne)) return [];
+    const draws = having.map(({ given, counters }): Draw => {
+      const cells = given.get(name) ?? [];
+      const numbers = [...new Set(cells.map(({ value }) => numberIn(value)))].sort((a, b) => a - b);
+      return { cells, numbers, counters: counters.filter((one) => hasGiven(one, numbers)) };
+    });
+    const [atOnce, ...inTurn] = draws as [Draw, ...Draw[]];
+    const sources = sourcesOf(atOnce, inTurn);
+    const isCounted =
+      sources.length > 0 ||
+      inTurn.some(({ numbers }) => numbers.length > 1) ||
+      draws.every(({ cells }) =>
+        cells.every(({ row, value }) => row.countedId === numberIn(value)),
+      );
+    const isNew = Number(atOnce.numbers[0]) >= Number(inTurn[0]?.numbers[0]);
+    return isCounted && isNew && areConsecutive(inTurn) ? { name, sources } : [];
+  });
+  // Only a request that has not succeeded has a reason to draw a number and not use it.
+  const mayWaste = trial.calls.some(({ outcome }) => outcome !== 'accepted');
+  return {
+    columns: new Set(found.map(({ name }) => name)),
+    counters: new Set(mayWaste ? found.flatMap(({ sources }) => sources) : []),
+  };
+};

@@ -1,0 +1,125 @@
+/**
+ * Finds the few differences in the data that a correct application can have without any fault. Each
+ * *excuse* blurs something in both results, and all that remains must be equal.
+ */
+
+import { grouped } from '../../../model/grouped.ts';
+import { without } from '../../../model/without.ts';
+import { differingFacts, within } from '../facts/facts.ts';
+import { DESCRIBED } from '../facts/readings.ts';
+import type { Relation } from '../facts/relations.ts';
+import { type RowChange, textOfChange } from '../facts/row-changes.ts';
+import { fittingSamples, type Result } from './comparison.ts';
+import { type DrawnNumbers, drawnNumbersIn, nameOfColumn } from './drawn-numbers.ts';
+import { freeRowsIn } from './free-rows.ts';
+import type { ObservedCall } from './observation.ts';
+import type { Reference } from './reference.ts';
+import { isUnfinished, writesTo } from './unfinished-calls.ts';
+
+export type Excuse =
+  | { readonly kind: 'numbers' | 'other-rows' }
+  /** This call was refused or has failed, and has only added rows. */
+  | { readonly kind: 'added-rows'; readonly call: ObservedCall };
+
+interface Blur {
+  /** Of each value in these columns, only the number of its equals is left. */
+  readonly columns: ReadonlySet<string>;
+  /** In these tables, it does not matter which old row has changed. */
+  readonly pools: readonly string[];
+}
+
+const blurred = (changes: readonly RowChange[], { columns, pools }: Blur): RowChange[] => {
+  const cellsOf = ({ table, values }: RowChange) =>
+    Object.entries(values)
+      .filter(([column, value]) => value !== null && columns.has(nameOfColumn(table, column)))
+      .map(([column, value]) => ({ column, text: `${nameOfColumn(table, column)} ${value}` }));
+  const equals = grouped(changes.flatMap(cellsOf), ({ text }) => text);
+  return changes.map((change) => {
+    const isTaken = pools.includes(change.table);
+    if (change.kind === 'removed') return isTaken ? { ...change, values: {} } : change;
+    const counts = cellsOf(change).map(({ column, text }) => [
+      column,
+      `${equals.get(text)?.length}`,
+    ]);
+    const values = { ...change.values, ...Object.fromEntries(counts) };
+    return { ...change, values, id: isTaken ? {} : change.id };
+  });
+};
+
+/** The rows that only the trial has. Undefined if it also lacks something. */
+const surplusOf = (trial: Result, sample: Result, blur: Blur): RowChange[] | undefined => {
+  const atOnce = blurred(trial.changes, blur);
+  const inTurn = blurred(sample.changes, blur);
+  const lacksRows = without(inTurn, atOnce, textOfChange).length > 0;
+  return lacksRows ? undefined : without(atOnce, inTurn, textOfChange);
+};
+
+/**
+ * Many frameworks write an encrypted session anew with every reply. If no serial order ends a
+ * request in this way, then nothing shows that it does not always do so.
+ */
+const isOnlyResealed = (
+  { kind, values }: RowChange,
+  call: ObservedCall,
+  samples: readonly Result[],
+) =>
+  kind === 'changed' &&
+  Object.values(values).every((value) => value?.startsWith(DESCRIBED)) &&
+  !samples.some(({ calls }) =>
+    calls.some(({ side, outcome }) => side === call.side && outcome === call.outcome),
+  );
+
+/** An unfinished call, if such calls can have left all of these rows. */
+const adderOf = (surplus: readonly RowChange[], trial: Result, samples: readonly Result[]) => {
+  const unfinished = trial.calls.filter((call) => isUnfinished(call, samples));
+  // A trigger writes to a table that no query names.
+  const mayWrite = (call: ObservedCall, table: string): boolean =>
+    writesTo(call, table) ||
+    (call.writes.length > 0 && !trial.calls.some((other) => writesTo(other, table)));
+  const adders = surplus.map((change) =>
+    unfinished.find(
+      (call) =>
+        mayWrite(call, change.table) &&
+        (change.kind === 'new' || isOnlyResealed(change, call, samples)),
+    ),
+  );
+  return adders.includes(undefined) ? undefined : adders[0];
+};
+
+const excuseBeside = (
+  sample: Result,
+  trial: Result,
+  drawn: DrawnNumbers,
+  samples: readonly Result[],
+): Excuse | undefined => {
+  const { pools, columns } = freeRowsIn(trial, sample);
+  const skipsLocked = trial.calls.some((call) => call.skipsLocked);
+  const broken = differingFacts(sample, trial).relations;
+  const isOfTakenRow = ({ kind, table, target }: Relation): boolean =>
+    kind !== 'twins' && (skipsLocked || pools.includes(table) || pools.includes(target));
+  if (!broken.every(isOfTakenRow)) return undefined;
+  const numbers = [...drawn.columns, ...drawn.counters];
+  const blurs = [
+    { kind: 'other-rows', columns: new Set<string>(), pools: [] },
+    { kind: 'numbers', columns: new Set(numbers), pools: [] },
+    { kind: 'other-rows', columns: new Set([...numbers, ...columns]), pools },
+  ] as const;
+  for (const { kind, ...blur } of blurs) {
+    const surplus = surplusOf(trial, sample, blur);
+    if (surplus?.length === 0) return { kind };
+    const call = surplus && adderOf(surplus, trial, samples);
+    if (call) return { kind: 'added-rows', call };
+  }
+  return undefined;
+};
+
+export const excuseFor = (whole: Result, reference: Reference): Excuse | undefined => {
+  const { serial, interleaved, isData, clientOf } = reference;
+  const drawn = drawnNumbersIn(whole, serial);
+  const trial = within(whole, isData);
+  for (const sample of fittingSamples(trial, [...serial, ...interleaved], clientOf)) {
+    const excuse = excuseBeside(within(sample, isData), trial, drawn, serial);
+    if (excuse) return excuse;
+  }
+  return undefined;
+};

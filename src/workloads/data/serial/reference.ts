@@ -1,0 +1,203 @@
+/** Derives from the samples of one pair of requests what its trials are compared with. */
+
+import type { Pair } from '../../../model/app-request.ts';
+import { coversKey, isKeyName, KEY_PREFIX } from '../../../model/data-names.ts';
+import { grouped } from '../../../model/grouped.ts';
+import type { KeyChange } from '../../../model/table-changes.ts';
+import type { Millis } from '../../../model/time.ts';
+import { agreementOf, type Facts, within } from '../facts/facts.ts';
+import type { Effects } from '../facts/fields.ts';
+import { oddOnesAmong } from '../facts/readings.ts';
+import { type RowChange, rowChangesOf, tablesOf, textOfChange } from '../facts/row-changes.ts';
+import type { Period } from '../facts/times.ts';
+import { withoutJobsOf } from './background-rows.ts';
+import type { ClientOf, Result } from './comparison.ts';
+import { patternAmong, rowChangeOfKey } from './key-rows.ts';
+import type { Observation, ObservedCall, SerialOrder } from './observation.ts';
+import { isReplyTable, rowsOfReplies } from './reply-rows.ts';
+
+/** The name of an `Irregularity` that concerns no table. */
+export const THE_REPLIES = 'the replies';
+
+/** A key that lives no longer, such as that of a rate limit, may expire during any trial. */
+const BRIEF_LIFE: Millis = 10_000;
+/** A larger table has bulk data, which would only slow every comparison down. */
+const MOST_PREPARED_ROWS = 200;
+
+export interface Sample {
+  readonly observation: Observation;
+  readonly order: SerialOrder;
+  /** Equal for samples that should have the same result. */
+  readonly kind: string;
+}
+
+/** Samples of the same order have differed, even after all that varies anyway was left out. */
+export interface Irregularity {
+  /** A table, or `THE_REPLIES`. */
+  readonly what: string;
+  readonly order: SerialOrder;
+  /** A single odd sample may be the work of a rare background job. */
+  readonly oddSamples: number;
+}
+
+/** How the keys of Redis are compared. */
+export interface KeyRules {
+  /** Redis is the only store, so a difference in it is a bug. */
+  readonly areData: boolean;
+  /** The patterns of the keys that queues and background jobs use. */
+  readonly ofBackground: readonly string[];
+}
+
+interface Setting {
+  readonly pair: Pair;
+  readonly ignored: readonly string[];
+  readonly keys: KeyRules;
+  /** What background jobs have written in each time without requests. */
+  readonly watches: readonly (readonly RowChange[])[];
+  readonly clientOf: ClientOf;
+  period(): Period;
+}
+
+/** What is known about one pair of requests. */
+export interface Reference {
+  /** The results of whole calls one after the other. */
+  readonly serial: readonly Result[];
+  /** The results of commands whose HTTP requests took turns, and of calls whose job came late. */
+  readonly interleaved: readonly Result[];
+  readonly irregularities: readonly Irregularity[];
+  /** The columns and keys whose values are not compared, such as `orders.id`. */
+  readonly varying: readonly string[];
+  /** The patterns of the changed keys that are not compared at all. */
+  readonly keysLeftOut: readonly string[];
+  /** Whether any call has changed any data that the check reads, even if that is not compared. */
+  readonly hasChanges: boolean;
+  readonly clientOf: ClientOf;
+  /** Whether a difference in this table is a bug. One in a cache or a reply is a warning. */
+  isData(table: string): boolean;
+  resultOf(observation: Observation): Result;
+}
+
+const outcomesOf = ({ calls }: Pick<Result, 'calls'>): string =>
+  calls.map(({ outcome }) => outcome).join();
+
+type JudgedSample = Result & Pick<Sample, 'order' | 'kind'>;
+
+const irregularitiesIn = (alike: readonly [JudgedSample, ...JudgedSample[]]): Irregularity[] => {
+  const textOf = (sample: Result, what: string): string =>
+    what === THE_REPLIES
+      ? outcomesOf(sample)
+      : sample.changes
+          .filter(({ table }) => table === what)
+          .map(textOfChange)
+          .sort()
+          .join();
+  return [THE_REPLIES, ...tablesOf(alike.flatMap(({ changes }) => changes))].flatMap((what) => {
+    const oddSamples = oddOnesAmong(alike.map((sample) => textOf(sample, what)));
+    return oddSamples > 0 ? { what, order: alike[0].order, oddSamples } : [];
+  });
+};
+
+/**
+ * A service may answer 202 and do nothing, because another request is doing the work. So a status
+ * that no serial order has does not show that the request has had its effect.
+ */
+const hasNewStatus = (call: ObservedCall, samples: readonly Result[]): boolean =>
+  call.outcome === 'accepted' &&
+  !samples.some(({ calls }) =>
+    calls.some(({ side, inShort }) => side === call.side && inShort === call.inShort),
+  );
+
+const lockKeysIn = ({ calls }: Observation): string[] =>
+  calls.flatMap(({ lockKeys = [] }) => lockKeys);
+
+/** Returns a function that lists all that the calls of an observation have done themselves. */
+const effectsReader = (groups: readonly (readonly Sample[])[], setting: Setting) => {
+  const { pair, ignored, watches } = setting;
+  const withoutJobs = withoutJobsOf(
+    watches,
+    groups.map((group) => group.map(({ observation }) => rowChangesOf(observation.changes))),
+  );
+  const lockKeys = groups.flat().flatMap(({ observation }) => lockKeysIn(observation));
+  const patterns = [...new Set([...setting.keys.ofBackground, ...lockKeys])];
+  return (observation: Observation) => {
+    const { calls, changes, keys = [], prepared = [] } = observation;
+    const patternOf = ({ key }: KeyChange) =>
+      patternAmong([...patterns, ...lockKeysIn(observation)], key);
+    const ownKeys = keys.filter((change) => patternOf(change) === undefined);
+    const comparedKeys = ownKeys.filter(({ key }) => !ignored.some((name) => coversKey(name, key)));
+    const smallTables = prepared.filter(({ added }) => added.length <= MOST_PREPARED_ROWS);
+    return {
+      changes: [
+        ...withoutJobs(rowChangesOf(changes, ignored)),
+        ...comparedKeys.map(rowChangeOfKey),
+        ...rowsOfReplies(calls, pair),
+      ],
+      prepared: withoutJobs(rowChangesOf(smallTables)).filter(({ kind }) => kind !== 'removed'),
+      keysLeftOut: keys.flatMap((change) => patternOf(change)?.replace('**', '*') ?? []),
+      hasChanges: ownKeys.length + withoutJobs(rowChangesOf(changes)).length > 0,
+    };
+  };
+};
+
+const dataTestOf = (samples: readonly Sample[], { areData }: KeyRules): Reference['isData'] => {
+  const keys = samples.flatMap(({ observation }) => observation.keys ?? []);
+  const briefKeys = keys.filter(
+    ({ before, after }) => Number((after ?? before)?.ttl) <= BRIEF_LIFE,
+  );
+  return (table) =>
+    isKeyName(table)
+      ? areData && !briefKeys.some(({ key }) => coversKey(table, key))
+      : !isReplyTable(table);
+};
+
+const isSerial = ({ order }: JudgedSample): boolean => !order.turns && !order.lateJob;
+
+export const referenceFrom = (samples: readonly Sample[], setting: Setting): Reference => {
+  const groups = [
+    ...grouped(samples, ({ kind, observation }) => `${kind} ${outcomesOf(observation)}`).values(),
+  ];
+  const effectsOf = effectsReader(groups, setting);
+  const repeats = groups.map((group) =>
+    group.map((sample) => ({ ...sample, ...effectsOf(sample.observation) })),
+  );
+  const agreement = agreementOf(repeats, setting.period());
+  const factsOf = (effects: Effects): Facts => agreement.factsOf(effects, setting.period());
+  const all = repeats.flat().map((repeat): JudgedSample => {
+    const { order, kind, observation } = repeat;
+    return { order, kind, calls: observation.calls, ...factsOf(repeat) };
+  });
+  const isData = dataTestOf(samples, setting.keys);
+  const irregularities = [...grouped(all.filter(isSerial), ({ kind }) => kind).values()].flatMap(
+    irregularitiesIn,
+  );
+  // Keys come and go for many reasons, and must not keep the rest of the data from being judged.
+  const leftOut = irregularities
+    .filter(({ what, oddSamples }) => !isData(what) || (isKeyName(what) && oddSamples > 1))
+    .map(({ what }) => what);
+  const isCompared = (table: string): boolean => !leftOut.includes(table);
+  const compared = all.map((sample) => within(sample, isCompared));
+  const serial = compared.filter(isSerial);
+  const varying = agreement.varying
+    .filter(({ table }) => !isReplyTable(table) && isCompared(table))
+    .map(({ table, column }) => (isKeyName(table) ? table : `${table}.${column}`));
+  const keysLeftOut = [
+    ...repeats.flat().flatMap((repeat) => repeat.keysLeftOut),
+    ...leftOut.filter(isKeyName).map((name) => name.slice(KEY_PREFIX.length)),
+  ];
+  return {
+    serial,
+    interleaved: compared.filter((sample) => !isSerial(sample)),
+    irregularities: irregularities.filter(({ what }) => isCompared(what)),
+    varying: [...new Set(varying)],
+    keysLeftOut: [...new Set(keysLeftOut)],
+    hasChanges: repeats.flat().some(({ hasChanges }) => hasChanges),
+    clientOf: setting.clientOf,
+    isData,
+    resultOf: (observation) => ({
+      calls: observation.calls.map((call) =>
+        hasNewStatus(call, serial) ? { ...call, outcome: 'unknown' as const } : call,
+      ),
+      ...within(factsOf(effectsOf(observation)), isCompared),
+    }),
+  };
+};

@@ -1,0 +1,198 @@
+/** Chooses and plays the serial orders of one pair of requests, and adds them to the samples. */
+
+import type { AppRequest, Pair } from '../../../model/app-request.ts';
+import type { CallProfile } from '../../../model/data.ts';
+import type { Millis } from '../../../model/time.ts';
+import { HOMES } from '../clients/clients.ts';
+import { type Mismatch, mayBeSameSecond } from './comparison.ts';
+import { ordersWithLateJob } from './late-jobs.ts';
+import type { PlannedCall, PlayOrder, SerialOrder } from './observation.ts';
+import {
+  interleavingsOf,
+  MOST_ORDERS,
+  nearestFirst,
+  ordersOf,
+  withoutRepeatedRefusals,
+} from './orders.ts';
+import type { Samples } from './samples.ts';
+
+const SAMPLES_OF_ORDER = 2;
+/** Two tokens from the same second may be equal, so some repeats lie this far apart. */
+const ANOTHER_SECOND: Millis = 1_100;
+/** This many samples show whether only one differs, or the order keeps giving other results. */
+const SAMPLES_OF_IRREGULAR_ORDER = 6;
+export const LONGEST_WATCH: Millis = 30_000;
+/** The search for a rare value ends after this time. */
+const LONGEST_SAMPLING: Millis = 15_000;
+
+/** How far the slow experiments go. Each is left out without its figure. */
+export interface Effort {
+  /** How many samples the nearest order should have. */
+  readonly repeats?: number;
+  /** How many samples the orders should have in all. */
+  readonly samples?: number;
+  /** The pause within each serial order. */
+  readonly pauseFor?: Millis;
+  /** A time in which a job that has hit two trials must come again. */
+  readonly period?: Millis;
+}
+
+interface SamplerOptions {
+  readonly pair: Pair;
+  /** That of side 1, and that of side 2. */
+  readonly requests: readonly AppRequest[];
+  readonly samples: Samples;
+  readonly profile: CallProfile;
+  readonly play: PlayOrder;
+  /** In milliseconds since 1970. */
+  readonly now: () => number;
+}
+
+export class Sampler {
+  readonly #options: SamplerOptions;
+  /** A time in which each background job writes at least once. It is 0 if none writes. */
+  readonly #jobTime: Millis;
+
+  constructor(options: SamplerOptions) {
+    const { writesEvery } = options.profile;
+    this.#options = options;
+    this.#jobTime = writesEvery === undefined ? 0 : Math.round(1.5 * writesEvery + 200);
+  }
+
+  #ordersOf(calls: readonly PlannedCall[]): SerialOrder[] {
+    const { pair, samples } = this.#options;
+    const planned = calls.map(({ side, instance }) => ({ side, instance }));
+    return ordersOf(planned, samples.clientsOf(pair)).map((order) => ({ pair, calls: order }));
+  }
+
+  #countOf(order: SerialOrder): number {
+    return this.#options.samples.countOf(order);
+  }
+
+  /**
+   * Every second time, HTTP requests go to the other instance. That reveals the columns that name
+   * an instance, such as `handled_by`.
+   * @param manner applies to these playings only, and is not kept with their samples
+   */
+  async #playUntil(
+    count: number,
+    order: SerialOrder,
+    manner?: Partial<SerialOrder>,
+  ): Promise<void> {
+    const { requests, samples, play } = this.#options;
+    const maySwap = requests.every((request) => 'http' in request);
+    const calls = order.calls.map(({ side, instance }) => ({
+      side,
+      instance: instance === HOMES[1] ? HOMES[2] : HOMES[1],
+    }));
+    for (let played = this.#countOf(order); played < count; played += 1) {
+      const next = maySwap && played % 2 === 1 ? { ...order, calls } : order;
+      samples.add(next, await play({ ...next, ...manner }));
+    }
+  }
+
+  #playAgain(order: SerialOrder): Promise<void> {
+    return this.#playUntil(Math.max(SAMPLES_OF_ORDER, this.#countOf(order) + 1), order);
+  }
+
+  async #watchJobs(idleFor: Millis): Promise<void> {
+    const { pair, samples, play } = this.#options;
+    const order = { pair, calls: [], idleFor: Math.min(idleFor, LONGEST_WATCH) };
+    samples.add(order, await play(order));
+    // Only a second watch shows which values of a job's rows stay the same.
+    if (samples.hasNewJob) samples.add(order, await play(order));
+  }
+
+  /** Plays again each order whose samples disagree, to see whether that was a single event. */
+  async examineIrregularities(): Promise<void> {
+    const { pair, samples } = this.#options;
+    const irregularOrder = (): SerialOrder | undefined =>
+      samples
+        .referenceOf(pair)
+        .irregularities.map(({ order }) => order)
+        .find((order) => !order.idleFor && this.#countOf(order) < SAMPLES_OF_IRREGULAR_ORDER);
+    if (this.#jobTime > 0 && irregularOrder()) await this.#watchJobs(2 * this.#jobTime);
+    for (let order = irregularOrder(); order; order = irregularOrder()) {
+      await this.#playAgain(order);
+    }
+  }
+
+  /** The first orders of a pair show what varies. Others are repeated only if a trial differs. */
+  async prepare(calls: readonly PlannedCall[], isFirstTrial: boolean): Promise<void> {
+    const { requests, samples } = this.#options;
+    while (this.#jobTime > 0 && samples.watches < SAMPLES_OF_ORDER) {
+      await this.#watchJobs(this.#jobTime);
+    }
+    // It seldom matters which instance gets an HTTP request. If it does, the experiments show that.
+    const orders = this.#ordersOf(
+      calls.map(({ side, instance }) => ({
+        side,
+        instance: 'http' in (requests[side - 1] ?? {}) ? HOMES[side] : instance,
+      })),
+    );
+    for (const order of orders) await this.#playUntil(1, order);
+    // Only a second preparation shows which values, such as ids, come from the preparation.
+    for (const [index, order] of isFirstTrial ? orders.entries() : []) {
+      await this.#playUntil(SAMPLES_OF_ORDER, order, index === 0 ? { isPreparedAnew: true } : {});
+    }
+    await this.examineIrregularities();
+  }
+
+  /** Plays an order until it has so many samples, of which the last is from a later second. */
+  *#repeatsOf(order: SerialOrder, count: number): Generator<Promise<void>> {
+    const { samples, now } = this.#options;
+    for (let next = this.#countOf(order) + 1; next <= count; next += 1) {
+      const [firstAt = 0] = samples.timesOf(order);
+      const delay = next === count ? firstAt + ANOTHER_SECOND - now() : 0;
+      yield this.#playUntil(next, order, delay > 0 ? { delay } : {});
+    }
+  }
+
+  *#searchForRareValue(orders: readonly SerialOrder[], total: number): Generator<Promise<void>> {
+    const { now } = this.#options;
+    for (const deadline = now() + LONGEST_SAMPLING; now() < deadline; ) {
+      const [rarest] = orders.toSorted((one, other) => this.#countOf(one) - this.#countOf(other));
+      if (!rarest || this.#countOf(rarest) * orders.length >= total) return;
+      yield this.#playAgain(rarest);
+    }
+  }
+
+  /** Adds samples until they explain how the trial has ended, or no experiment is left. */
+  async experiment(mismatch: Mismatch, effort: Effort, isExplained: () => boolean): Promise<void> {
+    for (const experiment of this.#experimentsOn(mismatch, effort)) {
+      await experiment;
+      if (isExplained()) return;
+    }
+  }
+
+  *#experimentsOn(mismatch: Mismatch, effort: Effort): Generator<Promise<void>> {
+    const { pair, profile } = this.#options;
+    const { repeats = 0, samples = 0, period = 0 } = effort;
+    const { calls } = mismatch.trial;
+    const orders = nearestFirst(
+      this.#ordersOf(withoutRepeatedRefusals(calls)),
+      mismatch.nearest.calls,
+    );
+    const [nearest] = orders;
+    const due = orders.filter(
+      (order) => order === nearest || this.#countOf(order) <= SAMPLES_OF_ORDER,
+    );
+    for (const order of due) yield this.#playAgain(order);
+
+    const interleavings = calls.some(({ steps }) => steps.length > 1) ? interleavingsOf(calls) : [];
+    const interleaved = [
+      ...interleavings.slice(0, MOST_ORDERS).map((turns) => ({ pair, calls, turns })),
+      ...ordersWithLateJob(pair, orders, profile),
+    ];
+    for (const order of interleaved) yield this.#playUntil(1, order);
+
+    yield* this.#repeatsOf(nearest, repeats);
+    yield* this.#searchForRareValue(orders, samples);
+
+    const idleFor = effort.pauseFor || (mayBeSameSecond(mismatch) ? ANOTHER_SECOND : 0);
+    for (const order of idleFor > 0 ? orders : []) yield this.#playUntil(1, { ...order, idleFor });
+    if (this.#jobTime + period > 0) yield this.#watchJobs(Math.max(this.#jobTime, period));
+    // A job may write only when it finds the rows of a request.
+    if (period > 0) yield this.#playUntil(1, { ...nearest, idleFor: period, isIdleAtEnd: true });
+  }
+}

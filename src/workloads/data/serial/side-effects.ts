@@ -1,0 +1,57 @@
+/**
+ * Compares what lies beside the data, once that is right: the keys of a Redis that is not the only
+ * store, and the bodies of the replies. Only the samples with the trial's data count.
+ */
+
+import { isKeyName } from '../../../model/data-names.ts';
+import { without } from '../../../model/without.ts';
+import { differingFacts, listOfFacts, within } from '../facts/facts.ts';
+import { tablesOf, textOfChange } from '../facts/row-changes.ts';
+import { fittingSamples, type Mismatch, mismatchOf, type Result } from './comparison.ts';
+import type { Reference } from './reference.ts';
+import { isReplyTable } from './reply-rows.ts';
+
+/** A cache may lose any entry. It is harmed by a wrong entry, or by one that should have gone. */
+const hasOnlyLostKeys = (sample: Result, trial: Result): boolean => {
+  const surplus = without(trial.changes, sample.changes, textOfChange);
+  const outdated = without(sample.changes, trial.changes, textOfChange).filter(
+    ({ kind }) => kind !== 'new',
+  );
+  return (
+    surplus.every(({ kind }) => kind === 'removed') &&
+    outdated.length <= surplus.length &&
+    differingFacts(sample, trial).relations.length === 0
+  );
+};
+
+/** Undefined if nothing differs. A difference in Redis comes before one in the replies. */
+export const mismatchBesideData = (trial: Result, reference: Reference): Mismatch | undefined => {
+  const { serial, interleaved, isData, clientOf } = reference;
+  const samples = fittingSamples(trial, [...serial, ...interleaved], clientOf).filter(
+    (sample) =>
+      listOfFacts(differingFacts(within(sample, isData), within(trial, isData))).length === 0,
+  );
+  const names = tablesOf([trial, ...samples].flatMap(listOfFacts)).filter((name) => !isData(name));
+  /** The rows of these tables, and how they relate to each other and to the data. */
+  const partOf = (result: Result, tables: readonly string[]): Result => ({
+    ...within(result, (table) => tables.includes(table)),
+    relations: result.relations.filter(
+      ({ table, target }) => tables.includes(table) && (tables.includes(target) || isData(target)),
+    ),
+  });
+  const mismatchAmong = (tables: readonly string[]): Mismatch | undefined =>
+    mismatchOf(
+      partOf(trial, tables),
+      samples.map((sample) => partOf(sample, tables)),
+      clientOf,
+    );
+  // Each cache is filled by itself, so its keys may come from another order than the next one's.
+  const wrongKeys = names
+    .filter(isKeyName)
+    .filter(
+      (name) => !samples.some((one) => hasOnlyLostKeys(partOf(one, [name]), partOf(trial, [name]))),
+    );
+  if (wrongKeys.length > 0) return mismatchAmong(wrongKeys);
+  const hasAllReplies = trial.calls.every(({ outcome }) => outcome !== 'unknown');
+  return hasAllReplies ? mismatchAmong(names.filter(isReplyTable)) : undefined;
+};

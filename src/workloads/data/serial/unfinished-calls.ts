@@ -1,0 +1,88 @@
+/** Finds the calls that were refused or have failed halfway, and what that can account for. */
+
+import { within } from '../facts/facts.ts';
+import { tablesOf } from '../facts/row-changes.ts';
+import { type ClientOf, type Mismatch, mismatchOf, type Result, shapesOf } from './comparison.ts';
+import type { ObservedCall } from './observation.ts';
+
+const failedStepsOf = ({ steps }: ObservedCall): number =>
+  steps.filter(({ outcome }) => outcome !== 'accepted').length;
+
+/**
+ * Whether the call has made exactly the writes of a successful call, once or several times over.
+ * Its failure then came afterwards, as when the release of an expired lock raises an error. A
+ * command that has sent more HTTP requests than usual may rightly have had its effect several
+ * times.
+ */
+const hasFullEffect = (call: ObservedCall, usual: ObservedCall): boolean => {
+  const times = call.writes.length / usual.writes.length;
+  const mostTimes = call.steps.length > usual.steps.length ? 1 : times;
+  if (!Number.isInteger(times) || times < 1 || times > mostTimes) return false;
+  const expected = Array.from({ length: times }, () => shapesOf(usual.writes)).flat();
+  return expected.sort().join() === shapesOf(call.writes).sort().join();
+};
+
+/** Whether the call was refused or has failed after only some of its writes. */
+export const isUnfinished = (call: ObservedCall, samples: readonly Result[]): boolean => {
+  const isSuccess = ({ side, outcome }: ObservedCall): boolean =>
+    side === call.side && outcome === 'accepted';
+  const successful = samples.flatMap(({ calls }) => calls).filter(isSuccess);
+  // A call that comes second may rightly write less, as when it finds nothing left to change.
+  const whole = samples.flatMap(({ calls }) => calls.slice(0, 1)).filter(isSuccess);
+  const hasFailed =
+    call.outcome !== 'accepted' ||
+    failedStepsOf(call) > Math.max(0, ...successful.map(failedStepsOf));
+  const isComplete =
+    call.outcome !== 'refused' && whole.some((usual) => hasFullEffect(call, usual));
+  return hasFailed && !isComplete;
+};
+
+/** The name of a changed table may have its schema in front. */
+export const writesTo = ({ writes }: ObservedCall, name: string): boolean =>
+  writes.some(({ table }) => table === undefined || name.split('.').includes(table));
+
+/**
+ * Whether the other calls differ from every serial order by themselves, in tables that they write
+ * and the unfinished call does not. That holds only if they have read nothing that it wrote.
+ */
+const haveRacedBeside = (
+  unfinished: ObservedCall,
+  trial: Result,
+  samples: readonly Result[],
+  clientOf: ClientOf,
+): boolean => {
+  const others = trial.calls.filter((call) => !isUnfinished(call, samples));
+  const hasMisledThem = others.some(({ reads }) =>
+    reads.some((name) => writesTo(unfinished, name)),
+  );
+  const inTheirTables = (result: Result): Result =>
+    within(
+      result,
+      (table) => !writesTo(unfinished, table) && others.some((call) => writesTo(call, table)),
+    );
+  return (
+    others.length > 1 &&
+    !hasMisledThem &&
+    mismatchOf(inTheirTables(trial), samples.map(inTheirTables), clientOf) !== undefined
+  );
+};
+
+/**
+ * The call that a fault has stopped after some of its writes. Neither its rows nor those that it has
+ * not got to prove a bug, since something may repair them later. A write of which nothing is
+ * compared, such as the time at which a token was last used, excuses nothing.
+ */
+export const unfinishedWriterOf = (
+  { trial, tables, hasOtherReplies }: Mismatch,
+  samples: readonly Result[],
+  clientOf: ClientOf,
+): ObservedCall | undefined => {
+  const compared = [...tables, ...tablesOf(samples.flatMap(({ changes }) => changes))];
+  return trial.calls.find(
+    (call) =>
+      isUnfinished(call, samples) &&
+      (call.outcome === 'accepted' || !hasOtherReplies) &&
+      compared.some((name) => writesTo(call, name)) &&
+      !haveRacedBeside(call, trial, samples, clientOf),
+  );
+};
