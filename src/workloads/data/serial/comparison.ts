@@ -130,3 +130,8 @@ export const mayBeSameSecond = ({ nearest, trial }: Mismatch): boolean => {
     kind === 'copy' || (kind === 'twins' && items.some((count) => count !== '1'));
   return changes.length === 0 && relations.some(wereEqual);
 };
+
+/** Whether the only difference is which values are equal, as when both calls pick one at random. */
+export const mayBeChance = ({ nearest, trial, hasOtherReplies }: Mismatch): boolean =>
+  !hasOtherReplies &&
+  listOfFacts(differingFacts(nearest, trial)).every(({ kind }) => kind === 'twins');

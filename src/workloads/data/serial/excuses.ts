@@ -3,6 +3,7 @@
  * *excuse* blurs something in both results, and all that remains must be equal.
  */
 
+import { plainName } from '../../../history/queries/sql-names.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { without } from '../../../model/without.ts';
 import { differingFacts, within } from '../facts/facts.ts';
@@ -17,7 +18,7 @@ import type { Reference } from './reference.ts';
 import { isUnfinished, writesTo } from './unfinished-calls.ts';
 
 export type Excuse =
-  | { readonly kind: 'numbers' | 'other-rows' }
+  | { readonly kind: 'numbers' | 'other-rows' | 'other-batches' }
   /** This call was refused or has failed, and has only added rows. */
   | { readonly kind: 'added-rows'; readonly call: ObservedCall };
 
@@ -86,6 +87,27 @@ const adderOf = (surplus: readonly RowChange[], trial: Result, samples: readonly
   return adders.includes(undefined) ? undefined : adders[0];
 };
 
+/**
+ * A worker may mark its rows with its own id, or with that of a batch. Which jobs share one is
+ * chance, so only a value that two workers have both generated shows a race.
+ */
+const isMarkOfWorker = (
+  { kind, table, items }: Relation,
+  trial: Result,
+  samples: readonly Result[],
+) => {
+  const writesIn = ({ calls }: Result) =>
+    calls.flatMap(({ writes }) => writes).filter((write) => write.table === plainName(table));
+  const isOfJobs = samples.some((sample) => writesIn(sample).some(({ isOfJob }) => isOfJob));
+  const writers = new Set(writesIn(trial).map(({ by }) => by));
+  const hasOneWriter = writers.size === 1;
+  return (
+    isOfJobs &&
+    (kind === 'twins' || kind === 'copy') &&
+    (hasOneWriter || (kind === 'twins' && !items.includes('1')))
+  );
+};
+
 const excuseBeside = (
   sample: Result,
   trial: Result,
@@ -96,11 +118,17 @@ const excuseBeside = (
   const skipsLocked = trial.calls.some((call) => call.skipsLocked);
   const broken = differingFacts(sample, trial).relations;
   const isOfTakenRow = ({ kind, table, target }: Relation): boolean =>
-    kind !== 'twins' && (skipsLocked || pools.includes(table) || pools.includes(target));
-  if (!broken.every(isOfTakenRow)) return undefined;
+    kind !== 'twins' &&
+    ((skipsLocked && kind !== 'renewal') || pools.includes(table) || pools.includes(target));
+  const others = broken.filter((relation) => !isOfTakenRow(relation));
+  if (!others.every((relation) => isMarkOfWorker(relation, trial, samples))) return undefined;
   const numbers = [...drawn.columns, ...drawn.counters];
   const blurs = [
-    { kind: 'other-rows', columns: new Set<string>(), pools: [] },
+    {
+      kind: others.length > 0 ? 'other-batches' : 'other-rows',
+      columns: new Set<string>(),
+      pools: [],
+    },
     { kind: 'numbers', columns: new Set(numbers), pools: [] },
     { kind: 'other-rows', columns: new Set([...numbers, ...columns]), pools },
   ] as const;

@@ -1,25 +1,32 @@
 /** Turns the changed keys of Redis into row changes, without those of locks and queues. */
 
+import { isSqlWork } from '../../../history/call-requests.ts';
+import type { Exchange } from '../../../history/traffic.ts';
 import { type CallProfile, profilesIn } from '../../../model/data.ts';
 import { KEY_PREFIX } from '../../../model/data-names.ts';
-import { grouped } from '../../../model/grouped.ts';
 import type { KeyChange, StoredKey, TableRow } from '../../../model/table-changes.ts';
 import { keyFamilyOf } from '../../../model/trap.ts';
 import type { RowChange } from '../facts/row-changes.ts';
+import { namesIn } from '../learn/data-access.ts';
 
-/** A library such as BullMQ has at least this many keys for each queue, all with one prefix. */
+/** A script of a library such as BullMQ names at least this many keys with its queue's prefix. */
 const KEYS_OF_LIBRARY = 3;
 
 /** The patterns of the keys in which jobs wait, and of those that idle instances use. */
-export const backgroundKeysOf = (profile: CallProfile): string[] => {
-  const found = new Set(
-    profilesIn(profile).flatMap(({ queues = [], idleKeys = [] }) => [...queues, ...idleKeys]),
-  );
-  const byPrefix = grouped([...found], (pattern) => /^.+:.+:/.exec(pattern)?.[0] ?? '');
-  const prefixes = [...byPrefix].flatMap(([prefix, { length }]) =>
-    prefix && length >= KEYS_OF_LIBRARY ? `${prefix}**` : [],
-  );
-  return [...found, ...prefixes];
+export const backgroundKeysOf = (profile: CallProfile, sent: readonly Exchange[]): string[] => {
+  // A worker within the web process has no queues in the profile, but it waits at one.
+  const awaited = sent.filter((one) => one.listens && !isSqlWork(one)).flatMap(namesIn);
+  const learned = profilesIn(profile).flatMap(({ queues = [], idleKeys = [] }) => [
+    ...queues,
+    ...idleKeys,
+  ]);
+  const found = [...new Set([...learned, ...awaited])];
+  const isOfLibrary = (prefix: string): boolean =>
+    sent.some(
+      ({ keys = [] }) => keys.filter((key) => key.startsWith(prefix)).length >= KEYS_OF_LIBRARY,
+    );
+  const prefixes = new Set(found.flatMap((pattern) => /^.+:.+:/.exec(pattern)?.[0] ?? []));
+  return [...found, ...[...prefixes].filter(isOfLibrary).map((prefix) => `${prefix}**`)];
 };
 
 /** A `*` in these patterns stands for an id, and a final `**` for anything. */

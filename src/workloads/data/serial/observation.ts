@@ -23,6 +23,10 @@ export interface ObservedWrite {
   readonly shape: string;
   /** Undefined if the test cannot tell which tables it has changed. */
   readonly table: string | undefined;
+  /** The instance that has sent it. */
+  readonly by?: string;
+  /** It came after the reply, or from another instance. */
+  readonly isOfJob?: boolean;
 }
 
 export interface ObservedCall extends PlannedCall, Omit<CallReply, 'inFull'> {

@@ -88,6 +88,20 @@ describe('a value that varies', () => {
     expect(verdictOn(jobs(1), jobs(0))).toBe('holds');
   });
 
+  it.each([
+    ['c3', /one worker does both/],
+    ['c4', /^bug in mails.batch/],
+  ])('is judged by who wrote it, if the jobs of c3 and %s share it', (by, verdict) => {
+    const write = { shape: 'INSERT mails', table: 'mails', isOfJob: true };
+    const mails =
+      (second: number): Playing =>
+      (id) => ({
+        calls: BOTH.map((call, at) => ({ ...call, writes: [{ ...write, by: at ? by : 'c3' }] })),
+        changes: [inserted('mails', { batch: token(id) }, { batch: token(id + second) })],
+      });
+    expect(verdictOn(mails(1), mails(0))).toMatch(verdict);
+  });
+
   it('must stay equal to its copy', () => {
     const codes =
       (offset: number): Playing =>

@@ -10,9 +10,9 @@ import type { Difference } from '../../../model/duty.ts';
 import type { ServiceOptions } from '../../../model/service.ts';
 import { type RepeatedCall, WORK_NODE } from '../../../model/work-route.ts';
 import { differingFacts, within } from '../facts/facts.ts';
-import { type Mismatch, mayBeStray, mismatchOf, type Result } from './comparison.ts';
+import { type Mismatch, mayBeChance, mayBeStray, mismatchOf, type Result } from './comparison.ts';
 import { dependentDataOf, differenceInWords, differenceOf, harmOf } from './difference.ts';
-import { excuseFor } from './excuses.ts';
+import { type Excuse, excuseFor } from './excuses.ts';
 import { interleavingsOf, MOST_ORDERS } from './orders.ts';
 import { type Reference, THE_REPLIES } from './reference.ts';
 import { isReplyTable } from './reply-rows.ts';
@@ -31,6 +31,8 @@ export interface SerialAnswer extends InvariantReading {
   readonly tables?: readonly string[];
   /** A rare background job may have made the difference, so the trial should be played again. */
   readonly mayBeStray?: true;
+  /** Two random values may have been equal, so only a trial that always fails proves a bug. */
+  readonly mayBeChance?: true;
   /** A difference that proves no bug. */
   readonly warning?: string;
   /** A call to the work address has taken effect again, which is a bug, or else only a warning. */
@@ -140,15 +142,17 @@ const warningOnFault = (evidence: Evidence, mismatch: Mismatch, what: string) =>
   return isAboutWork && !mismatch.hasOtherReplies ? words.aroundWorkCall(name, what) : undefined;
 };
 
-const warningOnData = (evidence: Evidence, mismatch: Mismatch, what: string) => {
-  const { trial, reference, fault, requests } = evidence;
+const warningOnData = (
+  evidence: Evidence,
+  mismatch: Mismatch,
+  what: string,
+  excuse: Excuse | undefined,
+) => {
+  const { fault, requests } = evidence;
   const names = namesOf(evidence);
-  const excuse = excuseFor(trial, reference);
   if (excuse?.kind === 'added-rows') {
     return words.leftBehind(nameOf(evidence, excuse.call.side), excuse.call, fault, what);
   }
-  if (excuse)
-    return (excuse.kind === 'numbers' ? words.otherNumbers : words.otherRows)(names, what);
   // HTTP promises only that a repeated DELETE has no further effect, and not how it is answered.
   const areDeletions = requests.every((one) => 'http' in one && one.http.method === 'DELETE');
   return areDeletions && mismatch.tables.length === 0 ? words.deletedTwice(names) : undefined;
@@ -162,12 +166,14 @@ export const warningOn = (evidence: Evidence, mismatch: Mismatch): string | unde
   const what = differenceInWords(mismatch);
   if (tables.some(isReplyTable)) return words.otherBodies(names, what);
   if (!tables.every(reference.isData)) return words.otherKeys(names, tables);
+  const excuse = excuseFor(evidence.trial, reference);
+  if (excuse && excuse.kind !== 'added-rows') return words.excused(excuse.kind, names, what);
   const inQueue = isBookkeeping(evidence, mismatch) ? words.inQueue(names, what) : undefined;
   const ofFault = fault === 'race' ? undefined : warningOnFault(evidence, mismatch, what);
   // If a web instance has died, a missing job is work that is half done.
   return (
     (worker ? (inQueue ?? ofFault) : (ofFault ?? inQueue)) ??
-    warningOnData(evidence, mismatch, what)
+    warningOnData(evidence, mismatch, what, excuse)
   );
 };
 
@@ -201,6 +207,7 @@ const answerIfUnexplained = (evidence: Evidence, mismatch: Mismatch): SerialAnsw
     dependentData: dependentDataOf(trial, samples),
     tables,
     ...(isStray && { mayBeStray: true }),
+    ...(mayBeChance(mismatch) && { mayBeChance: true }),
   };
 };
 

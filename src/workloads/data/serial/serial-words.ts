@@ -76,11 +76,18 @@ export const aroundWorkCall = (name: string, what: string): string =>
 export const inQueue = (names: readonly string[], what: string): string =>
   `The jobs of ${pairInWords(names)} can leave other rows in their queue than they do one after the other. That shows in ${what}, and all other data is the same. ${NO_BUG}`;
 
-export const otherNumbers = (names: readonly string[], what: string): string =>
-  `At once, ${pairInWords(names)} can draw numbers in another order, or leave a gap between them. That shows in ${what}, and no number is given twice. ${NO_BUG}`;
+const EXCUSED = {
+  numbers: 'can draw numbers in another order, or leave a gap, although no number is given twice',
+  'other-rows': 'can make the same changes to other rows, as with SKIP LOCKED',
+  'other-batches':
+    'can have jobs share a generated value in another way, as when one worker does both in a batch',
+};
 
-export const otherRows = (names: readonly string[], what: string): string =>
-  `At once, ${pairInWords(names)} can make the same changes to other rows, as with SKIP LOCKED. That shows in ${what}. ${NO_BUG}`;
+export const excused = (
+  kind: keyof typeof EXCUSED,
+  names: readonly string[],
+  what: string,
+): string => `${pairInWords(names)} ${EXCUSED[kind]}. That shows in ${what}. ${NO_BUG}`;
 
 export const otherBodies = (names: readonly string[], what: string): string =>
   `At once, ${pairInWords(names)} can give replies that no serial order gives, although the data is right. They differ in ${what}. That is harmless for a count of likes, but not for a ticket number that two callers get.`;

@@ -247,6 +247,7 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
     const repeated = rounds
       ? { ...blamed, trial: { ...blamed.trial, data: { ...data, rounds: ROUNDS_OF_REPEAT } } }
       : blamed;
+    if (failure.mayBeChance && (await this.#wasChance(repeated, batch))) return false;
     const repeat = await this.#failAgain(repeated, batch);
     if (typeof repeat === 'string') {
       this.#explainSighting(suspicion, repeat);
@@ -301,6 +302,18 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
       dataCase.name,
     ]);
     this.#options.onFind(proof, dataCase.name);
+  }
+
+  /** If the trial passes when it is repeated, that outcome replaces its failure. */
+  async #wasChance(dataCase: DataCase, batch: PlayedBatch): Promise<boolean> {
+    for (let made = 0; made < REPEATS && !this.#options.signal.aborted; made += 1) {
+      const repeat = await this.#playAgain(dataCase, batch);
+      if (repeat.result !== 'holds') continue;
+      this.#record(dataCase, repeat);
+      this.#sightings.dismiss(dataCase.name);
+      return true;
+    }
+    return false;
   }
 
   /** @returns the repeat that has failed, or else why there is none */

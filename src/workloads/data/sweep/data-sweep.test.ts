@@ -102,6 +102,15 @@ const withOutcomes =
     (played === name && outcomes.shift()) || HOLDS;
 const racy: Play = (_, name) => (name === SUSPECT ? RACE : HOLDS);
 
+it('takes equal values for chance, unless every repeat has them', async () => {
+  const equal = { ...RACE, mayBeChance: true } as TrialOutcome;
+  const { facts, kept } = await sweepWith(withOutcomes(SUSPECT, equal, equal));
+  expect([verdictOf(facts).exitCode, kept]).toEqual([0, []]);
+  expect((await sweepWith((_, name) => (name === SUSPECT ? equal : HOLDS))).finds).toEqual([
+    SUSPECT,
+  ]);
+});
+
 describe('a correct service', () => {
   it('passes after each trial was played once, and all races on the first run', async () => {
     const { facts, played, kept } = await sweepWith(() => HOLDS);

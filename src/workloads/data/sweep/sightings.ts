@@ -40,9 +40,12 @@ export class Sightings {
 
   /** The bug has a proof now, which replaces its sightings. */
   drop(bug: string): void {
-    for (const { trial, folder } of this.#of(bug)) {
-      rmSync(folder, { recursive: true, force: true });
-      this.#sightings.delete(trial);
-    }
+    for (const { trial } of this.#of(bug)) this.dismiss(trial);
+  }
+
+  dismiss(trial: string): void {
+    const sighting = this.#sightings.get(trial);
+    if (sighting) rmSync(sighting.folder, { recursive: true, force: true });
+    this.#sightings.delete(trial);
   }
 }

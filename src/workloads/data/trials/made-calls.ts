@@ -3,7 +3,7 @@
  * `unanswered` is a query whose reply the test has dropped after the server had carried it out.
  */
 
-import { lastingWrites, targetOf } from '../../../history/call-effects.ts';
+import { lastingWrites, mayWrite, targetOf } from '../../../history/call-effects.ts';
 import {
   doesWorkOf,
   hasSucceeded,
@@ -15,7 +15,7 @@ import {
 } from '../../../history/call-requests.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { requestInWords } from '../../../judge/data/proof-lines.ts';
-import type { CallProfile } from '../../../model/data.ts';
+import type { CallProfile, CallRequest } from '../../../model/data.ts';
 import { keyFamilyOf } from '../../../model/trap.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
 import { WEB_INSTANCES } from '../../../model/workers.ts';
@@ -53,10 +53,12 @@ const ownRequestsOf = (call: AppCall, made: readonly AppCall[]): Exchange[] => {
 
 const changesRows = (write: Exchange): boolean => isSqlWork(write) || write.node === WORK_NODE;
 
-const observedWriteOf = (write: Exchange): ObservedWrite => {
+const observedWriteOf = (write: Exchange, call: AppCall): ObservedWrite => {
   const namesItsTable =
     changesRows(write) && useOf(write) === 'write' && !write.traits.hasUnknownEffects;
-  return { shape: write.shape, table: namesItsTable ? targetOf(write) : undefined };
+  const { shape, by, at } = write;
+  const isOfJob = by !== call.copy || at > (call.returned()?.at ?? at);
+  return { shape, table: namesItsTable ? targetOf(write) : undefined, by, isOfJob };
 };
 
 /** Whether it may change something in which a difference is a bug. */
@@ -80,7 +82,7 @@ export const observedCallsOf = (
     );
     const writes = lastingWrites(requests, unanswered)
       .filter((write) => changesData(write, bed))
-      .map(observedWriteOf);
+      .map((write) => observedWriteOf(write, call));
     return {
       side: call.side,
       instance: call.copy,
@@ -102,6 +104,26 @@ export const hasOnlyUsualWrites = (
     changesData(write, bed),
   );
   return missingFrom([...held.first, ...rival.first], writes.map(signatureOf)).length === 0;
+};
+
+/**
+ * Whether the call has sent this statement only in another form. Some drivers write a random flag
+ * into its text, as `true` or `false`, so another try may meet the usual form.
+ */
+export const hasSentVariant = (
+  [call]: readonly AppCall[],
+  at: CallRequest | undefined,
+): boolean => {
+  const withoutDigest = (shape = ''): string => shape.replace(/ [\da-f]{6}$/, '');
+  const shapes =
+    call
+      ?.requests()
+      .filter(mayWrite)
+      .map(({ shape }) => shape) ?? [];
+  return (
+    !shapes.includes(at?.shape ?? '') &&
+    shapes.map(withoutDigest).includes(withoutDigest(at?.shape))
+  );
 };
 
 export const hasWritten = (made: readonly AppCall[], unanswered: Exchange | undefined): boolean =>

@@ -30,6 +30,8 @@ export type TrialOutcome = {
       readonly dependentData?: readonly string[] | undefined;
       /** No invariant has failed, but only the serial check. */
       readonly isSerial?: true;
+      /** Two random values may have been equal. */
+      readonly mayBeChance?: true | undefined;
       /** The judge's name for the failure, such as `data:race`. Undefined in a control. */
       readonly bug: string | undefined;
       /** Work of earlier calls may have reached the check's tables after the restore. */

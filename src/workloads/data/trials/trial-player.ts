@@ -36,7 +36,7 @@ import { AS_IN_TURN, strayWrite } from '../serial/serial-words.ts';
 import { plannedCallsOf, playScript } from './interpreter.ts';
 import { UnfinishedJobError } from './job-watch.ts';
 import { awaitLateCalls } from './late-calls.ts';
-import { failureInRace, hasOnlyUsualWrites } from './made-calls.ts';
+import { failureInRace, hasOnlyUsualWrites, hasSentVariant } from './made-calls.ts';
 import { type Round, UnprovedError } from './round.ts';
 import { RoundStarter } from './round-starter.ts';
 import { type Script, type StoredTrial, scriptOf, scriptOfOrder } from './script.ts';
@@ -47,6 +47,8 @@ import type { TrialOutcome } from './trial-outcome.ts';
  * call's.
  */
 const MOST_BACKGROUND_CATCHES = 8;
+/** How often a round is played whose call sends the statement to hold in another form. */
+const TRIES_OF_VARIANT = 6;
 /** How often the rows are read while the serial check waits for `--settle`. */
 const SETTLE_INTERVAL = 200;
 
@@ -90,6 +92,7 @@ export class TrialPlayer {
   #earlierCalls: readonly PlannedCall[] = [];
   /** The round that is being played. */
   #latest: Round | undefined;
+  #check: SerialCheck | undefined;
 
   constructor(
     { bed, calls }: { readonly bed: DataBed; readonly calls: Calls },
@@ -128,6 +131,19 @@ export class TrialPlayer {
       : this.observe(`${step}-serial`, order);
   }
 
+  async #serialCheck(): Promise<SerialCheck | undefined> {
+    const bed = this.#bed;
+    if (this.#check || !bed.options.verifySerial) return this.#check;
+    const fingerprint = await this.#starter.fingerprint();
+    const sent = bed.instances.flatMap((instance) => bed.sentBy(instance, 0));
+    const keys = {
+      areData: bed.comparedData.areKeysData,
+      ofBackground: backgroundKeysOf(this.#profile, sent),
+    };
+    this.#check = this.#serialChecks?.checkFor(fingerprint, keys, bed.wallClock);
+    return this.#check;
+  }
+
   /** @param step the trial's name in the run's history, which must be unique in the run */
   async play(step: string, trial: StoredTrial): Promise<TrialOutcome> {
     const { data } = trial;
@@ -137,13 +153,7 @@ export class TrialPlayer {
       hasReplication: hasAbility(this.#nemesis.begin.topology as TopologyKind, 'replication'),
     });
     try {
-      const checks =
-        data.inTurn || !this.#bed.options.verifySerial ? undefined : this.#serialChecks;
-      const keys = {
-        areData: this.#bed.comparedData.areKeysData,
-        ofBackground: backgroundKeysOf(this.#profile),
-      };
-      const check = checks?.checkFor(await this.#starter.fingerprint(), keys, this.#bed.wallClock);
+      const check = data.inTurn ? undefined : await this.#serialCheck();
       await check?.prepare(pair, plannedCallsOf(script), this.#profile, (order) =>
         this.#playOrder(step, order),
       );
@@ -229,7 +239,8 @@ export class TrialPlayer {
   }
 
   /** Undefined if the request to hold back did not come. */
-  async #playRound({ step, data, script, check }: Playing): Promise<EndedRound | undefined> {
+  async #playRound(playing: Playing, tries = TRIES_OF_VARIANT): Promise<EndedRound | undefined> {
+    const { step, data, script, check } = playing;
     const bed = this.#bed;
     const round = await this.#starter.start(step, script, data);
     this.#latest = round;
@@ -237,7 +248,10 @@ export class TrialPlayer {
     const hasCome = await playScript(script, round);
     // After a fault, the application may rightly go on to repair its data.
     this.#starter.idleSince = data.fault === 'race' ? round.endedAt : undefined;
-    if (!hasCome) return undefined;
+    if (!hasCome) {
+      const mayCome = tries > 1 && !this.#starter.isCold && hasSentVariant(round.made, data.at);
+      return mayCome ? this.#playRound(playing, tries - 1) : undefined;
+    }
     // The serial check's experiments are slow with jobs, and a false invariant needs none of them.
     if (round.failure?.result === 'broken' && bed.workers.length > 0) {
       return { round, serial: undefined };
@@ -328,7 +342,12 @@ export class TrialPlayer {
     }
     if (serial?.result === 'broken') {
       const bug = race && serial.repeat && { bug: bugOfRepeat(race.fault) };
-      return { ...broken(serial.output, serial.tables ?? []), ...bug, isSerial: true };
+      return {
+        ...broken(serial.output, serial.tables ?? []),
+        ...bug,
+        isSerial: true,
+        mayBeChance: serial.mayBeChance,
+      };
     }
     if (failure) {
       const why = `the invariant "${failure.invariant}" could not run: ${failure.output}`;
