@@ -102,7 +102,7 @@ it('passes on the ignored columns and tables, and not the ignored bugs', () => {
 it.each(['column:views', 'column:orders.', 'column:.views', 'table:'])(
   'refuses --ignore %s',
   (name) => {
-    expect(() => bugNamed(name)).toThrow('neither a table nor');
+    expect(() => bugNamed(name)).toThrow('no table, column or key');
   },
 );
 
