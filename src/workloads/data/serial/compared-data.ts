@@ -73,6 +73,10 @@ interface ComparedDataOptions {
   readonly signal: AbortSignal;
 }
 
+/** With `--call` or `--delivery`, the calls to the work address are something to compare. */
+const hasOtherCheck = (options: ServiceOptions): boolean =>
+  hasInvariant(options) || (options.state ?? options.call ?? options.delivery) !== undefined;
+
 export class ComparedData {
   /** Whether the output of `--state` has ever been seen to change. */
   hasStateChanged = false;
@@ -84,13 +88,9 @@ export class ComparedData {
   /** @throws UsageError if the serial check is the only check, and has no data to compare */
   constructor(options: ComparedDataOptions) {
     this.#options = options;
-    const { verifySerial, state, call, delivery } = options.options;
-    // With `--call` or `--delivery`, the calls to the work address are something to compare.
-    const hasData =
-      options.stores.sql ||
-      options.stores.redisServers.length > 0 ||
-      (state ?? call ?? delivery) !== undefined;
-    if (verifySerial && !hasData && !hasInvariant(options.options)) {
+    const { sql, redisServers } = options.stores;
+    const hasData = sql !== undefined || redisServers.length > 0;
+    if (options.options.verifySerial && !hasData && !hasOtherCheck(options.options)) {
       throw new UsageError(
         'the test finds races by comparing data, and it has no PostgreSQL, MySQL or Redis to read it from',
         {
@@ -119,6 +119,12 @@ export class ComparedData {
     const hasChosen =
       options.state !== undefined && options.ignoredData?.some((name) => !isKeyName(name));
     return !stores.sql && stores.unreadableServers.length === 0 && !hasChosen;
+  }
+
+  /** If the user has a check of their own, that says what a fault must not do to Redis. */
+  get comparesKeysAfterFaults(): boolean {
+    const { options } = this.#options;
+    return this.areKeysData && !hasOtherCheck(options);
   }
 
   /** Beside another store, a Redis that cannot be read is only named in the answer. */

@@ -107,8 +107,11 @@ const hasNewStatus = (call: ObservedCall, samples: readonly Result[]): boolean =
     calls.some(({ side, inShort }) => side === call.side && inShort === call.inShort),
   );
 
-const lockKeysIn = ({ calls }: Observation): string[] =>
-  calls.flatMap(({ lockKeys = [] }) => lockKeys);
+/** A script that runs twice can look like a lock and its release, but it leaves its key behind. */
+const lockKeysIn = ({ calls, keys = [] }: Observation): string[] =>
+  calls
+    .flatMap(({ lockKeys = [] }) => lockKeys)
+    .filter((pattern) => !keys.some(({ key }) => patternAmong([pattern], key)));
 
 /** Returns a function that lists all that the calls of an observation have done themselves. */
 const effectsReader = (groups: readonly (readonly Sample[])[], setting: Setting) => {
@@ -121,8 +124,7 @@ const effectsReader = (groups: readonly (readonly Sample[])[], setting: Setting)
   const patterns = [...new Set([...setting.keys.ofBackground, ...lockKeys])];
   return (observation: Observation) => {
     const { calls, changes, keys = [], prepared = [] } = observation;
-    const patternOf = ({ key }: KeyChange) =>
-      patternAmong([...patterns, ...lockKeysIn(observation)], key);
+    const patternOf = ({ key }: KeyChange) => patternAmong(patterns, key);
     const ownKeys = keys.filter((change) => patternOf(change) === undefined);
     const comparedKeys = ownKeys.filter(({ key }) => !ignored.some((name) => coversKey(name, key)));
     const smallTables = prepared.filter(({ added }) => added.length <= MOST_PREPARED_ROWS);

@@ -19,6 +19,7 @@
 import { polledTablesOf } from '../../../history/background.ts';
 import type { AppRequest, Pair, Side } from '../../../model/app-request.ts';
 import { type CallProfile, type DataFault, profilesIn } from '../../../model/data.ts';
+import { isKeyName } from '../../../model/data-names.ts';
 import { appRequestsOf, hasInvariant, type ServiceOptions } from '../../../model/service.ts';
 import { NO_SERIAL_FACTS, type SerialFacts } from '../../../model/test-facts.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -129,7 +130,10 @@ export class SerialCheck {
     profile: CallProfile,
     observation: Observation,
   ): Evidence {
-    const reference = this.#samples.referenceOf(pair);
+    const known = this.#samples.referenceOf(pair);
+    const isData = (table: string): boolean =>
+      known.isData(table) && (observation.keys !== undefined || !isKeyName(table));
+    const reference = { ...known, isData };
     return {
       trial: reference.resultOf(observation),
       fault,

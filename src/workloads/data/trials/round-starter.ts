@@ -178,7 +178,7 @@ export class RoundStarter {
     const { comparedData } = this.#bed;
     const prepared = (this.#calls.hasPreparation && (await this.#readSinceSetup?.())) || [];
     const readChanges = await comparedData.watch();
-    const needsKeys = fault === 'race' || comparedData.areKeysData;
+    const needsKeys = fault === 'race' || comparedData.comparesKeysAfterFaults;
     const readKeys = needsKeys ? await comparedData.watchKeys() : undefined;
     return async () => ({ changes: await readChanges(), keys: await readKeys?.(), prepared });
   }
