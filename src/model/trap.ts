@@ -76,6 +76,8 @@ export interface TrappedRequest {
    * waits. If this is absent, the trap holds the request itself.
    */
   readonly hasRun?: true;
+  /** The comments in its SQL. They may have values, and are never recorded. */
+  readonly comments?: readonly string[];
 }
 
 /**
@@ -112,6 +114,12 @@ export interface Trap {
    * `NOSCRIPT` is real: the server forgets its scripts, and the request goes on. It lifts the trap.
    */
   fail(error: ServerError): Promise<void>;
+  /**
+   * Like `fail`, but with an error that no client takes for a passing one, and that has this
+   * message. A request that cannot fail, such as one inside MULTI, goes on instead.
+   * @param message at most 128 characters, without quotes or line breaks
+   */
+  reject(message: string): Promise<void>;
   /**
    * Passes on what it holds, in order, and ends the trap. It may be called at any time, and more
    * than once.

@@ -58,6 +58,8 @@ export const openRecognisedTap: OpenKindTap = (context) => {
         },
         unread: (side) => chosen?.unread(side) ?? Buffer.alloc(0),
         onPassed: (request) => chosen?.onPassed?.(request),
+        commentsOf: (request) => chosen?.commentsOf?.(request),
+        reject: (request, bytes, message) => chosen?.reject?.(request, bytes, message) ?? bytes,
         split: (request, bytes) => chosen?.split?.(request, bytes),
         awaitsCommit: (request) => chosen?.awaitsCommit?.(request) === true,
         onClosed: () => chosen?.onClosed?.(),

@@ -31,6 +31,7 @@ import {
   protocolStep,
   recordOf,
   type SqlStatement,
+  withComments,
 } from '../postgresql/tap/statement.ts';
 import { MessageBuffer } from '../postgresql/tap/wire.ts';
 import { CertificateProof } from './tap-certificate-proof.ts';
@@ -43,6 +44,7 @@ import {
   isFull,
   OK,
   packetsIn,
+  queryPacket,
   Response,
   type ResponseForm,
   SEND_FILE,
@@ -218,7 +220,7 @@ class MysqlProtocol implements Protocol {
   /** Creates a request. A packet that is no command is taken as part of the login. */
   #begin(packet: Buffer, command: number | undefined): void {
     const statement = this.#statementIn(packet, command);
-    const preparing = command === PREPARE ? describeMysql(sqlIn(packet)) : undefined;
+    const preparing = command === PREPARE ? withComments(describeMysql, sqlIn(packet)) : undefined;
     if (preparing) this.#prepared.set(LAST_PREPARED, preparing);
     if (/(?:^|; ?)(?:lock|flush) tables?\b/i.test(statement.sql)) this.#mayHaveTableLocks = true;
     else if (/^unlock tables?$/i.test(statement.sql)) this.#mayHaveTableLocks = false;
@@ -233,7 +235,7 @@ class MysqlProtocol implements Protocol {
 
   /** A packet that runs no SQL becomes a `protocolStep`, which has only a name. */
   #statementIn(packet: Buffer, command: number | undefined): SqlStatement {
-    if (command === QUERY) return describeMysql(sqlIn(packet));
+    if (command === QUERY) return withComments(describeMysql, sqlIn(packet));
     if (command === EXECUTE || command === BULK_EXECUTE) {
       return this.#prepared.get(packet.readUInt32LE(HEADER + 1)) ?? describeMysql('execute');
     }
@@ -298,6 +300,17 @@ class MysqlProtocol implements Protocol {
       bytes[HEADER] === EXECUTE && ((bytes[HEADER + 5] ?? 0) & CURSOR_TYPES) !== 0;
     const canSplit = commitsByItself && fitsTransaction && isSingle && !opensCursor;
     return canSplit ? splitCommand(bytes, this.#dialect) : undefined;
+  }
+
+  commentsOf({ id }: Request): readonly string[] | undefined {
+    return this.#queue.find((pending) => pending.id === id)?.statement.comments;
+  }
+
+  /** The server itself raises the error, so it comes after the responses to earlier commands. */
+  reject(_: Request, bytes: Buffer, message: string): Buffer {
+    const isStatement = RESPONSE_FORMS[bytes[HEADER] ?? 0] === 'results';
+    if (!this.#isReadable || !isStatement || isFull(bytes)) return bytes;
+    return queryPacket(`signal sqlstate '45000' set message_text = '${message}'`, this.#dialect);
   }
 
   unread(side: 'client' | 'server'): Buffer {

@@ -68,6 +68,8 @@ export interface TapCalls {
   closeTrap(trap: number): void;
   /** Answers the held request with an error. */
   failTrap(trap: number, error: ServerError): void;
+  /** Answers the held request with an error that has this message, if its protocol can. */
+  rejectTrap(trap: number, message: string): void;
   /** Passes on what the trap holds, and ends it. */
   liftTrap(trap: number): void;
   /**

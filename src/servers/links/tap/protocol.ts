@@ -128,6 +128,10 @@ export interface Protocol {
    * @returns the bytes that the server gets in place of `bytes`
    */
   fail?(request: Request, bytes: Buffer, error: ServerError): Buffer;
+  /** The comments in the SQL of a request that awaits its reply, even if it was prepared earlier. */
+  commentsOf?(request: Request): readonly string[] | undefined;
+  /** Like `fail`, with an error that has this message. It returns `bytes` if that is impossible. */
+  reject?(request: Request, bytes: Buffer, message: string): Buffer;
   /**
    * Separates the request that was just emitted from its implicit commit. Undefined if it has none,
    * or if the server has yet to answer earlier requests.

@@ -246,6 +246,10 @@ class TapHost implements TapCalls {
     this.#traps.fail(trap, error);
   }
 
+  rejectTrap(trap: number, message: string): void {
+    this.#traps.reject(trap, message);
+  }
+
   liftTrap(trap: number): void {
     this.#traps.lift(trap);
   }

@@ -222,6 +222,7 @@ export class Tap implements TapControl, AsyncDisposable {
       sprung,
       close: () => this.#callIfOpen('closeTrap', trap),
       fail: (error) => this.#callIfOpen('failTrap', trap, error),
+      reject: (message) => this.#callIfOpen('rejectTrap', trap, message),
       lift: () =>
         this.#callIfOpen('liftTrap', trap).finally(() => this.#settleTrap(trap, undefined)),
     };

@@ -335,6 +335,16 @@ export class TappedConnection {
     }
   }
 
+  commentsOf(request: Request): readonly string[] | undefined {
+    return this.#protocol.commentsOf?.(request);
+  }
+
+  /** Makes a held request fail with this message, if its protocol can. */
+  reject(queued: Chunk<Request>, message: string): void {
+    if (!queued.message || !this.#isParsed.client) return;
+    queued.bytes = this.#protocol.reject?.(queued.message, queued.bytes, message) ?? queued.bytes;
+  }
+
   /**
    * Lets the request that was just queued run without its implicit commit.
    * @returns undefined if that is not possible, in which case nothing has changed

@@ -128,6 +128,7 @@ export class Traps implements ConnectionTraps {
   ): void {
     const commit = trap.spec.holds === 'commit' ? connection.holdCommit(chunk) : undefined;
     const goesOn = trap.spec.holds === 'reply' || commit !== undefined;
+    const comments = connection.commentsOf(request);
     const trapped: TrappedRequest = {
       id: request.id,
       node: connection.name.node,
@@ -136,6 +137,7 @@ export class Traps implements ConnectionTraps {
       // An error can replace only a request that has not reached the server.
       errors: goesOn ? [] : connection.errorsFor(request),
       ...(commit && { hasRun: true }),
+      ...(comments && { comments }),
     };
     const passing = new Set(
       connection.waitingRequests.filter((waiting) => goesOn || waiting !== chunk),
@@ -233,6 +235,13 @@ export class Traps implements ConnectionTraps {
       throw new Error(`the trap holds no request that can get the error ${error}`);
     }
     caught.connection.fail(caught.chunk, error);
+    this.lift(id);
+  }
+
+  /** Answers the held request with an error that has this message, and lifts the trap. */
+  reject(id: number, message: string): void {
+    const { spec, caught } = this.#traps.get(id) ?? {};
+    if (spec?.holds === 'request') caught?.connection.reject(caught.chunk, message);
     this.lift(id);
   }
 

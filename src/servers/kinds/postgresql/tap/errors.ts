@@ -108,6 +108,12 @@ const ROLLBACK = [
   encode('C', `S${NAME}\0`),
 ];
 
+/** An error with the test's own message. It gets the code of a RAISE, which no client retries. */
+export interface OwnError {
+  readonly message: string;
+}
+const RAISE_EXCEPTION = 'P0001';
+
 export interface Substitute {
   /** What the server gets in place of the Query or Execute message. */
   readonly bytes: Buffer;
@@ -125,10 +131,11 @@ export interface Substitute {
 /** `isSimple` is true if the client sent a simple Query, and false for the extended protocol. */
 export const substituteFor = (
   { sql, commits, kind }: SqlStatement,
-  error: PostgresError,
+  error: PostgresError | OwnError,
   isSimple: boolean,
 ): Substitute => {
-  const { report } = ERRORS[error];
+  const report =
+    typeof error === 'string' ? ERRORS[error].report : [RAISE_EXCEPTION, error.message];
   const errorFor = (code: string): Buffer | undefined =>
     report && code === NO_SUCH_PORTAL
       ? encode('E', `SERROR\0VERROR\0C${report[0]}\0M${report[1]}\0\0`)

@@ -26,6 +26,7 @@ import { RecentMap } from '../../../links/tap/recent-map.ts';
 import {
   errorReply,
   errorsFor,
+  type OwnError,
   type Substitute,
   substituteFor,
   type TransactionState,
@@ -33,7 +34,7 @@ import {
 import { ResultContent } from './result-content.ts';
 import { MARK, type SentStatement, type Sessions, type TappedSession } from './sessions.ts';
 import { splitExecute, splitQuery } from './split-statement.ts';
-import { protocolStep, recordOf, type SqlStatement } from './statement.ts';
+import { protocolStep, recordOf, type SqlStatement, withComments } from './statement.ts';
 import {
   booleanIn,
   HEADER,
@@ -191,7 +192,7 @@ export class PostgresProtocol implements Protocol {
     const [first = '', second = ''] = 'PBEQ'.includes(type) ? stringsOf(message, 2) : [];
     switch (type) {
       case 'P':
-        this.#parsed = this.#options.describe(second);
+        this.#parsed = withComments(this.#options.describe, second);
         this.#prepared.set(first, this.#parsed);
         break;
       case 'B':
@@ -211,7 +212,9 @@ export class PostgresProtocol implements Protocol {
         }
         break;
       case 'Q':
-        this.#collectContent(this.#begin(this.#options.describe(first), AT_READY, message));
+        this.#collectContent(
+          this.#begin(withComments(this.#options.describe, first), AT_READY, message),
+        );
         break;
       case 'F':
         this.#begin(UNKNOWN, AT_READY);
@@ -503,8 +506,20 @@ export class PostgresProtocol implements Protocol {
     return pending?.message ? errorsFor(pending.statement, this.#state, this.#hasUsedTable) : [];
   }
 
-  /** Returns the request's bytes with its statement replaced by one that ends in `error`. */
   fail(request: Request, bytes: Buffer, error: PostgresError): Buffer {
+    return this.#substitute(request, bytes, error);
+  }
+
+  commentsOf(request: Request): readonly string[] | undefined {
+    return this.#pendingOf.get(request)?.statement.comments;
+  }
+
+  reject(request: Request, bytes: Buffer, message: string): Buffer {
+    return this.#substitute(request, bytes, { message });
+  }
+
+  /** Returns the request's bytes with its statement replaced by one that ends in `error`. */
+  #substitute(request: Request, bytes: Buffer, error: PostgresError | OwnError): Buffer {
     const pending = this.#pendingOf.get(request);
     if (!pending?.message) return bytes;
     const { statement, message, offset, endsWhenReady } = pending;

@@ -8,6 +8,8 @@ import type { SqlDialect } from '../../../../history/queries/sql-housekeeping.ts
 import type { Request } from '../../../links/tap/protocol.ts';
 
 export interface SqlStatement extends Omit<SqlClass, 'work' | 'subject'> {
+  /** They may have values, and are never recorded. */
+  readonly comments?: readonly string[];
   /** Without comments, and with `?` for each literal. */
   readonly sql: string;
   /**
@@ -71,6 +73,17 @@ export const withoutValues = (sql: string, hidesUncertain = true): string => {
     at = TOKEN.lastIndex;
   }
   return (text + sql.slice(at)).replaceAll(/\s+/g, ' ').replaceAll(/^ | ?;? ?$/g, '');
+};
+
+const BLOCK_COMMENT = /\/\*[^*]{1,2000}\*\//g;
+
+/** Describes a statement, and keeps its comments, which may name the line that has sent it. */
+export const withComments = (
+  describe: (sql: string) => SqlStatement,
+  sql: string,
+): SqlStatement => {
+  const comments = sql.match(BLOCK_COMMENT);
+  return comments ? { ...describe(sql), comments } : describe(sql);
 };
 
 /** A short hash of a statement, which ignores the signs of values and the lengths of lists. */

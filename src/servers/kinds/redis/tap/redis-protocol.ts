@@ -99,7 +99,7 @@ interface AwaitedReply {
    */
   readonly isUnderWay: boolean;
   /** The error that the tap gives in place of the server's reply. */
-  injected?: keyof typeof ERROR_TEXTS;
+  injected?: { readonly code: string; readonly message: string };
 }
 
 /** The reply to a command of the tap, which the contender never sees. */
@@ -372,7 +372,21 @@ export class RedisProtocol implements Protocol {
       this.#awaited.splice(this.#awaited.indexOf(awaited), 0, 'script flush');
       return Buffer.concat([encodeCommand('SCRIPT', 'FLUSH'), bytes]);
     }
-    awaited.injected = error;
+    // Since Redis 7, a write that fails within a script names that script.
+    const hash =
+      error === 'LOADING' ? undefined : scriptHashOf(awaited.command.name, awaited.sent.words);
+    const place = hash === undefined ? '' : ` script: ${hash}, on @user_script:1.`;
+    return this.#inject(awaited, error, `${ERROR_TEXTS[error]}${place}`);
+  }
+
+  reject(request: Request, bytes: Buffer, message: string): Buffer {
+    const awaited = this.#awaitedOf(request);
+    const canFail = awaited && this.errorsFor(request).length > 0;
+    return canFail ? this.#inject(awaited, 'ERR', message) : bytes;
+  }
+
+  #inject(awaited: AwaitedReply, code: string, message: string): Buffer {
+    awaited.injected = { code, message };
     this.#sender?.forget((sent) => sent === awaited.sent);
     this.#emitInjected();
     return Buffer.alloc(0);
@@ -387,20 +401,14 @@ export class RedisProtocol implements Protocol {
       [next] = this.#awaited
     ) {
       this.#awaited.shift();
+      const { code, message } = next.injected;
       const reply = {
         request: next.sent.request.id,
-        text: next.injected,
-        ...errorFacts(next.injected),
+        text: code,
+        ...errorFacts(code),
         injected: true,
       } as const;
-      // Since Redis 7, a write that fails within a script names that script.
-      const hash =
-        next.injected === 'LOADING' ? undefined : scriptHashOf(next.command.name, next.sent.words);
-      const place = hash === undefined ? '' : ` script: ${hash}, on @user_script:1.`;
-      this.#connection.toClient(
-        Buffer.from(`-${next.injected} ${ERROR_TEXTS[next.injected]}${place}\r\n`),
-        reply,
-      );
+      this.#connection.toClient(Buffer.from(`-${code} ${message}\r\n`), reply);
     }
   }
 
