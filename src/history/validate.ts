@@ -379,6 +379,19 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     counts: values(count),
     about: optional(list(text)),
     omitted: optional(values(count)),
+    code: optional(
+      fields({
+        frames: list(
+          fields({
+            file: text,
+            line: count,
+            function: optional(text),
+            isOutside: optional(isTrue),
+          }),
+        ),
+        hint: optional(text),
+      }),
+    ),
   }),
 };
 

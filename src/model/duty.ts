@@ -59,6 +59,24 @@ export interface Difference {
   readonly ignorable: readonly string[];
 }
 
+/** A line of code that was running when a query was sent. */
+export interface CodeFrame {
+  /** Relative to the project. With `isOutside`, it usually begins with the name of a package. */
+  readonly file: string;
+  readonly line: number;
+  readonly function?: string;
+  /** It is none of the project's files, but belongs to an installed package, for example. */
+  readonly isOutside?: true;
+}
+
+/** Where the application sends the marked query of a race. */
+export interface CodeLocation {
+  /** At most three, the innermost first. */
+  readonly frames: readonly CodeFrame[];
+  /** If there are no frames, this sentence says why, or how to get them. */
+  readonly hint?: string;
+}
+
 /** The requests and events that show a finding. */
 export interface Proof {
   /** Sorted by time, and short enough to be shown in full. */
@@ -78,4 +96,6 @@ export interface Breach extends Proof {
   readonly advice: string;
   /** Set if the serial check has found it. Reports show this before the proof. */
   readonly difference?: Difference;
+  /** Only a race whose cause is known has it. */
+  readonly code?: CodeLocation;
 }

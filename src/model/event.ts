@@ -20,6 +20,7 @@ import type { Contract } from './contract.ts';
 import type { ConversationLine } from './conversation.ts';
 import type { DataLine } from './data.ts';
 import type { Delivery, Safeguards } from './delivery.ts';
+import type { CodeLocation } from './duty.ts';
 import type { Expectation, Reference } from './expectation.ts';
 import type { FoundLock } from './found-lock.ts';
 import type { Asked } from './question.ts';
@@ -632,6 +633,8 @@ export interface End {
   readonly omitted?: Readonly<Record<string, number>>;
   /** An invariant failed in those steps, and no repeat had confirmed that yet. */
   readonly isUnconfirmed?: true;
+  /** Where the application sends the marked query of the race in those steps. */
+  readonly code?: CodeLocation;
 }
 
 /** A line without the fields of `Stamp`. */

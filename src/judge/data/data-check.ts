@@ -140,6 +140,9 @@ const withDifferences = (failures: readonly Numbered<'verify'>[]): Numbered<'ver
     return { ...failure, ...(difference && { difference: { ...difference, ignorable: [] } }) };
   });
 
+const withCode = (finding: Finding, code: EventOf<'end'>['code']): Finding =>
+  code && finding.breach ? { ...finding, breach: { ...finding.breach, code } } : finding;
+
 const marksDecidingWrite = ({ breach }: Finding): boolean =>
   breach?.proof.some(({ decides }) => decides === 'write') === true;
 
@@ -162,6 +165,7 @@ export class DataCheck implements Checker {
   #profile: CallProfile | undefined;
   /** The history is a snapshot that was taken before its failure had been repeated. */
   #isUnconfirmed = false;
+  #code: EventOf<'end'>['code'];
 
   constructor(run: RunState) {
     this.#run = run;
@@ -175,9 +179,10 @@ export class DataCheck implements Checker {
       this.#profile = profile;
     },
     // A snapshot of a longer run names the steps that it is the evidence of.
-    end: ({ about, isUnconfirmed }) => {
+    end: ({ about, isUnconfirmed, code }) => {
       if (about) this.#answers = this.#answers.filter(({ step }) => about.includes(step));
       this.#isUnconfirmed = isUnconfirmed === true;
+      this.#code = code;
     },
   };
 
@@ -187,7 +192,7 @@ export class DataCheck implements Checker {
     const discounted = failures.filter(isDiscounted);
     const remaining = failures.filter((failure) => !isDiscounted(failure));
     const findings = withDifferences(remaining)
-      .map((answer) => this.#findingOf(answer, before))
+      .map((answer) => withCode(this.#findingOf(answer, before), this.#code))
       .toSorted(clearestFirst);
     const asked = this.#answers.filter(
       (answer) => answer.after !== 'setup' && !wasAskedDuringWork(answer),

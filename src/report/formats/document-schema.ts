@@ -249,6 +249,22 @@ const difference = z
   })
   .describe('from the serial check: how requests at once ended, beside the most similar order');
 
+const codeLocation = z
+  .looseObject({
+    frames: z
+      .array(
+        z.looseObject({
+          file: z.string().describe('relative to the project, unless isOutside is set'),
+          line: count,
+          function: z.exactOptional(z.string()),
+          isOutside: z.exactOptional(z.literal(true).describe("it is none of the project's files")),
+        }),
+      )
+      .describe('at most three, the innermost first'),
+    hint: z.exactOptional(z.string().describe('without frames: why, or how to get them')),
+  })
+  .describe('where the application sends the marked query of a race');
+
 const breach = z.looseObject({
   title: z.exactOptional(
     z.string().describe('the mistake, where the proof names it more closely than `name`'),
@@ -257,6 +273,7 @@ const breach = z.looseObject({
   summary: z.exactOptional(z.string().describe('what happened, in a sentence')),
   advice: z.string().describe('what to change, or empty if no remedy is known to fit'),
   difference: z.exactOptional(difference),
+  code: z.exactOptional(codeLocation),
   proof: z.array(proofLine).describe('in the order of time'),
   zero: z.exactOptional(
     z

@@ -13,7 +13,7 @@ import type { RunResult } from '../../model/verdict.ts';
 import type { RunPlan } from '../planning/plan-run.ts';
 import { excerptFilter } from './excerpt.ts';
 
-export type SnapshotSubject = Pick<End, 'about' | 'isUnconfirmed'>;
+export type SnapshotSubject = Pick<End, 'about' | 'isUnconfirmed' | 'code'>;
 
 /**
  * Works during the run, and afterwards for as long as the run's folder exists.
