@@ -1,8 +1,8 @@
 /**
- * Lets `init` look at an application's files, by the paths that the application itself would use.
+ * Gives access to an application's files, by the paths that the application itself would use.
  * For a container these differ from the paths on this machine: after `COPY src /app`, the file
  * `manage.py` in its working folder is `src/manage.py` here. A file that cannot be read counts as
- * missing, since `init` only looks for clues.
+ * missing, since the callers only look for clues.
  */
 import { readdirSync, readFileSync, type Stats, statSync } from 'node:fs';
 import { basename, join, posix, resolve } from 'node:path';
@@ -19,6 +19,8 @@ const FOREIGN_FOLDER = /^(\..*|node_modules|vendor|venv|env|dist|build|target|tm
 
 export interface ProjectFiles {
   has(path: string): boolean;
+  /** Where a file that it has is on this machine. */
+  locate(path: string): string;
   /** Empty if there is no such file. */
   read(path: string): string;
   /** The paths of the project's own files, down to this many folders deep, the nearest first. */
@@ -72,6 +74,7 @@ const pathFrom = (folder: string, path: string): string =>
 /** `locate` turns a path of the application into one on this machine. */
 const filesAt = (locate: (path: string) => string, here = '.'): ProjectFiles => ({
   has: (path) => statsOf(locate(pathFrom(here, path))) !== undefined,
+  locate: (path) => locate(pathFrom(here, path)),
   read: (path) => textAt(locate(pathFrom(here, path))),
   list: (depth) =>
     filesBelow(locate(here), depth).sort((one, other) => depthOf(one) - depthOf(other)),

@@ -7,6 +7,7 @@
 import type { Readable } from 'node:stream';
 import type { Millis } from '../../model/time.ts';
 import type { Address } from '../../model/topology.ts';
+import type { Project } from './stack/project.ts';
 
 export type Variables = Readonly<Record<string, string>>;
 
@@ -86,6 +87,8 @@ export interface CommandContext {
 }
 
 export interface Application {
+  /** Its compose file. */
+  readonly project: Project;
   /** The name and the port of each server, as the application knows them. */
   readonly servers: readonly Address[];
   /** Prepares an instance, which does not run yet. It is removed with the run. */

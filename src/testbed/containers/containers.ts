@@ -21,6 +21,7 @@ import type {
 } from '../../servers/runtime/application.ts';
 import type { UsersProgram } from '../copy-resources.ts';
 import { fillPlaceholders } from '../drivers/placeholders.ts';
+import { filesInContainer, type ProjectFiles } from '../project-files.ts';
 
 /** Matches a command that says where it runs. A mere argument such as `--profile docker` does not. */
 const CALLS_DOCKER =
@@ -93,6 +94,12 @@ export class Containers {
   /** Undefined before `add`. */
   of(instance: string): InstanceContainer | undefined {
     return this.#instances.get(instance);
+  }
+
+  /** The project's files, by the paths that they have in this instance's container. */
+  filesOf(instance: string): ProjectFiles {
+    const { name } = roleOf(this.#program.source, instance) as Role;
+    return filesInContainer(this.#application.project, name);
   }
 
   /** Prepares the container of an instance, whose output goes into the folder `logs`. */

@@ -24,6 +24,10 @@ export class RunningApplication implements Application, Disposable {
     this.#services = services;
   }
 
+  get project(): Stack['project'] {
+    return this.#stack.project;
+  }
+
   get servers(): Address[] {
     const stack = this.#stack;
     return stack.servers.map((server) => ({ host: server.name, port: portOf(stack, server) }));
