@@ -19,6 +19,7 @@ import { tlsWarningsOf } from '../../servers/tls-trouble.ts';
 import { type Caller, loopCaller, requestCaller } from './calls/callers.ts';
 import { Calls } from './calls/calls.ts';
 import { DataBed } from './calls/data-bed.ts';
+import type { FailedQuery, QueryToFail } from './code-lines/query-failer.ts';
 import type { DataService } from './data-service.ts';
 import { learnDeafRoles } from './learn/deaf-roles.ts';
 import { type Learned, learnCalls } from './learn/learn-calls.ts';
@@ -39,6 +40,7 @@ export interface DirectedRun {
   /** @param step the trial's name in the run's history, which must be unique in the run */
   play(step: string, trial: StoredTrial): Promise<TrialOutcome>;
   observe(step: string, order: SerialOrder): Promise<Observation[]>;
+  failQuery(query: QueryToFail): Promise<FailedQuery>;
 }
 
 export interface Director {
@@ -194,6 +196,7 @@ const runnerOf = (
             },
             play,
             observe: async (name, order) => (await playerFor(name)).observe(name, order),
+            failQuery: async (query) => (await playerFor(step)).queryFailer.fail(query),
           },
           bed.signal,
         );

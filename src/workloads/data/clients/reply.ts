@@ -36,6 +36,8 @@ export interface CallReply {
   readonly inFull: string;
   /** The body of the last reply, if that is JSON. It has the user's data, and stays in memory. */
   readonly json?: string;
+  /** The body of a failure, which may have a stack trace. As a function, it cannot be stored. */
+  readonly errorBody?: () => string;
   readonly steps: readonly (Omit<HttpStep, 'answer'> & { readonly outcome: RequestOutcome })[];
 }
 
@@ -88,6 +90,7 @@ export const replyOfSteps = (steps: readonly HttpStep[], refusedIf?: string): Ca
     inShort,
     inFull: `${answer ? 'status ' : ''}${inShort}${detail ? `: ${detail}` : ''}`,
     ...(answer && isJson(answer.body) && { json: answer.body }),
+    ...(answer?.body && outcome !== 'accepted' && { errorBody: () => answer.body }),
     steps: steps.map(({ from, to, answer }) => ({
       from,
       to,

@@ -10,6 +10,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { type CallProfile, isServerFault } from '../../../model/data.ts';
+import type { CodeLocation } from '../../../model/duty.ts';
 import { joinedSerialFacts, NO_SERIAL_FACTS, type SeenOnce } from '../../../model/test-facts.ts';
 import type { RunResult } from '../../../model/verdict.ts';
 import {
@@ -20,6 +21,7 @@ import {
   type Suspicion,
 } from '../../../search/search.ts';
 import { callOn } from '../calls/calls.ts';
+import { locateCode } from '../code-lines/locate-code.ts';
 import type { DataService } from '../data-service.ts';
 import { FIRST_CALLERS } from '../learn/learn-request.ts';
 import { pairNameOf } from '../plan/pairs.ts';
@@ -185,14 +187,19 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
     };
   }
 
-  /** Plays a trial on the servers of the batch, or on fresh ones if those cannot be used again. */
-  async #playAgain(dataCase: DataCase, { runs }: PlayedBatch): Promise<Replayed> {
+  /** The run of the batch, or a fresh one if that cannot be used again. */
+  async #runFor(dataCase: DataCase, { runs }: PlayedBatch): Promise<LiveRun> {
     let run = runs.at(-1) as LiveRun;
     if (!run.canPlay(dataCase)) {
       await run.close();
       run = await this.#options.runs.take(dataCase);
       runs.push(run);
     }
+    return run;
+  }
+
+  async #playAgain(dataCase: DataCase, batch: PlayedBatch): Promise<Replayed> {
+    const run = await this.#runFor(dataCase, batch);
     return { ...(await run.play(dataCase)), run };
   }
 
@@ -265,7 +272,8 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
     for await (const { race, played } of isWalked
       ? this.#explain(blamed, repeat.harm, batch)
       : []) {
-      await this.#report(suspicion, race, [played], controls);
+      const code = await locateCode(race, this.#options, () => this.#runFor(race, batch));
+      await this.#report(suspicion, race, [played], controls, code);
     }
     if (this.provingTrialsOf(suspicion).length === 0) {
       await this.#report(suspicion, repeated, failures, controls);
@@ -290,12 +298,13 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
     dataCase: DataCase,
     failures: readonly Replayed[],
     controls: readonly Replayed[],
+    code?: CodeLocation,
   ): Promise<void> {
     const { run } = failures.at(-1) as Replayed;
     const about = [...failures, ...controls]
       .filter((played) => played.run === run)
       .map(({ step }) => step);
-    const proof = await run.snapshot(dataCase, { about });
+    const proof = await run.snapshot(dataCase, { about, ...(code && { code }) });
     this.#sightings.drop(findingOf(suspicion));
     this.#provingTrials.set(findingOf(suspicion), [
       ...this.provingTrialsOf(suspicion),

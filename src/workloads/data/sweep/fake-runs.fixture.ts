@@ -102,6 +102,7 @@ export class FakeRuns {
         return { ...outcome, step: tries === 1 ? name : `${name}-try${tries}` };
       },
       snapshot: async (_, subject) => ({ ...PREFLIGHT, folder: this.#save(subject) }),
+      failQuery: async () => undefined,
       close,
       discard: close,
     };

@@ -39,6 +39,7 @@ const start = async (play: Play, dataCase?: DataCase) => {
           profile: CALLS,
           startTime: 1,
           play: async (step, { data }) => play(data, step),
+          failQuery: () => Promise.reject(new Error('the data cannot be restored')),
           observe: async () => [],
         },
         signal,

@@ -18,6 +18,7 @@ import type { RunHandle } from '../../../run/conductor/execute.ts';
 import type { SnapshotSubject } from '../../../run/conductor/snapshot.ts';
 import type { PlannedTrial } from '../../../search/planned-trial.ts';
 import { planStory, type StoryRunner } from '../../../search/story-runner.ts';
+import type { FailedQuery, QueryToFail } from '../code-lines/query-failer.ts';
 import type { DataService } from '../data-service.ts';
 import type { DirectedRun, Director } from '../data-stage.ts';
 import { dataWorkload } from '../data-workload.ts';
@@ -174,6 +175,14 @@ export class LiveRun {
   async observe(order: SerialOrder): Promise<Observation[] | undefined> {
     const observations = this.#end && (await this.#directed?.observe('serial-order', order));
     return (await this.#closeIfFull()) ? undefined : observations;
+  }
+
+  /** Lets a query fail for its stack trace. The run ends unless the application has recovered. */
+  async failQuery(query: QueryToFail): Promise<FailedQuery | undefined> {
+    // The finding is proved already, so no trouble with this experiment may fail the run.
+    const failed = this.#end && (await this.#directed?.failQuery(query).catch(() => undefined));
+    if (!failed?.hasRecovered) await this.close();
+    return failed;
   }
 
   async #snapshot(

@@ -23,6 +23,7 @@ import type { TrialsOptions } from '../../../run/nemesis/trial-runner.ts';
 import type { Calls } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { PreparationError } from '../clients/preparation.ts';
+import { QueryFailer } from '../code-lines/query-failer.ts';
 import type { Learned } from '../learn/learn-calls.ts';
 import { StateError } from '../serial/compared-data.ts';
 import { backgroundKeysOf } from '../serial/key-rows.ts';
@@ -82,6 +83,7 @@ const warningsOf = (answer: SerialAnswer | undefined): string[] =>
   [answer?.repeatWarning, answer?.warning].filter((warning) => warning !== undefined);
 
 export class TrialPlayer {
+  readonly queryFailer: QueryFailer;
   readonly #bed: DataBed;
   readonly #profile: CallProfile;
   readonly #nemesis: TrialsOptions;
@@ -104,6 +106,7 @@ export class TrialPlayer {
     this.#profile = learned.profile;
     this.#nemesis = nemesis;
     this.#starter = new RoundStarter(bed, calls, learned, nemesis, serialChecks?.lifetimes);
+    this.queryFailer = new QueryFailer(bed, this.#starter);
     this.#serialChecks = serialChecks;
     this.#repeatCheck =
       this.#starter.isCold && serialChecks

@@ -1,0 +1,29 @@
+/** Chooses the frames of a finding, by comparing those of the marked query and of the control. */
+
+import type { CodeFrame } from '../../../model/duty.ts';
+
+type Frames = readonly CodeFrame[];
+
+const MOST_FRAMES = 3;
+
+export const ownAmong = (frames: Frames): Frames => frames.filter(({ isOutside }) => !isOutside);
+
+/** The innermost frames that two different queries share are a wrapper, such as `db.query`. */
+const withoutWrapper = (frames: Frames, control: Frames): Frames => {
+  const first = frames.findIndex(
+    ({ file, line }, index) => file !== control[index]?.file || line !== control[index].line,
+  );
+  // One line can send both queries, as `get_or_create` does.
+  return frames.slice(Math.max(first, 0));
+};
+
+/** A single frame in the project is shown whatever the control says. */
+export const needsControl = (frames: Frames): boolean =>
+  frames.length > 0 && ownAmong(frames).length !== 1;
+
+export const chooseFrames = (frames: Frames, control: Frames): Frames => {
+  const own = ownAmong(frames);
+  const chosen =
+    own.length > 0 ? withoutWrapper(own, ownAmong(control)) : withoutWrapper(frames, control);
+  return chosen.slice(0, MOST_FRAMES);
+};

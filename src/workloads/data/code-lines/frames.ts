@@ -1,0 +1,63 @@
+/** Reads one frame: a line of a stack trace, or the comment of a query. */
+
+export type Runtime = 'python' | 'node' | 'ruby' | 'jvm';
+
+export interface Frame {
+  /** As it was printed. On the JVM, it is the package's folders and the file's name. */
+  readonly path: string;
+  /** It is 0 for native and generated code. */
+  readonly line: number;
+  readonly function?: string | undefined;
+  /** Undefined in a comment. */
+  readonly runtime?: Runtime;
+}
+
+/** A longer line is data, on which the patterns would be slow. */
+const LONGEST_FRAME = 1_000;
+/** Rails logs a frame with this sign after every query, and it belongs to no error. */
+const QUERY_LOG = '↳';
+
+/** No pattern is tied to the start of its line, where a logger may have put a prefix. */
+const PATTERNS: readonly (readonly [Runtime, RegExp])[] = [
+  ['python', /File "(?<path>[^"]+)", line (?<line>\d+), in (?<name>\S+)/],
+  ['ruby', /(?<path>(?:[\w-]+ \(\d[\w.]*\) )?[^\s"'[]+):(?<line>\d+):in [`'](?<name>[^']+)'/],
+  [
+    'jvm',
+    /\bat (?:\S*\/)?(?<folders>(?:[\w$]+\.)*)(?<name>[\w$]+\.[\w$<>-]+)\((?<path>[^():]*)(?::(?<line>\d+))?\)/,
+  ],
+  ['node', /\s\sat (?:async )?(?<name>[^()]+) \((?<path>.+?)(?::(?<line>\d+):\d+)?\)[ ,{]*$/],
+  ['node', /\s\sat (?:async )?(?<path>.+):(?<line>\d+):\d+[ ,{]*$/],
+];
+
+const decoded = (text: string): string => {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return text;
+  }
+};
+
+export const frameIn = (text: string): Frame | undefined => {
+  if (text.length > LONGEST_FRAME || text.includes(QUERY_LOG)) return undefined;
+  for (const [runtime, pattern] of PATTERNS) {
+    const { folders = '', path, line = 0, name } = pattern.exec(text)?.groups ?? {};
+    if (path === undefined) continue;
+    const file = path.replace(/^file:\/\/([^?]*).*/, (_, escaped) => decoded(escaped));
+    return {
+      path: folders.replaceAll('.', '/') + file,
+      line: Number(line),
+      function: name,
+      runtime,
+    };
+  }
+  return undefined;
+};
+
+/** The tags of Rails' query logs, of Marginalia and of sqlcommenter. */
+const LOCATION_TAG =
+  /\b(?:source_location|line|file)[:=]'?(?<path>[^\s:,']+):(?<line>\d+)(?::in[ +]\\?[`'](?<name>[^'\\]+))?/;
+
+export const frameInComment = (comment: string): Frame | undefined => {
+  const { path, line, name } = LOCATION_TAG.exec(decoded(comment))?.groups ?? {};
+  return path === undefined ? undefined : { path, line: Number(line), function: name };
+};

@@ -1,0 +1,60 @@
+/** Plans the experiments that give a race its line of code. */
+
+import { type CallProfile, type CallRequest, profilesOfTrial } from '../../../model/data.ts';
+import type { CodeLocation } from '../../../model/duty.ts';
+import type { DataCase } from '../plan/plan-data.ts';
+import { chooseFrames, needsControl } from './choose-frames.ts';
+import { NOT_TRIED } from './hints.ts';
+import type { FailedQuery, QueryToFail } from './query-failer.ts';
+
+interface Run {
+  failQuery(query: QueryToFail): Promise<FailedQuery | undefined>;
+}
+
+/**
+ * A query on other data is least likely to come from the same line. And a read goes through the
+ * same wrappers as another read.
+ */
+const controlFor = (marked: CallRequest, { requests }: CallProfile): CallRequest | undefined => {
+  const isApart = ({ touches = [] }: CallRequest): boolean =>
+    touches.length > 0 && !touches.some((name) => marked.touches?.includes(name));
+  const others = requests
+    .filter(({ node, worker }) => node === marked.node && worker === marked.worker)
+    .filter(
+      ({ role, isShared, isQueue, isFirstOnly }) =>
+        role !== 'commit' && !isShared && !isQueue && !isFirstOnly,
+    )
+    .filter((other) => other.shape !== marked.shape || isApart(other));
+  const apart = others.filter(isApart);
+  return apart.find(({ writes }) => writes === marked.writes) ?? apart[0] ?? others[0];
+};
+
+/**
+ * @param runFor gives a run that could play this race. Each experiment may end its run.
+ * @returns undefined if the race has no known cause
+ */
+export const locateCode = async (
+  { trial: { data } }: DataCase,
+  { calls, signal }: { readonly calls: CallProfile; readonly signal: AbortSignal },
+  runFor: () => Promise<Run>,
+): Promise<CodeLocation | undefined> => {
+  const { cause, pair, heldSide: side = 1 } = data;
+  const profile = profilesOfTrial(calls, data).held;
+  const marked = cause && profile.requests[cause.read ?? cause.opensWith];
+  if (!marked) return undefined;
+  const locate = async (at: CallRequest | undefined): Promise<CodeLocation> => {
+    // A proved race must be reported, even if no further run can start.
+    const failed =
+      at && !signal.aborted
+        ? await runFor()
+            .then((run) => run.failQuery({ at, profile, pair, side }))
+            .catch(() => undefined)
+        : undefined;
+    return failed?.location ?? { frames: [], hint: NOT_TRIED };
+  };
+  const location = await locate(marked);
+  const control = needsControl(location.frames)
+    ? await locate(controlFor(marked, profile))
+    : undefined;
+  return { ...location, frames: chooseFrames(location.frames, control?.frames ?? []) };
+};

@@ -1,0 +1,175 @@
+/** Makes one call on restored data, lets one of its queries fail, and reads the reaction. */
+
+import { createReadStream, statSync } from 'node:fs';
+import { text } from 'node:stream/consumers';
+import { doesWorkOf } from '../../../history/call-requests.ts';
+import type { Exchange } from '../../../history/traffic.ts';
+import type { Pair, Side } from '../../../model/app-request.ts';
+import type { CallProfile, CallRequest } from '../../../model/data.ts';
+import type { CodeLocation } from '../../../model/duty.ts';
+import type { Millis } from '../../../model/time.ts';
+import type { Trap, TrappedRequest } from '../../../model/trap.ts';
+import { filesInFolder } from '../../../testbed/project-files.ts';
+import { type AppCall, CALL_LIMIT } from '../calls/calls.ts';
+import type { DataBed } from '../calls/data-bed.ts';
+import { HOMES } from '../clients/clients.ts';
+import type { RoundStarter } from '../trials/round-starter.ts';
+import { NOT_FAILED } from './hints.ts';
+import { ProjectCode } from './project-code.ts';
+import { locationIn, type Reaction } from './read-location.ts';
+import { holdsAnything, mayBeRetried, mayHaveLeaked } from './recovery.ts';
+
+/** No snapshot is about this step, so no proof has its queries. */
+const STEP = 'line-of-code';
+/** A handler that has lost its error never replies. An error page may be this much slower. */
+const LATE_REPLY: Millis = 5_000;
+/** A log may come after the reply, and nothing shows that none will come. */
+const LATE_LOG: Millis = 1_000;
+const LOG_INTERVAL: Millis = 50;
+const MOST_LOG_BYTES = 2_000_000;
+
+export interface QueryToFail {
+  readonly at: CallRequest;
+  /** The profile of the call that sends it. */
+  readonly profile: CallProfile;
+  readonly pair: Pair | undefined;
+  readonly side: Side;
+}
+
+export interface FailedQuery {
+  readonly location: CodeLocation;
+  /** The run can go on to play trials. */
+  readonly hasRecovered: boolean;
+}
+
+interface Caught {
+  readonly instance: string;
+  readonly trap: Trap;
+  readonly request: TrappedRequest;
+}
+
+const replyLimitOf = ({ duration = 0 }: CallProfile): Millis => LATE_REPLY + 2 * duration;
+
+export class QueryFailer {
+  readonly #bed: DataBed;
+  readonly #starter: RoundStarter;
+  /** Numbers the errors, so that a late log of one is not taken for that of the next. */
+  #failures = 0;
+
+  constructor(bed: DataBed, starter: RoundStarter) {
+    this.#bed = bed;
+    this.#starter = starter;
+  }
+
+  /** Restores the data, and returns the function that begins the call. */
+  async #prepare({ pair, side }: QueryToFail): Promise<() => Promise<AppCall>> {
+    const instance = HOMES[side];
+    const trial = { fault: 'race', heldSide: side, ...(pair && { pair }) } as const;
+    const round = await this.#starter.start(STEP, [{ do: 'start', on: instance, side }], trial);
+    return async () => {
+      await round.start({ instance, side });
+      return round.made[0] as AppCall;
+    };
+  }
+
+  async #catch(query: QueryToFail): Promise<{ call: AppCall; caught: Caught | undefined }> {
+    const bed = this.#bed;
+    const { at, profile, side } = query;
+    const begin = await this.#prepare(query);
+    const senders =
+      profile.isAsync || at.worker
+        ? bed.instances.filter((instance) => bed.workerOf(instance) === at.worker)
+        : [HOMES[side]];
+    const sprung: Caught[] = [];
+    const traps = await Promise.all(
+      senders.map(async (instance) => {
+        const trap = await bed.setTrap(instance, at);
+        void trap.sprung.then((request) => request && sprung.push({ instance, trap, request }));
+        return trap;
+      }),
+    );
+    const call = await begin();
+    await bed.until(() => sprung.length > 0 || call.isOver(), CALL_LIMIT);
+    const [caught] = sprung;
+    await Promise.all(traps.filter((trap) => trap !== caught?.trap).map((trap) => trap.lift()));
+    return { call, caught };
+  }
+
+  /** Lets the query fail, and returns the function that reads the reaction so far. */
+  async #reject(
+    { instance, trap, request }: Caught,
+    call: AppCall,
+  ): Promise<() => Promise<Reaction>> {
+    const bed = this.#bed;
+    const output = bed.outputOf(instance);
+    const start = statSync(output).size;
+    this.#failures += 1;
+    const marker = `redlock-chaos failed query ${this.#failures} to find its line of code`;
+    await trap.reject(marker);
+    await trap.lift();
+    return async () => {
+      const printed = await text(createReadStream(output, { start, end: start + MOST_LOG_BYTES }));
+      const { json = '', errorBody, outcome } = call.returned()?.reply ?? {};
+      const errors = bed.sentBy(instance, call.from).filter(({ reply }) => reply?.error);
+      const company = errors.length === 1 ? 'alone' : 'with-others';
+      return {
+        marker,
+        texts: [printed, errorBody?.() ?? json],
+        comments: request.comments ?? [],
+        failed: errors.some(({ id }) => id === request.id) ? company : 'not',
+        isSwallowed: outcome === 'accepted' && instance === call.copy && !bed.isSelfDriven,
+      };
+    };
+  }
+
+  /** A trace may be printed in parts, so it counts once the output has stopped growing. */
+  async #awaitLocation(instance: string, react: () => Promise<Reaction>): Promise<CodeLocation> {
+    const bed = this.#bed;
+    const files = bed.testbed.containers?.filesOf(instance) ?? filesInFolder(process.cwd());
+    const code = new ProjectCode(files, process.cwd());
+    let earlier: Reaction | undefined;
+    const isComplete = async (): Promise<boolean> => {
+      const reaction = await react();
+      const isAtRest = reaction.texts[0] === earlier?.texts[0];
+      earlier = reaction;
+      return isAtRest && locationIn(reaction, code).frames.length > 0;
+    };
+    await bed.until(isComplete, LATE_LOG, LOG_INTERVAL);
+    return locationIn(await react(), code);
+  }
+
+  /** Only another call can show that no lock in the instance's memory has stayed taken. */
+  async #hasRecovered(query: QueryToFail, call: AppCall, failed: Exchange): Promise<boolean> {
+    const bed = this.#bed;
+    const { profile } = query;
+    if (this.#starter.isCold || !call.isOver() || mayBeRetried(bed, failed, profile)) return false;
+    if (holdsAnything(bed, bed.sentBy(failed.by, call.from))) return false;
+    const endedAt = bed.now;
+    const begin = await this.#prepare(query);
+    const next = await begin();
+    return (
+      (await bed.until(next.isOver, replyLimitOf(profile))) &&
+      doesWorkOf(profile.first, next.signatures()) &&
+      !mayHaveLeaked(bed, failed, endedAt)
+    );
+  }
+
+  async fail(query: QueryToFail): Promise<FailedQuery> {
+    const bed = this.#bed;
+    const { at, profile } = query;
+    const unknown = { frames: [], hint: NOT_FAILED };
+    const { call, caught } = await this.#catch(query);
+    if (!caught) return { location: unknown, hasRecovered: call.isOver() };
+    const react = await this.#reject(caught, call);
+    await bed.until(call.isOver, replyLimitOf(profile));
+    // A background job sends the same query from another line, and its failure spares the call.
+    if (at.isShared && doesWorkOf(profile.first, call.signatures())) {
+      return { location: unknown, hasRecovered: false };
+    }
+    const location = await this.#awaitLocation(caught.instance, react);
+    const failed = bed.run.traffic.exchange(caught.request.id);
+    const hasRecovered =
+      failed !== undefined && (await this.#hasRecovered(query, call, failed).catch(() => false));
+    return { location, hasRecovered };
+  }
+}

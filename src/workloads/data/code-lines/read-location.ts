@@ -1,0 +1,41 @@
+/** Works out where a failed query was sent, from what the application has said about it. */
+
+import type { CodeLocation } from '../../../model/duty.ts';
+import { ownAmong } from './choose-frames.ts';
+import { frameInComment } from './frames.ts';
+import { hintFor, NOT_FAILED } from './hints.ts';
+import type { ProjectCode } from './project-code.ts';
+import { stacksIn, unmarkedStacksIn } from './stacks.ts';
+
+export interface Reaction {
+  /** The message of the test's error. */
+  readonly marker: string;
+  /** What the instance has printed since, and the body of its reply. */
+  readonly texts: readonly string[];
+  readonly comments: readonly string[];
+  /** Whether the query has failed, and whether any other query of the instance has. */
+  readonly failed: 'not' | 'alone' | 'with-others';
+  readonly isSwallowed: boolean;
+}
+
+/** It has all the frames, from which choose-frames.ts takes a few. */
+export const locationIn = (reaction: Reaction, code: ProjectCode): CodeLocation => {
+  const { marker, texts, comments, failed, isSwallowed } = reaction;
+  const stacks = [
+    ...texts.flatMap((text) => stacksIn(text, marker)),
+    ...(failed === 'alone' ? texts.flatMap((text) => unmarkedStacksIn(text, marker)) : []),
+  ];
+  const candidates = [
+    ...stacks.map((stack) => code.framesOf(stack)),
+    // A value in the query may look like a comment, so only a file of the project counts.
+    ownAmong(code.framesOf(comments.flatMap((comment) => frameInComment(comment) ?? []))),
+  ];
+  const frames =
+    candidates.find((one) => ownAmong(one).length > 0) ?? candidates.find((one) => one.length > 0);
+  if (frames) return { frames };
+  const hasMessage = texts.some((text) => text.includes(marker));
+  return {
+    frames: [],
+    hint: failed === 'not' ? NOT_FAILED : hintFor({ stacks, hasMessage, isSwallowed }),
+  };
+};

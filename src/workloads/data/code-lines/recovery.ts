@@ -1,0 +1,40 @@
+/**
+ * Decides whether a failed query has left anything behind that could change a later trial. Few
+ * applications have tested their handling of such an error.
+ */
+
+import { useOf } from '../../../history/call-requests.ts';
+import type { Exchange } from '../../../history/traffic.ts';
+import type { CallProfile } from '../../../model/data.ts';
+import type { Nanos } from '../../../model/time.ts';
+import type { DataBed } from '../calls/data-bed.ts';
+
+const isClosed = (bed: DataBed, { by, at, connection }: Exchange): boolean =>
+  bed.run.traffic
+    .connectionsOf(by, at, bed.now)
+    .some((line) => line.connection === connection && line.state === 'closed');
+
+/** A job may be retried at any later time, from a timer that no restore reaches. */
+export const mayBeRetried = (bed: DataBed, failed: Exchange, profile: CallProfile): boolean =>
+  bed.isSelfDriven ||
+  bed.workers.includes(failed.by) ||
+  (profile.isAsync && !profile.isAsyncInWorkers);
+
+/** Whether these queries have left a transaction open, or the lock of a session taken. */
+export const holdsAnything = (bed: DataBed, sent: readonly Exchange[]): boolean =>
+  sent.some((query, index) => {
+    const { transaction, takesLock } = query.traits;
+    if ((transaction !== 'begin' && takesLock !== 'session') || isClosed(bed, query)) return false;
+    const endsIt = (later: Exchange): boolean =>
+      takesLock === 'session'
+        ? later.traits.releasesLock === true && !later.reply?.error
+        : later.traits.transaction === 'rollback' || useOf(later) === 'commit';
+    return !sent
+      .slice(index)
+      .some((later) => later.connection === query.connection && endsIt(later));
+  });
+
+/** A connection that is neither closed nor used again may be lost to its pool. */
+export const mayHaveLeaked = (bed: DataBed, failed: Exchange, since: Nanos): boolean =>
+  !isClosed(bed, failed) &&
+  !bed.sentBy(failed.by, since).some(({ connection }) => connection === failed.connection);
