@@ -80,7 +80,7 @@ describe('test --help', () => {
     const known = commandCalled('run').options;
     const lacking = known.filter(({ long }) => !test.options.some((own) => own.long === long));
     expect(lacking.map(({ long }) => long).join(' ')).toBe(
-      '--scenario --replay --last-failed --watch --trials --until-violation --keep --accept --baseline --update-baseline --reason --expect --threshold --budget --earlier',
+      '--scenario --replay --last-failed --watch --trials --until-violation --keep --accept --expect --threshold --budget --earlier',
     );
   });
 

@@ -402,6 +402,13 @@ export interface VerifyLine extends InvariantReading {
   readonly difference?: Difference;
   /** The serial check has failed because of this call to the work address. */
   readonly repeat?: RepeatedCall;
+  /** The result holds, but deserves this warning, which `output` explains. */
+  readonly warning?: {
+    readonly id: string;
+    readonly title: string;
+    /** The query that has failed, if the warning is about one. */
+    readonly query?: number;
+  };
 }
 
 /** The serial check records its answers like those of an invariant with this text. */

@@ -48,6 +48,9 @@ export interface DifferenceRow {
 /** The cells of a row whose values differ, and may not be shown. */
 export const HIDDEN_VALUES = ['one value', 'another value'] as const;
 
+/** The cell of a column in which no generated value occurs twice. */
+export const ALL_DIFFERENT = 'all different';
+
 /** How requests at once have ended, beside the most similar order of one after the other. */
 export interface Difference {
   readonly rows: readonly DifferenceRow[];
@@ -85,9 +88,21 @@ export interface Proof {
   readonly zero?: Nanos;
 }
 
+/** How a list of findings shows one about the data. */
+export interface FindingLabel {
+  /** Such as `race-7f3a`. It stays the same from test to test. */
+  readonly id: string;
+  /** What happens to the data. */
+  readonly title: string;
+  /** An effect is lost or doubled. Such findings come first. */
+  readonly isGrave?: true;
+}
+
 /** A broken duty, as it is stored in a finding. */
 export interface Breach extends Proof {
   readonly name: BreachName;
+  /** Only the finding of a trial of the data has one. */
+  readonly label?: FindingLabel;
   /** Replaces the usual title where the proof names the mistake more closely. */
   readonly title?: string;
   /** What happened, if the finding's text goes on to say what the proof shows anyway. */

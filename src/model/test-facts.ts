@@ -10,6 +10,7 @@
  */
 
 import { isServerFault } from './data.ts';
+import type { AcceptedFinding, Occurrence } from './occurrence.ts';
 import { list } from './phrases.ts';
 
 /**
@@ -23,6 +24,8 @@ export interface TestFacts {
   readonly ignored: readonly string[];
   /** Set with `--races-only`. The faults are then no part of the test. */
   readonly isRacesOnly?: true;
+  readonly failsOnWarnings?: true;
+  readonly baseline?: { readonly file: string; readonly entries: readonly AcceptedFinding[] };
   /** The scenarios that a correct lock of this kind fails only in some runs. */
   readonly occasional: readonly string[];
   /** The scenarios that have no result, since the test ended early. */
@@ -306,6 +309,9 @@ export interface DataFacts {
   /** The milliseconds for which calls were held back, to pass the application's own timeouts. */
   readonly heldFor?: number;
   readonly seenOnce?: readonly SeenOnce[];
+  readonly occurrences?: readonly Occurrence[];
+  /** The pairs whose races, or whose faults, have all been tried. */
+  readonly searched?: Readonly<Record<'race' | 'fault', readonly string[]>>;
   /** Remarks on the invariants or the application, which fail nothing. */
   readonly warnings?: readonly string[];
   /** Why trials have no answer. */

@@ -101,6 +101,8 @@ export interface Finding {
    * limit that all locks of its kind have.
    */
   readonly breach?: Breach;
+  /** The same for a warning or a failure that was seen once, which prove no bug. */
+  readonly notice?: Breach;
   /**
    * The requests with which instances claimed the job, and the requests that a server kept answering
    * with an error. A finding with a `breach` has both kinds in its proof instead.

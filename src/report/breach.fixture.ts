@@ -78,7 +78,7 @@ export const CANCEL_RACE = {
       { what: 'payments', inTurn: '1 new row', atOnce: '1 new row' },
     ],
     order: ['POST /pay', 'POST /cancel'],
-    ignorable: ['column:orders.state', 'table:payments'],
+    ignorable: ['column:orders.state', 'column:payments.sum'],
   },
   proof: [
     { at: 1e9, line: 7, actor: 'c1', node: 'data', text: 'SELECT orders', outcome: '1 row' },

@@ -3,14 +3,11 @@ import type { Breach } from '../model/duty.ts';
 import { CANCEL_RACE, racedRun } from './breach.fixture.ts';
 import { renderGithub } from './formats/github.ts';
 import { renderJson } from './formats/json.ts';
-import { renderJunit } from './formats/junit.ts';
-import { renderMarkdown } from './formats/markdown.ts';
-import { renderHtml } from './html/html.ts';
+import { FORMATS } from './formats.fixture.ts';
 import type { Reported } from './report.ts';
 import { HOSTILE, reported } from './reported.fixture.ts';
 import { renderConclusion } from './terminal/conclusion.ts';
 import { drawDifference } from './terminal/difference.ts';
-import { renderTerminalReports } from './terminal/terminal.ts';
 import { widthOf } from './text/columns.ts';
 import { styleOf } from './text/style.ts';
 
@@ -40,22 +37,6 @@ const testWith = (...breaches: Breach[]): Reported =>
     },
   });
 
-const joined = async (parts: AsyncIterable<string>): Promise<string> => {
-  let text = '';
-  for await (const part of parts) text += part;
-  return text;
-};
-
-const FORMATS: Readonly<Record<string, (all: Reported) => string | Promise<string>>> = {
-  answer: (all) => renderConclusion(all, {}, all.display),
-  verbose: (all) => renderConclusion(all, { verbose: true }, all.display),
-  replay: ({ test: _, ...all }) => joined(renderTerminalReports(all)),
-  html: (all) => joined(renderHtml(all)),
-  markdown: renderMarkdown,
-  junit: renderJunit,
-  github: renderGithub,
-};
-
 const inOrder = (...texts: string[]): RegExp => new RegExp(texts.join('[^]*'));
 
 describe.each(Object.entries(FORMATS))('%s', (format, render) => {
@@ -73,7 +54,7 @@ describe.each(Object.entries(FORMATS))('%s', (format, render) => {
         'UPDATE orders',
         'Lock the row',
         'If that difference is harmless, add',
-        '--ignore column:orders.state,table:payments',
+        '--ignore column:orders.state,column:payments.sum',
       ),
     );
     expect(text).toMatch(
@@ -109,9 +90,9 @@ it('lists each pair as a bug of its own in JSON, and counts both', () => {
 });
 
 it('quotes an option that the shell would split', () => {
-  const difference = { rows: [], order: [], ignorable: ['table:order items'] };
+  const difference = { rows: [], order: [], ignorable: ['column:order items.sum'] };
   expect(renderGithub(testWith({ ...CANCEL_RACE, difference }))).toContain(
-    "add --ignore 'table:order items'",
+    "add --ignore 'column:order items.sum'",
   );
 });
 

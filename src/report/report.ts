@@ -43,7 +43,12 @@ export interface Reported extends Runs {
   /** The bytes of a run's `history.jsonl`. Empty if the file was removed. */
   readonly historyOf: (run: RunResult) => AsyncIterable<Uint8Array>;
   /** What the terminal or file can show, and the folder that paths are relative to. */
-  readonly display: TerminalOptions & { readonly cwd: string; readonly verbose?: boolean };
+  readonly display: TerminalOptions & {
+    readonly cwd: string;
+    readonly verbose?: boolean;
+    /** The root of the repository, if CI names it. */
+    readonly repository?: string | undefined;
+  };
 }
 
 /** A long report may yield its text in chunks, so that it need not fit into memory. */

@@ -1,4 +1,5 @@
 /** The answer of `test` speaks of what was tested, in every format that people read. */
+
 import { describe, expect, it } from 'vitest';
 import { DATA_FAULT_NAMES, NO_LOCK_SEEN } from '../model/data.ts';
 import type { Subject } from '../model/subject.ts';
@@ -15,6 +16,7 @@ import { mergeParts } from './outcome/merge-parts.ts';
 import type { Reported } from './report.ts';
 import { reported } from './reported.fixture.ts';
 import { check, result } from './result.fixture.ts';
+import { scorecardOf } from './scorecard/scorecard.ts';
 import { renderConclusion } from './terminal/conclusion.ts';
 
 const passed = (scenario: string, subject: Subject, more: Partial<RunResult> = {}): RunResult =>
@@ -97,7 +99,9 @@ describe('a service without a lock', () => {
   it('has rows only for what was tested, and a list of what was not', () => {
     const text = printed(greenTest());
     expect(text.match(/✓/g)).toHaveLength(6);
-    expect(text).toMatch(/Not tested – what happens if a deploy .* – a restart of a server/);
+    expect(text).toMatch(
+      /Not tested – what happens if a deploy .* – what every such test leaves out/,
+    );
     expect(text).not.toMatch(/not tested:|a clock jumps/);
     expect(text).toContain('Your data survives the 6 tested situations.');
   });
@@ -151,8 +155,10 @@ describe('a service without a lock', () => {
   });
 
   it('is asked for an invariant only if it has none', () => {
-    expect(printed(greenTest())).toContain('--verify-sql');
-    expect(printed(greenTest({ hasInvariant: true }))).not.toContain('--verify-sql');
+    expect(scorecardOf(greenTest()).test?.untested.join()).toContain('--verify-sql');
+    expect(scorecardOf(greenTest({ hasInvariant: true })).test?.untested.join()).not.toContain(
+      '--verify-sql',
+    );
   });
 
   it.each([

@@ -100,6 +100,8 @@ export interface SearchRules<Trial, Suspected, Run = RunResult> {
    * @returns undefined if that run gave no answer
    */
   control?(suspicion: Suspected, firstRun: Run): Promise<'passes' | 'fails' | undefined>;
+  /** Whether the user has accepted what `confirm` has reported. It then counts as ignored. */
+  isAccepted?(suspicion: Suspected): boolean;
   /** Whether a bug is only a consequence of some known ones, and needs no report of its own. */
   isExplainedBy?(bug: string, knownBugs: ReadonlySet<string>): boolean;
   /**
@@ -293,7 +295,7 @@ export class Search<
         return this.#options.signal.aborted ? 'undecided' : 'not-repeated';
       }
     }
-    return this.#isIgnored(bug) ? 'ignored-bug' : 'bug';
+    return this.#isIgnored(bug) || this.#rules.isAccepted?.(suspicion) ? 'ignored-bug' : 'bug';
   }
 
   async #control(suspicion: Suspected, firstRun: Run): Promise<'passes' | 'fails' | undefined> {

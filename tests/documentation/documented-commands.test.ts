@@ -26,10 +26,11 @@ import { commandsIn, examplesIn, PAGES, ROOT } from './pages.fixture.ts';
 /**
  * `down` and `clean` would remove what somebody has left running, `setup` downloads, `completion`
  * is written to files of the user, `--open` and `--watch` need a desktop and a terminal, and the
- * libraries have to be installed. All have tests of their own.
+ * libraries have to be installed. The id of a finding needs the test that has found it. All have
+ * tests of their own.
  */
 const ELSEWHERE =
-  /redlock-chaos (down|clean|setup|completion)| --(open|watch)\b| tests\/libraries\//;
+  /redlock-chaos (down|clean|setup|completion)| --(open|watch)\b| tests\/libraries\/| race-7f3a/;
 
 const COMMANDS = [...new Set(PAGES.flatMap(commandsIn))].filter(
   (command) => !ELSEWHERE.test(command),

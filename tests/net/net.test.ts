@@ -25,6 +25,7 @@ const FIELDS = [
   'timing',
   'caveat',
   'breach',
+  'notice',
   'evidence',
   'repeatedErrors',
 ];

@@ -110,6 +110,13 @@ export interface TestOptions extends Pick<SurvivesOptions, 'signal' | 'retries'>
   readonly ignore?: readonly string[];
   /** Tries only the races between requests, and injects no faults. It excludes `require`. */
   readonly racesOnly?: boolean;
+  /** The file with the accepted findings about your data, from the working folder. */
+  readonly baseline?: string;
+  /** Accepts the findings of this test, and writes them to that file with this `reason`. */
+  readonly updateBaseline?: boolean;
+  readonly reason?: string;
+  /** A warning about your data fails the test too, unless the baseline accepts it. */
+  readonly failOnWarnings?: boolean;
   /** The time limit in milliseconds. Default: 10 minutes. */
   readonly for?: Millis;
 }

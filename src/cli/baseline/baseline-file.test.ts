@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { Accepted } from '../../judge/baseline/baseline.ts';
-import { readBaseline, writeBaseline } from './baseline-file.ts';
+import { readBaseline, readFindings, writeBaseline, writeFindings } from './baseline-file.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -122,5 +122,35 @@ describe('written again', () => {
       ENTRY,
       { knownScenarios },
     ]);
+  });
+});
+
+describe('the entries of test', () => {
+  const WRITTEN =
+    '\uFEFF- Finding: RACE-7F3A # mine\r\n  Routes: pay with itself\r\n  Columns: orders.state\r\n';
+  const FINDING = {
+    finding: 'race-7f3a',
+    title: '',
+    routes: ['pay with itself'],
+    columns: ['orders.state'],
+    reason: '',
+    date: '',
+  };
+
+  it('share a file with those of run, and each update keeps the others and the comments', () => {
+    const file = saved(WRITTEN + CLEAN);
+    const after = { ...FINDING, routes: ['pay with cancel'] };
+    expect(readFindings(file)).toEqual([FINDING]);
+    writeFindings(file, [{ before: FINDING, after }]);
+    writeBaseline(file, [{ before: ENTRY, after: ENTRY }], []);
+    expect([readFindings(file), readBaseline(file).entries]).toEqual([[after], [ENTRY]]);
+    expect(readFileSync(file, 'utf8')).toContain('# mine');
+  });
+
+  it.each([
+    ['{ finding: data:race, routes: [a with b] }', 'not the id of a finding'],
+    ['{ finding: race-7f3a, routes: [pay] }', 'must name a pair'],
+  ])('are refused in the form %s', (entry, words) => {
+    expect(() => readFindings(saved(`- ${entry}`))).toThrow(new RegExp(`entry 1: .*${words}`));
   });
 });

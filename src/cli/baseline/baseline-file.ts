@@ -1,9 +1,12 @@
 /**
  * Reads and writes the file of `--baseline`: a list of known failures that should not fail CI. An
  * entry looks like `{ scenario: failover, lock: redlock, accepts: unavailable, reason, date }`.
+ * Those are for `run`, and an entry with a `finding` is for `test`. One file may have both.
+ *
  * Users also edit the file (YAML or JSON) by hand, so reading is lenient and writing keeps their
  * YAML comments.
  */
+
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { type Document, isMap, isSeq, parseDocument, type YAMLMap, type YAMLSeq } from 'yaml';
@@ -12,6 +15,7 @@ import { type Accepted, type BaselineChange, checkAccepts } from '../../judge/ba
 import { UsageError, unreadable } from '../../model/errors.ts';
 import { firstIssue } from '../../model/first-issue.ts';
 import { isRecord } from '../../model/is-record.ts';
+import { type AcceptedFinding, FINDING_ID } from '../../model/occurrence.ts';
 import { readYaml } from '../../model/read-yaml.ts';
 import { readSaved } from '../stored-runs/read-saved.ts';
 import { writtenDate } from './written-date.ts';
@@ -41,16 +45,20 @@ const withLowerCaseKeys = (entry: unknown): unknown =>
       )
     : entry;
 
-const parseEntry = (value: unknown, where: string): Accepted => {
-  const { data, error } = entrySchema.safeParse(withLowerCaseKeys(value));
-  if (error) throw new UsageError(`${where}: ${firstIssue(error, 'the entry')}`, { hint: EXAMPLE });
-  const { scenario, lock, topology, reason, date } = data;
+const dayOf = (date: string, where: string): string => {
   const day = date === '' ? '' : writtenDate(date);
   if (day === undefined) {
     throw new UsageError(`${where}: date: "${date}" is ambiguous, or cannot be read as a date`, {
       hint: 'Write it as 2026-12-21.',
     });
   }
+  return day;
+};
+
+const parseEntry = (value: unknown, where: string): Accepted => {
+  const { data, error } = entrySchema.safeParse(withLowerCaseKeys(value));
+  if (error) throw new UsageError(`${where}: ${firstIssue(error, 'the entry')}`, { hint: EXAMPLE });
+  const { scenario, lock, topology, reason, date } = data;
   return {
     scenario,
     lock,
@@ -58,8 +66,42 @@ const parseEntry = (value: unknown, where: string): Accepted => {
     // Each item names an outcome as `--expect` does, such as `unavailable` or `violated`.
     accepts: data.accepts.map((words) => checkAccepts(words, `${where}: accepts`)),
     reason,
-    date: day,
+    date: dayOf(date, where),
   };
+};
+
+const FINDING_EXAMPLE =
+  "Such as: { finding: race-7f3a, routes: [buy with itself], columns: [stock.units], reason: 'harmless' }.";
+
+const texts = z.union([z.array(scalarText), scalarText.transform((text) => (text ? [text] : []))]);
+
+const findingSchema = z.strictObject({
+  finding: scalarText
+    .transform((id) => id.toLowerCase())
+    .refine((id) => FINDING_ID.test(id), 'it is not the id of a finding'),
+  title: scalarText.default(''),
+  level: z.exactOptional(
+    scalarText.transform((text) => text.toLowerCase()).pipe(z.literal('warning')),
+  ),
+  routes: texts.refine(
+    (routes) => routes.length > 0 && routes.every((route) => / with /i.test(route)),
+    'each must name a pair, as in "pay with cancel" or "pay with itself"',
+  ),
+  columns: texts.default([]),
+  reason: scalarText.default(''),
+  date: scalarText.default(''),
+});
+
+const isFinding = (item: unknown): boolean => {
+  const entry = withLowerCaseKeys(item);
+  return isRecord(entry) && ('finding' in entry || 'routes' in entry);
+};
+
+const parseFinding = (value: unknown, where: string): AcceptedFinding => {
+  const { data, error } = findingSchema.safeParse(withLowerCaseKeys(value));
+  if (error)
+    throw new UsageError(`${where}: ${firstIssue(error, 'the entry')}`, { hint: FINDING_EXAMPLE });
+  return { ...data, date: dayOf(data.date, where) };
 };
 
 export interface BaselineFile {
@@ -88,18 +130,28 @@ const scenariosIn = (scenarioList: unknown, file: string): string[] => {
   return data[SCENARIOS_KEY];
 };
 
-/** @throws UsageError that names the file, the entry and its mistake */
-export const readBaseline = (file: string): BaselineFile => {
+const itemsIn = (file: string): unknown[] => {
   const written = readSaved(file);
-  let content: unknown;
   try {
-    content = readYaml(written);
+    return [readYaml(written) ?? []].flat();
   } catch (cause) {
     throw unreadable(file, cause);
   }
-  const items = [content ?? []].flat();
+};
+
+/** @throws UsageError that names the file, the entry and its mistake */
+export const readFindings = (file: string): AcceptedFinding[] =>
+  itemsIn(file).flatMap((item, index) => {
+    const entry = withLowerCaseKeys(item);
+    const isOfRun = isScenarioList(item) || (isRecord(entry) && 'scenario' in entry);
+    return isOfRun && !isFinding(item) ? [] : parseFinding(item, `${file}, entry ${index + 1}`);
+  });
+
+/** @throws UsageError that names the file, the entry and its mistake */
+export const readBaseline = (file: string): BaselineFile => {
+  const items = itemsIn(file);
   const entries = items.flatMap((item, index) =>
-    isScenarioList(item) ? [] : parseEntry(item, `${file}, entry ${index + 1}`),
+    isScenarioList(item) || isFinding(item) ? [] : parseEntry(item, `${file}, entry ${index + 1}`),
   );
   const scenarioLists = items.filter(isScenarioList);
   return {
@@ -121,17 +173,17 @@ const fieldOf = (entry: YAMLMap, name: string): { value: unknown } | undefined =
  * one without `after` removes it. Nodes are edited in place, which keeps the user's comments, and
  * the order and form of the entries.
  */
-const changedEntries = (
+const changedEntries = <Entry extends object>(
   document: Document,
   entries: readonly unknown[],
-  changes: readonly BaselineChange[],
+  changes: readonly BaselineChange<Entry>[],
 ): unknown[] =>
-  changes.flatMap(({ before, after }, index) => {
+  changes.flatMap(({ before, after }, index): unknown[] => {
     if (!after) return [];
     const item = before && entries[index];
     if (!isMap(item)) return [document.createNode(after)];
     if (after !== before) {
-      const changedFields = (['accepts', 'reason', 'date'] as const).filter(
+      const changedFields = (Object.keys(after) as (keyof Entry & string)[]).filter(
         (name) => after[name] !== before?.[name],
       );
       for (const name of changedFields) {
@@ -156,23 +208,19 @@ const newScenarioList = (document: Document): YAMLMap =>
     commentBefore: SCENARIO_LIST_COMMENT,
   });
 
-/**
- * Writes the updated baseline. `changes` has one item for each entry of the file, in order,
- * followed by the new entries.
- */
-export const writeBaseline = (
+const rewrite = (
   file: string,
-  changes: readonly BaselineChange[],
-  knownScenarios: readonly string[],
+  comment: string,
+  change: (items: unknown[], document: Document) => unknown[],
 ): void => {
   const document: Document = parseDocument(existsSync(file) ? readSaved(file) : '');
-  if (document.contents === null) document.commentBefore ??= FILE_COMMENT;
-  if (!isSeq(document.contents)) document.contents = document.createNode([]);
+  if (document.contents === null) document.commentBefore ??= comment;
+  if (!isSeq(document.contents)) {
+    document.contents = document.createNode(isMap(document.contents) ? [document.contents] : []);
+  }
   const list = document.contents as YAMLSeq;
-  const entries = list.items.filter((item) => !isScenarioListNode(item));
-  const scenarioList = list.items.find(isScenarioListNode) ?? newScenarioList(document);
-  scenarioList.set(SCENARIOS_KEY, document.createNode(knownScenarios, { flow: true }));
-  list.items = [...changedEntries(document, entries, changes), scenarioList];
+  if (list.items.length === 0) list.flow = false;
+  list.items = change(list.items, document);
   const isJson = /\.json$/i.test(file);
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(
@@ -180,3 +228,35 @@ export const writeBaseline = (
     isJson ? `${JSON.stringify(document.toJS(), null, 2)}\n` : document.toString({ lineWidth: 0 }),
   );
 };
+
+const isFindingNode = (item: unknown): boolean => isMap(item) && isFinding(item.toJSON());
+
+/** `changes` has one item for each entry of `run` in the file, in order, and then the new ones. */
+export const writeBaseline = (
+  file: string,
+  changes: readonly BaselineChange[],
+  knownScenarios: readonly string[],
+): void =>
+  rewrite(file, FILE_COMMENT, (items, document) => {
+    const entries = items.filter((item) => !isScenarioListNode(item) && !isFindingNode(item));
+    const scenarioList = items.find(isScenarioListNode) ?? newScenarioList(document);
+    scenarioList.set(SCENARIOS_KEY, document.createNode(knownScenarios, { flow: true }));
+    return [
+      ...items.filter(isFindingNode),
+      ...changedEntries(document, entries, changes),
+      scenarioList,
+    ];
+  });
+
+const FINDINGS_COMMENT = ` Accepted findings. Remove an entry to let its finding fail the test again.
+ \`redlock-chaos test --baseline\` reads this file, and --update-baseline writes it. Add your own reasons.`;
+
+/** The same for the entries of `test`. */
+export const writeFindings = (
+  file: string,
+  changes: readonly BaselineChange<AcceptedFinding>[],
+): void =>
+  rewrite(file, FINDINGS_COMMENT, (items, document) => [
+    ...changedEntries(document, items.filter(isFindingNode), changes),
+    ...items.filter((item) => !isFindingNode(item)),
+  ]);

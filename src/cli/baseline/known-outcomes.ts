@@ -15,6 +15,7 @@ import { existsSync } from 'node:fs';
 import {
   acceptableFailuresOf,
   acceptingLimits,
+  type BaselineChange,
   baselineChanges,
   entriesWithUnknownNames,
   failsWithoutFault,
@@ -64,7 +65,12 @@ export interface Baseline {
 const namesOf = (all: readonly { readonly name: string }[]): string[] =>
   all.map(({ name }) => name);
 
-const checkFlags = ({ baseline: file, updateBaseline, reason }: BaselineFlags): void => {
+/** @throws UsageError */
+export const checkBaselineFlags = ({
+  baseline: file,
+  updateBaseline,
+  reason,
+}: BaselineFlags): void => {
   if (updateBaseline && file === undefined) {
     throw new UsageError('--update-baseline needs --baseline', {
       hint: 'Such as --baseline accepted.yaml --update-baseline.',
@@ -105,7 +111,7 @@ export const openBaseline = (
   scenarios: readonly Scenario[],
   clock: Clock,
 ): Baseline => {
-  checkFlags(flags);
+  checkBaselineFlags(flags);
   const { baseline: file, updateBaseline, reason = '' } = flags;
   if (file === undefined) return NO_BASELINE;
   const builtIns = { scenarios: namesOf(scenarios), locks: namesOf(LOCKS) };
@@ -227,7 +233,10 @@ const scenariosOf = (runs: readonly RunResult[]): string =>
   list([...new Set(runs.map(({ scenario }) => scenario))]);
 
 /** A change without `before` is a new entry, and one without `after` is a removed entry. */
-const changesInWords = (file: string, changes: ReturnType<typeof baselineChanges>): string => {
+export const changesInWords = (
+  file: string,
+  changes: readonly BaselineChange<{ readonly reason: string }>[],
+): string => {
   const added = changes.filter(({ before }) => !before).length;
   const removed = changes.filter(({ after }) => !after).length;
   const unexplained = changes.filter(({ after }) => after?.reason === '').length;

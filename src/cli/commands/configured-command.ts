@@ -3,16 +3,32 @@
  * that command if it has no input. Earlier releases always started `run` then, so a configuration
  * that was written for `run` must still get it.
  */
+
+import { existsSync } from 'node:fs';
 import type { Command } from 'commander';
 import { isModule } from '../../model/options/parsers.ts';
 import { optionsWhere } from '../../model/options/table.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { isScenarioFile } from '../../run/planning/scenario-file/load-scenario.ts';
+import { readBaseline, readFindings } from '../baseline/baseline-file.ts';
 import { type Configuration, readConfiguration } from '../configuration/read-configuration.ts';
 import { say } from '../output/output.ts';
 
+/** Both commands read a baseline, so its entries say for which it was written. */
+const hasBaselineOfRun = ({ flags: { baseline }, ofTest }: Configuration): boolean => {
+  if (baseline === undefined) return false;
+  if (!existsSync(baseline)) return ofTest?.request === undefined;
+  const { entries, knownScenarios } = readBaseline(baseline);
+  return (
+    entries.length > 0 ||
+    knownScenarios !== undefined ||
+    (ofTest?.request === undefined && readFindings(baseline).length === 0)
+  );
+};
+
 /** `run` if `test` would ignore a part of the configuration, or would refuse it. */
-export const commandFor = ({ flags, ofTest, command }: Configuration): 'test' | 'run' => {
+export const commandFor = (configuration: Configuration): 'test' | 'run' => {
+  const { flags, ofTest, command } = configuration;
   const { lock = [], scenario = [] } = flags;
   // `test` runs the user's own scenario files too, and only it can send their requests.
   const areScenariosForTest = ofTest?.request !== undefined && scenario.every(isScenarioFile);
@@ -24,7 +40,9 @@ export const commandFor = ({ flags, ofTest, command }: Configuration): 'test' | 
   const isForBuiltInLocks =
     !hasProgram && !hasOneModule && !ofTest && Object.keys(flags).length > 0;
   const hasOtherLocks = lock.length > 0 && !hasOneModule;
-  return hasOptionOfRun || isForBuiltInLocks || hasOtherLocks ? 'run' : 'test';
+  return hasOptionOfRun || hasBaselineOfRun(configuration) || isForBuiltInLocks || hasOtherLocks
+    ? 'run'
+    : 'test';
 };
 
 export const addConfiguredCommand = (program: Command, scenarios: readonly Scenario[]): Command => {

@@ -4,6 +4,7 @@
  * code, as if a single machine had made all runs. It works for `run`, `test` and `hunt` (the search
  * with random faults).
  */
+
 import type { Command } from 'commander';
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
 import { EXIT, UsageError } from '../../model/errors.ts';
@@ -12,6 +13,7 @@ import { clockFrom, newOrigin } from '../../model/time.ts';
 import { mergeParts, type ShardReport } from '../../report/outcome/merge-parts.ts';
 import { scorecardOf } from '../../report/scorecard/scorecard.ts';
 import { type BaselineFlags, openBaseline } from '../baseline/known-outcomes.ts';
+import { withUpdatedBaseline } from '../baseline/test-baseline.ts';
 import type { HelpPage } from '../help/help-page.ts';
 import { optionsNamed } from '../help/options-of-table.ts';
 import { withHelpPage } from '../help/with-help-page.ts';
@@ -44,18 +46,13 @@ const mergeHuntParts = (hunts: Map<string, unknown>, flags: MergeFlags): number 
 /** @throws UsageError if `--baseline` (a file of accepted failures) cannot apply to these parts */
 const checkBaselineApplies = (flags: MergeFlags, parts: readonly ShardReport[]): void => {
   if (flags.baseline === undefined) return;
-  if (parts.some(({ test }) => test)) {
-    throw new UsageError('--baseline is for parts of `run`, and these are of `test`', {
-      hint: 'Give --require or --ignore to each part.',
-    });
-  }
   if (
     !flags.updateBaseline &&
     parts.every(({ shard }) => shard.options['baseline'] === undefined)
   ) {
     throw new UsageError(
       `--baseline ${flags.baseline}: the parts were run without it, and are judged already`,
-      { hint: 'Give it to each `run`.' },
+      { hint: 'Give it to each part.' },
     );
   }
 };
@@ -67,7 +64,8 @@ export const merge = async (
   scenarios: readonly Scenario[],
 ): Promise<number> => {
   const reports = await requestedReports(flags.report ?? ['terminal']);
-  const baseline = openBaseline(flags, scenarios, clockFrom(newOrigin()));
+  const clock = clockFrom(newOrigin());
+  const baseline = openBaseline(flags, scenarios, clock);
   // `findParts` reads the parts of `run` and `test`. Those of a hunt have another format.
   const { parts, ...found } = await findParts(paths);
   const hunts = parts.length === 0 ? findDocuments(paths, isHuntPart) : undefined;
@@ -86,11 +84,11 @@ export const merge = async (
   const mergedRuns = {
     runs,
     skipped,
-    ...(test && { test }),
+    ...(test && { test: withUpdatedBaseline(test, flags, { clock, say }) }),
     ...(troubles.length > 0 && { failure: troubles.join(' ') }),
   };
   const codes = [
-    ...baseline.exitCodes(mergedRuns, say),
+    ...(test ? [] : baseline.exitCodes(mergedRuns, say)),
     // A `--threshold` that no run of any part could measure makes the result inconclusive.
     ...unmeasuredLimits(limitsIn(merged.options), runs, say),
   ];
@@ -132,7 +130,7 @@ const HELP: HelpPage = {
         {
           flags: '--baseline <file>',
           description:
-            'Name the baseline with which the parts of `run` were made, to learn which of its entries are no longer needed.',
+            'Name the baseline with which the parts were made, to learn which of its entries are no longer needed.',
         },
         ...optionsNamed('updateBaseline', 'reason'),
       ],

@@ -2,19 +2,30 @@
  * `redlock-chaos report [folders...]`: renders finished runs again, in any format, from the folders
  * that they left in `.redlock-chaos/`. Without arguments it reports the runs of the last command.
  */
+
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
 import { offering, RUN_FOLDERS, repeated } from '../../model/options/parsers.ts';
 import { plural } from '../../model/phrases.ts';
 import type { RunResult } from '../../model/verdict.ts';
+import { findingsAmong, occurrencesInRun } from '../../report/scorecard/findings.ts';
+import { renderWholeFindings } from '../../report/terminal/findings.ts';
+import { styleOf } from '../../report/text/style.ts';
 import type { HelpPage } from '../help/help-page.ts';
 import { optionsNamed } from '../help/options-of-table.ts';
 import { withHelpPage } from '../help/with-help-page.ts';
 import { clearReportFiles, requestedReports, writeReports } from '../output/asked-reports.ts';
 import { say } from '../output/output.ts';
 import { openPage, withPage } from '../output/page.ts';
-import { lastRuns, readLastCommand } from '../stored-runs/last-command.ts';
+import { terminalOptions } from '../output/terminal.ts';
+import { findingIdIn, folderOfFinding } from '../stored-runs/finding-folder.ts';
+import {
+  lastOccurrencesOf,
+  lastRuns,
+  readLastCommand,
+  storedRunFolder,
+} from '../stored-runs/last-command.ts';
 import { storedRun } from '../stored-runs/stored-run.ts';
 
 interface ReportFlags {
@@ -33,51 +44,71 @@ const HELP: HelpPage = {
       purpose: 'Open the last result as a page, with the proof of each finding:',
       lines: ['report --open'],
     },
+    { purpose: 'Show one finding in full:', lines: ['report race-7f3a'] },
   ],
   groups: [{ title: 'Options', options: optionsNamed('report', 'open', 'verbose') }],
+};
+
+const reportRuns = async (namedFolders: readonly string[], flags: ReportFlags): Promise<void> => {
+  const { report = flags.open ? [] : ['terminal'], open } = flags;
+  // With `--open`, this adds an HTML report, unless one is already written to a file.
+  const requests = withPage(report, open);
+  const reports = await requestedReports(requests);
+  const { folders, removed } =
+    namedFolders.length > 0 ? { folders: namedFolders, removed: 0 } : lastRuns();
+  if (removed > 0) {
+    say(
+      `${plural(removed, 'run')} of the last command cannot be reported: the folders were removed.`,
+    );
+  }
+  const runs: RunResult[] = [];
+  for (const folder of new Set(folders.map((path) => resolve(path)))) {
+    runs.push(await storedRun(folder));
+  }
+  // Only the record of the last command has its skipped runs, whether it was `--last-failed`
+  // (`isRepeat`) or `test`, and why it ended early (`failure`). Named folders have none of
+  // this.
+  const {
+    skipped = [],
+    isRepeat,
+    test,
+    failure,
+  } = namedFolders.length > 0 ? {} : readLastCommand();
+  const commandRuns = {
+    runs,
+    skipped,
+    ...(isRepeat && { isRepeat }),
+    ...(test && { test }),
+    ...(failure !== undefined && { failure }),
+  };
+  clearReportFiles(reports);
+  process.exitCode = combineExitCodes(await writeReports(reports, commandRuns, flags));
+  if (open) await openPage(requests, say);
+};
+
+/** Only the last test knows all pairs of a finding. After another command, its run must do. */
+const printFindings = async (ids: readonly string[]): Promise<void> => {
+  for (const id of ids) {
+    const ofTest = lastOccurrencesOf(id);
+    const found =
+      ofTest.length > 0 ? ofTest : occurrencesInRun(await storedRun(resolve(folderOfFinding(id))));
+    const findings = findingsAmong(found.filter((one) => one.id === id));
+    process.stdout.write(renderWholeFindings(findings, styleOf(terminalOptions())));
+  }
 };
 
 export const addReportCommand = (program: Command): void => {
   withHelpPage(program.command('report'), HELP)
     .argument(
       '[runs...]',
-      'Name the folders of the runs. Without an argument, you get all runs of the last command.',
+      'Name the folders of the runs, or the id of a finding. Without an argument, you get all runs of the last command.',
       offering([RUN_FOLDERS], repeated),
     )
-    .action(async (namedFolders: readonly string[], flags: ReportFlags) => {
-      const { report = flags.open ? [] : ['terminal'], open } = flags;
-      // With `--open`, this adds an HTML report, unless one is already written to a file.
-      const requests = withPage(report, open);
-      const reports = await requestedReports(requests);
-      const { folders, removed } =
-        namedFolders.length > 0 ? { folders: namedFolders, removed: 0 } : lastRuns();
-      if (removed > 0) {
-        say(
-          `${plural(removed, 'run')} of the last command cannot be reported: the folders were removed.`,
-        );
-      }
-      const runs: RunResult[] = [];
-      for (const folder of new Set(folders.map((path) => resolve(path)))) {
-        runs.push(await storedRun(folder));
-      }
-      // Only the record of the last command has its skipped runs, whether it was `--last-failed`
-      // (`isRepeat`) or `test`, and why it ended early (`failure`). Named folders have none of
-      // this.
-      const {
-        skipped = [],
-        isRepeat,
-        test,
-        failure,
-      } = namedFolders.length > 0 ? {} : readLastCommand();
-      const commandRuns = {
-        runs,
-        skipped,
-        ...(isRepeat && { isRepeat }),
-        ...(test && { test }),
-        ...(failure !== undefined && { failure }),
-      };
-      clearReportFiles(reports);
-      process.exitCode = combineExitCodes(await writeReports(reports, commandRuns, flags));
-      if (open) await openPage(requests, say);
+    .action(async (named: readonly string[], flags: ReportFlags) => {
+      const ids = named.flatMap((word) => findingIdIn(word) ?? []);
+      const isOnlyFindings =
+        ids.length > 0 && ids.length === named.length && !flags.report && !flags.open;
+      if (isOnlyFindings) await printFindings(ids);
+      else await reportRuns(named.map(storedRunFolder), flags);
     });
 };

@@ -2,6 +2,7 @@
  * Defines `redlock-chaos test`, the main command. This file merges the typed options with the
  * configuration file, and `testAll` does the work.
  */
+import { existsSync } from 'node:fs';
 import type { Command } from 'commander';
 import { UsageError } from '../../model/errors.ts';
 import { optionsWhere, valuesOf } from '../../model/options/table.ts';
@@ -36,11 +37,19 @@ export const addTestCommand = (
     // `flags` are the configured options of `run`, and `ofTest` are the options that only `test`
     // has.
     const { flags, ofTest, ...configuration } = readConfiguration(scenarios);
-    // The file may have options that only `run` knows, such as `baseline`. They are ignored here.
-    const usable = valuesOf(
+    // The file may have options that only `run` knows, such as `trials`. They are ignored here.
+    const {
+      baseline,
+      updateBaseline: _,
+      reason: __,
+      ...shared
+    } = valuesOf(
       flags,
       optionsWhere(({ groups }) => groups.test),
     );
+    // A baseline in the file may be meant for `run` alone, and must not stop or change a test.
+    const hasBaseline = baseline !== undefined && (typed.updateBaseline || existsSync(baseline));
+    const usable = { ...shared, ...(hasBaseline && { baseline }) };
     const configured = withConfiguration(
       { flags: typed, command },
       { ...configuration, flags: { ...usable, ...ofTest } },

@@ -152,6 +152,7 @@ export const writeReports = async (
   const codes: number[] = [];
   for (const { name, file, render } of reports) {
     const display = {
+      repository: process.env['GITHUB_WORKSPACE'],
       ...(file === undefined ? { ...terminalOptions(), verbose } : FILE_DISPLAY),
       cwd: process.cwd(),
     };

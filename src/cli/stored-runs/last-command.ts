@@ -9,6 +9,7 @@ import { basename, join } from 'node:path';
 import { z } from 'zod';
 import { messageOf, UsageError } from '../../model/errors.ts';
 import { firstIssue } from '../../model/first-issue.ts';
+import type { Occurrence } from '../../model/occurrence.ts';
 import { optionsWhere, valuesOf } from '../../model/options/table.ts';
 import { RUNS } from '../../model/runs-folder.ts';
 import type { RunResult } from '../../model/verdict.ts';
@@ -17,6 +18,7 @@ import { testStatusOf } from '../../report/outcome/test-status.ts';
 import type { Runs, SkippedRun } from '../../report/report.ts';
 import { writeIn } from '../../run/conductor/folder.ts';
 import type { RunFlags } from '../run-flags.ts';
+import { findingIdIn, folderOfFinding } from './finding-folder.ts';
 import { readJson } from './read-document.ts';
 
 const FILE = 'last.json';
@@ -157,6 +159,15 @@ export const onlyLastRun = (): string => {
 
 const LAST = 'last';
 
-/** Resolves `last` to the folder of the last run, unless a folder of that name exists. */
-export const storedRunFolder = (run: string): string =>
-  run === LAST && !existsSync(LAST) ? onlyLastRun() : run;
+/** Resolves `last` or the id of a finding to its folder, unless a folder has that name. */
+export const storedRunFolder = (run: string): string => {
+  const id = findingIdIn(run);
+  if (id !== undefined) return folderOfFinding(id);
+  return run === LAST && !existsSync(LAST) ? onlyLastRun() : run;
+};
+
+/** The occurrences of a finding, if the last command was a test that has it. */
+export const lastOccurrencesOf = (id: string): Occurrence[] => {
+  const { test } = existsSync(join(RUNS, FILE)) ? readLastCommand() : {};
+  return (test?.data?.occurrences ?? []).filter((one) => one.id === id);
+};

@@ -4,14 +4,17 @@
  * scheduler and one time limit, and end in one report.
  */
 
-import type { Source } from '../../model/custom-lock.ts';
+import { type Source, serviceOptionsOf } from '../../model/custom-lock.ts';
 import { EXIT, RedlockChaosError, UsageError } from '../../model/errors.ts';
 import type { Scenario } from '../../model/scenario.ts';
+import { checksData } from '../../model/service.ts';
+import type { TestFacts } from '../../model/test-facts.ts';
 import { nanosToMillis } from '../../model/time.ts';
 import { scorecardOf } from '../../report/scorecard/scorecard.ts';
 import { timeNeededIn } from '../../report/terminal/test-progress.ts';
 import { withDeadline } from '../../run/conductor/run-deadline.ts';
 import { StoppedWorkError } from '../../workloads/application/preflight/stopped-preflight.ts';
+import { readTestBaseline, withUpdatedBaseline } from '../baseline/test-baseline.ts';
 import { sourcesOf } from '../custom-lock/load-lock.ts';
 import { timeLimitOf } from '../hunt/hunt-bed.ts';
 import { outputOf, type RunOutput } from '../output/run-output.ts';
@@ -55,6 +58,19 @@ const checkRacesOnly = ({ racesOnly, require: required = [] }: RunFlags): void =
   });
 };
 
+/** @throws UsageError */
+const baselineFor = (source: Source, flags: RunFlags): TestFacts['baseline'] => {
+  if (flags.updateBaseline && !checksData(serviceOptionsOf(source))) {
+    throw new UsageError(
+      '--update-baseline: `test` keeps only findings about your data in a baseline, and it checks none here',
+      {
+        hint: 'Add --request or an invariant. To let a bug of a lock pass, use --ignore.',
+      },
+    );
+  }
+  return readTestBaseline(flags);
+};
+
 /**
  * @param command the user's program, which is everything after `--`
  * @returns the exit code
@@ -70,6 +86,7 @@ export const testAll = async (
   const timeLimit = timeLimitOf(flags);
   const source = onlySourceOf(flags, command);
   checkRacesOnly(flags);
+  const baseline = baselineFor(source, flags);
   await using context = new CommandContext(flags, { isBrief: !flags.verbose });
   const { progress, signal, pool } = context;
   const output = await options.outputOf(flags, {
@@ -84,7 +101,7 @@ export const testAll = async (
       `The time of --for ran out (${progress.longWait}). Raise --for, which includes the time that --setup-timeout and --start-timeout allow.`,
     );
   });
-  const record = new TestRecord(flags, context, timeLimit);
+  const record = new TestRecord(flags, context, timeLimit, baseline);
   const scheduler = new Scheduler(
     // Until a first run has shown where the servers run, the lower limits of Docker apply.
     concurrencyFor(flags.infra === 'local' ? 'local' : 'docker'),
@@ -154,10 +171,10 @@ const conclude = async (
   const { flags, say, signal } = context;
   // Set if the command was stopped by a signal such as Ctrl-C, or by an internal error.
   const stopped = signal.reason instanceof RedlockChaosError ? signal.reason : undefined;
-  const report = {
-    ...record.conclude(hasDeadlinePassed && !stopped),
-    ...(stopped && { failure: stopped.message }),
-  };
+  const concluded = record.conclude(hasDeadlinePassed && !stopped);
+  const report = stopped
+    ? { ...concluded, failure: stopped.message }
+    : { ...concluded, test: withUpdatedBaseline(concluded.test, flags, context) };
   // The last command is stored for `report` and `--last-failed`.
   if (options.isRemembered) {
     writeLastCommand(command, flags, { seed: context.record.seed, ...report, say });

@@ -17,7 +17,7 @@ import {
 import { BypassError, UsageError } from '../../model/errors.ts';
 import { duration } from '../../model/phrases.ts';
 import { rolesOf } from '../../model/roles.ts';
-import { RACES_ONLY } from '../../model/test-facts.ts';
+import { type DataFacts, RACES_ONLY } from '../../model/test-facts.ts';
 import { WORK_NODE } from '../../model/work-route.ts';
 import type { TestWork } from '../../report/terminal/test-progress.ts';
 import { DataSweep } from '../../workloads/data/sweep/data-sweep.ts';
@@ -50,6 +50,15 @@ const firstOf = (warnings: readonly string[]): string[] =>
         `${warnings.length - MOST_WARNINGS} more warnings are not shown. Test fewer requests to see them.`,
       ]
     : [...warnings];
+
+/** The released field `warnings` also has the sentences of the warnings that are findings. */
+const withWarnings = (facts: DataFacts, remarks: readonly string[]): DataFacts => {
+  const ofTrials = (facts.occurrences ?? []).flatMap(({ level, notes }) =>
+    level === 'warning' ? notes : [],
+  );
+  const warnings = [...new Set([...firstOf(withLateWritesJoined(remarks)), ...ofTrials])];
+  return { ...facts, ...(warnings.length > 0 && { warnings }) };
+};
 
 const hasWorkPlaces = (calls: CallProfile): boolean =>
   profilesIn(calls).some(({ requests }) => requests.some(({ node }) => node === WORK_NODE));
@@ -122,6 +131,7 @@ export const testData = async (
         onWarning: (warning) => warnings.add(warning),
       }),
   });
+  const { baseline } = record.rules;
   // The sweep tries a race, and later each fault, at each request of a call.
   const sweep = new DataSweep({
     service,
@@ -133,12 +143,13 @@ export const testData = async (
     shard: flags.shard,
     isRacesOnly: flags.racesOnly,
     onSighting: (sighting) => record.announceSighting(sighting),
-    onFind: (found, name) => record.addDataFind(found, name),
+    onFind: (found, name, isAccepted) => record.addDataFind(found, name, isAccepted),
+    acceptance: baseline && {
+      entries: baseline.entries,
+      acceptsAll: flags.updateBaseline === true,
+    },
   });
-  record.followData(() => ({
-    ...sweep.facts,
-    ...(warnings.size > 0 && { warnings: firstOf(withLateWritesJoined([...warnings])) }),
-  }));
+  record.followData(() => withWarnings(sweep.facts, [...warnings]));
   display.follow('races', () => ({ work: workOf(sweep, 'races'), isPlanned: true }));
   const skipLock = (reason: string, lockError?: string): void => {
     record.skipLock(reason, lockError);

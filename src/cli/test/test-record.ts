@@ -50,8 +50,11 @@ const isSpoiled = (result: RunResult): boolean =>
   result.failure !== undefined && classified(result).failureClass !== 'bug';
 
 export class TestRecord {
-  /** The values of `--require`, `--ignore` and `--races-only`. */
-  readonly rules: Pick<TestFacts, 'required' | 'ignored' | 'isRacesOnly'>;
+  /** The options that decide what passes. */
+  readonly rules: Pick<
+    TestFacts,
+    'required' | 'ignored' | 'isRacesOnly' | 'failsOnWarnings' | 'baseline'
+  >;
   readonly #context: Pick<CommandContext, 'record' | 'clock' | 'say'>;
   readonly #timeLimit: Millis;
   /**
@@ -69,7 +72,7 @@ export class TestRecord {
   readonly #finds = new Map<string, RunResult>();
   /** The names of the bugs so far. */
   readonly bugs = new Set<string>();
-  readonly #titles = new Set<string>();
+  readonly #ids = new Set<string>();
   /**
    * The number of finds that the end of the command has cut short. Their trials count as not tried.
    */
@@ -82,12 +85,19 @@ export class TestRecord {
   #sweep: TestFacts['sweep'] = { requests: 0, trials: 0, tried: 0 };
 
   constructor(
-    { require: required = [], ignore: ignored = [], racesOnly }: RunFlags,
+    { require: required = [], ignore: ignored = [], racesOnly, failOnWarnings }: RunFlags,
     context: Pick<CommandContext, 'record' | 'clock' | 'say'>,
     timeLimit: Millis,
+    baseline?: TestFacts['baseline'],
   ) {
     this.#timeLimit = timeLimit;
-    this.rules = { required, ignored, ...(racesOnly && { isRacesOnly: true }) };
+    this.rules = {
+      required,
+      ignored,
+      ...(racesOnly && { isRacesOnly: true }),
+      ...(failOnWarnings && { failsOnWarnings: true }),
+      ...(baseline && { baseline }),
+    };
     this.#context = context;
   }
 
@@ -142,10 +152,10 @@ export class TestRecord {
     });
   }
 
-  #storeFind(run: RunResult): void {
+  #storeFind(run: RunResult, isAccepted = false): void {
     writeResult(run);
     this.#finds.set(run.folder, run);
-    this.#announce(run);
+    if (!isAccepted) this.#announce(run);
   }
 
   /** @param inTurn the first run, in which the invariants held for one call after the other */
@@ -163,8 +173,8 @@ export class TestRecord {
     say(`Seen after ${time}: ${failureInWords(sighting)}. Repeating the trial ${sighting.trial}.`);
   }
 
-  addDataFind(result: RunResult, trial: string): void {
-    this.#storeFind({ ...result, scenario: `${DATA_PREFIX}${trial}` });
+  addDataFind(result: RunResult, trial: string, isAccepted?: boolean): void {
+    this.#storeFind({ ...result, scenario: `${DATA_PREFIX}${trial}` }, isAccepted);
   }
 
   followData(readTrials: () => DataFacts): void {
@@ -214,7 +224,7 @@ export class TestRecord {
    * Everything that the report needs, as far as it is known. Runs that only repeat the bug that
    * ended the test are left out.
    */
-  conclude(isOutOfTime: boolean): CommandRuns {
+  conclude(isOutOfTime: boolean): CommandRuns & { readonly test: TestFacts } {
     const { runs, ...rest } = this.#context.record.runs;
     const allRuns = [...runs, ...this.#finds.values()];
     const redundant =
@@ -240,16 +250,14 @@ export class TestRecord {
   #announce(result: RunResult): void {
     const { clock, say } = this.#context;
     for (const { name, title, breach } of bugsOf(result)) {
-      // Each pair of requests that races is a finding of its own, under the same name.
-      const isKnown = result.scenario.startsWith(DATA_PREFIX)
-        ? this.#titles.has(title)
-        : this.bugs.has(name);
+      // Many findings about the data have the same name.
+      const isKnown = breach?.label ? this.#ids.has(breach.label.id) : this.bugs.has(name);
       if (isKnown) continue;
       // A `breach` is a broken rule that the run proves. After an early end, a failure without one
       // may only be a symptom of the bug that ended the test.
       if (this.#endingRun && !breach) continue;
       this.bugs.add(name);
-      this.#titles.add(title);
+      if (breach?.label) this.#ids.add(breach.label.id);
       if (this.rules.ignored.includes(name)) continue;
       say(`Bug after ${duration(nanosToMillis(clock.now()))}: ${title} (${name}).`);
       say(`  Its proof: npx redlock-chaos report ${relative('.', result.folder)}`);

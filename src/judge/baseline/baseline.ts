@@ -302,11 +302,11 @@ export const entriesWithUnknownNames = (
   });
 };
 
-export interface BaselineChange {
+export interface BaselineChange<Entry = Accepted> {
   /** The old entry; undefined if the entry is new. */
-  readonly before?: Accepted;
+  readonly before?: Entry;
   /** The new entry; undefined if it is not needed any more. */
-  readonly after?: Accepted;
+  readonly after?: Entry;
 }
 
 interface UpdateOptions {

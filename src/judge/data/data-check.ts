@@ -21,6 +21,7 @@ import { NEVER } from '../../history/time-span.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import { type CallProfile, SERIAL_CHECK } from '../../model/data.ts';
 import type { Body, EventOf } from '../../model/event.ts';
+import { grouped } from '../../model/grouped.ts';
 import { list, plural } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
 import type {
@@ -31,7 +32,15 @@ import type {
 } from '../../model/verdict.ts';
 import { workerOf } from '../../model/workers.ts';
 import type { Checker, Handlers } from '../checkers/checker.ts';
-import { inTurnFinding, raceFinding, scenarioFinding } from './data-findings.ts';
+import {
+  asNotice,
+  inTurnFinding,
+  raceFinding,
+  scenarioFinding,
+  type TrialEvidence,
+  type WarningAnswer,
+  warningFinding,
+} from './data-findings.ts';
 
 /** An event with the number of its line in the history. */
 type Numbered<T extends Body['type']> = EventOf<T> & { readonly line: number };
@@ -140,8 +149,11 @@ const withDifferences = (failures: readonly Numbered<'verify'>[]): Numbered<'ver
     return { ...failure, ...(difference && { difference: { ...difference, ignorable: [] } }) };
   });
 
-const withCode = (finding: Finding, code: EventOf<'end'>['code']): Finding =>
-  code && finding.breach ? { ...finding, breach: { ...finding.breach, code } } : finding;
+const withCode = (finding: Finding, code: EventOf<'end'>['code']): Finding => ({
+  ...finding,
+  ...(code && finding.breach && { breach: { ...finding.breach, code } }),
+  ...(code && finding.notice && { notice: { ...finding.notice, code } }),
+});
 
 const marksDecidingWrite = ({ breach }: Finding): boolean =>
   breach?.proof.some(({ decides }) => decides === 'write') === true;
@@ -157,6 +169,8 @@ export class DataCheck implements Checker {
   readonly name = 'data';
   readonly #run: RunState;
   #answers: Numbered<'verify'>[] = [];
+  /** A step may have several rounds, so each is kept with the record of its own. */
+  #warnings: { answer: WarningAnswer; race: Numbered<'race'> }[] = [];
   /**
    * The record of each trial, by the name of its step. The trial's answers have the same `step`.
    */
@@ -172,7 +186,12 @@ export class DataCheck implements Checker {
   }
 
   readonly on: Handlers = {
-    verify: (event, line) => this.#answers.push({ ...event, line }),
+    verify: (event, line) => {
+      const { warning, step } = event;
+      const race = this.#races.get(step);
+      if (!warning) this.#answers.push({ ...event, line });
+      else if (race) this.#warnings.push({ answer: { ...event, warning, line }, race });
+    },
     race: (event, line) => this.#races.set(event.step, { ...event, line }),
     call: (event, line) => this.#calls.push({ ...event, line }),
     'call-profile': ({ profile }) => {
@@ -181,6 +200,7 @@ export class DataCheck implements Checker {
     // A snapshot of a longer run names the steps that it is the evidence of.
     end: ({ about, isUnconfirmed, code }) => {
       if (about) this.#answers = this.#answers.filter(({ step }) => about.includes(step));
+      if (about) this.#warnings = this.#warnings.filter(({ race }) => about.includes(race.step));
       this.#isUnconfirmed = isUnconfirmed === true;
       this.#code = code;
     },
@@ -194,6 +214,10 @@ export class DataCheck implements Checker {
     const findings = withDifferences(remaining)
       .map((answer) => withCode(this.#findingOf(answer, before), this.#code))
       .toSorted(clearestFirst);
+    const warnings = [...grouped(this.#warnings, ({ answer }) => answer.warning.id).values()].map(
+      ([{ answer, race }]) =>
+        withCode(warningFinding(answer, race, this.#run, this.#evidenceOf(race)), this.#code),
+    );
     const asked = this.#answers.filter(
       (answer) => answer.after !== 'setup' && !wasAskedDuringWork(answer),
     ).length;
@@ -212,7 +236,7 @@ export class DataCheck implements Checker {
         trials: this.#races.size,
         ...(discounted.length > 0 && { discounted: discounted.length }),
       },
-      findings: [...findings, ...discounted.map(discountedFinding)],
+      findings: [...findings, ...discounted.map(discountedFinding), ...warnings],
     };
   }
 
@@ -258,16 +282,19 @@ export class DataCheck implements Checker {
     if (!race || failsControl) {
       return doubt(`The invariant "${invariant}" is false even without a race: ${output}.`, answer);
     }
-    const starts = this.#calls.filter(
-      (call) => call.step === step && call.state === 'begins' && call.at >= race.from,
-    );
-    const evidence = { profile: this.#profile, inTurn: this.#secondCallInTurn(), starts };
-    const finding = raceFinding(answer, race, this.#run, evidence);
+    const finding = raceFinding(answer, race, this.#run, this.#evidenceOf(race));
     if (!finding) {
       return doubt('The invariant is false, but the delayed query is not in the history.', answer);
     }
     if (!this.#isUnconfirmed) return finding;
-    return { ...doubt(`Seen once: ${finding.text}`, answer), lines: finding.lines };
+    return asNotice(finding, `Seen once: ${finding.text}`);
+  }
+
+  #evidenceOf({ step, from }: Numbered<'race'>): TrialEvidence {
+    const starts = this.#calls.filter(
+      (call) => call.step === step && call.state === 'begins' && call.at >= from,
+    );
+    return { profile: this.#profile, inTurn: this.#secondCallInTurn(), starts };
   }
 
   /** The requests of the last call of a control in which the invariants held. */

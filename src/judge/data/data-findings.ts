@@ -11,11 +11,13 @@
  * - `scenarioFinding`: several instances worked while the test injected faults into their lock.
  */
 
+import { lastingWrites } from '../../history/call-effects.ts';
 import { hasSucceeded, isWork, useOf } from '../../history/call-requests.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Change, Exchange } from '../../history/traffic.ts';
 import { type CallProfile, SERIAL_CHECK } from '../../model/data.ts';
-import type { Breach, ProofLine } from '../../model/duty.ts';
+import { coversKey } from '../../model/data-names.ts';
+import type { Breach, FindingLabel, ProofLine } from '../../model/duty.ts';
 import type { EventOf } from '../../model/event.ts';
 import { BREACHES, breachClassOf } from '../../model/failures.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
@@ -25,18 +27,22 @@ import type { Nanos } from '../../model/time.ts';
 import type { CheckResult, Finding } from '../../model/verdict.ts';
 import { instanceInWords, workerOf } from '../../model/workers.ts';
 import { changeLine } from '../duties/proof.ts';
-import type { DataBreach, Remark } from './call-mistake.ts';
+import type { DataBreach, Diagnosis, Remark } from './call-mistake.ts';
 import { diagnosisOf, titleOf } from './diagnosis.ts';
-import { bothCalls, interleavingOf, type Race } from './interleaving.ts';
+import { causeQueriesOf, idOfBug } from './finding-id.ts';
+import { bothCalls, type Interleaving, interleavingOf, type Race } from './interleaving.ts';
 import { faultLines, REQUESTS_SHOWN, requestLines } from './proof-lines.ts';
+import { titleOfRace } from './race-title.ts';
 import { repeatedCallDiagnosisOf } from './repeated-call.ts';
 
 const LONGEST_INVARIANT = 100;
 
 /** The result of one check of an invariant, with the number of its line in the history. */
 type Answer = EventOf<'verify'> & { readonly line: number };
+export type WarningAnswer = Answer & Required<Pick<Answer, 'warning'>>;
+
 /** Replaces the general title or advice of a bug. */
-type Wording = Partial<Pick<Breach, 'title' | 'advice'>>;
+type Wording = Partial<Pick<Breach, 'title' | 'advice' | 'label'>>;
 
 /** `happened` is the first sentence of the finding. The invariant's answer ends the proof. */
 const findingFor = (
@@ -176,6 +182,59 @@ const remarkOnExpiry = (expiry: Change, { entries, begin }: RunState): string | 
   return `after ${duration(ttl)}${isAsAsked ? ', the lease that the test has set in LOCK_TTL_MS' : ''}`;
 };
 
+const labelOf = (
+  { difference }: Answer,
+  race: Race,
+  calls: Interleaving,
+  run: RunState,
+  { name, title }: Diagnosis,
+): FindingLabel => ({
+  id: idOfBug(name, race, run),
+  ...(name === 'data:race'
+    ? titleOfRace(difference, { ...causeQueriesOf(race, run), ofRival: lastingWrites(calls.rival) })
+    : { title: title ?? BREACHES[name].title }),
+});
+
+/** The same proof, for a finding that fails nothing. */
+export const asNotice = ({ breach, lines }: Finding, text: string): Finding => ({
+  check: 'data',
+  text,
+  contenders: [],
+  lines,
+  counts: false,
+  ...(breach && { notice: breach }),
+});
+
+/** No experiment has looked for the cause of a warning, so its proof marks no query. */
+export const warningFinding = (
+  answer: WarningAnswer,
+  race: Race,
+  run: RunState,
+  { profile, starts }: TrialEvidence,
+): Finding => {
+  const calls = interleavingOf(race, run, profile);
+  const { query, ...label } = answer.warning;
+  const { name, happened } = diagnosisOf(race, calls, run, { invariant: '', inTurn: [] });
+  const failed = run.traffic.exchange(query);
+  const shown = bothCalls(calls).filter((one) =>
+    one.keys?.some((key) => answer.difference?.rows.some(({ what }) => coversKey(what, key))),
+  );
+  const remarks: Remark[] = [
+    ...shown.map((one): Remark => [one, '']),
+    ...(failed ? [[failed, ''] as const] : []),
+  ];
+  const lines = [
+    ...startLines(race, starts),
+    ...requestLines(
+      bothCalls(calls),
+      calls.held ? [...remarks, remarkOnHeld(calls.held, race, [])] : remarks,
+    ),
+    ...faultLines(run, race.from, race.at),
+  ];
+  const finding = findingFor(name, answer, happened, lines, { label, advice: '' });
+  return asNotice(withRoleNames(finding, run), `Warning: ${answer.output}`);
+};
+
 /** The finding of a trial. Undefined if the history lacks the held request. */
 export const raceFinding = (
   answer: Answer,
@@ -201,7 +260,11 @@ export const raceFinding = (
     ...faultLines(run, race.from, race.at),
     ...(expiry ? [changeLine(expiry, remarkOnExpiry(expiry, run))] : []),
   ];
-  const wording = { ...(title && { title }), ...(advice !== undefined && { advice }) };
+  const wording = {
+    label: labelOf(answer, race, calls, run, diagnosis),
+    ...(title && { title }),
+    ...(advice !== undefined && { advice }),
+  };
   return withRoleNames(findingFor(name, answer, happened, lines, wording), run);
 };
 

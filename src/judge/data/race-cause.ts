@@ -17,8 +17,8 @@ import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { RaceCause } from '../../model/data.ts';
 import { grouped } from '../../model/grouped.ts';
-import { keyFamilyOf } from '../../model/trap.ts';
 import type { CallMistake, Remark } from './call-mistake.ts';
+import { dataOf } from './finding-id.ts';
 import { bothCalls, type Interleaving, nameOf, type Race } from './interleaving.ts';
 import { differentKeys, READ_BEFORE_LOCK, releaseBeforeCommit } from './lock-mistakes.ts';
 import { OLD_SNAPSHOT, remedyOf, type StaleRead } from './remedies.ts';
@@ -215,10 +215,8 @@ export const mistakeShownBy = (
     race,
     calls,
   );
-  // Reports join the findings that have the same title.
-  const dataOf = (query: Exchange | undefined): string =>
-    (query && (keyFamilyOf(query) || targetOf(query))) ?? 'data';
-  const title = `It also writes ${dataOf(write)} after a stale read of ${dataOf(opening)}`;
+  // The `groups` of a report join the bugs that have the same title.
+  const title = `It also writes ${dataOf(write) ?? 'data'} after a stale read of ${dataOf(opening) ?? 'data'}`;
   return {
     ...mistake,
     ...(cause.isFurther && { title }),

@@ -16,7 +16,7 @@ import {
   shard,
   wholeNumber,
 } from './parsers.ts';
-import { listOf, recordOf, wholeNumberFrom } from './rules.ts';
+import { BOOLEAN, listOf, recordOf, text, wholeNumberFrom } from './rules.ts';
 
 /** The parts of a hunt, in their order: the two stages of the sweep, and the random schedules. */
 export const HUNT_PARTS = ['single', 'further', 'drawn'] as const;
@@ -67,7 +67,7 @@ export const RUN_OPTIONS = {
   replay: {
     flags: '--replay <folder>',
     description:
-      'Repeat the run in this folder, with the same program, servers, variables and faults. `last` means the most recent run.',
+      'Repeat the run in this folder, with the same program, servers, variables and faults. `last` means the most recent run. You can also give the id of a finding, such as `race-7f3a`.',
     parse: offering(['last', RUN_FOLDERS], anyText),
     groups: { run: 'repeat' },
     inFile: false,
@@ -172,23 +172,52 @@ export const RUN_OPTIONS = {
     flags: '--baseline <file>',
     description:
       'Let the failures that are listed in this file pass. Only a run that is worse than its entry fails.',
-    groups: { run: 'passes' },
+    variants: {
+      test: {
+        description:
+          'Let the findings about your data that are listed in this file pass. One that shows in other requests or columns still fails.',
+      },
+    },
+    groups: { test: 'passes', run: 'passes' },
+    api: text('the path of a file'),
+    apiMethods: ['test'],
     stored: 'last command',
     changesVerdict: true,
   },
   updateBaseline: {
     flags: '--update-baseline',
     description: 'Accept the failures of these runs, and write them to the file of `--baseline`.',
-    groups: { run: 'passes' },
+    variants: {
+      test: {
+        description:
+          'Accept the bugs and warnings that this test finds in your data, and write them to the file of `--baseline`.',
+      },
+    },
+    groups: { test: 'passes', run: 'passes' },
+    api: BOOLEAN,
+    apiMethods: ['test'],
     stored: 'never',
     changesVerdict: false,
   },
   reason: {
     flags: '--reason <text>',
     description: 'Record this reason with each entry that `--update-baseline` adds.',
-    groups: { run: 'passes' },
+    groups: { test: 'passes', run: 'passes' },
+    api: text('a sentence'),
+    apiMethods: ['test'],
     stored: 'never',
     changesVerdict: false,
+  },
+  failOnWarnings: {
+    flags: '--fail-on-warnings',
+    description:
+      'Fail the test if a finding about your data is a warning, unless `--baseline` accepts it.',
+    groups: { test: 'passes' },
+    api: BOOLEAN,
+    apiMethods: ['test'],
+    needs: ['data check'],
+    stored: 'never',
+    changesVerdict: true,
   },
   expect: {
     flags: '--expect <outcome>',

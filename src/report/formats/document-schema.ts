@@ -10,8 +10,10 @@
  * questions. The comments at `TestFacts` and `RunResult`, and docs/glossary.md, explain the other
  * terms.
  */
+
 import { z } from 'zod';
 import type { BreachName, CheckName, OverlapClass, PrecautionName } from '../../model/failures.ts';
+import { FINDING_LEVELS } from '../../model/occurrence.ts';
 import { QUESTION_IDS, type QuestionId } from '../../model/question.ts';
 import type { Witness } from '../../model/service.ts';
 import { SUBJECTS, type Subject } from '../../model/subject.ts';
@@ -65,6 +67,109 @@ const dataFaults = z.record(
   }),
 );
 
+const findingId = z.string().describe('such as race-7f3a; it stays the same from test to test');
+
+const proofLine = z.looseObject({
+  at: nanos,
+  line: count.describe('its line in history.jsonl'),
+  actor: z.string().describe('a contender, a server, or test'),
+  node: z.exactOptional(z.string().describe('the server to which a request was sent')),
+  text: z.string().describe('the request, or the event'),
+  outcome: z.exactOptional(z.string().describe('the reply, and what the request did')),
+  decides: z.exactOptional(
+    z
+      .enum(['read', 'write'])
+      .describe('marks the write that does the harm, and the read that led to it'),
+  ),
+  arrivedAt: z.exactOptional(nanos),
+  answeredAt: z.exactOptional(nanos),
+});
+
+const difference = z
+  .looseObject({
+    rows: z.array(
+      z.looseObject({
+        what: z.string().describe('such as replies, orders.state or payments'),
+        inTurn: z.string().describe('one after the other; values of rows only with --show-values'),
+        atOnce: z.string().describe('at once; values of rows only with --show-values'),
+      }),
+    ),
+    hasFault: z.exactOptional(z.literal(true).describe('the result in atOnce came with a fault')),
+    order: z
+      .array(z.string())
+      .describe('the names of the requests, in the order that inTurn shows'),
+    ignorable: z.array(z.string()).describe('the values of --ignore that would accept it'),
+  })
+  .describe('from the serial check: how requests at once ended, beside the most similar order');
+
+const codeLocation = z
+  .looseObject({
+    frames: z
+      .array(
+        z.looseObject({
+          file: z.string().describe('relative to the project, unless isOutside is set'),
+          line: count,
+          function: z.exactOptional(z.string()),
+          isOutside: z.exactOptional(z.literal(true).describe("it is none of the project's files")),
+        }),
+      )
+      .describe('at most three, the innermost first'),
+    hint: z.exactOptional(z.string().describe('without frames: why, or how to get them')),
+  })
+  .describe('where the application sends the marked query of a race');
+
+const breach = z.looseObject({
+  title: z.exactOptional(
+    z.string().describe('the mistake, where the proof names it more closely than `name`'),
+  ),
+  name: nameOf<BreachName>('such as release:foreign-delete'),
+  summary: z.exactOptional(z.string().describe('what happened, in a sentence')),
+  advice: z.string().describe('what to change, or empty if no remedy is known to fit'),
+  difference: z.exactOptional(difference),
+  label: z.exactOptional(
+    z.looseObject({
+      id: findingId,
+      title: z.string().describe('what happens to the data'),
+      isGrave: z.exactOptional(z.literal(true).describe('an effect is lost or doubled')),
+    }),
+  ),
+  code: z.exactOptional(codeLocation),
+  proof: z.array(proofLine).describe('in the order of time'),
+  zero: z.exactOptional(
+    z
+      .number()
+      .describe('the start of the workload in nanoseconds, from which reports count the times'),
+  ),
+});
+
+const occurrence = z.object({
+  id: findingId,
+  level: z.enum(FINDING_LEVELS),
+  pair: z.string().describe('such as "cancel with pay"'),
+  columns: names('the columns, tables and keys that differ, and the invariant that has failed'),
+  folder: z.string().describe('the name of the run folder with its evidence'),
+  breach,
+  notes: names('further sentences, such as why it is only a warning'),
+  accepted: z.exactOptional(z.string().describe('the reason, if the baseline accepts it')),
+});
+
+const testFinding = occurrence.omit({ pair: true }).extend({
+  title: z.string().describe('what happens to the data'),
+  pairs: names('the pairs of requests that show it'),
+  places: codeLocation.shape.frames.describe('the lines of code that have the mistake'),
+  folders: names('the run folders of all its pairs'),
+});
+
+const acceptedFinding = z.object({
+  finding: findingId,
+  title: z.string(),
+  level: z.exactOptional(z.literal('warning')),
+  routes: names('the pairs of requests in which it is accepted'),
+  columns: names('what may differ'),
+  reason: z.string(),
+  date: z.string(),
+});
+
 /**
  * What the command `test` records in addition to its runs. `last.json` stores it too. Here a trial
  * is one fault at one request. The `sweep` makes such trials at each request of the lock, and those
@@ -74,6 +179,8 @@ export const testFactsSchema = z.object({
   required: names('the ids of the situations that the lock must survive'),
   ignored: names('the names of known bugs, which do not fail the test'),
   isRacesOnly: z.exactOptional(z.literal(true).describe('--races-only: no fault was to be tried')),
+  failsOnWarnings: z.exactOptional(z.literal(true)),
+  baseline: z.exactOptional(z.object({ file: z.string(), entries: z.array(acceptedFinding) })),
   occasional: names('the scenarios that a correct lock of this kind fails only in some runs'),
   unfinished: names('the scenarios that have no result, since the test ended early'),
   isOutOfTime: z.boolean(),
@@ -160,6 +267,17 @@ export const testFactsSchema = z.object({
             .number()
             .describe("ms for which requests were delayed, to pass the application's timeouts"),
         ),
+        occurrences: z.exactOptional(
+          z.array(occurrence).describe('each finding in each of its pairs'),
+        ),
+        searched: z.exactOptional(
+          z
+            .object({
+              race: names('the pairs whose races were all tried'),
+              fault: names('those whose faults were too'),
+            })
+            .describe('present with --baseline'),
+        ),
         seenOnce: z.exactOptional(
           z
             .array(
@@ -216,72 +334,6 @@ export const testFactsSchema = z.object({
   }),
 }) satisfies z.ZodType<TestFacts>;
 
-const proofLine = z.looseObject({
-  at: nanos,
-  line: count.describe('its line in history.jsonl'),
-  actor: z.string().describe('a contender, a server, or test'),
-  node: z.exactOptional(z.string().describe('the server to which a request was sent')),
-  text: z.string().describe('the request, or the event'),
-  outcome: z.exactOptional(z.string().describe('the reply, and what the request did')),
-  decides: z.exactOptional(
-    z
-      .enum(['read', 'write'])
-      .describe('marks the write that does the harm, and the read that led to it'),
-  ),
-  arrivedAt: z.exactOptional(nanos),
-  answeredAt: z.exactOptional(nanos),
-});
-
-const difference = z
-  .looseObject({
-    rows: z.array(
-      z.looseObject({
-        what: z.string().describe('such as replies, orders.state or payments'),
-        inTurn: z.string().describe('one after the other; values of rows only with --show-values'),
-        atOnce: z.string().describe('at once; values of rows only with --show-values'),
-      }),
-    ),
-    hasFault: z.exactOptional(z.literal(true).describe('the result in atOnce came with a fault')),
-    order: z
-      .array(z.string())
-      .describe('the names of the requests, in the order that inTurn shows'),
-    ignorable: z.array(z.string()).describe('the values of --ignore that would accept it'),
-  })
-  .describe('from the serial check: how requests at once ended, beside the most similar order');
-
-const codeLocation = z
-  .looseObject({
-    frames: z
-      .array(
-        z.looseObject({
-          file: z.string().describe('relative to the project, unless isOutside is set'),
-          line: count,
-          function: z.exactOptional(z.string()),
-          isOutside: z.exactOptional(z.literal(true).describe("it is none of the project's files")),
-        }),
-      )
-      .describe('at most three, the innermost first'),
-    hint: z.exactOptional(z.string().describe('without frames: why, or how to get them')),
-  })
-  .describe('where the application sends the marked query of a race');
-
-const breach = z.looseObject({
-  title: z.exactOptional(
-    z.string().describe('the mistake, where the proof names it more closely than `name`'),
-  ),
-  name: nameOf<BreachName>('such as release:foreign-delete'),
-  summary: z.exactOptional(z.string().describe('what happened, in a sentence')),
-  advice: z.string().describe('what to change, or empty if no remedy is known to fit'),
-  difference: z.exactOptional(difference),
-  code: z.exactOptional(codeLocation),
-  proof: z.array(proofLine).describe('in the order of time'),
-  zero: z.exactOptional(
-    z
-      .number()
-      .describe('the start of the workload in nanoseconds, from which reports count the times'),
-  ),
-});
-
 const repeatedError = z.looseObject({
   error: z.string().describe('such as NOSCRIPT or 25006 read_only_sql_transaction'),
   count,
@@ -334,6 +386,9 @@ const finding = z.looseObject({
   ),
   breach: z.exactOptional(
     breach.describe('the rule that the lock violated, and the lines that prove it'),
+  ),
+  notice: z.exactOptional(
+    breach.describe('the proof of a warning, or of a failure that was seen once'),
   ),
   evidence: z.exactOptional(
     breach
@@ -612,6 +667,9 @@ export const documentSchema: z.ZodType<JsonDocument> = z
         .extend({ sweep: testFactsSchema.shape.sweep.loose() })
         .loose()
         .describe('of `test`: what it knows beside its runs'),
+    ),
+    findings: z.exactOptional(
+      z.array(testFinding).describe('of `test`: what it has found in the data, the worst first'),
     ),
     answer: z.exactOptional(testAnswer.describe('of `test`: whether there is something to fix')),
   })

@@ -3,10 +3,15 @@
  * `::error title=TITLE::MESSAGE` in the job's log, which GitHub shows at the top of the job's page.
  * Every run that did not pass gets an error, and the skipped runs share one notice.
  */
+
+import { relative, resolve } from 'node:path';
+import type { CodeFrame } from '../../model/duty.ts';
 import { plural } from '../../model/phrases.ts';
 import { RACES_ONLY } from '../../model/test-facts.ts';
+import { findingInWords } from '../outcome/finding-in-words.ts';
 import { narrativeOf, reasonOf, shortTitleOf } from '../outcome/run-in-words.ts';
 import type { Reported } from '../report.ts';
+import { isOpen, type TestFinding } from '../scorecard/findings.ts';
 import { scorecardOf } from '../scorecard/scorecard.ts';
 import { classInWords } from '../scorecard/scored-run.ts';
 import { objectionInWords } from '../scorecard/test-verdict.ts';
@@ -21,6 +26,7 @@ const MESSAGE_LIMIT = 4_096;
 interface Annotation {
   readonly title: string;
   readonly lines: readonly string[];
+  readonly place?: CodeFrame | undefined;
 }
 
 const escapeMessage = (text: string): string =>
@@ -44,16 +50,40 @@ const truncateToLimit = (lines: readonly string[]): readonly string[] => {
     : [...lines.slice(0, count), `and ${lines.length - count} more`];
 };
 
-const annotationLine = (level: 'error' | 'notice', { title, lines }: Annotation): string =>
-  `::${level} title=${escapeProperty(escapeText(title))}::${escapeMessage(truncateToLimit(lines.map(escapeText)).join('\n'))}\n`;
+const propertiesOf = (place: CodeFrame | undefined): string =>
+  place ? `file=${escapeProperty(escapeText(place.file))},line=${place.line},` : '';
+
+/** GitHub takes a path from the root of the repository, and the test may have run in a subfolder. */
+const annotationOf = (
+  finding: TestFinding,
+  { cwd, repository = cwd }: Reported['display'],
+): Annotation => {
+  const frame = finding.breach.code?.frames.find(({ isOutside }) => !isOutside);
+  return {
+    title: `${finding.title} (${finding.id})`,
+    lines: findingInWords(finding),
+    place: frame && { ...frame, file: relative(repository, resolve(cwd, frame.file)) },
+  };
+};
+
+const annotationLine = (
+  level: 'error' | 'warning' | 'notice',
+  { title, lines, place }: Annotation,
+): string =>
+  `::${level} ${propertiesOf(place)}title=${escapeProperty(escapeText(title))}::${escapeMessage(truncateToLimit(lines.map(escapeText)).join('\n'))}\n`;
 
 export const renderGithub = (reported: Reported): string => {
   const { skipped, failure, display } = reported;
   // The scorecard is the summary that all formats share. Its `test` is set only for the command
   // `test`.
-  const { groups, test } = scorecardOf(reported);
+  const { unlisted: groups, test } = scorecardOf(reported);
+  const findingsOf = (areBugs: boolean): Annotation[] =>
+    (test?.findings ?? [])
+      .filter((one) => isOpen(one) && (one.level === 'bug') === areBugs)
+      .map((one) => annotationOf(one, display));
   const errors: Annotation[] = [
     ...(failure === undefined ? [] : [{ title: 'Not all runs could be made', lines: [failure] }]),
+    ...findingsOf(true),
     // Objections are the reasons for `test` to fail that no single run shows, such as an unmet
     // requirement.
     ...(test?.objections ?? []).map((objection) => ({
@@ -91,6 +121,7 @@ export const renderGithub = (reported: Reported): string => {
           }),
         ]
       : []),
+    ...findingsOf(false).map((warning) => annotationLine('warning', warning)),
     ...(reported.test?.isRacesOnly
       ? [annotationLine('notice', { title: 'Faults skipped', lines: [RACES_ONLY] })]
       : []),

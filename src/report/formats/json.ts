@@ -16,6 +16,7 @@ import type { Runs } from '../report.ts';
 import { partsInWords } from '../scorecard/answer-parts.ts';
 import { type Answer, type AnswerOutcome, answersOf } from '../scorecard/answers.ts';
 import { scenariosOf } from '../scorecard/entries.ts';
+import type { TestFinding } from '../scorecard/findings.ts';
 import type { GroupName } from '../scorecard/groups.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
 import { type Scorecard, scorecardOf } from '../scorecard/scorecard.ts';
@@ -171,6 +172,8 @@ export interface JsonDocument extends Runs {
     /** The `--require` option that demands everything that the lock survives today. */
     readonly pin?: string;
   };
+  /** What `test` has found in the data, the worst first. Absent if it has found nothing. */
+  readonly findings?: readonly TestFinding[];
   readonly schema: number;
   readonly totals: Totals;
   /** The failures of custom locks, as on the scorecard. Absent in documents of older versions. */
@@ -211,6 +214,7 @@ export const renderJson = (commandRuns: Runs): string => {
     ...(shard && { shard }),
     ...(test && { test }),
     ...answerOf(card),
+    ...(card.test?.findings.length && { findings: card.test.findings }),
   };
   return `${JSON.stringify(document, null, 2).replace(UNSAFE, escapeUnits)}\n`;
 };

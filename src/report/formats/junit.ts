@@ -6,9 +6,11 @@
 
 import { EXIT } from '../../model/errors.ts';
 import { RACES_ONLY } from '../../model/test-facts.ts';
+import { acceptanceInWords, findingInWords } from '../outcome/finding-in-words.ts';
 import { narrativeOf, reasonOf, titleOf } from '../outcome/run-in-words.ts';
 import { durationOf } from '../outcome/trials.ts';
 import type { Reported } from '../report.ts';
+import { findingsOfTest, isListedIn, isOpen, type TestFinding } from '../scorecard/findings.ts';
 import { scorecardOf } from '../scorecard/scorecard.ts';
 import { classInWords, type ScoredRun, scoredRunsOf } from '../scorecard/scored-run.ts';
 import { objectionInWords } from '../scorecard/test-verdict.ts';
@@ -81,8 +83,24 @@ const untriedFaultsIn = ({ test }: Reported): TestCase[] =>
       ]
     : [];
 
-const testsOf = ({ skipped, failure, display, ...commandRuns }: Reported): TestCase[] => [
-  ...scoredRunsOf(commandRuns).map((run) => testOf(run, display.cwd, commandRuns.test)),
+/** Only a bug fails here. The objections say if a warning or a failure that was seen once does. */
+const testOfFinding = (finding: TestFinding): TestCase => ({
+  suite: 'findings',
+  name: finding.id,
+  seconds: 0,
+  ...(finding.level === 'bug' && { outcome: isOpen(finding) ? 'failure' : 'skipped' }),
+  message: isOpen(finding) ? finding.title : acceptanceInWords(finding),
+  lines: [finding.title, ...findingInWords(finding)],
+});
+
+const testsOf = (
+  { skipped, failure, display, ...commandRuns }: Reported,
+  findings: readonly TestFinding[],
+): TestCase[] => [
+  ...findings.map(testOfFinding),
+  ...scoredRunsOf(commandRuns)
+    .filter(({ result }) => !isListedIn(findings, result))
+    .map((run) => testOf(run, display.cwd, commandRuns.test)),
   ...skipped.map(
     ({ scenario, lock, reason }): TestCase => ({
       suite: scenario,
@@ -124,7 +142,12 @@ const resultElement = ({ outcome, message, lines }: TestCase): string => {
 };
 
 export const renderJunit = (reported: Reported): string => {
-  const tests = [...testsOf(reported), ...objectionsIn(reported), ...untriedFaultsIn(reported)];
+  const findings = reported.test ? findingsOfTest(reported.test) : [];
+  const tests = [
+    ...testsOf(reported, findings),
+    ...objectionsIn(reported),
+    ...untriedFaultsIn(reported),
+  ];
   // GitLab merges tests with the same name, so repeated names get a number.
   const uses = new Map<string, number>();
   const uniqueNameOf = ({ name }: TestCase): string => {

@@ -12,6 +12,14 @@ import {
   ignoreOptionOf,
   orderInWords,
 } from '../outcome/difference-in-words.ts';
+import {
+  acceptanceInWords,
+  cellsOfFinding,
+  evidenceInWords,
+  introductionOf,
+  LEVELS,
+  replayOfFinding,
+} from '../outcome/finding-in-words.ts';
 import { remedyLabelOf } from '../outcome/mistake-in-words.ts';
 import { proofInWords } from '../outcome/proof-in-words.ts';
 import { narrativeOf, runNameOf, shortTitleOf } from '../outcome/run-in-words.ts';
@@ -20,6 +28,7 @@ import { expectedInWords } from '../outcome/verdict-in-words.ts';
 import type { Reported } from '../report.ts';
 import type { Answer } from '../scorecard/answers.ts';
 import type { ScorecardEntry, SharedMistake } from '../scorecard/entries.ts';
+import { isOpen, type TestFinding } from '../scorecard/findings.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
 import { type Group, type Scorecard, scorecardOf } from '../scorecard/scorecard.ts';
 import type { ScoredRun } from '../scorecard/scored-run.ts';
@@ -198,9 +207,38 @@ const mistakeBlocks = ({
   ];
 };
 
+const findingRow = (finding: TestFinding): string[] => {
+  const [place, pairs] = cellsOfFinding(finding);
+  const title = isOpen(finding) ? finding.title : `${finding.title}. ${acceptanceInWords(finding)}`;
+  const sign = ANSWER_SIGNS[isOpen(finding) ? LEVELS[finding.level].colour : 'grey'];
+  const text = prose(cutTo(title, LONGEST_REASON)).replaceAll('|', '&#124;');
+  return [sign, text, place && code(place), pairs, code(finding.id)];
+};
+
+const findingBlocks = ({ test }: Scorecard): string[] => {
+  if (!test?.findings.length) return [];
+  return [
+    `### ${test.counts}`,
+    ...table(
+      ['finding', 'code', 'shown by', 'id'],
+      test.findings.slice(0, MAX_ROWS).map(findingRow),
+    ),
+    ...test.findings
+      .filter(isOpen)
+      .slice(0, MAX_DETAILED_RUNS)
+      .flatMap((finding) => [
+        `#### ${prose(finding.title)} (${code(finding.id)})`,
+        ...introductionOf(finding).map(prose),
+        codeBlock(evidenceInWords(finding)),
+        ...(finding.breach.advice ? [`**To fix:** ${prose(finding.breach.advice)}`] : []),
+        `To repeat it: ${code(replayOfFinding(finding))}`,
+      ]),
+  ];
+};
+
 export const renderMarkdown = (reported: Reported): string => {
   const card = scorecardOf(reported);
-  const { headline, subject, lock, servers, scope, groups, skipped, failure } = card;
+  const { headline, subject, lock, servers, scope, unlisted: groups, skipped, failure } = card;
   const runs = groups.flatMap((group) => group.runs);
   const failed = runs.filter(({ status }) => status !== 'passed');
   const inTable = new Set(runs.slice(0, MAX_ROWS));
@@ -231,7 +269,7 @@ export const renderMarkdown = (reported: Reported): string => {
     const content = [meaning ?? [], advice ?? [], entries.flatMap(entryBlocks)].flat();
     if (needsAction) return [`### ${prose(title)}`, ...content];
     // A report of a single run has nothing to fold away.
-    return runs.length === 1
+    return reported.runs.length === 1
       ? content
       : folded(`${prose(title)}: ${plural(members.length, 'run')}`, content);
   };
@@ -244,6 +282,7 @@ export const renderMarkdown = (reported: Reported): string => {
     ...(lock?.isCustom
       ? [`Your ${subject.noun}: ${code(lock.shortName)} on ${prose(servers)}.`]
       : []),
+    ...findingBlocks(card),
     // Advice on failures that `test` lets pass, then what could not be observed, and what was not
     // tested.
     ...(card.test?.remedies ?? []).map(prose),

@@ -4,19 +4,23 @@
  * its explanation, timeline and checks. Only the timelines and the search need JavaScript, because
  * many CI servers block scripts.
  */
+
 import { readFileSync } from 'node:fs';
+import { basename } from 'node:path';
 import { hasFailed } from '../../judge/verdict/failure-class.ts';
 import { duration, plural } from '../../model/phrases.ts';
 import { reportPagePath } from '../../servers/runtime/package-root.ts';
 import { durationOf } from '../outcome/trials.ts';
 import type { Reported } from '../report.ts';
+import { isProofOf } from '../scorecard/findings.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
 import { type Group, nameOn, type Scorecard, scorecardOf } from '../scorecard/scorecard.ts';
 import type { ScoredRun } from '../scorecard/scored-run.ts';
+import { findingBoxOf, findingListOf } from './findings.ts';
 import { icon } from './icons.ts';
 import { mistakeOf } from './mistake.ts';
 import { coverageOf, headerOf, ratesOf, skippedOf } from './overview.ts';
-import { Proofs } from './proofs.ts';
+import { findingBehind, Proofs } from './proofs.ts';
 import { runDetails } from './run-details.ts';
 import { situationsOf } from './situations.ts';
 import { html } from './text.ts';
@@ -48,6 +52,9 @@ const summaryOf = (
   return `<summary class="row">${sign}<b class="name">${html(nameOn(card, result))}</b> <span class="word ${labelColour}">${label}</span> <span class="why">${html(why)}</span> <span class="time">${duration(durationOf(result))}</span></summary>`;
 };
 
+const foldedRun = (card: Scorecard, group: Group, run: ScoredRun, details: string): string =>
+  `<details id="run-${run.index}" class="run">${summaryOf(card, group, run)}\n<div class="details">${details}</div></details>\n`;
+
 /**
  * The section of a group. It has a box for each entry: a mistake (a bug or a missing safeguard)
  * with its runs, or runs alone.
@@ -70,8 +77,27 @@ async function* groupOf(
     for (const run of members) {
       const isAdviceShownAbove = mistake !== undefined;
       const details = await runDetails(run.result, reported, proofs, isAdviceShownAbove);
-      yield `<details id="run-${run.index}" class="run">${summaryOf(card, group, run)}\n<div class="details">${details}</div></details>\n`;
+      yield foldedRun(card, group, run, details);
     }
+    yield '</div>\n';
+  }
+  yield '</section>\n';
+}
+
+async function* findingsOf(
+  card: Scorecard,
+  reported: Reported,
+  proofs: Proofs,
+): AsyncGenerator<string> {
+  if (!card.test?.findings.length) return;
+  yield `<section id="findings" class="group">${findingListOf(card.test)}`;
+  const all = card.groups.flatMap((group) => group.runs.map((run) => ({ group, run })));
+  for (const finding of card.test.findings) {
+    const own = all.filter(({ run }) => isProofOf(finding, run.result));
+    const shown = own.find(({ run }) => basename(run.result.folder) === finding.folder)?.run.result;
+    yield `<div class="card">${findingBoxOf(finding, shown && (await proofs.html(shown, findingBehind(shown))))}`;
+    for (const { group, run } of own)
+      yield foldedRun(card, group, run, await runDetails(run.result, reported, proofs, true));
     yield '</div>\n';
   }
   yield '</section>\n';
@@ -105,8 +131,9 @@ export async function* renderHtml(reported: Reported): AsyncGenerator<string> {
 <style>${readFileSync(reportPagePath('css'), 'utf8')}</style></head><body>
 <div class="top"><p class="brand"><b>redlock-chaos</b> ${html(version)}</p></div>
 ${headerOf(card, runs, onlyRun)}<main${mainClass}>\n${ratesOf(card, runs)}`;
-  const urgentGroups = card.groups.filter(({ needsAction }) => needsAction);
-  const otherGroups = card.groups.filter(({ needsAction }) => !needsAction);
+  yield* findingsOf(card, reported, proofs);
+  const urgentGroups = card.unlisted.filter(({ needsAction }) => needsAction);
+  const otherGroups = card.unlisted.filter(({ needsAction }) => !needsAction);
   // The overview, which is already HTML, goes between the two kinds of group.
   const overview = (await situationsOf(card, proofs)) + coverageOf(card);
   for (const section of [...urgentGroups, overview, ...otherGroups]) {

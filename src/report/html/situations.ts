@@ -35,7 +35,8 @@ const findingsOfRun = (run: ScoredRun): RowFinding[] => {
 const distinct = (findings: readonly RowFinding[]): RowFinding[] => {
   const alike = grouped(
     findings,
-    ({ run, mistake, finding }) => mistake?.title ?? run.failureClass ?? finding?.caveat,
+    ({ run, mistake, finding }) =>
+      mistake?.breach?.label?.id ?? mistake?.title ?? run.failureClass ?? finding?.caveat,
   );
   return [...alike.values()].map(([first]) => first);
 };

@@ -61,8 +61,8 @@ export const orderInWords = ({ order, rows }: Difference): string[] => [
 
 export const IGNORE_OFFER = 'If that difference is harmless, add';
 
-/** The option that accepts the difference, ready to be pasted. Undefined if there is none. */
+/** The option that accepts the difference. There is none for a whole table, which would hide too much. */
 export const ignoreOptionOf = (difference: Difference | undefined): string | undefined =>
-  difference?.ignorable.length
+  difference?.ignorable.length && !difference.ignorable.some((name) => name.startsWith('table:'))
     ? shellWords(['--ignore', difference.ignorable.join(',')])
     : undefined;

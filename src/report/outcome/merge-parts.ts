@@ -149,10 +149,17 @@ const joinSweeps = (first: TestFacts['sweep'], second: TestFacts['sweep']): Test
   };
 };
 
+/** The parts share several pairs whole, and a single pair trial by trial. */
+const searchedIn = (first: DataFacts, second: DataFacts, kind: 'race' | 'fault'): string[] => {
+  const [one = [], other = []] = [first, second].map(({ searched }) => searched?.[kind]);
+  return first.pairs ? [...one, ...other] : one.filter((pair) => other.includes(pair));
+};
+
 /** Adds up two shares of the trials that check an application's data. */
 const joinData = (first: DataFacts, second: DataFacts): DataFacts => {
   const warnings = [...new Set([...(first.warnings ?? []), ...(second.warnings ?? [])])];
   const seenOnce = [...(first.seenOnce ?? []), ...(second.seenOnce ?? [])];
+  const occurrences = [first, second].flatMap((part) => part.occurrences ?? []);
   const roles = first.roles && joinedRoles(first.roles, second.roles ?? []);
   return {
     ...second,
@@ -163,6 +170,13 @@ const joinData = (first: DataFacts, second: DataFacts): DataFacts => {
     ...(first.serial && { serial: joinedSerialFacts(first.serial, second.serial) }),
     ...(warnings.length > 0 && { warnings }),
     ...(seenOnce.length > 0 && { seenOnce }),
+    ...(occurrences.length > 0 && { occurrences }),
+    ...(first.searched && {
+      searched: {
+        race: searchedIn(first, second, 'race'),
+        fault: searchedIn(first, second, 'fault'),
+      },
+    }),
   };
 };
 

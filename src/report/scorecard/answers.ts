@@ -32,7 +32,7 @@ import {
   type QuestionRuns,
   survives,
 } from './question-evidence.ts';
-import { CLASS_LABELS, PASS_LABELS, type ScoredRun } from './scored-run.ts';
+import { ACCEPTED_BUG, CLASS_LABELS, PASS_LABELS, type ScoredRun } from './scored-run.ts';
 import { gapsIn, whyUntested } from './why-untested.ts';
 
 export const OUTCOMES = [...FAILURE_CLASSES, 'survives', 'not-tested'] as const;
@@ -187,11 +187,12 @@ const dataBugIn = (allRuns: readonly ScoredRun[], { provedBy }: DataFaultFacts):
   const bugs = candidates.flatMap(({ mistakes }) => mistakes.filter(isDataBug));
   const isOnlyRepeat = bugs.length > 0 && bugs.every(({ name }) => name === 'data:repeated-call');
   const isIgnored = candidates.length > 0 && candidates.every((run) => run.isIgnored);
+  const excused = candidates[0]?.label === ACCEPTED_BUG ? ACCEPTED_BUG : `${LABELS.bug}, ignored`;
   return {
     outcome: 'bug',
     isAccepted: false,
     colour: isIgnored ? 'yellow' : 'red',
-    label: isIgnored ? `${LABELS.bug}, ignored` : LABELS.bug,
+    label: isIgnored ? excused : LABELS.bug,
     ...saying((isOnlyRepeat ? BREACHES['data:repeated-call'] : CHECKS.data).harm.text),
     bugRuns: proofs,
   };
@@ -227,7 +228,7 @@ const passOfData = (trials: DataFaultFacts | undefined): Conclusion => {
     colour: 'yellow',
     label: 'warning',
     ...saying(
-      `${repeated > 0 ? `a call to the API is repeated in ${repeated}` : `the data differs in ${warned}`} of ${plural(held, 'trial')}${rest}`,
+      `${repeated > 0 ? `a call to the API is repeated in ${repeated}` : `the result differs in ${warned}`} of ${plural(held, 'trial')}${rest}`,
     ),
   };
 };

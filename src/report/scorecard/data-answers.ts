@@ -190,6 +190,9 @@ const checksInWords = ({ serial, hasInvariant }: DataFacts): string => {
   return hasInvariant ? `${invariants}, and ${comparison}` : comparison;
 };
 
+/** The start of the sentence that is true of every test. */
+export const HOW_TRIALS_WORK = 'A trial delays';
+
 /** Sentences on how the data was checked. What was left out is in test-gaps.ts. */
 export const dataInWords = ({ data, isRacesOnly }: TestFacts): string[] => {
   if (!data) return [];
@@ -200,7 +203,7 @@ export const dataInWords = ({ data, isRacesOnly }: TestFacts): string[] => {
     ? `, and skipped ${pairs.skipped} in which neither request changes a table or key that the other uses`
     : '';
   return [
-    `A trial ${isRacesOnly ? 'delays' : 'delays or interrupts'} the work at one of its queries. Then the test ${checksInWords(data)}.`,
+    `${HOW_TRIALS_WORK}${isRacesOnly ? '' : ' or interrupts'} the work at one of its queries. Then the test ${checksInWords(data)}.`,
     ...(pairs ? [`The test raced ${plural(pairs.raced, 'pair')} of requests${skipped}.`] : []),
   ];
 };

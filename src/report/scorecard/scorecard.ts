@@ -17,6 +17,7 @@ import type { Runs, SkippedRun } from '../report.ts';
 import { shortLockName } from '../text/lock-name.ts';
 import { type Answer, answersOf, applicableAmong, rowsOfAnswers } from './answers.ts';
 import { entriesByMistake, type ScorecardEntry, scenariosOf } from './entries.ts';
+import { isListedIn } from './findings.ts';
 import { GROUPS, type GroupDefinition, type GroupName } from './groups.ts';
 import { type Headline, headlineOf } from './headline.ts';
 import { type ScoredRun, scoredRunsOf } from './scored-run.ts';
@@ -58,6 +59,8 @@ export interface Scorecard {
   readonly servers: string;
   /** Only groups that have runs. */
   readonly groups: readonly Group[];
+  /** The same without the runs that the findings of `test` stand for. */
+  readonly unlisted: readonly Group[];
   readonly skipped: readonly SkippedRun[];
   /** Why the command could not make all runs. */
   readonly failure?: string;
@@ -190,6 +193,11 @@ export const scorecardOf = (commandRuns: Omit<Runs, 'version'>): Scorecard => {
       isIncomplete,
       isPart: shard !== undefined,
     });
+  const groupsOf = (isShown: (run: ScoredRun) => boolean): Group[] =>
+    GROUPS.flatMap((definition) => {
+      const shown = inGroup(definition.name).filter(isShown);
+      return shown.length > 0 ? groupOf(definition, shown, testFacts, subject) : [];
+    });
   return {
     subject,
     ...(test && { test }),
@@ -207,9 +215,8 @@ export const scorecardOf = (commandRuns: Omit<Runs, 'version'>): Scorecard => {
     table: isOneScenario && !test ? [] : tableOf(rows, situations, test !== undefined),
     ...(lock && { lock }),
     servers: allServersInWords(results),
-    groups: GROUPS.filter(({ name }) => members.has(name)).map((definition) =>
-      groupOf(definition, inGroup(definition.name), testFacts, subject),
-    ),
+    groups: groupsOf(() => true),
+    unlisted: groupsOf(({ result }) => !isListedIn(test?.findings, result)),
     skipped,
     ...(failure !== undefined && { failure }),
   };

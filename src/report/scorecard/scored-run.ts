@@ -7,6 +7,7 @@
  * lock of this kind has) and a missing precaution (an optional safeguard) pass.
  */
 
+import { basename } from 'node:path';
 import type { FailureClass } from '../../judge/verdict/failure-class.ts';
 import { type Mistake, mistakesOf } from '../../judge/verdict/mistakes.ts';
 import { plural } from '../../model/phrases.ts';
@@ -43,6 +44,8 @@ export const CLASS_LABELS: Readonly<Record<FailureClass, string>> = {
  */
 export const PASS_LABELS = { SAFE: 'passed', 'DATA SAFE': 'the data survives' } as const;
 
+export const ACCEPTED_BUG = 'bug, accepted';
+
 export interface ScoredRun {
   readonly result: RunResult;
   /** Its position among the runs of the command. */
@@ -52,7 +55,7 @@ export interface ScoredRun {
    * The text in its row: `word`, or in `test` the class of its failure, as in the "What if" table.
    */
   readonly label: string;
-  /** Set if `--ignore` names all of its bugs. */
+  /** Set if `--ignore` names all of its bugs, or the baseline accepts its finding. */
   readonly isIgnored?: true;
   /** Absent unless a user's own lock failed. The failure may be accepted or expected. */
   readonly failureClass?: FailureClass;
@@ -166,6 +169,11 @@ const rescoreForTest = (run: ScoredRun, test: TestFacts): ScoredRun => {
       why: 'Two holders overlapped, and the invariant holds under this fault.',
     };
   }
+  const isInBaseline = test.data?.occurrences?.some(
+    ({ folder, accepted }) => accepted !== undefined && folder === basename(result.folder),
+  );
+  if (isInBaseline)
+    return { ...run, status: 'passed', label: ACCEPTED_BUG, colour: 'yellow', isIgnored: true };
   // A run may be inconclusive because a steady load used up the data, and left the lock nothing to
   // do. It still passes if the invariants were checked under the same fault, and held.
   const isAnsweredByData =

@@ -72,6 +72,22 @@ export const unfinishedRaces = (data: DataFacts | undefined): string[] => {
 /** An entry is false or undefined if it does not apply. */
 type Gaps = (string | false | undefined)[];
 
+const WITHOUT_RACE =
+  'bugs that also occur with one request at a time (to find those, state a rule for your data with --verify-sql)';
+const LONG_DELAYS = 'requests that are delayed for more than';
+const EXACT_VALUES = 'the exact values of';
+
+/** Whether nearly every test of the data has this gap, so that the short answer can leave it out. */
+export const isUsualGap = (
+  gap: string,
+  { data }: TestFacts,
+  { blindSpot }: SubjectWords,
+): boolean => {
+  const hasOnlyIdsAndTimes = data?.serial?.columns.every((name) => ID_OR_TIME.test(name));
+  const starts = [WITHOUT_RACE, LONG_DELAYS, blindSpot, hasOnlyIdsAndTimes && EXACT_VALUES];
+  return data !== undefined && starts.some((start) => start && gap.startsWith(start));
+};
+
 /** What could not be compared with the same requests one after the other. */
 const uncompared = ({ serial }: DataFacts): Gaps => {
   const {
@@ -89,7 +105,7 @@ const uncompared = ({ serial }: DataFacts): Gaps => {
     requests.length > 0 &&
       `the writes of ${firstNames(requests.map((name) => `"${name}"`))} (only the replies were compared; if the data is in another store, print it with --state)`,
     columns.length > 0 &&
-      `the exact values of ${firstNames(names)} (they differ every time, so only what stays the same about them was compared)`,
+      `${EXACT_VALUES} ${firstNames(names)} (they differ every time, so only what stays the same about them was compared)`,
     keys.length > 0 &&
       `the Redis keys ${firstNames(keys)} (they belong to locks, queues or background jobs, or come and go by themselves)`,
     databases.length > 0 &&
@@ -101,13 +117,11 @@ const uncompared = ({ serial }: DataFacts): Gaps => {
 };
 
 const gapsOfTrials = (data: DataFacts, { hasLock }: SubjectWords): Gaps => [
-  data.serial &&
-    !data.hasInvariant &&
-    'bugs that also occur with one request at a time (to find those, state a rule for your data with --verify-sql)',
+  data.serial && !data.hasInvariant && WITHOUT_RACE,
   data.requests === 0 && 'two requests at once (add --request or --load)',
   data.heldFor !== undefined &&
     !hasLock &&
-    `requests that are delayed for more than ${duration(data.heldFor)} (if your timeouts are longer, state them with --ttl, in milliseconds)`,
+    `${LONG_DELAYS} ${duration(data.heldFor)} (if your timeouts are longer, state them with --ttl, in milliseconds)`,
   data.leftOut !== undefined &&
     `${plural(data.leftOut, 'further trial')} (the test tries each fault at a limited number of queries)`,
   // For this long, no other instance took over the work that a killed one had claimed.

@@ -5,6 +5,7 @@
  * safeguard, and a caveat is a finding that fails no run but rules out "survives".
  */
 
+import { obsoleteFindings } from '../../judge/baseline/accepted-findings.ts';
 import { PRECAUTIONS } from '../../model/failures.ts';
 import type { SubjectWords } from '../../model/subject.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
@@ -47,7 +48,7 @@ const jobNoteOf = (runs: readonly ScoredRun[], rows: readonly Answer[]): string 
 export const remediesOf = (
   runs: readonly ScoredRun[],
   rows: readonly Answer[],
-  { data, sweep }: TestFacts,
+  { data, sweep, baseline }: TestFacts,
   subject: SubjectWords,
 ): string[] => {
   const tolerated = runs.filter(({ status, isIgnored }) => status === 'passed' && !isIgnored);
@@ -66,7 +67,13 @@ export const remediesOf = (
   // If the user gave invariants for their data, only a broken invariant calls for a remedy.
   const runsTwice = !data && risksOf([...tolerated, ...bugsWithoutFix]).includes('run twice');
   return [
-    ...(data?.warnings ?? []).map((warning) => `Warning: ${warning}`),
+    ...(data?.warnings ?? [])
+      .filter((warning) => !data?.occurrences?.some(({ notes }) => notes.includes(warning)))
+      .map((warning) => `Warning: ${warning}`),
+    ...obsoleteFindings(baseline?.entries ?? [], data).map(
+      ({ finding, title }) =>
+        `${finding}${title && ` (${title})`} no longer occurs. Remove its entry from ${baseline?.file}, or pass --update-baseline.`,
+    ),
     jobNoteOf(runs, rows),
     sweep.slowest ? `Slow, but no bug: ${sweep.slowest.text}` : '',
     hasLimit ? limitInWords(subject) : '',

@@ -23,6 +23,7 @@ import {
   failureInWords,
   type TestFacts,
 } from '../../model/test-facts.ts';
+import { countsInWords, replayOfFinding } from '../outcome/finding-in-words.ts';
 import { replayCommand } from '../outcome/run-in-words.ts';
 import type { Answer } from './answers.ts';
 import {
@@ -34,6 +35,7 @@ import {
   whyUnjudged,
 } from './data-answers.ts';
 import { risksOf } from './effects.ts';
+import { findingsOfTest, isOpen, type TestFinding } from './findings.ts';
 import type { Headline } from './headline.ts';
 import type { ScoredRun } from './scored-run.ts';
 import { gapsOfTest, unfinishedRaces, withoutInvariants } from './test-gaps.ts';
@@ -56,6 +58,11 @@ export const objectionInWords = ({ text, unfinished = [] }: TestObjection): stri
   unfinished.length === 0 ? text : `${text} ${NOT_FINISHED}: ${unfinished.join('; ')}.`;
 
 export interface TestVerdict {
+  /** What the test has found in the data, the worst first, and their numbers in words. */
+  readonly findings: readonly TestFinding[];
+  readonly counts: string;
+  /** The options that accept those findings. */
+  readonly toAccept: string;
   readonly exitCode: number;
   readonly headline: Headline;
   readonly objections: readonly TestObjection[];
@@ -133,6 +140,15 @@ const failuresSeenOnce = ({ data }: TestFacts): TestObjection[] =>
     };
   });
 
+const forbiddenWarnings = (facts: TestFacts): TestObjection[] => {
+  const ids = findingsOfTest(facts).flatMap((one) =>
+    isOpen(one) && one.level === 'warning' ? one.id : [],
+  );
+  if (!facts.failsOnWarnings || ids.length === 0) return [];
+  const text = `With --fail-on-warnings, the test fails because of ${list(ids)}.`;
+  return [{ title: 'there is no warning', text, exitCode: EXIT.violated }];
+};
+
 const unjudgedRequests = ({ data }: TestFacts): TestObjection[] =>
   whyUnjudged(data).map((text) => ({
     title: 'the serial check can judge the requests',
@@ -172,6 +188,8 @@ const pinOf = ({
 };
 
 const replayOf = ({ runs, facts }: TestResults): Pick<TestVerdict, 'replay'> => {
+  const first = findingsOfTest(facts).find(isOpen);
+  if (first) return { replay: replayOfFinding(first) };
   // A trial that broke the data is stored as a run, under a name with this prefix.
   const dataRuns = runs.filter(({ result }) => result.scenario.startsWith(DATA_PREFIX));
   // An ignored bug may have been found before the one that the user has to fix.
@@ -227,13 +245,25 @@ const bugsInWords = (bugs: readonly ScoredRun[], { facts, subject }: TestResults
     .filter(({ name }) => !ignored.includes(name));
   // Runs with the same mistake count as one bug. A run whose mistake is unknown counts by itself.
   const unnamed = bugs.filter((run) => run.mistakes.length === 0);
-  const count = plural(new Set(mistakes.map(({ title }) => title)).size + unnamed.length, 'bug');
+  const count = plural(
+    new Set(mistakes.map(({ title, breach }) => breach?.label?.id ?? title)).size + unnamed.length,
+    'bug',
+  );
   if (mistakes.some(isDataBug)) return `Your data can go wrong: your ${subject.noun} has ${count}`;
   const runWithJobBug = bugs.find((run) => run.mistakes.some(isJobBug));
   if (runWithJobBug) {
     return `Your jobs can ${harmOf(runWithJobBug.result).risk}: the application or its queue has ${count}`;
   }
   return `Your ${subject.judged} ${exitCodeOfFailures(bugs) === EXIT.violated ? subject.isUnsafe : 'can stop working'}: it has ${count}`;
+};
+
+const exceptionsInWords = (ignored: readonly string[], facts: TestFacts): string => {
+  const accepted = findingsOfTest(facts).filter((one) => one.level === 'bug' && !isOpen(one));
+  const exceptions = [
+    ...(ignored.length > 0 ? [`the ignored ${list(ignored)}`] : []),
+    ...(accepted.length > 0 ? [`${accepted.length} that the baseline accepts`] : []),
+  ];
+  return exceptions.length > 0 ? `, except ${exceptions.join(', and ')}` : '';
 };
 
 const headlineOf = (results: TestResults, exitCode: number): Headline => {
@@ -254,6 +284,7 @@ const headlineOf = (results: TestResults, exitCode: number): Headline => {
   );
   const failures = [
     bugs.length > 0 && bugsInWords(bugs, results),
+    forbiddenWarnings(facts).length > 0 && `Your ${subject.noun} has warnings`,
     unexplained.length > 0 && `${plural(unexplained.length, 'run')} failed for an unknown cause`,
     slow.length > 0 && `Your ${subject.judged} is too slow in ${plural(slow.length, 'run')}`,
     unmet.length > 0 &&
@@ -263,7 +294,7 @@ const headlineOf = (results: TestResults, exitCode: number): Headline => {
   const ignored = facts.ignored.filter((name) =>
     runs.some(({ mistakes }) => mistakes.some((mistake) => mistake.name === name)),
   );
-  const except = ignored.length > 0 ? `, except the ignored ${list(ignored)}` : '';
+  const except = exceptionsInWords(ignored, facts);
   if (exitCode === EXIT.asExpected) {
     return {
       colour: 'green',
@@ -299,9 +330,11 @@ export const testVerdictOf = (results: TestResults): TestVerdict => {
   const { facts, runs, situations, subject, isIncomplete } = results;
   const cutOff = situations.filter(({ effect }) => effect === ENDED_EARLY);
   const workLeft = isIncomplete ? undefined : workLeftOf(facts, cutOff, subject);
+  const findings = findingsOfTest(facts);
   const objections: TestObjection[] = [
     ...failuresSeenOnce(facts),
     ...unjudgedRequests(facts),
+    ...forbiddenWarnings(facts),
     ...unmetRequirements(results),
     ...(workLeft === undefined
       ? []
@@ -340,6 +373,9 @@ export const testVerdictOf = (results: TestResults): TestVerdict => {
   ];
   const pin = exitCode === EXIT.asExpected && pinOf(results);
   return {
+    findings,
+    counts: countsInWords(findings, facts.data?.pairs?.raced),
+    toAccept: `${facts.baseline ? '' : '--baseline accepted.yaml '}--update-baseline`,
     exitCode,
     headline: headlineOf(results, exitCode),
     objections,

@@ -11,7 +11,9 @@
 import { list } from '../../model/phrases.ts';
 import type { Answer } from '../scorecard/answers.ts';
 import type { ScorecardEntry } from '../scorecard/entries.ts';
+import { isOpen, isProofOf } from '../scorecard/findings.ts';
 import type { Scorecard } from '../scorecard/scorecard.ts';
+import type { ScoredRun } from '../scorecard/scored-run.ts';
 
 export interface BugNumbers {
   /** The entries that the answer lists, with the number of each bug behind its title. */
@@ -29,19 +31,25 @@ const referenceTo = (numbers: readonly number[]): string =>
 
 /** @param ignored the bugs of `--ignore`, which the answer does not list */
 export const bugNumbersOf = (
-  { groups, table }: Scorecard,
+  { unlisted, table, test }: Scorecard,
   ignored: readonly string[],
 ): BugNumbers => {
   const isListed = ({ mistake }: ScorecardEntry): boolean =>
     mistake?.kind !== 'bug' || !ignored.includes(mistake.name);
-  const bugs = groups
+  const findings = (test?.findings ?? []).filter(isOpen);
+  const bugs = unlisted
     .filter(({ name, needsAction }) => name === 'bugs' && needsAction)
     .flatMap(({ entries }) => entries.filter(isListed));
-  const numberedBugs = bugs.length > 1 ? bugs : [];
-  const referenceAmong = (isMeant: (bug: ScorecardEntry) => boolean): string =>
-    referenceTo(numberedBugs.flatMap((bug, index) => (isMeant(bug) ? index + 1 : [])));
+  // The findings about the data stand first, and have their numbers from their own list.
+  const all = [...findings, ...bugs];
+  const referenceAmong = (isMeant: (bug: (typeof all)[number]) => boolean): string =>
+    referenceTo(all.flatMap((bug, index) => (all.length > 1 && isMeant(bug) ? index + 1 : [])));
+  const isShownBy = (bug: (typeof all)[number], run: ScoredRun): boolean =>
+    'id' in bug ? isProofOf(bug, run.result) : bug.mistake?.shownBy.includes(run) === true;
   const redRows = table.filter(({ outcome, colour }) => outcome === 'bug' && colour === 'red');
-  const hasOneBugInManyRows = bugs.length === 1 && redRows.length > 1;
+  const hasOneBugInManyRows =
+    bugs.length + findings.filter(({ level }) => level === 'bug').length === 1 &&
+    redRows.length > 1;
   return {
     numbered: (entries) =>
       entries.filter(isListed).map((entry) => {
@@ -54,9 +62,7 @@ export const bugNumbersOf = (
     referenceIn: (row) =>
       hasOneBugInManyRows && redRows.includes(row)
         ? ' (the bug above)'
-        : referenceAmong(
-            ({ mistake }) => row.bugRuns?.some((run) => mistake?.shownBy.includes(run)) === true,
-          ),
+        : referenceAmong((bug) => row.bugRuns?.some((run) => isShownBy(bug, run)) === true),
     note: hasOneBugInManyRows
       ? [
           'Fixing that bug may not make all of these situations safe, since it can hide a second cause.',

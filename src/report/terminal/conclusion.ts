@@ -9,12 +9,14 @@
 import { isCustomLock } from '../outcome/limits.ts';
 import { byScenarioAndLock } from '../outcome/trials.ts';
 import type { Runs } from '../report.ts';
+import { findingsAmong, occurrencesInRun } from '../scorecard/findings.ts';
 import { scorecardOf } from '../scorecard/scorecard.ts';
 import { styleOf, type TerminalOptions } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
 import { drawAnswers } from './answers.ts';
 import { renderComparison } from './comparison.ts';
 import { renderFirstCrash } from './crash-output.ts';
+import { renderWholeFindings } from './findings.ts';
 import { headlineLines, renderScorecard, type ScorecardOptions } from './scorecard.ts';
 import { renderSummary } from './summary.ts';
 import { renderTestAnswer } from './test-answer.ts';
@@ -35,8 +37,8 @@ export const renderConclusion = (
   const card = scorecardOf(commandRuns);
   const style = styleOf(options);
   const crash = renderFirstCrash(runs, style);
-  if (card.test && !scorecardOptions.verbose) {
-    return crash + renderTestAnswer(card, card.test, commandRuns.test?.ignored ?? [], style);
+  if (card.test && commandRuns.test && !scorecardOptions.verbose) {
+    return crash + renderTestAnswer(card, card.test, commandRuns.test, style);
   }
   if (card.test) {
     return (
@@ -53,7 +55,10 @@ export const renderConclusion = (
   if (runs.length + skipped.length <= 1) {
     // `isRepeat` means that only an earlier failure was run again. The headline then warns that
     // this is not the full answer. Otherwise `scope` says which situations remain untested.
-    return isRepeat && runs.length > 0 ? headline : scope;
+    const notices = findingsAmong(runs.flatMap(occurrencesInRun)).filter(
+      ({ level }) => level !== 'bug',
+    );
+    return renderWholeFindings(notices, style) + (isRepeat && runs.length > 0 ? headline : scope);
   }
   // With `--trials`, several runs share a scenario and a lock.
   const hasTrials = byScenarioAndLock(runs).size < runs.length;

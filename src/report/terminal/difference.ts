@@ -42,7 +42,7 @@ const rowLines = (row: readonly string[], widths: readonly number[]): string[] =
   );
 };
 
-const tableLines = (difference: Difference, style: Style): string[] => {
+export const drawDifferenceTable = (difference: Difference, style: Style): string[] => {
   const room = style.width - INDENT.length - 2 * COLUMN_GAP.length;
   const cells = differenceCells(difference, style.text);
   const widths = fittedWidths(columnWidthsOf(cells), room);
@@ -52,7 +52,7 @@ const tableLines = (difference: Difference, style: Style): string[] => {
 
 /** Escaped, and fitted to the style's width. */
 export const drawDifference = (difference: Difference, style: Style): string[] => [
-  ...tableLines(difference, style),
+  ...drawDifferenceTable(difference, style),
   ...orderInWords(difference).flatMap((sentence) =>
     wrap(style.text(sentence), style.width, INDENT),
   ),

@@ -46,6 +46,9 @@ export const drawMistake = (mistake: DrawnMistake, style: Style): string[] => {
   const ignoreOption = ignoreOptionOf(breach?.difference);
   return [
     ...heading(mistake, style),
+    ...(breach?.label
+      ? wrap(style.text(`${breach.label.title} (${breach.label.id}).`), style.width, '   ')
+      : []),
     ...(summary === undefined ? [] : wrap(style.text(summary), style.width, '   ')),
     // The empty line keeps the columns of the difference apart from those of the proof.
     ...(breach?.difference ? [...drawDifference(breach.difference, style), ''] : []),

@@ -15,6 +15,7 @@ import { widthOf } from '../text/columns.ts';
 import { type Style, styleOf, type TerminalOptions } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
 import { drawAnswers } from './answers.ts';
+import { drawFindings } from './findings.ts';
 import { drawGroup, isByChance } from './group.ts';
 import { offerLines } from './offer.ts';
 import { offersOnBugs } from './test-answer.ts';
@@ -54,8 +55,10 @@ export const renderScorecard = (
   const offersBaseline = !hasAccepted && !isPartial && !test;
   const sections = [
     card.lock ? subjectLines(card, style) : [],
-    test ? [] : headlineLines(card, style),
-    ...groups.filter(isExplained).map((group) => drawGroup(group, { occasional, verbose }, style)),
+    ...(test ? drawFindings(test, true, style) : [headlineLines(card, style)]),
+    ...card.unlisted
+      .filter(isExplained)
+      .map((group) => drawGroup(group, { occasional, verbose }, style)),
     [
       ...drawAnswers(card.table, style, {
         noteOn: (run) => (isByChance(run, occasional) ? ' (varies between runs)' : ''),

@@ -1,22 +1,29 @@
 /**
- * Renders the result of `redlock-chaos test` on one screen: the bugs with their proofs, a table of
+ * Renders the result of `redlock-chaos test` on one screen: the findings with their proofs, a table of
  * what each fault does to the user's work, what was not tested, and the headline with what to do
  * next. `--verbose` prints the longer scorecard instead.
  */
 
 import { processOf } from '../../model/life.ts';
+import type { TestFacts } from '../../model/test-facts.ts';
 import { OTHER_SCENARIOS } from '../scorecard/answers.ts';
+import { HOW_TRIALS_WORK } from '../scorecard/data-answers.ts';
+import { isOpen } from '../scorecard/findings.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
 import { type Group, type Scorecard, testedInWords } from '../scorecard/scorecard.ts';
+import { isUsualGap } from '../scorecard/test-gaps.ts';
 import { NOT_FINISHED, type TestVerdict } from '../scorecard/test-verdict.ts';
 import type { Style } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
 import { drawAnswers } from './answers.ts';
 import { type BugNumbers, bugNumbersOf } from './bug-numbers.ts';
+import { drawFindings } from './findings.ts';
 import { drawGroup } from './group.ts';
 import { offerLines } from './offer.ts';
 
 const DETAILS = 'Details: npx redlock-chaos report --open (a page), or report --verbose';
+
+const USUAL_GAPS = 'what every such test leaves out (report --verbose lists it)';
 
 /** Explains the last row of the table, whose name says little by itself. */
 const noteOnOtherScenarios = ({ table }: Scorecard): string[] =>
@@ -26,15 +33,18 @@ const noteOnOtherScenarios = ({ table }: Scorecard): string[] =>
       ]
     : [];
 
-/** If there are bugs, suggests how to check a fix, and how to ignore them until then. */
+/** If there are bugs, suggests how to check a fix, and how to let them pass until then. */
 export const offersOnBugs = (
-  { groups }: Scorecard,
-  { replay }: TestVerdict,
+  { unlisted }: Scorecard,
+  { replay, findings, toAccept }: TestVerdict,
   style: Style,
 ): string[] => {
-  const bugs = groups.find(({ name, needsAction }) => name === 'bugs' && needsAction);
-  if (!bugs) return [];
-  const names = new Set(bugs.runs.flatMap(({ mistakes }) => mistakes.map(({ name }) => name)));
+  const bugs = unlisted.find(({ name, needsAction }) => name === 'bugs' && needsAction)?.runs ?? [];
+  const open = findings.filter(isOpen);
+  if (bugs.length + open.length === 0) return [];
+  const names = new Set(bugs.flatMap(({ mistakes }) => mistakes.map(({ name }) => name)));
+  // Ignoring that would let every new race pass too.
+  names.delete('data:race');
   // This bug breaks the data even when calls are made one after another. Ignoring it would not
   // help, because nothing else can be tested then.
   names.delete('data:in-turn');
@@ -44,15 +54,15 @@ export const offersOnBugs = (
       : offerLines('To check a fix quickly:', replay, style)),
     ...(names.size > 0
       ? offerLines(
-          bugs.runs.some(({ isIgnored }) => isIgnored)
+          bugs.some(({ isIgnored }) => isIgnored)
             ? 'To ignore this too until it is fixed, change that option to'
             : 'To ignore this until it is fixed, run the test with',
           `--ignore ${[...names].join(',')}`,
           style,
         )
       : []),
-    ...(names.has('data:race')
-      ? wrap('That also lets every new race pass, so do not keep it for long.', style.width, ' ')
+    ...(open.some(({ level }) => level !== 'seen-once')
+      ? offerLines('To accept these findings, and fail only on new ones, add', toAccept, style)
       : []),
   ];
 };
@@ -99,14 +109,16 @@ const failureLines = (
 export const renderTestAnswer = (
   card: Scorecard,
   test: TestVerdict,
-  ignored: readonly string[],
+  facts: TestFacts,
   style: Style,
 ): string => {
   const { groups, headline } = card;
   const lines = (text: string): string[] => wrap(style.text(text), style.width, ' ');
   // The names of such instances, as in `worker-1`, need no explanation.
   const hasRoles = card.answers.some(({ ofRoles }) => ofRoles);
-  const bugs = bugNumbersOf(card, ignored);
+  const bugs = bugNumbersOf(card, facts.ignored);
+  const gaps = test.untested.filter((gap) => !isUsualGap(gap, facts, card.subject));
+  const untested = gaps.length < test.untested.length ? [...gaps, USUAL_GAPS] : gaps;
   const table = drawAnswers(
     card.table.map((row) => ({ ...row, parts: [row.effect, bugs.referenceIn(row)] })),
     style,
@@ -114,7 +126,8 @@ export const renderTestAnswer = (
   );
   const unfinished = test.objections.flatMap((objection) => objection.unfinished ?? []);
   const sections = [
-    ...groups
+    ...drawFindings(test, false, style),
+    ...card.unlisted
       .filter(({ needsAction }) => needsAction)
       .map((group) => failureLines(group, bugs, hasRoles, style)),
     table.length === 0
@@ -123,13 +136,17 @@ export const renderTestAnswer = (
         ).map(style.bold)
       : [
           ...table,
-          ...[...noteOnOtherScenarios(card), ...bugs.note, ...test.method]
+          ...[
+            ...noteOnOtherScenarios(card),
+            ...bugs.note,
+            ...test.method.filter((text) => !text.startsWith(HOW_TRIALS_WORK)),
+          ]
             .flatMap((text) => wrap(style.text(text), style.width, '   '))
             .map(style.dim),
         ],
     listLines('Notes on what does not fail the test', test.remedies, style),
     listLines(NOT_FINISHED, unfinished, style),
-    listLines(unfinished.length > 0 ? 'Not part of this test' : 'Not tested', test.untested, style),
+    listLines(unfinished.length > 0 ? 'Not part of this test' : 'Not tested', untested, style),
     [
       ...lines(`${headlineInWords(headline)}.`).map((line) =>
         style.bold(style[headline.colour](line)),

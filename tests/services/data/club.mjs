@@ -5,7 +5,7 @@ import { createServer } from 'node:http';
 import { setTimeout } from 'node:timers/promises';
 import pg from 'pg';
 
-const { DATABASE_URL, MENDED, PORT, REDIS_URL } = process.env;
+const { DATABASE_URL, MENDED, PORT, SECOND_MISTAKE, REDIS_URL } = process.env;
 const { sql, transaction } = DATABASE_URL ? await import('./database.mjs') : {};
 const redis = REDIS_URL && new (await import('ioredis')).Redis(REDIS_URL).on('error', () => {});
 
@@ -48,6 +48,8 @@ const racy = (work) => async (member) => {
   });
   return reply;
 };
+
+let lastCoaching = Promise.resolve();
 
 /** Each gives a status, a body, or nothing. */
 const ROUTES = {
@@ -101,6 +103,16 @@ const ROUTES = {
       const [{ drinks }] = (await query('SELECT drinks FROM tabs')).rows;
       await query(`UPDATE tabs SET drinks = ${MENDED ? 'drinks' : drinks} + 1`);
     }),
+  train: racy(async (query) => {
+    await query('UPDATE members SET points = $1', [(await query('SELECT points FROM members')) + 5]);
+    if (!SECOND_MISTAKE || (await query('SELECT text FROM notices'))) return;
+    await query(`INSERT INTO notices VALUES ('first training')`);
+  }),
+  /** Its lock is in the memory of one instance. */
+  coach: () => {
+    lastCoaching = lastCoaching.catch(() => {}).then(() => ROUTES.train());
+    return lastCoaching;
+  },
   /** This one and the next are correct. */
   locker: () =>
     transaction(async (inside) => {

@@ -1,11 +1,18 @@
 /** Plans the experiments that give a race its line of code. */
 
+import type { Side } from '../../../model/app-request.ts';
 import { type CallProfile, type CallRequest, profilesOfTrial } from '../../../model/data.ts';
 import type { CodeLocation } from '../../../model/duty.ts';
 import type { DataCase } from '../plan/plan-data.ts';
 import { chooseFrames, needsControl } from './choose-frames.ts';
 import { NOT_TRIED } from './hints.ts';
 import type { FailedQuery, QueryToFail } from './query-failer.ts';
+
+export interface QueryOfTrial {
+  readonly side: Side;
+  /** Its position in the profile of that side's request. */
+  readonly position: number;
+}
 
 interface Run {
   failQuery(query: QueryToFail): Promise<FailedQuery | undefined>;
@@ -31,16 +38,16 @@ const controlFor = (marked: CallRequest, { requests }: CallProfile): CallRequest
 
 /**
  * @param runFor gives a run that could play this race. Each experiment may end its run.
- * @returns undefined if the race has no known cause
  */
 export const locateCode = async (
   { trial: { data } }: DataCase,
+  { side, position }: QueryOfTrial,
   { calls, signal }: { readonly calls: CallProfile; readonly signal: AbortSignal },
   runFor: () => Promise<Run>,
 ): Promise<CodeLocation | undefined> => {
-  const { cause, pair, heldSide: side = 1 } = data;
-  const profile = profilesOfTrial(calls, data).held;
-  const marked = cause && profile.requests[cause.read ?? cause.opensWith];
+  const { pair } = data;
+  const profile = profilesOfTrial(calls, { ...data, heldSide: side }).held;
+  const marked = profile.requests[position];
   if (!marked) return undefined;
   const locate = async (at: CallRequest | undefined): Promise<CodeLocation> => {
     // A proved race must be reported, even if no further run can start.

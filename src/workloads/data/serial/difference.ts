@@ -6,7 +6,12 @@
 
 import type { Side } from '../../../model/app-request.ts';
 import { isKeyName } from '../../../model/data-names.ts';
-import { type Difference, type DifferenceRow, HIDDEN_VALUES } from '../../../model/duty.ts';
+import {
+  ALL_DIFFERENT,
+  type Difference,
+  type DifferenceRow,
+  HIDDEN_VALUES,
+} from '../../../model/duty.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { list, plural } from '../../../model/phrases.ts';
 import { textOfRow } from '../../../model/table-changes.ts';
@@ -89,7 +94,7 @@ const columnLines = (
 
 const twinsInWords = ({ items }: Pick<Relation, 'items'>): string => {
   const most = items.reduce((largest, count) => Math.max(largest, Number(count)), 1);
-  return most === 1 ? 'all different' : `${most} are equal`;
+  return most === 1 ? ALL_DIFFERENT : `${most} are equal`;
 };
 
 const relationLine = (relation: Relation, trial: Result): Line => {
@@ -142,7 +147,7 @@ const linesOf = (inTurn: Result, atOnce: Result, showsValues: boolean) => {
       changes.filter((change) => partOf(change) === part),
     );
     const hasSameCount = one.length === other.length;
-    if (first.kind !== 'changed') {
+    if (first.kind !== 'changed' && !(hasSameCount && isReplyTable(first.table))) {
       (hasSameCount ? context : differing).push(countLine(first, one.length, other.length));
     }
     if (first.kind === 'changed' || hasSameCount) {

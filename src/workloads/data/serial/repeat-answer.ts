@@ -14,6 +14,7 @@ import { type RepeatedCall, WORK_NODE } from '../../../model/work-route.ts';
 import { REPLIES, repliesInWords } from './difference.ts';
 import type { CountedTrial, Repeat } from './repeat-check.ts';
 import type { SerialAnswer } from './serial-answer.ts';
+import { warningFrom } from './warning.ts';
 import type { Precaution } from './work-effects.ts';
 
 export interface RepeatEvidence {
@@ -107,6 +108,10 @@ export const withRepeat = (
   const hasMoreToSay = serial && (haveRowsDiffered || serial.result === 'error');
   return {
     ...(hasMoreToSay ? serial : { result: 'holds', output: warning }),
-    repeatWarning: warning,
+    repeatWarning: warningFrom(
+      { kind: 'repeated-call', text: warning },
+      [repeat.effects[0].route],
+      differenceOf(evidence),
+    ),
   };
 };

@@ -129,7 +129,7 @@ describe('the answer to a repeat', () => {
   ])('after the fault %s with %o is %s', async (fault, options, result) => {
     const answer = await answerOn(fault, options);
     expect(answer?.result).toBe(result);
-    expect(answer?.repeatWarning?.includes('--delivery exactly-once') ?? false).toBe(
+    expect(answer?.repeatWarning?.text.includes('--delivery exactly-once') ?? false).toBe(
       result === 'holds',
     );
   });

@@ -59,7 +59,7 @@ const verdictOn = (
     fault: 'race',
     queues: [],
   });
-  return harm ? `bug in ${harm}` : (warning ?? result);
+  return harm ? `bug in ${harm}` : (warning?.text ?? result);
 };
 
 describe('a value that varies', () => {

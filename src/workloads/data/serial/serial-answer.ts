@@ -19,6 +19,7 @@ import { isReplyTable } from './reply-rows.ts';
 import * as words from './serial-words.ts';
 import { mismatchBesideData } from './side-effects.ts';
 import { unfinishedWriterOf } from './unfinished-calls.ts';
+import { type Warning, type WarningText, warningFrom } from './warning.ts';
 
 export interface SerialAnswer extends InvariantReading {
   /** Set if the result is `broken`. */
@@ -34,10 +35,10 @@ export interface SerialAnswer extends InvariantReading {
   /** Two random values may have been equal, so only a trial that always fails proves a bug. */
   readonly mayBeChance?: true;
   /** A difference that proves no bug. */
-  readonly warning?: string;
+  readonly warning?: Warning;
   /** A call to the work address has taken effect again, which is a bug, or else only a warning. */
   readonly repeat?: RepeatedCall;
-  readonly repeatWarning?: string;
+  readonly repeatWarning?: Warning;
   /** Why this pair of requests cannot pass, although no bug is proved. */
   readonly unjudged?: string;
 }
@@ -82,6 +83,17 @@ export const mismatchIn = (evidence: Evidence): Mismatch | undefined => {
   );
 };
 
+const differenceIn = (evidence: Evidence, mismatch: Mismatch): Difference => ({
+  ...differenceOf(mismatch, {
+    nameOf: (side) => nameOf(evidence, side),
+    showsValues: evidence.options.showValues === true,
+  }),
+  ...(evidence.fault !== 'race' && { hasFault: true }),
+});
+
+const described = (text: WarningText, evidence: Evidence, mismatch: Mismatch): Warning =>
+  warningFrom(text, harmOf(mismatch), differenceIn(evidence, mismatch));
+
 /** The answer if the pair cannot pass, whatever its trials show. */
 const answerIfUnjudged = (
   evidence: Evidence,
@@ -101,7 +113,10 @@ const answerIfExplained = (evidence: Evidence): SerialAnswer => {
   const what = differenceInWords(withWholeCalls);
   const hasSeveralSteps = evidence.trial.calls.some(({ steps }) => steps.length > 1);
   const inWords = hasSeveralSteps ? words.interleaves : words.overtakesJob;
-  return { ...passed, warning: inWords(namesOf(evidence), what) };
+  return {
+    ...passed,
+    warning: described(inWords(namesOf(evidence), what), evidence, withWholeCalls),
+  };
 };
 
 /**
@@ -159,7 +174,7 @@ const warningOnData = (
 };
 
 /** The warning, if the mismatch proves no bug. */
-export const warningOn = (evidence: Evidence, mismatch: Mismatch): string | undefined => {
+export const warningOn = (evidence: Evidence, mismatch: Mismatch): WarningText | undefined => {
   const { reference, fault, worker } = evidence;
   const { tables } = mismatch;
   const names = namesOf(evidence);
@@ -178,7 +193,7 @@ export const warningOn = (evidence: Evidence, mismatch: Mismatch): string | unde
 };
 
 const answerIfUnexplained = (evidence: Evidence, mismatch: Mismatch): SerialAnswer => {
-  const { reference, fault, options } = evidence;
+  const { reference } = evidence;
   const { trial, tables, hasOtherReplies } = mismatch;
   const isIrregular = (name: string): boolean =>
     reference.irregularities.some(({ what }) => what === name);
@@ -187,7 +202,13 @@ const answerIfUnexplained = (evidence: Evidence, mismatch: Mismatch): SerialAnsw
   if (unjudged) return unjudged;
 
   const warning = warningOn(evidence, mismatch);
-  if (warning !== undefined) return { result: 'holds', output: warning, warning, tables };
+  if (warning !== undefined)
+    return {
+      result: 'holds',
+      output: warning.text,
+      warning: described(warning, evidence, mismatch),
+      tables,
+    };
   const what = differenceInWords(mismatch);
   const hasSeveralSteps = trial.calls.some(({ steps }) => steps.length > 1);
   if (hasSeveralSteps && interleavingsOf(trial.calls).length > MOST_ORDERS) {
@@ -195,14 +216,10 @@ const answerIfUnexplained = (evidence: Evidence, mismatch: Mismatch): SerialAnsw
   }
   const samples = dataOf(evidence, reference.serial);
   const isStray = mayBeStray(mismatch, samples);
-  const difference = differenceOf(mismatch, {
-    nameOf: (side) => nameOf(evidence, side),
-    showsValues: options.showValues === true,
-  });
   return {
     result: 'broken',
     output: words.differs(what),
-    difference: { ...difference, ...(fault !== 'race' && { hasFault: true }) },
+    difference: differenceIn(evidence, mismatch),
     harm: harmOf(mismatch),
     dependentData: dependentDataOf(trial, samples),
     tables,

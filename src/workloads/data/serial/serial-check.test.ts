@@ -87,7 +87,9 @@ describe('a lost update', () => {
       await new Application({ handlers: [buying(true)] }).race({ fault: 'kill' }),
     ).toMatchObject({
       result: 'holds',
-      warning: expect.stringMatching(/^When an instance dies during "buy".*shop\.stock/),
+      warning: expect.objectContaining({
+        text: expect.stringMatching(/^When an instance dies during "buy".*shop\.stock/),
+      }),
     });
   });
 });
@@ -129,7 +131,9 @@ describe('a request that meets a conflict', () => {
     const shop = new Application({ handlers: [claiming(() => 200)], method: 'DELETE' });
     expect(await shop.race()).toMatchObject({
       result: 'holds',
-      warning: expect.stringContaining('Two clients can both succeed'),
+      warning: expect.objectContaining({
+        text: expect.stringContaining('Two clients can both succeed'),
+      }),
     });
   });
 
@@ -143,9 +147,11 @@ describe('a request that meets a conflict', () => {
     });
     expect(await raceOf(claim)).toMatchObject({
       result: 'holds',
-      warning: expect.stringContaining(
-        `can ${words} after some of its writes. That shows in orders`,
-      ),
+      warning: expect.objectContaining({
+        text: expect.stringContaining(
+          `can ${words} after some of its writes. That shows in orders`,
+        ),
+      }),
     });
   });
 });
@@ -374,9 +380,11 @@ describe('a command with several HTTP requests', () => {
     };
     expect(await new Application({ handlers: [readThenWrite], areCommands: true }).race()).toEqual({
       ...PASSES,
-      warning: expect.stringMatching(
-        /HTTP requests of two clients alternate\. The difference is in shop\.stock/,
-      ),
+      warning: expect.objectContaining({
+        text: expect.stringMatching(
+          /HTTP requests of two clients alternate\. The difference is in shop\.stock/,
+        ),
+      }),
     });
   });
 
@@ -471,5 +479,5 @@ it.each([
   ['jobs', 'lost, half done or done twice'],
 ])("words a difference in shop after a worker's death, if it polls %s", async (polled, words) => {
   const shop = new Application({ handlers: [buying(true)] });
-  expect((await shop.race({ fault: 'kill', polled })).warning).toContain(words);
+  expect((await shop.race({ fault: 'kill', polled })).warning?.text).toContain(words);
 });

@@ -11,13 +11,14 @@ import { shellWords } from '../../../model/shell-words.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
 import type { ObservedCall } from './observation.ts';
 import { type Irregularity, THE_REPLIES } from './reference.ts';
+import type { WarningText } from './warning.ts';
 
 export const AS_IN_TURN = 'as one after the other';
 export const UNFINISHED =
   'the work after a reply did not come to an end, so its rows could not be compared';
 
 /** This is true whether or not the user has given invariants. */
-const NO_BUG = 'This does not fail the test, since no invariant forbids it.';
+const NO_BUG = 'This is only a warning, since no invariant forbids it.';
 
 export const pairInWords = (names: readonly string[]): string =>
   list([...new Set(names)].map((name) => `"${name}"`));
@@ -40,25 +41,34 @@ export const doesNotRepeat = (
 export const tooManySteps = (what: string): string =>
   `the serial check found a difference in ${what}, but the command sends too many HTTP requests to try every order. Race only one of them, and move the earlier ones into a preparation`;
 
-export const interleaves = (names: readonly string[], what: string): string =>
-  `The result of ${pairInWords(names)} depends on how the HTTP requests of two clients alternate. The difference is in ${what}. Only a single HTTP request is expected to be atomic. ${NO_BUG}`;
+export const interleaves = (names: readonly string[], what: string): WarningText => ({
+  kind: 'interleaved',
+  text: `The result of ${pairInWords(names)} depends on how the HTTP requests of two clients alternate. The difference is in ${what}. Only a single HTTP request is expected to be atomic. ${NO_BUG}`,
+});
 
-export const overtakesJob = (names: readonly string[], what: string): string =>
-  `The result of ${pairInWords(names)} depends on whether one request comes while the job of the other is still in its queue. The difference is in ${what}. A job may always begin late. ${NO_BUG}`;
+export const overtakesJob = (names: readonly string[], what: string): WarningText => ({
+  kind: 'late-job',
+  text: `The result of ${pairInWords(names)} depends on whether one request comes while the job of the other is still in its queue. The difference is in ${what}. A job may always begin late. ${NO_BUG}`,
+});
 
-export const afterKill = (name: string, what: string): string =>
-  `When an instance dies during "${name}" and its client retries, the request can be half done. That shows in ${what}. Check that something repairs it later. ${NO_BUG}`;
+export const afterKill = (name: string, what: string): WarningText => ({
+  kind: 'half-done',
+  text: `When an instance dies during "${name}" and its client retries, the request can be half done. That shows in ${what}. Check that something repairs it later. ${NO_BUG}`,
+});
 
 export const afterJobInterruption = (
   worker: string,
   fault: DataFault,
   name: string,
   what: string,
-): string =>
-  `When ${anInstanceOf(worker)} ${fault === 'lost-reply' ? 'loses a reply' : 'dies'} during the job of "${name}", that job can be lost, half done or done twice. That shows in ${what}. Check that something repairs it later. ${NO_BUG}`;
+): WarningText => ({
+  kind: 'half-done',
+  text: `When ${anInstanceOf(worker)} ${fault === 'lost-reply' ? 'loses a reply' : 'dies'} during the job of "${name}", that job can be lost, half done or done twice. That shows in ${what}. Check that something repairs it later. ${NO_BUG}`,
+});
 
 const failureInWords = ({ outcome, inShort }: ObservedCall): string => {
   if (outcome === 'refused') return 'be refused';
+  if (outcome === 'unknown' && /^[23]/.test(inShort)) return `give an unusual answer (${inShort})`;
   return outcome === 'unknown' ? `fail (${inShort})` : 'have one of its HTTP requests fail';
 };
 
@@ -67,14 +77,20 @@ export const leftBehind = (
   call: ObservedCall,
   fault: DataFault,
   what: string,
-): string =>
-  `When ${fault === 'race' ? 'it overlaps another request' : 'a fault hits it'}, "${name}" can ${failureInWords(call)} after some of its writes. That shows in ${what}. ${NO_BUG}`;
+): WarningText => ({
+  kind: fault === 'race' ? 'added-rows' : 'half-done',
+  text: `When ${fault === 'race' ? 'it overlaps another request' : 'a fault hits it'}, "${name}" can ${failureInWords(call)} after some of its writes. That shows in ${what}. ${NO_BUG}`,
+});
 
-export const aroundWorkCall = (name: string, what: string): string =>
-  `When a fault hits "${name}" around its call to ${WORK_NODE}, it can end differently from the same requests one after the other. That shows in ${what}. ${NO_BUG}`;
+export const aroundWorkCall = (name: string, what: string): WarningText => ({
+  kind: 'around-call',
+  text: `When a fault hits "${name}" around its call to ${WORK_NODE}, it can end differently from the same requests one after the other. That shows in ${what}. ${NO_BUG}`,
+});
 
-export const inQueue = (names: readonly string[], what: string): string =>
-  `The jobs of ${pairInWords(names)} can leave other rows in their queue than they do one after the other. That shows in ${what}, and all other data is the same. ${NO_BUG}`;
+export const inQueue = (names: readonly string[], what: string): WarningText => ({
+  kind: 'queue',
+  text: `The jobs of ${pairInWords(names)} can leave other rows in their queue than they do one after the other. That shows in ${what}, and all other data is the same. ${NO_BUG}`,
+});
 
 const EXCUSED = {
   numbers: 'can draw numbers in another order, or leave a gap, although no number is given twice',
@@ -87,16 +103,25 @@ export const excused = (
   kind: keyof typeof EXCUSED,
   names: readonly string[],
   what: string,
-): string => `${pairInWords(names)} ${EXCUSED[kind]}. That shows in ${what}. ${NO_BUG}`;
+): WarningText => ({
+  kind,
+  text: `${pairInWords(names)} ${EXCUSED[kind]}. That shows in ${what}. ${NO_BUG}`,
+});
 
-export const otherBodies = (names: readonly string[], what: string): string =>
-  `At once, ${pairInWords(names)} can give replies that no serial order gives, although the data is right. They differ in ${what}. That is harmless for a count of likes, but not for a ticket number that two callers get.`;
+export const otherBodies = (names: readonly string[], what: string): WarningText => ({
+  kind: 'bodies',
+  text: `At once, ${pairInWords(names)} can give replies that no serial order gives, although the data is right. They differ in ${what}. That is harmless for a count of likes, but not for a ticket number that two callers get.`,
+});
 
-export const otherKeys = (names: readonly string[], keys: readonly string[]): string =>
-  `At once, ${pairInWords(names)} can leave Redis as no serial order does, as with a stale cache or a session that has come back. All other data is right. The difference is in ${list(keys)}. To make that a bug, print it with --state. To accept it, add ${shellWords(['--ignore', keys.join(',')])}.`;
+export const otherKeys = (names: readonly string[], keys: readonly string[]): WarningText => ({
+  kind: 'keys',
+  text: `At once, ${pairInWords(names)} can leave Redis as no serial order does, as with a stale cache or a session that has come back. All other data is right. The difference is in ${list(keys)}. To make that a bug, print it with --state. To accept it, add ${shellWords(['--ignore', keys.join(',')])}.`,
+});
 
-export const deletedTwice = (names: readonly string[]): string =>
-  `Two clients can both succeed with ${pairInWords(names)} at once, although one is refused when they take turns. The data is the same.`;
+export const deletedTwice = (names: readonly string[]): WarningText => ({
+  kind: 'deleted-twice',
+  text: `Two clients can both succeed with ${pairInWords(names)} at once, although one is refused when they take turns. The data is the same.`,
+});
 
 export const strayWrite = (tables: readonly string[]): string =>
   `One trial differed from the same requests one after the other in ${list(tables)}, which its requests do not usually write in that way, and its repeat did not. The test took that for a rare background job.`;

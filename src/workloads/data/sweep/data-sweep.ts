@@ -53,14 +53,10 @@ import {
 import { ROUND_OVERHEAD } from '../plan/plan-races.ts';
 import { isLeaseTooLong, planTakeover } from '../plan/takeover.ts';
 import { likelyRacesOf } from '../races/forecast.ts';
-import {
-  type DataSearchOptions,
-  DataSearchRules,
-  type DataSuspicion,
-  type PlayedBatch,
-} from './data-search.ts';
+import { type DataSearchOptions, DataSearchRules } from './data-search.ts';
 import type { DataTally } from './data-tally.ts';
 import { PairSweep, type RoleFault } from './pair-sweep.ts';
+import type { DataSuspicion, PlayedBatch } from './played-batch.ts';
 
 export interface DataSweepOptions extends DataSearchOptions {
   /** The bugs of `--ignore`. */
@@ -151,7 +147,9 @@ export class DataSweep {
     const faults = faultsOfAllRoles(roles);
     const leftOut = this.#tallies.reduce((sum, tally) => sum + tally.leftOut, 0);
     const [claimKeptFor] = takeovers.flatMap((takeover) => takeover.claimKeptFor ?? []);
-    const { seenOnce, serialFacts } = this.#rules;
+    const { seenOnce, serialFacts, occurrences } = this.#rules;
+    const searchedFor = (kind: 'race' | 'fault'): string[] =>
+      this.#pairs.flatMap((pair) => (pair.isSearchedFor(kind) ? pair.route : []));
     const profiles = profilesIn(calls);
     return {
       requests: profiles.reduce((sum, { requests }) => sum + requests.length, 0),
@@ -164,6 +162,10 @@ export class DataSweep {
       ...(leftOut > 0 && { leftOut }),
       ...(Number(faults['delay']?.held) > 0 && { heldFor: timeoutsOf(calls, service) }),
       ...(seenOnce.length > 0 && { seenOnce }),
+      ...(occurrences.length > 0 && { occurrences }),
+      ...(this.#options.acceptance && {
+        searched: { race: searchedFor('race'), fault: searchedFor('fault') },
+      }),
       ...(doubt !== undefined && { doubt }),
       ...(claimKeptFor !== undefined && { claimKeptFor }),
     };

@@ -15,7 +15,7 @@ import type { Decision } from '../../../search/search.ts';
 import type { DataCase } from '../plan/plan-data.ts';
 import type { FaultPlan } from '../plan/plan-faults.ts';
 import type { TrialOutcome } from '../trials/trial-outcome.ts';
-import type { DataSuspicion } from './data-search.ts';
+import type { DataSuspicion } from './played-batch.ts';
 
 /** The name of the bug that two calls at once break the data. */
 const RACE = 'data:race';
@@ -137,9 +137,9 @@ export class DataTally {
     if (plan.skipped !== undefined) return { trials, held: 0, skipped: plan.skipped };
 
     const held = names.filter((name) => this.#hasHeld(name)).length;
-    const countWith = (mark: 'hasWarning' | 'hasRepeat'): number =>
+    const countWith = (mark: 'warnings' | 'hasRepeat'): number =>
       names.filter((name) => mark in (this.#outcomes.get(name) ?? {})).length;
-    const warned = countWith('hasWarning');
+    const warned = countWith('warnings');
     const repeated = countWith('hasRepeat');
     const unjudged = names.filter((name) => this.#hasHeld(name) && this.#isUnjudged(name)).length;
     const proofs = this.#proofs.get(fault);

@@ -13,12 +13,16 @@ import type { TrialOutcome } from '../trials/trial-outcome.ts';
 export interface RaceProof<Played> {
   readonly race: DataCase;
   readonly played: Played;
+  /** The part of its harm that this cause accounts for. */
+  readonly harm: readonly string[];
 }
 
 interface Experiments<Played> {
   readonly play: (race: DataCase) => Promise<Played>;
   /** Keeps the outcome of a probe for the walks. */
   readonly record: (race: DataCase, outcome: Played) => void;
+  /** Whether the baseline accepts this harm of a race, which then needs no further proof. */
+  readonly isAccepted?: (played: Played, harm: readonly string[]) => boolean;
   readonly signal: AbortSignal;
 }
 
@@ -29,18 +33,20 @@ interface Experiments<Played> {
 const proofOf = async <Played extends TrialOutcome>(
   { proof: race, control, harm }: RaceMistake,
   confirmedHarm: readonly string[],
-  { play, signal }: Experiments<Played>,
+  { play, isAccepted, signal }: Experiments<Played>,
 ): Promise<RaceProof<Played>[]> => {
   const harmShownBy = (played: Played): string[] =>
     harm.filter((name) => harmIn(played)?.includes(name));
   if (signal.aborted) return [];
-  const before = await play(probeOf(control));
-  if (signal.aborted || !harmIn(before) || harmShownBy(before).length > 0) return [];
   const first = await play(race);
   if (harmShownBy(first).length === 0) return [];
+  if (isAccepted?.(first, harmShownBy(first)))
+    return [{ race, played: first, harm: harmShownBy(first) }];
+  const before = await play(probeOf(control));
+  if (signal.aborted || !harmIn(before) || harmShownBy(before).length > 0) return [];
   const isConfirmed = harmShownBy(first).some((name) => confirmedHarm.includes(name));
   const played = isConfirmed ? first : await play(race);
-  return harmShownBy(played).length > 0 ? [{ race, played }] : [];
+  return harmShownBy(played).length > 0 ? [{ race, played, harm: harmShownBy(played) }] : [];
 };
 
 /** It yields nothing if the experiments name no cause, or the time runs out. */

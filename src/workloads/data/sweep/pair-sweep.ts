@@ -12,9 +12,10 @@ import {
   type JobFate,
   profilesOfTrial,
 } from '../../../model/data.ts';
+import { pairOf } from '../../../model/occurrence.ts';
 import { rolesOf } from '../../../model/roles.ts';
 import { appRequestsOf } from '../../../model/service.ts';
-import { trialsLeftIn } from '../../../model/test-facts.ts';
+import { type DataFaultFacts, trialsLeftIn } from '../../../model/test-facts.ts';
 import type { ShardPart } from '../../../search/planned-trial.ts';
 import { aimedAtPair } from '../plan/pairs.ts';
 import { type DataCase, topologyOfCases } from '../plan/plan-data.ts';
@@ -89,6 +90,25 @@ export class PairSweep {
   get isRaced(): boolean {
     const races = this.tally.faults['race'];
     return races !== undefined && trialsLeftIn(races) === 0;
+  }
+
+  /** Its name in findings and baselines. */
+  get route(): string {
+    const { requests } = this.#options.service.source.service ?? {};
+    return pairOf(this.pair.flatMap((index) => requests?.[index]?.name ?? []));
+  }
+
+  /** Whether all its races, or all its faults too, have an answer. A bug cuts them short. */
+  isSearchedFor(kind: 'race' | 'fault'): boolean {
+    const facts = [...this.tallies.values()]
+      .flatMap(({ faults }) => Object.entries(faults))
+      .flatMap(([fault, counts]) => (kind === 'fault' || fault === 'race' ? counts : []));
+    const isComplete = (counts: DataFaultFacts): boolean =>
+      trialsLeftIn(counts) === 0 &&
+      !counts.unjudged &&
+      !counts.unfinishedJob &&
+      (!counts.isBroken || counts.left === 0);
+    return (kind === 'race' || this.#options.faults.length > 0) && facts.every(isComplete);
   }
 
   #profilesOf(heldSide: Side) {

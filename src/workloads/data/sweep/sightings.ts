@@ -5,7 +5,10 @@
  */
 
 import { rmSync } from 'node:fs';
+import { type Occurrence, pairOf } from '../../../model/occurrence.ts';
 import type { SeenOnce } from '../../../model/test-facts.ts';
+import type { RunResult } from '../../../model/verdict.ts';
+import { proofIn } from './occurrences.ts';
 
 /** An invariant that fails at random could otherwise leave a folder for every trial. */
 const MOST_OF_ONE_BUG = 3;
@@ -14,22 +17,36 @@ export type Sighting = Omit<SeenOnce, 'why' | 'folder'>;
 
 export class Sightings {
   /** By the name of the trial. `bug` identifies the finding that the failure would become. */
-  readonly #sightings = new Map<string, SeenOnce & { readonly bug: string }>();
+  readonly #sightings = new Map<
+    string,
+    SeenOnce & { readonly bug: string; readonly evidence: RunResult }
+  >();
 
   get all(): SeenOnce[] {
-    return [...this.#sightings.values()].map(({ bug: _, ...sighting }) => sighting);
+    return [...this.#sightings.values()].map(({ bug: _, evidence: __, ...sighting }) => sighting);
+  }
+
+  get occurrences(): Occurrence[] {
+    return [...this.#sightings.values()].flatMap(({ evidence, requests, why }) => {
+      const proof = proofIn(evidence, undefined);
+      const notes = [`It was seen once, but ${why}.`];
+      return proof
+        ? { ...proof, level: 'seen-once', pair: pairOf(requests), columns: [], notes }
+        : [];
+    });
   }
 
   #of(bug: string): SeenOnce[] {
     return [...this.#sightings.values()].filter((sighting) => sighting.bug === bug);
   }
 
-  /** @param save saves the evidence, and resolves to its folder */
-  async add(bug: string, sighting: Sighting, save: () => Promise<string>): Promise<void> {
+  /** @param save saves the evidence */
+  async add(bug: string, sighting: Sighting, save: () => Promise<RunResult>): Promise<void> {
     const { trial } = sighting;
     if (this.#sightings.has(trial) || this.#of(bug).length >= MOST_OF_ONE_BUG) return;
     const why = 'the test ended before that could be confirmed';
-    this.#sightings.set(trial, { ...sighting, bug, why, folder: await save() });
+    const evidence = await save();
+    this.#sightings.set(trial, { ...sighting, bug, why, evidence, folder: evidence.folder });
   }
 
   /** Says why the failure in this trial could not be confirmed. */

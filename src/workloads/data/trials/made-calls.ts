@@ -5,7 +5,6 @@
 
 import { lastingWrites, mayWrite, targetOf } from '../../../history/call-effects.ts';
 import {
-  doesWorkOf,
   hasSucceeded,
   isSqlWork,
   locksIn,
@@ -14,7 +13,6 @@ import {
   useOf,
 } from '../../../history/call-requests.ts';
 import type { Exchange } from '../../../history/traffic.ts';
-import { requestInWords } from '../../../judge/data/proof-lines.ts';
 import type { CallProfile, CallRequest } from '../../../model/data.ts';
 import { keyFamilyOf } from '../../../model/trap.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
@@ -24,15 +22,6 @@ import type { DataBed } from '../calls/data-bed.ts';
 import { noReply } from '../clients/reply.ts';
 import { namesIn } from '../learn/data-access.ts';
 import type { ObservedCall, ObservedWrite } from '../serial/observation.ts';
-
-/** MySQL's errors are recorded only by their numbers. */
-const MYSQL_ERRORS: Readonly<Record<string, string>> = {
-  'error 1020': 'record has changed',
-  'error 1062': 'duplicate key',
-  'error 1205': 'lock wait timeout',
-  'error 1213': 'deadlock',
-};
-const LONGEST_QUERY = 80;
 
 /**
  * A call's instance and the workers go on sending queries for later calls, and those are left out.
@@ -147,46 +136,4 @@ export const whyVacuous = (
   return isLost
     ? `the request to ${second.copy} sent no query (${second.returned()?.reply.inShort})`
     : undefined;
-};
-
-/** PostgreSQL names a deadlock in its reply, and MySQL gives only a number. */
-const isDeadlock = ({ reply }: Exchange): boolean =>
-  /deadlock|^error 1213$/.test(reply?.text ?? '');
-
-const errorInWords = ({ reply }: Exchange): string => {
-  const text = reply?.text ?? '';
-  return Object.hasOwn(MYSQL_ERRORS, text) ? `${text}, ${MYSQL_ERRORS[text]}` : text;
-};
-
-/**
- * A warning if a call has failed in a race, although the data may be right. Undefined if it has
- * not.
- * @param failsInTurn whether it fails one after the other too. Undefined without the serial check.
- */
-export const failureInRace = (
-  call: AppCall,
-  name: string | undefined,
-  profile: CallProfile,
-  failsInTurn: boolean | undefined,
-): string | undefined => {
-  const { outcome, inShort, steps } = call.returned()?.reply ?? noReply('');
-  const usual = [...profile.first, ...profile.second];
-  const failed = call
-    .possibleRequests()
-    .find((request) => request.reply?.error && !usual.includes(signatureOf(request)));
-  const hasFailed = outcome === 'unknown' && (failsInTurn === undefined ? failed : !failsInTurn);
-  // `curl -s` exits with 0 on a 500. Without its status, a deadlock that undid its work must do.
-  const hasGivenUp =
-    steps.length === 0 &&
-    failed &&
-    isDeadlock(failed) &&
-    !doesWorkOf(profile.first, call.signatures());
-  if (!hasFailed && !hasGivenUp) return undefined;
-  const start = `${name === undefined ? 'A request' : `"${name}"`} can fail${hasFailed ? ` (${inShort})` : ''} when it overlaps another request`;
-  if (!failed) return `${start}. No query failed, so look for the error in the instance's output.`;
-  const error = errorInWords(failed);
-  const remedy = isDeadlock(failed)
-    ? 'Lock rows in the same order everywhere, or retry the transaction.'
-    : 'Let that error undo all writes of the request, and then retry or refuse it.';
-  return `${start}: ${failed.node} answered "${error}" to ${requestInWords(failed).slice(0, LONGEST_QUERY)}. ${remedy}`;
 };

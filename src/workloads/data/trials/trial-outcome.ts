@@ -4,6 +4,7 @@ import type { JobFate, RaceLine } from '../../../model/data.ts';
 import type { SerialFacts } from '../../../model/test-facts.ts';
 import type { RaceTrace } from '../races/trace.ts';
 import type { PlannedCall } from '../serial/observation.ts';
+import type { TrialWarning } from './trial-warnings.ts';
 
 export type TrialOutcome = {
   /** What the two calls did. Undefined in a control, and if the held request was never let go. */
@@ -15,9 +16,8 @@ export type TrialOutcome = {
 } & (
   | {
       readonly result: 'holds';
-      /** The serial check has seen a difference that proves no bug. */
-      readonly hasWarning?: true;
-      /** That difference is a call to the work address which has taken effect again. */
+      readonly warnings?: readonly TrialWarning[];
+      /** One of them is a call to the work address which has taken effect again. */
       readonly hasRepeat?: true;
     }
   | {
@@ -34,6 +34,8 @@ export type TrialOutcome = {
       readonly mayBeChance?: true | undefined;
       /** The judge's name for the failure, such as `data:race`. Undefined in a control. */
       readonly bug: string | undefined;
+      /** The id that the judge will give to its finding. */
+      readonly id?: string | undefined;
       /** Work of earlier calls may have reached the check's tables after the restore. */
       readonly isRestoreInDoubt?: boolean;
       /** The calls that were made since the data was fresh, in order. */

@@ -7,16 +7,18 @@
 
 import { polledTablesOf } from '../../../history/background.ts';
 import { bugOfTrial } from '../../../judge/data/diagnosis.ts';
+import { idOfBug } from '../../../judge/data/finding-id.ts';
 import { bugOfRepeat } from '../../../judge/data/repeated-call.ts';
 import { ONLY_PAIR } from '../../../model/app-request.ts';
 import {
   type CallProfile,
   type CallRequest,
-  profilesIn,
   profilesOfTrial,
+  type RaceLine,
   SERIAL_CHECK,
 } from '../../../model/data.ts';
 import { TooLateError } from '../../../model/errors.ts';
+import type { Nanos } from '../../../model/time.ts';
 import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
 import type { TrialsOptions } from '../../../run/nemesis/trial-runner.ts';
@@ -37,11 +39,12 @@ import { AS_IN_TURN, strayWrite } from '../serial/serial-words.ts';
 import { plannedCallsOf, playScript } from './interpreter.ts';
 import { UnfinishedJobError } from './job-watch.ts';
 import { awaitLateCalls } from './late-calls.ts';
-import { failureInRace, hasOnlyUsualWrites, hasSentVariant } from './made-calls.ts';
+import { hasOnlyUsualWrites, hasSentVariant } from './made-calls.ts';
 import { type Round, UnprovedError } from './round.ts';
 import { RoundStarter } from './round-starter.ts';
 import { type Script, type StoredTrial, scriptOf, scriptOfOrder } from './script.ts';
 import type { TrialOutcome } from './trial-outcome.ts';
+import { failuresIn, recordWarning, type TrialWarning } from './trial-warnings.ts';
 
 /**
  * How often a trap may catch a request of background work, before the request counts as none of the
@@ -78,9 +81,6 @@ const outcomeWithout = (at: CallRequest | undefined): TrialOutcome => {
   const why = `the request sent no ${at?.followedBy ?? at?.shape}`;
   return { result: mayBeMissing ? 'absent' : 'open', why };
 };
-
-const warningsOf = (answer: SerialAnswer | undefined): string[] =>
-  [answer?.repeatWarning, answer?.warning].filter((warning) => warning !== undefined);
 
 export class TrialPlayer {
   readonly queryFailer: QueryFailer;
@@ -204,7 +204,7 @@ export class TrialPlayer {
         trace: ended.round.trace,
         serial: this.#serialFactsOf(playing, ended),
       };
-      if (outcome.result === 'holds') this.#warnOfFailedCalls(playing, ended.round);
+      if (outcome.result === 'holds') return { ...outcome, ...this.#warningsOf(playing, ended) };
       const { hasCaughtBackground, hasPrefetched } = ended.round;
       const isWasted = (hasCaughtBackground || hasPrefetched) && 'isVacuous' in outcome;
       if (!isWasted || this.#starter.isCold) return outcome;
@@ -238,7 +238,6 @@ export class TrialPlayer {
     const after = ended.round.race ? 'trial' : 'control';
     const answer = { invariant: SERIAL_CHECK, result, output, ...(difference && { difference }) };
     this.#bed.invariants.record(step, after, [{ ...answer, ...(repeat && { repeat }) }]);
-    for (const warning of warningsOf(ended.serial)) this.#bed.warn(warning);
   }
 
   /** Undefined if the request to hold back did not come. */
@@ -306,16 +305,31 @@ export class TrialPlayer {
     );
   }
 
-  #warnOfFailedCalls({ data, check }: Playing, { race, made }: Round): void {
-    const { fault, pair = ONLY_PAIR } = data;
-    if (fault !== 'race' || !race || data.isProbe) return;
-    for (const call of made) {
-      const index = pair[call.side - 1] as number;
-      const name = this.#bed.options.requests?.[index]?.name;
-      const profile = profilesIn(this.#profile)[index] ?? this.#profile;
-      const warning = failureInRace(call, name, profile, check?.failsInTurn(pair, call.side));
-      if (warning !== undefined) this.#bed.warn(warning);
-    }
+  /** A probe skips the experiments that may explain a difference, so it gives no warning. */
+  #warningsOf(
+    { data, check }: Playing,
+    { round, serial }: EndedRound,
+  ): { warnings?: TrialWarning[] } {
+    const { fault, pair = ONLY_PAIR, isProbe } = data;
+    const { race } = round;
+    if (!race || isProbe) return {};
+    const failures =
+      fault === 'race'
+        ? failuresIn(round, this.#profile, (side) => check?.failsInTurn(pair, side))
+        : [];
+    const warnings = [serial?.repeatWarning, serial?.warning, ...failures].flatMap((warning) =>
+      warning ? recordWarning(this.#bed, race, warning) : [],
+    );
+    return warnings.length > 0 ? { warnings } : {};
+  }
+
+  #namesOf(race: RaceLine | undefined, at: Nanos, isRepeatedCall: boolean) {
+    if (!race) return { bug: undefined };
+    const { run } = this.#bed;
+    const bug = isRepeatedCall
+      ? bugOfRepeat(race.fault)
+      : bugOfTrial({ ...race, at }, run, this.#profile);
+    return { bug, id: idOfBug(bug, race, run) };
   }
 
   #outcomeOf({ round, serial }: EndedRound): TrialOutcome {
@@ -325,14 +339,16 @@ export class TrialPlayer {
       ...made.map(({ copy, side }) => ({ instance: copy, side })),
     ];
     if (this.#starter.isCold) this.#earlierCalls = calls;
-    const broken = (output: string, tables: readonly string[]) =>
+    const broken = (output: string, tables: readonly string[], isRepeatedCall = false) =>
       ({
         result: 'broken',
         race,
-        bug: race && bugOfTrial({ ...race, at: round.endedAt ?? 0 }, this.#bed.run, this.#profile),
+        ...this.#namesOf(race, round.endedAt ?? 0, isRepeatedCall),
         output,
         harm: [
-          ...(failure?.result === 'broken' ? [failure.invariant] : []),
+          ...(failure?.result === 'broken'
+            ? [failure.invariant.replaceAll(/\s+/g, ' ').trim()]
+            : []),
           ...(serial?.harm ?? []),
         ],
         dependentData: serial?.dependentData,
@@ -344,10 +360,8 @@ export class TrialPlayer {
       return broken(this.#bed.invariants.inWords(failure), words);
     }
     if (serial?.result === 'broken') {
-      const bug = race && serial.repeat && { bug: bugOfRepeat(race.fault) };
       return {
-        ...broken(serial.output, serial.tables ?? []),
-        ...bug,
+        ...broken(serial.output, serial.tables ?? [], serial.repeat !== undefined),
         isSerial: true,
         mayBeChance: serial.mayBeChance,
       };
@@ -367,7 +381,7 @@ export class TrialPlayer {
       ? {
           result: 'holds',
           race,
-          ...(warningsOf(serial).length > 0 && { hasWarning: true }),
+
           ...(serial?.repeatWarning !== undefined && { hasRepeat: true }),
         }
       : { result: 'open', race, why, isVacuous: true };

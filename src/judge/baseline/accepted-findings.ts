@@ -1,0 +1,88 @@
+/** The logic of the baseline of `test`, in which each entry accepts one finding about the data. */
+
+import { grouped } from '../../model/grouped.ts';
+import { type AcceptedFinding, isSamePair, type Occurrence } from '../../model/occurrence.ts';
+import type { DataFacts } from '../../model/test-facts.ts';
+import type { BaselineChange } from './baseline.ts';
+
+const includesName = (names: readonly string[], name: string): boolean =>
+  names.some((known) => known.toLowerCase() === name.toLowerCase());
+
+/** The columns that are not among the known ones. */
+export const beyond = (known: readonly string[], columns: readonly string[]): string[] =>
+  columns.filter((name) => !includesName(known, name));
+
+export const entriesOfPair = (
+  entries: readonly AcceptedFinding[],
+  pair: string,
+): AcceptedFinding[] =>
+  entries.filter(({ routes }) => routes.some((route) => isSamePair(route, pair)));
+
+/** The entries whose pairs have all been searched, without a sign of their finding. */
+export const obsoleteFindings = (
+  entries: readonly AcceptedFinding[],
+  { occurrences = [], searched }: Pick<DataFacts, 'occurrences' | 'searched'> = {},
+): AcceptedFinding[] =>
+  entries.filter(({ finding, routes }) => {
+    const pairs = searched?.[finding.startsWith('race') ? 'race' : 'fault'] ?? [];
+    return (
+      !occurrences.some(({ id }) => id === finding) &&
+      routes.every((route) => pairs.some((pair) => isSamePair(pair, route)))
+    );
+  });
+
+/** A failure that was seen once may be anything, so no baseline accepts it. */
+export const isAcceptable = ({ level }: Occurrence): boolean => level !== 'seen-once';
+
+const widened = (
+  entry: AcceptedFinding,
+  found: readonly Occurrence[],
+  date: string,
+): AcceptedFinding => {
+  const pairs = [...new Set(found.map(({ pair }) => pair))];
+  const routes = pairs.filter((pair) => entriesOfPair([entry], pair).length === 0).sort();
+  const columns = beyond(entry.columns, [...new Set(found.flatMap((one) => one.columns))]).sort();
+  if (routes.length + columns.length === 0) return entry;
+  return {
+    ...entry,
+    routes: [...entry.routes, ...routes],
+    columns: [...entry.columns, ...columns],
+    date,
+  };
+};
+
+/** One change for each entry, in their order, and then one for each new entry. */
+export const findingChanges = (
+  entries: readonly AcceptedFinding[],
+  data: DataFacts | undefined,
+  { date, reason }: Pick<AcceptedFinding, 'date' | 'reason'>,
+): BaselineChange<AcceptedFinding>[] => {
+  const found = grouped((data?.occurrences ?? []).filter(isAcceptable), ({ id }) => id);
+  const obsolete = obsoleteFindings(entries, data);
+  const added = [...found]
+    .filter(([id]) => !entries.some(({ finding }) => finding === id))
+    .map(([finding, alike]) => {
+      const title = alike[0].breach.label?.title ?? '';
+      return widened(
+        {
+          finding,
+          title,
+          ...(alike[0].level === 'warning' && { level: 'warning' }),
+          routes: [],
+          columns: [],
+          reason,
+          date,
+        },
+        alike,
+        date,
+      );
+    });
+  return [
+    ...entries.map((before) =>
+      obsolete.includes(before)
+        ? { before }
+        : { before, after: widened(before, found.get(before.finding) ?? [], date) },
+    ),
+    ...added.map((after) => ({ after })),
+  ];
+};

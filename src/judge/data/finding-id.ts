@@ -1,0 +1,51 @@
+/**
+ * Gives a finding the id by which a baseline knows it. Baselines are kept in version control, so
+ * what goes into an id must never change.
+ */
+
+import { createHash } from 'node:crypto';
+import { targetOf } from '../../history/call-effects.ts';
+import type { RunState } from '../../history/run-state.ts';
+import type { Exchange } from '../../history/traffic.ts';
+import type { RaceLine } from '../../model/data.ts';
+import { withoutIds } from '../../model/occurrence.ts';
+import { keyFamilyOf } from '../../model/trap.ts';
+
+const idOf = (needsFault: boolean, parts: readonly unknown[]): string => {
+  const digest = createHash('sha256').update(JSON.stringify(parts)).digest('hex');
+  return `${needsFault ? 'fault' : 'race'}-${digest.slice(0, 4)}`;
+};
+
+/** The default name of a request has its query and the start of its body. */
+const routeOf = (name: string): string => withoutIds(/^[A-Z]+ \/[^\s?]*/.exec(name)?.[0] ?? name);
+
+/**
+ * The id of a finding for which no experiment has singled out a query.
+ * @param kind the name of its bug, or the kind of its warning
+ */
+export const idByRoutes = (kind: string, needsFault: boolean, race: RaceLine | undefined): string =>
+  idOf(needsFault, [
+    kind,
+    (race?.names ?? []).map(routeOf).sort(),
+    needsFault && race?.home !== undefined,
+  ]);
+
+/** The stale read and its write, or else the queries between which the other request does harm. */
+export const causeQueriesOf = ({ cause }: RaceLine, { traffic }: RunState) => {
+  if (typeof cause !== 'object') return {};
+  return {
+    read: traffic.exchange(cause.read ?? cause.opensWith),
+    write: traffic.exchange(cause.write ?? cause.closesWith),
+  };
+};
+
+/** Its table, or the pattern of its key. */
+export const dataOf = (query: Exchange | undefined): string | undefined =>
+  query && (keyFamilyOf(query) || targetOf(query));
+
+/** A new column changes the text of an ORM's query, but not its verb or its table. */
+export const idOfBug = (name: string, race: RaceLine, run: RunState): string => {
+  const { read, write } = causeQueriesOf(race, run);
+  if (name !== 'data:race' || !read) return idByRoutes(name, name !== 'data:race', race);
+  return idOf(false, [name, ...[read, write].map((query) => [query?.traits.verb, dataOf(query)])]);
+};

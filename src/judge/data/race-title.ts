@@ -1,0 +1,90 @@
+/** Says in a few words what a race does to the data, from its difference and its marked queries. */
+
+import { isNamedIn, mayWrite, targetOf, touches } from '../../history/call-effects.ts';
+import { hasSucceeded } from '../../history/call-requests.ts';
+import type { Exchange } from '../../history/traffic.ts';
+import { isKeyName } from '../../model/data-names.ts';
+import {
+  ALL_DIFFERENT,
+  type Difference,
+  type DifferenceRow,
+  type FindingLabel,
+} from '../../model/duty.ts';
+import { dataOf } from './finding-id.ts';
+
+type Title = Omit<FindingLabel, 'id'>;
+
+interface RaceFacts {
+  readonly read?: Exchange | undefined;
+  readonly write?: Exchange | undefined;
+  /** The writes of the other request. */
+  readonly ofRival: readonly Exchange[];
+  readonly hasOtherReplies: boolean;
+}
+
+const COUNT = /^(\d+) (new|removed|call)/;
+
+const grave = (title: string): Title => ({ title, isGrave: true });
+
+const isOn = (query: Exchange | undefined, other: Exchange): boolean =>
+  query !== undefined && targetOf(query) === targetOf(other);
+
+const titleOfCount = ({ what, inTurn, atOnce }: DifferenceRow, facts: RaceFacts): Title => {
+  const [, count, kind] = COUNT.exec(atOnce) ?? [];
+  const hasMore = Number(count) > Number.parseInt(inTurn, 10);
+  if (kind === 'call') return grave(`A call to the API is ${hasMore ? 'made too often' : 'lost'}`);
+  const row = isKeyName(what) ? what : `A row of ${what}`;
+  if (kind === 'removed')
+    return grave(`${row} ${hasMore ? 'is wrongly deleted' : 'outlives its deletion'}`);
+  if (!hasMore) return grave(`${row} is missing`);
+  const isSecond = facts.ofRival.some(
+    (one) => one.traits.verb === 'INSERT' && isNamedIn([what], one),
+  );
+  if (isKeyName(what)) return grave(`${what} is wrongly written`);
+  return grave(`${isSecond ? 'A second' : 'An extra'} row is inserted into ${what}`);
+};
+
+/** A write such as `units = units - 1` or INCR builds on the latest value, and so loses nothing. */
+const replacesValue = ({ text, traits }: Exchange): boolean =>
+  /^(?:UPDATE|[HMP]*SET(?:EX)?)$/.test(traits.verb) &&
+  !/(\w+)["`]?\s*=\s*(?:coalesce)?[("`]*(?:\w+["`]?\.["`]?)?\1\b/i.test(text);
+
+const titleOfColumn = ({ what, inTurn, atOnce }: DifferenceRow, facts: RaceFacts): Title => {
+  const { read, write, ofRival, hasOtherReplies } = facts;
+  if (inTurn === ALL_DIFFERENT && atOnce !== inTurn) return grave(`Two rows get the same ${what}`);
+  if (hasOtherReplies) return grave(`${what} is changed by a request that should be refused`);
+  const isLost =
+    write !== undefined &&
+    read !== undefined &&
+    touches(read, targetOf(write)) &&
+    hasSucceeded(write) &&
+    replacesValue(write) &&
+    isNamedIn([what], write) &&
+    ofRival.some((other) => isOn(write, other) && isNamedIn([what], other));
+  return isLost ? grave(`An update of ${what} is lost`) : { title: `${what} gets a wrong value` };
+};
+
+const acceptedIn = (replies: string): number =>
+  replies.split(', ').filter((reply) => /^(?:[23]\d\d|exit code 0)$/.test(reply)).length;
+
+/** @param difference undefined if only an invariant was checked */
+export const titleOfRace = (
+  difference: Difference | undefined,
+  queries: Omit<RaceFacts, 'hasOtherReplies'>,
+): Title => {
+  const { write } = queries;
+  const [replies, ...rows] = difference?.rows ?? [];
+  if (!replies) {
+    const table = write && mayWrite(write) && dataOf(write);
+    return { title: `${table ? `A write to ${table}` : 'A race'} breaks your invariant` };
+  }
+  const facts = {
+    ...queries,
+    hasOtherReplies: acceptedIn(replies.atOnce) > acceptedIn(replies.inTurn),
+  };
+  const differing = rows.filter(({ inTurn, atOnce }) => inTurn !== atOnce);
+  const row = differing.find(({ what }) => write && isNamedIn([what], write)) ?? differing[0];
+  if (!row) return { title: 'Both requests succeed, although one should be refused' };
+  const isCount = [row.inTurn, row.atOnce].every((cell) => COUNT.test(cell));
+  return isCount ? titleOfCount(row, facts) : titleOfColumn(row, facts);
+};

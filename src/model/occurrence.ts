@@ -1,0 +1,61 @@
+/**
+ * What the test of the data has found. An *occurrence* is one mistake in one pair of requests, with
+ * its proof. Reports join the occurrences that have the same id into one finding.
+ */
+
+import type { Breach } from './duty.ts';
+
+export const FINDING_LEVELS = ['bug', 'seen-once', 'warning'] as const;
+
+/** A finding needs either only two requests at once, or a fault. */
+export const FINDING_ID = /^(?:race|fault)-[\da-f]{4}$/;
+
+export interface Occurrence {
+  readonly id: string;
+  readonly level: (typeof FINDING_LEVELS)[number];
+  /** Such as `cancel with pay`. */
+  readonly pair: string;
+  /** The columns, tables and keys that differ, and the invariant that has failed. */
+  readonly columns: readonly string[];
+  /** The name of the run folder with its evidence. */
+  readonly folder: string;
+  readonly breach: Breach;
+  /** Further sentences, such as why it is only a warning. */
+  readonly notes: readonly string[];
+  /** The reason in the baseline, which may be empty. Absent unless the baseline accepts it. */
+  readonly accepted?: string;
+}
+
+/** An entry of the baseline of `test`. */
+export interface AcceptedFinding {
+  readonly finding: string;
+  /** It is only for the reader. */
+  readonly title: string;
+  /** Such an entry accepts no bug. */
+  readonly level?: 'warning';
+  /** The pairs of requests in which it is accepted. */
+  readonly routes: readonly string[];
+  readonly columns: readonly string[];
+  readonly reason: string;
+  readonly date: string;
+}
+
+/** The same for both orders. A single `--load` has no name. */
+export const pairOf = (names: readonly string[] = []): string => {
+  const [first = 'the request', second = 'itself'] = [...new Set(names)].sort();
+  return `${first} with ${second}`;
+};
+
+/** Puts `*` in place of each number, and of each longer word with a digit, such as a UUID. */
+export const withoutIds = (name: string): string =>
+  name.replaceAll(/(?<![\w-])(?=[\w-]*\d)[\w-]{16,}|\d+/g, '*');
+
+/** Two pairs are the same whatever their order, their letter case and the ids in their paths. */
+export const isSamePair = (one: string, other: string): boolean => {
+  const textOf = (pair: string): string =>
+    withoutIds(pair.toLowerCase())
+      .split(/\s+with\s+/)
+      .sort()
+      .join();
+  return textOf(one) === textOf(other);
+};

@@ -1,0 +1,145 @@
+/** How every format shows the findings of `test`. */
+
+import { describe, expect, it } from 'vitest';
+import type { Occurrence } from '../model/occurrence.ts';
+import type { TestFacts } from '../model/test-facts.ts';
+import { CANCEL_RACE, racedRun } from './breach.fixture.ts';
+import { renderGithub } from './formats/github.ts';
+import { FORMATS } from './formats.fixture.ts';
+import { HOSTILE, reported } from './reported.fixture.ts';
+import { scorecardOf } from './scorecard/scorecard.ts';
+import { renderConclusion } from './terminal/conclusion.ts';
+
+const occurrence = (
+  id: string,
+  title: string,
+  pair: string,
+  more: Partial<Occurrence> = {},
+): Occurrence => ({
+  id,
+  level: 'bug',
+  pair,
+  columns: ['orders.state'],
+  folder: `${id} ${pair.length}`,
+  notes: [],
+  breach: {
+    ...CANCEL_RACE,
+    label: { id, title, ...(title.includes('lost') && { isGrave: true }) },
+    code: { frames: [{ file: 'shop/orders.py', line: 41, function: 'pay' }] },
+  },
+  ...more,
+});
+
+const LOST = ['cancel with pay', 'pay with refund now'].map((pair) =>
+  occurrence('race-ffff', 'An update is lost', pair),
+);
+const WRONG = occurrence('race-0000', 'A value is wrong', 'ship with itself');
+const WARNING = occurrence('race-90be', 'It deadlocks', 'a with b', {
+  level: 'warning',
+  notes: ['Lock in one order.'],
+});
+
+const testWith = (
+  occurrences: Occurrence[],
+  more: Partial<TestFacts> = {},
+  searched: string[] = [],
+) =>
+  reported({
+    runs: occurrences
+      .filter(({ level }) => level === 'bug')
+      .map(({ breach, folder }) => ({ ...racedRun(breach), folder })),
+    skipped: [],
+    test: {
+      required: [],
+      ignored: [],
+      occasional: [],
+      unfinished: [],
+      isOutOfTime: false,
+      sweep: { requests: 0, trials: 0, tried: 0, skipped: 'no lock' },
+      data: { requests: 2, faults: {}, occurrences, searched: { race: searched, fault: [] } },
+      ...more,
+    },
+  });
+
+const { replay: _, ...OF_TEST } = FORMATS;
+
+describe.each(Object.entries(OF_TEST))('%s', (format, render) => {
+  it('has a lost update first, with its line and its pairs, and a warning with its proof', async () => {
+    const text = await render(testWith([WARNING, WRONG, ...LOST]));
+    expect([...new Set(text.match(/race-[\da-f]{4}/g))]).toEqual([
+      'race-ffff',
+      'race-0000',
+      'race-90be',
+    ]);
+    expect(text).toMatch(
+      /shop\/orders\.py:41 in pay.*pay with refund now.*Lock in one order.*UPDATE orders/s,
+    );
+    expect(text).not.toContain('--ignore');
+    expect(text.match(/Lock the row/g)).toHaveLength(3);
+  });
+
+  it("keeps the user's text as text", async () => {
+    const hostile = occurrence('race-0000', HOSTILE, 'a with b', { notes: [HOSTILE] });
+    const text = await render(testWith([hostile, { ...WARNING, accepted: HOSTILE }]));
+    expect(text).not.toContain('\u001b');
+    if (['html', 'junit', 'markdown'].includes(format)) expect(text).not.toContain('<script>alert');
+  });
+});
+
+it('puts the annotation of GitHub at the line, from the root of the repository', () => {
+  const all = testWith([...LOST, WARNING]);
+  const text = renderGithub({
+    ...all,
+    display: { ...all.display, cwd: '/repo/api', repository: '/repo' },
+  });
+  expect(text.match(/^::\w+ file=\S+,line=\d+/gm)).toEqual([
+    '::error file=api/shop/orders.py,line=41',
+    '::warning file=api/shop/orders.py,line=41',
+  ]);
+});
+
+it('counts one bug for one mistake, and keeps within 80 columns', () => {
+  const text = renderConclusion(
+    testWith([...LOST, WARNING]),
+    {},
+    { width: 80, color: false, unicode: true },
+  );
+  expect(text).toMatch(
+    /^\n 1 bug and 1 warning\n\n ✗ 1 {2}An update is lost +shop\/orders.py:41 +2 pairs +race-ffff\n/,
+  );
+  expect(text).toContain('has 1 bug.');
+  expect(text.split('\n').filter((line) => line.length > 80)).toEqual([]);
+});
+
+it.each([
+  ['a warning', [WARNING], {}, 0],
+  ['a warning that must fail', [WARNING], { failsOnWarnings: true }, 1],
+  ['an accepted warning', [{ ...WARNING, accepted: '' }], { failsOnWarnings: true }, 0],
+  ['an accepted bug', [{ ...WRONG, accepted: '' }], {}, 0],
+  [
+    'that bug in a further pair',
+    [{ ...WRONG, accepted: '' }, occurrence(WRONG.id, '', 'a with b')],
+    {},
+    1,
+  ],
+] as const)('exits rightly after %s', (_name, occurrences, more, exitCode) => {
+  expect(scorecardOf(testWith([...occurrences], more)).test?.exitCode).toBe(exitCode);
+});
+
+it('names an entry that no longer occurs, but only if all its pairs were searched', () => {
+  const entry = {
+    finding: 'race-0000',
+    title: '',
+    routes: ['b with a', 'a with itself'],
+    columns: [],
+    reason: '',
+    date: '',
+  };
+  const notesAfter = (...searched: string[]) =>
+    scorecardOf(testWith([], { baseline: { file: 'known.yaml', entries: [entry] } }, searched)).test
+      ?.remedies;
+  expect(notesAfter('a with b')).toEqual([]);
+  expect(notesAfter('a with b', 'a with itself')).toEqual([
+    expect.stringMatching(/^race-0000 no longer/),
+  ]);
+});

@@ -1,0 +1,43 @@
+/** Renders the findings of `test` for the HTML report: their list, and then each with its proof. */
+
+import {
+  acceptanceInWords,
+  cellsOfFinding,
+  introductionOf,
+  LEVELS,
+  replayOfFinding,
+} from '../outcome/finding-in-words.ts';
+import { isOpen, type TestFinding } from '../scorecard/findings.ts';
+import type { TestVerdict } from '../scorecard/test-verdict.ts';
+import { differenceHtml } from './difference.ts';
+import { iconOfColour } from './icons.ts';
+import { sequenceDiagram } from './sequence-diagram.ts';
+import { html, prose } from './text.ts';
+
+const rowOf = (finding: TestFinding): string => {
+  const { id, title, level } = finding;
+  const [place, pairs] = cellsOfFinding(finding);
+  const sign = iconOfColour(isOpen(finding) ? LEVELS[level].colour : 'grey');
+  const kind = isOpen(finding) ? LEVELS[level].noun : 'accepted';
+  return `<li><a href="#${html(id)}">${sign}<b>${html(title)}</b> <code>${html(place)}</code> <span>${kind}, ${pairs}</span> <code>${html(id)}</code></a></li>`;
+};
+
+export const findingListOf = ({ findings, counts }: TestVerdict): string =>
+  `<h2>${counts}</h2>\n<ul class="card finding-list">\n${findings.map(rowOf).join('\n')}\n</ul>\n`;
+
+/** @param proof that of its run, which also shows the delay. Only a bug's run is in the report. */
+export const findingBoxOf = (finding: TestFinding, proof: string | undefined): string => {
+  const { id, title, level, breach } = finding;
+  const sentences = [...introductionOf(finding, Number.POSITIVE_INFINITY), breach.summary ?? ''];
+  const body = [
+    ...sentences.map((text) => `<p>${html(text)}</p>`),
+    proof ?? (breach.difference ? differenceHtml(breach.difference) : '') + sequenceDiagram(breach),
+    breach.advice && `<p class="change"><b>To fix:</b> ${prose(breach.advice)}</p>`,
+    `<p>To repeat it: <code>${html(replayOfFinding(finding))}</code></p>`,
+  ].join('');
+  const kind = level === 'bug' && isOpen(finding) ? 'bug' : 'precaution';
+  const content = isOpen(finding)
+    ? body
+    : `<details><summary>${html(acceptanceInWords(finding))}</summary>${body}</details>`;
+  return `<div id="${html(id)}" class="mistake ${kind}"><h3>${html(title)} <small>${html(id)}</small></h3>${content}</div>\n`;
+};

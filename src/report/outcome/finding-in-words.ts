@@ -1,0 +1,90 @@
+/** The texts of a finding that all formats share. Each format escapes them itself. */
+
+import type { CodeFrame } from '../../model/duty.ts';
+import { grouped } from '../../model/grouped.ts';
+import { list, plural } from '../../model/phrases.ts';
+import { isOpen, type TestFinding } from '../scorecard/findings.ts';
+import { differenceTable, orderInWords } from './difference-in-words.ts';
+import { proofInWords } from './proof-in-words.ts';
+
+const MOST_PAIRS = 6;
+
+export const LEVELS = {
+  bug: { noun: 'bug', colour: 'red' },
+  'seen-once': { noun: 'unconfirmed failure', colour: 'yellow' },
+  warning: { noun: 'warning', colour: 'yellow' },
+} as const;
+
+export const placeInWords = (frame: CodeFrame | undefined): string =>
+  frame ? `${frame.file}:${frame.line}` : '';
+
+/** Such as `2 bugs and 1 warning, in 15 pairs of requests`. */
+export const countsInWords = (
+  findings: readonly TestFinding[],
+  pairs: number | undefined,
+): string => {
+  const nouns = grouped(findings, (one) =>
+    isOpen(one) ? LEVELS[one.level].noun : 'accepted finding',
+  );
+  const counts = list([...nouns].map(([noun, { length }]) => plural(length, noun)));
+  return pairs ? `${counts}, in ${plural(pairs, 'pair')} of requests` : counts;
+};
+
+/** What a list shows of a finding beside its title and its id. */
+export const cellsOfFinding = ({ places, pairs }: TestFinding): [place: string, pairs: string] => [
+  placeInWords(places[0]),
+  plural(pairs.length, 'pair'),
+];
+
+const frameInWords = (frame: CodeFrame): string =>
+  `${placeInWords(frame)}${frame.function ? ` in ${frame.function}` : ''}`;
+
+const codeInWords = ({ breach: { code }, places }: TestFinding): string[] => {
+  const frames = code?.frames ?? [];
+  const others = places.slice(frames.length > 0 ? 1 : 0);
+  return [
+    frames.length > 0 ? `Code: ${frames.map(frameInWords).join(', called from ')}` : code?.hint,
+    others.length > 0 && `Other requests have it at ${list(others.map(frameInWords))}`,
+  ].filter((line) => typeof line === 'string');
+};
+
+/** The lines between the title and the proof. */
+export const introductionOf = (finding: TestFinding, mostPairs = MOST_PAIRS): string[] => {
+  const { breach, pairs, notes, accepted } = finding;
+  const [own, ...others] = pairs;
+  const hidden = others.length - mostPairs;
+  const shown = hidden > 1 ? [...others.slice(0, mostPairs), `${hidden} more`] : others;
+  // The older title of a race names its requests, and may say more about its cause.
+  const repeatsTitle = breach.title?.toLowerCase().endsWith(finding.title.toLowerCase());
+  const requests = own && (repeatsTitle ?? true) ? `Requests: ${own}` : breach.title;
+  return [
+    ...codeInWords(finding),
+    ...(requests
+      ? [`${requests}.${others.length > 0 ? ` It also shows in: ${shown.join('; ')}.` : ''}`]
+      : []),
+    ...notes,
+    ...(accepted === undefined ? [] : [acceptanceInWords(finding)]),
+  ];
+};
+
+export const acceptanceInWords = ({ accepted }: TestFinding): string =>
+  accepted ? `Accepted: ${accepted}` : 'Accepted without a reason';
+
+export const replayOfFinding = ({ id }: TestFinding): string =>
+  `npx redlock-chaos run --replay ${id}`;
+
+/** The difference and the proof, for formats without a width. */
+export const evidenceInWords = ({ breach }: TestFinding): string[] => [
+  ...(breach.difference
+    ? [...differenceTable(breach.difference), ...orderInWords(breach.difference), '']
+    : []),
+  ...proofInWords(breach),
+];
+
+/** All but its title and its id, as plain lines. */
+export const findingInWords = (finding: TestFinding): string[] => [
+  ...introductionOf(finding),
+  ...(finding.breach.advice ? [`To fix: ${finding.breach.advice}`] : []),
+  `Again: ${replayOfFinding(finding)}`,
+  ...evidenceInWords(finding),
+];

@@ -1,0 +1,104 @@
+/** Joins the occurrences of a test into its findings, and orders them for the reader. */
+
+import { basename } from 'node:path';
+import type { CodeFrame } from '../../model/duty.ts';
+import { grouped } from '../../model/grouped.ts';
+import { FINDING_LEVELS, type Occurrence } from '../../model/occurrence.ts';
+import type { TestFacts } from '../../model/test-facts.ts';
+import type { RunResult } from '../../model/verdict.ts';
+
+export interface TestFinding extends Omit<Occurrence, 'pair'> {
+  readonly title: string;
+  /** The first is that of the proof. */
+  readonly pairs: readonly string[];
+  /** The innermost frame of each place that has the mistake. The first is that of the proof. */
+  readonly places: readonly CodeFrame[];
+  /** The run folders of all its occurrences. */
+  readonly folders: readonly string[];
+}
+
+const byRanks =
+  <T>(ranksOf: (item: T) => readonly (number | boolean)[], textOf: (item: T) => string) =>
+  (one: T, other: T): number => {
+    const [mine = [], theirs = []] = [one, other].map((item) => ranksOf(item).map(Number));
+    const difference = mine.map((rank, at) => rank - Number(theirs[at])).find(Boolean);
+    return difference ?? textOf(one).localeCompare(textOf(other), 'en');
+  };
+
+const ranksOf = ({ accepted, level, breach }: Omit<Occurrence, 'pair'>) => [
+  accepted !== undefined,
+  FINDING_LEVELS.indexOf(level),
+  !breach.label?.isGrave,
+];
+
+/** A request with itself is the easiest to follow. */
+const clearestFirst = byRanks<Occurrence>(
+  (one) => [...ranksOf(one), !one.breach.code?.frames.length, !one.pair.endsWith(' with itself')],
+  ({ pair }) => pair,
+);
+
+const distinct = <T>(items: readonly T[]): T[] => [...new Set(items)];
+
+/** If the baseline accepts it only in some pairs, then the finding is about the others. */
+const findingOf = (alike: readonly Occurrence[]): TestFinding => {
+  const sorted = alike.toSorted(clearestFirst);
+  const { pair: _, ...first } = sorted[0] as Occurrence;
+  const shown = sorted.filter((one) => one.accepted === undefined || first.accepted !== undefined);
+  const frames = shown.flatMap(({ breach }) => breach.code?.frames[0] ?? []);
+  return {
+    ...first,
+    title: first.breach.label?.title ?? first.id,
+    pairs: distinct(shown.flatMap(({ pair }) => pair || [])),
+    columns: distinct(shown.flatMap(({ columns }) => columns)),
+    places: [...grouped(frames, ({ file, line }) => `${file}:${line}`).values()].map(
+      ([one]) => one,
+    ),
+    folders: sorted.map(({ folder }) => folder),
+  };
+};
+
+export const findingsAmong = (occurrences: readonly Occurrence[]): TestFinding[] =>
+  [...grouped(occurrences, ({ id }) => id).values()].map(findingOf).sort(
+    byRanks(
+      (finding) => [...ranksOf(finding), !finding.id.startsWith('race'), -finding.pairs.length],
+      ({ id }) => id,
+    ),
+  );
+
+/** The bugs that `--ignore` names are left out. */
+export const findingsOfTest = ({ data, ignored }: TestFacts): TestFinding[] =>
+  findingsAmong(
+    (data?.occurrences ?? []).filter(
+      ({ level, breach }) => level !== 'bug' || !ignored.includes(breach.name),
+    ),
+  );
+
+/** What a single run has found. Only its test knew the pair and the columns. */
+export const occurrencesInRun = ({ checks, folder }: RunResult): Occurrence[] =>
+  checks
+    .flatMap(({ findings }) => findings)
+    .flatMap(({ breach: proved, notice, text }) => {
+      const breach = proved ?? notice;
+      if (!breach?.label) return [];
+      const doubt = text.startsWith('Warning') ? 'warning' : 'seen-once';
+      return {
+        id: breach.label.id,
+        level: proved ? 'bug' : doubt,
+        pair: '',
+        columns: [],
+        folder: basename(folder),
+        breach,
+        notes: proved ? [] : [text],
+      };
+    });
+
+export const isOpen = ({ accepted }: TestFinding): boolean => accepted === undefined;
+
+export const isProofOf = (
+  { folders }: Pick<TestFinding, 'folders'>,
+  { folder }: RunResult,
+): boolean => folders.includes(basename(folder));
+
+/** Whether a finding stands for this run, so that a report need not list it again. */
+export const isListedIn = (findings: readonly TestFinding[] | undefined, run: RunResult): boolean =>
+  findings?.some((finding) => isProofOf(finding, run)) === true;

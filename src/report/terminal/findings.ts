@@ -1,0 +1,159 @@
+/** Draws the list of a test's findings, and then each finding with its proof. */
+
+import { plural } from '../../model/phrases.ts';
+import { orderInWords } from '../outcome/difference-in-words.ts';
+import {
+  cellsOfFinding,
+  introductionOf,
+  LEVELS,
+  replayOfFinding,
+} from '../outcome/finding-in-words.ts';
+import { legendOf } from '../outcome/proof-in-words.ts';
+import { isOpen, type TestFinding } from '../scorecard/findings.ts';
+import type { TestVerdict } from '../scorecard/test-verdict.ts';
+import { cutTo, padLeft, padTo, widest } from '../text/columns.ts';
+import type { Style } from '../text/style.ts';
+import { wrap } from '../text/wrap.ts';
+import { drawDifference } from './difference.ts';
+import { offerLines } from './offer.ts';
+import { drawProof } from './proof.ts';
+import { drawShortDifference, drawShortProof } from './short-proof.ts';
+
+/** Further warnings stay in the list, and `report` shows each by its id. */
+const MOST_WARNINGS_DRAWN = 4;
+
+const signOf = (finding: TestFinding, style: Style): string => {
+  if (!isOpen(finding)) return style.dim(style.aside);
+  const { level } = finding;
+  return style[LEVELS[level].colour](
+    { bug: style.fail, 'seen-once': style.unsure, warning: '!' }[level],
+  );
+};
+
+/** Wraps a text behind a start that is so many columns wide. */
+const behind = (
+  start: string,
+  width: number,
+  text: string,
+  style: Style,
+  paint = (line: string) => line,
+): string[] =>
+  wrap(text, style.width - width, '').map(
+    (line, at) => (at === 0 ? start : ' '.repeat(width)) + paint(line),
+  );
+
+/** If any row is too wide for the terminal, every title gets a line to itself. */
+const listLines = (findings: readonly TestFinding[], style: Style): string[] => {
+  const rows = findings.map((one) => [one.title, ...cellsOfFinding(one), one.id].map(style.text));
+  const widths = [0, 1, 2, 3].map((column) => widest(rows.map((row) => row[column] ?? '')));
+  const digits = String(findings.length).length;
+  const indent = ' '.repeat(5 + digits);
+  const lines = rows.map((row) =>
+    row
+      .flatMap((cell, at) => padTo(cell, widths[at] ?? 0) || [])
+      .join('  ')
+      .trimEnd(),
+  );
+  const fits = indent.length + widest(lines) <= style.width;
+  return findings.flatMap((finding, at) => {
+    const start = ` ${signOf(finding, style)} ${padLeft(`${at + 1}`, digits)}  `;
+    if (fits) return start + lines[at];
+    const [title = '', place = '', pairs = '', id = ''] = rows[at] ?? [];
+    const details = `${indent}${padTo(id, widths[3] ?? 0)}  ${padTo(pairs, widths[2] ?? 0)}  ${place}`;
+    return [...behind(start, indent.length, title, style), style.dim(details.trimEnd())];
+  });
+};
+
+const acceptedLine = (finding: TestFinding, style: Style): string => {
+  const { id, title, accepted } = finding;
+  const text = style.text(`accepted  ${id}  ${title}${accepted ? ` (${accepted})` : ''}`);
+  return ` ${signOf(finding, style)} ${style.dim(cutTo(text, style.width - 3))}`;
+};
+
+const evidenceLines = (
+  { breach, title }: TestFinding,
+  isWhole: boolean,
+  style: Style,
+): string[] => {
+  const { difference, summary = '' } = breach;
+  if (!isWhole) {
+    return [
+      ...(difference ? [...drawShortDifference(difference, title, style), ''] : []),
+      ...drawShortProof(breach, style),
+    ];
+  }
+  return [
+    ...wrap(style.text(summary), style.width, '   '),
+    ...(difference ? [...drawDifference(difference, style), ''] : []),
+    ...drawProof(breach, style),
+  ];
+};
+
+const drawFinding = (
+  finding: TestFinding,
+  number: string,
+  isWhole: boolean,
+  style: Style,
+): string[] => {
+  const { title, id, breach } = finding;
+  const paragraph = (text: string): string[] => wrap(style.text(text), style.width, '   ');
+  const start = ` ${signOf(finding, style)} ${number}`;
+  return [
+    ...behind(start, 3 + number.length, style.text(`${title} (${id})`), style, style.bold),
+    ...introductionOf(finding, isWhole ? Number.POSITIVE_INFINITY : undefined)
+      .filter((text) => isWhole || text !== breach.code?.hint)
+      .flatMap(paragraph),
+    ...evidenceLines(finding, isWhole, style),
+    ...(breach.advice ? paragraph(`To fix: ${breach.advice}`) : []),
+    ...(isWhole ? offerLines('To repeat it:', replayOfFinding(finding), style, '   ') : []),
+  ];
+};
+
+/** What each short proof would otherwise repeat. */
+const legendLines = (drawn: readonly TestFinding[], hidden: number, style: Style): string[] => {
+  const proof = drawn.flatMap(({ breach }) => breach.proof);
+  const rows = drawn.flatMap(({ breach }) => breach.difference?.rows ?? []);
+  const sentences = [
+    ...(proof.some(({ actor }) => actor === 'c1')
+      ? ['c1 and c2 are instances of your program.']
+      : []),
+    ...legendOf({ proof }),
+    ...orderInWords({ rows, order: [], ignorable: [] }),
+    ...(hidden > 0 ? [`The proof is left out for ${plural(hidden, 'more warning')}.`] : []),
+  ];
+  const [first] = drawn;
+  if (!first) return [];
+  return [
+    ...wrap(sentences.join(' '), style.width, ' ').map(style.dim),
+    ...[...new Set(drawn.flatMap(({ breach }) => breach.code?.hint ?? []))].flatMap((hint) =>
+      wrap(style.text(hint), style.width, ' '),
+    ),
+    ...offerLines('To see a finding in full:', `npx redlock-chaos report ${first.id}`, style),
+  ];
+};
+
+/** Each item is a paragraph. */
+export const drawFindings = (
+  { findings, counts }: TestVerdict,
+  isWhole: boolean,
+  style: Style,
+): string[][] => {
+  if (findings.length === 0) return [];
+  const open = findings.filter(isOpen);
+  const hidden = isWhole
+    ? []
+    : open.filter(({ level }) => level === 'warning').slice(MOST_WARNINGS_DRAWN);
+  const drawn = open.filter((finding) => !hidden.includes(finding));
+  return [
+    wrap(counts, style.width, ' ').map(style.bold),
+    [
+      ...listLines(open, style),
+      ...findings.filter((one) => !isOpen(one)).map((one) => acceptedLine(one, style)),
+    ],
+    ...drawn.map((finding, at) => drawFinding(finding, `${at + 1}  `, isWhole, style)),
+    isWhole ? [] : legendLines(drawn, hidden.length, style),
+  ];
+};
+
+export const renderWholeFindings = (findings: readonly TestFinding[], style: Style): string =>
+  findings.map((finding) => `\n${drawFinding(finding, '', true, style).join('\n')}\n\n`).join('');

@@ -1,0 +1,84 @@
+/** Draws a proof with one line for each query, so that a whole finding fits one screen. */
+
+import type { Difference, DifferenceRow, Proof, ProofLine } from '../../model/duty.ts';
+import { DECIDING_MARK } from '../outcome/proof-in-words.ts';
+import { headOf, padTo, widest, widthOf } from '../text/columns.ts';
+import type { Style } from '../text/style.ts';
+import { wrap } from '../text/wrap.ts';
+import { drawDifferenceTable } from './difference.ts';
+
+const INDENT = '     ';
+/** A longer proof keeps the lines around its delayed, failed and marked queries. */
+const MOST_LINES = 10;
+const MOST_DIFFERENCES = 4;
+
+/** The start of a query has its verb and its table, and the end has its condition. */
+const shortened = (query: string, room: number, style: Style): string => {
+  const text = style.text(query);
+  if (widthOf(text) <= room) return text;
+  const gap = style.text(' … ');
+  const [start = ''] = text
+    .split(gap)
+    .map((part, _, [, next]) => (part === 'SELECT' ? part + gap + next : part));
+  const condition = / (WHERE .*)$/i.exec(text)?.[1] ?? '';
+  const end = widthOf(condition) <= room / 2 ? condition : '';
+  const head = headOf(`${start} `, room - widthOf(gap + end)).replace(/,? \S*$/, '');
+  return `${head}${gap}${end}`.trimEnd();
+};
+
+/** The outcome of the held query says as much as the line of the test that holds it. */
+const saysSomething = ({ actor, text }: ProofLine): boolean =>
+  actor !== 'test' || !/^hold back (?:the \w+ \w+ )?\S+'s |not shown\)$/.test(text);
+
+const isCentral = ({ decides, node, outcome = '' }: ProofLine): boolean =>
+  decides !== undefined || node === undefined || /, (?!\d+ times$)|error|failed/i.test(outcome);
+
+const mainLinesOf = ({ proof }: Proof): ProofLine[] => {
+  const lines = proof.filter(saysSomething);
+  const centres = lines.flatMap((line, at) => (isCentral(line) ? at : []));
+  const distanceOf = (at: number): number =>
+    Math.min(lines.length, ...centres.map((one) => Math.abs(one - at)));
+  const kept = [...lines.keys()]
+    .sort((one, other) => distanceOf(one) - distanceOf(other))
+    .slice(0, Math.max(MOST_LINES, centres.length));
+  return lines.filter((_, at) => kept.includes(at));
+};
+
+export const drawShortProof = (proof: Proof, style: Style): string[] => {
+  const lines = mainLinesOf(proof);
+  const actorWidth = widest(lines.map(({ actor }) => style.text(actor)));
+  const textColumn = INDENT.length + actorWidth + 2;
+  return lines.flatMap(({ actor, text, outcome = '', decides }) => {
+    const margin = decides ? `   ${style.bold(style.red(DECIDING_MARK))} ` : INDENT;
+    const query = shortened(text, style.width - textColumn, style);
+    const start = `${margin}${padTo(style.text(actor), actorWidth)}  ${query}`;
+    const remark = style.text(outcome);
+    if (textColumn + widthOf(`${query}  ${remark}`) <= style.width) {
+      return remark === '' ? start : `${start}  ${style.dim(remark)}`;
+    }
+    return [start, ...wrap(remark, style.width, ' '.repeat(textColumn + 2)).map(style.dim)];
+  });
+};
+
+/** It keeps the replies, and first of all the row that the title names. */
+export const drawShortDifference = (
+  difference: Difference,
+  title: string,
+  style: Style,
+): string[] => {
+  const [first, ...others] = difference.rows;
+  const rankOf = ({ what, inTurn, atOnce }: DifferenceRow): number =>
+    2 * Number(inTurn === atOnce) + Number(!title.split(' ').includes(what));
+  const sorted = others.toSorted((one, other) => rankOf(one) - rankOf(other));
+  const differing = sorted.filter(({ inTurn, atOnce }) => inTurn !== atOnce).length;
+  const rows = sorted.slice(0, Math.min(Math.max(differing, 2), MOST_DIFFERENCES));
+  const notes = [
+    new Set(difference.order).size > 1 &&
+      `"One after the other" shows ${difference.order.join(', then ')}.`,
+    differing > rows.length && 'More data differs.',
+  ];
+  return [
+    ...drawDifferenceTable({ ...difference, rows: first ? [first, ...rows] : rows }, style),
+    ...wrap(style.text(notes.filter(Boolean).join(' ')), style.width, INDENT),
+  ];
+};

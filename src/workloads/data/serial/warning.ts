@@ -1,0 +1,56 @@
+/** A result of a trial that the user should look at, although it proves no bug. */
+
+import type { Exchange } from '../../../history/traffic.ts';
+import type { Difference } from '../../../model/duty.ts';
+import { REPLIES } from './difference.ts';
+
+/** Each title gets what differs. The names of the kinds are a part of the ids of findings. */
+const KINDS = {
+  'added-rows': { title: (what) => `A request that does not succeed still writes ${what}` },
+  numbers: { title: (what) => `The numbers in ${what} have a gap or another order` },
+  'other-rows': { title: (what) => `A change of ${what} goes to another row` },
+  'other-batches': { title: (what) => `Jobs share ${what} in another way` },
+  bodies: { title: (what) => `The replies differ in ${what}` },
+  keys: { title: (what) => `${what} can be stale in Redis` },
+  queue: { title: (what) => `A queue differs in ${what}` },
+  'deleted-twice': { title: () => 'Both requests succeed in deleting the same thing' },
+  interleaved: { title: (what) => `The order of HTTP requests decides ${what}` },
+  'late-job': { title: (what) => `A late job changes ${what}` },
+  'repeated-call': { title: (what) => `The call ${what} takes effect twice`, needsFault: true },
+  'half-done': { title: (what) => `An interruption leaves ${what} half done`, needsFault: true },
+  'around-call': {
+    title: (what) => `A fault at a call to the API changes ${what}`,
+    needsFault: true,
+  },
+} satisfies Record<string, { title: (what: string) => string; needsFault?: true }>;
+
+export interface WarningText {
+  readonly kind: keyof typeof KINDS;
+  /** What was seen, and why it proves no bug. */
+  readonly text: string;
+}
+
+export interface Warning {
+  readonly kind: string;
+  readonly needsFault: boolean;
+  readonly title: string;
+  readonly text: string;
+  /** The columns, tables and keys that differ. */
+  readonly harm: readonly string[];
+  readonly difference: Difference;
+  /** The query that has failed, if the warning is about one. */
+  readonly query?: Exchange | undefined;
+}
+
+export const warningFrom = (
+  { kind, text }: WarningText,
+  harm: readonly string[],
+  difference: Difference,
+): Warning => ({
+  kind,
+  needsFault: 'needsFault' in KINDS[kind] && difference.hasFault === true,
+  title: KINDS[kind].title(harm.find((name) => name !== REPLIES) ?? 'the replies'),
+  text,
+  harm,
+  difference: { ...difference, ignorable: [] },
+});

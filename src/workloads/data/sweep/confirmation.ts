@@ -1,0 +1,179 @@
+/**
+ * Decides whether a failed trial shows a bug. The failure is announced and saved at once. It is a
+ * bug if the trial fails again, while the same calls pass one after the other from the same data.
+ * Otherwise it was seen once.
+ */
+
+import { isDeepStrictEqual } from 'node:util';
+import { isServerFault } from '../../../model/data.ts';
+import { findingOf } from '../../../search/search.ts';
+import { callOn } from '../calls/calls.ts';
+import { FIRST_CALLERS } from '../learn/learn-request.ts';
+import { type DataCase, faultControlOf, inTurnOf } from '../plan/plan-data.ts';
+import type { PlannedCall } from '../serial/observation.ts';
+import type { TrialOutcome } from '../trials/trial-outcome.ts';
+import type { DataSuspicion, Failure, PlayedBatch, Replayed } from './played-batch.ts';
+import type { Sighting, Sightings } from './sightings.ts';
+
+/** A suspected bug must show again in one of this many repeats. */
+const REPEATS = 3;
+/** Plain calls at once collide only by chance, so their repeat has this many rounds. */
+const ROUNDS_OF_REPEAT = 20;
+
+export interface Confirmed {
+  /** The trial that a replay is to play. */
+  readonly dataCase: DataCase;
+  readonly failures: readonly Replayed[];
+  readonly controls: readonly Replayed[];
+  /** What has gone wrong in the repeat. */
+  readonly harm: readonly string[];
+}
+
+interface ConfirmationOptions {
+  readonly sightings: Sightings;
+  readonly onSighting: (sighting: Sighting) => void;
+  /** Replaces the outcome of a trial. */
+  readonly record: (dataCase: DataCase, outcome: TrialOutcome) => void;
+  readonly signal: AbortSignal;
+}
+
+export class Confirmation {
+  readonly #suspicion: DataSuspicion;
+  readonly #batch: PlayedBatch;
+  readonly #options: ConfirmationOptions;
+
+  constructor(suspicion: DataSuspicion, batch: PlayedBatch, options: ConfirmationOptions) {
+    this.#suspicion = suspicion;
+    this.#batch = batch;
+    this.#options = options;
+  }
+
+  #keepSighting(): Promise<void> {
+    const { blamed, failure } = this.#suspicion;
+    const { step, output, isSerial, race } = failure;
+    const sighting = {
+      trial: blamed.name,
+      output,
+      ...(isSerial && { isSerial }),
+      ...(race?.names && { requests: [...new Set(race.names)] }),
+    };
+    return this.#options.sightings.add(findingOf(this.#suspicion), sighting, () => {
+      this.#options.onSighting(sighting);
+      return this.#batch.runs[0].snapshot(blamed, { about: [step], isUnconfirmed: true });
+    });
+  }
+
+  /** After the time limit no trial gets an answer, and the sighting says that already. */
+  #leaveOpen(why: string): undefined {
+    const { sightings, signal } = this.#options;
+    if (!signal.aborted) sightings.explain(this.#suspicion.blamed.name, why);
+  }
+
+  /**
+   * A fault of a server may destroy data by itself, and no lock is to blame for that. So the same
+   * fault is also injected between two calls. Undefined if that gives no answer.
+   */
+  async control(): Promise<'passes' | 'fails' | undefined> {
+    const { blamed, bug } = this.#suspicion;
+    if (!isServerFault(blamed.trial.data.fault)) return 'passes';
+    const { result } = await this.#batch.playAgain(faultControlOf(blamed));
+    if (result === 'holds') return 'passes';
+    if (result === 'broken') return 'fails';
+    await this.#keepSighting();
+    return this.#leaveOpen(
+      `the same fault between two requests gave no answer, so ${bug} is not proved`,
+    );
+  }
+
+  /** The failure alone, which is enough for one that the baseline accepts. */
+  get waived(): Confirmed {
+    const { blamed, failure } = this.#suspicion;
+    return {
+      dataCase: blamed,
+      failures: [{ ...failure, run: this.#batch.runs[0] }],
+      controls: [],
+      harm: [],
+    };
+  }
+
+  /** Undefined if the repeats prove no bug. */
+  async repeat(): Promise<Confirmed | undefined> {
+    const { bug, failure } = this.#suspicion;
+    const blamed: DataCase = {
+      ...this.#suspicion.blamed,
+      ...(failure.isRestoreInDoubt && { isAlone: true, isCold: true }),
+    };
+    await this.#keepSighting();
+    const { rounds, ...data } = blamed.trial.data;
+    const dataCase = rounds
+      ? { ...blamed, trial: { ...blamed.trial, data: { ...data, rounds: ROUNDS_OF_REPEAT } } }
+      : blamed;
+    if (failure.mayBeChance && (await this.#wasChance(dataCase))) return undefined;
+    const repeat = await this.#failAgain(dataCase);
+    if (typeof repeat === 'string') return this.#leaveOpen(repeat);
+    // The serial check has played the calls in turn already.
+    const controls = repeat.isSerial ? [] : await this.#passInTurn(blamed, repeat.calls);
+    if (typeof controls === 'string') return this.#leaveOpen(controls);
+    // A repeat may break the data in another way. The proof is then that of the first failure.
+    const failures = [...this.waived.failures, ...(repeat.bug === bug ? [repeat] : [])];
+    return { dataCase, failures, controls, harm: repeat.harm };
+  }
+
+  /** If the trial passes when it is repeated, that outcome replaces its failure. */
+  async #wasChance(dataCase: DataCase): Promise<boolean> {
+    const { record, sightings, signal } = this.#options;
+    for (let made = 0; made < REPEATS && !signal.aborted; made += 1) {
+      const repeat = await this.#batch.playAgain(dataCase);
+      if (repeat.result !== 'holds') continue;
+      record(dataCase, repeat);
+      sightings.dismiss(dataCase.name);
+      return true;
+    }
+    return false;
+  }
+
+  /** @returns the repeat that has failed, or else why there is none */
+  async #failAgain(dataCase: DataCase): Promise<(Failure & Replayed) | string> {
+    const repeats = dataCase.trial.data.rounds ? 1 : REPEATS;
+    let whyNoAnswer: string | undefined;
+    let hasPassed = false;
+    for (let made = 0; made < repeats && !this.#options.signal.aborted; made += 1) {
+      const repeat = await this.#batch.playAgain(dataCase);
+      if (repeat.result === 'broken') return repeat;
+      if (repeat.result === 'holds') hasPassed = true;
+      else whyNoAnswer = repeat.why;
+    }
+    return hasPassed
+      ? 'not again when the trial was repeated'
+      : `its repeats gave no answer: ${whyNoAnswer}`;
+  }
+
+  /**
+   * Makes the calls of a failed trial one after the other. Calls of the two instances may differ,
+   * so both orders are tried.
+   * @returns the controls, or else why they did not pass
+   */
+  async #passInTurn(blamed: DataCase, calls: readonly PlannedCall[]): Promise<Replayed[] | string> {
+    const reversed = calls.toReversed();
+    const orders = isDeepStrictEqual(reversed, calls) ? [calls] : [calls, reversed];
+    const controls: Replayed[] = [];
+    const [first, second = first] = blamed.trial.data.pair ?? [];
+    // The first run has made these calls one after the other on fresh servers already.
+    const hasPassed = (order: readonly PlannedCall[]): boolean =>
+      blamed.isCold === true &&
+      first === second &&
+      order.every((call, index) => isDeepStrictEqual(call, FIRST_CALLERS.map(callOn)[index]));
+    for (const order of orders.filter((candidate) => !hasPassed(candidate))) {
+      const control = await this.#batch.playAgain(inTurnOf(blamed, order));
+      if (control.result === 'broken') {
+        const instances = order.map(({ instance }) => instance).join(', ');
+        return `it also fails when the same ${order.length} requests run one after the other (${instances}), so no race is to blame`;
+      }
+      if (control.result !== 'holds') {
+        return `the same requests gave no answer one after the other: ${control.why}`;
+      }
+      controls.push(control);
+    }
+    return controls;
+  }
+}

@@ -1,0 +1,31 @@
+import { expect, it } from 'vitest';
+import { idByRoutes } from '../../../judge/data/finding-id.ts';
+import type { RaceLine } from '../../../model/data.ts';
+import { Occurrences } from './occurrences.ts';
+
+const raceOf = (...names: string[]) => ({ names, request: 1 }) as unknown as RaceLine;
+const RACE = raceOf('POST /orders/9/pay', 'cancel');
+const UNMARKED = idByRoutes('data:race', false, RACE);
+const FAILURE = { bug: 'data:race', id: 'race-7f3a', race: RACE, harm: ['orders.state'] };
+const ENTRY = {
+  finding: 'race-7f3a',
+  title: '',
+  routes: ['cancel with POST /orders/7/pay'],
+  columns: ['Orders.State'],
+  reason: '',
+  date: '',
+};
+
+it.each([
+  ['its finding, whatever the id in the path', {}, {}, true],
+  ['the same harm, if the test has not found its cause', { id: UNMARKED }, {}, true],
+  ['the same harm, if only this test has found its cause', {}, { finding: UNMARKED }, true],
+  ['another cause of the same harm', { id: 'race-0000' }, {}, false],
+  ['a further column', { harm: ['orders.state', 'orders.sum'] }, {}, false],
+  ['another pair', { race: raceOf('cancel', 'cancel') }, {}, false],
+  ['the same harm after a fault', { bug: 'data:half-done', id: 'fault-0000' }, {}, false],
+  ['a bug where a warning was', { id: UNMARKED }, { level: 'warning' as const }, false],
+])('says whether an entry accepts %s', (_, failure, entry, isAccepted) => {
+  const occurrences = new Occurrences({ entries: [{ ...ENTRY, ...entry }], acceptsAll: false });
+  expect(occurrences.entryFor({ ...FAILURE, ...failure }) !== undefined).toBe(isAccepted);
+});

@@ -1,0 +1,161 @@
+/** Keeps the proved bugs and the warnings of a test, and says which of them the baseline accepts. */
+
+import { basename } from 'node:path';
+import { beyond, entriesOfPair } from '../../../judge/baseline/accepted-findings.ts';
+import { idByRoutes } from '../../../judge/data/finding-id.ts';
+import type { RaceLine } from '../../../model/data.ts';
+import { type AcceptedFinding, type Occurrence, pairOf } from '../../../model/occurrence.ts';
+import { list } from '../../../model/phrases.ts';
+import type { RunResult } from '../../../model/verdict.ts';
+import { REPLIES } from '../serial/difference.ts';
+import type { TrialWarning } from '../trials/trial-warnings.ts';
+
+export interface Acceptance {
+  readonly entries: readonly AcceptedFinding[];
+  /** The baseline is being updated, so the search must go as it will with the new one. */
+  readonly acceptsAll: boolean;
+}
+
+/** A failed trial, with as much of its harm as is in question. */
+export interface SeenHarm {
+  readonly bug: string | undefined;
+  readonly id?: string | undefined;
+  readonly race?: RaceLine | undefined;
+  readonly harm: readonly string[];
+}
+
+/** Undefined if the judge has found no such proof in the run. */
+export const proofIn = ({ checks, folder }: RunResult, id: string | undefined) => {
+  const proofs = checks.flatMap(({ findings }) =>
+    findings.flatMap(({ breach, notice }) => breach ?? notice ?? []),
+  );
+  const breach = proofs.find(({ label }) => label?.id === id) ?? proofs[0];
+  return breach?.label && { id: breach.label.id, breach, folder: basename(folder) };
+};
+
+const RACE = 'data:race';
+
+const firstSentenceOf = (text: string): string | undefined => text.split(/[.:] /)[0];
+
+export class Occurrences {
+  readonly #acceptance: Acceptance;
+  readonly #bugs: Occurrence[] = [];
+  readonly #warnings = new Map<string, Occurrence>();
+
+  constructor(acceptance: Acceptance = { entries: [], acceptsAll: false }) {
+    this.#acceptance = acceptance;
+  }
+
+  get all(): Occurrence[] {
+    const warnings = [...this.#warnings.values()].map((warning) => {
+      const entry = entriesOfPair(this.#acceptance.entries, warning.pair).find(
+        ({ finding, columns }) =>
+          finding === warning.id && beyond(columns, warning.columns).length === 0,
+      );
+      return this.#judged(warning, entry);
+    });
+    return [...this.#bugs, ...warnings];
+  }
+
+  /** If the baseline knows the finding and does not accept it here, the user must learn why. */
+  #judged(found: Occurrence, entry: AcceptedFinding | undefined): Occurrence {
+    if (entry) return { ...found, id: entry.finding, accepted: entry.reason };
+    const { entries, acceptsAll } = this.#acceptance;
+    const known = entries.find(({ finding }) => finding === found.id);
+    if (!known || acceptsAll) return found;
+    const isOfPair = entriesOfPair([known], found.pair).length > 0;
+    const what = isOfPair ? list(beyond(known.columns, found.columns)) : 'these requests';
+    return {
+      ...found,
+      notes: [...found.notes, `The baseline has this finding, but not for ${what}.`],
+    };
+  }
+
+  /** One race can show the harm of all mistakes of its pair at once. */
+  #entriesAbout({ bug, id, race }: SeenHarm): AcceptedFinding[] {
+    return entriesOfPair(this.#acceptance.entries, pairOf(race?.names)).filter(
+      ({ finding, level }) =>
+        bug === RACE ? finding.startsWith('race') && !level : finding === id,
+    );
+  }
+
+  /**
+   * The entry that accepts a failure. If either has no marked queries, then only their routes and
+   * columns can be compared.
+   */
+  entryFor(failure: SeenHarm): AcceptedFinding | undefined {
+    const { id, race, harm } = failure;
+    const entries = this.#entriesAbout(failure);
+    if (
+      beyond(
+        entries.flatMap(({ columns }) => columns),
+        harm,
+      ).length > 0
+    )
+      return undefined;
+    const unmarked = idByRoutes(RACE, false, race);
+    return (
+      entries.find(({ finding }) => finding === id) ??
+      entries.find(
+        ({ finding, columns }) =>
+          [finding, id].includes(unmarked) && beyond(columns, harm).length < harm.length,
+      )
+    );
+  }
+
+  /** The harm for which neither the baseline nor a proved bug of the same pair accounts. */
+  newHarmIn(failure: SeenHarm): string[] {
+    const { bug, race, harm } = failure;
+    const proved = this.#bugs.filter(
+      ({ pair, breach }) => pair === pairOf(race?.names) && breach.name === bug,
+    );
+    const known = [...this.#entriesAbout(failure), ...proved].flatMap(({ columns }) => columns);
+    if (race?.request !== undefined) return beyond(known, harm);
+    // Plain requests at once interleave by chance, and give a known mistake many forms.
+    const tableOf = (name: string): string => name.replace(/\.\w+$/, '');
+    return harm.filter((name) => name !== REPLIES && !known.map(tableOf).includes(tableOf(name)));
+  }
+
+  addBug(proof: RunResult, failure: SeenHarm, notes: readonly string[]): void {
+    const found = proofIn(proof, failure.id);
+    if (!found) return;
+    const bug = {
+      ...found,
+      level: 'bug',
+      pair: pairOf(failure.race?.names),
+      columns: failure.harm,
+      notes,
+    } as const;
+    this.#bugs.push(this.#judged(bug, this.entryFor(failure)));
+  }
+
+  /** Adds further forms of its harm to the bug that this run proves. */
+  widen({ folder }: RunResult, harm: readonly string[]): void {
+    const at = this.#bugs.findIndex((one) => one.folder === basename(folder));
+    const bug = this.#bugs[at];
+    if (bug) this.#bugs[at] = { ...bug, columns: [...new Set([...bug.columns, ...harm])] };
+  }
+
+  /** @param save saves the evidence. Only the first trial with a warning needs that. */
+  async addWarning(
+    { id, text, harm }: TrialWarning,
+    pair: string,
+    save: () => Promise<RunResult>,
+  ): Promise<void> {
+    const name = `${id} ${pair}`;
+    const proof = this.#warnings.get(name) ?? proofIn(await save(), id);
+    if (!proof) return;
+    const { columns = [], notes = [] } = this.#warnings.get(name) ?? {};
+    // Either of two requests can be the one that fails, and one sentence says enough about that.
+    const isSaid = notes.some(
+      (note) => harm.length === 0 || firstSentenceOf(note) === firstSentenceOf(text),
+    );
+    this.#warnings.set(name, {
+      ...proof,
+      level: 'warning',
+      pair,
+      columns: [...new Set([...columns, ...harm])],
+      notes: isSaid ? notes : [...notes, text],
+    });
+  }
+}

@@ -1,0 +1,47 @@
+/** What a batch of trials leaves behind, with the runs on which its failures can be repeated. */
+
+import type { Suspicion } from '../../../search/search.ts';
+import type { DataCase } from '../plan/plan-data.ts';
+import type { LiveRun, PlayedTrial } from './live-run.ts';
+
+export type Failure = Extract<PlayedTrial, { readonly result: 'broken' }>;
+
+export interface DataSuspicion extends Suspicion<DataCase> {
+  /** The trial after which a check has failed. */
+  readonly blamed: DataCase;
+  /** Its pair of requests, and the worker that its fault has hit. Each is a finding of its own. */
+  readonly subject: string;
+  readonly failure: Failure;
+}
+
+/** A trial as it was played for a confirmation. */
+export type Replayed = PlayedTrial & { readonly run: LiveRun };
+
+export class PlayedBatch {
+  /** The run that has played it, and any later run of its repeats. Only the last can still be up. */
+  readonly runs: [LiveRun, ...LiveRun[]];
+  readonly outcomes = new Map<DataCase, PlayedTrial>();
+  /** The races whose probes have left a question. A test that lets the race pass needs its answer. */
+  readonly undecidedProbes: DataCase[] = [];
+  readonly #takeRun: (dataCase: DataCase) => Promise<LiveRun>;
+
+  constructor(run: LiveRun, takeRun: (dataCase: DataCase) => Promise<LiveRun>) {
+    this.runs = [run];
+    this.#takeRun = takeRun;
+  }
+
+  /** The latest run, or a fresh one if that cannot be used again. */
+  async runFor(dataCase: DataCase): Promise<LiveRun> {
+    const latest = this.runs.at(-1) as LiveRun;
+    if (latest.canPlay(dataCase)) return latest;
+    await latest.close();
+    const run = await this.#takeRun(dataCase);
+    this.runs.push(run);
+    return run;
+  }
+
+  async playAgain(dataCase: DataCase): Promise<Replayed> {
+    const run = await this.runFor(dataCase);
+    return { ...(await run.play(dataCase)), run };
+  }
+}

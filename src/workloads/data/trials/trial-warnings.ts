@@ -1,0 +1,131 @@
+/** Finds the calls that fail only in a race, and writes the warnings of a trial into its history. */
+
+import { doesWorkOf, signatureOf } from '../../../history/call-requests.ts';
+import type { Exchange } from '../../../history/traffic.ts';
+import { idByRoutes } from '../../../judge/data/finding-id.ts';
+import { requestInWords } from '../../../judge/data/proof-lines.ts';
+import type { Side } from '../../../model/app-request.ts';
+import { type CallProfile, profilesIn, type RaceLine, SERIAL_CHECK } from '../../../model/data.ts';
+import type { AppCall } from '../calls/calls.ts';
+import type { DataBed } from '../calls/data-bed.ts';
+import { noReply } from '../clients/reply.ts';
+import type { QueryOfTrial } from '../code-lines/locate-code.ts';
+import { REPLIES } from '../serial/difference.ts';
+import type { Warning } from '../serial/warning.ts';
+import type { Round } from './round.ts';
+
+/** MySQL's errors are recorded only by their numbers. */
+const MYSQL_ERRORS: Readonly<Record<string, string>> = {
+  'error 1020': 'record has changed',
+  'error 1062': 'duplicate key',
+  'error 1205': 'lock wait timeout',
+  'error 1213': 'deadlock',
+};
+const LONGEST_QUERY = 80;
+
+/** PostgreSQL names a deadlock in its reply, and MySQL gives only a number. */
+const isDeadlock = ({ reply }: Exchange): boolean =>
+  /deadlock|^error 1213$/.test(reply?.text ?? '');
+
+const errorInWords = ({ reply }: Exchange): string => {
+  const text = reply?.text ?? '';
+  return Object.hasOwn(MYSQL_ERRORS, text) ? `${text}, ${MYSQL_ERRORS[text]}` : text;
+};
+
+/**
+ * A warning if a call has failed in a race, although the data may be right. Undefined if it has
+ * not.
+ * @param failsInTurn whether it fails one after the other too. Undefined without the serial check.
+ */
+const failureInRace = (
+  call: AppCall,
+  name: string | undefined,
+  profile: CallProfile,
+  failsInTurn: boolean | undefined,
+): Pick<Warning, 'text' | 'query'> | undefined => {
+  const { outcome, inShort, steps } = call.returned()?.reply ?? noReply('');
+  const usual = [...profile.first, ...profile.second];
+  const failed = call
+    .possibleRequests()
+    .find((request) => request.reply?.error && !usual.includes(signatureOf(request)));
+  const hasFailed = outcome === 'unknown' && (failsInTurn === undefined ? failed : !failsInTurn);
+  // `curl -s` exits with 0 on a 500. Without its status, a deadlock that undid its work must do.
+  const hasGivenUp =
+    steps.length === 0 &&
+    failed &&
+    isDeadlock(failed) &&
+    !doesWorkOf(profile.first, call.signatures());
+  if (!hasFailed && !hasGivenUp) return undefined;
+  const start = `${name === undefined ? 'A request' : `"${name}"`} can fail${hasFailed ? ` (${inShort})` : ''} when it overlaps another request`;
+  if (!failed)
+    return {
+      text: `${start}. No query failed, so look for the error in the instance's output.`,
+      query: failed,
+    };
+  const error = errorInWords(failed);
+  const remedy = isDeadlock(failed)
+    ? 'Lock rows in the same order everywhere, or retry the transaction.'
+    : 'Let that error undo all writes of the request, and then retry or refuse it.';
+  return {
+    text: `${start}: ${failed.node} answered "${error}" to ${requestInWords(failed).slice(0, LONGEST_QUERY)}. ${remedy}`,
+    query: failed,
+  };
+};
+
+export interface TrialWarning extends Pick<Warning, 'text' | 'harm'> {
+  readonly id: string;
+  /** The position of the failed query in the profile of this side's request. */
+  readonly failed?: QueryOfTrial | undefined;
+}
+
+/** @param failsInTurn whether a side fails one after the other too. Undefined without the serial check. */
+export const failuresIn = (
+  { race, made }: Round,
+  profile: CallProfile,
+  failsInTurn: (side: Side) => boolean | undefined,
+): (Warning & Pick<TrialWarning, 'failed'>)[] =>
+  made.slice(0, 2).flatMap((call, at) => {
+    const name = race?.names?.[at];
+    const other = race?.names?.[1 - at];
+    const own = profilesIn(profile)[call.requestIndex] ?? profile;
+    const failure = failureInRace(call, name, own, failsInTurn(call.side));
+    if (!failure) return [];
+    const { query } = failure;
+    const replies = made.map((one) => one.returned()?.reply.inShort);
+    const how = query && isDeadlock(query) ? 'deadlocks with' : `fails with ${replies[at]} beside`;
+    const row = { what: REPLIES, inTurn: 'no such failure', atOnce: replies.join(', ') };
+    const alike = call.possibleRequests().filter(({ shape }) => shape === query?.shape);
+    const count = query && alike.indexOf(query) + 1;
+    const position = own.requests.findIndex(
+      (place) => place.shape === query?.shape && place.count === count,
+    );
+    return {
+      ...failure,
+      kind: 'failure',
+      needsFault: false,
+      title: `${name ?? 'A request'} ${how} ${name === other ? 'itself' : other}`,
+      harm: [],
+      difference: { rows: [row], order: [], ignorable: [] },
+      ...(position !== -1 && { failed: { side: call.side, position } }),
+    };
+  });
+
+export const recordWarning = (
+  bed: DataBed,
+  race: RaceLine,
+  warning: Warning & Pick<TrialWarning, 'failed'>,
+): TrialWarning => {
+  const { kind, needsFault, title, text, harm, difference, query, failed } = warning;
+  const id = idByRoutes(kind, needsFault, race);
+  bed.write({
+    type: 'verify',
+    step: race.step,
+    after: 'trial',
+    invariant: SERIAL_CHECK,
+    result: 'holds',
+    output: text,
+    difference,
+    warning: { id, title, ...(query && { query: query.id }) },
+  });
+  return { id, text, harm, failed };
+};
