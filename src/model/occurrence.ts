@@ -20,7 +20,7 @@ export interface Occurrence {
   /** The name of the run folder with its evidence. */
   readonly folder: string;
   readonly breach: Breach;
-  /** Further sentences, such as why it is only a warning. */
+  /** Further remarks, such as why it is only a warning. The first is about its proof. */
   readonly notes: readonly string[];
   /** The reason in the baseline, which may be empty. Absent unless the baseline accepts it. */
   readonly accepted?: string;

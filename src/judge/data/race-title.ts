@@ -64,6 +64,18 @@ const titleOfColumn = ({ what, inTurn, atOnce }: DifferenceRow, facts: RaceFacts
   return isLost ? grave(`An update of ${what} is lost`) : { title: `${what} gets a wrong value` };
 };
 
+const isCount = ({ inTurn, atOnce }: DifferenceRow): boolean =>
+  COUNT.test(inTurn) && COUNT.test(atOnce);
+
+/** The row that the marked write can have spoiled, or else one of the table that was read. */
+const mainRowOf = (rows: readonly DifferenceRow[], { read, write }: RaceFacts) =>
+  rows.find(
+    (row) =>
+      write && isNamedIn([row.what], write) && !(isCount(row) && write.traits.verb === 'UPDATE'),
+  ) ??
+  rows.find(({ what }) => read && isNamedIn([what], read)) ??
+  rows[0];
+
 const acceptedIn = (replies: string): number =>
   replies.split(', ').filter((reply) => /^(?:[23]\d\d|exit code 0)$/.test(reply)).length;
 
@@ -83,8 +95,7 @@ export const titleOfRace = (
     hasOtherReplies: acceptedIn(replies.atOnce) > acceptedIn(replies.inTurn),
   };
   const differing = rows.filter(({ inTurn, atOnce }) => inTurn !== atOnce);
-  const row = differing.find(({ what }) => write && isNamedIn([what], write)) ?? differing[0];
+  const row = mainRowOf(differing, facts);
   if (!row) return { title: 'Both requests succeed, although one should be refused' };
-  const isCount = [row.inTurn, row.atOnce].every((cell) => COUNT.test(cell));
-  return isCount ? titleOfCount(row, facts) : titleOfColumn(row, facts);
+  return isCount(row) ? titleOfCount(row, facts) : titleOfColumn(row, facts);
 };

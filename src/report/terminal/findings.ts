@@ -89,6 +89,12 @@ const evidenceLines = (
   ];
 };
 
+/** The hint on how to get a line of code stands once, below all findings. */
+const shortIntroductionOf = (finding: TestFinding): string[] =>
+  introductionOf({ ...finding, notes: finding.notes.slice(0, 1) }).filter(
+    (text) => text !== finding.breach.code?.hint,
+  );
+
 const drawFinding = (
   finding: TestFinding,
   number: string,
@@ -100,9 +106,10 @@ const drawFinding = (
   const start = ` ${signOf(finding, style)} ${number}`;
   return [
     ...behind(start, 3 + number.length, style.text(`${title} (${id})`), style, style.bold),
-    ...introductionOf(finding, isWhole ? Number.POSITIVE_INFINITY : undefined)
-      .filter((text) => isWhole || text !== breach.code?.hint)
-      .flatMap(paragraph),
+    ...(isWhole
+      ? introductionOf(finding, Number.POSITIVE_INFINITY)
+      : shortIntroductionOf(finding)
+    ).flatMap(paragraph),
     ...evidenceLines(finding, isWhole, style),
     ...(breach.advice ? paragraph(`To fix: ${breach.advice}`) : []),
     ...(isWhole ? offerLines('To repeat it:', replayOfFinding(finding), style, '   ') : []),

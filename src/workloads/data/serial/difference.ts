@@ -179,6 +179,15 @@ export const repliesInWords = (calls: readonly ObservedCall[]): string => {
     .join(', ');
 };
 
+/** If not all lines fit, each table gets one before any gets a second. */
+const mainLinesOf = (lines: readonly Line[]): Line[] => {
+  const firsts = [...grouped(lines, ({ what }) => what.replace(/\.\w+$/, '')).values()].map(
+    ([line]) => line,
+  );
+  const kept = [...new Set([...firsts, ...lines])].slice(0, MOST_ROWS);
+  return lines.filter((line) => kept.includes(line));
+};
+
 export const differenceOf = (
   { trial, nearest, hasOtherReplies }: Mismatch,
   { nameOf, showsValues }: DifferenceOptions,
@@ -194,7 +203,7 @@ export const differenceOf = (
     inTurn: repliesInWords(nearest.calls) || 'none accepted',
     atOnce: repliesInWords(atOnce),
   };
-  const shown = [...differing, ...context].slice(0, MOST_ROWS);
+  const shown = [...mainLinesOf(differing), ...context].slice(0, MOST_ROWS);
   const canBeIgnored = !hasOtherReplies && differing.length <= MOST_ROWS;
   return {
     rows: [replies, ...shown.map(({ ignorable: _, ...row }) => row)],

@@ -14,7 +14,6 @@ import {
   type SearchRules,
   type Suspicion,
 } from '../../../search/search.ts';
-import { locateCode } from '../code-lines/locate-code.ts';
 import type { DataService } from '../data-service.ts';
 import { pairNameOf } from '../plan/pairs.ts';
 import type { DataCase } from '../plan/plan-data.ts';
@@ -27,7 +26,7 @@ import type { PlayedTrial } from './live-run.ts';
 import type { LiveRuns } from './live-runs.ts';
 import { type Acceptance, Occurrences, type SeenHarm } from './occurrences.ts';
 import { type DataSuspicion, type Failure, PlayedBatch, type Replayed } from './played-batch.ts';
-import { detailsOf, type RaceDetails } from './race-details.ts';
+import { DetailFinder, type RaceDetails } from './race-details.ts';
 import { type Sighting, Sightings } from './sightings.ts';
 
 export interface DataSearchOptions {
@@ -71,6 +70,7 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
   /** For each bug and its subject, the proof of each mistake. */
   readonly #proofs = new Map<string, Proved[]>();
   readonly #occurrences: Occurrences;
+  readonly #details: DetailFinder;
   readonly #explained = new Set<PairRaces>();
   readonly #racesOf: (dataCase: DataCase) => PairRaces;
 
@@ -79,6 +79,7 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
     this.#racesOf = racesOf;
     this.#options = options;
     this.#occurrences = new Occurrences(options.acceptance);
+    this.#details = new DetailFinder(options);
   }
 
   get seenOnce(): SeenOnce[] {
@@ -145,9 +146,7 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
     for (const warning of warnings) {
       await this.#occurrences.addWarning(warning, pairOf(outcome.race?.names), async () => {
         const { failed } = warning;
-        const code =
-          failed &&
-          (await locateCode(dataCase, failed, this.#options, () => batch.runFor(dataCase)));
+        const code = failed && (await this.#details.codeOf(dataCase, failed, batch));
         return batch.runs[0].snapshot(dataCase, { about: [outcome.step], ...(code && { code }) });
       });
     }
@@ -258,7 +257,7 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
       signal: this.#options.signal,
     });
     for await (const { race, played, harm } of causes) {
-      const details = isAccepted(played, harm) ? {} : await detailsOf(race, batch, this.#options);
+      const details = isAccepted(played, harm) ? {} : await this.#details.ofRace(race, batch);
       await this.#report(
         suspicion,
         { ...confirmed, dataCase: race, failures: [played] },

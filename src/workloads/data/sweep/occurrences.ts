@@ -65,10 +65,9 @@ export class Occurrences {
     if (!known || acceptsAll) return found;
     const isOfPair = entriesOfPair([known], found.pair).length > 0;
     const what = isOfPair ? list(beyond(known.columns, found.columns)) : 'these requests';
-    return {
-      ...found,
-      notes: [...found.notes, `The baseline has this finding, but not for ${what}.`],
-    };
+    const [first = '', ...more] = found.notes;
+    const note = `${first} The baseline has this finding, but not for ${what}.`.trim();
+    return { ...found, notes: [note, ...more] };
   }
 
   /** One race can show the harm of all mistakes of its pair at once. */

@@ -1,8 +1,8 @@
-/** The last experiments on a race whose cause is proved. They change no verdict. */
+/** The last experiments on a finding. They change no verdict. */
 
 import type { CallProfile } from '../../../model/data.ts';
 import type { CodeLocation } from '../../../model/duty.ts';
-import { locateCode } from '../code-lines/locate-code.ts';
+import { locateCode, type QueryOfTrial } from '../code-lines/locate-code.ts';
 import { type DataCase, probeOf } from '../plan/plan-data.ts';
 import type { PlayedBatch } from './played-batch.ts';
 
@@ -21,17 +21,44 @@ const inOneInstance = ({ name, trial, ...servers }: DataCase): DataCase =>
     trial: { ...trial, data: { ...trial.data, oneInstance: true } },
   });
 
-export const detailsOf = async (
-  race: DataCase,
-  batch: PlayedBatch,
-  options: { readonly calls: CallProfile; readonly signal: AbortSignal },
-): Promise<RaceDetails> => {
-  const { cause, at, heldSide: side = 1 } = race.trial.data;
-  if (!cause) return {};
-  const query = { side, position: cause.read ?? cause.opensWith };
-  const code = await locateCode(race, query, options, () => batch.runFor(race));
-  // The test cannot choose which instance gets a job.
-  if (at?.worker || options.calls.loop || options.signal.aborted) return { code };
-  const { result } = await batch.playAgain(inOneInstance(race));
-  return { code, notes: result === 'holds' ? [ONLY_ACROSS_INSTANCES] : [] };
-};
+interface DetailsOptions {
+  readonly calls: CallProfile;
+  readonly signal: AbortSignal;
+}
+
+export class DetailFinder {
+  readonly #options: DetailsOptions;
+  /** One query is often to blame in many pairs, and finding its line may take a new run. */
+  readonly #locations = new Map<string, CodeLocation | undefined>();
+
+  constructor(options: DetailsOptions) {
+    this.#options = options;
+  }
+
+  async codeOf(
+    race: DataCase,
+    query: QueryOfTrial,
+    batch: PlayedBatch,
+  ): Promise<CodeLocation | undefined> {
+    const name = `${race.trial.data.pair?.[query.side - 1]} ${query.position}`;
+    const code =
+      this.#locations.get(name) ??
+      (await locateCode(race, query, this.#options, () => batch.runFor(race)));
+    this.#locations.set(name, code);
+    return code;
+  }
+
+  async ofRace(race: DataCase, batch: PlayedBatch): Promise<RaceDetails> {
+    const { calls, signal } = this.#options;
+    const { cause, at, heldSide: side = 1 } = race.trial.data;
+    if (!cause) return {};
+    // The test cannot choose which instance gets a job.
+    const mayShareInstance = !at?.worker && !calls.loop && !signal.aborted;
+    const passes =
+      mayShareInstance && (await batch.playAgain(inOneInstance(race))).result === 'holds';
+    return {
+      code: await this.codeOf(race, { side, position: cause.read ?? cause.opensWith }, batch),
+      notes: passes ? [ONLY_ACROSS_INSTANCES] : [],
+    };
+  }
+}
