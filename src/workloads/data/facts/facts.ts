@@ -1,5 +1,6 @@
 /** Reduces the effects of some requests to the facts on which repeats agree. See the README. */
 
+import { createHash } from 'node:crypto';
 import { type TableRow, textOfRow } from '../../../model/table-changes.ts';
 import { without } from '../../../model/without.ts';
 import {
@@ -46,15 +47,25 @@ const factsOfRow = ({ table, change, fields }: Row, rules: PlaceRules, now: Peri
           return text === undefined ? [] : [[field.column, text]];
         }),
     );
-  const { kind, idColumn, values } = change;
+  const { kind, idColumn, values, references } = change;
   return {
     table,
     kind,
     id: partOf('id'),
     values: partOf('values'),
     before: partOf('before'),
+    references,
     ...(idColumn && { countedId: Number(values[idColumn]) }),
   };
+};
+
+const digests = new WeakMap<TableRow, string>();
+
+/** Each of the thousands of leaves of a document may need to name its row. */
+const digestOfRow = (row: TableRow): string => {
+  const digest = digests.get(row) ?? createHash('sha1').update(textOfRow(row)).digest('base64');
+  digests.set(row, digest);
+  return digest;
 };
 
 const factsIn = ({ rows }: Repeat, rules: PlaceRules, now: Period): Facts => {
@@ -79,7 +90,7 @@ const factsIn = ({ rows }: Repeat, rules: PlaceRules, now: Period): Facts => {
       {
         originOf,
         isSureRenewal: (field) => isRenewal(field, now) && rules.showsEveryRenewal(field),
-        describe: (row, parts) => parts.map((part) => textOfRow(factsOf(row)[part])).join(),
+        describe: (row, parts) => parts.map((part) => digestOfRow(factsOf(row)[part])).join(),
       },
     ),
   };

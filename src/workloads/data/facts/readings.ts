@@ -4,7 +4,15 @@ import { grouped } from '../../../model/grouped.ts';
 import { textOfRow } from '../../../model/table-changes.ts';
 import { without } from '../../../model/without.ts';
 import { type Field, type Groups, type Leaf, type Repeat, valuesIn } from './fields.ts';
-import { hasTime, hoursAhead, isClockReading, isRefreshed, type Period } from './times.ts';
+import { mayBeReference } from './origins.ts';
+import {
+  amountIn,
+  hasTime,
+  hoursAhead,
+  isClockReading,
+  isRefreshed,
+  type Period,
+} from './times.ts';
 
 /** It begins a text that describes a value, and so can never be equal to one. */
 export const DESCRIBED = '\0';
@@ -14,11 +22,12 @@ const NOW = `${DESCRIBED}the present time`;
 /**
  * From the most exact to the least:
  * - `unordered` leaves out the positions in a list, and the generated keys of an object;
+ * - `step` says by how much a number or a time has moved, as for a prepared balance;
  * - `hours` says how far a time lies ahead, which tells one renewal of a month from two;
  * - `changed` says whether the field is null, and whether it has kept its value;
  * - `present` says only whether it is null.
  */
-const READINGS = ['exact', 'unordered', 'hours', 'changed', 'present', 'none'] as const;
+const READINGS = ['exact', 'unordered', 'step', 'hours', 'changed', 'present', 'none'] as const;
 export type Reading = (typeof READINGS)[number];
 
 const textOfValue = (value: string | null, reading: Reading, now: Period): string | null => {
@@ -48,9 +57,18 @@ export const isRenewal = ({ leaves, old }: Field, now: Period): boolean =>
   }) &&
   leaves.some(({ value }, at) => value !== old[at]?.value);
 
+const stepOf = ({ leaves, old }: Field): number =>
+  leaves.length === 1
+    ? Number((amountIn(leaves[0]?.value) - amountIn(old?.[0]?.value)).toFixed(4))
+    : Number.NaN;
+
 /** Undefined if this reading sees no change in the field, or nothing at all. */
 export const read = (field: Field, reading: Reading, now: Period): string | null | undefined => {
   if (reading === 'none' || isRenewal(field, now)) return undefined;
+  if (reading === 'step')
+    return Number.isNaN(stepOf(field))
+      ? read(field, 'changed', now)
+      : `${DESCRIBED}moved by ${stepOf(field)}`;
   const text = textOfLeaves(field.leaves, reading, now);
   const isKept =
     field.old && reading !== 'changed' && text === textOfLeaves(field.old, reading, now);
@@ -90,6 +108,9 @@ export const readingOf = (fields: readonly Field[], groups: Groups, now: Period)
   const examples = [...grouped(fields, ({ row }) => row.kind).values()].map(([first]) => first);
   const hasTimes = (): boolean => valuesIn(fields).some((value) => hasTime(value, now));
   const suits = (reading: Reading): boolean => {
+    // Two ids are always equally far apart, until a rollback leaves a gap.
+    if (reading === 'step')
+      return fields.every((one) => !mayBeReference(one) && !Number.isNaN(stepOf(one)));
     if (reading === 'hours') return fields[0]?.part === 'values' && hasTimes();
     return reading !== 'changed' || !hasTimes();
   };

@@ -57,6 +57,12 @@ export const hoursAhead = (value: string | null, now: Period): number | undefine
     : undefined;
 };
 
+/** A number as it is, and a time in seconds. NaN for any other value. */
+export const amountIn = (value: string | null | undefined): number => {
+  const time = /^(\d{4}-\d\d-\d\d)[T ]([\d:.]+)/.exec(value ?? '');
+  return time ? Date.parse(`${time[1]}T${time[2]}Z`) / 1_000 : Number(value || Number.NaN);
+};
+
 /** It also accepts a text around a time of day, as in a date of HTTP. */
 export const hasTime = (value: string | null, now: Period): boolean =>
   /\d:\d\d:\d\d/.test(value ?? '') || hoursAhead(value, now) !== undefined;

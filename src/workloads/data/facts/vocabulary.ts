@@ -14,6 +14,8 @@ export interface Vocabulary {
 
 /** `task-meta-7f` may begin with the fixed text `task-meta-`, or `task-`. */
 const beginningsOf = (part: string): string[] => {
+  // Most parts are positions in a list.
+  if (/^\d/.test(part)) return [];
   const words = WORDS.exec(part)?.[0].split(/(?<=[_.|/-])/) ?? [];
   return words.map((_, dropped) => words.slice(0, words.length - dropped).join(''));
 };

@@ -4,9 +4,10 @@
  * may get the same number.
  */
 
-import { isKeyName } from '../../../model/data-names.ts';
+import { coversKey, isKeyName } from '../../../model/data-names.ts';
 import { grouped } from '../../../model/grouped.ts';
 import type { Result } from './comparison.ts';
+import type { ObservedCall } from './observation.ts';
 
 /** A column of a table, as `nameOfColumn` gives it. */
 type Column = string;
@@ -81,6 +82,26 @@ const sourcesOf = (atOnce: Draw, inTurn: readonly Draw[]): Column[] =>
       return Math.min(...unused) === 0;
     });
 
+/** The lists that have each of these numbers once, such as a timeline with the ids of posts. */
+const listsOf = (numbers: readonly number[], trial: Result): Column[] =>
+  cellsOf(trial).flatMap(({ name, column, value }) => {
+    const items = column.includes('*')
+      ? value.split(', ').map((item) => item.split(': ').at(-1))
+      : [];
+    return numbers.every((number) => items.filter((item) => item === `${number}`).length === 1)
+      ? name
+      : [];
+  });
+
+/** The keys from which a call has drawn a number, which it need not have stored, like a fencing token. */
+const countersOf = ({ increments = [] }: ObservedCall, trial: Result): Column[] =>
+  cellsOf(trial)
+    .filter(isCounter)
+    .filter(({ row }) =>
+      increments.some(({ key, verb }) => verb === 'INCR' && coversKey(row.table, key)),
+    )
+    .map(({ name }) => name);
+
 export interface DrawnNumbers {
   readonly columns: ReadonlySet<Column>;
   readonly counters: ReadonlySet<Column>;
@@ -116,12 +137,15 @@ export const drawnNumbersIn = (trial: Result, samples: readonly Result[]): Drawn
         cells.every(({ row, value }) => row.countedId === numberIn(value)),
       );
     const isNew = Number(atOnce.numbers[0]) >= Number(inTurn[0]?.numbers[0]);
-    return isCounted && isNew && areConsecutive(inTurn) ? { name, sources } : [];
+    return isCounted && isNew && areConsecutive(inTurn)
+      ? { name, sources, numbers: atOnce.numbers }
+      : [];
   });
   // Only a request that has not succeeded has a reason to draw a number and not use it.
-  const mayWaste = trial.calls.some(({ outcome }) => outcome !== 'accepted');
+  const unsuccessful = trial.calls.filter(({ outcome }) => outcome !== 'accepted');
+  const sources = unsuccessful.length > 0 ? found.flatMap((column) => column.sources) : [];
   return {
-    columns: new Set(found.map(({ name }) => name)),
-    counters: new Set(mayWaste ? found.flatMap(({ sources }) => sources) : []),
+    columns: new Set(found.flatMap(({ name, numbers }) => [name, ...listsOf(numbers, trial)])),
+    counters: new Set([...sources, ...unsuccessful.flatMap((call) => countersOf(call, trial))]),
   };
 };

@@ -4,6 +4,7 @@
  */
 
 import { plainName } from '../../../history/queries/sql-names.ts';
+import { coversKey } from '../../../model/data-names.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { without } from '../../../model/without.ts';
 import { differingFacts, within } from '../facts/facts.ts';
@@ -70,6 +71,10 @@ const isOnlyResealed = (
     calls.some(({ side, outcome }) => side === call.side && outcome === call.outcome),
   );
 
+/** A key that is counted up is a balance, whether or not it was there before. */
+const isAddedRow = ({ kind, table }: RowChange, { increments = [] }: ObservedCall): boolean =>
+  kind === 'new' && !increments.some(({ key, verb }) => verb !== 'INCR' && coversKey(table, key));
+
 /** An unfinished call, if such calls can have left all of these rows. */
 const adderOf = (surplus: readonly RowChange[], trial: Result, samples: readonly Result[]) => {
   const unfinished = trial.calls.filter((call) => isUnfinished(call, samples));
@@ -81,7 +86,7 @@ const adderOf = (surplus: readonly RowChange[], trial: Result, samples: readonly
     unfinished.find(
       (call) =>
         mayWrite(call, change.table) &&
-        (change.kind === 'new' || isOnlyResealed(change, call, samples)),
+        (isAddedRow(change, call) || isOnlyResealed(change, call, samples)),
     ),
   );
   return adders.includes(undefined) ? undefined : adders[0];
@@ -115,11 +120,12 @@ const excuseBeside = (
   samples: readonly Result[],
 ): Excuse | undefined => {
   const { pools, columns } = freeRowsIn(trial, sample);
-  const skipsLocked = trial.calls.some((call) => call.skipsLocked);
   const broken = differingFacts(sample, trial).relations;
-  const isOfTakenRow = ({ kind, table, target }: Relation): boolean =>
+  const isOfTakenRow = ({ kind, table, column, target }: Relation): boolean =>
     kind !== 'twins' &&
-    ((skipsLocked && kind !== 'renewal') || pools.includes(table) || pools.includes(target));
+    (pools.includes(table) ||
+      pools.includes(target) ||
+      columns.includes(nameOfColumn(table, column)));
   const others = broken.filter((relation) => !isOfTakenRow(relation));
   if (!others.every((relation) => isMarkOfWorker(relation, trial, samples))) return undefined;
   const numbers = [...drawn.columns, ...drawn.counters];

@@ -3,9 +3,10 @@
  * request rightly takes another one when the first is busy.
  */
 
+import { plainName } from '../../../history/queries/sql-names.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { type TableRow, textOfRow } from '../../../model/table-changes.ts';
-import { columnsOf, ID, type RowChange, tablesOf } from '../facts/row-changes.ts';
+import { columnsOf, type RowChange, tablesOf } from '../facts/row-changes.ts';
 import type { Result } from './comparison.ts';
 import { nameOfColumn } from './drawn-numbers.ts';
 
@@ -51,24 +52,40 @@ export interface FreeRows {
   readonly columns: readonly string[];
 }
 
-export const freeRowsIn = (trial: Result, sample: Result): FreeRows => {
-  const pools = tablesOf(trial.changes).filter((table) => {
-    const atOnce = oldRowsIn(trial, table);
-    const both = [...atOnce, ...oldRowsIn(sample, table)];
-    const rows = new Set(both.map((change) => textOfRow(formerOf(change))));
-    return (
-      both.length === 2 * atOnce.length && rows.size > 1 && new Set(both.map(stateOf)).size === 1
-    );
-  });
-  // A row may be taken by locking it and referring to it, without any change to the row itself.
-  const references = [...writtenIn(trial)].flatMap(([name, [{ column }]]) =>
-    ID.test(column) ? name : [],
+const skippedIn = ({ calls }: Result): string[] => calls.flatMap(({ skipped = [] }) => skipped);
+
+/**
+ * A stale read leads to another row too, as when a deposit goes to a closed wallet. A correct request
+ * does that only if it passes over a busy row, or over one that the other request gives back.
+ */
+const mayPassOver = (table: string, trial: Result): boolean =>
+  skippedIn(trial).includes(plainName(table)) ||
+  trial.calls.some(
+    ({ outcome, writes }) =>
+      outcome !== 'accepted' || writes.some((write) => write.table === undefined),
   );
-  return {
-    pools,
-    columns: [
-      ...pools.flatMap((pool) => copiesFrom(pool, [trial, sample])),
-      ...(trial.calls.some(({ skipsLocked }) => skipsLocked) ? references : []),
-    ],
-  };
+
+const isPool = (table: string, trial: Result, sample: Result): boolean => {
+  const atOnce = oldRowsIn(trial, table);
+  const both = [...atOnce, ...oldRowsIn(sample, table)];
+  const { size } = new Set(both.map((change) => textOfRow(formerOf(change))));
+  const areAlike = both.length === 2 * atOnce.length && new Set(both.map(stateOf)).size === 1;
+  const haveOnlySwapped = size === atOnce.length;
+  return areAlike && size > 1 && (haveOnlySwapped || mayPassOver(table, trial));
+};
+
+/** A row may be taken by locking it and referring to it, without any change to the row itself. */
+const referencesToSkipped = (trial: Result): string[] =>
+  trial.changes.flatMap(({ table, values, references = {} }) =>
+    Object.keys(values).flatMap((column) => {
+      const target = references[column] ?? /^(.+?)y?_?id$/i.exec(column)?.[1]?.toLowerCase();
+      const isSkipped = target && skippedIn(trial).some((name) => name.includes(plainName(target)));
+      return isSkipped ? nameOfColumn(table, column) : [];
+    }),
+  );
+
+export const freeRowsIn = (trial: Result, sample: Result): FreeRows => {
+  const pools = tablesOf(trial.changes).filter((table) => isPool(table, trial, sample));
+  const copies = pools.flatMap((pool) => copiesFrom(pool, [trial, sample]));
+  return { pools, columns: [...copies, ...referencesToSkipped(trial)] };
 };

@@ -1,6 +1,7 @@
 /** Turns the changed keys of Redis into row changes, without those of locks and queues. */
 
-import { isSqlWork } from '../../../history/call-requests.ts';
+import { mayWrite } from '../../../history/call-effects.ts';
+import { isSqlWork, signatureOf } from '../../../history/call-requests.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { type CallProfile, profilesIn } from '../../../model/data.ts';
 import { KEY_PREFIX } from '../../../model/data-names.ts';
@@ -12,13 +13,19 @@ import { namesIn } from '../learn/data-access.ts';
 /** A script of a library such as BullMQ names at least this many keys with its queue's prefix. */
 const KEYS_OF_LIBRARY = 3;
 
-/** The patterns of the keys in which jobs wait, and of those that idle instances use. */
+/** The patterns of the keys in which jobs wait, and of those that idle instances write. */
 export const backgroundKeysOf = (profile: CallProfile, sent: readonly Exchange[]): string[] => {
   // A worker within the web process has no queues in the profile, but it waits at one.
   const awaited = sent.filter((one) => one.listens && !isSqlWork(one)).flatMap(namesIn);
+  const isOnlyRead = (pattern: string): boolean => {
+    const idle = sent.filter(
+      (one) => keyFamilyOf(one) === pattern && profile.background.includes(signatureOf(one)),
+    );
+    return idle.length > 0 && !idle.some(mayWrite);
+  };
   const learned = profilesIn(profile).flatMap(({ queues = [], idleKeys = [] }) => [
     ...queues,
-    ...idleKeys,
+    ...idleKeys.filter((pattern) => !isOnlyRead(pattern)),
   ]);
   const found = [...new Set([...learned, ...awaited])];
   const isOfLibrary = (prefix: string): boolean =>

@@ -36,8 +36,10 @@ export interface ObservedCall extends PlannedCall, Omit<CallReply, 'inFull'> {
   readonly reads: readonly string[];
   /** The patterns of the keys with which it has taken a lock. */
   readonly lockKeys?: readonly string[];
-  /** It has read with `SKIP LOCKED`, and so takes whichever row is free. */
-  readonly skipsLocked?: true;
+  /** The tables that it has read with `SKIP LOCKED`, to take whichever row is free. */
+  readonly skipped?: readonly string[];
+  /** The keys that it has counted up or down, each with its command, such as `INCR`. */
+  readonly increments?: readonly { readonly key: string; readonly verb: string }[];
 }
 
 export interface Observation {

@@ -138,6 +138,14 @@ describe('a value that varies', () => {
     expect(verdictOn(sale(0), sale(1))).toBe('holds');
   });
 
+  it('must move by the same amount', () => {
+    const debit =
+      (cents: number): Playing =>
+      (id) => ({ changes: [updated('wallets', { cents: 99 * id }, { cents: 99 * id - cents })] });
+    expect(verdictOn(debit(20), debit(20))).toBe('holds');
+    expect(verdictOn(debit(20), debit(10))).toBe('bug in wallets.cents');
+  });
+
   it('hides no counter in another row of its column', () => {
     const settings =
       (value: number): Playing =>
@@ -212,17 +220,32 @@ it.each([
   expect(verdictOn(orders([1, 2]), orders(numbers))).toMatch(verdict);
 });
 
-it('lets a request take another free row, but not one that is taken', () => {
+it('lets a request pass over a busy row, but not take a wrong or a taken one', () => {
   const claim =
-    (id: number, owner: string | null = null): Playing =>
+    (id: number, skipped = ['codes'], owner: string | null = null): Playing =>
     () => ({
+      calls: BOTH.map((call) => ({ ...call, skipped })),
       changes: [
         updated('codes', { id, text: token(id), owner }, { owner: 'ann' }),
         inserted('mails', { text: token(id) }),
       ],
     });
   expect(verdictOn(claim(1), claim(2))).toContain('the same changes to other rows');
-  expect(verdictOn(claim(1), claim(2, 'bob'))).toMatch(/^bug in codes/);
+  expect(verdictOn(claim(1), claim(2, ['jobs']))).toMatch(/^bug in codes/);
+  expect(verdictOn(claim(1), claim(2, ['codes'], 'bob'))).toMatch(/^bug in codes/);
+});
+
+it.each([
+  ['INCR', /leave a gap/],
+  ['INCRBY', /^bug in key:count/],
+])('judges the %s of a refused request', (verb, verdict) => {
+  const counted =
+    (value: string): Playing =>
+    () => ({
+      calls: ONE_REFUSED.map((call) => ({ ...call, increments: [{ key: 'count', verb }] })),
+      keys: [{ key: 'count', after: { value } }],
+    });
+  expect(verdictOn(counted('1'), counted('2'), { areData: true })).toMatch(verdict);
 });
 
 it('warns of replies that differ, names the field, and quotes no value', () => {

@@ -79,7 +79,10 @@ export const observedCallsOf = (
       writes,
       reads,
       lockKeys: lockKeysOf(requests),
-      ...(requests.some(({ traits }) => traits.skipsLocked) && { skipsLocked: true as const }),
+      skipped: requests.filter(({ traits }) => traits.skipsLocked).flatMap(namesIn),
+      increments: requests.flatMap(({ keys: [key] = [], traits: { verb } }) =>
+        key !== undefined && /INCR|DECR/.test(verb) ? { key, verb } : [],
+      ),
     };
   });
 
