@@ -82,9 +82,8 @@ const linksAmong = (equals: readonly Field[], knowledge: Knowledge): Finding[] =
     if (sources.length === 0) return [];
     // Thousands of rows may share a token, and each item would then list them all.
     const rows = new Set(targets.map((one) => descriptionOf(one, knowledge)));
-    const digest = createHash('sha1')
-      .update([...rows].sort().join())
-      .digest('base64');
+    const all = [...rows].sort().join();
+    const digest = rows.size > 1 ? createHash('sha1').update(all).digest('base64') : all;
     return sources.map((field) => ({
       kind: knowledge.originOf(field) === 'token' ? 'copy' : 'reference',
       field,

@@ -27,8 +27,15 @@ export const ID = /id$/i;
 export const columnsOf = (row: TableRow, isKept: (column: string) => boolean): TableRow =>
   Object.fromEntries(Object.entries(row).filter(([column]) => isKept(column)));
 
-export const textOfChange = ({ table, kind, id, values }: RowChange): string =>
-  `${table} ${kind} ${textOfRow(id)} ${textOfRow(values)}`;
+/** The rows of a sample are compared with every trial. */
+const texts = new WeakMap<RowChange, string>();
+
+export const textOfChange = (change: RowChange): string => {
+  const { table, kind, id, values } = change;
+  const text = texts.get(change) ?? `${table} ${kind} ${textOfRow(id)} ${textOfRow(values)}`;
+  texts.set(change, text);
+  return text;
+};
 
 const changesOfTable = ({ table, key, added, removed, references }: TableChanges): RowChange[] => {
   const idOf = (row: TableRow): TableRow => columnsOf(row, (column) => key.includes(column));

@@ -60,10 +60,7 @@ const skippedIn = ({ calls }: Result): string[] => calls.flatMap(({ skipped = []
  */
 const mayPassOver = (table: string, trial: Result): boolean =>
   skippedIn(trial).includes(plainName(table)) ||
-  trial.calls.some(
-    ({ outcome, writes }) =>
-      outcome !== 'accepted' || writes.some((write) => write.table === undefined),
-  );
+  trial.calls.some(({ outcome }) => outcome !== 'accepted');
 
 const isPool = (table: string, trial: Result, sample: Result): boolean => {
   const atOnce = oldRowsIn(trial, table);
