@@ -32,7 +32,8 @@ import { diagnosisOf, titleOf } from './diagnosis.ts';
 import { causeQueriesOf, idOfBug } from './finding-id.ts';
 import { bothCalls, type Interleaving, interleavingOf, type Race } from './interleaving.ts';
 import { faultLines, REQUESTS_SHOWN, requestLines } from './proof-lines.ts';
-import { titleOfRace } from './race-title.ts';
+import { hasRefusal, titleOfRace } from './race-title.ts';
+import { remedyAfterRefusal } from './remedies.ts';
 import { repeatedCallDiagnosisOf } from './repeated-call.ts';
 
 const LONGEST_INVARIANT = 100;
@@ -263,7 +264,9 @@ export const raceFinding = (
   const wording = {
     label: labelOf(answer, race, calls, run, diagnosis),
     ...(title && { title }),
-    ...(advice !== undefined && { advice }),
+    ...(advice !== undefined && {
+      advice: hasRefusal(answer.difference) ? remedyAfterRefusal(advice) : advice,
+    }),
   };
   return withRoleNames(findingFor(name, answer, happened, lines, wording), run);
 };

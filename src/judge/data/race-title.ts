@@ -79,6 +79,12 @@ const mainRowOf = (rows: readonly DifferenceRow[], { read, write }: RaceFacts) =
 const acceptedIn = (replies: string): number =>
   replies.split(', ').filter((reply) => /^(?:[23]\d\d|exit code 0)$/.test(reply)).length;
 
+/** Whether one of the requests at once was refused or has failed. */
+export const hasRefusal = (difference: Difference | undefined): boolean => {
+  const replies = difference?.rows[0]?.atOnce;
+  return replies !== undefined && acceptedIn(replies) < replies.split(', ').length;
+};
+
 /** @param difference undefined if only an invariant was checked */
 export const titleOfRace = (
   difference: Difference | undefined,

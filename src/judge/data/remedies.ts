@@ -27,6 +27,8 @@ const ATOMIC_COMMAND =
   'Read and write in one step: with an atomic command such as INCR or SET NX, with a Lua script, or between WATCH and EXEC.';
 const UNCHECKED_WRITE =
   'The write changed no row, because the other request had come first, but the request went on. Check how many rows it has changed, and roll back if there are none.';
+const REFUSED_WRITER =
+  'The request is refused at this write, but its other writes stay. Put them into one transaction with it, or make them only after it has changed a row.';
 const LOCK_PARENT =
   'First lock a row that both requests need, such as the parent row, with SELECT … FOR UPDATE in the same transaction.';
 const COUNTED_ROWS = `The request counted or summed rows that the other request then changed, and such a query cannot lock its result. ${LOCK_PARENT} Or enforce the rule with a constraint.`;
@@ -91,3 +93,7 @@ export const remedyOf = (staleRead: StaleRead, calls: Interleaving): string | un
   );
   return isDoubled ? DOUBLED_ROW : MISSED_ROW;
 };
+
+/** The queries alone do not show whether the request has heeded a write that changed no row. */
+export const remedyAfterRefusal = (remedy: string): string =>
+  remedy.replace(UNCHECKED_WRITE, REFUSED_WRITER);

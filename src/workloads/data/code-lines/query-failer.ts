@@ -142,7 +142,8 @@ export class QueryFailer {
   async #hasRecovered(query: QueryToFail, call: AppCall, failed: Exchange): Promise<boolean> {
     const bed = this.#bed;
     const { profile } = query;
-    if (this.#starter.isCold || !call.isOver() || mayBeRetried(bed, failed, profile)) return false;
+    if (this.#starter.isCold || !call.isOver() || mayBeRetried(bed, failed, call, profile))
+      return false;
     if (holdsAnything(bed, bed.sentBy(failed.by, call.from))) return false;
     const endedAt = bed.now;
     const begin = await this.#prepare(query);

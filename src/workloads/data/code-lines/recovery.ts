@@ -7,6 +7,7 @@ import { useOf } from '../../../history/call-requests.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import type { CallProfile } from '../../../model/data.ts';
 import type { Nanos } from '../../../model/time.ts';
+import type { AppCall } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 
 const isClosed = (bed: DataBed, { by, at, connection }: Exchange): boolean =>
@@ -14,11 +15,19 @@ const isClosed = (bed: DataBed, { by, at, connection }: Exchange): boolean =>
     .connectionsOf(by, at, bed.now)
     .some((line) => line.connection === connection && line.state === 'closed');
 
-/** A job may be retried at any later time, from a timer that no restore reaches. */
-export const mayBeRetried = (bed: DataBed, failed: Exchange, profile: CallProfile): boolean =>
+/**
+ * A job may be retried at any later time, from a timer that no restore reaches. If the client has
+ * got an error, the query was that of the request itself.
+ */
+export const mayBeRetried = (
+  bed: DataBed,
+  failed: Exchange,
+  call: AppCall,
+  profile: CallProfile,
+): boolean =>
   bed.isSelfDriven ||
   bed.workers.includes(failed.by) ||
-  (profile.isAsync && !profile.isAsyncInWorkers);
+  (profile.isAsync && !profile.isAsyncInWorkers && call.returned()?.reply.outcome === 'accepted');
 
 /** Whether these queries have left a transaction open, or the lock of a session taken. */
 export const holdsAnything = (bed: DataBed, sent: readonly Exchange[]): boolean =>

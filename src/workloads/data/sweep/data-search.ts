@@ -3,10 +3,8 @@
  * the trials to runs, retries those without an answer, and has each suspected bug confirmed once.
  */
 
-import type { CallProfile } from '../../../model/data.ts';
-import { type Occurrence, pairOf } from '../../../model/occurrence.ts';
+import type { Occurrence } from '../../../model/occurrence.ts';
 import { joinedSerialFacts, NO_SERIAL_FACTS, type SeenOnce } from '../../../model/test-facts.ts';
-import type { RunResult } from '../../../model/verdict.ts';
 import {
   type BatchHooks,
   type BatchOutcome,
@@ -18,34 +16,20 @@ import type { DataService } from '../data-service.ts';
 import { pairNameOf } from '../plan/pairs.ts';
 import type { DataCase } from '../plan/plan-data.ts';
 import type { PairRaces } from '../races/pair-races.ts';
-import { harmIn } from '../races/windows.ts';
 import type { TrialOutcome } from '../trials/trial-outcome.ts';
-import { Confirmation, type Confirmed } from './confirmation.ts';
-import { explainRace } from './explain-race.ts';
-import type { PlayedTrial } from './live-run.ts';
+import { Confirmation } from './confirmation.ts';
 import type { LiveRuns } from './live-runs.ts';
-import { type Acceptance, Occurrences, type SeenHarm } from './occurrences.ts';
-import { type DataSuspicion, type Failure, PlayedBatch, type Replayed } from './played-batch.ts';
-import { DetailFinder, type RaceDetails } from './race-details.ts';
+import { type DataSuspicion, type Failure, PlayedBatch } from './played-batch.ts';
+import { Prover, type ProverOptions } from './prover.ts';
 import { type Sighting, Sightings } from './sightings.ts';
 
-export interface DataSearchOptions {
+export interface DataSearchOptions extends Omit<ProverOptions, 'racesOf' | 'record'> {
   readonly service: DataService;
-  /** The requests that one call sends. */
-  readonly calls: CallProfile;
+
   readonly runs: Pick<LiveRuns, 'admit' | 'take' | 'giveBack' | 'startTime' | 'hasIdleRun'>;
-  readonly signal: AbortSignal;
+
   /** A check has failed, and that is yet to be confirmed. */
   readonly onSighting: (sighting: Sighting) => void;
-  /** Gets the run that proves a bug, and the name of its trial. */
-  readonly onFind: (result: RunResult, trialName: string, isAccepted: boolean) => void;
-  readonly acceptance?: Acceptance | undefined;
-}
-
-interface Proved {
-  readonly trial: string;
-  readonly run: RunResult;
-  readonly isAccepted: boolean;
 }
 
 /** A race needs both of its calls and their jobs, so it belongs to no single role. */
@@ -67,19 +51,18 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
   serialFacts = NO_SERIAL_FACTS;
   readonly #options: DataSearchOptions;
   readonly #sightings = new Sightings();
-  /** For each bug and its subject, the proof of each mistake. */
-  readonly #proofs = new Map<string, Proved[]>();
-  readonly #occurrences: Occurrences;
-  readonly #details: DetailFinder;
-  readonly #explained = new Set<PairRaces>();
+  readonly #prover: Prover;
   readonly #racesOf: (dataCase: DataCase) => PairRaces;
 
   /** @param racesOf gives the races of a trial's pair */
   constructor(options: DataSearchOptions, racesOf: (dataCase: DataCase) => PairRaces) {
     this.#racesOf = racesOf;
     this.#options = options;
-    this.#occurrences = new Occurrences(options.acceptance);
-    this.#details = new DetailFinder(options);
+    this.#prover = new Prover({
+      ...options,
+      racesOf,
+      record: (dataCase, outcome) => this.#record(dataCase, outcome),
+    });
   }
 
   get seenOnce(): SeenOnce[] {
@@ -87,12 +70,12 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
   }
 
   get occurrences(): Occurrence[] {
-    return [...this.#occurrences.all, ...this.#sightings.occurrences];
+    return [...this.#prover.occurrences.all, ...this.#sightings.occurrences];
   }
 
   /** The trials whose runs prove this bug. There are none unless the bug is confirmed. */
   provingTrialsOf(suspicion: DataSuspicion): string[] {
-    return (this.#proofs.get(findingOf(suspicion)) ?? []).map(({ trial }) => trial);
+    return this.#prover.proofsOf(suspicion).map(({ trial }) => trial);
   }
 
   /**
@@ -129,7 +112,7 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
       const outcome = await run.play(dataCase);
       batch.outcomes.set(dataCase, outcome);
       this.#record(dataCase, outcome);
-      await this.#keepWarnings(dataCase, outcome, batch);
+      await this.#prover.keepWarnings(dataCase, outcome, batch);
       const goesOn = outcome.result !== 'broken' && run.isReusable && !signal.aborted;
       return goesOn && playFrom(this.#raceAfter(dataCase));
     };
@@ -141,21 +124,10 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
     return batch;
   }
 
-  async #keepWarnings(dataCase: DataCase, outcome: PlayedTrial, batch: PlayedBatch): Promise<void> {
-    const { warnings = [] } = outcome.result === 'holds' ? outcome : {};
-    for (const warning of warnings) {
-      await this.#occurrences.addWarning(warning, pairOf(outcome.race?.names), async () => {
-        const { failed } = warning;
-        const code = failed && (await this.#details.codeOf(dataCase, failed, batch));
-        return batch.runs[0].snapshot(dataCase, { about: [outcome.step], ...(code && { code }) });
-      });
-    }
-  }
-
   /** Harm that goes beyond an accepted bug is a suspicion of its own. */
   #suspicionOf(bug: string, blamed: DataCase, failure: Failure): DataSuspicion {
     const usual = { bug, subject: subjectOfBug(bug, blamed), blamed, failure };
-    const harm = this.isAccepted(usual) ? this.#occurrences.newHarmIn(failure) : [];
+    const harm = this.isAccepted(usual) ? this.#prover.occurrences.newHarmIn(failure) : [];
     return harm.length > 0 ? { ...usual, subject: `${usual.subject} in ${harm}` } : usual;
   }
 
@@ -197,97 +169,20 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
   }
 
   isAccepted(suspicion: Suspicion<DataCase>): boolean {
-    const proofs = this.#proofs.get(findingOf(suspicion));
-    return (
-      proofs?.every(({ isAccepted }) => isAccepted || this.#options.acceptance?.acceptsAll) === true
-    );
+    const proofs = this.#prover.proofsOf(suspicion);
+    const { acceptsAll } = this.#options.acceptance ?? {};
+    return proofs.length > 0 && proofs.every(({ isAccepted }) => isAccepted || acceptsAll);
   }
 
   async confirm(suspicion: DataSuspicion, batch: PlayedBatch): Promise<boolean> {
     const { failure } = suspicion;
     const confirmation = this.#confirmationOf(suspicion, batch);
-    const confirmed = this.#occurrences.entryFor(failure)
+    const confirmed = this.#prover.occurrences.entryFor(failure)
       ? confirmation.waived
       : await confirmation.repeat();
     if (!confirmed) return false;
-    const broken = await this.#reportCauses(suspicion, confirmed, batch);
-    const proofs = (): Proved[] => this.#proofs.get(findingOf(suspicion)) ?? [];
-    const hasNewHarm = (outcome: SeenHarm): boolean =>
-      this.#occurrences.newHarmIn(outcome).length > 0;
-    if (
-      proofs().length === 0 ||
-      (proofs().every(({ isAccepted }) => isAccepted) && hasNewHarm(failure))
-    ) {
-      await this.#report(suspicion, confirmed, failure);
-    }
-    // A mistake takes other forms outside its window. Beside accepted ones, they may be a new race.
-    const further = broken.filter(({ outcome }) => hasNewHarm(outcome));
-    const owner = proofs().find(({ isAccepted }) => !isAccepted);
-    if (owner)
-      this.#occurrences.widen(
-        owner.run,
-        further.flatMap(({ outcome }) => this.#occurrences.newHarmIn(outcome)),
-      );
-    else batch.undecidedProbes.push(...further.map(({ race }) => race));
+    await this.#prover.prove(suspicion, confirmed, batch);
+    this.#sightings.drop(findingOf(suspicion));
     return true;
-  }
-
-  /**
-   * Finds and reports the mistakes of a pair, after the first of its races has failed.
-   * @returns the races that have failed on the way
-   */
-  async #reportCauses(suspicion: DataSuspicion, confirmed: Confirmed, batch: PlayedBatch) {
-    const { bug, blamed, failure } = suspicion;
-    const { fault, at } = blamed.trial.data;
-    const races = this.#racesOf(blamed);
-    const broken = [{ race: blamed, outcome: failure }];
-    if (bug !== 'data:race' || fault !== 'race' || at?.isFirstOnly || this.#explained.has(races))
-      return broken;
-    this.#explained.add(races);
-    const isAccepted = (played: Replayed, harm: readonly string[]): boolean =>
-      this.#occurrences.entryFor({ ...played, bug, harm }) !== undefined;
-    const causes = explainRace(races, confirmed.harm, {
-      play: (race) => batch.playAgain(race),
-      record: (race, outcome) => {
-        this.#record(race, outcome);
-        if (!harmIn(outcome) && outcome.result !== 'absent') batch.undecidedProbes.push(race);
-        else if (outcome.result === 'broken') broken.push({ race, outcome });
-      },
-      isAccepted,
-      signal: this.#options.signal,
-    });
-    for await (const { race, played, harm } of causes) {
-      const details = isAccepted(played, harm) ? {} : await this.#details.ofRace(race, batch);
-      await this.#report(
-        suspicion,
-        { ...confirmed, dataCase: race, failures: [played] },
-        { ...played, bug, harm },
-        details,
-      );
-    }
-    return broken;
-  }
-
-  /** Saves the proof of a bug, which replaces its sightings. */
-  async #report(
-    suspicion: DataSuspicion,
-    { dataCase, failures, controls }: Confirmed,
-    harm: SeenHarm,
-    { code, notes = [] }: RaceDetails = {},
-  ): Promise<void> {
-    const finding = findingOf(suspicion);
-    const { run } = failures.at(-1) as Replayed;
-    const about = [...failures, ...controls]
-      .filter((played) => played.run === run)
-      .map(({ step }) => step);
-    const proof = await run.snapshot(dataCase, { about, ...(code && { code }) });
-    const isAccepted = this.#occurrences.entryFor(harm) !== undefined;
-    this.#sightings.drop(finding);
-    this.#occurrences.addBug(proof, harm, notes);
-    this.#proofs.set(finding, [
-      ...(this.#proofs.get(finding) ?? []),
-      { trial: dataCase.name, run: proof, isAccepted },
-    ]);
-    this.#options.onFind(proof, dataCase.name, isAccepted);
   }
 }

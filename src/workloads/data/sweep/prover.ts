@@ -1,0 +1,138 @@
+/** Turns a confirmed failure or a warning into occurrences, each with a saved proof. */
+
+import type { CallProfile } from '../../../model/data.ts';
+import { pairOf } from '../../../model/occurrence.ts';
+import type { RunResult } from '../../../model/verdict.ts';
+import { findingOf, type Suspicion } from '../../../search/search.ts';
+import type { DataCase } from '../plan/plan-data.ts';
+import type { PairRaces } from '../races/pair-races.ts';
+import { harmIn } from '../races/windows.ts';
+import type { TrialOutcome } from '../trials/trial-outcome.ts';
+import type { Confirmed } from './confirmation.ts';
+import { explainRace } from './explain-race.ts';
+import type { PlayedTrial } from './live-run.ts';
+import { type Acceptance, Occurrences, type SeenHarm } from './occurrences.ts';
+import type { DataSuspicion, PlayedBatch, Replayed } from './played-batch.ts';
+import { DetailFinder, type RaceDetails } from './race-details.ts';
+
+export interface ProverOptions {
+  /** The requests that one call sends. */
+  readonly calls: CallProfile;
+  readonly signal: AbortSignal;
+  /** Gives the races of a trial's pair. */
+  readonly racesOf: (dataCase: DataCase) => PairRaces;
+  /** Keeps the outcome of a probe. */
+  readonly record: (dataCase: DataCase, outcome: TrialOutcome) => void;
+  /** Gets the run that proves a bug, and the name of its trial. */
+  readonly onFind: (result: RunResult, trialName: string, isAccepted: boolean) => void;
+  readonly acceptance?: Acceptance | undefined;
+}
+
+interface Proved {
+  readonly trial: string;
+  readonly run: RunResult;
+  readonly isAccepted: boolean;
+}
+
+export class Prover {
+  readonly #options: ProverOptions;
+  /** For each bug and its subject, the proof of each mistake. */
+  readonly #proofs = new Map<string, Proved[]>();
+  readonly occurrences: Occurrences;
+  readonly #details: DetailFinder;
+  readonly #explained = new Set<PairRaces>();
+
+  constructor(options: ProverOptions) {
+    this.#options = options;
+    this.occurrences = new Occurrences(options.acceptance);
+    this.#details = new DetailFinder(options);
+  }
+
+  proofsOf(suspicion: Suspicion<DataCase>): readonly Proved[] {
+    return this.#proofs.get(findingOf(suspicion)) ?? [];
+  }
+
+  async keepWarnings(dataCase: DataCase, outcome: PlayedTrial, batch: PlayedBatch): Promise<void> {
+    const { warnings = [] } = outcome.result === 'holds' ? outcome : {};
+    for (const warning of warnings) {
+      await this.occurrences.addWarning(warning, pairOf(outcome.race?.names), async () => {
+        const { failed } = warning;
+        const code = failed && (await this.#details.codeOf(dataCase, failed, batch));
+        return batch.runs[0].snapshot(dataCase, { about: [outcome.step], ...(code && { code }) });
+      });
+    }
+  }
+
+  async prove(suspicion: DataSuspicion, confirmed: Confirmed, batch: PlayedBatch): Promise<void> {
+    const { failure } = suspicion;
+    const broken = await this.#reportCauses(suspicion, confirmed, batch);
+    const newHarmIn = (outcome: SeenHarm): string[] => this.occurrences.newHarmIn(outcome);
+    const openProof = () => this.proofsOf(suspicion).find(({ isAccepted }) => !isAccepted);
+    const isUnexplained =
+      this.proofsOf(suspicion).length === 0 || (!openProof() && newHarmIn(failure).length > 0);
+    if (isUnexplained) await this.#report(suspicion, confirmed, failure);
+    // A mistake takes other forms outside its window. Beside accepted ones, they may be a new race.
+    const owner = openProof();
+    for (const { race, outcome } of broken) {
+      if (owner) this.occurrences.widen(owner.run, newHarmIn(outcome));
+      else if (newHarmIn(outcome).length > 0) batch.undecidedProbes.push(race);
+    }
+  }
+
+  /**
+   * Finds and reports the mistakes of a pair, after the first of its races has failed.
+   * @returns the races that have failed on the way
+   */
+  async #reportCauses(suspicion: DataSuspicion, confirmed: Confirmed, batch: PlayedBatch) {
+    const { bug, blamed, failure } = suspicion;
+    const { fault, at } = blamed.trial.data;
+    const races = this.#options.racesOf(blamed);
+    const broken = [{ race: blamed, outcome: failure }];
+    const isWalked = bug === 'data:race' && fault === 'race' && !at?.isFirstOnly;
+    if (!isWalked || this.#explained.has(races)) return broken;
+    this.#explained.add(races);
+    const isAccepted = (played: Replayed, harm: readonly string[]): boolean =>
+      this.occurrences.entryFor({ ...played, bug, harm }) !== undefined;
+    const causes = explainRace(races, confirmed.harm, {
+      play: (race) => batch.playAgain(race),
+      record: (race, outcome) => {
+        this.#options.record(race, outcome);
+        if (!harmIn(outcome) && outcome.result !== 'absent') batch.undecidedProbes.push(race);
+        else if (outcome.result === 'broken') broken.push({ race, outcome });
+      },
+      isAccepted,
+      signal: this.#options.signal,
+    });
+    for await (const { race, played, harm } of causes) {
+      const details = isAccepted(played, harm) ? {} : await this.#details.ofRace(race, batch);
+      await this.#report(
+        suspicion,
+        { ...confirmed, dataCase: race, failures: [played] },
+        { ...played, bug, harm },
+        details,
+      );
+    }
+    return broken;
+  }
+
+  async #report(
+    suspicion: DataSuspicion,
+    { dataCase, failures, controls }: Confirmed,
+    harm: SeenHarm,
+    { code, notes = [] }: RaceDetails = {},
+  ): Promise<void> {
+    const finding = findingOf(suspicion);
+    const { run } = failures.at(-1) as Replayed;
+    const about = [...failures, ...controls]
+      .filter((played) => played.run === run)
+      .map(({ step }) => step);
+    const proof = await run.snapshot(dataCase, { about, ...(code && { code }) });
+    const isAccepted = this.occurrences.entryFor(harm) !== undefined;
+    this.occurrences.addBug(proof, harm, notes);
+    this.#proofs.set(finding, [
+      ...(this.#proofs.get(finding) ?? []),
+      { trial: dataCase.name, run: proof, isAccepted },
+    ]);
+    this.#options.onFind(proof, dataCase.name, isAccepted);
+  }
+}
