@@ -27,6 +27,8 @@ const LATE_REPLY: Millis = 5_000;
 const LATE_LOG: Millis = 1_000;
 const LOG_INTERVAL: Millis = 50;
 const MOST_LOG_BYTES = 2_000_000;
+/** A pool may hand out its other connections first. These calls are much quicker than a new run. */
+const MOST_CALLS_TO_RECOVER = 8;
 
 export interface QueryToFail {
   readonly at: CallRequest;
@@ -145,14 +147,13 @@ export class QueryFailer {
     if (this.#starter.isCold || !call.isOver() || mayBeRetried(bed, failed, call, profile))
       return false;
     if (holdsAnything(bed, bed.sentBy(failed.by, call.from))) return false;
-    const endedAt = bed.now;
-    const begin = await this.#prepare(query);
-    const next = await begin();
-    return (
-      (await bed.until(next.isOver, replyLimitOf(profile))) &&
-      doesWorkOf(profile.first, next.signatures()) &&
-      !mayHaveLeaked(bed, failed, endedAt)
-    );
+    for (let made = 0; made < MOST_CALLS_TO_RECOVER; made += 1) {
+      const next = await (await this.#prepare(query))();
+      const isOver = await bed.until(next.isOver, replyLimitOf(profile));
+      if (!isOver || !doesWorkOf(profile.first, next.signatures())) return false;
+      if (!mayHaveLeaked(bed, failed)) return true;
+    }
+    return false;
   }
 
   async fail(query: QueryToFail): Promise<FailedQuery> {

@@ -6,7 +6,6 @@
 import { useOf } from '../../../history/call-requests.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import type { CallProfile } from '../../../model/data.ts';
-import type { Nanos } from '../../../model/time.ts';
 import type { AppCall } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 
@@ -43,7 +42,9 @@ export const holdsAnything = (bed: DataBed, sent: readonly Exchange[]): boolean 
       .some((later) => later.connection === query.connection && endsIt(later));
   });
 
-/** A connection that is neither closed nor used again may be lost to its pool. */
-export const mayHaveLeaked = (bed: DataBed, failed: Exchange, since: Nanos): boolean =>
+/** A connection that is neither closed nor used again, not even for a rollback, may be lost to its pool. */
+export const mayHaveLeaked = (bed: DataBed, failed: Exchange): boolean =>
   !isClosed(bed, failed) &&
-  !bed.sentBy(failed.by, since).some(({ connection }) => connection === failed.connection);
+  !bed
+    .sentBy(failed.by, failed.at)
+    .some(({ connection, line }) => connection === failed.connection && line > failed.line);

@@ -12,11 +12,13 @@ import { without } from '../../../model/without.ts';
 import { differingFacts, type Facts, listOfFacts } from '../facts/facts.ts';
 import type { Relation } from '../facts/relations.ts';
 import { tablesOf } from '../facts/row-changes.ts';
-import type { ObservedCall, ObservedWrite, PlannedCall } from './observation.ts';
+import type { ObservedCall, ObservedWrite, PlannedCall, SerialOrder } from './observation.ts';
 
 /** An observation of which only what can be compared is left. */
 export interface Result extends Facts {
   readonly calls: readonly ObservedCall[];
+  /** Only a sample has one. */
+  readonly order?: SerialOrder;
 }
 
 /** Is equal for calls that send the same request. */

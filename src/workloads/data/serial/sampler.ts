@@ -157,12 +157,22 @@ export class Sampler {
     }
   }
 
-  /** Adds samples until they explain how the trial has ended, or no experiment is left. */
-  async experiment(mismatch: Mismatch, effort: Effort, isExplained: () => boolean): Promise<void> {
+  /**
+   * Adds samples until they explain how the trial has ended, or no experiment is left.
+   * @param remaining compares the trial with the samples so far
+   */
+  async experiment(
+    mismatch: Mismatch,
+    effort: Effort,
+    remaining: () => Mismatch | undefined,
+  ): Promise<void> {
     for (const experiment of this.#experimentsOn(mismatch, effort)) {
       await experiment;
-      if (isExplained()) return;
+      if (!remaining()) return;
     }
+    // An order with a late job may write a token that no other has, and one sample cannot show that.
+    const order = remaining()?.nearest.order;
+    if (order && effort.repeats) await this.#playUntil(SAMPLES_OF_ORDER, order);
   }
 
   *#experimentsOn(mismatch: Mismatch, effort: Effort): Generator<Promise<void>> {

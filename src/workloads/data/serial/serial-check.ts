@@ -207,7 +207,11 @@ export class SerialCheck {
       : this.#effortFor(kind, trial, lasted, sighting);
     const sampler = this.#samplerOf(pair, profile, play);
     if (!isWarning || !earlier)
-      await sampler.experiment(remaining, effort, () => [first, last].some(isExplained));
+      await sampler.experiment(
+        remaining,
+        effort,
+        () => mismatchIn(evidenceOf(first)) && mismatchIn(evidenceOf(last)),
+      );
     await sampler.examineIrregularities();
     const explained = [first, last].find(isExplained);
     if (!explained) this.#unexplained.set(kind, earlier ?? sighting);
