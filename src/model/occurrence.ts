@@ -46,9 +46,9 @@ export const pairOf = (names: readonly string[] = []): string => {
   return `${first} with ${second}`;
 };
 
-/** Puts `*` in place of each number, and of each longer word with a digit, such as a UUID. */
+/** Puts `*` in place of each number but a version, and of each longer word with a digit, such as a UUID. */
 export const withoutIds = (name: string): string =>
-  name.replaceAll(/(?<![\w-])(?=[\w-]*\d)[\w-]{16,}|\d+/g, '*');
+  name.replaceAll(/(?<![\w-])(?=[\w-]*\d)[\w-]{16,}|(?<!\bv|\d)\d+/g, '*');
 
 /** Two pairs are the same whatever their order, their letter case and the ids in their paths. */
 export const isSamePair = (one: string, other: string): boolean => {

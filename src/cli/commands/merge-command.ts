@@ -84,7 +84,9 @@ export const merge = async (
   const mergedRuns = {
     runs,
     skipped,
-    ...(test && { test: withUpdatedBaseline(test, flags, { clock, say }) }),
+    ...(test && {
+      test: troubles.length > 0 ? test : withUpdatedBaseline(test, flags, { clock, say }),
+    }),
     ...(troubles.length > 0 && { failure: troubles.join(' ') }),
   };
   const codes = [

@@ -44,7 +44,7 @@ const codeInWords = ({ breach: { code }, places }: TestFinding): string[] => {
   const others = places.slice(frames.length > 0 ? 1 : 0);
   return [
     frames.length > 0 ? `Code: ${frames.map(frameInWords).join(', called from ')}` : code?.hint,
-    others.length > 0 && `Other requests have it at ${list(others.map(frameInWords))}`,
+    others.length > 0 && `The same mistake is at ${list(others.map(frameInWords))}`,
   ].filter((line) => typeof line === 'string');
 };
 

@@ -94,8 +94,10 @@ type Conclusion = Omit<Answer, keyof QuestionRuns | 'question' | 'ofRoles'>;
 const isExcused = (result: RunResult): boolean =>
   testStatusOf(result) === 'passed' && !isToleratedMistake(result);
 
-/** `isIgnored` comes from `--ignore`, and `word` is the verdict as reports print it. */
-const labelOf = ({ result, word, isIgnored }: ScoredRun, failureClass: FailureClass): string => {
+const labelOf = (run: ScoredRun, failureClass: FailureClass): string => {
+  if (run.label === ACCEPTED_BUG) return ACCEPTED_BUG;
+  const { result, word, isIgnored } = run;
+
   const label = LABELS[failureClass];
   if (isIgnored) return `${label}, ignored`;
   if (!isExcused(result)) return label;

@@ -68,7 +68,13 @@ const milestoneOf = (outcome: TrialOutcome): ['settled' | 'missed' | 'stuck', st
   if (outcome.result === 'holds' || outcome.result === 'broken') {
     return ['settled', 'the requests have ended'];
   }
-  return ['spoilsRun' in outcome ? 'stuck' : 'missed', outcome.why];
+  if ('spoilsRun' in outcome) return ['stuck', outcome.why];
+  return [
+    'missed',
+    outcome.race
+      ? outcome.why
+      : `${outcome.why} (if your fix has changed the queries, run the test again)`,
+  ];
 };
 
 /** Starts the instances of one run when their turn comes, and keeps what makes their calls. */

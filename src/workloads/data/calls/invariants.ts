@@ -172,12 +172,8 @@ export class Invariants {
    * Checks as `settled` does, and records the answers.
    * @returns an invariant that does not hold, or undefined if all do
    */
-  async verify(
-    step: string,
-    after: VerifyLine['after'],
-    patience?: Millis,
-  ): Promise<InvariantAnswer | undefined> {
-    const answers = await this.settled(patience);
+  async verify(step: string, after: VerifyLine['after']): Promise<InvariantAnswer | undefined> {
+    const answers = await this.settled();
     this.record(step, after, answers);
     return failureAmong(answers);
   }

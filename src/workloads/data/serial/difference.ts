@@ -212,7 +212,7 @@ export const differenceOf = (
   };
 };
 
-const differingNames = (sample: Result, trial: Result): string[] => [
+export const differingNames = (sample: Result, trial: Result): string[] => [
   ...new Set(linesOf(sample, trial, false).differing.map(({ what }) => what)),
 ];
 

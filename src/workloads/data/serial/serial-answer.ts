@@ -10,8 +10,21 @@ import type { Difference } from '../../../model/duty.ts';
 import type { ServiceOptions } from '../../../model/service.ts';
 import { type RepeatedCall, WORK_NODE } from '../../../model/work-route.ts';
 import { differingFacts, within } from '../facts/facts.ts';
-import { type Mismatch, mayBeChance, mayBeStray, mismatchOf, type Result } from './comparison.ts';
-import { dependentDataOf, differenceInWords, differenceOf, harmOf } from './difference.ts';
+import {
+  fittingSamples,
+  type Mismatch,
+  mayBeChance,
+  mayBeStray,
+  mismatchOf,
+  type Result,
+} from './comparison.ts';
+import {
+  dependentDataOf,
+  differenceInWords,
+  differenceOf,
+  differingNames,
+  harmOf,
+} from './difference.ts';
 import { type Excuse, excuseFor } from './excuses.ts';
 import { interleavingsOf, MOST_ORDERS } from './orders.ts';
 import { type Reference, THE_REPLIES } from './reference.ts';
@@ -26,6 +39,8 @@ export interface SerialAnswer extends InvariantReading {
   readonly difference?: Difference;
   /** Everything that differs. The table of `difference` may show only a part of it. */
   readonly harm?: readonly string[];
+  /** The same, beside each serial order whose replies fit. */
+  readonly harmByOrder?: readonly (readonly string[])[];
   /** What ends otherwise if the second call comes first. */
   readonly dependentData?: readonly string[];
   /** The tables that differ. */
@@ -221,6 +236,9 @@ const answerIfUnexplained = (evidence: Evidence, mismatch: Mismatch): SerialAnsw
     output: words.differs(what),
     difference: differenceIn(evidence, mismatch),
     harm: harmOf(mismatch),
+    harmByOrder: fittingSamples(trial, samples, reference.clientOf).map((sample) =>
+      differingNames(sample, trial),
+    ),
     dependentData: dependentDataOf(trial, samples),
     tables,
     ...(isStray && { mayBeStray: true }),

@@ -52,6 +52,7 @@ describe('a lost update', () => {
       output: 'it found a difference in shop.stock',
       tables: ['shop'],
       harm: ['shop.stock'],
+      harmByOrder: expect.arrayContaining([['shop.stock']]),
       dependentData: ['shop.stock'],
       difference: {
         rows: [

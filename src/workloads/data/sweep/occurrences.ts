@@ -22,6 +22,7 @@ export interface SeenHarm {
   readonly id?: string | undefined;
   readonly race?: RaceLine | undefined;
   readonly harm: readonly string[];
+  readonly harmByOrder?: readonly (readonly string[])[] | undefined;
 }
 
 /** Undefined if the judge has found no such proof in the run. */
@@ -102,13 +103,20 @@ export class Occurrences {
     );
   }
 
-  /** The harm for which neither the baseline nor a proved bug of the same pair accounts. */
+  /** The harm for which no bug of the same pair accounts, by itself or by its entry in the baseline. */
   newHarmIn(failure: SeenHarm): string[] {
-    const { bug, race, harm } = failure;
+    const { bug, race, harm, harmByOrder = [] } = failure;
     const proved = this.#bugs.filter(
       ({ pair, breach }) => pair === pairOf(race?.names) && breach.name === bug,
     );
-    const known = [...this.#entriesAbout(failure), ...proved].flatMap(({ columns }) => columns);
+    const entries = this.#entriesAbout(failure).filter(({ finding }) =>
+      proved.some(({ id }) => id === finding),
+    );
+    const known = [...entries, ...proved].flatMap(({ columns }) => columns);
+    // Within one instance the queries of two calls mix, and another order may seem the nearest.
+    const isInOneInstance = race?.first === race?.rival;
+    if (isInOneInstance && harmByOrder.some((names) => beyond(known, names).length === 0))
+      return [];
     if (race?.request !== undefined) return beyond(known, harm);
     // Plain requests at once interleave by chance, and give a known mistake many forms.
     const tableOf = (name: string): string => name.replace(/\.\w+$/, '');

@@ -84,6 +84,8 @@ export class Round implements Actions {
   endedAt: Nanos | undefined;
   /** The invariant that did not hold at the end, if any. */
   failure: InvariantAnswer | undefined;
+  /** All invariants that were false then. */
+  brokenInvariants: string[] = [];
   /** The trap has caught a request of background work, and the call was not held back. */
   hasCaughtBackground = false;
   /** The held worker has taken the rival's job too, and has let it wait. So no jobs overlapped. */
@@ -386,7 +388,12 @@ export class Round implements Actions {
     }
     const mayBeMended = !this.#trial.isProbe || profile.background.length > 0;
     const patience = mayBeMended && !profile.loop ? invariants.settle : 0;
-    this.failure = await invariants.verify(this.#step, after, patience);
+    const answers = await invariants.settled(patience);
+    invariants.record(this.#step, after, answers);
+    this.failure = failureAmong(answers);
+    this.brokenInvariants = answers.flatMap(({ result, invariant }) =>
+      result === 'broken' ? invariant : [],
+    );
   }
 
   async observe(): Promise<Observation> {

@@ -30,6 +30,8 @@ export type TrialOutcome = {
       readonly dependentData?: readonly string[] | undefined;
       /** No invariant has failed, but only the serial check. */
       readonly isSerial?: true;
+      /** What differs beside each serial order. `harm` has only that of the nearest. */
+      readonly harmByOrder?: readonly (readonly string[])[] | undefined;
       /** Two random values may have been equal. */
       readonly mayBeChance?: true | undefined;
       /** The judge's name for the failure, such as `data:race`. Undefined in a control. */

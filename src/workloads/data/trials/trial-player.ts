@@ -346,9 +346,7 @@ export class TrialPlayer {
         ...this.#namesOf(race, round.endedAt ?? 0, isRepeatedCall),
         output,
         harm: [
-          ...(failure?.result === 'broken'
-            ? [failure.invariant.replaceAll(/\s+/g, ' ').trim()]
-            : []),
+          ...round.brokenInvariants.map((text) => text.replaceAll(/\s+/g, ' ').trim()),
           ...(serial?.harm ?? []),
         ],
         dependentData: serial?.dependentData,
@@ -364,6 +362,7 @@ export class TrialPlayer {
         ...broken(serial.output, serial.tables ?? [], serial.repeat !== undefined),
         isSerial: true,
         mayBeChance: serial.mayBeChance,
+        harmByOrder: serial.harmByOrder,
       };
     }
     if (failure) {
