@@ -6,10 +6,10 @@
 
 import { EXIT } from '../../model/errors.ts';
 import { RACES_ONLY } from '../../model/test-facts.ts';
-import { acceptanceInWords, findingInWords } from '../outcome/finding-in-words.ts';
 import { narrativeOf, reasonOf, titleOf } from '../outcome/run-in-words.ts';
 import { durationOf } from '../outcome/trials.ts';
 import type { Reported } from '../report.ts';
+import { acceptanceInWords, findingInWords } from '../scorecard/finding-in-words.ts';
 import { findingsOfTest, isListedIn, isOpen, type TestFinding } from '../scorecard/findings.ts';
 import { scorecardOf } from '../scorecard/scorecard.ts';
 import { classInWords, type ScoredRun, scoredRunsOf } from '../scorecard/scored-run.ts';

@@ -12,14 +12,6 @@ import {
   ignoreOptionOf,
   orderInWords,
 } from '../outcome/difference-in-words.ts';
-import {
-  acceptanceInWords,
-  cellsOfFinding,
-  evidenceInWords,
-  introductionOf,
-  LEVELS,
-  replayOfFinding,
-} from '../outcome/finding-in-words.ts';
 import { remedyLabelOf } from '../outcome/mistake-in-words.ts';
 import { proofInWords } from '../outcome/proof-in-words.ts';
 import { narrativeOf, runNameOf, shortTitleOf } from '../outcome/run-in-words.ts';
@@ -28,6 +20,14 @@ import { expectedInWords } from '../outcome/verdict-in-words.ts';
 import type { Reported } from '../report.ts';
 import type { Answer } from '../scorecard/answers.ts';
 import type { ScorecardEntry, SharedMistake } from '../scorecard/entries.ts';
+import {
+  acceptanceInWords,
+  cellsOfFinding,
+  evidenceInWords,
+  introductionOf,
+  LEVELS,
+  replayOfFinding,
+} from '../scorecard/finding-in-words.ts';
 import { isOpen, type TestFinding } from '../scorecard/findings.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
 import { type Group, type Scorecard, scorecardOf } from '../scorecard/scorecard.ts';

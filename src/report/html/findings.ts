@@ -6,7 +6,7 @@ import {
   introductionOf,
   LEVELS,
   replayOfFinding,
-} from '../outcome/finding-in-words.ts';
+} from '../scorecard/finding-in-words.ts';
 import { isOpen, type TestFinding } from '../scorecard/findings.ts';
 import type { TestVerdict } from '../scorecard/test-verdict.ts';
 import { differenceHtml } from './difference.ts';

@@ -23,7 +23,6 @@ import {
   failureInWords,
   type TestFacts,
 } from '../../model/test-facts.ts';
-import { countsInWords, replayOfFinding } from '../outcome/finding-in-words.ts';
 import { replayCommand } from '../outcome/run-in-words.ts';
 import type { Answer } from './answers.ts';
 import {
@@ -35,6 +34,7 @@ import {
   whyUnjudged,
 } from './data-answers.ts';
 import { risksOf } from './effects.ts';
+import { countsInWords, replayOfFinding } from './finding-in-words.ts';
 import { findingsOfTest, isOpen, type TestFinding } from './findings.ts';
 import type { Headline } from './headline.ts';
 import type { ScoredRun } from './scored-run.ts';

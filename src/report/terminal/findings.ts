@@ -2,13 +2,13 @@
 
 import { plural } from '../../model/phrases.ts';
 import { orderInWords } from '../outcome/difference-in-words.ts';
+import { legendOf } from '../outcome/proof-in-words.ts';
 import {
   cellsOfFinding,
   introductionOf,
   LEVELS,
   replayOfFinding,
-} from '../outcome/finding-in-words.ts';
-import { legendOf } from '../outcome/proof-in-words.ts';
+} from '../scorecard/finding-in-words.ts';
 import { isOpen, type TestFinding } from '../scorecard/findings.ts';
 import type { TestVerdict } from '../scorecard/test-verdict.ts';
 import { cutTo, padLeft, padTo, widest } from '../text/columns.ts';

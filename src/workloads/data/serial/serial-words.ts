@@ -124,4 +124,4 @@ export const deletedTwice = (names: readonly string[]): WarningText => ({
 });
 
 export const strayWrite = (tables: readonly string[]): string =>
-  `One trial differed from the same requests one after the other in ${list(tables)}, which its requests do not usually write in that way, and its repeat did not. The test took that for a rare background job.`;
+  `One trial differed from the same requests one after the other in ${list(tables)}, which its requests do not usually write in that way, and its repeat did not. That may be a rare background job, or a race that shows only by chance.`;

@@ -3,9 +3,9 @@
 import type { CodeFrame } from '../../model/duty.ts';
 import { grouped } from '../../model/grouped.ts';
 import { list, plural } from '../../model/phrases.ts';
-import { isOpen, type TestFinding } from '../scorecard/findings.ts';
-import { differenceTable, orderInWords } from './difference-in-words.ts';
-import { proofInWords } from './proof-in-words.ts';
+import { differenceTable, orderInWords } from '../outcome/difference-in-words.ts';
+import { proofInWords } from '../outcome/proof-in-words.ts';
+import { isOpen, type TestFinding } from './findings.ts';
 
 const MOST_PAIRS = 6;
 
