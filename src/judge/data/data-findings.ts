@@ -32,7 +32,7 @@ import { diagnosisOf, titleOf } from './diagnosis.ts';
 import { causeQueriesOf, idOfBug } from './finding-id.ts';
 import { bothCalls, type Interleaving, interleavingOf, type Race } from './interleaving.ts';
 import { faultLines, REQUESTS_SHOWN, requestLines } from './proof-lines.ts';
-import { hasRefusal, titleOfRace } from './race-title.ts';
+import { hasRefusal, titleOfRace, titleUnderFault } from './race-title.ts';
 import { remedyAfterRefusal } from './remedies.ts';
 import { repeatedCallDiagnosisOf } from './repeated-call.ts';
 
@@ -193,7 +193,7 @@ const labelOf = (
   id: idOfBug(name, race, run),
   ...(name === 'data:race'
     ? titleOfRace(difference, { ...causeQueriesOf(race, run), ofRival: lastingWrites(calls.rival) })
-    : { title: title ?? BREACHES[name].title }),
+    : titleUnderFault(difference, title ?? BREACHES[name].title)),
 });
 
 /** The same proof, for a finding that fails nothing. */

@@ -1,4 +1,4 @@
-/** Says in a few words what a race does to the data, from its difference and its marked queries. */
+/** Says in a few words what a bug does to the data, from its difference and its marked queries. */
 
 import { isNamedIn, mayWrite, targetOf, touches } from '../../history/call-effects.ts';
 import { hasSucceeded } from '../../history/call-requests.ts';
@@ -83,6 +83,13 @@ const acceptedIn = (replies: string): number =>
 export const hasRefusal = (difference: Difference | undefined): boolean => {
   const replies = difference?.rows[0]?.atOnce;
   return replies !== undefined && acceptedIn(replies) < replies.split(', ').length;
+};
+
+/** @param mistake the title of a bug that needs a fault, which does not name the data */
+export const titleUnderFault = (difference: Difference | undefined, mistake: string): Title => {
+  const row = difference?.rows.slice(1).find(({ inTurn, atOnce }) => inTurn !== atOnce);
+  const isOfData = row !== undefined && COUNT.exec(row.atOnce)?.[2] !== 'call';
+  return { title: isOfData ? `${mistake}, and ${row.what} goes wrong` : mistake };
 };
 
 /** @param difference undefined if only an invariant was checked */

@@ -36,12 +36,19 @@ const isCentral = ({ decides, node, outcome = '' }: ProofLine): boolean =>
 const mainLinesOf = ({ proof }: Proof): ProofLine[] => {
   const lines = proof.filter(saysSomething);
   const centres = lines.flatMap((line, at) => (isCentral(line) ? at : []));
-  const distanceOf = (at: number): number =>
-    Math.min(lines.length, ...centres.map((one) => Math.abs(one - at)));
-  const kept = [...lines.keys()]
-    .sort((one, other) => distanceOf(one) - distanceOf(other))
-    .slice(0, Math.max(MOST_LINES, centres.length));
-  return lines.filter((_, at) => kept.includes(at));
+  const distanceOf = (line: ProofLine): number =>
+    Math.min(lines.length, ...centres.map((at) => Math.abs(at - lines.indexOf(line))));
+  // The same queries of the other request show what the marked ones have collided with.
+  const counterparts = lines.filter(({ text, actor }) =>
+    lines.some((marked) => marked.decides && marked.text === text && marked.actor !== actor),
+  );
+  const byImportance = new Set([
+    ...lines.filter(isCentral),
+    ...counterparts,
+    ...lines.toSorted((one, other) => distanceOf(one) - distanceOf(other)),
+  ]);
+  const kept = [...byImportance].slice(0, Math.max(MOST_LINES, centres.length));
+  return lines.filter((line) => kept.includes(line));
 };
 
 export const drawShortProof = (proof: Proof, style: Style): string[] => {

@@ -65,7 +65,7 @@ describe.skipIf(missing)(`a compose project${missing ? ` (it needs ${missing})` 
     const { code, stdout, stderr } = await command.finished;
     expect(code, stderr + stdout).toBe(1);
     expect(stdout).toMatch(/stock\.units +998 +999/);
-    expect(stdout).toMatch(/worker-\d → postgres +UPDATE stock/);
+    expect(stdout).toMatch(/worker-\d +UPDATE stock/);
     expect((await usersRedis.inspect()).State).toMatchObject({ Running: true, StartedAt });
     expect(await leftBehind()).toEqual([]);
   });

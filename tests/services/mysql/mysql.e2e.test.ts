@@ -62,7 +62,7 @@ describe.skipIf(!canRun)('MySQL 8 (it needs mysqld-8, Docker and Compose)', () =
   ])('shows the queries of a race between %s', async (_, root, words) => {
     const { code, said } = await test(root, ...words);
     expect(code, said).toBe(1);
-    expect(said).toMatch(/→ db +SELECT units FROM stock WHERE id = \?.*\n/);
+    expect(said).toMatch(/> \S+ +SELECT units FROM stock WHERE id = \?.*\n/);
     expect(said).toContain('FOR UPDATE');
   });
 
