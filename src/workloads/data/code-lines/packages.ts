@@ -1,4 +1,7 @@
-/** Recognises the frames of installed packages, and among them those that only pass a query on. */
+/**
+ * Recognises the stack frames of installed packages. An ORM or a database driver only passes a
+ * query on, so its frames do not show where the mistake is.
+ */
 
 import type { Frame } from './frames.ts';
 

@@ -13,7 +13,7 @@ import { namesIn } from '../learn/data-access.ts';
 /** A script of a library such as BullMQ names at least this many keys with its queue's prefix. */
 const KEYS_OF_LIBRARY = 3;
 
-/** The patterns of the keys in which jobs wait, and of those that idle instances write. */
+/** The key patterns of job queues, and of keys that an idle instance writes, such as a heartbeat. */
 export const backgroundKeysOf = (profile: CallProfile, sent: readonly Exchange[]): string[] => {
   // A worker within the web process has no queues in the profile, but it waits at one.
   const awaited = sent.filter((one) => one.listens && !isSqlWork(one)).flatMap(namesIn);

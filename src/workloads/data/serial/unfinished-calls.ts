@@ -68,9 +68,9 @@ const haveRacedBeside = (
 };
 
 /**
- * The call that a fault has stopped after some of its writes. Neither its rows nor those that it has
- * not got to prove a bug, since something may repair them later. A write of which nothing is
- * compared, such as the time at which a token was last used, excuses nothing.
+ * The call that a fault has stopped after some of its writes. Its half-done work proves no bug,
+ * since the application may repair that later. A write of which nothing is compared,
+ * such as the time at which a token was last used, excuses nothing.
  */
 export const unfinishedWriterOf = (
   { trial, tables, hasOtherReplies }: Mismatch,
