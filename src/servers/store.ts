@@ -9,7 +9,7 @@
  * the same block, and their duplicate keys would hide the races that the test looks for.
  */
 
-import type { ReadChanges, TableColumns } from '../model/table-changes.ts';
+import type { ReadChanges, TableChanges, TableColumns } from '../model/table-changes.ts';
 import type { Millis } from '../model/time.ts';
 
 /** Saved data is kept in memory. A store with more rows than this is set up anew for each trial. */
@@ -33,14 +33,8 @@ export const checkSize = (count: number, unit: 'rows' | 'keys'): void => {
  */
 export const ID_TABLE = { column: 'next_val', name: '_seq$|^hibernate_sequences?$' } as const;
 
-/**
- * Restores the changed tables or keys whose name `includes` accepts. A table's name is in lower
- * case, without its schema and quotes. A table that is newer than the saved data is emptied, and
- * such a key is deleted.
- */
-export type Restore = (includes: (name: string) => boolean) => Promise<void>;
-
-export interface Store {
+/** `Saved` is the form in which it keeps saved data. */
+export interface Store<Saved = unknown> {
   /**
    * A checksum of each table or key, by a name that is unique on this server.
    * @throws UnrestorableData
@@ -48,13 +42,26 @@ export interface Store {
   fingerprints(): Promise<ReadonlyMap<string, string>>;
   /**
    * Saves all data. An SQL database is read from one snapshot.
+   * @param earlier the result shares with it what has not changed
    * @throws UnrestorableData
    */
-  save(): Promise<Restore>;
+  save(earlier?: Saved): Promise<Saved>;
+  /**
+   * Restores the changed tables or keys whose name `includes` accepts. A table's name is in lower
+   * case, without its schema and quotes. A table that is newer than the saved data is emptied, and
+   * such a key is deleted. The data may come from another server with the same tables.
+   */
+  restore(saved: Saved, includes: (name: string) => boolean): Promise<void>;
 }
 
 /** It keeps a connection open until it is disposed of. */
-export interface SqlStore extends Store, Disposable {
+export interface SqlStore<Saved = unknown> extends Store<Saved>, Disposable {
+  /** The rows by which two saved states differ. */
+  changesBetween(before: Saved, after: Saved): TableChanges[];
+  /** The statements that move the id generators of another server as far as these have come. */
+  generators(): Promise<readonly string[]>;
+  /** Runs such statements. They never move a generator back. */
+  advanceGenerators(statements: readonly string[]): Promise<void>;
   /**
    * The statements that are waiting for a lock of another session, without their values. A long one
    * may be cut at its end. If the server will not tell, this throws or gives undefined.

@@ -31,7 +31,7 @@ describe.for(['postgresql', 'mysql'] as const)('on %s', (database) => {
     await vi.waitFor(async () => expect(await sessions()).toEqual([]), PATIENCE);
 
     await query('insert into t values (1)');
-    await saved.restore();
+    await stores.restore(saved);
     expect(await query('select n from t')).toEqual([]);
 
     await stores[Symbol.asyncDispose]();
@@ -63,7 +63,7 @@ it('restores a promoted standby, although the old primary still answers', async 
     await standby.call('select pg_promote(false)');
     await vi.waitFor(() => standby.call('update t set n = 2'), PATIENCE);
 
-    await saved.restore();
+    await bed.stores.restore(saved);
 
     expect(await standby.value('select n from t')).toBe(1);
   });

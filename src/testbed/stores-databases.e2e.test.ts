@@ -104,15 +104,15 @@ describe('on mysql', () => {
     await query(`update billing.wallets set cents = 0; insert into billing.entries values (1);
       create database later; create table later.t as select 1 as n`);
 
-    await saved.restore((name) => name === 'wallets');
+    await stores.restore(saved, (name) => name === 'wallets');
     expect(await query('select cents from billing.wallets, billing.entries')).toEqual([[9]]);
     expect(await stores.fingerprint()).not.toBe(before);
-    await saved.restore();
+    await stores.restore(saved);
     expect(await query('select * from billing.entries union select * from later.t')).toEqual([]);
     expect(await stores.fingerprint()).toBe(before);
 
     await query('drop database billing');
-    await expect(saved.restore()).rejects.toThrow('lost the database billing');
+    await expect(stores.restore(saved)).rejects.toThrow('lost the database billing');
   });
 
   it.for([
@@ -124,9 +124,9 @@ describe('on mysql', () => {
       await using bed = await startWithBilling('mysql', signal);
       await bed.runIn('billing', `${WALLETS}; ${sql}; create table app.orders (n int)`);
       const saved = await bed.stores.save();
-      await saved.restore();
+      await bed.stores.restore(saved);
       await bed.query('update billing.wallets set cents = 0');
-      await expect(saved.restore()).rejects.toThrow(reason);
+      await expect(bed.stores.restore(saved)).rejects.toThrow(reason);
     },
   );
 
@@ -135,7 +135,7 @@ describe('on mysql', () => {
     await bed.runIn('billing', `${WALLETS}; create table app.orders (n int)`);
     // This turns the privileges on for new connections.
     await bed.query('flush privileges; grant insert on billing.* to app');
-    await (await bed.stores.save()).restore();
+    await bed.stores.restore(await bed.stores.save());
     await bed.stores.fingerprint();
     await bed.stores.watchRows();
     expect(bed.stores.unreadDatabases).toEqual(['billing']);

@@ -54,7 +54,7 @@ describe.for(['postgresql', 'mysql'] as const)('on %s', (database) => {
         expect(listed, change).toEqual([without(after, before), without(before, after)]);
         expect(await stores.fingerprint(), change).not.toBe(fingerprint);
 
-        await saved.restore();
+        await stores.restore(saved);
         expect(await linesOf(query), change).toEqual(before);
         expect(await stores.fingerprint(), change).toBe(fingerprint);
       }
@@ -71,7 +71,7 @@ describe.for(['postgresql', 'mysql'] as const)('on %s', (database) => {
     const saved = await stores.save();
     await query('update t set n = 1 where id = 7');
 
-    await saved.restore();
+    await stores.restore(saved);
 
     if (database === 'mysql') {
       const [[, deletes] = []] = await query("show global status like 'handler_delete'");
@@ -102,6 +102,6 @@ it('keeps the order of a small PostgreSQL table', async ({ signal }) => {
   await bed.query('create table t (n int); insert into t values (3), (1), (2)');
   const saved = await bed.stores.save();
   await bed.query('update t set n = 0 where n = 3');
-  await saved.restore();
+  await bed.stores.restore(saved);
   expect(await bed.query('select n from t')).toEqual([[3], [1], [2]]);
 });

@@ -16,7 +16,7 @@ describe.for(['postgresql', 'mysql'] as const)('on %s', (database) => {
     await query(`insert into ${stock} values (1); insert into jobs values (1)`);
     await redis.call('MSET', 'Tee:grün', '1', 'job', '1');
 
-    await saved.restore((name) => ['tea stock', 'Tee:grün'].includes(name));
+    await stores.restore(saved, (name) => ['tea stock', 'Tee:grün'].includes(name));
 
     expect(await query(`select n from ${stock}`)).toEqual([]);
     expect(await query('select n from jobs')).toEqual([[1]]);
@@ -43,7 +43,7 @@ describe.for(['postgresql', 'mysql'] as const)('on %s', (database) => {
 
     for (const id of [1, 2]) {
       expect(await order()).toEqual([id, id, id + 1]);
-      await saved.restore();
+      await stores.restore(saved);
       expect(await stores.fingerprint()).toBe(before);
     }
 
@@ -77,7 +77,7 @@ describe.for(['postgresql', 'mysql'] as const)('on %s', (database) => {
       const saved = await stores.save();
       // The job must have written since the save, as it has after a trial.
       await book(query);
-      await saved.restore();
+      await stores.restore(saved);
       differences.add(
         await firstValue(query, 'select balance - (select count(*) from entries) from wallets'),
       );
@@ -97,7 +97,7 @@ describe.for(['postgresql', 'mysql'] as const)('on %s', (database) => {
     const idler = await connect();
     await idler('begin; select * from orders; select * from leader for update');
 
-    await saved.restore();
+    await stores.restore(saved);
 
     expect(await query('select n from orders')).toEqual([]);
   });
@@ -117,7 +117,7 @@ describe('on postgresql', () => {
     await query(`select lo_put(body, 0, 'new') from files; insert into files select lo_create(0);
       refresh materialized view total; refresh materialized view later`);
 
-    await saved.restore((name) => name !== 'other_files');
+    await stores.restore(saved, (name) => name !== 'other_files');
 
     expect(
       await query(`select encode(lo_get(body), 'escape'), count,
@@ -131,9 +131,9 @@ describe('on postgresql', () => {
     await bed.query(`create table orders (n int);
       create materialized view total as select count(*) from orders; insert into orders values (1)`);
     const saved = await bed.stores.save();
-    await saved.restore();
+    await bed.stores.restore(saved);
     await bed.query('refresh materialized view total');
-    await expect(saved.restore()).rejects.toThrow('materialized view public.total');
+    await expect(bed.stores.restore(saved)).rejects.toThrow('materialized view public.total');
   });
 
   it('dumps a value that looks like a command of psql', async ({ signal }) => {
@@ -158,7 +158,7 @@ describe('on postgresql', () => {
     await expect(stores.sql?.read('select count(*) = 0 from stock')).rejects.toThrow(reason);
     await expect(stores.fingerprint()).rejects.toThrow(reason);
     await expect(stores.save()).rejects.toThrow(reason);
-    await expect(saved.restore()).rejects.toThrow(reason);
+    await expect(stores.restore(saved)).rejects.toThrow(reason);
   });
 });
 
@@ -185,7 +185,7 @@ describe('on mysql', () => {
     const dump = await stores.sql?.dump();
 
     await query('update t set n = 1 limit 1');
-    await saved.restore();
+    await stores.restore(saved);
     expect(await query(look)).toEqual(before);
 
     await query('drop table t');

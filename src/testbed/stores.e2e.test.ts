@@ -52,7 +52,7 @@ it('restores rows and keys past foreign keys and triggers, and lets no invariant
   await query(`update "Shop".items set t = 'changed'; insert into lines (item) values (2)`);
   await redis.call('MSET', 'stock', '4', 'sold', '1');
   expect(await stores.fingerprint()).not.toBe(before);
-  await saved.restore();
+  await stores.restore(saved);
 
   expect(await stores.fingerprint()).toBe(before);
   expect(await redis.call('TTL', 'stock')).toBeGreaterThan(0);

@@ -10,7 +10,7 @@
 import { plainName } from '../history/queries/sql-names.ts';
 import { within } from '../model/deadline.ts';
 import { firstLineOf, InfrastructureError } from '../model/errors.ts';
-import type { KeyChange, ReadChanges, TableColumns } from '../model/table-changes.ts';
+import type { KeyChange, ReadChanges, TableChanges, TableColumns } from '../model/table-changes.ts';
 import type { Millis } from '../model/time.ts';
 import type { TopologyKind } from '../model/topology.ts';
 import { keyChangesBetween, type Primaries } from '../servers/kinds/redis/key-changes.ts';
@@ -62,14 +62,11 @@ const withStore = async <T>(
   }
 };
 
-export interface SavedData {
-  /**
-   * Restores the tables and keys that have changed, or only those whose name `includes` accepts. A
-   * table's name is in lower case, without its schema and quotes. Id generators keep running.
-   * @throws StoreError
-   */
-  restore(includes?: (name: string) => boolean): Promise<void>;
-}
+/** What each store has saved, by the name of its server. */
+export type SavedData = ReadonlyMap<string, unknown>;
+
+/** How far the id generators of each SQL server have come, by its name. */
+export type Generators = ReadonlyMap<string, readonly string[]>;
 
 /** What the servers store at one moment. */
 export interface StoredParts {
@@ -78,13 +75,6 @@ export interface StoredParts {
   /** The servers whose data could not be read. */
   readonly unreadServers: readonly string[];
 }
-
-const saveServer = async (server: DataServer): Promise<SavedData> => {
-  const restore = await withStore(server, 'saving', (store) => store.save());
-  return {
-    restore: (includes = () => true) => withStore(server, 'restoring', () => restore(includes)),
-  };
-};
 
 const watchServer = async (server: SqlServer): Promise<ReadChanges> => {
   const readChanges = await withStore(server, 'comparing', () => server.store.watchRows());
@@ -232,14 +222,57 @@ export class Stores implements AsyncDisposable {
     return [...new Set(lists.flat())].sort();
   }
 
-  /** @throws StoreError if the test cannot save all of the data */
-  async save(): Promise<SavedData> {
-    const saved = await Promise.all(this.#servers.map(saveServer));
-    return {
-      async restore(includes) {
-        await Promise.all(saved.map((ofServer) => ofServer.restore(includes)));
-      },
-    };
+  /**
+   * @param earlier the result shares with it what has not changed
+   * @throws StoreError if the test cannot save all of the data
+   */
+  async save(earlier?: SavedData): Promise<SavedData> {
+    const saved = this.#servers.map(async (server) => {
+      const save = (store: Store) => store.save(earlier?.get(server.name));
+      return [server.name, await withStore(server, 'saving', save)] as const;
+    });
+    return new Map(await Promise.all(saved));
+  }
+
+  /**
+   * Restores the tables and keys that have changed, or only those whose name `includes` accepts. A
+   * table's name is in lower case, without its schema and quotes. Id generators keep running, so
+   * call `advanceGenerators` before restoring the data of another run.
+   * @throws StoreError
+   */
+  async restore(saved: SavedData, includes = (_name: string): boolean => true): Promise<void> {
+    await Promise.all(
+      this.#servers.map((server) =>
+        withStore(server, 'restoring', (store) => store.restore(saved.get(server.name), includes)),
+      ),
+    );
+  }
+
+  /** The rows of the SQL databases by which two saved states differ. */
+  changesBetween(before: SavedData, after: SavedData): TableChanges[] {
+    return this.#servers
+      .filter(isSql)
+      .flatMap(({ name, store }) => store.changesBetween(before.get(name), after.get(name)));
+  }
+
+  /** @throws StoreError */
+  async generators(): Promise<Generators> {
+    const ofServers = this.#servers.filter(isSql).map(async (server) => {
+      const statements = await withStore(server, 'saving', () => server.store.generators());
+      return [server.name, statements] as const;
+    });
+    return new Map(await Promise.all(ofServers));
+  }
+
+  /**
+   * Keeps new rows from getting the ids that another run has given out.
+   * @throws StoreError
+   */
+  async advanceGenerators(generators: Generators): Promise<void> {
+    for (const server of this.#servers.filter(isSql)) {
+      const statements = generators.get(server.name) ?? [];
+      await withStore(server, 'restoring', () => server.store.advanceGenerators(statements));
+    }
   }
 
   /** Closes the connections to the SQL databases. */

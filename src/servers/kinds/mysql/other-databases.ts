@@ -10,7 +10,13 @@ import { nameInDatabase, type OtherTables } from '../../other-databases.ts';
 import { UnrestorableData } from '../../store.ts';
 import { restoreRows } from './restore.ts';
 import { type Session, SYSTEM_DATABASES } from './session.ts';
-import { type CheckedRows, type DatabaseRows, quotedName, RowCache } from './table-rows.ts';
+import {
+  type CheckedRows,
+  type DatabaseRows,
+  quotedName,
+  RowCache,
+  saveTables,
+} from './table-rows.ts';
 import { checkRowCount, checksumsOf, EMPTY_CHECKSUM, watchedTablesOf } from './tables.ts';
 import { withSnapshot } from './transaction.ts';
 
@@ -28,7 +34,7 @@ interface SavedDatabase {
 }
 
 /** By name. A database that the account may not read is undefined. */
-type SavedDatabases = ReadonlyMap<string, SavedDatabase | undefined>;
+export type SavedDatabases = ReadonlyMap<string, SavedDatabase | undefined>;
 
 const EMPTY_DATABASE: SavedDatabase = { checksums: new Map(), rows: new Map() };
 
@@ -54,12 +60,21 @@ const skipIfOutOfReach = (error: { errno?: number }): undefined => {
   if (!OUT_OF_REACH.includes(error.errno ?? 0)) throw error;
 };
 
-const saveDatabase = (session: Session): Promise<SavedDatabase> =>
+const rowsOf = (saved: SavedDatabase | undefined): DatabaseRows | undefined =>
+  saved?.rows instanceof UnrestorableData ? undefined : saved?.rows;
+
+export const savedTablesOf = (saved: SavedDatabases): OtherTables<CheckedRows> =>
+  new Map([...saved].map(([name, database]) => [name, rowsOf(database)]));
+
+const saveDatabase = (
+  session: Session,
+  earlier: DatabaseRows | undefined,
+): Promise<SavedDatabase> =>
   withSnapshot(session, async () => {
     const checksums = await filledChecksums(session);
     try {
       await checkRowCount(session);
-      return { checksums, rows: await new RowCache().read(session, checksums) };
+      return { checksums, rows: await saveTables(session, checksums, earlier) };
     } catch (error) {
       if (error instanceof UnrestorableData) return { checksums, rows: error };
       throw error;
@@ -127,10 +142,11 @@ export class OtherDatabases implements Disposable {
     return fingerprints;
   }
 
-  async save(names: readonly string[]): Promise<SavedDatabases> {
+  async save(names: readonly string[], earlier?: SavedDatabases): Promise<SavedDatabases> {
     const saved = new Map<string, SavedDatabase | undefined>();
     for (const name of names) {
-      saved.set(name, await this.#inDatabase(name, saveDatabase).catch(skipIfOutOfReach));
+      const save = (session: Session) => saveDatabase(session, rowsOf(earlier?.get(name)));
+      saved.set(name, await this.#inDatabase(name, save).catch(skipIfOutOfReach));
     }
     return saved;
   }

@@ -88,7 +88,7 @@ describe.for(MYSQL_SERVERS.filter(lookForProgram))('%s', (server) => {
       await query(`create database billing; create table users (id int primary key);
         create table billing.wallets (id int primary key, foreign key (id) references app.users (id));
         create table orders (wallet int, foreign key (wallet) references billing.wallets (id))`);
-      const restore = await store.save();
+      const saved = await store.save();
       const readChanges = await store.watchRows();
       await query(`insert into users values (1); insert into billing.wallets values (1);
         insert into orders values (1)`);
@@ -97,7 +97,7 @@ describe.for(MYSQL_SERVERS.filter(lookForProgram))('%s', (server) => {
         { table: 'users' },
         { table: 'billing.wallets', key: ['id'], references: { id: 'users' } },
       ]);
-      await restore(() => true);
+      await store.restore(saved, () => true);
       expect(await readChanges()).toEqual([]);
     }));
 
@@ -120,13 +120,13 @@ describe.for(MYSQL_SERVERS.filter(lookForProgram))('%s', (server) => {
           hex(v), word from t`);
       const before = await look();
       const fingerprints = await store.fingerprints();
-      const restore = await store.save();
+      const saved = await store.save();
       const dump = await store.dump();
       const readChanges = await store.watchRows();
 
       await query("update t set n = 7, hidden = 7, j = json_set(j, '$.c', 1) where id = 1");
       expect(await readChanges()).toMatchObject([{ table: 't' }]);
-      await restore(() => true);
+      await store.restore(saved, () => true);
       expect(await look()).toEqual(before);
       expect(await store.fingerprints()).toEqual(fingerprints);
 

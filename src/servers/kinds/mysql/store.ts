@@ -5,15 +5,29 @@
  */
 
 import type { FieldPacket, RowDataPacket } from 'mysql2/promise';
+import type { TableChanges } from '../../../model/table-changes.ts';
 import type { Endpoint } from '../../../model/topology.ts';
-import { changesInOthers } from '../../other-databases.ts';
+import { changesInOthers, type OtherTables } from '../../other-databases.ts';
 import { type SqlStore, STATEMENT_LIMIT } from '../../store.ts';
 import { blockedStatements } from './blocked-statements.ts';
 import { dropTables, dumpDatabase, loadDump } from './dump.ts';
-import { type DatabaseNames, listDatabases, OtherDatabases } from './other-databases.ts';
+import { generatorStatements } from './generators.ts';
+import {
+  type DatabaseNames,
+  listDatabases,
+  OtherDatabases,
+  type SavedDatabases,
+  savedTablesOf,
+} from './other-databases.ts';
 import { restorableTablesOf, restoreRows } from './restore.ts';
 import { keptSession, type Session, withSession } from './session.ts';
-import { changesBetween, type DatabaseRows, RowCache } from './table-rows.ts';
+import {
+  type CheckedRows,
+  changesBetween,
+  type DatabaseRows,
+  RowCache,
+  saveTables,
+} from './table-rows.ts';
 import {
   checkRowCount,
   checksumsOf,
@@ -42,7 +56,28 @@ const withTruth = (
   return isTruth && (number === 0 || number === 1) ? number === 1 : value;
 };
 
-export const mysqlStore = (endpoint: Endpoint, database: string | undefined): SqlStore => {
+interface Databases<Others> {
+  readonly names: DatabaseNames;
+  readonly main: DatabaseRows;
+  readonly others: Others;
+}
+
+const changesInAll = (
+  before: Databases<OtherTables<CheckedRows>>,
+  after: Databases<OtherTables<CheckedRows>>,
+): TableChanges[] => {
+  const compare = (oldRows: DatabaseRows, newRows: DatabaseRows, name: string) =>
+    changesBetween(oldRows, newRows, name, before.names.main);
+  return [
+    ...compare(before.main, after.main, before.names.main),
+    ...changesInOthers(before.others, after.others, compare),
+  ];
+};
+
+export const mysqlStore = (
+  endpoint: Endpoint,
+  database: string | undefined,
+): SqlStore<Databases<SavedDatabases>> => {
   const kept = keptSession(endpoint, database);
   const others = new OtherDatabases(keptSession(endpoint, database));
   const cache = new RowCache();
@@ -75,32 +110,32 @@ export const mysqlStore = (endpoint: Endpoint, database: string | undefined): Sq
       );
       return new Map([...checksums.main, ...checksums.others]);
     },
-    async save() {
-      // A checksum does not show a renamed column, so a save reads all tables anew.
+    async save(earlier) {
       const saved = await readAll(
         restorableTablesOf,
-        async (session, tables) => new RowCache().read(session, await checksumsOf(session, tables)),
-        (names) => others.save(names),
+        async (session, tables) =>
+          saveTables(session, await checksumsOf(session, tables), earlier?.main),
+        (names) => others.save(names, earlier?.others),
       );
       cache.expect(saved.main);
-      return (includes) =>
-        kept.use(async (session) => {
-          await restoreRows(session, saved.main, includes, (tables) => readRows(session, tables));
-          cache.expect(saved.main);
-          await others.restore((await listDatabases(session)).others, saved.others, includes);
-        });
+      return saved;
     },
+    restore: (saved, includes) =>
+      kept.use(async (session) => {
+        await restoreRows(session, saved.main, includes, (tables) => readRows(session, tables));
+        cache.expect(saved.main);
+        await others.restore((await listDatabases(session)).others, saved.others, includes);
+      }),
+    changesBetween: (before, after) =>
+      changesInAll(
+        { ...before, others: savedTablesOf(before.others) },
+        { ...after, others: savedTablesOf(after.others) },
+      ),
+    generators: () => connected(generatorStatements),
+    advanceGenerators: (statements) => connected((session) => loadDump(session, statements)),
     async watchRows() {
       const before = await readWatched();
-      const compare = (oldRows: DatabaseRows, newRows: DatabaseRows, name: string) =>
-        changesBetween(oldRows, newRows, name, before.names.main);
-      return async () => {
-        const after = await readWatched();
-        return [
-          ...compare(before.main, after.main, before.names.main),
-          ...changesInOthers(before.others, after.others, compare),
-        ];
-      };
+      return async () => changesInAll(before, await readWatched());
     },
     unreadDatabases: others.unread,
     async columns() {

@@ -76,6 +76,33 @@ export const readTable = async (session: Session, name: string): Promise<TableRo
   };
 };
 
+/** Many saved states of one table then keep only one copy of each row that has not changed. */
+const sharedWith = (earlier: TableRows | undefined, table: TableRows): TableRows => {
+  const known = new Map(earlier?.rows.map((row) => [row.literal, row]));
+  return { ...table, rows: table.rows.map((row) => known.get(row.literal) ?? row) };
+};
+
+/**
+ * Reads the tables for a saved state. A checksum does not show a renamed column, so it relies on no
+ * cache, apart from the `earlier` state of a series.
+ */
+export const saveTables = async (
+  session: Session,
+  checksums: ReadonlyMap<string, string>,
+  earlier: DatabaseRows | undefined,
+): Promise<DatabaseRows> => {
+  const tables = new Map<string, CheckedRows>();
+  for (const [name, checksum] of checksums) {
+    const known = earlier?.get(name);
+    const isSame = known?.checksum === checksum;
+    tables.set(
+      name,
+      isSame ? known : { ...sharedWith(known, await readTable(session, name)), checksum },
+    );
+  }
+  return tables;
+};
+
 /** Remembers the latest rows of each table, and reads a table only if it has another checksum. */
 export class RowCache {
   readonly #latest = new Map<string, CheckedRows>();

@@ -10,6 +10,7 @@ import { checkSize, type SqlStore } from '../../store.ts';
 import { blockedStatements } from './blocked-statements.ts';
 import { checksumsOf, partsOf, queryEach } from './data-parts.ts';
 import { dumpDatabase } from './dump.ts';
+import { generatorStatements } from './generators.ts';
 import { Mirror } from './mirror.ts';
 import { listOtherDatabases, OtherDatabases } from './other-databases.ts';
 import {
@@ -45,21 +46,20 @@ const takeSnapshot = async (
   client: Client,
   mirror: Mirror,
   others: OtherDatabases,
+  earlier: Snapshot | undefined,
 ): Promise<Snapshot> => {
   await checkExtensions(client);
   const { tables, parts, checksums } = await readData(client, mirror, others);
-  const rows = await queryEach(
+  const changed = parts.filter(({ id }) => checksums.get(id) !== earlier?.checksums.get(id));
+  const results = await queryEach(
     client,
-    parts.map(({ read }) => read),
+    changed.map(({ read }) => read),
   );
-  return {
-    tables,
-    checksums,
-    rows: new Map(parts.map(({ id }, index) => [id, rows[index]?.flat() ?? []])),
-  };
+  const rows = changed.map(({ id }, index) => [id, results[index]?.flat() ?? []] as const);
+  return { tables, checksums, rows: new Map([...(earlier?.rows ?? []), ...rows]) };
 };
 
-export const postgresStore = (target: StoreTarget): SqlStore => {
+export const postgresStore = (target: StoreTarget): SqlStore<Snapshot> => {
   const connection = keptClient(target);
   const mirror = new Mirror();
   const others = new OtherDatabases(target);
@@ -72,6 +72,10 @@ export const postgresStore = (target: StoreTarget): SqlStore => {
       await client.query(`begin isolation level repeatable read; ${TRANSACTION_SETTINGS}`);
       return work(client);
     });
+  const load = (statements: readonly string[]): Promise<void> =>
+    inTransaction(async (client) => {
+      await client.query([...statements, 'commit'].join(';\n'));
+    });
   const readTables = () =>
     connection.use(async (client) => ({
       main: await withSnapshot(client, () => mirror.read(client)),
@@ -83,14 +87,15 @@ export const postgresStore = (target: StoreTarget): SqlStore => {
       const ofTables = [...tables].map(([id, table]) => [id, checksumOf(table)] as const);
       return new Map([...ofTables, ...checksums]);
     },
-    async save() {
-      const saved = await inSnapshot((client) => takeSnapshot(client, mirror, others));
-      return (includes) =>
-        connection.use(async (client) => {
-          await others.checkUnused(client);
-          await restoreSnapshot(client, mirror, saved, includes);
-        });
-    },
+    save: (earlier) => inSnapshot((client) => takeSnapshot(client, mirror, others, earlier)),
+    restore: (saved, includes) =>
+      connection.use(async (client) => {
+        await others.checkUnused(client);
+        await restoreSnapshot(client, mirror, saved, includes);
+      }),
+    changesBetween: (before, after) => changesBetween(before.tables, after.tables),
+    generators: () => inTransaction(generatorStatements),
+    advanceGenerators: load,
     async watchRows() {
       const before = await readTables();
       return async () => {
@@ -119,10 +124,7 @@ export const postgresStore = (target: StoreTarget): SqlStore => {
           ? undefined
           : [await dumpDatabase(target.endpoint, await databaseOf(target))],
       ),
-    load: (statements) =>
-      inTransaction(async (client) => {
-        await client.query([...statements, 'commit'].join(';\n'));
-      }),
+    load,
     read: (text) =>
       inTransaction(async (client) => {
         await client.query('set transaction read only');

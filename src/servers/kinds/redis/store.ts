@@ -14,7 +14,7 @@ import type { PrimaryKeys } from './key-changes.ts';
 import { readKey, textOfBytes } from './key-text.ts';
 import { WATCH_CLIENT } from './watch-client.ts';
 
-export interface RedisStore extends Store {
+export interface RedisStore extends Store<ReadonlyMap<string, Dump>> {
   /**
    * Undefined if the server is a replica, is down, or does not begin to answer within `limit`.
    * @throws UnrestorableData if there are too many keys, or the error with which Redis refuses
@@ -74,6 +74,12 @@ const dumpAll = async (client: Redis): Promise<Map<string, Dump>> => {
   const info = await client.info();
   if (!info.includes('role:master')) return new Map();
   return readEach(client, info, dumpKey, (key) => key.toString(KEY_ENCODING));
+};
+
+/** A new value is copied, since it is a part of a larger reply that it would keep in memory. */
+const sharedWith = (earlier: Dump | undefined, { value, ttl }: Dump): Dump => {
+  if (!earlier?.value.equals(value)) return { value: Buffer.from(value), ttl };
+  return earlier.ttl === ttl ? earlier : { value: earlier.value, ttl };
 };
 
 const readPrimary = async (client: Redis, limit: Millis): Promise<PrimaryKeys | undefined> => {
@@ -145,9 +151,12 @@ export const redisStore = (endpoint: Endpoint): RedisStore => {
         ]),
       );
     },
-    async save() {
-      const saved = await withClient(dumpAll);
-      return (includes) => withClient((client) => restore(client, saved, includes));
+    async save(earlier) {
+      const dumps = await withClient(dumpAll);
+      return new Map(
+        [...dumps].map(([part, dump]) => [part, sharedWith(earlier?.get(part), dump)]),
+      );
     },
+    restore: (saved, includes) => withClient((client) => restore(client, saved, includes)),
   };
 };

@@ -15,12 +15,12 @@ const ATTEMPTS = 4;
  * @throws StoreError if the data cannot be restored, or the invariants keep failing on it
  */
 export const restoreData = async (
-  { invariants }: DataBed,
+  { invariants, stores }: DataBed,
   saved: SavedData,
   remembered: readonly string[] = [],
 ): Promise<void> => {
   for (let attempt = 1; ; attempt += 1) {
-    await saved.restore((name) => !remembered.includes(name));
+    await stores.restore(saved, (name) => !remembered.includes(name));
     // The last attempt allows for data that needs a moment to become right.
     const isLast = attempt === ATTEMPTS;
     const failure = failureAmong(await (isLast ? invariants.settled() : invariants.ask()));

@@ -131,11 +131,11 @@ const tryLoop = async (
   if (bed.requestsOf([VICTIM], heldAt).length > 0) {
     throw new NoLoopError('it sent other requests while one was held back');
   }
-  await saved.restore();
+  await bed.stores.restore(saved);
   const first = await playRound(bed, calls, step);
   if (!first.hasChangedData) throw new NoLoopError('a round changed no data');
   const second = await playRound(bed, calls, step);
-  await saved.restore();
+  await bed.stores.restore(saved);
   const firstAgain = await playRound(bed, calls, step);
   if (firstAgain.signatures.join() !== first.signatures.join()) {
     throw new NoLoopError('two rounds on the same data sent different requests');

@@ -111,7 +111,9 @@ const warmCallsOf = async (test: RestoreTest, afterWarmUp: SavedData): Promise<W
   const remembered = [...new Set(firstOnly.flatMap((write) => targetOf(write) ?? []))].filter(
     (target) => !usualTargets.includes(target),
   );
-  if (remembered.length > 0) await afterWarmUp.restore((name) => remembered.includes(name));
+  if (remembered.length > 0) {
+    await test.bed.stores.restore(afterWarmUp, (name) => remembered.includes(name));
+  }
 
   await callOnRestoredData(test, RIVAL, remembered);
   const latest = await callOnRestoredData(test, VICTIM, remembered);
