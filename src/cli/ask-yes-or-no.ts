@@ -2,13 +2,8 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { escapeText } from '../report/text/escape.ts';
 
-/** Resolves to false for any answer but yes, and to undefined if there is no terminal to ask in. */
-export const askYesOrNo = async (
-  question: string,
-  signal: AbortSignal,
-): Promise<boolean | undefined> => {
-  if (!process.stdin.isTTY || !process.stderr.isTTY) return undefined;
-  process.stderr.write(`${question.split('\n').map(escapeText).join('\n')} [y/N] `);
+/** The line is empty if the input ends first. */
+export const readLine = async (signal: AbortSignal): Promise<string> => {
   // Without an `output`, readline leaves the terminal in its normal mode: Ctrl-C is a signal, and
   // typing is echoed.
   const reader = createInterface({ input: process.stdin });
@@ -17,11 +12,21 @@ export const askYesOrNo = async (
       once(reader, 'line', { signal }),
       once(reader, 'close', { signal }),
     ]);
-    return /^y(es)?$/i.test(String(line).trim());
+    return String(line);
   } catch (error) {
     signal.throwIfAborted();
     throw error;
   } finally {
     reader.close();
   }
+};
+
+/** Resolves to false for any answer but yes, and to undefined if there is no terminal to ask in. */
+export const askYesOrNo = async (
+  question: string,
+  signal: AbortSignal,
+): Promise<boolean | undefined> => {
+  if (!process.stdin.isTTY || !process.stderr.isTTY) return undefined;
+  process.stderr.write(`${question.split('\n').map(escapeText).join('\n')} [y/N] `);
+  return /^y(es)?$/i.test((await readLine(signal)).trim());
 };

@@ -31,6 +31,6 @@ it('documents each option of the API in its public types, and no other', () => {
 it('has a field for each option that is stored with the program', () => {
   expectTypeOf<keyof SourceOptions>().toEqualTypeOf<OptionWith<{ stored: 'source' }>>();
   expectTypeOf<keyof ServiceOptions>().toEqualTypeOf<
-    OptionWith<{ stored: 'service' }> | 'load' | 'requests' | 'ignoredData'
+    OptionWith<{ stored: 'service' }> | 'load' | 'requests' | 'ignoredData' | 'record'
   >();
 });

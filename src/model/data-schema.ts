@@ -58,6 +58,22 @@ export const dataTrialSchema = z.strictObject({
   cause: raceCauseSchema.optional(),
 });
 
+const requestLocator = z.object({ route: z.string(), queries: z.string(), position });
+const stateLocator = z.object({ moment: z.enum(['before', 'after']), request: requestLocator });
+const recordedCall = z.object({
+  request: requestLocator,
+  state: stateLocator,
+  status: position,
+  redirect: z.string().optional(),
+  writes: names,
+  isSticky: flag,
+});
+const recordedPair = z.object({
+  pair: z.tuple([position, position]),
+  requests: z.tuple([requestLocator, requestLocator]),
+  state: stateLocator,
+});
+
 const profileOfOneRequest = z.object({
   requests: z.array(request),
   begin: request.optional(),
@@ -87,9 +103,11 @@ const profileOfOneRequest = z.object({
   preparationGap: time.optional(),
   needsPreparing: flag,
   steps: position.optional(),
+  recorded: recordedCall.optional(),
   access: z.object({ reads: names, writes: names, isOpen: flag, isIdle: flag }).optional(),
 });
 
 export const callProfileSchema = profileOfOneRequest.extend({
+  recordedPairs: z.array(recordedPair).optional(),
   others: z.array(profileOfOneRequest).optional(),
 });

@@ -14,6 +14,7 @@
 import type { Pair, Side } from './app-request.ts';
 import type { Difference } from './duty.ts';
 import type { QuestionId } from './question.ts';
+import type { RecordedCall, RecordedPair } from './recording.ts';
 import type { Millis, Nanos } from './time.ts';
 import { type RepeatedCall, WORK_NODE } from './work-route.ts';
 
@@ -273,6 +274,9 @@ export interface CallProfile {
   readonly steps?: number;
   /** Only a test of several `--request`s has it. */
   readonly access?: DataAccess;
+  readonly recorded?: RecordedCall;
+  /** The pairs to race, the most promising first. Only the first profile of a recording has them. */
+  readonly recordedPairs?: readonly RecordedPair[];
   /** This is the profile of the first `--request`, and these are the profiles of the others. */
   readonly others?: readonly CallProfile[];
 }
@@ -300,6 +304,10 @@ export const profilesOfTrial = (
   );
   return { held, rival };
 };
+
+/** Whether both requests of a pair must go to the instance that has served the recorded client. */
+export const isStickyPair = (profile: CallProfile, pair: Pair = [0, 0]): boolean =>
+  pair.some((index) => profilesIn(profile)[index]?.recorded?.isSticky);
 
 /** A copy begins or ends a call. */
 export interface CallLine {
@@ -355,6 +363,8 @@ export interface RaceLine extends Pick<DataTrial, 'pair' | 'heldSide'> {
   readonly keptOut?: KeptOut;
   /** That try looked like an ordinary second call, which finds that the work is already done. */
   readonly foundDone?: true;
+  /** Both calls went to one instance, and the rival's was over before the release. */
+  readonly hasRivalEnded?: true;
   /** The rival got past the barrier while the request was held, after this time. */
   readonly enteredAfter?: Millis;
   /** The names of the first call's `--request` and of the rival's. Absent with one `--load`. */

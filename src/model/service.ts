@@ -58,9 +58,19 @@ export interface ServiceOptions {
   readonly startTimeout?: Millis;
   /**
    * What a test of the data sends: each `--request`, and then each `--load`. Absent if there is
-   * only one `--load`. Read it through `appRequestsOf`.
+   * only one `--load`. Read it through `appRequestsOf`. For a recorded client, it has only the
+   * routes, and is absent until the first run has learned them.
    */
   readonly requests?: readonly AppRequest[];
+  /** A shell command whose HTTP requests are recorded and raced, such as `npx playwright test`. */
+  readonly client?: string;
+  /** The user sends the requests to record, usually from a browser. */
+  readonly record?: true;
+  /** Patterns such as `POST /orders/*`, which choose among the recorded requests. */
+  readonly route?: readonly string[];
+  readonly skipRoute?: readonly string[];
+  /** The port on which the requests are recorded. Default: a free one. */
+  readonly recordPort?: number;
   /** A shell command that runs once before each experiment. Both sides get its values. */
   readonly prepare?: string;
   /** Stands for the `refusedIf` of each request that has none. */
@@ -78,6 +88,15 @@ export interface ServiceOptions {
 /** Empty for an application that works by itself. */
 export const appRequestsOf = ({ requests, load }: ServiceOptions): readonly AppRequest[] =>
   requests ?? (load === undefined ? [] : [{ name: '--load', command: load }]);
+
+export const recordsClient = ({
+  client,
+  record,
+}: Pick<ServiceOptions, 'client' | 'record'>): boolean => client !== undefined || record === true;
+
+/** Whether the application works by itself, and gets no request from the test. */
+export const isSelfDriven = (options: ServiceOptions): boolean =>
+  appRequestsOf(options).length === 0 && !recordsClient(options);
 
 /** How long an instance may take until it listens, or asks for its lock. */
 export const startLimitOf = ({ startTimeout }: ServiceOptions): Millis =>

@@ -12,6 +12,7 @@
 import { isServerFault } from './data.ts';
 import type { AcceptedFinding, Occurrence } from './occurrence.ts';
 import { list } from './phrases.ts';
+import type { RecordingFacts } from './recording.ts';
 
 /**
  * `testFactsSchema` must have the same fields. The type is not derived from it, since the package's
@@ -298,6 +299,8 @@ export interface DataFacts {
   readonly roles?: readonly RoleFacts[];
   /** Present with several `--request`s. */
   readonly pairs?: PairFacts;
+  /** Present with `--client` or `--record`. */
+  readonly recording?: RecordingFacts;
   /** Present if the serial check is on. */
   readonly serial?: SerialFacts;
   /** Set if the user has given `--verify` or `--verify-sql`. */

@@ -59,6 +59,7 @@ export const checkNamesServer = (
 /** What an error calls the option that has this shell command. */
 const ownerOf = (script: string, options: ServiceOptions): string => {
   if (script === options.load) return '--load';
+  if (script === options.client) return '--client';
   if (script === options.prepare) return '--prepare';
   if (script === options.state) return '--state';
   const request = appRequestsOf(options).find(

@@ -8,11 +8,11 @@ import { type Source, serviceOptionsOf, type Templates } from '../model/custom-l
 import { UsageError } from '../model/errors.ts';
 import { hasPlaceholder, placeholderNamesIn } from '../model/placeholder.ts';
 import { rolesOf, runsInContainers } from '../model/roles.ts';
-import { LISTEN, type ServiceOptions } from '../model/service.ts';
+import { appRequestsOf, LISTEN, recordsClient, type ServiceOptions } from '../model/service.ts';
 import { requestScriptsOf, templatesOf, templateTextsOf } from './drivers/placeholders.ts';
 
-const sendsHttp = ({ requests = [] }: ServiceOptions): boolean =>
-  requests.some((request) => 'http' in request);
+const sendsHttp = (options: ServiceOptions): boolean =>
+  recordsClient(options) || appRequestsOf(options).some((request) => 'http' in request);
 
 const namesPort = (script: string): boolean =>
   hasPlaceholder(script, LISTEN) || /\$\{?PORT\b/.test(script);

@@ -23,6 +23,8 @@ import { applicationWorkload } from './application/application-workload.ts';
 import { type DataService, DEFAULT_TTL } from './data/data-service.ts';
 import { dataWorkload } from './data/data-workload.ts';
 import { topologyOfCases } from './data/plan/plan-data.ts';
+import type { RecordingTerminal } from './data/recording/recorder.ts';
+import { recordingsFor } from './data/recording/recordings.ts';
 import { serialChecksOf } from './data/sweep/fresh-orders.ts';
 import { withInvariants } from './data/with-invariants.ts';
 import { lockWorkload } from './lock/lock-workload.ts';
@@ -47,6 +49,7 @@ export const workloadOf = (lock: LockDefinition): Workload => {
 export const workloadOfRecipe = (
   { scenario, lock, customLock, seed }: Recipe,
   executionOf: () => Promise<Omit<ExecuteOptions, 'signal'>>,
+  terminal?: RecordingTerminal,
 ): Workload => {
   if (!customLock) return workloadOf(findByName('lock', lock, LOCKS));
   // A scenario has one list of steps (a story) for each arrangement of servers.
@@ -57,7 +60,10 @@ export const workloadOfRecipe = (
     const subject = { workload: dataWorkload(service), topology: topologyOfCases([], service) };
     return { service, seed, runner: new StoryRunner(subject, await executionOf()) };
   });
-  return dataWorkload(service, { serialChecks });
+  return dataWorkload(service, {
+    serialChecks,
+    recordings: recordingsFor(service.source.service, terminal),
+  });
 };
 
 /**

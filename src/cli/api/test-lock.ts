@@ -26,7 +26,9 @@ import type { CatalogueName, ScenarioName } from './scenario-name.ts';
  * The inherited options describe a service, which is an application that is tested as it is (such
  * as `load`, `key` and `call`), and what the lock promises (such as `permits`).
  */
-interface LockOptions extends Omit<ServiceFlags, 'verifySerial' | 'showValues'>, ContractFlags {
+interface LockOptions
+  extends Omit<ServiceFlags, 'verifySerial' | 'showValues' | 'record'>,
+    ContractFlags {
   /** Another name for `request`. */
   readonly requests?: WrittenRequests;
   /** Another name for `header`. */

@@ -13,16 +13,17 @@ import { isScenarioFile } from '../../run/planning/scenario-file/load-scenario.t
 import { readBaseline, readFindings } from '../baseline/baseline-file.ts';
 import { type Configuration, readConfiguration } from '../configuration/read-configuration.ts';
 import { say } from '../output/output.ts';
+import { sendsRequests } from '../requests/service-flags.ts';
 
 /** Both commands read a baseline, so its entries say for which it was written. */
 const hasBaselineOfRun = ({ flags: { baseline }, ofTest }: Configuration): boolean => {
   if (baseline === undefined) return false;
-  if (!existsSync(baseline)) return ofTest?.request === undefined;
+  if (!existsSync(baseline)) return !sendsRequests(ofTest);
   const { entries, knownScenarios } = readBaseline(baseline);
   return (
     entries.length > 0 ||
     knownScenarios !== undefined ||
-    (ofTest?.request === undefined && readFindings(baseline).length === 0)
+    (!sendsRequests(ofTest) && readFindings(baseline).length === 0)
   );
 };
 
@@ -31,7 +32,7 @@ export const commandFor = (configuration: Configuration): 'test' | 'run' => {
   const { flags, ofTest, command } = configuration;
   const { lock = [], scenario = [] } = flags;
   // `test` runs the user's own scenario files too, and only it can send their requests.
-  const areScenariosForTest = ofTest?.request !== undefined && scenario.every(isScenarioFile);
+  const areScenariosForTest = sendsRequests(ofTest) && scenario.every(isScenarioFile);
   const hasOptionOfRun = optionsWhere(({ groups }) => !groups.test).some(
     (name) => flags[name] !== undefined && !(name === 'scenario' && areScenariosForTest),
   );
@@ -49,7 +50,7 @@ export const addConfiguredCommand = (program: Command, scenarios: readonly Scena
   program.command('configured-command', { hidden: true }).action(() => {
     const configuration = readConfiguration(scenarios);
     const command = commandFor(configuration);
-    if (command === 'run' && configuration.ofTest?.request !== undefined) {
+    if (command === 'run' && sendsRequests(configuration.ofTest)) {
       say(
         'The configuration has options that only `run` knows, so the action starts `run`, which does not send its requests. To race them, give the action an input such as `test: --for 10m`.',
       );

@@ -7,9 +7,13 @@
 import { isModule } from '../../model/options/parsers.ts';
 import { namesData } from '../../model/options/run-options.ts';
 import { optionsWhere, SERVICE_FLAGS } from '../../model/options/table.ts';
-import { hasInvariant } from '../../model/service.ts';
+import { hasInvariant, recordsClient } from '../../model/service.ts';
 import { readHeaders } from '../requests/read-headers.ts';
-import { asksForSerialCheck } from '../requests/service-flags.ts';
+import {
+  asksForSerialCheck,
+  OF_WRITTEN_REQUESTS,
+  sendsRequests,
+} from '../requests/service-flags.ts';
 import {
   ALL,
   anyServerOption,
@@ -70,11 +74,14 @@ const dropReplacedLock = (remaining: MutableFlags, typed: Configuration): void =
   for (const option of ['lock', 'process', 'service'] as const) delete remaining[option];
 };
 
-/** Requests and loads form one list, so typing either replaces both. */
+/** The requests of a test are either written or recorded, so typed ones replace all of the file's. */
 const dropReplacedRequests = (remaining: MutableFlags, typed: Flags): void => {
-  if (typed.request === undefined && typed.load === undefined) return;
-  delete remaining.request;
-  delete remaining.load;
+  if (!sendsRequests(typed) && typed.load === undefined) return;
+  const unusable = recordsClient(typed)
+    ? OF_WRITTEN_REQUESTS
+    : optionsWhere(({ needs }) => needs?.includes('recording'));
+  for (const option of ['request', 'load', 'client', ...unusable] as const)
+    delete remaining[option];
 };
 
 /** Drops the configured servers if the typed options imply other ones. */

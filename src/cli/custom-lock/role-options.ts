@@ -10,7 +10,7 @@ import { list } from '../../model/phrases.ts';
 import { MOST_ROLES, type Role, rolesOf } from '../../model/roles.ts';
 import { shellWords } from '../../model/shell-words.ts';
 import { applicationStackFor, serviceChoiceOf } from '../external-servers/compose-servers.ts';
-import { asksForDataCheck } from '../requests/service-flags.ts';
+import { asksForDataCheck, sendsRequests } from '../requests/service-flags.ts';
 import type { RunFlags } from '../run-flags.ts';
 
 /** By the convention of a Procfile, the process of this name serves HTTP. */
@@ -29,10 +29,10 @@ const checkSeveralRoles = (roles: readonly Role[], flags: RunFlags): void => {
       hint: 'Name only the processes or services that handle your requests and their jobs.',
     });
   }
-  const hasRequests = flags.request !== undefined || flags.load !== undefined;
+  const hasRequests = sendsRequests(flags) || flags.load !== undefined;
   if (!hasRequests) {
     throw new UsageError(`the test of ${all} needs a request to send`, {
-      hint: "Name one that changes data, as in: npx redlock-chaos test --request 'POST /orders'. To test a worker that needs no request, name only that one.",
+      hint: "Name one that changes data, as in: npx redlock-chaos test --request 'POST /orders'. With --record or --client, the test records your own requests. To test a worker that needs no request, name only that one.",
     });
   }
   if (!asksForDataCheck(flags)) {

@@ -7,23 +7,33 @@ import { type AppRequest, MOST_APP_REQUESTS } from '../../model/app-request.ts';
 import { UsageError } from '../../model/errors.ts';
 import { namesData } from '../../model/options/run-options.ts';
 import { flagOf, optionsWhere } from '../../model/options/table.ts';
-import type { ServiceOptions } from '../../model/service.ts';
+import { recordsClient, type ServiceOptions } from '../../model/service.ts';
 import { withBodyRead } from '../../workloads/data/clients/body-file.ts';
+import { checkRoutePattern } from '../../workloads/data/recording/route-patterns.ts';
 import type { RunFlags } from '../run-flags.ts';
 import { mergeHeaders, readHeaders } from './read-headers.ts';
 import { checkedPattern, readRequests } from './read-requests.ts';
 import { withNames } from './request-names.ts';
-import { asksForDataCheck, asksForSerialCheck, loadsOf } from './service-flags.ts';
+import {
+  asksForDataCheck,
+  asksForSerialCheck,
+  loadsOf,
+  OF_WRITTEN_REQUESTS,
+  sendsRequests,
+} from './service-flags.ts';
 
 type Flags = Partial<RunFlags>;
 
-const givenOptionsThatNeed = (need: 'request' | 'data check', flags: Flags): string[] =>
+const givenOptionsThatNeed = (
+  need: 'request' | 'recording' | 'data check',
+  flags: Flags,
+): string[] =>
   optionsWhere(({ needs }) => needs?.includes(need))
     .filter((name) => flags[name] !== undefined)
     .map(flagOf);
 
 const checkTexts = (flags: Flags): void => {
-  for (const name of ['load', 'prepare', 'state'] as const) {
+  for (const name of ['client', 'load', 'prepare', 'state'] as const) {
     if ([flags[name] ?? []].flat().some((command) => command.trim() === '')) {
       throw new UsageError(`${flagOf(name)}: it names no command`);
     }
@@ -33,10 +43,45 @@ const checkTexts = (flags: Flags): void => {
 
 const checkHasRequest = (flags: Flags): void => {
   const [needing] = givenOptionsThatNeed('request', flags);
-  if (needing === undefined || flags.request !== undefined || flags.load !== undefined) return;
+  if (needing === undefined || sendsRequests(flags) || flags.load !== undefined) return;
   throw new UsageError(`${needing} needs a request, and none is given`, {
     hint: "Add one, such as --request 'POST /orders/7/pay', or a command with --load.",
   });
+};
+
+const checkRecording = (flags: Flags): void => {
+  if (!recordsClient(flags)) {
+    const [needing] = givenOptionsThatNeed('recording', flags);
+    if (needing === undefined) return;
+    throw new UsageError(`${needing} is for recorded requests, and nothing is recorded`, {
+      hint: "Add --record, or a client such as --client 'npx playwright test'.",
+    });
+  }
+  if (flags.record && (flags.client !== undefined || flags.shard)) {
+    throw new UsageError(
+      `--record waits for a person, so it does not go with ${flags.shard ? '--shard' : '--client'}`,
+      {
+        hint: 'Leave out --record, and let the command of --client send the requests.',
+      },
+    );
+  }
+  const written = OF_WRITTEN_REQUESTS.find((name) => flags[name] !== undefined);
+  if (written !== undefined) {
+    throw new UsageError(
+      `${flagOf(written)} does not go with ${flags.record ? '--record' : '--client'}, whose requests are sent as they were recorded`,
+      { hint: `Let your client do that part, or use ${flagOf(written)} in a test of its own.` },
+    );
+  }
+};
+
+const checkValuesOfRecording = (flags: Flags): void => {
+  const { recordPort = 1 } = flags;
+  if (recordPort < 1 || recordPort > 65_535) {
+    throw new UsageError(`--record-port ${recordPort}: not a port between 1 and 65535`);
+  }
+  for (const name of ['route', 'skipRoute'] as const) {
+    for (const pattern of flags[name] ?? []) checkRoutePattern(flagOf(name), pattern);
+  }
 };
 
 const checkHasDataCheck = (flags: Flags): void => {
@@ -77,8 +122,10 @@ const requestsIn = (flags: Flags): AppRequest[] => {
 /** @throws UsageError */
 export const requestOptionsIn = (
   flags: Flags,
-): Pick<ServiceOptions, 'load' | 'requests' | 'verifySerial' | 'ignoredData'> => {
+): Pick<ServiceOptions, 'load' | 'requests' | 'record' | 'verifySerial' | 'ignoredData'> => {
   checkTexts(flags);
+  checkRecording(flags);
+  checkValuesOfRecording(flags);
   checkHasRequest(flags);
   checkHasDataCheck(flags);
   const load = loadsOf(flags).at(-1);
@@ -89,6 +136,7 @@ export const requestOptionsIn = (
   return {
     ...(load !== undefined && { load }),
     ...((flags.request !== undefined || requests.length > 1) && { requests }),
+    ...(flags.record && { record: true }),
     ...(asksForSerialCheck(flags) && { verifySerial: true }),
     ...(ignoredData.length > 0 && { ignoredData }),
   };

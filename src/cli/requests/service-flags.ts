@@ -3,7 +3,7 @@
  * into the `ServiceOptions` with which the runs work.
  */
 
-import { hasInvariant, type ServiceOptions } from '../../model/service.ts';
+import { hasInvariant, recordsClient, type ServiceOptions } from '../../model/service.ts';
 import type { WrittenHeaders, WrittenRequests } from './written-requests.ts';
 
 export interface ServiceFlags extends Omit<ServiceOptions, 'load' | 'requests' | 'ignoredData'> {
@@ -15,12 +15,19 @@ export interface ServiceFlags extends Omit<ServiceOptions, 'load' | 'requests' |
   readonly header?: WrittenHeaders;
 }
 
+/** A recorded request is sent as it came, so these options cannot apply to it. */
+export const OF_WRITTEN_REQUESTS = ['request', 'load', 'header', 'prepare'] as const;
+
 /** The different commands of `--load`, in the order in which each was last given. */
 export const loadsOf = ({ load = [] }: Pick<ServiceFlags, 'load'>): string[] =>
   [...new Set([load].flat().toReversed())].toReversed();
 
-export const asksForSerialCheck = ({ request, verifySerial, state }: ServiceFlags): boolean =>
-  request !== undefined || verifySerial === true || state !== undefined;
+/** Whether the test sends HTTP requests itself, which the user has written or it has recorded. */
+export const sendsRequests = (flags: ServiceFlags = {}): boolean =>
+  flags.request !== undefined || recordsClient(flags);
+
+export const asksForSerialCheck = (flags: ServiceFlags): boolean =>
+  sendsRequests(flags) || flags.verifySerial === true || flags.state !== undefined;
 
 /** Gives the same answer as `checksData` will give for the service's options. */
 export const asksForDataCheck = (flags: ServiceFlags): boolean =>

@@ -18,6 +18,7 @@ import { partOf } from '../selection/part-of-cells.ts';
 import { selectReplay } from '../selection/replay.ts';
 import type { Selection } from '../selection/selection.ts';
 import { executionOf, preflightOfData, verifiedAfterRuns } from './data-preflight.ts';
+import { recordingTerminalOf } from './recording-terminal.ts';
 import type { CommandContext } from './run-context.ts';
 
 /**
@@ -103,7 +104,12 @@ export const chooseRuns = async (
   const requested =
     flags.replay === undefined
       ? await cellsOf(flags, scenarios, preflights)
-      : selectReplay(flags.replay, flags, (selection) => executionOf(selection, context));
+      : selectReplay(
+          flags.replay,
+          flags,
+          (selection) => executionOf(selection, context),
+          recordingTerminalOf(context),
+        );
   return recordSelection(
     flags.lastFailed ? onlyRuns(requested, flags.lastFailed) : requested,
     context,

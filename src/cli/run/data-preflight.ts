@@ -14,6 +14,7 @@ import { CUSTOM_LOCK_SERVERS } from '../../model/options/server-options.ts';
 import { appRequestsOf, checksData } from '../../model/service.ts';
 import { type Millis, nanosToMillis } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
+import { recordingInWords } from '../../report/scorecard/recording-in-words.ts';
 import { type ExecuteOptions, writeResult } from '../../run/conductor/execute.ts';
 import { StoryRunner } from '../../search/story-runner.ts';
 import { readComposeFile } from '../../servers/runtime/compose/file.ts';
@@ -21,11 +22,12 @@ import { composePath } from '../../servers/runtime/package-root.ts';
 import { stackInWords } from '../../servers/runtime/stack/stack.ts';
 import type { Deployment } from '../../testbed/deployment.ts';
 import { StoppedWorkError } from '../../workloads/application/preflight/stopped-preflight.ts';
-import { type DataService, DEFAULT_TTL } from '../../workloads/data/data-service.ts';
+import { type DataService, DEFAULT_TTL, withCalls } from '../../workloads/data/data-service.ts';
 import { dataWorkload } from '../../workloads/data/data-workload.ts';
 import { joinedProfiles } from '../../workloads/data/learn/learn-calls.ts';
 import { limitsInWords } from '../../workloads/data/learn/limits-in-words.ts';
 import { topologyOfCases } from '../../workloads/data/plan/plan-data.ts';
+import { type Recordings, recordingsFor } from '../../workloads/data/recording/recordings.ts';
 import type { SerialChecks } from '../../workloads/data/serial/serial-checks.ts';
 import { serialChecksOf } from '../../workloads/data/sweep/fresh-orders.ts';
 import { LiveRun } from '../../workloads/data/sweep/live-run.ts';
@@ -34,6 +36,7 @@ import { usersServersIn } from '../external-servers/external-servers.ts';
 import { seedIn } from '../selection/cells.ts';
 import type { Selection } from '../selection/selection.ts';
 import { deploymentOf } from './prepare-runs.ts';
+import { recordingTerminalOf } from './recording-terminal.ts';
 import type { CommandContext } from './run-context.ts';
 
 /** Disposing of it ends the first run, and removes the folders of all runs of `runner`. */
@@ -51,6 +54,7 @@ export interface LearnedData extends AsyncDisposable {
   readonly runner: StoryRunner;
   /** Plays serial orders on fresh servers, and shares them among runs. */
   readonly serialChecks: SerialChecks | undefined;
+  readonly recordings?: Recordings | undefined;
   readonly deployment: Deployment;
   /** Remarks for the user, which fail nothing. Later runs add theirs. */
   readonly warnings: Set<string>;
@@ -86,6 +90,7 @@ export const preflightOfData = async (
   source: Source,
   context: CommandContext,
   signal: AbortSignal,
+  stopClock?: () => Disposable,
 ): Promise<LearnedData | undefined> => {
   if (!checksData(serviceOptionsOf(source)) || source.kind !== 'program') return undefined;
   const { flags, progress } = context;
@@ -120,12 +125,14 @@ export const preflightOfData = async (
     runner,
     seed,
   }));
+  const recordings = recordingsFor(source.service, recordingTerminalOf(context, stopClock));
   const startRun = (learns: number): Promise<LiveRun> =>
     LiveRun.start(runner, service, {
       seed,
       signal,
       learns,
       serialChecks,
+      recordings,
       onDoing: line.doing,
       onWarning: (warning) => warnings.add(warning),
     });
@@ -154,8 +161,16 @@ export const preflightOfData = async (
     calls = firstRun.profile?.others ? firstRun.profile : joinedProfiles(profiles);
     // Tell the user what the test cannot do with this service, such as restore its data.
     for (const sentence of limitsInWords(calls)) context.say(sentence);
+    if (recordings?.facts) context.say(recordingInWords(recordings.facts));
     const result = await firstRun.snapshotOfLearning();
-    const learned = { service: { ...service, calls }, calls, result, deployment, warnings };
+    const learned = {
+      service: withCalls(service, calls),
+      recordings,
+      calls,
+      result,
+      deployment,
+      warnings,
+    };
     const readyAt = began + firstRun.startTime;
     return { ...learned, firstRun, readyAt, runner, serialChecks, [Symbol.asyncDispose]: close };
   } catch (error) {

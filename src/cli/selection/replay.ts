@@ -12,6 +12,7 @@ import type { ExecuteOptions } from '../../run/conductor/execute.ts';
 import { type Recipe, readRecipe } from '../../run/conductor/recipe.ts';
 import { planRun } from '../../run/planning/plan-run.ts';
 import { workloadOfRecipe } from '../../workloads/catalogue.ts';
+import type { RecordingTerminal } from '../../workloads/data/recording/recorder.ts';
 import { usersServersIn } from '../external-servers/external-servers.ts';
 import { anyServerOption, type RunFlags, type ServerOption, trialsOf } from '../run-flags.ts';
 import { storedRunFolder } from '../stored-runs/last-command.ts';
@@ -122,6 +123,7 @@ export const selectReplay = (
   run: string,
   flags: RunFlags,
   executionOf: ExecutionOf = withoutFurtherRuns,
+  terminal?: RecordingTerminal,
 ): Selection => {
   const folder = storedRunFolder(run);
   const recipe = readRecipe(folder);
@@ -145,6 +147,7 @@ export const selectReplay = (
       }),
     },
     () => executionOf(selection),
+    terminal,
   );
   const infra = flags.infra === 'auto' ? recorded.infra : flags.infra;
   // `usersServersIn` tells a module from a program by `--lock`, so that option is rebuilt.

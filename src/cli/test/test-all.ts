@@ -12,7 +12,6 @@ import type { TestFacts } from '../../model/test-facts.ts';
 import { nanosToMillis } from '../../model/time.ts';
 import { scorecardOf } from '../../report/scorecard/scorecard.ts';
 import { timeNeededIn } from '../../report/terminal/test-progress.ts';
-import { withDeadline } from '../../run/conductor/run-deadline.ts';
 import { StoppedWorkError } from '../../workloads/application/preflight/stopped-preflight.ts';
 import { readTestBaseline, withUpdatedBaseline } from '../baseline/test-baseline.ts';
 import { sourcesOf } from '../custom-lock/load-lock.ts';
@@ -33,6 +32,7 @@ import { TestDisplay } from './test-display.ts';
 import { testLock } from './test-lock.ts';
 import { TestPhases } from './test-phases.ts';
 import { TestRecord } from './test-record.ts';
+import { TimeLimit } from './time-limit.ts';
 
 /** @throws UsageError unless exactly one program or module is named */
 const onlySourceOf = (flags: RunFlags, command: readonly string[]): Source => {
@@ -94,7 +94,7 @@ export const testAll = async (
     isCustomLock: true,
     aside: (write) => progress.aside(write),
   });
-  using deadline = withDeadline(timeLimit, signal);
+  using deadline = new TimeLimit(timeLimit, () => nanosToMillis(context.clock.now()), signal);
   deadline.signal.addEventListener('abort', () => {
     if (signal.aborted || progress.longWait === undefined) return;
     context.say(
@@ -112,7 +112,7 @@ export const testAll = async (
       return pool.testbedStarts.hasQueue ? 'busy' : load;
     },
   );
-  const phases = new TestPhases(() => nanosToMillis(context.clock.now()));
+  const phases = new TestPhases(deadline.elapsed);
   const display = new TestDisplay(context, record, {
     limit: timeLimit,
     signal: deadline.signal,
@@ -130,7 +130,7 @@ export const testAll = async (
     using _ = display.show();
     // The preflight is a first run without faults. It gives undefined if no data is checked.
     // Nothing else has begun, so it bypasses the scheduler.
-    await using data = await preflightOfData(source, context, deadline.signal);
+    await using data = await preflightOfData(source, context, deadline.signal, deadline.stop);
     // `testData` decides whether the lock is worth testing too.
     if (data) {
       await testData(data, { testLock: testTheLock, signal: deadline.signal }, test);

@@ -17,6 +17,7 @@ import {
 import { BypassError, UsageError } from '../../model/errors.ts';
 import { duration } from '../../model/phrases.ts';
 import { rolesOf } from '../../model/roles.ts';
+import { recordsClient, type ServiceOptions } from '../../model/service.ts';
 import { type DataFacts, RACES_ONLY } from '../../model/test-facts.ts';
 import { WORK_NODE } from '../../model/work-route.ts';
 import type { TestWork } from '../../report/terminal/test-progress.ts';
@@ -33,6 +34,8 @@ import type { TestContext } from './test-context.ts';
 const MOST_WARNINGS = 8;
 const HAS_NO_JOBS = 'its calls to {work} do not tell one job from the next (see --call-key)';
 const NEEDS_LOAD = 'to test that, add --load with a command that sends the request';
+const NEEDS_OWN_TEST =
+  'to test that, give --load a command that sends the request, in a test of its own';
 const NEEDS_ONE_ROLE = 'to test that, start only the process that takes the lock';
 
 /** @throws UsageError with `--races-only`, which would otherwise pass without a single race */
@@ -62,6 +65,16 @@ const withWarnings = (facts: DataFacts, remarks: readonly string[]): DataFacts =
 
 const hasWorkPlaces = (calls: CallProfile): boolean =>
   profilesIn(calls).some(({ requests }) => requests.some(({ node }) => node === WORK_NODE));
+
+/** The scenarios of a lock run a command again and again, and cannot send any other request. */
+const whyNoLoad = (options: ServiceOptions, calls: CallProfile): string | undefined => {
+  if (recordsClient(options)) return NEEDS_OWN_TEST;
+  const { load, requests, delivery } = options;
+  // With `--delivery` they still run, unless the trials count the requests' calls to `{work}`.
+  const lacksLoad =
+    requests !== undefined && load === undefined && (!delivery || hasWorkPlaces(calls));
+  return lacksLoad ? NEEDS_LOAD : undefined;
+};
 
 /** If a queue makes the calls, only the scenarios wait for as long as its next try may take. */
 const trialsFindRepeats = (calls: CallProfile): boolean =>
@@ -94,6 +107,7 @@ export const testData = async (
     firstRun,
     runner,
     serialChecks,
+    recordings,
     warnings,
     readyAt,
   }: LearnedData,
@@ -107,7 +121,8 @@ export const testData = async (
   record.beginData(result);
   // Races and faults aim at the requests of one call. If those are unknown, the invariant is only
   // checked after each scenario of the lock.
-  const canTellCallsApart = profilesIn(calls).some(({ requests }) => requests.length > 0);
+  const canTellCallsApart =
+    recordings !== undefined || profilesIn(calls).some(({ requests }) => requests.length > 0);
   // The first run goes on with the trials, unless they need fresh servers.
   const restores = profilesIn(calls).some((profile) => profile.restores);
   if (!canTellCallsApart || !restores) await firstRun.discard();
@@ -128,6 +143,7 @@ export const testData = async (
         seed: `${result.seed}-d${number}`,
         signal: trialSignal,
         serialChecks,
+        recordings,
         onWarning: (warning) => warnings.add(warning),
       }),
   });
@@ -149,7 +165,11 @@ export const testData = async (
       acceptsAll: flags.updateBaseline === true,
     },
   });
-  record.followData(() => withWarnings(sweep.facts, [...warnings]));
+  record.followData(() =>
+    withWarnings({ ...sweep.facts, ...(recordings?.facts && { recording: recordings.facts }) }, [
+      ...warnings,
+    ]),
+  );
   display.follow('races', () => ({ work: workOf(sweep, 'races'), isPlanned: true }));
   const skipLock = (reason: string, lockError?: string): void => {
     record.skipLock(reason, lockError);
@@ -163,16 +183,12 @@ export const testData = async (
     return await sweep.race();
   }
   display.follow('faults', () => ({ work: workOf(sweep, 'faults'), isPlanned: false }));
-  // The scenarios of a lock run a command again and again, and cannot send a `--request`. This is
-  // noted now, so that a test that runs out of time does not list them as still to do.
-  const { load, requests } = service.source.service ?? {};
-  // With `--delivery` they still run, unless the trials count the requests' calls to `{work}`.
-  const lacksLoad =
-    requests !== undefined && load === undefined && (!flags.delivery || hasWorkPlaces(calls));
+  // This is noted now, so that a test that runs out of time does not list the scenarios as left.
+  const lacksLoad = whyNoLoad(service.source.service ?? {}, calls);
   const hasWorkers = rolesOf(service.source).length > 1;
-  const obstacle = hasWorkers ? NEEDS_ONE_ROLE : NEEDS_LOAD;
+  const obstacle = hasWorkers ? NEEDS_ONE_ROLE : lacksLoad;
   const hasLock = profilesIn(calls).some(({ locks }) => locks);
-  if (hasWorkers || lacksLoad) skipLock(hasLock ? obstacle : NO_LOCK_SEEN);
+  if (obstacle) skipLock(hasLock ? obstacle : NO_LOCK_SEEN);
   await sweep.race();
   phases.beginFaults();
   // The situations that the planned faults cover, such as a paused holder.
@@ -200,7 +216,7 @@ export const testData = async (
     if (!sweep.showsLock && !isRequired) {
       return skipLock(NO_LOCK_SEEN);
     }
-    if (lacksLoad) return skipLock(NEEDS_LOAD);
+    if (lacksLoad) return skipLock(lacksLoad);
     // For a service that works in a loop of its own, each scenario checks the invariant too. For
     // any other, the scenarios of the situations in `asked` can be left out.
     const share: DataShare = calls.loop ? { calls } : { asked, findsRepeats };

@@ -7,7 +7,7 @@ import { askedBy } from '../../model/asked-by.ts';
 import { duration } from '../../model/phrases.ts';
 import type { PlannedWork } from '../../model/planned-work.ts';
 import { type Subject, subjectOfHistory, subjectOfRuns } from '../../model/subject.ts';
-import { type Millis, nanosToMillis } from '../../model/time.ts';
+import type { Millis } from '../../model/time.ts';
 import { shortTitleOf } from '../../report/outcome/run-in-words.ts';
 import { type Scorecard, scorecardOf } from '../../report/scorecard/scorecard.ts';
 import { labelInTest, scoredRun } from '../../report/scorecard/scored-run.ts';
@@ -53,7 +53,7 @@ const stageOf = (parts: readonly TestPart[]): string => {
 };
 
 export class TestDisplay {
-  readonly #context: Pick<CommandContext, 'progress' | 'clock'>;
+  readonly #context: Pick<CommandContext, 'progress'>;
   readonly #record: Pick<TestRecord, 'conclude' | 'signal'>;
   readonly #settings: DisplaySettings;
   /** In the order in which the parts begin. */
@@ -70,7 +70,7 @@ export class TestDisplay {
   #plannedSubject: Subject = 'application';
 
   constructor(
-    context: Pick<CommandContext, 'progress' | 'clock'>,
+    context: Pick<CommandContext, 'progress'>,
     record: Pick<TestRecord, 'conclude' | 'signal'>,
     settings: DisplaySettings,
   ) {
@@ -146,7 +146,7 @@ export class TestDisplay {
   }
 
   get #elapsed(): Millis {
-    return nanosToMillis(this.#context.clock.now());
+    return this.#settings.phases.now();
   }
 
   /** A scorecard takes far longer to make than the rest of a frame, so it is kept while it holds. */

@@ -8,12 +8,12 @@ import type { Millis } from '../../model/time.ts';
 import type { CurrentPhase } from '../../report/terminal/test-progress.ts';
 
 export class TestPhases {
-  readonly #now: () => Millis;
+  readonly now: () => Millis;
   /** In the order in which they have begun. */
   #beginnings = new Map<Phase, Millis>([['firstRun', 0]]);
 
   constructor(now: () => Millis) {
-    this.#now = now;
+    this.now = now;
   }
 
   /** @param readyAt when the instances of the first run were ready, so that the learning began */
@@ -21,13 +21,13 @@ export class TestPhases {
     this.#beginnings = new Map<Phase, Millis>([
       ['start', 0],
       ['learning', readyAt],
-      ['races', this.#now()],
+      ['races', this.now()],
     ]);
   }
 
   /** The faults of the data and those of the lock run side by side, so the first call counts. */
   beginFaults(): void {
-    if (!this.#beginnings.has('faults')) this.#beginnings.set('faults', this.#now());
+    if (!this.#beginnings.has('faults')) this.#beginnings.set('faults', this.now());
   }
 
   get current(): CurrentPhase {
@@ -39,7 +39,7 @@ export class TestPhases {
     const phases = [...this.#beginnings];
     return Object.fromEntries(
       phases.map(([name, began], index) => {
-        const ended = phases[index + 1]?.[1] ?? this.#now();
+        const ended = phases[index + 1]?.[1] ?? this.now();
         return [name, Math.max(0, Math.round(ended - began))];
       }),
     );

@@ -9,7 +9,12 @@ import { backgroundBeside, withoutBackground } from '../../history/background.ts
 import { hasSucceeded, isWork, missingFrom } from '../../history/call-requests.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
-import { type CallProfile, profilesOfTrial, type RaceLine } from '../../model/data.ts';
+import {
+  type CallProfile,
+  isStickyPair,
+  profilesOfTrial,
+  type RaceLine,
+} from '../../model/data.ts';
 import { grouped } from '../../model/grouped.ts';
 import type { Nanos } from '../../model/time.ts';
 import { instanceInWords, workerOf } from '../../model/workers.ts';
@@ -25,6 +30,8 @@ export interface Interleaving {
   readonly held: Exchange | undefined;
   /** Both calls went to one instance, so which call sent which request may be a guess. */
   readonly isOneInstance: boolean;
+  /** In spite of that, the hold and the connections show which call has sent each request. */
+  readonly areToldApart?: boolean;
   /**
    * The signatures of the requests that the two calls usually send. Empty in the histories of older
    * versions.
@@ -40,13 +47,20 @@ export interface Interleaving {
 export const nameOf = (instance: string, { roles = [] }: Pick<Interleaving, 'roles'>): string =>
   instanceInWords(roles, instance);
 
-/** Both calls went to one instance, and the rival came and went while the first was held back. */
+/**
+ * Both calls went to one instance, and the rival came while the first was held back. If it has
+ * waited in the database, it goes on later over the same connection.
+ */
 const splitByTime = (
   requests: readonly Exchange[],
   held: Exchange,
-  releasedAt: Nanos,
+  { releasedAt, keptOut }: Race,
 ): Pick<Interleaving, 'first' | 'rival'> => {
-  const isOfRival = ({ line, at }: Exchange): boolean => line > held.line && at < releasedAt;
+  const isDuringHold = ({ line, at }: Exchange): boolean => line > held.line && at < releasedAt;
+  const blocked = keptOut === 'blocked' ? requests.findLast(isDuringHold) : undefined;
+  const isOfRival = (request: Exchange): boolean =>
+    isDuringHold(request) ||
+    (request.connection === blocked?.connection && request.line > blocked.line);
   return { first: requests.filter((one) => !isOfRival(one)), rival: requests.filter(isOfRival) };
 };
 
@@ -111,13 +125,14 @@ export const interleavingOf = (
     return sent.filter((request) => request === held || kept.has(request));
   };
   const isOneInstance = firstInstance === race.rival && !race.job;
+  const isSticky = profile !== undefined && isStickyPair(profile, race.pair);
+  const areToldApart = isSticky && (race.hasRivalEnded === true || race.keptOut === 'blocked');
   const inWeb = (): Pick<Interleaving, 'first' | 'rival'> => {
     const ofFirst = requestsOf(firstInstance, race.from);
     if (race.job) return { first: ofFirst, rival: [] };
     if (isOneInstance) {
-      const hasRivalFinished = held && race.keptOut === undefined;
-      return hasRivalFinished
-        ? splitByTime(ofFirst, held, race.releasedAt)
+      return held && (race.keptOut === undefined || areToldApart)
+        ? splitByTime(ofFirst, held, race)
         : dealInTurn(ofFirst, usual);
     }
     return {
@@ -136,6 +151,7 @@ export const interleavingOf = (
     rival: inOrder([...web.rival, ...jobs.rival]),
     held,
     isOneInstance,
+    ...(areToldApart && { areToldApart }),
     usual: [...usual.first, ...missingFrom(usual.first, usual.rival)],
     profile: profiles?.held,
     roles,

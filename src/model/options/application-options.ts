@@ -6,7 +6,15 @@ import { DELIVERIES } from '../delivery.ts';
 import { UsageError } from '../errors.ts';
 import { shellWords } from '../shell-words.ts';
 import type { OptionTable } from './option.ts';
-import { loadCommands, names, oneOf, repeated, settleTime, timeout } from './parsers.ts';
+import {
+  loadCommands,
+  names,
+  oneOf,
+  repeated,
+  settleTime,
+  timeout,
+  wholeNumber,
+} from './parsers.ts';
 import {
   BOOLEAN,
   COMMAND,
@@ -43,6 +51,61 @@ export const processIn = (
 };
 
 export const APPLICATION_OPTIONS = {
+  client: {
+    flags: '--client <command>',
+    description:
+      "Run this shell command, such as `'npx playwright test'`, record the HTTP requests that it sends, and race those that change data. The command finds the address of your application in the variable `BASE_URL`, or where you write `{url}`.",
+    groups: { test: 'requests' },
+    api: COMMAND,
+    inFile: 'code',
+    stored: 'service',
+    changesVerdict: 'digest',
+  },
+  record: {
+    flags: '--record',
+    description:
+      'Print an address at which you can click through your application. When you press Enter, the test races those of your requests that changed data.',
+    groups: { test: 'requests' },
+    inFile: false,
+    stored: 'requests',
+    changesVerdict: true,
+  },
+  route: {
+    flags: '--route <pattern>',
+    description:
+      "Race only the recorded requests that match this pattern, such as `'/orders/*'` or `'POST /orders/{id}/pay'`. You can repeat this option.",
+    parse: repeated,
+    groups: { test: 'requests' },
+    api: ['a list of routes', isNames],
+    inFile: 'code',
+    needs: ['recording'],
+    stored: 'service',
+    changesVerdict: 'as a set',
+  },
+  skipRoute: {
+    flags: '--skip-route <pattern>',
+    description:
+      "Leave out the recorded requests that match this pattern, such as `'POST /login'` or `'GET *'`. You can repeat this option.",
+    parse: repeated,
+    groups: { test: 'requests' },
+    api: ['a list of routes', isNames],
+    inFile: 'code',
+    needs: ['recording'],
+    stored: 'service',
+    changesVerdict: 'as a set',
+  },
+  recordPort: {
+    flags: '--record-port <port>',
+    description:
+      'Record on this port of 127.0.0.1, for a client or a front end that expects your application at a fixed address.',
+    byDefault: 'a free port',
+    parse: wholeNumber('--record-port'),
+    groups: { test: 'requests' },
+    api: wholeNumberFrom(1),
+    needs: ['recording'],
+    stored: 'service',
+    changesVerdict: false,
+  },
   request: {
     flags: '--request <request>',
     description:

@@ -49,7 +49,7 @@ export interface OptionEntry extends OptionSpec {
   /** Another name for it, in the configuration file and in the API. */
   readonly plural?: string;
   /** It is refused without these, because it would have no effect. */
-  readonly needs?: readonly ('request' | 'data check')[];
+  readonly needs?: readonly ('request' | 'recording' | 'data check')[];
   /**
    * How a run stores it in its recipe, for `--replay`:
    * - `service`, `source`: unchanged, in the `ServiceOptions` or the `Source` of the program

@@ -21,6 +21,7 @@ import type { TestFacts } from '../../model/test-facts.ts';
 import type { FaultTiming, RunResult } from '../../model/verdict.ts';
 import { type AnswerOutcome, OUTCOMES } from '../scorecard/answers.ts';
 import { DOCUMENT_VERSION, type JsonDocument } from './json.ts';
+import { recordingSchema } from './recording-schema.ts';
 
 /**
  * The schema of a name from a fixed list. It accepts any string, because later versions may add
@@ -300,6 +301,7 @@ export const testFactsSchema = z.object({
         doubt: z.exactOptional(
           z.string().describe('why the last trial without an answer has none'),
         ),
+        recording: z.exactOptional(recordingSchema),
         replayOptions: z.exactOptional(names('the options that `run --replay` needs for a find')),
         claimKeptFor: z.exactOptional(
           z.number().describe("ms for which no other instance took over a killed one's claim"),

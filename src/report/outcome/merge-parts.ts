@@ -4,10 +4,12 @@
  * are duplicates or belong to another command, and names every run that is missing, so that a lost
  * part cannot look like a pass.
  */
+
 import { CALLS_IN_TURN } from '../../model/data.ts';
 import { EXIT } from '../../model/errors.ts';
 import { grouped } from '../../model/grouped.ts';
 import { plural } from '../../model/phrases.ts';
+import { joinedRecordings } from '../../model/recording.ts';
 import { optionDifference, type Shard, type SharedRun } from '../../model/shard.ts';
 import {
   DATA_PREFIX,
@@ -167,6 +169,8 @@ const joinData = (first: DataFacts, second: DataFacts): DataFacts => {
     faults: roles ? faultsOfAllRoles(roles) : joinedFaults(first.faults, second.faults),
     ...(roles && { roles }),
     ...(first.pairs && second.pairs && { pairs: joinedPairs(first.pairs, second.pairs) }),
+    ...(first.recording &&
+      second.recording && { recording: joinedRecordings(first.recording, second.recording) }),
     ...(first.serial && { serial: joinedSerialFacts(first.serial, second.serial) }),
     ...(warnings.length > 0 && { warnings }),
     ...(seenOnce.length > 0 && { seenOnce }),

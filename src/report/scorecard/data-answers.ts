@@ -23,6 +23,7 @@ import {
   trialsLeftIn,
 } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
+import { recordingInWords } from './recording-in-words.ts';
 
 const faultsOf = (question: QuestionId | undefined): DataFault[] =>
   question === undefined
@@ -196,14 +197,18 @@ export const HOW_TRIALS_WORK = 'A trial delays';
 /** Sentences on how the data was checked. What was left out is in test-gaps.ts. */
 export const dataInWords = ({ data, isRacesOnly }: TestFacts): string[] => {
   if (!data) return [];
+  const { pairs, recording } = data;
+  const recorded = recording ? [recordingInWords(recording)] : [];
   // `requests` counts the queries of one request to the service. It is 0 if there were no trials.
-  if (data.requests === 0) return ['The data was checked after each scenario.'];
-  const { pairs } = data;
-  const skipped = pairs?.skipped
-    ? `, and skipped ${pairs.skipped} in which neither request changes a table or key that the other uses`
+  if (data.requests === 0)
+    return recording ? recorded : ['The data was checked after each scenario.'];
+  const unrelated = recording?.unrelatedPairs ?? pairs?.skipped;
+  const skipped = unrelated
+    ? `, and skipped ${unrelated} in which neither request changes a table or key that the other uses`
     : '';
   return [
     `${HOW_TRIALS_WORK}${isRacesOnly ? '' : ' or interrupts'} the work at one of its queries. Then the test ${checksInWords(data)}.`,
+    ...recorded,
     ...(pairs ? [`The test raced ${plural(pairs.raced, 'pair')} of requests${skipped}.`] : []),
   ];
 };

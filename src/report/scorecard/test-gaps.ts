@@ -11,6 +11,8 @@ import { type DataFacts, RACES_ONLY, type TestFacts } from '../../model/test-fac
 import type { RunResult } from '../../model/verdict.ts';
 import type { Answer } from './answers.ts';
 import { hasUncheckedData, keptInvariants, racesLeft } from './data-answers.ts';
+import { firstNames } from './first-names.ts';
+import { gapsOfRecording } from './recording-in-words.ts';
 
 /** Such as `what happens if a server restarts or a clock jumps`. */
 export const situationsInWords = (rows: readonly Answer[]): string => {
@@ -52,15 +54,8 @@ const missesUnbegunJobs = (runs: readonly RunResult[]): boolean => {
 };
 
 const SITUATIONS_NAMED = 2;
-const NAMES_SHOWN = 8;
-const ID_OR_TIME = /(?:[._]id|Id|_at|At|time|created|updated)$/;
 
-const firstNames = (names: readonly string[]): string =>
-  list(
-    names.length > NAMES_SHOWN + 1
-      ? [...names.slice(0, NAMES_SHOWN), `${names.length - NAMES_SHOWN} more (see --json)`]
-      : names,
-  );
+const ID_OR_TIME = /(?:[._]id|Id|_at|At|time|created|updated)$/;
 
 /** Such as `70 races of pay with itself and pay with cancel`. Empty if all have an answer. */
 export const unfinishedRaces = (data: DataFacts | undefined): string[] => {
@@ -118,7 +113,8 @@ const uncompared = ({ serial }: DataFacts): Gaps => {
 
 const gapsOfTrials = (data: DataFacts, { hasLock }: SubjectWords): Gaps => [
   data.serial && !data.hasInvariant && WITHOUT_RACE,
-  data.requests === 0 && 'two requests at once (add --request or --load)',
+  ...gapsOfRecording(data.recording),
+  data.requests === 0 && !data.recording && 'two requests at once (add --request or --load)',
   data.heldFor !== undefined &&
     !hasLock &&
     `${LONG_DELAYS} ${duration(data.heldFor)} (if your timeouts are longer, state them with --ttl, in milliseconds)`,

@@ -37,6 +37,7 @@ import { risksOf } from './effects.ts';
 import { countsInWords, replayOfFinding } from './finding-in-words.ts';
 import { findingsOfTest, isOpen, type TestFinding } from './findings.ts';
 import type { Headline } from './headline.ts';
+import { brokenReplaysInWords } from './recording-in-words.ts';
 import type { ScoredRun } from './scored-run.ts';
 import { gapsOfTest, unfinishedRaces, withoutInvariants } from './test-gaps.ts';
 import { remediesOf } from './test-notes.ts';
@@ -152,6 +153,13 @@ const forbiddenWarnings = (facts: TestFacts): TestObjection[] => {
 const unjudgedRequests = ({ data }: TestFacts): TestObjection[] =>
   whyUnjudged(data).map((text) => ({
     title: 'the serial check can judge the requests',
+    text,
+    exitCode: EXIT.inconclusive,
+  }));
+
+const brokenReplays = ({ data }: TestFacts): TestObjection[] =>
+  brokenReplaysInWords(data?.recording).map((text) => ({
+    title: 'the recorded requests can be replayed',
     text,
     exitCode: EXIT.inconclusive,
   }));
@@ -334,6 +342,7 @@ export const testVerdictOf = (results: TestResults): TestVerdict => {
   const objections: TestObjection[] = [
     ...failuresSeenOnce(facts),
     ...unjudgedRequests(facts),
+    ...brokenReplays(facts),
     ...forbiddenWarnings(facts),
     ...unmetRequirements(results),
     ...(workLeft === undefined

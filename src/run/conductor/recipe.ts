@@ -67,6 +67,7 @@ const optionFields = (place: 'service' | 'source') =>
 const serviceOptions = z.object({
   ...optionFields('service'),
   load: z.string().optional(),
+  record: flag,
   requests: z.array(request).min(1).optional(),
   ignoredData: texts.optional(),
 });

@@ -100,6 +100,7 @@ export const templateTextsOf = (
  */
 export const requestScriptsOf = (options: ServiceOptions): string[] =>
   [
+    options.client,
     options.prepare,
     ...appRequestsOf(options).flatMap((request) => [
       request.prepare,

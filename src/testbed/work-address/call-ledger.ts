@@ -4,7 +4,7 @@
  */
 
 import { createHash } from 'node:crypto';
-import { appRequestsOf, type ServiceOptions } from '../../model/service.ts';
+import { isSelfDriven, type ServiceOptions } from '../../model/service.ts';
 import type { Nanos } from '../../model/time.ts';
 import { callPatternOf, type WorkRoute, workRouteOf } from '../../model/work-route.ts';
 import { idempotencyKeyOf } from './call-headers.ts';
@@ -31,9 +31,11 @@ export class CallLedger {
     const keyOf = routeOf(options);
     // Two requests of the test may rightly send equal bodies, such as two deposits of one amount.
     // In an application that works by itself, only the body may tell one job from the next.
-    const isSelfDriven = appRequestsOf(options).length === 0;
+
     const unnamedSubjectOf = ({ path, query, body }: ApiRequest): string =>
-      isSelfDriven ? createHash('sha256').update(`${path}?${query} ${body}`).digest('hex') : path;
+      isSelfDriven(options)
+        ? createHash('sha256').update(`${path}?${query} ${body}`).digest('hex')
+        : path;
     this.#describe = (request) => ({
       ...workRouteOf(request, pattern),
       subject: pattern ? keyOf(request) : unnamedSubjectOf(request),

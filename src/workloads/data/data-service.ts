@@ -5,7 +5,8 @@
  */
 
 import type { Source } from '../../model/custom-lock.ts';
-import type { CallProfile } from '../../model/data.ts';
+import { type CallProfile, profilesIn } from '../../model/data.ts';
+import type { ServiceOptions } from '../../model/service.ts';
 import type { Millis } from '../../model/time.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 
@@ -22,3 +23,18 @@ export interface DataService {
   /** What its calls send to the servers. It is undefined until the first run has learned that. */
   readonly calls?: CallProfile | undefined;
 }
+
+/** Adds a request for each profile of a recording. It has only the route, by which reports name it. */
+export const withRecordedRoutes = (options: ServiceOptions, calls: CallProfile): ServiceOptions => {
+  const requests = profilesIn(calls).flatMap(({ recorded }) => {
+    const [method = '', path = ''] = recorded?.request.route.split(' ') ?? [];
+    return recorded ? { name: recorded.request.route, http: { method, path } } : [];
+  });
+  return requests.length > 0 ? { ...options, requests } : options;
+};
+
+export const withCalls = (service: DataService, calls: CallProfile | undefined): DataService => {
+  const { source } = service;
+  const options = calls && source.service && withRecordedRoutes(source.service, calls);
+  return { ...service, calls, source: options ? { ...source, service: options } : source };
+};

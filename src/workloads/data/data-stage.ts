@@ -20,14 +20,15 @@ import { type Caller, loopCaller, requestCaller } from './calls/callers.ts';
 import { Calls } from './calls/calls.ts';
 import { DataBed } from './calls/data-bed.ts';
 import type { FailedQuery, QueryToFail } from './code-lines/query-failer.ts';
-import type { DataService } from './data-service.ts';
+import { type DataService, withRecordedRoutes } from './data-service.ts';
 import { learnDeafRoles } from './learn/deaf-roles.ts';
 import { type Learned, learnCalls } from './learn/learn-calls.ts';
 import { learnLoop } from './learn/learn-loop.ts';
 import { warnOfOtherDatabases, withUnusedDatabase } from './learn/unused-database.ts';
+import { learnRecording } from './recording/learn-recording.ts';
 import type { Observation, SerialOrder } from './serial/observation.ts';
-import type { SerialChecks } from './serial/serial-checks.ts';
 import { workTraitsOf } from './serial/work-traits.ts';
+import type { SharedByRuns } from './trials/round-starter.ts';
 import type { StoredTrial } from './trials/script.ts';
 import type { TrialOutcome } from './trials/trial-outcome.ts';
 import { TrialPlayer } from './trials/trial-player.ts';
@@ -56,11 +57,9 @@ export interface Director {
 }
 
 /** What connects a run with the other runs of its command. */
-export interface RunCompany {
+export interface RunCompany extends SharedByRuns {
   /** With it, a run plays the trials that it is given one by one, and not its own steps. */
   readonly director?: Director | undefined;
-  /** Undefined in a run that only plays a serial order for another run. */
-  readonly serialChecks?: SerialChecks | undefined;
 }
 
 /** A replayed trial without an answer must not count as a pass, so its milestone says why. */
@@ -80,12 +79,14 @@ const milestoneOf = (outcome: TrialOutcome): ['settled' | 'missed' | 'stuck', st
 /** Starts the instances of one run when their turn comes, and keeps what makes their calls. */
 class Instances implements AsyncDisposable {
   readonly #bed: DataBed;
+  readonly #shared: SharedByRuns;
   #caller: Caller | undefined;
   #calls: Calls | undefined;
   /** How long the run took until all instances were ready. */
   startTime: Millis = 0;
 
-  constructor(bed: DataBed) {
+  constructor(bed: DataBed, shared: SharedByRuns) {
+    this.#shared = shared;
     this.#bed = bed;
   }
 
@@ -140,17 +141,18 @@ class Instances implements AsyncDisposable {
     const deaf = await learnDeafRoles(bed, { mayEnd: true });
     const restarted = bed.instances.filter((instance) => bed.lifeOf(instance) > 0);
     await Promise.all(restarted.map((instance) => caller.ready(instance)));
-    return { learned: await learnCalls(bed, caller, step, index), deaf };
+    const { recordings } = this.#shared;
+    const learned = await (recordings
+      ? learnRecording(bed, caller, step, recordings)
+      : learnCalls(bed, caller, step, index));
+    if (learned) bed.options = withRecordedRoutes(bed.options, learned.profile);
+    return { learned, deaf };
   }
 
-  async playerFor(
-    learned: Learned,
-    nemesis: TrialsOptions,
-    serialChecks: SerialChecks | undefined,
-  ): Promise<TrialPlayer> {
+  async playerFor(learned: Learned, nemesis: TrialsOptions): Promise<TrialPlayer> {
     const { profile } = learned;
     this.#calls = new Calls(this.#bed, await this.#start(profile.loop), profilesIn(profile));
-    return new TrialPlayer({ bed: this.#bed, calls: this.#calls }, learned, nemesis, serialChecks);
+    return new TrialPlayer({ bed: this.#bed, calls: this.#calls }, learned, nemesis, this.#shared);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -168,14 +170,14 @@ interface RunParts extends RunCompany {
 
 /** The nemesis injects the faults, and passes each step of the run to this runner. */
 const runnerOf = (
-  { bed, instances, known, director, serialChecks }: RunParts,
+  { bed, instances, known, director }: RunParts,
   nemesis: TrialsOptions,
 ): TrialRunner => {
   let learned: Learned | undefined = known && { profile: known, saved: undefined };
   let player: TrialPlayer | undefined;
   const playerFor = async (step: string): Promise<TrialPlayer> => {
     if (!learned) throw new Error(`${step} comes before the calls are known`);
-    player ??= await instances.playerFor(learned, nemesis, serialChecks);
+    player ??= await instances.playerFor(learned, nemesis);
     return player;
   };
   const play: DirectedRun['play'] = async (step, trial) =>
@@ -226,7 +228,7 @@ export const openDataStage = (
     const bed = open(
       await DataBed.open({ ...context, source, on, onWarning: company.director?.onWarning }),
     );
-    const instances = open(new Instances(bed));
+    const instances = open(new Instances(bed, company));
     // The service's own calls to the test's HTTP server, `WORK_URL`, are answered at once.
     context.bed.work.onCall = (call) => {
       bed.workCalls.add(call.copy, call, bed.now);

@@ -53,7 +53,7 @@ export type Rhythm = Pick<
   CallProfile,
   'background' | 'idleKeys' | 'writesEvery' | 'gap' | 'isAsync'
 > &
-  Partial<Pick<CallProfile, 'requests' | 'preparationGap' | 'isAsyncInWorkers'>>;
+  Partial<Pick<CallProfile, 'requests' | 'preparationGap' | 'isAsyncInWorkers' | 'recorded'>>;
 
 /** A call that has begun. Its functions report the current state. */
 export interface AppCall {
@@ -198,6 +198,18 @@ export class Calls implements Disposable {
     if (this.#bed.workers.length > 0) this.#resumedAt = this.#bed.now;
   }
 
+  /** Says that another client, such as a recorded one, has used the application until now. */
+  addBusyTime(from: Nanos): void {
+    this.#busyTimes.push({ from, to: this.#bed.now });
+  }
+
+  /** The instance that gets a call of the latest pair, if it was planned for this one. */
+  instanceFor(planned: string): string {
+    return this.#pair.some((index) => this.#rhythmOf(index).recorded?.isSticky)
+      ? HOMES[1]
+      : planned;
+  }
+
   /** When a client first turned to the application. */
   get busySince(): Nanos {
     return this.#busyTimes[0]?.from ?? this.#bed.now;
@@ -219,7 +231,7 @@ export class Calls implements Disposable {
    * history.
    */
   async begin(step: string, call: PlannedCall, ignored?: string): Promise<AppCall> {
-    const { instance } = call;
+    const instance = this.instanceFor(call.instance);
     // An instance that is busy with a call has started, and may not answer a test of that.
     if (![...this.#underWay.values()].includes(instance)) await this.caller.ready(instance);
     return this.#launch(step, call, { ignored });
@@ -250,11 +262,12 @@ export class Calls implements Disposable {
 
   #launch(
     step: string,
-    { instance: copy, side }: PlannedCall,
+    { instance, side }: PlannedCall,
     { ignored, onReturn, ...sending }: LaunchOptions,
   ): AppCall {
     const bed = this.#bed;
     const { caller } = this;
+    const copy = this.instanceFor(instance);
     const from = bed.now;
     // A rhythm that is learned while the call goes on applies to it too.
     const index = this.#pair[side - 1] as number;

@@ -18,9 +18,10 @@ import { serviceOptionsOf } from '../../../model/custom-lock.ts';
 import type { CallRequest, DataLine } from '../../../model/data.ts';
 import { pause } from '../../../model/deadline.ts';
 import { CrashError } from '../../../model/errors.ts';
+import { showWait } from '../../../model/long-wait.ts';
 import { openTogether } from '../../../model/open-together.ts';
 import { instancesOf, rolesOf } from '../../../model/roles.ts';
-import { appRequestsOf, type ServiceOptions, serviceOutputOf } from '../../../model/service.ts';
+import { isSelfDriven, type ServiceOptions, serviceOutputOf } from '../../../model/service.ts';
 import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import type { Trap, TrapSpec } from '../../../model/trap.ts';
@@ -62,7 +63,10 @@ interface DataBedOptions {
 }
 
 export class DataBed implements AsyncDisposable {
-  readonly options: ServiceOptions;
+  /** The first run adds the routes of a recording, once it has learned them. */
+  options: ServiceOptions;
+  /** It has the variables of the first instance, and reaches the servers directly. */
+  readonly shell: Shell;
   readonly hasSetup: boolean;
   /** Empty for a single command. */
   readonly roles: RoleNames;
@@ -98,6 +102,7 @@ export class DataBed implements AsyncDisposable {
     this.workers = this.instances.filter((instance) => this.workerOf(instance) !== undefined);
     this.workCalls = new CallLedger(this.options);
     this.testbed = bed;
+    this.shell = shell;
     this.signal = signal;
     this.#history = history;
     this.#logs = logs;
@@ -145,9 +150,8 @@ export class DataBed implements AsyncDisposable {
     );
   }
 
-  /** Whether the application works by itself, and gets no `--request` or `--load`. */
   get isSelfDriven(): boolean {
-    return appRequestsOf(this.options).length === 0;
+    return isSelfDriven(this.options);
   }
 
   /** Gives the milliseconds since 1970. */
@@ -196,6 +200,15 @@ export class DataBed implements AsyncDisposable {
   /** Tells the user that the test waits for this instance, until the result is disposed of. */
   showStart(copy: string): Disposable {
     return showStart(this.#progress, this.#logs, () => copy);
+  }
+
+  /** @param what completes "waiting for" */
+  showWait(what: string, readOutput: () => string): Disposable {
+    return showWait(this.#progress, () => what, readOutput);
+  }
+
+  showStep(text: string): void {
+    this.#progress(text);
   }
 
   /** Appends a line to the history. `look` reads new lines back, which brings `run` up to date. */

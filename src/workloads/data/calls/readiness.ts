@@ -9,6 +9,7 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { doneAt } from '../../../history/call-effects.ts';
 import { abortedAfter, pause } from '../../../model/deadline.ts';
+import { startLimitOf } from '../../../model/service.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { DataBed } from './data-bed.ts';
 
@@ -21,6 +22,8 @@ const MIGRATION = /^(?:CREATE|ALTER|DROP)\b/;
 /** The traffic of a start has ended when no new kind of request has come for this long. */
 const END_OF_START: Millis = 200;
 const HANG_UP_LIMIT: Millis = 1_000;
+/** An instance that computes for longer than this after it has begun to answer is just busy. */
+const LONGEST_LOADING: Millis = 60_000;
 
 /**
  * Connects, and ends the connection without a byte. The kernel accepts connections for a process
@@ -94,11 +97,7 @@ export const endOfStart = async (bed: DataBed, instance: string, limit: Millis):
  * if an instance does not behave as it should, to wait for as long as it is computing.
  * @returns whether it was computing
  */
-export const endOfLoading = async (
-  bed: DataBed,
-  instance: string,
-  limit: Millis,
-): Promise<boolean> => {
+const endOfLoading = async (bed: DataBed, instance: string, limit: Millis): Promise<boolean> => {
   const isCalm = async (): Promise<boolean> =>
     (await processorShareOf(bed, instance, IDLE_TIME)) < LOADING_SHARE;
   if (await isCalm()) return false;
@@ -106,4 +105,12 @@ export const endOfLoading = async (
   await bed.until(isCalm, limit);
   await endOfStart(bed, instance, limit);
   return true;
+};
+
+/** @returns whether any instance was still loading */
+export const endOfLoadingAll = async (bed: DataBed): Promise<boolean> => {
+  const limit = Math.min(startLimitOf(bed.options), LONGEST_LOADING);
+  return (await Promise.all(bed.instances.map((copy) => endOfLoading(bed, copy, limit)))).includes(
+    true,
+  );
 };

@@ -16,9 +16,10 @@ import { newJobNumber } from '../../../testbed/drivers/service-process.ts';
 import type { Shell } from '../../../testbed/shell.ts';
 import { withBodyRead } from './body-file.ts';
 import { filledRequest } from './fill-request.ts';
-import { HttpWitness, type TakeTurn } from './http-witness.ts';
+import { openWitness, type TakeTurn } from './http-witness.ts';
 import { type Prepared, runPreparation, UNPREPARED } from './preparation.ts';
-import { type CallReply, replyOfCommand, replyOfSteps } from './reply.ts';
+import { type RawRequest, sendRaw } from './raw-request.ts';
+import { type CallReply, looksOf, replyOfCommand, replyOfSteps } from './reply.ts';
 import { type HttpMessage, sendHttp } from './send-http.ts';
 
 export interface SendOptions {
@@ -58,7 +59,7 @@ export type Sessions = Readonly<Record<Side, Prepared>>;
 export const portOf = (shell: Shell): number => Number(shell.fill(LISTEN));
 
 /** The variables that lead to the instance, such as `PORT`, with another port in them. */
-const redirected = (shell: Shell, port: number): Record<string, string> => {
+export const redirected = (shell: Shell, port: number): Record<string, string> => {
   const instancePort = new RegExp(`(?<=^|(?:localhost|127\\.0\\.0\\.1):)${portOf(shell)}\\b`);
   return Object.fromEntries(
     Object.entries(shell.variables).flatMap(([name, value]) =>
@@ -126,6 +127,7 @@ export class Clients {
     const { options, shellOf, now } = this.#options;
     const { request, prepared } = this.#clients.get(sending.side) as Client;
     const shell = shellOf(instance);
+    if (prepared.recorded) return this.#sendRecorded(portOf(shell), prepared.recorded, sending);
     const refusedIf = request.refusedIf ?? options.refusedIf;
     const job = newJobNumber();
     const variables = { SIDE: String(sending.side) };
@@ -147,6 +149,14 @@ export class Clients {
     return this.#runCommand(command, shell, { ...sending, variables: ownVariables, refusedIf });
   }
 
+  async #sendRecorded(port: number, request: RawRequest, sending: SendOptions): Promise<CallReply> {
+    const { options, now } = this.#options;
+    const from = now();
+    const answer = await sendRaw(port, request, sending.signal, sending.startsWhen);
+    const reply = replyOfSteps([{ from, to: now(), answer }], options.refusedIf);
+    return { ...reply, ...(answer && { looks: looksOf(answer) }) };
+  }
+
   /** Only the serial check needs the HTTP status, so only then does the command get a proxy. */
   async #runCommand(
     command: string,
@@ -160,7 +170,7 @@ export class Clients {
       const result = await shell.run(command, signal, { startsWhen, variables });
       return replyOfCommand(result, [], refusedIf);
     }
-    using witness = await HttpWitness.open({ port, now, takeTurn });
+    using witness = await openWitness({ port, now, takeTurn });
     const result = await shell.run(withPlaceholder(command, LISTEN, String(witness.port)), signal, {
       startsWhen,
       variables: { ...redirected(shell, witness.port), ...variables },

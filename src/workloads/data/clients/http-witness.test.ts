@@ -4,7 +4,7 @@ import { connect, createServer } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
 import { expect, it, onTestFinished } from 'vitest';
-import { HttpWitness, type TakeTurn } from './http-witness.ts';
+import { openWitness, type TakeTurn } from './http-witness.ts';
 import { BROKEN_ANSWERS, listening, startInstance } from './instance.fixture.ts';
 import { Turns } from './turns.ts';
 
@@ -15,7 +15,7 @@ const witnessOf = async (port: number, takeTurn?: TakeTurn) => {
     time += 1;
     return time;
   };
-  const witness = await HttpWitness.open({ port, now, takeTurn });
+  const witness = await openWitness({ port, now, takeTurn });
   const agent = new Agent({ keepAlive: true, maxSockets: 1 });
   onTestFinished(() => {
     agent.destroy();

@@ -13,6 +13,7 @@ import { duration } from '../../../model/phrases.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Shell } from '../../../testbed/shell.ts';
 import { readExit } from '../calls/invariants.ts';
+import type { RawRequest } from './raw-request.ts';
 
 const PREPARATION_LIMIT: Millis = 60_000;
 const ASSIGNMENT = /^(?:export )?([A-Za-z_][\w.-]*)=(.*?)\r?$/gm;
@@ -26,6 +27,8 @@ export interface Prepared {
   readonly values: Values;
   /** The text of its cookie file. */
   readonly cookies: string;
+  /** A recorded request, which the client sends as it is. */
+  readonly recorded?: RawRequest;
 }
 
 export const UNPREPARED: Prepared = { values: {}, cookies: EMPTY_COOKIE_FILE };

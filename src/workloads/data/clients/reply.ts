@@ -14,6 +14,8 @@ export interface HttpAnswer {
   readonly status: number;
   /** The target of a redirect. */
   readonly location?: string | undefined;
+  /** The names of the cookies that it sets. */
+  readonly cookies?: readonly string[];
   /** Only its start, if it is long. */
   readonly body: string;
   /** The compression, such as `zstd`, if the test could not undo it. The body is then empty. */
@@ -28,6 +30,14 @@ export interface HttpStep {
   readonly answer: HttpAnswer | undefined;
 }
 
+/** What may tell a refusal from a success. It has the user's data, and stays in memory. */
+export interface ReplyLooks extends Pick<HttpAnswer, 'status' | 'location'> {
+  /** It is a page or a redirect, with which a form is answered. */
+  readonly isForBrowser: boolean;
+  /** Its status, its cookies, and the words of its redirect and its body, apart from numbers. */
+  readonly features: ReadonlySet<string>;
+}
+
 export interface CallReply {
   readonly outcome: RequestOutcome;
   /** Such as `409` or `exit code 1`. It has none of the user's data. */
@@ -38,6 +48,8 @@ export interface CallReply {
   readonly json?: string;
   /** The body of a failure, which may have a stack trace. As a function, it cannot be stored. */
   readonly errorBody?: () => string;
+  /** Only the reply to a recorded request has this. */
+  readonly looks?: ReplyLooks;
   readonly steps: readonly (Omit<HttpStep, 'answer'> & { readonly outcome: RequestOutcome })[];
 }
 
@@ -55,11 +67,13 @@ const outcomeOf = (answer: HttpAnswer | undefined, refusedIf?: string): RequestO
   return isRefusal(body) ? 'refused' : 'accepted';
 };
 
+const isMarkup = (body: string): boolean => /^\s*</.test(body);
+
 /** An error page begins with its markup and styles, which say nothing. */
-const textOf = (body: string): string =>
-  (/^\s*</.test(body)
-    ? body.slice(0, READ_OF_PAGE).replaceAll(/<(style|script)\b.*?<\/\1>|<[^<>]*>/gis, ' ')
-    : body.slice(0, READ_OF_PAGE)
+const textOf = (body: string, length = READ_OF_PAGE): string =>
+  (isMarkup(body)
+    ? body.slice(0, length).replaceAll(/<(style|script)\b.*?(?:<\/\1>|$)|<[^<>]*>/gis, ' ')
+    : body.slice(0, length)
   )
     .replaceAll(/\s+/g, ' ')
     .trim();
@@ -77,6 +91,23 @@ const isJson = (body: string): boolean => {
     return false;
   }
 };
+
+const wordsIn = (text: string): string[] =>
+  (text.match(/[\p{L}\d_-]+/gu) ?? []).filter((word) => !/\d/.test(word));
+
+export const looksOf = ({ status, location, cookies = [], body }: HttpAnswer): ReplyLooks => ({
+  status,
+  location,
+  isForBrowser: (status >= 300 && status < 400) || isMarkup(body),
+  features: new Set([
+    `status ${status}`,
+    ...cookies.map((name) => `cookie ${name}`),
+    ...wordsIn(location ?? '').map((word) => `to ${word}`),
+    ...wordsIn(textOf(body, body.length)),
+    // One field of a JSON body may be true while another is false.
+    ...(body.match(/"\w+": ?(?:true|false|null)/g) ?? []),
+  ]),
+});
 
 /** The last step decides, since the earlier ones may be a login or a try that was repeated. */
 export const replyOfSteps = (steps: readonly HttpStep[], refusedIf?: string): CallReply => {

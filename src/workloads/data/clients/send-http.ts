@@ -51,7 +51,15 @@ export const answerIn = (response: IncomingMessage): Promise<HttpAnswer | undefi
     response.on('end', () => {
       const { statusCode: status = 0, headers } = response;
       const text = replyTextOf(Buffer.concat(chunks), headers);
-      resolve(text.then((body) => ({ status, location: headers.location, ...body })));
+      const cookies = headers['set-cookie']?.map((cookie) => cookie.replace(/=.*/, ''));
+      resolve(
+        text.then((body) => ({
+          status,
+          location: headers.location,
+          ...(cookies && { cookies }),
+          ...body,
+        })),
+      );
     });
   });
 

@@ -81,7 +81,7 @@ export class QueryFailer {
     const senders =
       profile.isAsync || at.worker
         ? bed.instances.filter((instance) => bed.workerOf(instance) === at.worker)
-        : [HOMES[side]];
+        : [this.#starter.calls.instanceFor(HOMES[side])];
     const sprung: Caught[] = [];
     const traps = await Promise.all(
       senders.map(async (instance) => {

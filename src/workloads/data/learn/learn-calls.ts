@@ -21,6 +21,7 @@ import {
   prepareAnew,
   restoreState,
 } from '../calls/prepared-state.ts';
+import type { Recording } from '../recording/recording.ts';
 import { AS_IN_TURN } from '../serial/serial-words.ts';
 import { checkEffects } from './check-effects.ts';
 import { accessOf } from './data-access.ts';
@@ -35,6 +36,7 @@ export interface Learned {
   /** The data of `--setup`. Undefined if it could not be saved. */
   readonly saved: SavedData | undefined;
   readonly states?: readonly PreparedState[];
+  readonly recording?: Recording;
 }
 
 /** @throws UsageError unless every invariant holds */
@@ -51,7 +53,7 @@ export const checkSetup = async ({ invariants }: DataBed, step: string): Promise
 };
 
 /** @throws UsageError if the serial check cannot read the data, or an invariant fails */
-const checkData = async (bed: DataBed, step: string): Promise<void> => {
+export const checkData = async (bed: DataBed, step: string): Promise<void> => {
   await checkSetup(bed, step);
   const watch = bed.options.verifySerial && (await bed.comparedData.watch().catch(asStoreError));
   if (!(watch instanceof StoreError)) return;
@@ -140,10 +142,13 @@ const learnFurtherRequests = async (
 };
 
 /** Adds the queues of an application with workers, and warns of the roles that had no job. */
-const withJobs = ({ bed, calls }: Learning, profiles: readonly CallProfile[]): CallProfile[] => {
+export const withJobs = (
+  { bed, calls }: Pick<Learning, 'bed' | 'calls'>,
+  profiles: readonly CallProfile[],
+): CallProfile[] => {
   if (bed.workers.length === 0) return [...profiles];
   const places = profiles.flatMap(({ requests }) => requests);
-  const hasAllRequests = profiles.length === appRequestsOf(bed.options).length;
+  const hasAllRequests = profiles.length >= appRequestsOf(bed.options).length;
   for (const role of hasAllRequests ? bed.roles.slice(1) : []) {
     if (places.some(({ worker }) => worker === role)) continue;
     bed.warn(
@@ -156,6 +161,14 @@ const withJobs = ({ bed, calls }: Learning, profiles: readonly CallProfile[]): C
     busySince: calls.busySince,
   };
   return profiles.map((profile) => withQueues(profile, evidence));
+};
+
+/** Call it when every request has been sent, since they may have created tables. */
+export const endLearning = async (bed: DataBed, step: string): Promise<void> => {
+  if (!bed.options.verifySerial) return;
+  for (const warning of await bed.comparedData.warningsOnIgnored()) bed.warn(warning);
+  const answer = { invariant: SERIAL_CHECK, result: 'holds', output: AS_IN_TURN } as const;
+  bed.invariants.record(step, 'turns', [answer]);
 };
 
 /**
@@ -185,11 +198,7 @@ export const learnCalls = async (
       'The output of --state did not change with the requests, so it adds nothing to the check. Make sure that it prints the data which they write.',
     );
   }
-  if (bed.options.verifySerial) {
-    for (const warning of await bed.comparedData.warningsOnIgnored()) bed.warn(warning);
-    const answer = { invariant: SERIAL_CHECK, result: 'holds', output: AS_IN_TURN } as const;
-    bed.invariants.record(step, 'turns', [answer]);
-  }
+  await endLearning(bed, step);
   const indirectNames = hasSeveral ? await bed.stores.indirectNames() : [];
   const profiles = checked.map(({ profile, sent, isIdle }) =>
     hasSeveral

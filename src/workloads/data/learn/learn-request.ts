@@ -12,16 +12,14 @@
 import { isPollWithWork, withoutBackground } from '../../../history/background.ts';
 import { lastingWrites } from '../../../history/call-effects.ts';
 import { signatureOf } from '../../../history/call-requests.ts';
-import { startLimitOf } from '../../../model/service.ts';
-import { type Millis, nanosToMillis } from '../../../model/time.ts';
+import { nanosToMillis } from '../../../model/time.ts';
 import { RIVAL, VICTIM } from '../../../model/trial.ts';
 import type { RoleNames } from '../../../model/workers.ts';
 import { workerOf } from '../../../model/workers.ts';
 import { asStoreError, type SavedData, StoreError } from '../../../testbed/stores.ts';
 import type { AppCall, FinishedCall, Rhythm } from '../calls/calls.ts';
-import type { DataBed } from '../calls/data-bed.ts';
 import { failureAmong } from '../calls/invariants.ts';
-import { endOfLoading } from '../calls/readiness.ts';
+import { endOfLoadingAll } from '../calls/readiness.ts';
 import { restoreData } from '../calls/restore-data.ts';
 import { PreparationError } from '../clients/preparation.ts';
 import { refuseIfOnlyRequest } from './check-effects.ts';
@@ -33,9 +31,6 @@ import { checkDatabaseIsUsed } from './unused-database.ts';
 
 /** The instances that make the first calls on fresh data. The invariants are checked after each. */
 export const FIRST_CALLERS = [VICTIM, RIVAL, VICTIM] as const;
-
-/** An instance that computes for longer than this after it has begun to answer is just busy. */
-const LONGEST_LOADING: Millis = 60_000;
 
 /** The first call of a request, which has returned. */
 interface FirstCall {
@@ -58,7 +53,7 @@ const timesOf = ({ from, returnedAt, requests }: FinishedCall, rhythm: Rhythm) =
   };
 };
 
-const profileOfWarmCalls = (
+export const profileOfWarmCalls = (
   first: FinishedCall,
   warm: WarmCalls,
   rhythm: Rhythm,
@@ -163,14 +158,6 @@ const learnAfter = async (
   };
   const sent = fresh.flatMap((made) => requestsOfEveryCall(made, made, rhythm, bed.roles));
   return { index, profile, first, hasChangedData, sent };
-};
-
-/** @returns whether any instance was still loading */
-const endOfLoadingAll = async (bed: DataBed): Promise<boolean> => {
-  const limit = Math.min(startLimitOf(bed.options), LONGEST_LOADING);
-  return (await Promise.all(bed.instances.map((copy) => endOfLoading(bed, copy, limit)))).includes(
-    true,
-  );
 };
 
 const makeFirstCall = async ({ calls, changes, step }: Learning, index: number) => {

@@ -22,17 +22,20 @@ const writesAnything = ({ access, requests }: CallProfile): boolean =>
 const affects = (writer: CallProfile, other: CallProfile): boolean =>
   writesAnything(writer) && (other.access?.isOpen === true || mayWriteAny(writer, usedBy(other)));
 
+export const canConflict = (one: CallProfile, other: CallProfile): boolean =>
+  !(one.access?.isIdle && other.access?.isIdle) && (affects(one, other) || affects(other, one));
+
 export const pairsOf = (profile: CallProfile): { raced: Pair[]; skipped: number } => {
+  if (profile.recordedPairs)
+    return { raced: profile.recordedPairs.map(({ pair }) => pair), skipped: 0 };
   const profiles = profilesIn(profile);
   const all = profiles.flatMap((one, first) =>
     profiles.slice(first).map((other, offset) => ({
       pair: [first, first + offset] as const,
-      canConflict:
-        !(one.access?.isIdle && other.access?.isIdle) &&
-        (affects(one, other) || affects(other, one)),
+      isRaced: canConflict(one, other),
     })),
   );
-  const raced = all.flatMap(({ pair, canConflict }) => (canConflict ? [pair] : []));
+  const raced = all.flatMap(({ pair, isRaced }) => (isRaced ? [pair] : []));
   return { raced, skipped: all.length - raced.length };
 };
 

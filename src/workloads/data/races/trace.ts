@@ -53,7 +53,7 @@ export const traceOf = (
   ofRun: Pick<RaceTrace, 'run' | 'indirectNames'>,
 ): RaceTrace | undefined => {
   const { first, held, isOneInstance, profile, roles = [] } = calls;
-  if (!held || !profile || isOneInstance) return undefined;
+  if (!held || !profile || (isOneInstance && !calls.areToldApart)) return undefined;
   const worker = workerOf(roles, held.by);
   const own = first.filter(({ by }) => workerOf(roles, by) === worker);
   // A trap counts in each instance, and the jobs of one call may have gone to several.

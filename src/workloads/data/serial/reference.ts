@@ -13,6 +13,7 @@ import type { Period } from '../facts/times.ts';
 import { withoutJobsOf } from './background-rows.ts';
 import type { ClientOf, Result } from './comparison.ts';
 import { patternAmong, rowChangeOfKey } from './key-rows.ts';
+import { refusalsLearnedFrom } from './learned-refusals.ts';
 import type { Observation, ObservedCall, SerialOrder } from './observation.ts';
 import { isReplyTable, rowsOfReplies } from './reply-rows.ts';
 
@@ -154,7 +155,15 @@ const dataTestOf = (samples: readonly Sample[], { areData }: KeyRules): Referenc
 
 const isSerial = ({ order }: JudgedSample): boolean => !order.turns && !order.lateJob;
 
-export const referenceFrom = (samples: readonly Sample[], setting: Setting): Reference => {
+export const referenceFrom = (taken: readonly Sample[], setting: Setting): Reference => {
+  const refusals = refusalsLearnedFrom(
+    taken.map(({ observation }) => observation),
+    setting.pair[0] === setting.pair[1],
+  );
+  const samples = taken.map(({ observation, ...sample }) => ({
+    ...sample,
+    observation: { ...observation, calls: observation.calls.map(refusals.inTurn) },
+  }));
   const groups = [
     ...grouped(samples, ({ kind, observation }) => `${kind} ${outcomesOf(observation)}`).values(),
   ];
@@ -196,9 +205,11 @@ export const referenceFrom = (samples: readonly Sample[], setting: Setting): Ref
     clientOf: setting.clientOf,
     isData,
     resultOf: (observation) => ({
-      calls: observation.calls.map((call) =>
-        hasNewStatus(call, serial) ? { ...call, outcome: 'unknown' as const } : call,
-      ),
+      calls: observation.calls
+        .map(refusals.atOnce)
+        .map((call) =>
+          hasNewStatus(call, serial) ? { ...call, outcome: 'unknown' as const } : call,
+        ),
       ...within(factsOf(effectsOf(observation)), isCompared),
     }),
   };

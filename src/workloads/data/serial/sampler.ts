@@ -1,7 +1,7 @@
 /** Chooses and plays the serial orders of one pair of requests, and adds them to the samples. */
 
 import type { AppRequest, Pair } from '../../../model/app-request.ts';
-import type { CallProfile } from '../../../model/data.ts';
+import { type CallProfile, isStickyPair } from '../../../model/data.ts';
 import type { Millis } from '../../../model/time.ts';
 import { HOMES } from '../clients/clients.ts';
 import { type Mismatch, mayBeSameSecond } from './comparison.ts';
@@ -60,8 +60,12 @@ export class Sampler {
   }
 
   #ordersOf(calls: readonly PlannedCall[]): SerialOrder[] {
-    const { pair, samples } = this.#options;
-    const planned = calls.map(({ side, instance }) => ({ side, instance }));
+    const { pair, samples, profile } = this.#options;
+    const onlyInstance = isStickyPair(profile, pair) ? HOMES[1] : undefined;
+    const planned = calls.map(({ side, instance }) => ({
+      side,
+      instance: onlyInstance ?? instance,
+    }));
     return ordersOf(planned, samples.clientsOf(pair)).map((order) => ({ pair, calls: order }));
   }
 

@@ -16,7 +16,7 @@ export class Samples {
   /** In milliseconds since 1970. */
   readonly #now: () => number;
   readonly #began: number;
-  readonly #samples: (Sample & { readonly at: number })[] = [];
+  #samples: (Sample & { readonly at: number })[] = [];
   /** What background jobs have written in each time without requests. */
   readonly #watches: RowChange[][] = [];
   /** By the pair. An entry is dropped whenever something is added to its samples. */
@@ -91,6 +91,11 @@ export class Samples {
         this.#references.clear();
       }
     }
+  }
+
+  forget(pair: Pair): void {
+    this.#references.delete(pair.join());
+    this.#samples = this.#samples.filter(({ order }) => order.pair.join() !== pair.join());
   }
 
   /**

@@ -125,6 +125,12 @@ export class SerialCheck {
     return this.#samplerOf(pair, profile, play).prepare(calls, !this.#rounds.has(pair.join()));
   }
 
+  /** Call it if the requests of a pair no longer do what its samples show. */
+  forget(pair: Pair): void {
+    this.#samples.forget(pair);
+    this.#rounds.delete(pair.join());
+  }
+
   #evidenceOf(
     { pair, fault, worker, hitsWork }: EndedTrial,
     profile: CallProfile,

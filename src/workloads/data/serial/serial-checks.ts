@@ -7,9 +7,8 @@ import type { CallProfile } from '../../../model/data.ts';
 import type { ServiceOptions } from '../../../model/service.ts';
 import { Lifetimes } from './lifetimes.ts';
 import type { Observation, SerialOrder } from './observation.ts';
-import type { KeyRules } from './reference.ts';
 import { RepeatCheck } from './repeat-check.ts';
-import { SerialCheck } from './serial-check.ts';
+import type { SerialCheck } from './serial-check.ts';
 
 /** Starts new servers and instances, and plays an order on them. */
 export type PlayOnFreshServers = (
@@ -22,7 +21,7 @@ export class SerialChecks {
   readonly playOnFreshServers: PlayOnFreshServers;
   readonly lifetimes = new Lifetimes();
   readonly #options: ServiceOptions;
-  readonly #checks = new Map<string | undefined, SerialCheck>();
+  readonly #checks = new Map<unknown, SerialCheck>();
   #repeatCheck: RepeatCheck | undefined;
 
   constructor(options: ServiceOptions, playOnFreshServers: PlayOnFreshServers) {
@@ -38,12 +37,11 @@ export class SerialChecks {
 
   /**
    * Call it only if the serial check is on.
-   * @param fingerprint that of the data which the run restores. Undefined on fresh servers.
-   * @param now gives the milliseconds since 1970
+   * @param data is the same for runs that restore the same data. Undefined on fresh servers.
    */
-  checkFor(fingerprint: string | undefined, keys: KeyRules, now: () => number): SerialCheck {
-    const check = this.#checks.get(fingerprint) ?? new SerialCheck(this.#options, keys, now);
-    this.#checks.set(fingerprint, check);
+  checkFor(data: unknown, create: () => SerialCheck): SerialCheck {
+    const check = this.#checks.get(data) ?? create();
+    this.#checks.set(data, check);
     return check;
   }
 }

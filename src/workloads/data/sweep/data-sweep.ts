@@ -23,6 +23,7 @@ import {
   profilesOfTrial,
 } from '../../../model/data.ts';
 import type { OnInternalError } from '../../../model/errors.ts';
+import { grouped } from '../../../model/grouped.ts';
 import type { PlannedWork } from '../../../model/planned-work.ts';
 import type { QuestionId } from '../../../model/question.ts';
 import { rolesOf } from '../../../model/roles.ts';
@@ -100,8 +101,7 @@ export class DataSweep {
     const { outcomes } = this.#rules;
     // The parts of `--shard` share the pairs. A single pair is shared trial by trial.
     this.#pairs = pairsOf(calls)
-      .raced.filter((pair) => !calls.others || isInShard(pairNameOf(pair), shard))
-      .map(
+      .raced.map(
         (pair) =>
           new PairSweep({
             pair,
@@ -111,7 +111,8 @@ export class DataSweep {
             faults: this.#faults,
             shard: calls.others ? undefined : shard,
           }),
-      );
+      )
+      .filter(({ shardName }) => !calls.others || isInShard(shardName, shard));
     this.#search = new Search<DataCase, DataSuspicion, PlayedBatch>(this.#rules, {
       admit: runs.admit,
       signal,
@@ -149,7 +150,9 @@ export class DataSweep {
     const [claimKeptFor] = takeovers.flatMap((takeover) => takeover.claimKeptFor ?? []);
     const { seenOnce, serialFacts, occurrences } = this.#rules;
     const searchedFor = (kind: 'race' | 'fault'): string[] =>
-      this.#pairs.flatMap((pair) => (pair.isSearchedFor(kind) ? pair.route : []));
+      [...grouped(this.#pairs, ({ route }) => route)].flatMap(([route, pairs]) =>
+        pairs.every((pair) => pair.isSearchedFor(kind)) ? route : [],
+      );
     const profiles = profilesIn(calls);
     return {
       requests: profiles.reduce((sum, { requests }) => sum + requests.length, 0),
@@ -287,7 +290,9 @@ export class DataSweep {
     // Pairs of a similar size keep the user's order, and so do their findings.
     const sizeOf = ({ races }: PairSweep): number => Math.floor(races.headway.placesAhead / 10);
     const groups = [this.#selfPairs, this.#mixedPairs].map((pairs) =>
-      pairs.toSorted((one, other) => sizeOf(one) - sizeOf(other)),
+      this.#options.calls.recordedPairs
+        ? pairs
+        : pairs.toSorted((one, other) => sizeOf(one) - sizeOf(other)),
     );
     // The queue keeps the order only of trials that can share a run.
     const areInOrder = profilesIn(this.#options.calls).every(({ restores }) => restores);
@@ -302,7 +307,8 @@ export class DataSweep {
   async #racePairs(pairs: readonly PairSweep[]): Promise<void> {
     // The first race of a pair stands for all of them in the queue.
     const times = new Map(pairs.map((pair) => [pair.races.next, this.#timeOfRaces(pair)]));
-    const mostRuns = availableParallelism();
+    // A further run lacks the sessions that the first one has in its memory.
+    const mostRuns = pairs.some(({ isSticky }) => isSticky) ? 1 : availableParallelism();
     await this.#tryAll(
       [...times.keys()].filter((race) => race !== undefined),
       { mostRuns, timeOf: (race) => times.get(race) ?? this.#timeOf(race) },
@@ -369,10 +375,12 @@ export class DataSweep {
 
   async #measureTakeovers(): Promise<void> {
     const { service, signal } = this.#options;
-    const timings = this.#selfPairs.map((pair) => ({
-      pair,
-      ...planTakeover(pair.soundRequests(), pair.profile, service),
-    }));
+    const timings = this.#selfPairs
+      .filter(({ isSticky }) => !isSticky)
+      .map((pair) => ({
+        pair,
+        ...planTakeover(pair.soundRequests(), pair.profile, service),
+      }));
     const trials = timings.flatMap(({ pair, cases }) => [
       ...cases.map((one) => pair.aimed(one)),
       ...this.#workers.flatMap((worker) => pair.timingOf(worker) ?? []),

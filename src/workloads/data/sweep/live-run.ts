@@ -19,12 +19,12 @@ import type { SnapshotSubject } from '../../../run/conductor/snapshot.ts';
 import type { PlannedTrial } from '../../../search/planned-trial.ts';
 import { planStory, type StoryRunner } from '../../../search/story-runner.ts';
 import type { FailedQuery, QueryToFail } from '../code-lines/query-failer.ts';
-import type { DataService } from '../data-service.ts';
+import { type DataService, withCalls } from '../data-service.ts';
 import type { DirectedRun, Director } from '../data-stage.ts';
 import { dataWorkload } from '../data-workload.ts';
 import { type DataCase, LEARNING, storyOfCases, topologyOfCases } from '../plan/plan-data.ts';
 import type { Observation, SerialOrder } from '../serial/observation.ts';
-import type { SerialChecks } from '../serial/serial-checks.ts';
+import type { SharedByRuns } from '../trials/round-starter.ts';
 import type { TrialOutcome } from '../trials/trial-outcome.ts';
 
 const SCENARIO = 'data';
@@ -32,8 +32,7 @@ const SCENARIO = 'data';
 const MOST_BYTES_TO_REUSE = MOST_TAP_BYTES_OF_DATA / 2;
 const HISTORY_IS_FULL = 'the application sent more queries than one run can record';
 
-interface LiveRunOptions extends Pick<Director, 'onWarning' | 'learns'> {
-  readonly serialChecks?: SerialChecks | undefined;
+interface LiveRunOptions extends Pick<Director, 'onWarning' | 'learns'>, SharedByRuns {
   /** The first trial, which decides the servers. The first run of a test has none. */
   readonly dataCase?: DataCase;
   readonly seed: string;
@@ -82,7 +81,8 @@ export class LiveRun {
   }
 
   #execute(onReady: () => void): Promise<RunResult | undefined> {
-    const { dataCase, seed, signal, onDoing, onWarning, learns, serialChecks } = this.#options;
+    const { dataCase, seed, signal, onDoing, onWarning, learns, serialChecks, recordings } =
+      this.#options;
     const direct = (directed: DirectedRun, runSignal: AbortSignal) =>
       new Promise<void>((resolve, reject) => {
         this.#directed = directed;
@@ -108,6 +108,7 @@ export class LiveRun {
       workload: dataWorkload(this.#service, {
         director: { direct, onWarning, learns },
         serialChecks,
+        recordings,
       }),
       topology: topologyOfCases(dataCase ? [dataCase] : [], this.#service),
       seed,
@@ -193,7 +194,7 @@ export class LiveRun {
     if (!this.#handle) throw new Error('the run has no history');
     // A replay of the learning must learn again.
     const calls = replayed === LEARNING ? undefined : (this.#service.calls ?? this.profile);
-    const service = { ...this.#service, calls };
+    const service = withCalls(this.#service, calls);
     const story = storyOfCases([replayed], service);
     const topology = topologyOfCases([replayed], service);
     const plan = planStory(

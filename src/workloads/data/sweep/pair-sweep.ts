@@ -9,6 +9,7 @@ import type { Pair, Side } from '../../../model/app-request.ts';
 import {
   type CallProfile,
   type DataFault,
+  isStickyPair,
   type JobFate,
   profilesOfTrial,
 } from '../../../model/data.ts';
@@ -17,7 +18,7 @@ import { rolesOf } from '../../../model/roles.ts';
 import { appRequestsOf } from '../../../model/service.ts';
 import { type DataFaultFacts, trialsLeftIn } from '../../../model/test-facts.ts';
 import type { ShardPart } from '../../../search/planned-trial.ts';
-import { aimedAtPair } from '../plan/pairs.ts';
+import { aimedAtPair, pairNameOf } from '../plan/pairs.ts';
 import { type DataCase, topologyOfCases } from '../plan/plan-data.ts';
 import {
   type FaultPlan,
@@ -30,6 +31,8 @@ import { timingOfJob } from '../plan/plan-jobs.ts';
 import { takeoverInWorker } from '../plan/takeover.ts';
 import { PairRaces, type PairRacesOptions } from '../races/pair-races.ts';
 import { DataTally } from './data-tally.ts';
+
+const NEEDS_OTHER_INSTANCE = 'no other instance can take over a session that is kept in memory';
 
 interface PairSweepOptions extends PairRacesOptions {
   /** The faults that follow the races. */
@@ -79,11 +82,20 @@ export class PairSweep {
     return this.pair[0] === this.pair[1];
   }
 
+  get isSticky(): boolean {
+    return isStickyPair(this.#options.calls, this.pair);
+  }
+
+  /** Decides its part of `--shard`. Each part numbers the requests of its own recording. */
+  get shardName(): string {
+    return this.profile.recorded ? this.route : pairNameOf(this.pair);
+  }
+
   /** Such as `pay with cancel`. */
   get inWords(): string {
     const requests = appRequestsOf(this.#options.service.source.service ?? {});
     const [first, second] = this.pair.map((index) => requests[index]?.name);
-    return `${first} with ${this.isSelf ? 'itself' : second}`;
+    return `${first} with ${first === second ? 'itself' : second}`;
   }
 
   /** Whether all its races have an answer, or one of them has proved a bug. */
@@ -181,6 +193,7 @@ export class PairSweep {
   /** @param takeoverOf how soon a call gets in after an instance has died in this request */
   plan(aim: RoleFault, takeoverOf: (index: number) => Takeover): FaultPlan {
     const { fault, worker } = aim;
+    if (this.isSticky) return { cases: [], skipped: NEEDS_OTHER_INSTANCE };
     const soundOn = (side: Side): SoundRequest[] =>
       this.soundRequests(side).filter(({ at }) => at.worker === worker);
     if (this.isSelf) return this.#planFor(aim, 1, soundOn(1), takeoverOf(this.pair[0]));

@@ -32,20 +32,32 @@ import { HOMES } from '../clients/clients.ts';
 import { PreparationError } from '../clients/preparation.ts';
 import type { Learned } from '../learn/learn-calls.ts';
 import { type RaceTrace, traceOf } from '../races/trace.ts';
+import type { Recordings } from '../recording/recordings.ts';
 import { Lifetimes } from '../serial/lifetimes.ts';
+import type { SerialChecks } from '../serial/serial-checks.ts';
 import { plannedCallsOf } from './interpreter.ts';
 import { lateWriteWarning } from './late-writes.ts';
 import { Preparations, type RoundStart } from './preparations.ts';
+import { RecordedRounds } from './recorded-rounds.ts';
 import { Round, type RoundContext, type RoundTrial } from './round.ts';
 import type { Script } from './script.ts';
+
+export interface SharedByRuns {
+  /** Undefined in a run that only plays a serial order for another run. */
+  readonly serialChecks?: SerialChecks | undefined;
+  /** Undefined unless the test records a client. */
+  readonly recordings?: Recordings | undefined;
+}
 
 export class RoundStarter {
   /** The data is never restored, and no instance is warmed up. The run plays only one trial. */
   readonly isCold: boolean;
   /** The tables and keys that were written while no call was under way. */
   readonly writtenLate = new Set<string>();
+  /** Undefined unless the requests are recorded. */
+  readonly recorded: RecordedRounds | undefined;
   readonly #bed: DataBed;
-  readonly #calls: Calls;
+  readonly calls: Calls;
   readonly #profile: CallProfile;
   readonly #nemesis: TrialsOptions;
   /**
@@ -70,19 +82,23 @@ export class RoundStarter {
   constructor(
     bed: DataBed,
     calls: Calls,
-    { profile, saved, states = [] }: Learned,
+    { profile, saved, recording, states = [] }: Learned,
     nemesis: TrialsOptions,
-    lifetimes = new Lifetimes(),
+    { serialChecks, recordings }: SharedByRuns,
   ) {
     this.#bed = bed;
-    this.#calls = calls;
+    this.calls = calls;
     this.#profile = profile;
     this.#nemesis = nemesis;
     this.#saved = saved;
     this.#knownStates = states;
-    this.#lifetimes = lifetimes;
+    this.#lifetimes = serialChecks?.lifetimes ?? new Lifetimes();
+    this.recorded =
+      recordings && new RecordedRounds({ bed, calls, profile, recordings, recording });
     const profiles = profilesIn(profile);
-    this.isCold = nemesis.settings.cold === true || !profiles.some(({ restores }) => restores);
+    // A recorded request works only on restored data.
+    this.isCold =
+      !recordings && (nemesis.settings.cold === true || !profiles.some(({ restores }) => restores));
     for (const copy of saved && !profile.loop ? WEB_INSTANCES : []) {
       this.#warm.set(copy, { life: this.#lifeOf(copy), requests: new Set(profiles.keys()) });
     }
@@ -94,16 +110,17 @@ export class RoundStarter {
   }
 
   async #ready(): Promise<void> {
-    await Promise.all(this.#bed.instances.map((copy) => this.#calls.caller.ready(copy)));
+    await Promise.all(this.#bed.instances.map((copy) => this.calls.caller.ready(copy)));
   }
 
   async #restoring(): Promise<Restoring> {
     this.#saved ??= await this.#bed.stores.save();
     const { remembered = [] } = this.#profile;
-    return { bed: this.#bed, calls: this.#calls, saved: this.#saved, remembered };
+    return { bed: this.#bed, calls: this.calls, saved: this.#saved, remembered };
   }
 
   async #prepare(start: RoundStart): Promise<void> {
+    if (this.recorded) return void (await this.recorded.start(start.pair));
     this.#preparations ??= new Preparations(
       await this.#restoring(),
       this.#profile,
@@ -130,7 +147,7 @@ export class RoundStarter {
   }
 
   async #warmUp(step: string, copy: string, index: number): Promise<void> {
-    const calls = this.#calls;
+    const calls = this.calls;
     const known = this.#warm.get(copy);
     const requests = known?.life === this.#lifeOf(copy) ? known.requests : new Set<number>();
     if (requests.has(index)) return;
@@ -155,7 +172,7 @@ export class RoundStarter {
   #noticeLateWrites(): void {
     const bed = this.#bed;
     if (this.idleSince === undefined || this.#profile.loop) return;
-    const idleUntil = this.#calls.firstBusyAfter(this.idleSince);
+    const idleUntil = this.calls.firstBusyAfter(this.idleSince);
     const requests = withoutBackground(
       bed.requestsOf(bed.instances, this.idleSince).filter(({ at }) => at < idleUntil),
       this.#profile,
@@ -176,7 +193,7 @@ export class RoundStarter {
 
   async #watchData({ fault }: RoundTrial): Promise<RoundContext['readData']> {
     const { comparedData } = this.#bed;
-    const prepared = (this.#calls.hasPreparation && (await this.#readSinceSetup?.())) || [];
+    const prepared = (this.calls.hasPreparation && (await this.#readSinceSetup?.())) || [];
     const readChanges = await comparedData.watch();
     const needsKeys = fault === 'race' || comparedData.comparesKeysAfterFaults;
     const readKeys = needsKeys ? await comparedData.watchKeys() : undefined;
@@ -196,7 +213,7 @@ export class RoundStarter {
     const homes = { ...HOMES, ...Object.fromEntries(firstCalls.toReversed()) };
     if (this.isCold) {
       if (bed.options.verifySerial) this.#readSinceSetup = await bed.comparedData.watchRows();
-      await this.#calls.prepare(pair, homes);
+      await this.calls.prepare(pair, homes);
     } else {
       for (const copy of WEB_INSTANCES) {
         for (const index of pair) await this.#warmUp(step, copy, index);
@@ -210,7 +227,7 @@ export class RoundStarter {
     const ofRun = this.#ofRun;
     const context = {
       bed,
-      calls: this.#calls,
+      calls: this.calls,
       profile,
       rivalProfile,
       nemesis: this.#nemesis,

@@ -103,6 +103,7 @@ export class Round implements Actions {
   #rival: Rival | undefined;
   #releasedAt: Nanos | undefined;
   #isKilled = false;
+  #hasRivalEnded = false;
   #job: JobFate | undefined;
 
   constructor(context: RoundContext, step: string, name: string, trial: RoundTrial) {
@@ -141,7 +142,7 @@ export class Round implements Actions {
     const { worker } = hold.at;
     const isOnlyHome = !worker && (!profile.isAsync || profile.isAsyncInWorkers);
     const senders = isOnlyHome
-      ? [call.instance]
+      ? [this.#context.calls.instanceFor(call.instance)]
       : bed.instances.filter((instance) => bed.workerOf(instance) === worker);
     const traps = await Promise.all(
       senders.map(async (copy) => ({ copy, trap: await bed.setTrap(copy, hold.at, hold) })),
@@ -327,6 +328,8 @@ export class Round implements Actions {
   async release(): Promise<void> {
     const { bed, profile } = this.#context;
     this.#releasedAt = bed.now;
+    const [first, second] = this.made;
+    this.#hasRivalEnded = second?.copy === first?.copy && this.#latest.isOver();
     const mayBeBackground = this.#held?.hold.at.isShared && !profile.isAsync;
     if (mayBeBackground && this.#trial.fault === 'race') {
       this.hasCaughtBackground ||= this.made[0]?.isOver() === true;
@@ -366,6 +369,7 @@ export class Round implements Actions {
       from: this.#began,
       releasedAt: this.#releasedAt ?? this.#began,
       ...this.#rival?.facts,
+      ...(this.#hasRivalEnded && { hasRivalEnded: true }),
       isComplete: !this.#isKilled && doesWorkOf(profile.first, first.signatures()),
     };
     this.trace = fault === 'race' ? traceOf(race) : undefined;

@@ -9,7 +9,7 @@ import { polledTablesOf } from '../../../history/background.ts';
 import { bugOfTrial } from '../../../judge/data/diagnosis.ts';
 import { idOfBug } from '../../../judge/data/finding-id.ts';
 import { bugOfRepeat } from '../../../judge/data/repeated-call.ts';
-import { ONLY_PAIR } from '../../../model/app-request.ts';
+import { ONLY_PAIR, type Pair } from '../../../model/app-request.ts';
 import {
   type CallProfile,
   type CallRequest,
@@ -33,15 +33,16 @@ import type { Observation, PlannedCall, PlayOrder, SerialOrder } from '../serial
 import { withRepeat } from '../serial/repeat-answer.ts';
 import { RepeatCheck } from '../serial/repeat-check.ts';
 import type { SerialAnswer } from '../serial/serial-answer.ts';
-import type { SerialCheck } from '../serial/serial-check.ts';
+import { SerialCheck } from '../serial/serial-check.ts';
 import type { SerialChecks } from '../serial/serial-checks.ts';
 import { AS_IN_TURN, strayWrite } from '../serial/serial-words.ts';
 import { plannedCallsOf, playScript } from './interpreter.ts';
 import { UnfinishedJobError } from './job-watch.ts';
 import { awaitLateCalls } from './late-calls.ts';
 import { hasOnlyUsualWrites, hasSentVariant } from './made-calls.ts';
+import { BrokenReplayError } from './recorded-rounds.ts';
 import { type Round, UnprovedError } from './round.ts';
-import { RoundStarter } from './round-starter.ts';
+import { RoundStarter, type SharedByRuns } from './round-starter.ts';
 import { type Script, type StoredTrial, scriptOf, scriptOfOrder } from './script.ts';
 import type { TrialOutcome } from './trial-outcome.ts';
 import { failuresIn, recordWarning, type TrialWarning } from './trial-warnings.ts';
@@ -56,6 +57,7 @@ const TRIES_OF_VARIANT = 6;
 /** How often the rows are read while the serial check waits for `--settle`. */
 const SETTLE_INTERVAL = 200;
 
+const HAS_AGED = 'a recorded request began to make a further write, as its data grew older';
 const PREFETCHED = 'the held worker took the second job too, and let it wait';
 
 /** A trial while it is played. */
@@ -82,6 +84,20 @@ const outcomeWithout = (at: CallRequest | undefined): TrialOutcome => {
   return { result: mayBeMissing ? 'absent' : 'open', why };
 };
 
+const outcomeOfError = (error: unknown, race: RaceLine | undefined): TrialOutcome => {
+  if (error instanceof PreparationError || error instanceof StateError) {
+    return { result: 'open', why: error.message };
+  }
+  if (error instanceof BrokenReplayError) {
+    return { result: 'open', why: error.message, ...(error.needsNewRun && { spoilsRun: true }) };
+  }
+  if (error instanceof UnfinishedJobError) {
+    return { result: 'unfinished-job', why: error.message, job: error.job };
+  }
+  if (!(error instanceof TooLateError || error instanceof UnprovedError)) throw error;
+  return { result: 'open', why: error.message, spoilsRun: true, race };
+};
+
 export class TrialPlayer {
   readonly queryFailer: QueryFailer;
   readonly #bed: DataBed;
@@ -100,12 +116,13 @@ export class TrialPlayer {
     { bed, calls }: { readonly bed: DataBed; readonly calls: Calls },
     learned: Learned,
     nemesis: TrialsOptions,
-    serialChecks: SerialChecks | undefined,
+    shared: SharedByRuns,
   ) {
+    const { serialChecks } = shared;
     this.#bed = bed;
     this.#profile = learned.profile;
     this.#nemesis = nemesis;
-    this.#starter = new RoundStarter(bed, calls, learned, nemesis, serialChecks?.lifetimes);
+    this.#starter = new RoundStarter(bed, calls, learned, nemesis, shared);
     this.queryFailer = new QueryFailer(bed, this.#starter);
     this.#serialChecks = serialChecks;
     this.#repeatCheck =
@@ -137,13 +154,16 @@ export class TrialPlayer {
   async #serialCheck(): Promise<SerialCheck | undefined> {
     const bed = this.#bed;
     if (this.#check || !bed.options.verifySerial) return this.#check;
-    const fingerprint = await this.#starter.fingerprint();
+    const data = this.#starter.recorded?.recording ?? (await this.#starter.fingerprint());
     const sent = bed.instances.flatMap((instance) => bed.sentBy(instance, 0));
     const keys = {
       areData: bed.comparedData.areKeysData,
       ofBackground: backgroundKeysOf(this.#profile, sent),
     };
-    this.#check = this.#serialChecks?.checkFor(fingerprint, keys, bed.wallClock);
+    this.#check = this.#serialChecks?.checkFor(
+      data,
+      () => new SerialCheck(bed.options, keys, bed.wallClock),
+    );
     return this.#check;
   }
 
@@ -156,27 +176,44 @@ export class TrialPlayer {
       hasReplication: hasAbility(this.#nemesis.begin.topology as TopologyKind, 'replication'),
     });
     try {
+      if (this.#starter.recorded?.isChecked(pair) === false) await this.#checkReplays(step, pair);
       const check = data.inTurn ? undefined : await this.#serialCheck();
       await check?.prepare(pair, plannedCallsOf(script), this.#profile, (order) =>
         this.#playOrder(step, order),
       );
       const outcome = await this.#playRounds({ step, data, script, check });
+      if (this.#doubtsReplays(data, outcome) && (await this.#checkReplays(step, pair))) {
+        return { result: 'open', why: HAS_AGED };
+      }
       // A background job may act on prepared rows once they are old, so the repeat gets new ones.
       const isSuspect = outcome.result === 'broken' && !data.isProbe;
       if (isSuspect && polledTablesOf(this.#profile).length > 0) this.#starter.renew();
       return outcome;
     } catch (error) {
-      if (error instanceof PreparationError || error instanceof StateError) {
-        return { result: 'open', why: error.message };
-      }
-      if (error instanceof UnfinishedJobError) {
-        return { result: 'unfinished-job', why: error.message, job: error.job };
-      }
-      if (!(error instanceof TooLateError || error instanceof UnprovedError)) throw error;
-      return { result: 'open', why: error.message, spoilsRun: true, race: this.#latest?.race };
+      return outcomeOfError(error, this.#latest?.race);
     } finally {
       this.#latest = undefined;
     }
+  }
+
+  /** Whether the outcome may be due to a recorded request that no longer does what it did. */
+  #doubtsReplays(
+    { fault, isProbe, pair = ONLY_PAIR }: Playing['data'],
+    outcome: TrialOutcome,
+  ): boolean {
+    const { recorded } = this.#starter;
+    // An instance may stay broken after a fault, and that must not discredit the failure.
+    if (!recorded || (fault !== 'race' && outcome.result === 'broken')) return false;
+    const isPlainPass =
+      outcome.result === 'holds' && !outcome.warnings && !outcome.serial?.unjudged.length;
+    return !(isPlainPass || isProbe) || !recorded.haveWorked(pair, this.#latest?.made ?? []);
+  }
+
+  /** @returns whether the pair needs new serial orders */
+  async #checkReplays(step: string, pair: Pair): Promise<boolean> {
+    const hasChanged = (await this.#starter.recorded?.check(step, pair)) === true;
+    if (hasChanged) (await this.#serialCheck())?.forget(pair);
+    return hasChanged;
   }
 
   async #playRounds(playing: Playing): Promise<TrialOutcome> {

@@ -1,0 +1,100 @@
+/**
+ * What runs and reports store about a recorded client. The requests themselves have passwords and
+ * stay in memory, so everything here names them only by their routes.
+ */
+
+import type { Pair } from './app-request.ts';
+
+/** Finds a request again, in another recording of the same client. */
+export interface RequestLocator {
+  /** Such as `POST /orders/{id}/pay`. */
+  readonly route: string;
+  /** A digest of the shapes of its writes. */
+  readonly queries: string;
+  /** Its place among the recorded requests of its route, from 0. */
+  readonly position: number;
+}
+
+/** The data as it was just before or just after a recorded request. */
+export interface StateLocator {
+  readonly moment: 'before' | 'after';
+  readonly request: RequestLocator;
+}
+
+/** How a request is answered when it does its work. */
+export interface UsualAnswer {
+  readonly status: number;
+  /** The path to which it redirects, with `{id}` in place of each id. */
+  readonly redirect?: string | undefined;
+}
+
+/** The recorded request, and the data, from which a profile was learned. */
+export interface RecordedCall extends UsualAnswer {
+  readonly request: RequestLocator;
+  readonly state: StateLocator;
+  /** The tables that it writes, or else the prefixes of its keys. */
+  readonly writes: readonly string[];
+  /** Only the instance that has served the client accepts it, as with a session in memory. */
+  readonly isSticky?: true;
+}
+
+/** Two recorded requests, and data on which each of them does its work. */
+export interface RecordedPair {
+  /** The positions of their profiles. */
+  readonly pair: Pair;
+  readonly requests: readonly [RequestLocator, RequestLocator];
+  readonly state: StateLocator;
+}
+
+export interface RouteLeftOut {
+  readonly route: string;
+  /** A clause, such as `it is an event stream`. */
+  readonly why: string;
+  /** It changes data, and could not be replayed. That keeps the test from passing. */
+  readonly isBroken?: true;
+}
+
+export interface RecordingFacts {
+  readonly requests: number;
+  /** How many of the requests changed data. */
+  readonly writing: number;
+  /** The routes whose requests could be replayed, and so are raced. */
+  readonly routes: readonly string[];
+  /** Those of them that are raced within one instance, and get no faults. */
+  readonly sticky: readonly string[];
+  readonly leftOut: readonly RouteLeftOut[];
+  /** The pairs of requests that cannot conflict. */
+  readonly unrelatedPairs: number;
+  /** The pairs for which the test found no data on which both requests work. */
+  readonly pairsWithoutData: number;
+  readonly pairsOverLimit: number;
+}
+
+export const withRoutesLeftOut = (
+  facts: RecordingFacts,
+  more: readonly RouteLeftOut[],
+): RecordingFacts => ({
+  ...facts,
+  leftOut: [
+    ...new Map([...facts.leftOut, ...more].map((one) => [`${one.route} ${one.why}`, one])).values(),
+  ],
+});
+
+/**
+ * Joins two parts of `--shard`. Each has run the client itself, and a part cannot race its share of
+ * a route that it has not seen.
+ */
+export const joinedRecordings = (first: RecordingFacts, second: RecordingFacts): RecordingFacts => {
+  const routes = [...new Set([...first.routes, ...second.routes])];
+  const uneven = routes
+    .filter((route) => !first.routes.includes(route) || !second.routes.includes(route))
+    .map(
+      (route): RouteLeftOut => ({
+        route,
+        why: 'only some parts of --shard could record and replay it',
+        isBroken: true,
+      }),
+    );
+  const sticky = [...new Set([...first.sticky, ...second.sticky])];
+  return withRoutesLeftOut({ ...first, routes, sticky }, [...second.leftOut, ...uneven]);
+};

@@ -1,0 +1,27 @@
+/** The part of the JSON report that is about a recorded client. */
+
+import { z } from 'zod';
+
+const count = (meaning: string) => z.number().int().nonnegative().describe(meaning);
+const routes = (meaning: string) => z.array(z.string()).readonly().describe(meaning);
+
+const routeLeftOut = z.object({
+  route: z.string().describe('such as `POST /orders/{id}/pay`'),
+  why: z.string().describe('the reason, in words'),
+  isBroken: z.exactOptional(
+    z.literal(true).describe('it could not be replayed, which keeps the test from passing'),
+  ),
+});
+
+export const recordingSchema = z
+  .object({
+    requests: count('the requests that the client sent'),
+    writing: count('those of them that changed data'),
+    routes: routes('the routes whose requests could be replayed, and so are raced'),
+    sticky: routes('those of them that are raced within one instance, and get no faults'),
+    leftOut: z.array(routeLeftOut).readonly().describe('the requests that were not raced'),
+    unrelatedPairs: count('the pairs of requests that cannot conflict'),
+    pairsWithoutData: count('the pairs without recorded data on which both requests work'),
+    pairsOverLimit: count('the pairs beyond the limit of one test'),
+  })
+  .describe('present with `--client` or `--record`');

@@ -1,0 +1,48 @@
+/** Says what the test has recorded of the user's client, what it has raced, and what it has left out. */
+
+import { grouped } from '../../model/grouped.ts';
+import { list, plural } from '../../model/phrases.ts';
+import type { RecordingFacts, RouteLeftOut } from '../../model/recording.ts';
+import { shellWords } from '../../model/shell-words.ts';
+import { firstNames } from './first-names.ts';
+
+const routesByReason = (leftOut: readonly RouteLeftOut[]): [string, string[]][] =>
+  [...grouped(leftOut, ({ why }) => why)].map(([why, alike]) => [
+    why,
+    alike.map(({ route }) => route),
+  ]);
+
+export const recordingInWords = ({ requests, writing, routes }: RecordingFacts): string => {
+  const chosen =
+    routes.length > 0
+      ? `It chose ${plural(routes.length, 'route')} to race: ${firstNames(routes)}.`
+      : 'It could replay none of them.';
+  return `The test recorded ${plural(requests, 'request')}, of which ${writing} changed data. ${chosen}`;
+};
+
+/** Each sentence keeps the test from passing. */
+export const brokenReplaysInWords = (facts: RecordingFacts | undefined): string[] =>
+  routesByReason(facts?.leftOut.filter(({ isBroken }) => isBroken) ?? []).map(
+    ([why, routes]) =>
+      `${list(routes)} could not be replayed: ${why}. To pass without such a request, add ${shellWords(['--skip-route', routes[0] ?? ''])}.`,
+  );
+
+/** Each gap follows the words "Not tested:". */
+export const gapsOfRecording = (facts: RecordingFacts | undefined): (string | false)[] => {
+  if (!facts) return [];
+  const { leftOut, routes: raced, sticky, pairsWithoutData, pairsOverLimit } = facts;
+  const nameOf = (route: string): string =>
+    raced.includes(route) ? `some requests to ${route}` : route;
+  return [
+    ...routesByReason(leftOut.filter(({ isBroken }) => !isBroken)).map(
+      ([why, routes]) => `${firstNames(routes.map(nameOf))} (${why})`,
+    ),
+    sticky.length > 0 &&
+      `faults, and races between two instances, for ${firstNames(sticky)} (only the instance that served your client accepts them, as with a session in its memory, so they were raced within that one)`,
+    pairsWithoutData > 0 &&
+      `${plural(pairsWithoutData, 'pair')} of requests that never both worked on the same recorded data`,
+    pairsOverLimit > 0 &&
+      `${plural(pairsOverLimit, 'further pair')} of requests (to reach them, choose fewer routes with --route)`,
+    'requests that your client did not send, and two users unless it used both',
+  ];
+};

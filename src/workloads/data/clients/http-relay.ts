@@ -1,0 +1,162 @@
+/**
+ * A port of 127.0.0.1 that stands in for one instance. Its owner gets each HTTP request, and decides
+ * when to forward it. WebSockets, and other protocols such as gRPC or TLS, pass unread.
+ */
+
+import { once } from 'node:events';
+import {
+  createServer as createHttpServer,
+  type IncomingMessage,
+  METHODS,
+  type ServerResponse,
+} from 'node:http';
+import { type AddressInfo, createServer, type Socket } from 'node:net';
+import type { Readable } from 'node:stream';
+import type { Millis } from '../../../model/time.ts';
+import { bytesOfHead, headOf, type RequestHead, replyOn, withoutFields } from './raw-request.ts';
+import type { HttpAnswer } from './reply.ts';
+import { answerIn, connectToInstance, LONGEST_HEAD } from './send-http.ts';
+
+/** Node parses only the methods that it knows. The first packet may end within a long path. */
+const HTTP_1 = new RegExp(`^(?:${METHODS.join('|')}) /`);
+const OFFERS_HTTP_2 = /^(?:upgrade|http2-settings)$/i;
+
+interface RelayOptions {
+  readonly instancePort: number;
+  /** Default: a free port. */
+  readonly port?: number | undefined;
+  readonly onRequest: (incoming: IncomingMessage, response: ServerResponse) => void;
+  /** Gets the head of the request, if the connection has begun with an upgrade. */
+  readonly onUnread?: (upgrade: RequestHead | undefined) => void;
+  /** A client that sends nothing for this long speaks a protocol in which the server begins. */
+  readonly silenceLimit?: Millis;
+}
+
+interface Forwarding {
+  readonly head: RequestHead;
+  readonly body: Readable;
+  readonly response: ServerResponse;
+  /** Is asked when the client has hung up. Default: the relay hangs up on the instance too. */
+  readonly outlivesClient?: () => boolean;
+  /** Is called when the reply begins, and returns its raw headers for the client. */
+  readonly headersFor?: (reply: IncomingMessage) => string[];
+}
+
+export class HttpRelay implements Disposable {
+  readonly #options: RelayOptions;
+  readonly #sockets = new Set<Socket>();
+  readonly #listener = createServer({ allowHalfOpen: true, noDelay: true }, (client) =>
+    this.#accept(client),
+  );
+  /** It listens on no port, and only parses the connections that it is handed. */
+  readonly #parser = createHttpServer({
+    requireHostHeader: false,
+    maxHeaderSize: LONGEST_HEAD,
+    keepAliveTimeout: 0,
+  });
+  port = 0;
+
+  private constructor(options: RelayOptions) {
+    this.#options = options;
+    this.#parser.on('request', options.onRequest);
+    this.#parser.on('upgrade', (incoming, _, rest) => this.#upgrade(incoming, rest));
+  }
+
+  static async open(options: RelayOptions): Promise<HttpRelay> {
+    const relay = new HttpRelay(options);
+    await once(relay.#listener.listen(options.port ?? 0, '127.0.0.1'), 'listening');
+    relay.port = (relay.#listener.address() as AddressInfo).port;
+    return relay;
+  }
+
+  #track(socket: Socket): Socket {
+    this.#sockets.add(socket);
+    return socket.on('error', () => {}).on('close', () => this.#sockets.delete(socket));
+  }
+
+  #accept(client: Socket): void {
+    const { silenceLimit } = this.#options;
+    const route = (start?: Buffer): void => {
+      clearTimeout(silence);
+      client.off('data', route).pause();
+      if (start) client.unshift(start);
+      if (HTTP_1.test(start?.toString('latin1') ?? '')) this.#parse(client);
+      else void this.#passUnread(client);
+    };
+    const silence = silenceLimit && setTimeout(route, silenceLimit);
+    this.#track(client)
+      .on('data', route)
+      .on('close', () => clearTimeout(silence));
+  }
+
+  #parse(client: Socket): void {
+    this.#parser.emit('connection', client);
+    client.resume();
+  }
+
+  /** Java's client offers HTTP/2 with every request. Without the offer, its requests can be read. */
+  #upgrade(incoming: IncomingMessage, rest: Buffer): void {
+    const client = incoming.socket.pause();
+    const isOffer = /^(?:h2c|TLS)/i.test(incoming.headers.upgrade ?? '');
+    const head = isOffer ? withoutFields(headOf(incoming), OFFERS_HTTP_2) : headOf(incoming);
+    client.unshift(Buffer.concat([bytesOfHead(head), rest]));
+    if (isOffer) this.#parse(client);
+    else void this.#passUnread(client, head);
+  }
+
+  async #connect(): Promise<Socket | undefined> {
+    const socket = await connectToInstance(this.#options.instancePort).catch(() => undefined);
+    if (socket && this.#listener.listening) return this.#track(socket);
+    socket?.destroy();
+    return undefined;
+  }
+
+  async #passUnread(client: Socket, upgrade?: RequestHead): Promise<void> {
+    this.#options.onUnread?.(upgrade);
+    const instance = await this.#connect();
+    if (instance) client.pipe(instance).pipe(client);
+    else client.destroy();
+    instance?.on('error', () => client.destroy());
+  }
+
+  async #exchange(socket: Socket, forwarding: Forwarding): Promise<HttpAnswer | undefined> {
+    const { head, body, response, outlivesClient, headersFor } = forwarding;
+    const replied = replyOn(socket, head.method);
+    socket.write(bytesOfHead(head));
+    body.pipe(socket, { end: false });
+    const onHangUp = (): void => void (outlivesClient?.() || socket.destroy());
+    if (response.destroyed) onHangUp();
+    response.on('close', onHangUp);
+    const reply = await replied;
+    if (!reply) return undefined;
+    response.writeHead(
+      reply.statusCode ?? 0,
+      reply.statusMessage,
+      headersFor?.(reply) ?? reply.rawHeaders,
+    );
+    // An event stream may send its first event much later than its headers.
+    if (reply.headers['content-length'] === undefined) response.flushHeaders();
+    reply.on('data', (chunk: Buffer) => response.write(chunk));
+    return answerIn(reply);
+  }
+
+  /**
+   * Sends a request to the instance, and its reply to the client.
+   * @returns undefined if a connection broke before the end of the reply
+   */
+  async forward(forwarding: Forwarding): Promise<HttpAnswer | undefined> {
+    const socket = await this.#connect();
+    const answer =
+      socket && (await this.#exchange(socket, forwarding).finally(() => socket.destroy()));
+    // The instance may have answered without reading the whole body.
+    forwarding.body.unpipe().resume();
+    if (answer) forwarding.response.end();
+    else forwarding.response.destroy();
+    return answer;
+  }
+
+  [Symbol.dispose](): void {
+    this.#listener.close();
+    for (const socket of this.#sockets) socket.destroy();
+  }
+}

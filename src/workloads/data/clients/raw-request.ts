@@ -1,0 +1,131 @@
+/**
+ * Passes a client's request on as that client has framed it. Node's own client would choose the
+ * version and the framing itself, and servers such as Fastify refuse the chunks that it adds to an
+ * empty POST.
+ */
+
+import { type IncomingMessage, request } from 'node:http';
+import type { Socket } from 'node:net';
+import { addAbortSignal, Duplex, type Readable, Transform, Writable } from 'node:stream';
+import type { HttpAnswer } from './reply.ts';
+import { answerIn, connectToInstance, LONGEST_HEAD } from './send-http.ts';
+
+export type Field = readonly [name: string, value: string];
+
+export interface RequestHead {
+  readonly method: string;
+  readonly url: string;
+  readonly httpVersion: string;
+  readonly fields: readonly Field[];
+}
+
+export interface RawRequest {
+  readonly head: RequestHead;
+  /** With the framing of its chunks, if it has any. */
+  readonly body: Buffer;
+  /** The port in its headers, if the port of the instance is to replace that. */
+  readonly replacedPort?: number;
+}
+
+/** These headers have the port to which the client has connected. */
+const WITH_PORT = /^(?:host|origin|referer)$/i;
+/** In bytes. This much of a body is read ahead, while its request waits for its turn. */
+const READ_AHEAD = 1_000_000;
+
+export const fieldsOf = (raw: readonly string[]): Field[] =>
+  raw.flatMap((name, index) => (index % 2 === 0 ? [[name, raw[index + 1] ?? ''] as const] : []));
+
+const fieldLines = (fields: readonly Field[]): string =>
+  `${fields.map(([name, value]) => `${name}: ${value}\r\n`).join('')}\r\n`;
+
+export const headOf = ({
+  method = '',
+  url = '',
+  httpVersion,
+  rawHeaders,
+}: IncomingMessage): RequestHead => ({
+  method,
+  url,
+  httpVersion,
+  fields: fieldsOf(rawHeaders),
+});
+
+export const withoutFields = (head: RequestHead, names: RegExp): RequestHead => ({
+  ...head,
+  fields: head.fields.filter(([name]) => !names.test(name)),
+});
+
+/** The head that the client would have sent to the port `to`. */
+export const withPort = (head: RequestHead, from: number, to: number): RequestHead => ({
+  ...head,
+  fields: head.fields.map(([name, value]) => [
+    name,
+    WITH_PORT.test(name) ? value.replace(new RegExp(`:${from}\\b`), `:${to}`) : value,
+  ]),
+});
+
+export const bytesOfHead = ({ method, url, httpVersion, fields }: RequestHead): Buffer =>
+  Buffer.from(`${method} ${url} HTTP/${httpVersion}\r\n${fieldLines(fields)}`, 'latin1');
+
+/** Node removes the framing of chunks, and this puts it back. */
+export const framedBodyOf = (
+  incoming: IncomingMessage,
+  onBytes?: (bytes: Buffer) => void,
+): Readable => {
+  const isChunked = incoming.headers['transfer-encoding'] !== undefined;
+  const push = (...parts: (string | Buffer)[]): void => {
+    const bytes = Buffer.concat(
+      parts.map((part) => (typeof part === 'string' ? Buffer.from(part, 'latin1') : part)),
+    );
+    onBytes?.(bytes);
+    framed.push(bytes);
+  };
+  const framed = new Transform({
+    highWaterMark: READ_AHEAD,
+    transform(chunk: Buffer, _, done) {
+      if (isChunked) push(`${chunk.length.toString(16)}\r\n`, chunk, '\r\n');
+      else push(chunk);
+      done();
+    },
+    flush(done) {
+      if (isChunked) push(`0\r\n${fieldLines(fieldsOf(incoming.rawTrailers))}`);
+      done();
+    },
+  });
+  return incoming.pipe(framed);
+};
+
+/**
+ * Node parses a reply only for a request of its own, so it gets one that is written nowhere.
+ * @returns undefined if the connection breaks before the reply begins
+ */
+export const replyOn = (socket: Socket, method: string): Promise<IncomingMessage | undefined> =>
+  new Promise((resolve) => {
+    const nowhere = new Writable({ write: (_, __, done) => done() });
+    const createConnection = () => Duplex.from({ readable: socket, writable: nowhere });
+    request({ method, maxHeaderSize: LONGEST_HEAD, createConnection }, resolve)
+      .on('error', () => resolve(undefined))
+      .end();
+  });
+
+/** As `sendHttp`. The request goes to the instance, whichever host its headers name. */
+export const sendRaw = async (
+  port: number,
+  { head, body, replacedPort }: RawRequest,
+  signal: AbortSignal,
+  startsWhen?: () => Promise<void>,
+): Promise<HttpAnswer | undefined> => {
+  const socket = await connectToInstance(port).catch(() => undefined);
+  await startsWhen?.();
+  if (!socket) return undefined;
+  try {
+    const replied = replyOn(addAbortSignal(signal, socket), head.method);
+    socket.write(
+      Buffer.concat([bytesOfHead(replacedPort ? withPort(head, replacedPort, port) : head), body]),
+    );
+    const reply = await replied;
+    return reply && (await answerIn(reply));
+  } finally {
+    socket.destroy();
+  }
+};

@@ -1,0 +1,118 @@
+/** Ranks the pairs of recorded requests that may work on the same data. Everything here is pure. */
+
+import { grouped } from '../../../model/grouped.ts';
+import { canConflict } from '../plan/pairs.ts';
+import type { ReplayedGroup } from './check-replays.ts';
+import { isSafeMethod, type RecordedRequest } from './recording.ts';
+import type { Variant } from './replayer.ts';
+
+/** A recorded request, and the variant whose work it should do. */
+export interface Member {
+  readonly request: RecordedRequest;
+  readonly variant: Variant;
+}
+
+/** The request that the client has sent first is in front. */
+export type Candidate = readonly [Member, Member];
+
+const CREDENTIALS = /^(?:authorization|cookie|x-.*(?:user|key|auth).*)$/i;
+/** How many pairs of requests are tried for two groups. */
+const TRIES = 2;
+
+/** A page view writes nothing of its own, but only what other routes write too, such as a session. */
+export const isPageView = ({ request, writeShapes }: Variant, all: readonly Variant[]): boolean =>
+  isSafeMethod(request.message.head.method) &&
+  writeShapes.every((shape) =>
+    all.some((other) => other.request.route !== request.route && other.writeShapes.includes(shape)),
+  );
+
+const credentialsOf = ({ message }: RecordedRequest): string =>
+  message.head.fields.filter(([name]) => CREDENTIALS.test(name)).join();
+
+const areSame = (one: RecordedRequest, other: RecordedRequest): boolean =>
+  one.message.head.url === other.message.head.url &&
+  one.message.body.equals(other.message.body) &&
+  credentialsOf(one) === credentialsOf(other);
+
+/** Requests with the same ids come first, and then those that the client has sent close together. */
+const closestOf = (first: ReplayedGroup, second: ReplayedGroup): Candidate[] =>
+  first.requests
+    .flatMap((one) =>
+      second.requests
+        .filter((other) => first !== second || one.from < other.from)
+        .filter((other) => one.route !== other.route || !areSame(one, other))
+        .map((other) => ({
+          one,
+          other,
+          shared: [...one.ids].filter((id) => other.ids.has(id)).length,
+          distance: Math.abs(one.from - other.from),
+        })),
+    )
+    .sort((a, b) => b.shared - a.shared || a.distance - b.distance)
+    .slice(0, TRIES)
+    .map(({ one, other }) => {
+      const members = [
+        { request: one, variant: first.variant },
+        { request: other, variant: second.variant },
+      ] as const;
+      return one.from < other.from ? members : [members[1], members[0]];
+    });
+
+/** A table that few requests write says more about two of them than one that all write. */
+const promiseOf = (one: Variant, other: Variant, all: readonly Variant[]): number => {
+  const weightOf = (writer: Variant, { profile: { access } }: Variant): number =>
+    writer.profile.recorded.writes
+      .filter((name) => access?.writes.includes(name) || access?.reads.includes(name))
+      .reduce(
+        (sum, name) =>
+          sum + 1 / all.filter(({ profile }) => profile.recorded.writes.includes(name)).length,
+        0,
+      );
+  return weightOf(one, other) + weightOf(other, one);
+};
+
+/**
+ * Each entry of `choices` has the candidates for one pair, of which the first that works is raced.
+ * A group is also paired with itself, since its requests may come from two users. And it is paired
+ * with the requests of its route that were refused, which may have come just too late.
+ */
+export const candidatesAmong = (
+  replayed: readonly ReplayedGroup[],
+  recorded: readonly RecordedRequest[],
+): { choices: Candidate[][]; unrelated: number } => {
+  const variants = replayed.map(({ variant }) => variant);
+  const raced = new Set(replayed.flatMap(({ requests }) => requests));
+  // One page view stands for all that make the same writes.
+  const keyOf = ({ variant }: ReplayedGroup): string =>
+    [isPageView(variant, variants) || variant.request.route, ...variant.writeShapes].join();
+  const groups = [...grouped(replayed, keyOf).values()].map((alike) => {
+    const { variant } = alike[0];
+    return {
+      variant,
+      requests: alike
+        .flatMap(({ requests }) => requests)
+        .filter(({ route }) => route === variant.request.route),
+    };
+  });
+  const pairs = groups.flatMap((one, index) =>
+    groups.slice(index).map((other) => [one, other] as const),
+  );
+  const related = pairs.filter(([one, other]) =>
+    canConflict(one.variant.profile, other.variant.profile),
+  );
+  const withRefused = groups.map((group) => {
+    const requests = recorded.filter(
+      (request) => request.route === group.variant.request.route && !raced.has(request),
+    );
+    return [group, { ...group, requests }] as const;
+  });
+  const choices = [...related, ...withRefused]
+    .map(([one, other]) => ({
+      candidates: closestOf(one, other),
+      promise: promiseOf(one.variant, other.variant, variants),
+    }))
+    .filter(({ candidates }) => candidates.length > 0)
+    .sort((one, other) => other.promise - one.promise)
+    .map(({ candidates }) => candidates);
+  return { choices, unrelated: pairs.length - related.length };
+};

@@ -1,0 +1,206 @@
+/**
+ * Replays one request of each group alone, and keeps the groups that repeat what was recorded.
+ *
+ * A write may have fallen into the turn of the wrong request, if its own request was waiting or had
+ * left a job behind. So a replay need not repeat a write that the replay of such a request makes.
+ */
+
+import { withoutBackground } from '../../../history/background.ts';
+import { lastingWrites } from '../../../history/call-effects.ts';
+import { isSqlWork } from '../../../history/call-requests.ts';
+import type { RouteLeftOut } from '../../../model/recording.ts';
+import { millisToNanos, type Nanos } from '../../../model/time.ts';
+import { RIVAL } from '../../../model/trial.ts';
+import type { Group } from './groups.ts';
+import { isOfJob } from './job-follower.ts';
+import type { RecordedRequest, Recording } from './recording.ts';
+import * as words from './recording-words.ts';
+import { hasUsualAnswer, type Replay } from './replay.ts';
+import {
+  asRecorded,
+  type Expectation,
+  type Replayer,
+  type Situation,
+  type Variant,
+} from './replayer.ts';
+import { essentialAmong, namesOfWrites, writtenIn } from './written-names.ts';
+
+interface Attempt extends Situation {
+  readonly replay: Replay;
+}
+
+export interface ReplayedGroup {
+  readonly requests: readonly RecordedRequest[];
+  readonly variant: Variant;
+}
+
+const overlap = (one: RecordedRequest, other: RecordedRequest): boolean =>
+  one !== other && one.from < other.to && other.from < one.to;
+
+export class ReplayCheck {
+  readonly #replayer: Replayer;
+  readonly #recording: Recording;
+  readonly #attempts = new Map<Group, Attempt>();
+
+  constructor(replayer: Replayer, recording: Recording) {
+    this.#replayer = replayer;
+    this.#recording = recording;
+  }
+
+  async #attempt(group: Group, request: RecordedRequest, isWatched: boolean): Promise<Attempt> {
+    const situation = asRecorded(request);
+    const result = isWatched
+      ? await this.#replayer.watch(situation)
+      : { replay: await this.#replayer.replay(situation) };
+    const attempt = { ...situation, ...result };
+    this.#attempts.set(group, attempt);
+    return attempt;
+  }
+
+  #mayHaveCaused({ repliedAt }: RecordedRequest, at: Nanos): boolean {
+    return repliedAt < at && at < repliedAt + millisToNanos(this.#replayer.bed.invariants.settle);
+  }
+
+  /** A watch takes `--settle`, so a request gets one only if some work has followed its reply. */
+  #mayLeaveWork(request: RecordedRequest): boolean {
+    const { background } = this.#replayer;
+    return (
+      withoutBackground(request.sent, background).some((query) =>
+        isOfJob(query, request.repliedAt),
+      ) ||
+      lastingWrites(withoutBackground(this.#recording.strays, background)).some(({ at }) =>
+        this.#mayHaveCaused(request, at),
+      )
+    );
+  }
+
+  #writtenByJobOf({ replay }: Attempt): string[] {
+    return namesOfWrites(
+      lastingWrites(replay.requests).filter((write) => isOfJob(write, replay.returnedAt)),
+    );
+  }
+
+  /** What other requests may have written during this one's turn. */
+  #writtenByOthers(request: RecordedRequest): string[] {
+    return [...this.#attempts].flatMap(([group, attempt]) => {
+      if (group.some((other) => overlap(request, other)))
+        return this.#replayer.writtenBy(attempt, attempt.replay);
+      return group.some(({ repliedAt }) => repliedAt < request.from)
+        ? this.#writtenByJobOf(attempt)
+        : [];
+    });
+  }
+
+  #expectationOf(attempt: Attempt): Expectation {
+    const { request, replay } = attempt;
+    const replayed = this.#replayer.writtenBy(attempt, replay);
+    const ofOthers = this.#writtenByOthers(request);
+    const recorded = writtenIn(request, this.#replayer.background);
+    const isRefused = replay.reply.outcome === 'refused';
+    const own = recorded.filter(
+      (name) => isRefused || replayed.includes(name) || !ofOthers.includes(name),
+    );
+    return {
+      status: request.status,
+      redirect: request.redirect,
+      writes: essentialAmong(own.length > 0 ? own : replayed),
+    };
+  }
+
+  #whyBroken(attempt: Attempt, usual = this.#expectationOf(attempt)): string | undefined {
+    return usual.writes.length > 0
+      ? this.#replayer.whyBroken(attempt, attempt.replay, usual)
+      : undefined;
+  }
+
+  /** A missing write may be the late work of an earlier request, which only a watch can show. */
+  async #watchBeforeMissingWrites(): Promise<void> {
+    const moments = [...this.#attempts.values()]
+      .filter(
+        (attempt) =>
+          hasUsualAnswer(attempt.replay.reply, attempt.request) && this.#whyBroken(attempt),
+      )
+      .map(({ request }) => request.to);
+    for (const [group, { request, rhythm }] of this.#attempts) {
+      const isSuspect = group.some((one) => moments.some((at) => this.#mayHaveCaused(one, at)));
+      if (isSuspect && !rhythm) await this.#attempt(group, request, true);
+    }
+  }
+
+  /**
+   * An instance may write a table only once, as when it reserves a block of ids. The other instance
+   * shows that, by making the missing write in its own first replay.
+   */
+  async #withoutFirstWrites(group: Group, attempt: Attempt): Promise<Expectation> {
+    const replayer = this.#replayer;
+    const usual = this.#expectationOf(attempt);
+    const written = replayer.writtenBy(attempt, attempt.replay);
+    const missing = usual.writes.filter((name) => !written.includes(name));
+    const rest = { ...usual, writes: usual.writes.filter((name) => written.includes(name)) };
+    if (missing.length === 0 || rest.writes.length === 0 || this.#whyBroken(attempt, rest))
+      return usual;
+    // If a restore set such a table back, both instances would get the same block.
+    const { remembered } = replayer;
+    const ofReplays = [...this.#attempts.values()].flatMap(({ replay }) => replay.tables);
+    replayer.remembered = [...remembered, ...missing.filter((name) => !ofReplays.includes(name))];
+    await replayer.bed.stores.restore(this.#recording.end, (name) => !remembered.includes(name));
+    if (replayer.whyBroken(attempt, await replayer.replay(attempt, RIVAL), usual)) {
+      replayer.remembered = remembered;
+      return usual;
+    }
+    replayer.bed.warn(words.writesOnce(group[0].route, missing));
+    return rest;
+  }
+
+  async #learn(group: Group, attempt: Attempt): Promise<Variant | RouteLeftOut> {
+    const { route, hasWaited } = attempt.request;
+    if (hasWaited && !attempt.replay.reply.looks) return { route, why: words.IS_LONG_POLL };
+    const usual = await this.#withoutFirstWrites(group, attempt);
+    if (usual.writes.length === 0)
+      return { route, why: hasWaited ? words.IS_LONG_POLL : words.CHANGES_NOTHING };
+    const result =
+      this.#whyBroken(attempt, usual) ??
+      (await this.#replayer.learn(attempt, attempt.replay, usual));
+    return typeof result === 'string' ? { route, why: result, isBroken: true } : result;
+  }
+
+  /** The last request of a group has the youngest token, and its session has not been replaced. */
+  async #learnAny(group: Group, attempt: Attempt): Promise<Variant | RouteLeftOut> {
+    const result = await this.#learn(group, attempt);
+    const last = group.at(-1) as RecordedRequest;
+    if (!('isBroken' in result) || last === attempt.request) return result;
+    return this.#learn(group, await this.#attempt(group, last, this.#mayLeaveWork(last)));
+  }
+
+  #warnOfStrays(): void {
+    const { bed, background } = this.#replayer;
+    const { strays, requests } = this.#recording;
+    const ofJobs = [...this.#attempts.values()].flatMap((attempt) => this.#writtenByJobOf(attempt));
+    const waiting = requests.filter(({ hasWaited }) => hasWaited);
+    const writes = lastingWrites(withoutBackground(strays, background)).filter(
+      (write) =>
+        isSqlWork(write) && !waiting.some(({ from, to }) => from <= write.at && write.at <= to),
+    );
+    const names = namesOfWrites(writes).filter((name) => !ofJobs.includes(name));
+    if (names.length > 0) bed.warn(words.strayWrites(names));
+  }
+
+  /** @throws BrokenInTurnError, StoreError */
+  async check(
+    groups: readonly Group[],
+  ): Promise<{ replayed: ReplayedGroup[]; leftOut: RouteLeftOut[] }> {
+    // The first watch shows the background.
+    for (const group of groups)
+      await this.#attempt(group, group[0], group === groups[0] || this.#mayLeaveWork(group[0]));
+    await this.#watchBeforeMissingWrites();
+    const replayed: ReplayedGroup[] = [];
+    const leftOut: RouteLeftOut[] = [];
+    for (const [group, attempt] of [...this.#attempts]) {
+      const result = await this.#learnAny(group, attempt);
+      if ('profile' in result) replayed.push({ requests: group, variant: result });
+      else leftOut.push(result);
+    }
+    this.#warnOfStrays();
+    return { replayed, leftOut };
+  }
+}

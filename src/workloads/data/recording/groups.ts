@@ -1,0 +1,37 @@
+/** Puts the recorded requests into groups, of which one request each is raced. */
+
+import { lastingWrites } from '../../../history/call-effects.ts';
+import { grouped } from '../../../model/grouped.ts';
+import type { RouteLeftOut } from '../../../model/recording.ts';
+import { distinctShapesOf, type RecordedRequest } from './recording.ts';
+import * as words from './recording-words.ts';
+
+const MOST_GROUPS_OF_ROUTE = 10;
+
+export type Group = readonly [RecordedRequest, ...RecordedRequest[]];
+
+const writeShapesOf = ({ sent }: RecordedRequest): string[] =>
+  distinctShapesOf(lastingWrites(sent));
+
+export const groupsOf = (
+  requests: readonly RecordedRequest[],
+): { groups: Group[]; leftOut: RouteLeftOut[] } => {
+  const all = [...grouped(requests, ({ kind }) => kind).values()];
+  const ofAccepted = new Set(
+    all.flatMap(([first]) => (first.status < 400 ? writeShapesOf(first) : [])),
+  );
+  // A refusal is worth a race only if it has a write of its own, as when it counts failed logins.
+  const isPlainRefusal = ([first]: Group): boolean =>
+    first.status >= 400 && writeShapesOf(first).every((shape) => ofAccepted.has(shape));
+  const leftOut: RouteLeftOut[] = [];
+  const chosen = [...grouped(all, ([first]) => first.route)].flatMap(([route, ofRoute]) => {
+    const useful = ofRoute.filter((group) => !isPlainRefusal(group));
+    if (useful.length === 0)
+      leftOut.push({ route, why: words.failedWhenRecorded(ofRoute[0][0].status) });
+    if (useful.length > MOST_GROUPS_OF_ROUTE) leftOut.push({ route, why: words.TOO_MANY_KINDS });
+    return useful
+      .toSorted(([one], [other]) => other.tables.length - one.tables.length)
+      .slice(0, MOST_GROUPS_OF_ROUTE);
+  });
+  return { groups: all.filter((group) => chosen.includes(group)), leftOut };
+};

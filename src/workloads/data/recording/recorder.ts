@@ -1,0 +1,185 @@
+/** Makes one recording: it lets the client talk to the first instance, and sorts its requests. */
+
+import { stripVTControlCharacters } from 'node:util';
+import { withoutBackground } from '../../../history/background.ts';
+import { pause } from '../../../model/deadline.ts';
+import { messageOf, UsageError } from '../../../model/errors.ts';
+import { asStoreError, type SavedData, StoreError } from '../../../testbed/stores.ts';
+import type { DataBed } from '../calls/data-bed.ts';
+import { portOf } from '../clients/clients.ts';
+import type { RequestHead } from '../clients/raw-request.ts';
+import { isOfJob, JobFollower } from './job-follower.ts';
+import { digestOfWrites, distinctShapesOf, isSafeMethod, type Recording } from './recording.ts';
+import { type HandledRequest, RecordingProxy } from './recording-proxy.ts';
+import * as words from './recording-words.ts';
+import { RequestList } from './request-list.ts';
+import { idsOf, RouteNamer } from './routes.ts';
+import { runClient, urlOf } from './run-client.ts';
+import { writtenIn } from './written-names.ts';
+
+const LINES_OF_FAILED_CLIENT = 8;
+
+/** The way to the user. What is said here is stored nowhere. */
+export interface RecordingTerminal {
+  say(line: string): void;
+  /** Shows the address, and resolves when the user has finished. */
+  awaitUser(url: string, signal: AbortSignal): Promise<void>;
+}
+
+/** Why a request cannot be raced, whatever it has written. */
+const whyUnfit = ({
+  head,
+  body,
+  answer,
+  isStream,
+  hasWaited,
+}: HandledRequest): string | undefined => {
+  if (isStream) return words.IS_STREAM;
+  if (hasWaited && (isSafeMethod(head.method) || !answer)) return words.IS_LONG_POLL;
+  if (!answer || answer.status >= 500) return words.failedWhenRecorded(answer?.status);
+  return body ? undefined : words.IS_TOO_LARGE;
+};
+
+class Recorder {
+  readonly #bed: DataBed;
+  readonly #terminal: RecordingTerminal;
+  readonly #jobs: JobFollower;
+  readonly #list: RequestList;
+  readonly #routes = new RouteNamer();
+  readonly #counts = { requests: 0, writing: 0 };
+  #hasOtherProtocol = false;
+
+  constructor(bed: DataBed, terminal: RecordingTerminal, jobs: JobFollower) {
+    this.#bed = bed;
+    this.#terminal = terminal;
+    this.#jobs = jobs;
+    this.#list = new RequestList(bed.options);
+  }
+
+  #noteUnread(head: RequestHead | undefined): void {
+    if (head)
+      this.#list.leaveOut(`${head.method} ${this.#routes.patternOf(head.url)}`, words.IS_WEBSOCKET);
+    else this.#hasOtherProtocol = true;
+  }
+
+  #sort(handled: HandledRequest, port: number): void {
+    const { head, body = Buffer.alloc(0), answer, isStream, ...request } = handled;
+    const { before, after, sent, hasWaited, repliedAt } = request;
+    const { background } = this.#jobs;
+    const changes = before === after ? [] : this.#bed.stores.changesBetween(before, after);
+    const tables = changes.map(({ table }) => table);
+    // It may have waited for a request to its own address, which a replay must lead to the instance.
+    const message = { head, body, ...(hasWaited && { replacedPort: port }) };
+    const route = this.#routes.routeOf(message, changes);
+    const unfit = whyUnfit(handled);
+    const hasWritten = writtenIn({ sent, tables }, background).length > 0;
+    const why = this.#list.whySkipped(route, head) ?? unfit;
+    this.#counts.requests += 1;
+    if (hasWritten && !(hasWaited && unfit)) {
+      this.#counts.writing += 1;
+      if (this.#bed.options.record) this.#terminal.say(`  ${route} changed data`);
+    }
+    // A request with another method may write after its turn, or on other data.
+    if (isSafeMethod(head.method) && !hasWritten && !isStream) return;
+    if (why !== undefined || !answer) {
+      this.#list.leaveOut(route, why ?? '');
+      return;
+    }
+    const own = hasWaited
+      ? []
+      : withoutBackground(sent, background).filter((query) => !isOfJob(query, repliedAt));
+    const { status, location } = answer;
+    const redirect = location === undefined ? undefined : this.#routes.patternOf(location);
+    this.#list.add({
+      ...request,
+      route,
+      message,
+      status,
+      redirect,
+      tables,
+      kind: [route, status, ...tables, ...distinctShapesOf(own)].join(),
+      queries: digestOfWrites(own),
+      ids: idsOf(head.url, changes),
+    });
+  }
+
+  /** @returns how the client has failed, if it has */
+  async #runClient(port: number, signal: AbortSignal): Promise<string | undefined> {
+    const { client } = this.#bed.options;
+    if (client === undefined) return void (await this.#terminal.awaitUser(urlOf(port), signal));
+    const { end, output } = await runClient(this.#bed, client, port, signal);
+    if (end === 0) return undefined;
+    const lines = stripVTControlCharacters(output)
+      .split(/[\r\n]+/)
+      .filter((line) => line.trim());
+    if (lines.length > 0) this.#terminal.say('Your client has failed. Its last lines were:');
+    for (const line of lines.slice(-LINES_OF_FAILED_CLIENT))
+      this.#terminal.say(`  ${line.slice(0, 200)}`);
+    return typeof end === 'number' ? `exit code ${end}` : end;
+  }
+
+  async #watchClient(saved: SavedData) {
+    const bed = this.#bed;
+    const stop = new AbortController();
+    const signal = AbortSignal.any([bed.signal, stop.signal]);
+    await using proxy: RecordingProxy = await RecordingProxy.open({
+      bed,
+      saved,
+      jobs: this.#jobs,
+      instancePort: portOf(bed.shell),
+      onHandled: (handled) => this.#sort(handled, proxy.port),
+      onUnread: (head) => this.#noteUnread(head),
+      onError: (error) => stop.abort(error),
+    }).catch((cause: unknown) => {
+      throw new UsageError(
+        `the test cannot open the port for its recording (${messageOf(cause)})`,
+        {
+          hint: 'Stop the program that uses the port of --record-port, or choose another.',
+          cause,
+        },
+      );
+    });
+    const failure = await this.#runClient(proxy.port, signal);
+    // The last request may have left work behind.
+    await pause(bed.invariants.settle, signal);
+    const end = await proxy.finish();
+    signal.throwIfAborted();
+    return { failure, end, strays: withoutBackground(proxy.strays, this.#jobs.background) };
+  }
+
+  async record(saved: SavedData): Promise<Recording> {
+    const bed = this.#bed;
+    const from = bed.now;
+    const { failure, end, strays } = await this.#watchClient(saved);
+    const { requests, leftOut, unusedPatterns } = this.#list;
+    if (this.#counts.requests === 0)
+      throw words.noRequestError(bed.options, failure, this.#hasOtherProtocol);
+    if (failure !== undefined) bed.warn(words.clientFailed(failure));
+    if (this.#hasOtherProtocol) bed.warn(words.OTHER_PROTOCOL);
+    for (const pattern of unusedPatterns)
+      bed.warn(`No recorded request matches the route "${pattern}".`);
+    return {
+      from,
+      requests,
+      leftOut,
+      strays,
+      end,
+      counts: this.#counts,
+      generators: await bed.stores.generators(),
+    };
+  }
+}
+
+/**
+ * Call it when all instances are ready.
+ * @throws UsageError if the data cannot be saved, the client sends nothing, or it passes a limit
+ */
+export const recordClient = async (
+  bed: DataBed,
+  terminal: RecordingTerminal,
+): Promise<Recording> => {
+  const jobs = await JobFollower.start(bed);
+  const saved = await bed.stores.save().catch(asStoreError);
+  if (saved instanceof StoreError) throw words.noRestoreError(saved);
+  return new Recorder(bed, terminal, jobs).record(saved);
+};

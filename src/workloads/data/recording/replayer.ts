@@ -1,0 +1,193 @@
+/** Replays recorded requests in the first run, and learns their profiles. */
+
+import { lastingWrites } from '../../../history/call-effects.ts';
+import type { CallProfile } from '../../../model/data.ts';
+import type { RecordedCall, StateLocator, UsualAnswer } from '../../../model/recording.ts';
+import { RIVAL, VICTIM } from '../../../model/trial.ts';
+import type { AppCall, Calls, Rhythm } from '../calls/calls.ts';
+import type { DataBed } from '../calls/data-bed.ts';
+import { accessOf } from '../learn/data-access.ts';
+import { profileOfWarmCalls } from '../learn/learn-request.ts';
+import { learnRhythm } from '../learn/learn-rhythm.ts';
+import { requestsOfEveryCall } from '../learn/places.ts';
+import { distinctShapesOf, isSafeMethod, locatorOf, type RecordedRequest } from './recording.ts';
+import { hasUsualAnswer, type Replay, sendAlone, sessionsOf, whyBroken } from './replay.ts';
+import { writtenIn } from './written-names.ts';
+
+/** `Calls` has the background at position 0, and the request that is being replayed at this one. */
+const CURRENT = 1;
+const NO_BACKGROUND = { background: [] };
+
+/** An invariant has failed, although the requests came one after the other. */
+export class BrokenInTurnError extends Error {}
+
+export interface State extends StateLocator {
+  readonly request: RecordedRequest;
+}
+
+/** A request, with the data on which it is sent. */
+export interface Situation {
+  readonly request: RecordedRequest;
+  readonly state: State;
+  /** Absent if the request is not known to leave work behind. */
+  readonly rhythm?: Rhythm | undefined;
+}
+
+/** What every replay of a request must repeat. */
+export type Expectation = UsualAnswer & Pick<RecordedCall, 'writes'>;
+
+/** One way in which the application handles a route. */
+export interface Variant extends Situation {
+  readonly profile: CallProfile & { readonly recorded: RecordedCall };
+  readonly writeShapes: readonly string[];
+}
+
+export const asRecorded = (request: RecordedRequest): Situation => ({
+  request,
+  state: { moment: 'before', request },
+});
+
+export const locatorOfState = ({ moment, request }: State): StateLocator => ({
+  moment,
+  request: locatorOf(request),
+});
+
+export class Replayer {
+  /** The tables that a restore leaves alone. */
+  remembered: readonly string[] = [];
+  readonly bed: DataBed;
+  readonly #calls: Calls;
+  readonly #step: string;
+  #indirectNames: readonly string[] | undefined;
+
+  constructor(bed: DataBed, calls: Calls, step: string) {
+    this.bed = bed;
+    this.#calls = calls;
+    this.#step = step;
+  }
+
+  /** All that is known of the background, as the rhythm of a request that ends with its reply. */
+  get background(): Rhythm {
+    return this.#calls.rhythms[0] as Rhythm;
+  }
+
+  #rhythmOf({ rhythm }: Situation): Rhythm {
+    return { ...this.background, gap: rhythm?.gap ?? 0, isAsync: rhythm?.isAsync ?? false };
+  }
+
+  async #send(
+    { request, state }: Situation,
+    instance: string,
+    afterReply?: (call: AppCall) => Promise<void>,
+  ): Promise<Replay> {
+    const step = this.#step;
+    const sending = {
+      step,
+      request,
+      state: state.request[state.moment],
+      instance,
+      side: 1,
+      afterReply,
+    } as const;
+    const replay = await sendAlone(this.bed, this.#calls, sending);
+    if (await this.bed.invariants.verify(step, 'turns')) throw new BrokenInTurnError();
+    return replay;
+  }
+
+  async #restore(situation: Situation): Promise<void> {
+    const { request, state } = situation;
+    await this.bed.stores.restore(
+      state.request[state.moment],
+      (name) => !this.remembered.includes(name),
+    );
+    this.#calls.rhythms[CURRENT] = this.#rhythmOf(situation);
+    this.#calls.assign([CURRENT, CURRENT], sessionsOf(request));
+  }
+
+  /** @throws BrokenInTurnError, StoreError */
+  async replay(situation: Situation, instance: string = VICTIM): Promise<Replay> {
+    await this.#restore(situation);
+    return this.#send(situation, instance);
+  }
+
+  /** As `replay`, and waits for `--settle`, to see the background and any work after the reply. */
+  async watch(situation: Situation): Promise<{ replay: Replay; rhythm: Rhythm | undefined }> {
+    const { rhythms } = this.#calls;
+    await this.#restore(situation);
+    const replay = await this.#send(situation, VICTIM, async (call) => {
+      const rhythm = await learnRhythm(this.bed, this.#calls, call);
+      rhythms[0] = { ...this.background, ...rhythm, gap: 0, isAsync: false };
+      rhythms[CURRENT] = rhythm;
+    });
+    return { replay, rhythm: rhythms[CURRENT] };
+  }
+
+  /** A request's only write may be one that a background job makes too. */
+  writtenBy({ request }: Situation, replay: Replay): string[] {
+    const written = writtenIn(replay, this.background);
+    if (written.length > 0 || isSafeMethod(request.message.head.method)) return written;
+    const sent = replay.sent.filter(({ at }) => at < replay.returnedAt);
+    return writtenIn({ ...replay, sent }, NO_BACKGROUND);
+  }
+
+  whyBroken(situation: Situation, replay: Replay, usual: Expectation): string | undefined {
+    const written = this.writtenBy(situation, replay);
+    const missing = usual.writes.filter((name) => !written.includes(name));
+    return whyBroken({
+      reply: replay.reply,
+      usual,
+      missing,
+      message: situation.request.message,
+      now: this.bed.wallClock(),
+    });
+  }
+
+  /** The second instance is cold, so it gets a second chance. */
+  async #worksOnOtherInstance(situation: Situation, usual: Expectation): Promise<boolean> {
+    const works = async (): Promise<boolean> =>
+      this.whyBroken(situation, await this.replay(situation, RIVAL), usual) === undefined;
+    return (await works()) || works();
+  }
+
+  /**
+   * @param earlier a replay on the first instance that has met the expectation
+   * @returns the reason, if a further replay has not
+   */
+  async learn(
+    situation: Situation,
+    earlier: Replay,
+    usual: Expectation,
+  ): Promise<Variant | string> {
+    const { bed } = this;
+    const isSticky = !(await this.#worksOnOtherInstance(situation, usual));
+    const latest = await this.replay(situation);
+    const why = this.whyBroken(situation, latest, usual);
+    if (why !== undefined) return why;
+    const second = await this.#send(situation, isSticky ? VICTIM : RIVAL);
+    const rhythm = this.#rhythmOf(situation);
+    const warm = { first: [earlier, latest] as const, second, firstOnly: [], remembered: [] };
+    const sent = [latest, second].flatMap((call) =>
+      requestsOfEveryCall(call, call, rhythm, bed.roles),
+    );
+    this.#indirectNames ??= await bed.stores.indirectNames();
+    const { request, state } = situation;
+    const { status, redirect, writes } = usual;
+    const profile = {
+      ...profileOfWarmCalls(earlier, warm, rhythm, bed.roles),
+      repeats: hasUsualAnswer(second.reply, usual) && this.writtenBy(situation, second).length > 0,
+      access: accessOf(sent, this.#indirectNames),
+      recorded: {
+        request: locatorOf(request),
+        state: locatorOfState(state),
+        status,
+        redirect,
+        writes,
+        ...(isSticky && { isSticky }),
+      },
+    };
+    const writeShapes = distinctShapesOf(
+      lastingWrites(requestsOfEveryCall(latest, earlier, rhythm, bed.roles)),
+    );
+    return { request, state, rhythm, profile, writeShapes };
+  }
+}

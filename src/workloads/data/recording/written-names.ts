@@ -1,0 +1,40 @@
+/** Says what a request has written, in terms that stay the same when it is sent again. */
+
+import { type Background, withoutBackground } from '../../../history/background.ts';
+import { lastingWrites } from '../../../history/call-effects.ts';
+import { isSqlWork } from '../../../history/call-requests.ts';
+import { plainName } from '../../../history/queries/sql-names.ts';
+import type { Exchange } from '../../../history/traffic.ts';
+import { namesIn } from '../learn/data-access.ts';
+import type { Activity } from './recording.ts';
+
+const KEYS = 'the keys ';
+
+/** A key may end with any random text, so only its first word counts. */
+const nameOfKeys = ({ keys: [key = ''] = [] }: Exchange): string =>
+  `${KEYS}${/^[a-z]+(?=[:./]|$)/i.exec(key)?.[0] ?? ''}*`;
+
+/** The tables and keys that these writes name. */
+export const namesOfWrites = (writes: readonly Exchange[]): string[] => [
+  ...new Set(writes.flatMap((write) => (isSqlWork(write) ? namesIn(write) : nameOfKeys(write)))),
+];
+
+/** The changed tables and the written keys, without those that only background work has written. */
+export const writtenIn = ({ sent, tables }: Activity, background: Background): string[] => {
+  const own = new Set(withoutBackground(sent, background));
+  const writes = lastingWrites(sent);
+  const ownWrites = writes.filter((write) => own.has(write));
+  const ownNames = namesOfWrites(ownWrites);
+  const ofBackground = namesOfWrites(writes).filter((name) => !ownNames.includes(name));
+  // A trigger or a cascade changes tables that no query names.
+  const ownTables = ownWrites.some(isSqlWork)
+    ? tables.map(plainName).filter((table) => !ofBackground.includes(table))
+    : [];
+  return [...ownTables, ...ownNames.filter((name) => name.startsWith(KEYS))];
+};
+
+/** Beside a table, keys are mostly those of caches and queues, which a replay need not write again. */
+export const essentialAmong = (names: readonly string[]): string[] => {
+  const tables = names.filter((name) => !name.startsWith(KEYS));
+  return tables.length > 0 ? tables : [...names];
+};

@@ -1,0 +1,165 @@
+/**
+ * Gets a round with recorded requests ready, and makes sure that they still do their work. A token
+ * may expire at any time, and two requests that are both refused would look like a pass.
+ */
+
+import { lastingWrites } from '../../../history/call-effects.ts';
+import { doesWorkOf, signatureOf } from '../../../history/call-requests.ts';
+import { type Pair, SIDES, type Side } from '../../../model/app-request.ts';
+import { type CallProfile, isStickyPair, profilesIn } from '../../../model/data.ts';
+import type { RecordedCall, RequestLocator } from '../../../model/recording.ts';
+import type { AppCall, Calls } from '../calls/calls.ts';
+import type { DataBed } from '../calls/data-bed.ts';
+import { restoreData } from '../calls/restore-data.ts';
+import { HOMES } from '../clients/clients.ts';
+import { located, type RecordedRequest, type Recording } from '../recording/recording.ts';
+import type { Recordings } from '../recording/recordings.ts';
+import { hasUsualAnswer, sendAlone, sessionsOf, whyBroken } from '../recording/replay.ts';
+import { writtenIn } from '../recording/written-names.ts';
+
+/** After a fault, the first requests may meet dead connections. */
+const TRIES = 3;
+const NO_BACKGROUND = { background: [] };
+
+export class BrokenReplayError extends Error {
+  /** Whether a new run, with a new recording, may mend it. */
+  readonly needsNewRun: boolean;
+
+  constructor(route: string, why: string, needsNewRun: boolean) {
+    super(`"${route}" could not be replayed: ${why}`);
+    this.needsNewRun = needsNewRun;
+  }
+}
+
+interface RecordedRoundsOptions {
+  readonly bed: DataBed;
+  readonly calls: Calls;
+  readonly profile: CallProfile;
+  readonly recordings: Recordings;
+  /** Set in the run that has learned the profile. */
+  readonly recording: Recording | undefined;
+}
+
+export class RecordedRounds {
+  readonly #options: RecordedRoundsOptions;
+  #recording: Recording | undefined;
+  /** The signatures of the writes that the requests of each pair have made when they were alone. */
+  readonly #knownWrites = new Map<string, Set<string>>();
+
+  constructor(options: RecordedRoundsOptions) {
+    this.#options = options;
+    this.#recording = options.recording;
+  }
+
+  /** Undefined until a pair has been started or checked. */
+  get recording(): Recording | undefined {
+    return this.#recording;
+  }
+
+  #profileAt(index: number | undefined) {
+    return profilesIn(this.#options.profile)[index ?? 0] as CallProfile & {
+      readonly recorded: RecordedCall;
+    };
+  }
+
+  #broken(route: string, why: string): BrokenReplayError {
+    const { bed, recordings } = this.#options;
+    return new BrokenReplayError(
+      route,
+      why,
+      recordings.noteBreak(bed, this.#recording as Recording, route, why),
+    );
+  }
+
+  #find(locator: RequestLocator): RecordedRequest {
+    const { route } = locator;
+    const why = this.#options.recordings.whyGivenUp(route);
+    if (why !== undefined) throw new BrokenReplayError(route, why, false);
+    const request = located(this.#recording?.requests ?? [], locator);
+    if (!request) throw this.#broken(route, 'your client did not send it this time');
+    return request;
+  }
+
+  /**
+   * Restores the data of a pair, and gives each side its request.
+   * @throws BrokenReplayError, StoreError
+   */
+  async start(pair: Pair) {
+    const { bed, calls, profile, recordings } = this.#options;
+    if (!this.#recording) {
+      await Promise.all(bed.instances.map((instance) => calls.caller.ready(instance)));
+      this.#recording = await recordings.forRun(bed, isStickyPair(profile, pair));
+    }
+    // A warm-up sends a request as it was learned, which need not be a pair that is raced.
+    const { recorded } = this.#profileAt(pair[0]);
+    const planned = profile.recordedPairs?.find((one) => one.pair.join() === pair.join());
+    const [first = recorded.request, second = first] = planned?.requests ?? [];
+    const { request, moment } = (planned ?? recorded).state;
+    const requests = { 1: this.#find(first), 2: this.#find(second) };
+    const state = this.#find(request)[moment];
+    await restoreData(bed, state, profile.remembered);
+    calls.assign(pair, sessionsOf(requests[1], requests[2]));
+    return { requests, state };
+  }
+
+  /** @returns the signatures of its writes */
+  async #replay(step: string, pair: Pair, side: Side, tries = TRIES): Promise<string[]> {
+    const { bed, calls } = this.#options;
+    const { recorded: usual } = this.#profileAt(pair[side - 1]);
+    const { requests, state } = await this.start(pair);
+    const request = requests[side];
+    const replay = await sendAlone(bed, calls, {
+      step,
+      request,
+      state,
+      side,
+      instance: HOMES[side],
+    });
+    const written = writtenIn(replay, NO_BACKGROUND);
+    const missing = usual.writes.filter((name) => !written.includes(name));
+    const why = whyBroken({
+      reply: replay.reply,
+      usual,
+      missing,
+      message: request.message,
+      now: bed.wallClock(),
+    });
+    if (why === undefined) return lastingWrites(replay.requests).map(signatureOf);
+    if (tries === 1) throw this.#broken(request.route, why);
+    return this.#replay(step, pair, side, tries - 1);
+  }
+
+  /**
+   * Sends each request of a pair alone.
+   * @returns whether one has begun to make a further write, as when it renews an ageing session
+   * @throws BrokenReplayError
+   */
+  async check(step: string, pair: Pair): Promise<boolean> {
+    const known =
+      this.#knownWrites.get(pair.join()) ??
+      new Set(pair.flatMap((index) => this.#profileAt(index).first));
+    const { size } = known;
+    for (const side of SIDES.slice(0, new Set(pair).size)) {
+      for (const write of await this.#replay(`${step}-alone`, pair, side)) known.add(write);
+    }
+    this.#knownWrites.set(pair.join(), known);
+    return known.size > size;
+  }
+
+  isChecked(pair: Pair): boolean {
+    return this.#knownWrites.has(pair.join());
+  }
+
+  /** Whether these calls show by themselves that each request of the pair still works. */
+  haveWorked(pair: Pair, made: readonly AppCall[]): boolean {
+    return pair.every((index) => {
+      const { first, recorded } = this.#profileAt(index);
+      return made.some(
+        (call) =>
+          call.requestIndex === index &&
+          hasUsualAnswer(call.returned()?.reply ?? {}, recorded) &&
+          doesWorkOf(first, call.signatures()),
+      );
+    });
+  }
+}
