@@ -23,6 +23,38 @@ describe.for(['postgresql', 'mysql'] as const)('on %s', (database) => {
     expect(await redis.call('KEYS', '*')).toEqual(['job']);
   });
 
+  it('restores a series of states on other servers, whose new ids then follow them', async ({
+    signal,
+  }) => {
+    await using first = await startStores(database, signal);
+    await using second = await startStores(database, signal);
+    const nextTicket = `select nextval(${database === 'mysql' ? 'tickets' : "'tickets'"})`;
+    for (const { query } of [first, second]) {
+      await query(`create table orders (id serial primary key, n int); create sequence tickets;
+        create table orders_seq (next_val int); insert into orders_seq values (1)`);
+    }
+    await first.query('insert into orders (n) values (1)');
+    await first.redis.call('SET', 'cart', 'tea');
+    const earlier = await first.stores.save();
+    await first.query(
+      `insert into orders (n) values (2); update orders_seq set next_val = 51; ${nextTicket}`,
+    );
+    const later = await first.stores.save(earlier);
+    expect(first.stores.changesBetween(earlier, later)).toMatchObject([
+      { table: 'orders', added: [{ n: '2' }], removed: [] },
+    ]);
+
+    await second.stores.advanceGenerators(await first.stores.generators());
+    await second.stores.restore(later);
+    await second.stores.restore(earlier);
+    await second.query('insert into orders (n) values (3)');
+
+    expect((await second.query('select id from orders order by id')).join()).toBe('1,3');
+    expect(await firstValue(second.query, 'select next_val from orders_seq')).toBe('51');
+    expect(Number(await firstValue(second.query, nextTicket))).toBeGreaterThan(1);
+    expect(await second.redis.call('GET', 'cart')).toBe('tea');
+  });
+
   it('leaves id generators running, and dumps their values', async ({ signal }) => {
     await using bed = await startStores(database, signal);
     const { stores, query } = bed;

@@ -204,7 +204,7 @@ export const dataInWords = ({ data, isRacesOnly }: TestFacts): string[] => {
     return recording ? recorded : ['The data was checked after each scenario.'];
   const unrelated = recording?.unrelatedPairs ?? pairs?.skipped;
   const skipped = unrelated
-    ? `, and skipped ${unrelated} in which neither request changes a table or key that the other uses`
+    ? `, and skipped ${unrelated} in which neither request changes ${recording ? 'data' : 'a table or key'} that the other uses`
     : '';
   return [
     `${HOW_TRIALS_WORK}${isRacesOnly ? '' : ' or interrupts'} the work at one of its queries. Then the test ${checksInWords(data)}.`,

@@ -34,8 +34,11 @@ export interface HttpStep {
 export interface ReplyLooks extends Pick<HttpAnswer, 'status' | 'location'> {
   /** It is a page or a redirect, with which a form is answered. */
   readonly isForBrowser: boolean;
-  /** Its status, its cookies, and the words of its redirect and its body, apart from numbers. */
-  readonly features: ReadonlySet<string>;
+  /** Its status, and the words of its redirect. */
+  readonly head: ReadonlySet<string>;
+  /** The words of its body. Those with a digit are left out. */
+  readonly words: ReadonlySet<string>;
+  readonly cookies: ReadonlySet<string>;
 }
 
 export interface CallReply {
@@ -99,10 +102,9 @@ export const looksOf = ({ status, location, cookies = [], body }: HttpAnswer): R
   status,
   location,
   isForBrowser: (status >= 300 && status < 400) || isMarkup(body),
-  features: new Set([
-    `status ${status}`,
-    ...cookies.map((name) => `cookie ${name}`),
-    ...wordsIn(location ?? '').map((word) => `to ${word}`),
+  head: new Set([String(status), ...wordsIn(location ?? '')]),
+  cookies: new Set(cookies),
+  words: new Set([
     ...wordsIn(textOf(body, body.length)),
     // One field of a JSON body may be true while another is false.
     ...(body.match(/"\w+": ?(?:true|false|null)/g) ?? []),

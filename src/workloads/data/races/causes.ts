@@ -56,9 +56,9 @@ const readsBehindSnapshot = (opening: Exchange, evidence: Evidence): Placed[] =>
  * that counts must go otherwise once the read is fresh. One that is merely left out then, like an
  * audit entry, must also concern the rival.
  */
-const writeWithin = (commit: Exchange, read: Exchange, evidence: Evidence): number | undefined => {
+const writeWithin = (member: Exchange, read: Exchange, evidence: Evidence): number | undefined => {
   const { harmless, harmful, dependentData } = evidence;
-  const later = transactionOf(commit, harmful.own).filter(({ line }) => line > read.line);
+  const later = transactionOf(member, harmful.own).filter(({ line }) => line > read.line);
   const writes = placedAmong(later.filter(mayWrite), evidence);
   const isSentAnyway = ({ position, query }: Placed): boolean => {
     const usual = harmless.queries.get(position);
@@ -87,6 +87,14 @@ const dependentWriteOf = (
   if (!closing?.place.writes) return undefined;
   const query = evidence.harmful.queries.get(closing.position);
   if (!query) return undefined;
+  // The harm also ends at a write that merely locks the rival out, such as the update of a counter.
+  if (closing.place.role === 'write' && targetOf(query) !== targetOf(read)) {
+    const within = writeWithin(query, read, evidence) ?? closing.position;
+    const write = evidence.harmful.queries.get(within) ?? query;
+    return write.line < query.line && targetOf(write) === targetOf(read)
+      ? within
+      : closing.position;
+  }
   const hasCommitted = closing.place.role === 'commit' && hasSucceeded(query);
   return (hasCommitted ? writeWithin(query, read, evidence) : undefined) ?? closing.position;
 };

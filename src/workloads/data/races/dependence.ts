@@ -47,7 +47,7 @@ const dataOf = (query: Exchange, { indirectNames }: RaceTrace): readonly string[
 };
 
 /** Two new rows can only collide in a constraint, and that shows in the reply. */
-const onlyAdds = ({ traits }: Exchange): boolean =>
+export const onlyAdds = ({ traits }: Exchange): boolean =>
   traits.verb === 'INSERT' && !traits.hasSubquery && !traits.updatesOnConflict;
 
 /** Whether the query may use data that one of the others uses too. */

@@ -19,12 +19,27 @@ const CREDENTIALS = /^(?:authorization|cookie|x-.*(?:user|key|auth).*)$/i;
 /** How many pairs of requests are tried for two groups. */
 const TRIES = 2;
 
-/** A page view writes nothing of its own, but only what other routes write too, such as a session. */
-export const isPageView = ({ request, writeShapes }: Variant, all: readonly Variant[]): boolean =>
-  isSafeMethod(request.message.head.method) &&
-  writeShapes.every((shape) =>
-    all.some((other) => other.request.route !== request.route && other.writeShapes.includes(shape)),
+/** A write is routine if this many routes make it although their method only reads. */
+const ROUTES_OF_ROUTINE = 3;
+
+const isSafe = ({ request }: Variant): boolean => isSafeMethod(request.message.head.method);
+
+/** The shapes of the writes that come with any request, such as the renewal of its session. */
+export const routineWritesOf = (variants: readonly Variant[]): string[] => {
+  const safe = variants.filter(isSafe);
+  const routesWith = (shape: string): number =>
+    new Set(
+      safe.flatMap(({ request, writeShapes }) =>
+        writeShapes.includes(shape) ? request.route : [],
+      ),
+    ).size;
+  return [...new Set(safe.flatMap(({ writeShapes }) => writeShapes))].filter(
+    (shape) => routesWith(shape) >= ROUTES_OF_ROUTINE,
   );
+};
+
+export const isPageView = (variant: Variant, routine: readonly string[]): boolean =>
+  isSafe(variant) && variant.writeShapes.every((shape) => routine.includes(shape));
 
 const credentialsOf = ({ message }: RecordedRequest): string =>
   message.head.fields.filter(([name]) => CREDENTIALS.test(name)).join();
@@ -81,10 +96,11 @@ export const candidatesAmong = (
   recorded: readonly RecordedRequest[],
 ): { choices: Candidate[][]; unrelated: number } => {
   const variants = replayed.map(({ variant }) => variant);
+  const routine = routineWritesOf(variants);
   const raced = new Set(replayed.flatMap(({ requests }) => requests));
   // One page view stands for all that make the same writes.
   const keyOf = ({ variant }: ReplayedGroup): string =>
-    [isPageView(variant, variants) || variant.request.route, ...variant.writeShapes].join();
+    [isPageView(variant, routine) || variant.request.route, ...variant.writeShapes].join();
   const groups = [...grouped(replayed, keyOf).values()].map((alike) => {
     const { variant } = alike[0];
     return {

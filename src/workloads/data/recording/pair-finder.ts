@@ -4,11 +4,20 @@
  * the data of the payment, so the two are raced there.
  */
 
+import { lastingWrites } from '../../../history/call-effects.ts';
 import { missingFrom, signatureOf } from '../../../history/call-requests.ts';
+import { plainName } from '../../../history/queries/sql-names.ts';
 import type { Pair } from '../../../model/app-request.ts';
 import type { RecordedPair, RecordingFacts } from '../../../model/recording.ts';
-import { type Candidate, candidatesAmong, isPageView, type Member } from './candidate-pairs.ts';
+import {
+  type Candidate,
+  candidatesAmong,
+  isPageView,
+  type Member,
+  routineWritesOf,
+} from './candidate-pairs.ts';
 import type { ReplayedGroup } from './check-replays.ts';
+import { mayInfluence } from './influence.ts';
 import { locatorOf, type RecordedRequest } from './recording.ts';
 import { hasUsualAnswer, type Replay } from './replay.ts';
 import {
@@ -30,10 +39,13 @@ export interface FoundPairs
   readonly pairs: readonly RecordedPair[];
 }
 
-/** A request that does its work on some data. Without a replay, that was known before. */
+/** A request that has done its work on some data. */
 interface Working extends Situation, Member {
-  readonly replay?: Replay;
+  readonly replay: Replay;
+  readonly writes: readonly string[];
 }
+
+type Fate = 'raced' | 'unrelated' | 'without-data';
 
 const areEqual = (one: readonly string[], other: readonly string[]): boolean =>
   one.length === other.length && missingFrom(one, other).length === 0;
@@ -44,8 +56,8 @@ export class PairFinder {
   /** The variants that are raced with themselves. */
   readonly #distinct: Variant[] = [];
   readonly #mixed: RecordedPair[] = [];
-  /** What page views write. A request that writes nothing else has not done its work. */
-  #routineWrites: readonly string[] = [];
+  #routine: readonly string[] = [];
+  #views: readonly string[] = [];
 
   constructor(replayer: Replayer) {
     this.#replayer = replayer;
@@ -68,29 +80,30 @@ export class PairFinder {
     this.#distinct.push(variant);
   }
 
+  /** The routine writes, unless they are all the work that this variant does. */
+  #sideWritesOf({ writeShapes }: Variant): readonly string[] {
+    return missingFrom(this.#routine, writeShapes).length > 0 ? this.#routine : [];
+  }
+
   /** Undefined if the request does not do its work on this data. */
   async #tryOn(state: State, { request, variant }: Member): Promise<Working | undefined> {
     const working = { request, variant, state, rhythm: variant.rhythm };
-    if (request === variant.request && state.request === request && state.moment === 'before')
-      return working;
     const { recorded } = variant.profile;
     const replay = await this.#replayer.replay(working);
-    const own = recorded.writes.filter((name) => !this.#routineWrites.includes(name));
-    const written = this.#replayer.writtenBy(working, replay);
-    const hasWritten = (own.length > 0 ? own : recorded.writes).some((name) =>
-      written.includes(name),
+    const ofWork = lastingWrites(replay.sent).filter(
+      ({ shape }) => !this.#sideWritesOf(variant).includes(shape),
     );
+    const writes = essentialAmong(this.#replayer.writtenBy(working, replay));
+    const hasWritten = ofWork.length > 0 && writes.some((name) => recorded.writes.includes(name));
     return hasWritten && hasUsualAnswer(replay.reply, recorded)
-      ? { ...working, replay }
+      ? { ...working, replay, writes }
       : undefined;
   }
 
   /** On other data, a request may send other queries, and then needs a profile of its own. */
   async #variantOf(working: Working): Promise<Variant | undefined> {
-    const { request, variant, replay } = working;
-    if (!replay) return variant;
+    const { request, variant, replay, writes } = working;
     const known = this.#variantsOf(request);
-    const writes = essentialAmong(this.#replayer.writtenBy(working, replay));
     const same = known.find(
       ({ profile: { first, recorded } }) =>
         areEqual(first, replay.requests.map(signatureOf)) &&
@@ -128,28 +141,70 @@ export class PairFinder {
     return [one, other === -1 || isTaken ? variants.push(second) - 1 : other];
   }
 
-  /** @returns whether the guest works on the data that the host has met */
-  async #addPair(host: Member, guest: Member): Promise<boolean> {
-    const state = { moment: 'before', request: host.request } as const;
-    const ofGuest = await this.#tryOn(state, guest);
-    const ofHost = ofGuest && (await this.#tryOn(state, host));
-    if (!ofGuest || !ofHost) return false;
-    const first = await this.#variantOf(ofHost);
-    const second = await this.#variantOf(ofGuest);
-    if (!first || !second) return false;
-    const requests = [locatorOf(host.request), locatorOf(guest.request)] as const;
-    this.#mixed.push({ pair: this.#pairOf(first, second), requests, state: locatorOfState(state) });
-    return true;
+  /** Call it when the writer has just been replayed. */
+  async #mayInfluence(writer: Working, other: Working): Promise<boolean> {
+    const after = await this.#replayer.sendNext(other);
+    // One page view is raced with every request, and stands for the routine writes of all others.
+    const routine = this.#sideWritesOf(writer.variant);
+    return mayInfluence({
+      writer: writer.replay,
+      alone: other.replay,
+      after,
+      routine,
+      views: this.#views,
+    });
   }
 
-  async #addAny(candidates: readonly Candidate[]): Promise<void> {
-    for (const [earlier, later] of candidates) {
-      if ((await this.#addPair(earlier, later)) || (await this.#addPair(later, earlier))) return;
+  /** @param ofGuest the other request, on the data that the host has met */
+  async #addPair(host: Member, ofGuest: Working): Promise<Fate> {
+    const { state } = ofGuest;
+    const ofHost = await this.#tryOn(state, host);
+    if (!ofHost) return 'without-data';
+    if (!(await this.#mayInfluence(ofHost, ofGuest))) {
+      await this.#replayer.replay(ofGuest);
+      if (!(await this.#mayInfluence(ofGuest, ofHost))) return 'unrelated';
     }
+    const first = await this.#variantOf(ofHost);
+    const second = await this.#variantOf(ofGuest);
+    if (!first || !second) return 'without-data';
+    const requests = [locatorOf(host.request), locatorOf(ofGuest.request)] as const;
+    this.#mixed.push({ pair: this.#pairOf(first, second), requests, state: locatorOfState(state) });
+    return 'raced';
+  }
+
+  /** Data on which the guest writes exactly its usual tables comes first. */
+  async *#meetingsOf(candidates: readonly Candidate[]): AsyncGenerator<[Member, Working]> {
+    const unusual: [Member, Working][] = [];
+    for (const [host, guest] of candidates.flatMap(([earlier, later]): Candidate[] => [
+      [earlier, later],
+      [later, earlier],
+    ])) {
+      const working = await this.#tryOn({ moment: 'before', request: host.request }, guest);
+      if (!working) continue;
+      if (areEqual(working.writes, guest.variant.profile.recorded.writes)) yield [host, working];
+      else unusual.push([host, working]);
+    }
+    yield* unusual;
+  }
+
+  async #addAny(candidates: readonly Candidate[]): Promise<Fate> {
+    let fate: Fate = 'without-data';
+    for await (const [host, ofGuest] of this.#meetingsOf(candidates)) {
+      const latest = await this.#addPair(host, ofGuest);
+      if (latest === 'raced') return latest;
+      if (latest === 'unrelated') fate = latest;
+    }
+    return fate;
+  }
+
+  async #findViews(): Promise<string[]> {
+    const { stores } = this.#replayer.bed;
+    const tables = (await stores.columns()).map(({ table }) => plainName(table));
+    return (await stores.indirectNames()).filter((name) => !tables.includes(name));
   }
 
   get #selfPairs(): RecordedPair[] {
-    const rankOf = (variant: Variant): number => Number(isPageView(variant, this.#variants));
+    const rankOf = (variant: Variant): number => Number(isPageView(variant, this.#routine));
     return this.#distinct
       .toSorted((one, other) => rankOf(one) - rankOf(other))
       .map((variant) => {
@@ -165,23 +220,21 @@ export class PairFinder {
     recorded: readonly RecordedRequest[],
   ): Promise<FoundPairs> {
     for (const { variant } of replayed) this.#addRecorded(variant);
-    this.#routineWrites = this.#variants
-      .filter((variant) => isPageView(variant, this.#variants))
-      .flatMap(({ profile }) => profile.recorded.writes);
+    this.#routine = routineWritesOf(this.#variants);
+    this.#views = await this.#findViews();
     for (const variant of [...this.#variants]) await this.#addRepeat(variant);
     const { choices, unrelated } = candidatesAmong(replayed, recorded);
-    let tried = 0;
+    const fates: Fate[] = [];
     for (const candidates of choices.slice(0, MOST_PAIRS_TRIED)) {
       if (this.#mixed.length >= MOST_PAIRS) break;
-      await this.#addAny(candidates);
-      tried += 1;
+      fates.push(await this.#addAny(candidates));
     }
     return {
       variants: this.#variants,
       pairs: [...this.#selfPairs, ...this.#mixed],
-      unrelatedPairs: unrelated,
-      pairsWithoutData: tried - this.#mixed.length,
-      pairsOverLimit: choices.length - tried,
+      unrelatedPairs: unrelated + fates.filter((fate) => fate === 'unrelated').length,
+      pairsWithoutData: fates.filter((fate) => fate === 'without-data').length,
+      pairsOverLimit: choices.length - fates.length,
     };
   }
 }

@@ -2,6 +2,7 @@
 
 import { stripVTControlCharacters } from 'node:util';
 import { withoutBackground } from '../../../history/background.ts';
+import { plainName } from '../../../history/queries/sql-names.ts';
 import { pause } from '../../../model/deadline.ts';
 import { messageOf, UsageError } from '../../../model/errors.ts';
 import { asStoreError, type SavedData, StoreError } from '../../../testbed/stores.ts';
@@ -17,7 +18,7 @@ import { idsOf, RouteNamer } from './routes.ts';
 import { runClient, urlOf } from './run-client.ts';
 import { writtenIn } from './written-names.ts';
 
-const LINES_OF_FAILED_CLIENT = 8;
+const LINES_OF_FAILED_CLIENT = 15;
 
 /** The way to the user. What is said here is stored nowhere. */
 export interface RecordingTerminal {
@@ -67,7 +68,7 @@ class Recorder {
     const { before, after, sent, hasWaited, repliedAt } = request;
     const { background } = this.#jobs;
     const changes = before === after ? [] : this.#bed.stores.changesBetween(before, after);
-    const tables = changes.map(({ table }) => table);
+    const tables = changes.map(({ table }) => plainName(table));
     // It may have waited for a request to its own address, which a replay must lead to the instance.
     const message = { head, body, ...(hasWaited && { replacedPort: port }) };
     const route = this.#routes.routeOf(message, changes);

@@ -1,7 +1,9 @@
 /** Sends one recorded request alone, on saved data, and compares the result with the recording. */
 
+import { plainName } from '../../../history/queries/sql-names.ts';
 import { list } from '../../../model/phrases.ts';
 import type { UsualAnswer } from '../../../model/recording.ts';
+import { textOfRow } from '../../../model/table-changes.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { SavedData } from '../../../testbed/stores.ts';
 import type { AppCall, Calls, FinishedCall } from '../calls/calls.ts';
@@ -18,7 +20,10 @@ import { leadsTo, RouteNamer } from './routes.ts';
 const REPLY_LIMIT: Millis = 60_000;
 const LIMIT_AFTER_WAIT: Millis = 10_000;
 
-export interface Replay extends FinishedCall, Activity {}
+export interface Replay extends FinishedCall, Activity {
+  /** The former text of each row that it has changed or removed, with its table. */
+  readonly oldRows: ReadonlyMap<string, string>;
+}
 
 interface Sending extends PlannedCall {
   readonly step: string;
@@ -44,7 +49,14 @@ export const sendAlone = async (bed: DataBed, calls: Calls, sending: Sending): P
   else call.abandon();
   await calls.finish(call);
   const changes = bed.stores.changesBetween(before, await bed.stores.save(before));
-  return { ...(await calls.summaryOf(call)), tables: changes.map(({ table }) => table) };
+  const oldRows = changes.flatMap(({ table, removed }) =>
+    removed.map((row) => [textOfRow(row), plainName(table)] as const),
+  );
+  return {
+    ...(await calls.summaryOf(call)),
+    tables: changes.map(({ table }) => plainName(table)),
+    oldRows: new Map(oldRows),
+  };
 };
 
 export const hasUsualAnswer = (

@@ -76,10 +76,13 @@ export class Replayer {
   }
 
   async #send(
-    { request, state }: Situation,
+    situation: Situation,
     instance: string,
     afterReply?: (call: AppCall) => Promise<void>,
   ): Promise<Replay> {
+    const { request, state } = situation;
+    this.#calls.rhythms[CURRENT] = this.#rhythmOf(situation);
+    this.#calls.assign([CURRENT, CURRENT], sessionsOf(request));
     const step = this.#step;
     const sending = {
       step,
@@ -94,20 +97,22 @@ export class Replayer {
     return replay;
   }
 
-  async #restore(situation: Situation): Promise<void> {
-    const { request, state } = situation;
-    await this.bed.stores.restore(
+  #restore({ state }: Situation): Promise<void> {
+    return this.bed.stores.restore(
       state.request[state.moment],
       (name) => !this.remembered.includes(name),
     );
-    this.#calls.rhythms[CURRENT] = this.#rhythmOf(situation);
-    this.#calls.assign([CURRENT, CURRENT], sessionsOf(request));
   }
 
   /** @throws BrokenInTurnError, StoreError */
   async replay(situation: Situation, instance: string = VICTIM): Promise<Replay> {
     await this.#restore(situation);
     return this.#send(situation, instance);
+  }
+
+  /** Sends a request on the data that the previous one has left. */
+  sendNext(situation: Situation): Promise<Replay> {
+    return this.#send(situation, VICTIM);
   }
 
   /** As `replay`, and waits for `--settle`, to see the background and any work after the reply. */

@@ -3,7 +3,6 @@
 import { type Background, withoutBackground } from '../../../history/background.ts';
 import { lastingWrites } from '../../../history/call-effects.ts';
 import { isSqlWork } from '../../../history/call-requests.ts';
-import { plainName } from '../../../history/queries/sql-names.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { namesIn } from '../learn/data-access.ts';
 import type { Activity } from './recording.ts';
@@ -28,7 +27,7 @@ export const writtenIn = ({ sent, tables }: Activity, background: Background): s
   const ofBackground = namesOfWrites(writes).filter((name) => !ownNames.includes(name));
   // A trigger or a cascade changes tables that no query names.
   const ownTables = ownWrites.some(isSqlWork)
-    ? tables.map(plainName).filter((table) => !ofBackground.includes(table))
+    ? tables.filter((table) => !ofBackground.includes(table))
     : [];
   return [...ownTables, ...ownNames.filter((name) => name.startsWith(KEYS))];
 };

@@ -12,15 +12,40 @@ import type { Observation, ObservedCall } from './observation.ts';
 /** One reply cannot show which of its words are random. */
 const LEAST_REPLIES = 2;
 
-const featuresOf = ({ looks }: ObservedCall): string[] => [...(looks?.features ?? [])];
+type Part = 'head' | 'words' | 'cookies';
 
-const has = ({ looks }: ObservedCall, feature: string): boolean =>
-  looks?.features.has(feature) === true;
-
-const commonFeaturesOf = (calls: readonly ObservedCall[]): string[] => {
-  const [first] = calls;
-  if (!first || calls.length < LEAST_REPLIES) return [];
-  return featuresOf(first).filter((feature) => calls.every((call) => has(call, feature)));
+/** Compares one part of a reply with the replies to the calls that did, and did not, do their work. */
+const comparerOf = (
+  part: Part,
+  successes: readonly ObservedCall[],
+  others: readonly ObservedCall[],
+) => {
+  const featuresOf = ({ looks }: ObservedCall): string[] => [...(looks?.[part] ?? [])];
+  const has = ({ looks }: ObservedCall, feature: string): boolean =>
+    looks?.[part].has(feature) === true;
+  const commonTo = (calls: readonly ObservedCall[]): string[] =>
+    calls.length < LEAST_REPLIES
+      ? []
+      : featuresOf(calls[0] as ObservedCall).filter((feature) =>
+          calls.every((call) => has(call, feature)),
+        );
+  const ofAnySuccess = new Set(successes.flatMap(featuresOf));
+  const ofEverySuccess = commonTo(successes);
+  const ofOthersOnly = commonTo(others).filter((feature) => !ofAnySuccess.has(feature));
+  const isRandom = [...ofAnySuccess].some(
+    (feature) => successes.filter((call) => has(call, feature)).length === 1,
+  );
+  const lacksAnything = (call: ObservedCall): boolean =>
+    ofEverySuccess.some((feature) => !has(call, feature));
+  const isLikeOthers = (call: ObservedCall): boolean =>
+    ofOthersOnly.some((feature) => has(call, feature));
+  const hasNews = (call: ObservedCall): boolean =>
+    !isRandom && featuresOf(call).some((feature) => !ofAnySuccess.has(feature));
+  return {
+    isLikeOthers,
+    differs: (call: ObservedCall): boolean =>
+      lacksAnything(call) || isLikeOthers(call) || hasNews(call),
+  };
 };
 
 const targetsOf = ({ writes }: ObservedCall): string[] =>
@@ -28,28 +53,27 @@ const targetsOf = ({ writes }: ObservedCall): string[] =>
 
 /** What the serial orders show about the replies to one request. */
 const lessonFrom = (firsts: readonly ObservedCall[], all: readonly ObservedCall[]) => {
-  const targets = firsts
-    .flatMap(targetsOf)
-    .filter((target) => firsts.every((call) => targetsOf(call).includes(target)));
-  const usualTargets = [...new Set(targets)];
-  const hasWorked = (call: ObservedCall): boolean =>
-    usualTargets.every((target) => targetsOf(call).includes(target));
-  const successes = all.filter(hasWorked);
-  const ofAnySuccess = new Set(successes.flatMap(featuresOf));
-  const ofEverySuccess = commonFeaturesOf(successes);
-  const ofRefusals = commonFeaturesOf(all.filter((call) => !hasWorked(call))).filter(
-    (feature) => !ofAnySuccess.has(feature),
+  const usualTargets = [...new Set(firsts.flatMap(targetsOf))].filter((target) =>
+    firsts.every((call) => targetsOf(call).includes(target)),
   );
-  const hasRandomWords = [...ofAnySuccess].some(
-    (feature) => successes.filter((call) => has(call, feature)).length === 1,
-  );
+  const writesOf = (call: ObservedCall): number =>
+    usualTargets.filter((target) => targetsOf(call).includes(target)).length;
+  const hasWorked = (call: ObservedCall): boolean => writesOf(call) === usualTargets.length;
+  const compare = (part: Part) =>
+    comparerOf(
+      part,
+      all.filter(hasWorked),
+      all.filter((call) => !hasWorked(call)),
+    );
+  const parts = { head: compare('head'), words: compare('words'), cookies: compare('cookies') };
   return {
     hasWorked,
-    looksRefused: (call: ObservedCall): boolean =>
-      ofEverySuccess.some((feature) => !has(call, feature)) ||
-      ofRefusals.some((feature) => has(call, feature)),
-    looksNew: (call: ObservedCall): boolean =>
-      !hasRandomWords && featuresOf(call).some((feature) => !ofAnySuccess.has(feature)),
+    // A page also has other words after a success, as when a cart then says "items".
+    isRefusal: (call: ObservedCall): boolean =>
+      !hasWorked(call) &&
+      (parts.head.differs(call) || (writesOf(call) === 0 && parts.words.isLikeOthers(call))),
+    isUnlikeSuccess: (call: ObservedCall): boolean =>
+      Object.values(parts).some(({ differs }) => differs(call)),
   };
 };
 
@@ -82,12 +106,8 @@ export const refusalsLearnedFrom = (samples: readonly Observation[], isOneReques
     return mayBeRefusal(call) ? lesson : undefined;
   };
   // An API that answers a repeat with another body may mean "done already", which is no refusal.
-  const inTurn = (call: ObservedCall): ObservedCall => {
-    const lesson = lessonOf(call);
-    const isRefusal =
-      call.looks?.isForBrowser && lesson?.looksRefused(call) && !lesson.hasWorked(call);
-    return isRefusal ? asRefused(call) : call;
-  };
+  const inTurn = (call: ObservedCall): ObservedCall =>
+    call.looks?.isForBrowser && lessonOf(call)?.isRefusal(call) ? asRefused(call) : call;
   // Some refusals occur only in a race, as that of an optimistic lock does.
   const atOnce = (call: ObservedCall, _: number, calls: readonly ObservedCall[]): ObservedCall => {
     const lesson = lessonOf(call);
@@ -95,9 +115,7 @@ export const refusalsLearnedFrom = (samples: readonly Observation[], isOneReques
       (other) => other !== call && other.instance === call.instance,
     );
     if (!lesson || (lesson.hasWorked(call) && !mayHaveWritesOfOther)) return call;
-    return lesson.looksRefused(call) || lesson.looksNew(call)
-      ? { ...inTurn(call), outcome: 'unknown' }
-      : call;
+    return lesson.isUnlikeSuccess(call) ? { ...inTurn(call), outcome: 'unknown' } : call;
   };
   return { inTurn, atOnce };
 };

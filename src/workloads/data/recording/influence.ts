@@ -1,0 +1,62 @@
+/**
+ * Tells from a few replays whether one request can affect another. Nearly all requests of an
+ * application share some table, but a login and a payment use different rows of `sessions`, and
+ * racing them would only take time. Where the replays leave a doubt, the answer is yes.
+ */
+
+import { effectOf, lastingWrites } from '../../../history/call-effects.ts';
+import { isSqlWork, locksRows, signatureOf } from '../../../history/call-requests.ts';
+import type { Exchange } from '../../../history/traffic.ts';
+import { namesIn } from '../learn/data-access.ts';
+import { onlyAdds } from '../races/dependence.ts';
+import type { Replay } from './replay.ts';
+
+type Effects = Pick<Replay, 'requests' | 'tables' | 'oldRows'>;
+
+export interface Replays {
+  /** The request that may have an influence, and the other one, each alone on the same data. */
+  readonly writer: Effects;
+  readonly alone: Effects;
+  /** The other one, after the writer. */
+  readonly after: Effects;
+  /** The shapes of the writes to leave out, such as the update of a last login. */
+  readonly routine: readonly string[];
+  /** A query on one of these may read any table. */
+  readonly views: readonly string[];
+}
+
+export const mayInfluence = ({ writer, alone, after, routine, views }: Replays): boolean => {
+  if (alone.requests.map(signatureOf).join() !== after.requests.map(signatureOf).join())
+    return true;
+  const allWrites = lastingWrites(writer.requests);
+  const writes = allWrites.filter(({ shape }) => !routine.includes(shape));
+  const unnamed = writer.tables.filter((table) => !allWrites.flatMap(namesIn).includes(table));
+  const written = [...writes.flatMap(namesIn), ...unnamed];
+  const hasCommonRow = [...writer.oldRows].some(
+    ([row, table]) => written.includes(table) && alone.oldRows.has(row),
+  );
+  // No serial order shows what is there only between two commits, or who waits for whose lock.
+  const isWrittenInSteps = (name: string): boolean =>
+    new Set(
+      writes
+        .filter((write) => namesIn(write).includes(name))
+        .map((write) => effectOf(write, writer.requests)),
+    ).size > 1;
+  const locked = writer.requests.filter(locksRows).flatMap(namesIn);
+  const isAffected = (query: Exchange, position: number): boolean => {
+    const names = namesIn(query);
+    const isShared = names.some((name) => written.includes(name));
+    if (isShared && !isSqlWork(query)) return true;
+    if (names.some((name) => isWrittenInSteps(name) || (locksRows(query) && locked.includes(name))))
+      return true;
+    const answer = query.reply?.answer;
+    const isSame = answer !== undefined && answer === after.requests[position]?.reply?.answer;
+    const mayUseAnything =
+      query.traits.hasUnknownEffects || names.some((name) => views.includes(name));
+    return !isSame && (isShared || mayUseAnything === true);
+  };
+  return (
+    hasCommonRow ||
+    alone.requests.some((query, position) => !onlyAdds(query) && isAffected(query, position))
+  );
+};

@@ -1,0 +1,113 @@
+// @module-tag long
+/** `test --client`, with the habits of applications that make a recording hard. */
+import { spawnSync } from 'node:child_process';
+import { afterAll, expect, it } from 'vitest';
+import { leftBehind, RunningCommand } from '../../../src/cli/command.fixture.ts';
+import { answerOf, BOX_OFFICE, raced, testOf } from './box-office.fixture.ts';
+
+const REFUND = 'POST /orders/{id}/refund';
+const ONLY_REFUND = ['--route', '/orders/:id/refund'];
+
+afterAll(async () => expect(await leftBehind()).toEqual([]));
+
+it('races a refund on the data that the payment has left, and stores no password', {
+  tags: ['quick'],
+}, async () => {
+  using command = new RunningCommand([...testOf('refund'), '--races-only', ...ONLY_REFUND]);
+  const { code, failingPairs, recording, said } = await answerOf(command);
+  expect({ code, failingPairs }, said).toEqual({
+    code: 1,
+    failingPairs: [`${REFUND} with itself`],
+  });
+  expect(recording).toMatchObject({ requests: 4, writing: 4, routes: [REFUND] });
+  const isStored = (text: string) => spawnSync('grep', ['-rqF', text, command.folder]).status === 0;
+  expect([REFUND, 'open-sesame', 'session='].filter(isStored)).toEqual([REFUND]);
+});
+
+it.for(['postgresql-single', 'mysql'])(
+  'passes the mended refund on %s, also under faults',
+  async (on) => {
+    using command = new RunningCommand([
+      ...testOf('refund', { mode: 'mended', on }),
+      ...ONLY_REFUND,
+    ]);
+    const { code, faults, said } = await answerOf(command);
+    expect(code, said).toBe(0);
+    expect(faults.kill.held).toBeGreaterThan(0);
+  },
+);
+
+it('races a session in memory within its instance, and still names the cause', async () => {
+  const { findings, recording, said } = await raced(
+    testOf('refund'),
+    ...ONLY_REFUND,
+    '--env',
+    'SESSIONS=memory',
+  );
+  expect(findings, said).toMatchObject([{ id: 'race-efb3' }]);
+  expect(recording.sticky).toEqual([REFUND]);
+});
+
+it('races two users, and learns which pages are refusals', async () => {
+  const { failingPairs, recording, said } = await raced(testOf('two-users edit'));
+  expect(recording.routes).toEqual(['POST /front-row', 'POST /edit']);
+  expect(failingPairs, said).toEqual(['POST /front-row with itself']);
+});
+
+it('passes streams, a long poll, an upload and a call to its own address', async () => {
+  const { code, recording, warnings, said } = await raced(testOf('protocols'));
+  expect({ code, warnings }, said).toEqual({ code: 0, warnings: undefined });
+  expect(recording.routes).toEqual(['PUT /poster', 'POST /letters']);
+  expect(recording.leftOut.map(({ route }: { route: string }) => route).sort()).toEqual([
+    'GET /events',
+    'GET /poll',
+    'GET /socket',
+    'POST /login',
+  ]);
+});
+
+it('races a GET that writes, although its client has failed', async () => {
+  const { failingPairs, warnings } = await raced(testOf('view fail'));
+  expect(failingPairs).toEqual(['GET /shows/{id} with itself']);
+  expect(warnings).toEqual([expect.stringContaining('Your client failed (exit code 1)')]);
+});
+
+it.for([
+  ['job', 'POST /jobs', ['--process', `worker=${BOX_OFFICE} worker`]],
+  ['later', 'POST /later', []],
+] as const)('follows the work after a reply: %s', async ([journey, route, options]) => {
+  const { failingPairs, said } = await raced(testOf(journey), '--settle', '1s', ...options);
+  expect(failingPairs, said).toEqual([`${route} with itself`]);
+});
+
+it('does not pass if a request is silently refused in its replay', async () => {
+  const { code, recording, said } = await raced(testOf('code edit'));
+  expect(code, said).toBe(3);
+  expect(recording.leftOut).toContainEqual({
+    route: 'POST /codes/{id}',
+    why: expect.stringContaining('did not write shows again'),
+    isBroken: true,
+  });
+});
+
+it('does not pass if the session keeps ending in the middle of the races', async () => {
+  const { code, recording, said } = await raced(testOf('edit'), '--env', 'SESSION_USES=6');
+  expect(code, said).toBe(3);
+  expect(recording.leftOut).toContainEqual({
+    route: 'POST /edit',
+    why: expect.stringMatching(/^later in the test, .* to \/login/),
+    isBroken: true,
+  });
+});
+
+it('records again when the session has ended once', async () => {
+  const { code, said } = await raced(testOf('edit'), '--env', 'SESSION_USES=25');
+  expect(code, said).toBe(0);
+});
+
+it('refuses a client that sends nothing', async () => {
+  using command = new RunningCommand([...testOf(''), '--client', 'true']);
+  const { code, stderr } = await command.finished;
+  expect(code).toBe(64);
+  expect(stderr).toMatch(/sent no request.*inside the application's process/s);
+});
