@@ -7,13 +7,14 @@ const partWith = (...routes: string[]): RecordingFacts => ({
   routes,
   sticky: [],
   leftOut: [{ route: 'GET /events', why: 'a stream' }],
-  unrelatedPairs: 0,
-  pairsWithoutData: 0,
-  pairsOverLimit: 0,
+  pairs: { unrelated: 0, withoutData: 0, overLimit: 0, left: 1 },
 });
 
-it('joins equal parts of --shard without counting anything twice', () => {
-  expect(joinedRecordings(partWith('pay'), partWith('pay'))).toEqual(partWith('pay'));
+it('adds up the pairs of two parts of --shard, but not their requests', () => {
+  expect(joinedRecordings(partWith('pay'), partWith('pay'))).toMatchObject({
+    ...partWith('pay'),
+    pairs: { left: 2 },
+  });
 });
 
 it('does not pass a route that one part has not seen', () => {

@@ -54,6 +54,17 @@ export interface RouteLeftOut {
   readonly isBroken?: true;
 }
 
+/** The pairs of two different requests that were not raced. */
+export interface PairCounts {
+  /** Neither request affects the other. */
+  readonly unrelated: number;
+  /** The test found no data on which both requests work. */
+  readonly withoutData: number;
+  readonly overLimit: number;
+  /** The test ended before it had looked at them. */
+  readonly left: number;
+}
+
 export interface RecordingFacts {
   readonly requests: number;
   /** How many of the requests changed data. */
@@ -63,11 +74,7 @@ export interface RecordingFacts {
   /** Those of them that are raced within one instance, and get no faults. */
   readonly sticky: readonly string[];
   readonly leftOut: readonly RouteLeftOut[];
-  /** The pairs of requests that cannot conflict. */
-  readonly unrelatedPairs: number;
-  /** The pairs for which the test found no data on which both requests work. */
-  readonly pairsWithoutData: number;
-  readonly pairsOverLimit: number;
+  readonly pairs: PairCounts;
 }
 
 export const withRoutesLeftOut = (
@@ -96,5 +103,12 @@ export const joinedRecordings = (first: RecordingFacts, second: RecordingFacts):
       }),
     );
   const sticky = [...new Set([...first.sticky, ...second.sticky])];
-  return withRoutesLeftOut({ ...first, routes, sticky }, [...second.leftOut, ...uneven]);
+  const sumOf = (name: keyof PairCounts): number => first.pairs[name] + second.pairs[name];
+  const pairs = {
+    unrelated: sumOf('unrelated'),
+    withoutData: sumOf('withoutData'),
+    overLimit: sumOf('overLimit'),
+    left: sumOf('left'),
+  };
+  return withRoutesLeftOut({ ...first, routes, sticky, pairs }, [...second.leftOut, ...uneven]);
 };

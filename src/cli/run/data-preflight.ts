@@ -125,7 +125,11 @@ export const preflightOfData = async (
     runner,
     seed,
   }));
-  const recordings = recordingsFor(source.service, recordingTerminalOf(context, stopClock));
+  const recordings = recordingsFor(
+    source.service,
+    recordingTerminalOf(context, stopClock),
+    flags.shard,
+  );
   const startRun = (learns: number): Promise<LiveRun> =>
     LiveRun.start(runner, service, {
       seed,

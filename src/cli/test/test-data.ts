@@ -21,9 +21,12 @@ import { recordsClient, type ServiceOptions } from '../../model/service.ts';
 import { type DataFacts, RACES_ONLY } from '../../model/test-facts.ts';
 import { WORK_NODE } from '../../model/work-route.ts';
 import type { TestWork } from '../../report/terminal/test-progress.ts';
+import { withCalls } from '../../workloads/data/data-service.ts';
+import type { Recordings } from '../../workloads/data/recording/recordings.ts';
 import { DataSweep } from '../../workloads/data/sweep/data-sweep.ts';
 import { LiveRun } from '../../workloads/data/sweep/live-run.ts';
 import { LiveRuns } from '../../workloads/data/sweep/live-runs.ts';
+import { hasPairsLeft, raceFurtherPairs } from '../../workloads/data/sweep/race-recording.ts';
 import { withLateWritesJoined } from '../../workloads/data/trials/late-writes.ts';
 import type { LearnedData } from '../run/data-preflight.ts';
 import { concurrencyOf, type RunFlags } from '../run-flags.ts';
@@ -86,6 +89,18 @@ const workOf = (sweep: DataSweep, part: 'races' | 'faults'): TestWork[] =>
     .filter(({ fault }) => (fault === 'race') === (part === 'races'))
     .map(({ fault, ...work }) => ({ ...work, situations: DATA_FAULTS[fault] }));
 
+/** The pairs that are yet to be found should take as long as the average pair so far. */
+const withLikelyPairs = (
+  work: TestWork[],
+  { pairCount }: DataSweep,
+  recordings: Recordings | undefined,
+): TestWork[] => {
+  const likely = recordings?.search.likelyPairsLeft ?? 0;
+  if (likely === 0 || pairCount === 0) return work;
+  const ofPair = work.reduce((sum, { usual }) => sum + usual, 0) / pairCount;
+  return [...work, { usual: likely * ofPair, state: 'waiting', situations: DATA_FAULTS.race }];
+};
+
 interface DataTestSettings {
   /** Also aborts at the time limit. */
   readonly signal: AbortSignal;
@@ -137,8 +152,8 @@ export const testData = async (
   await using runs = new LiveRuns({
     first: firstRun,
     admit: scheduler.admit,
-    start: (dataCase, number) =>
-      LiveRun.start(runner, service, {
+    start: (dataCase, number, extended = calls) =>
+      LiveRun.start(runner, withCalls(service, extended), {
         dataCase,
         seed: `${result.seed}-d${number}`,
         signal: trialSignal,
@@ -170,7 +185,18 @@ export const testData = async (
       ...warnings,
     ]),
   );
-  display.follow('races', () => ({ work: workOf(sweep, 'races'), isPlanned: true }));
+  display.follow('races', () => ({
+    work: withLikelyPairs(workOf(sweep, 'races'), sweep, recordings),
+    isPlanned: true,
+  }));
+  const race = async (): Promise<void> => {
+    await sweep.race();
+    if (!hasPairsLeft({ recordings }) || trialSignal.aborted) return;
+    context.say(
+      'Each recorded request has been raced with itself. Pairs of two different ones come next.',
+    );
+    await raceFurtherPairs(sweep, runs, { recordings, serialChecks }, trialSignal);
+  };
   const skipLock = (reason: string, lockError?: string): void => {
     record.skipLock(reason, lockError);
     display.leaveOut('scenarios', 'queries');
@@ -180,7 +206,7 @@ export const testData = async (
   };
   if (flags.racesOnly) {
     skipLock(RACES_ONLY);
-    return await sweep.race();
+    return await race();
   }
   display.follow('faults', () => ({ work: workOf(sweep, 'faults'), isPlanned: false }));
   // This is noted now, so that a test that runs out of time does not list the scenarios as left.
@@ -189,7 +215,7 @@ export const testData = async (
   const obstacle = hasWorkers ? NEEDS_ONE_ROLE : lacksLoad;
   const hasLock = profilesIn(calls).some(({ locks }) => locks);
   if (obstacle) skipLock(hasLock ? obstacle : NO_LOCK_SEEN);
-  await sweep.race();
+  await race();
   phases.beginFaults();
   // The situations that the planned faults cover, such as a paused holder.
   const asked = await sweep.planFaults();

@@ -20,8 +20,13 @@ export const recordingSchema = z
     routes: routes('the routes whose requests could be replayed, and so are raced'),
     sticky: routes('those of them that are raced within one instance, and get no faults'),
     leftOut: z.array(routeLeftOut).readonly().describe('the requests that were not raced'),
-    unrelatedPairs: count('the pairs of requests that cannot conflict'),
-    pairsWithoutData: count('the pairs without recorded data on which both requests work'),
-    pairsOverLimit: count('the pairs beyond the limit of one test'),
+    pairs: z
+      .object({
+        unrelated: count('neither request affects the other'),
+        withoutData: count('there is no recorded data on which both requests work'),
+        overLimit: count('they are beyond the limit of one test'),
+        left: count('the test ended before it had looked at them'),
+      })
+      .describe('the pairs of two different requests that were not raced'),
   })
   .describe('present with `--client` or `--record`');

@@ -202,7 +202,7 @@ export const dataInWords = ({ data, isRacesOnly }: TestFacts): string[] => {
   // `requests` counts the queries of one request to the service. It is 0 if there were no trials.
   if (data.requests === 0)
     return recording ? recorded : ['The data was checked after each scenario.'];
-  const unrelated = recording?.unrelatedPairs ?? pairs?.skipped;
+  const unrelated = recording?.pairs.unrelated ?? pairs?.skipped;
   const skipped = unrelated
     ? `, and skipped ${unrelated} in which neither request changes ${recording ? 'data' : 'a table or key'} that the other uses`
     : '';

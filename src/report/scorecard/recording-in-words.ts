@@ -30,7 +30,7 @@ export const brokenReplaysInWords = (facts: RecordingFacts | undefined): string[
 /** Each gap follows the words "Not tested:". */
 export const gapsOfRecording = (facts: RecordingFacts | undefined): (string | false)[] => {
   if (!facts) return [];
-  const { leftOut, routes: raced, sticky, pairsWithoutData, pairsOverLimit } = facts;
+  const { leftOut, routes: raced, sticky, pairs } = facts;
   const nameOf = (route: string): string =>
     raced.includes(route) ? `some requests to ${route}` : route;
   return [
@@ -39,10 +39,10 @@ export const gapsOfRecording = (facts: RecordingFacts | undefined): (string | fa
     ),
     sticky.length > 0 &&
       `faults, and races between two instances, for ${firstNames(sticky)} (only the instance that served your client accepts them, as with a session in its memory, so they were raced within that one)`,
-    pairsWithoutData > 0 &&
-      `${plural(pairsWithoutData, 'pair')} of requests that never both worked on the same recorded data`,
-    pairsOverLimit > 0 &&
-      `${plural(pairsOverLimit, 'further pair')} of requests (to reach them, choose fewer routes with --route)`,
+    pairs.withoutData > 0 &&
+      `${plural(pairs.withoutData, 'pair')} of requests that never both worked on the same recorded data`,
+    pairs.overLimit > 0 &&
+      `${plural(pairs.overLimit, 'further pair')} of requests (to reach them, choose fewer routes with --route)`,
     'requests that your client did not send, and two users unless it used both',
   ];
 };

@@ -61,7 +61,13 @@ const ID_OR_TIME = /(?:[._]id|Id|_at|At|time|created|updated)$/;
 export const unfinishedRaces = (data: DataFacts | undefined): string[] => {
   const count = racesLeft(data);
   const pairs = data?.pairs?.unfinished;
-  return count === 0 ? [] : [`${plural(count, 'race')}${pairs ? ` of ${firstNames(pairs)}` : ''}`];
+  const unseen = data?.recording?.pairs.left ?? 0;
+  return [
+    ...(count > 0
+      ? [`${plural(count, 'race')}${pairs ? ` of ${firstNames([...new Set(pairs)])}` : ''}`]
+      : []),
+    ...(unseen > 0 ? [`up to ${plural(unseen, 'further pair')} of two different requests`] : []),
+  ];
 };
 
 /** An entry is false or undefined if it does not apply. */

@@ -132,7 +132,10 @@ export const excerptFilter = (
   const connections = new Set(
     lines.flatMap((line) => ('connection' in line ? line.connection : [])),
   );
+  // The profile of a recording grows, and the last one includes all the others.
+  const profile = events.findLast(({ type }) => type === 'call-profile');
   return (event) => {
+    if (event.type === 'call-profile') return event === profile;
     if (event.type === 'connection') return connections.has(event.connection);
     if (event.type === 'call' && steps.includes(event.step)) return true;
     return !BULKY.has(event.type) || chosen.has(event) || requests.has(requestIdOf(event));

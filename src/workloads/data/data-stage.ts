@@ -25,7 +25,7 @@ import { learnDeafRoles } from './learn/deaf-roles.ts';
 import { type Learned, learnCalls } from './learn/learn-calls.ts';
 import { learnLoop } from './learn/learn-loop.ts';
 import { warnOfOtherDatabases, withUnusedDatabase } from './learn/unused-database.ts';
-import { learnRecording } from './recording/learn-recording.ts';
+import { type Extension, learnRecording, withMorePairs } from './recording/learn-recording.ts';
 import type { Observation, SerialOrder } from './serial/observation.ts';
 import { workTraitsOf } from './serial/work-traits.ts';
 import type { SharedByRuns } from './trials/round-starter.ts';
@@ -42,6 +42,10 @@ export interface DirectedRun {
   play(step: string, trial: StoredTrial): Promise<TrialOutcome>;
   observe(step: string, order: SerialOrder): Promise<Observation[]>;
   failQuery(query: QueryToFail): Promise<FailedQuery>;
+  /** Only for a recorded client. */
+  findPairs(): Promise<Extension>;
+  /** Goes on with a profile that `findPairs` has extended, in this run or in another. */
+  adopt(profile: CallProfile): void;
 }
 
 export interface Director {
@@ -145,12 +149,19 @@ class Instances implements AsyncDisposable {
     const learned = await (recordings
       ? learnRecording(bed, caller, step, recordings)
       : learnCalls(bed, caller, step, index));
-    if (learned) bed.options = withRecordedRoutes(bed.options, learned.profile);
+
     return { learned, deaf };
+  }
+
+  async findPairs(profile: CallProfile): Promise<Extension> {
+    const { recordings } = this.#shared;
+    if (!recordings) throw new Error('only a recording has further pairs');
+    return withMorePairs(this.#bed, await this.#start(), profile, recordings);
   }
 
   async playerFor(learned: Learned, nemesis: TrialsOptions): Promise<TrialPlayer> {
     const { profile } = learned;
+    this.#calls?.[Symbol.dispose]();
     this.#calls = new Calls(this.#bed, await this.#start(profile.loop), profilesIn(profile));
     return new TrialPlayer({ bed: this.#bed, calls: this.#calls }, learned, nemesis, this.#shared);
   }
@@ -173,7 +184,7 @@ const runnerOf = (
   { bed, instances, known, director }: RunParts,
   nemesis: TrialsOptions,
 ): TrialRunner => {
-  let learned: Learned | undefined = known && { profile: known, saved: undefined };
+  let learned: Learned | undefined;
   let player: TrialPlayer | undefined;
   const playerFor = async (step: string): Promise<TrialPlayer> => {
     if (!learned) throw new Error(`${step} comes before the calls are known`);
@@ -182,7 +193,13 @@ const runnerOf = (
   };
   const play: DirectedRun['play'] = async (step, trial) =>
     (await playerFor(step)).play(step, trial);
-  if (known) bed.write({ type: 'call-profile', profile: known });
+  const adopt = (profile: CallProfile): void => {
+    learned = { saved: undefined, ...learned, profile };
+    player = undefined;
+    bed.options = withRecordedRoutes(bed.options, profile);
+    bed.write({ type: 'call-profile', profile });
+  };
+  if (known) adopt(known);
   return {
     async run(step, trial) {
       if (!trial.data) throw new Error(`${step} is no trial of the data`);
@@ -193,7 +210,7 @@ const runnerOf = (
       }
       if (!known || !director) {
         learned = await instances.learn(step, director?.learns);
-        if (learned) bed.write({ type: 'call-profile', profile: learned.profile });
+        if (learned) adopt(learned.profile);
       }
       if (learned) {
         await director?.direct(
@@ -203,6 +220,8 @@ const runnerOf = (
               return instances.startTime;
             },
             play,
+            adopt,
+            findPairs: () => instances.findPairs((learned as Learned).profile),
             observe: async (name, order) => (await playerFor(name)).observe(name, order),
             failQuery: async (query) => (await playerFor(step)).queryFailer.fail(query),
           },

@@ -68,7 +68,7 @@ it('passes chunked bodies and several cookies on', async () => {
     body: 'one two!',
     headers: { 'set-cookie': ['a=1', 'b=2'] },
   });
-  expect(await answers()).toEqual([{ status: 200, body: 'one two!' }]);
+  expect(await answers()).toEqual([{ status: 200, body: 'one two!', cookies: ['a', 'b'] }]);
 });
 
 it.each([
@@ -155,7 +155,7 @@ it('hangs up on the instance if the command gives up', async () => {
 it.each([
   ['TLS', '\x16\x03\x01\x02'],
   ['HTTP/2', 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'],
-  ['a WebSocket', 'GET / HTTP/1.1\r\nUpgrade: websocket\r\n\r\n'],
+  ['a WebSocket', 'GET / HTTP/1.1\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n'],
   ['a protocol of lines', 'BUY 7\n'],
 ])('passes %s unread in both directions', async (_, bytes) => {
   const echo = createServer({ allowHalfOpen: true }, (socket) => socket.pipe(socket));

@@ -21,7 +21,6 @@ import {
   prepareAnew,
   restoreState,
 } from '../calls/prepared-state.ts';
-import type { Recording } from '../recording/recording.ts';
 import { AS_IN_TURN } from '../serial/serial-words.ts';
 import { checkEffects } from './check-effects.ts';
 import { accessOf } from './data-access.ts';
@@ -36,7 +35,6 @@ export interface Learned {
   /** The data of `--setup`. Undefined if it could not be saved. */
   readonly saved: SavedData | undefined;
   readonly states?: readonly PreparedState[];
-  readonly recording?: Recording;
 }
 
 /** @throws UsageError unless every invariant holds */

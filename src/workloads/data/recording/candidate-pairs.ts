@@ -15,6 +15,13 @@ export interface Member {
 /** The request that the client has sent first is in front. */
 export type Candidate = readonly [Member, Member];
 
+export interface Candidates {
+  /** The candidates for each pair, of which the first that works is raced. */
+  readonly choices: readonly (readonly Candidate[])[];
+  /** The pairs that share no table or key. */
+  readonly unrelated: readonly (readonly Variant[])[];
+}
+
 const CREDENTIALS = /^(?:authorization|cookie|x-.*(?:user|key|auth).*)$/i;
 /** How many pairs of requests are tried for two groups. */
 const TRIES = 2;
@@ -87,14 +94,13 @@ const promiseOf = (one: Variant, other: Variant, all: readonly Variant[]): numbe
 };
 
 /**
- * Each entry of `choices` has the candidates for one pair, of which the first that works is raced.
  * A group is also paired with itself, since its requests may come from two users. And it is paired
  * with the requests of its route that were refused, which may have come just too late.
  */
 export const candidatesAmong = (
   replayed: readonly ReplayedGroup[],
   recorded: readonly RecordedRequest[],
-): { choices: Candidate[][]; unrelated: number } => {
+): Candidates => {
   const variants = replayed.map(({ variant }) => variant);
   const routine = routineWritesOf(variants);
   const raced = new Set(replayed.flatMap(({ requests }) => requests));
@@ -113,16 +119,15 @@ export const candidatesAmong = (
   const pairs = groups.flatMap((one, index) =>
     groups.slice(index).map((other) => [one, other] as const),
   );
-  const related = pairs.filter(([one, other]) =>
-    canConflict(one.variant.profile, other.variant.profile),
-  );
+  const areRelated = ([one, other]: (typeof pairs)[number]): boolean =>
+    canConflict(one.variant.profile, other.variant.profile);
   const withRefused = groups.map((group) => {
     const requests = recorded.filter(
       (request) => request.route === group.variant.request.route && !raced.has(request),
     );
     return [group, { ...group, requests }] as const;
   });
-  const choices = [...related, ...withRefused]
+  const choices = [...pairs.filter(areRelated), ...withRefused]
     .map(([one, other]) => ({
       candidates: closestOf(one, other),
       promise: promiseOf(one.variant, other.variant, variants),
@@ -130,5 +135,8 @@ export const candidatesAmong = (
     .filter(({ candidates }) => candidates.length > 0)
     .sort((one, other) => other.promise - one.promise)
     .map(({ candidates }) => candidates);
-  return { choices, unrelated: pairs.length - related.length };
+  const unrelated = pairs
+    .filter((pair) => !areRelated(pair))
+    .map((pair) => pair.map(({ variant }) => variant));
+  return { choices, unrelated };
 };

@@ -185,7 +185,7 @@ export class ReplayCheck {
     if (names.length > 0) bed.warn(words.strayWrites(names));
   }
 
-  /** @throws BrokenInTurnError, StoreError */
+  /** @throws StoreError */
   async check(
     groups: readonly Group[],
   ): Promise<{ replayed: ReplayedGroup[]; leftOut: RouteLeftOut[] }> {

@@ -2,9 +2,9 @@ import { expect, it } from 'vitest';
 import { EMPTY, recorded, type Sent, sql } from '../../../history/exchanges.fixture.ts';
 import { mayInfluence } from './influence.ts';
 
-const UPDATE = sql('UPDATE orders SET state = ? WHERE id = ?', { reply: { answer: 1 } });
+const UPDATE = sql('UPDATE orders', { text: 'UPDATE orders SET state = ?', reply: { answer: 1 } });
 const read = (answer: number, from = 'orders') =>
-  sql(`SELECT state FROM ${from}`, { reply: { answer } });
+  sql(`SELECT ${from}`, { text: `SELECT state FROM ${from}`, reply: { answer } });
 const effectsOf = (sent: readonly Sent[], row: string) => ({
   requests: recorded(...sent),
   tables: ['orders'],

@@ -1,7 +1,6 @@
-/** The first run of a test with a recorded client. It turns the recording into a profile. */
+/** Turns a recording into the profile from which the trials are planned, and later extends that. */
 
-import type { CallProfile } from '../../../model/data.ts';
-import { withRoutesLeftOut } from '../../../model/recording.ts';
+import { type CallProfile, profilesIn } from '../../../model/data.ts';
 import { StoreError } from '../../../testbed/stores.ts';
 import type { Caller } from '../calls/callers.ts';
 import { Calls } from '../calls/calls.ts';
@@ -15,13 +14,18 @@ import {
   withJobs,
 } from '../learn/learn-calls.ts';
 import { checkDatabaseIsUsed } from '../learn/unused-database.ts';
+import { candidatesAmong } from './candidate-pairs.ts';
 import { ReplayCheck } from './check-replays.ts';
 import { groupsOf } from './groups.ts';
 import { PairFinder } from './pair-finder.ts';
+import { RacePlan } from './race-plan.ts';
 import type { Recording } from './recording.ts';
 import * as words from './recording-words.ts';
 import type { Recordings } from './recordings.ts';
-import { BrokenInTurnError, Replayer, type Variant } from './replayer.ts';
+import { Replayer, type Variant } from './replayer.ts';
+
+/** An invariant has failed, although the requests came one after the other. */
+class BrokenInTurnError extends Error {}
 
 /** If no request can be replayed, the test still gives its answer, which names them all. */
 const WITHOUT_REQUESTS: CallProfile = {
@@ -45,10 +49,10 @@ const chooseRaces = async (replayer: Replayer, recording: Recording) => {
   const { replayed, leftOut: unreplayed } = await new ReplayCheck(replayer, recording).check(
     groups,
   );
-  const { variants, pairs, ...counts } = await new PairFinder(replayer).find(
-    replayed,
-    recording.requests,
-  );
+  const variants = replayed.map(({ variant }) => variant);
+  const plan = new RacePlan(variants);
+  const finder = new PairFinder(replayer, plan);
+  for (const variant of [...plan.variants]) await finder.addRepeat(variant);
   const routes = routesOf(variants);
   const leftOut = [
     ...unreplayed.filter(({ route, isBroken }) => isBroken || !routes.includes(route)),
@@ -59,12 +63,19 @@ const chooseRaces = async (replayer: Replayer, recording: Recording) => {
     throw words.nothingToRaceError(recording.counts.requests, leftOut);
   }
   const sticky = routesOf(variants.filter(({ profile }) => profile.recorded.isSticky));
-  const facts = withRoutesLeftOut(
-    { ...recording.counts, ...counts, routes, sticky, leftOut: [] },
-    leftOut,
-  );
-  return { variants, pairs, facts };
+  const facts = { ...recording.counts, routes, sticky, leftOut };
+  return { plan, facts, candidates: candidatesAmong(replayed, recording.requests) };
 };
+
+const profilesOf = (
+  variants: readonly Variant[],
+  replayer: Replayer,
+  calls: Calls,
+): CallProfile[] =>
+  withJobs(
+    { bed: replayer.bed, calls },
+    variants.map(({ profile }) => ({ ...profile, remembered: replayer.remembered })),
+  );
 
 /**
  * Call this when all instances are ready.
@@ -80,25 +91,61 @@ export const learnRecording = async (
   using calls = new Calls(bed, caller, [{ background: [], gap: 0, isAsync: false }]);
   await endOfLoadingAll(bed);
   await checkData(bed, step);
-  const recording = await recordings.record(bed);
-  calls.addBusyTime(recording.from);
+  const { recording, busySince } = await recordings.forRun(bed, true);
+  calls.addBusyTime(busySince);
   await checkDatabaseIsUsed(bed);
   if (await bed.invariants.verify(step, 'turns')) return undefined;
 
   bed.showStep('sending each recorded request again, one at a time');
-  const replayer = new Replayer(bed, calls, step);
+  const afterEach = async (): Promise<void> => {
+    if (await bed.invariants.verify(step, 'turns')) throw new BrokenInTurnError();
+  };
+  const replayer = new Replayer({ bed, calls, step, recording, afterEach });
   const chosen = await chooseRaces(replayer, recording).catch((error: unknown) => {
     if (error instanceof StoreError) throw words.noRestoreError(error);
     if (!(error instanceof BrokenInTurnError)) throw error;
   });
   if (!chosen) return undefined;
-  recordings.facts = chosen.facts;
+  recordings.begin(chosen);
   await endLearning(bed, step);
-  const profiles = chosen.variants.map(({ profile }) => ({
-    ...profile,
-    remembered: replayer.remembered,
-  }));
+  const { variants, pairs } = chosen.plan;
   const profile =
-    profiles.length > 0 ? joinedProfiles(withJobs({ bed, calls }, profiles)) : WITHOUT_REQUESTS;
-  return { profile: { ...profile, recordedPairs: chosen.pairs }, saved: recording.end, recording };
+    variants.length > 0 ? joinedProfiles(profilesOf(variants, replayer, calls)) : WITHOUT_REQUESTS;
+  // More profiles may follow, so even a single one is tested as one of several.
+  return { profile: { others: [], ...profile, recordedPairs: pairs }, saved: recording.end };
+};
+
+export interface Extension {
+  readonly profile: CallProfile;
+  /** The run's recording no longer replays. */
+  readonly spoilsRun: boolean;
+}
+
+/** Adds the next portion of pairs. Every profile keeps its position. */
+export const withMorePairs = async (
+  bed: DataBed,
+  caller: Caller,
+  profile: CallProfile,
+  recordings: Recordings,
+): Promise<Extension> => {
+  const known = profilesIn(profile);
+  const { background, idleKeys = [], remembered = [], others = [] } = profile;
+  using calls = new Calls(bed, caller, [{ background, idleKeys, gap: 0, isAsync: false }]);
+  const { recording, busySince } = await recordings.forRun(
+    bed,
+    known.some(({ recorded }) => recorded?.isSticky),
+  );
+  calls.addBusyTime(busySince);
+  const replayer = new Replayer({ bed, calls, step: 'search-for-pairs', recording });
+  replayer.remembered = remembered;
+  const { search } = recordings;
+  const isSound = await search.advance(replayer, (route, why) =>
+    recordings.noteBreak(bed, route, why),
+  );
+  const { variants, pairs } = search.plan;
+  const added = profilesOf(variants.slice(known.length), replayer, calls);
+  return {
+    profile: { ...profile, others: [...others, ...added], recordedPairs: pairs },
+    spoilsRun: !isSound,
+  };
 };

@@ -9,7 +9,7 @@ import { asStoreError, type SavedData, StoreError } from '../../../testbed/store
 import type { DataBed } from '../calls/data-bed.ts';
 import { portOf } from '../clients/clients.ts';
 import type { RequestHead } from '../clients/raw-request.ts';
-import { isOfJob, JobFollower } from './job-follower.ts';
+import { isOfJob, type JobFollower } from './job-follower.ts';
 import { digestOfWrites, distinctShapesOf, isSafeMethod, type Recording } from './recording.ts';
 import { type HandledRequest, RecordingProxy } from './recording-proxy.ts';
 import * as words from './recording-words.ts';
@@ -150,7 +150,7 @@ class Recorder {
 
   async record(saved: SavedData): Promise<Recording> {
     const bed = this.#bed;
-    const from = bed.now;
+
     const { failure, end, strays } = await this.#watchClient(saved);
     const { requests, leftOut, unusedPatterns } = this.#list;
     if (this.#counts.requests === 0)
@@ -160,7 +160,6 @@ class Recorder {
     for (const pattern of unusedPatterns)
       bed.warn(`No recorded request matches the route "${pattern}".`);
     return {
-      from,
       requests,
       leftOut,
       strays,
@@ -177,9 +176,9 @@ class Recorder {
  */
 export const recordClient = async (
   bed: DataBed,
+  jobs: JobFollower,
   terminal: RecordingTerminal,
 ): Promise<Recording> => {
-  const jobs = await JobFollower.start(bed);
   const saved = await bed.stores.save().catch(asStoreError);
   if (saved instanceof StoreError) throw words.noRestoreError(saved);
   return new Recorder(bed, terminal, jobs).record(saved);

@@ -33,8 +33,6 @@ export interface RecordedRequest extends RequestLocator, UsualAnswer, Activity {
 }
 
 export interface Recording {
-  /** When the client began, on the clock of the run that has recorded it. */
-  readonly from: Nanos;
   /** The requests that may have changed data, in the order in which they ended. */
   readonly requests: readonly RecordedRequest[];
   readonly counts: { readonly requests: number; readonly writing: number };

@@ -5,10 +5,20 @@
  */
 
 import { UsageError } from '../../../model/errors.ts';
-import { type RecordingFacts, withRoutesLeftOut } from '../../../model/recording.ts';
+import {
+  type RecordingFacts,
+  type RouteLeftOut,
+  withRoutesLeftOut,
+} from '../../../model/recording.ts';
 import { recordsClient, type ServiceOptions } from '../../../model/service.ts';
+import type { Nanos } from '../../../model/time.ts';
+import type { ShardPart } from '../../../search/planned-trial.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { endOfLoadingAll } from '../calls/readiness.ts';
+import type { Candidates } from './candidate-pairs.ts';
+import { JobFollower } from './job-follower.ts';
+import { PairSearch } from './pair-search.ts';
+import type { RacePlan } from './race-plan.ts';
 import { type RecordingTerminal, recordClient } from './recorder.ts';
 import type { Recording } from './recording.ts';
 import { TurnQueue } from './turn-queue.ts';
@@ -16,38 +26,80 @@ import { TurnQueue } from './turn-queue.ts';
 /** A route is given up when its replay has broken in this many runs. */
 const MOST_BREAKS = 3;
 
+interface RecordingOfRun {
+  readonly recording: Recording;
+  /** Until then, the run's instances were idle. */
+  readonly busySince: Nanos;
+}
+
+interface ChosenRaces {
+  readonly plan: RacePlan;
+  readonly candidates: Candidates;
+  readonly facts: Omit<RecordingFacts, 'pairs'>;
+}
+
 export class Recordings {
-  /** Undefined until the first run has learned the requests. */
-  facts: RecordingFacts | undefined;
   readonly #terminal: RecordingTerminal;
+  readonly #shard: ShardPart | undefined;
+  readonly #ofRuns = new WeakMap<DataBed, RecordingOfRun>();
   /** Two runs of one client may get in each other's way, as with their files of results. */
   readonly #turns = new TurnQueue();
   readonly #breaks = new Map<string, number>();
   readonly #givenUp = new Map<string, string>();
   #usable: Recording | undefined;
 
-  constructor(terminal: RecordingTerminal) {
+  #learned: (Pick<ChosenRaces, 'facts'> & { readonly search: PairSearch }) | undefined;
+
+  constructor(terminal: RecordingTerminal, shard: ShardPart | undefined) {
     this.#terminal = terminal;
+    this.#shard = shard;
   }
 
-  /** @throws UsageError */
-  async record(bed: DataBed): Promise<Recording> {
-    this.#usable = await recordClient(bed, this.#terminal);
-    return this.#usable;
+  /** Takes over what the first run has learned. */
+  begin({ plan, candidates, facts }: ChosenRaces): void {
+    this.#learned = { facts, search: new PairSearch(plan, candidates, this.#shard) };
   }
 
-  /**
-   * The recording for a run whose instances are ready, and have had no request.
-   * @param needsSessions its first instance must have served the client itself
-   */
-  async forRun(bed: DataBed, needsSessions: boolean): Promise<Recording> {
+  get search(): PairSearch {
+    if (!this.#learned) throw new Error('the recorded requests are not known yet');
+    return this.#learned.search;
+  }
+
+  /** Undefined until the first run has learned the requests. */
+  get facts(): RecordingFacts | undefined {
+    const broken = [...this.#givenUp].map(
+      ([route, why]): RouteLeftOut => ({ route, why: `later in the test, ${why}`, isBroken: true }),
+    );
+    return (
+      this.#learned &&
+      withRoutesLeftOut({ ...this.#learned.facts, pairs: this.search.counts }, broken)
+    );
+  }
+
+  async #provide(bed: DataBed, needsSessions: boolean): Promise<RecordingOfRun> {
     await endOfLoadingAll(bed);
     using _ = await this.#turns.take();
     const recording = this.#usable;
-    if (!recording || (needsSessions && !bed.options.record)) return await this.record(bed);
-    await bed.stores.advanceGenerators(recording.generators);
-    await bed.stores.restore(recording.end);
-    return recording;
+    if (recording && (!needsSessions || bed.options.record)) {
+      await bed.stores.advanceGenerators(recording.generators);
+      await bed.stores.restore(recording.end);
+      return { recording, busySince: bed.now };
+    }
+    const jobs = await JobFollower.start(bed);
+    const busySince = bed.now;
+    this.#usable = await recordClient(bed, jobs, this.#terminal);
+    return { recording: this.#usable, busySince };
+  }
+
+  /**
+   * A run keeps its first recording to its end. Call it when all instances are ready.
+   * @param needsSessions the run's first instance must have served the client itself
+   * @throws UsageError
+   */
+  async forRun(bed: DataBed, needsSessions: boolean): Promise<RecordingOfRun> {
+    const ofRun = this.#ofRuns.get(bed) ?? (await this.#provide(bed, needsSessions));
+    this.#ofRuns.set(bed, ofRun);
+    return ofRun;
   }
 
   whyGivenUp(route: string): string | undefined {
@@ -55,18 +107,15 @@ export class Recordings {
   }
 
   /** @returns whether a new run, with a new recording, is worth a try */
-  noteBreak({ options }: DataBed, recording: Recording, route: string, why: string): boolean {
+  noteBreak(bed: DataBed, route: string, why: string): boolean {
     const breaks = (this.#breaks.get(route) ?? 0) + 1;
     this.#breaks.set(route, breaks);
     // Nobody wants to click through the application again in the middle of a test.
-    if (breaks < MOST_BREAKS && !options.record) {
-      if (this.#usable === recording) this.#usable = undefined;
+    if (breaks < MOST_BREAKS && !bed.options.record) {
+      if (this.#usable === this.#ofRuns.get(bed)?.recording) this.#usable = undefined;
       return true;
     }
     this.#givenUp.set(route, why);
-    this.facts &&= withRoutesLeftOut(this.facts, [
-      { route, why: `later in the test, ${why}`, isBroken: true },
-    ]);
     return false;
   }
 }
@@ -75,9 +124,10 @@ export class Recordings {
 export const recordingsFor = (
   options: ServiceOptions | undefined,
   terminal: RecordingTerminal | undefined,
+  shard?: ShardPart,
 ): Recordings | undefined => {
   if (!options || !recordsClient(options)) return undefined;
-  if (terminal) return new Recordings(terminal);
+  if (terminal) return new Recordings(terminal, shard);
   throw new UsageError('this run must record its client again', {
     hint: 'Repeat it with `run --replay`.',
   });

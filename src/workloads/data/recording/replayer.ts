@@ -1,25 +1,30 @@
-/** Replays recorded requests in the first run, and learns their profiles. */
+/** Replays recorded requests alone, and learns their profiles. */
 
 import { lastingWrites } from '../../../history/call-effects.ts';
 import type { CallProfile } from '../../../model/data.ts';
 import type { RecordedCall, StateLocator, UsualAnswer } from '../../../model/recording.ts';
 import { RIVAL, VICTIM } from '../../../model/trial.ts';
+import type { SavedData } from '../../../testbed/stores.ts';
 import type { AppCall, Calls, Rhythm } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { accessOf } from '../learn/data-access.ts';
 import { profileOfWarmCalls } from '../learn/learn-request.ts';
 import { learnRhythm } from '../learn/learn-rhythm.ts';
 import { requestsOfEveryCall } from '../learn/places.ts';
-import { distinctShapesOf, isSafeMethod, locatorOf, type RecordedRequest } from './recording.ts';
+import {
+  distinctShapesOf,
+  isSafeMethod,
+  located,
+  locatorOf,
+  type RecordedRequest,
+  type Recording,
+} from './recording.ts';
 import { hasUsualAnswer, type Replay, sendAlone, sessionsOf, whyBroken } from './replay.ts';
 import { writtenIn } from './written-names.ts';
 
 /** `Calls` has the background at position 0, and the request that is being replayed at this one. */
 const CURRENT = 1;
 const NO_BACKGROUND = { background: [] };
-
-/** An invariant has failed, although the requests came one after the other. */
-export class BrokenInTurnError extends Error {}
 
 export interface State extends StateLocator {
   readonly request: RecordedRequest;
@@ -52,23 +57,39 @@ export const locatorOfState = ({ moment, request }: State): StateLocator => ({
   request: locatorOf(request),
 });
 
+interface ReplayerOptions {
+  readonly bed: DataBed;
+  readonly calls: Calls;
+  /** The name of its calls in the run's history. */
+  readonly step: string;
+  /** That of this run. The requests that it is given may come from an earlier one. */
+  readonly recording: Recording;
+  readonly afterEach?: () => Promise<void>;
+}
+
 export class Replayer {
   /** The tables that a restore leaves alone. */
   remembered: readonly string[] = [];
   readonly bed: DataBed;
-  readonly #calls: Calls;
-  readonly #step: string;
+  readonly #options: ReplayerOptions;
   #indirectNames: readonly string[] | undefined;
 
-  constructor(bed: DataBed, calls: Calls, step: string) {
-    this.bed = bed;
-    this.#calls = calls;
-    this.#step = step;
+  constructor(options: ReplayerOptions) {
+    this.bed = options.bed;
+    this.#options = options;
+  }
+
+  #current(request: RecordedRequest): RecordedRequest {
+    return located(this.#options.recording.requests, request) ?? request;
+  }
+
+  #dataOf({ state }: Situation): SavedData {
+    return this.#current(state.request)[state.moment];
   }
 
   /** All that is known of the background, as the rhythm of a request that ends with its reply. */
   get background(): Rhythm {
-    return this.#calls.rhythms[0] as Rhythm;
+    return this.#options.calls.rhythms[0] as Rhythm;
   }
 
   #rhythmOf({ rhythm }: Situation): Rhythm {
@@ -80,31 +101,24 @@ export class Replayer {
     instance: string,
     afterReply?: (call: AppCall) => Promise<void>,
   ): Promise<Replay> {
-    const { request, state } = situation;
-    this.#calls.rhythms[CURRENT] = this.#rhythmOf(situation);
-    this.#calls.assign([CURRENT, CURRENT], sessionsOf(request));
-    const step = this.#step;
-    const sending = {
-      step,
-      request,
-      state: state.request[state.moment],
-      instance,
-      side: 1,
-      afterReply,
-    } as const;
-    const replay = await sendAlone(this.bed, this.#calls, sending);
-    if (await this.bed.invariants.verify(step, 'turns')) throw new BrokenInTurnError();
+    const { bed, calls, step, afterEach } = this.#options;
+    const request = this.#current(situation.request);
+    calls.rhythms[CURRENT] = this.#rhythmOf(situation);
+    calls.assign([CURRENT, CURRENT], sessionsOf(request));
+    const sending = { step, request, state: this.#dataOf(situation), instance, afterReply };
+    const replay = await sendAlone(bed, calls, { ...sending, side: 1 });
+    await afterEach?.();
     return replay;
   }
 
-  #restore({ state }: Situation): Promise<void> {
+  #restore(situation: Situation): Promise<void> {
     return this.bed.stores.restore(
-      state.request[state.moment],
+      this.#dataOf(situation),
       (name) => !this.remembered.includes(name),
     );
   }
 
-  /** @throws BrokenInTurnError, StoreError */
+  /** @throws StoreError */
   async replay(situation: Situation, instance: string = VICTIM): Promise<Replay> {
     await this.#restore(situation);
     return this.#send(situation, instance);
@@ -117,10 +131,10 @@ export class Replayer {
 
   /** As `replay`, and waits for `--settle`, to see the background and any work after the reply. */
   async watch(situation: Situation): Promise<{ replay: Replay; rhythm: Rhythm | undefined }> {
-    const { rhythms } = this.#calls;
+    const { rhythms } = this.#options.calls;
     await this.#restore(situation);
     const replay = await this.#send(situation, VICTIM, async (call) => {
-      const rhythm = await learnRhythm(this.bed, this.#calls, call);
+      const rhythm = await learnRhythm(this.bed, this.#options.calls, call);
       rhythms[0] = { ...this.background, ...rhythm, gap: 0, isAsync: false };
       rhythms[CURRENT] = rhythm;
     });

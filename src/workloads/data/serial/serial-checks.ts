@@ -35,6 +35,11 @@ export class SerialChecks {
     return this.#repeatCheck;
   }
 
+  /** Call it when the test has got further requests, which the checks so far do not know. */
+  clear(): void {
+    this.#checks.clear();
+  }
+
   /**
    * Call it only if the serial check is on.
    * @param data is the same for runs that restore the same data. Undefined on fresh servers.

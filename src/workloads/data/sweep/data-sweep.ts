@@ -14,14 +14,8 @@
  */
 
 import { availableParallelism } from 'node:os';
-import {
-  DATA_FAULTS,
-  type DataFault,
-  type DataTrial,
-  interruptsCall,
-  profilesIn,
-  profilesOfTrial,
-} from '../../../model/data.ts';
+import type { Pair } from '../../../model/app-request.ts';
+import { type CallProfile, DATA_FAULTS, type DataFault, profilesIn } from '../../../model/data.ts';
 import type { OnInternalError } from '../../../model/errors.ts';
 import { grouped } from '../../../model/grouped.ts';
 import type { PlannedWork } from '../../../model/planned-work.ts';
@@ -39,7 +33,7 @@ import type { Millis } from '../../../model/time.ts';
 import { isInShard, type ShardPart } from '../../../search/planned-trial.ts';
 import { type RoundOptions, Search } from '../../../search/search.ts';
 import type { TrialProgress } from '../../../search/trial-queue.ts';
-import { quietTimeOf } from '../calls/calls.ts';
+import { withCalls } from '../data-service.ts';
 import { pairNameOf, pairsOf } from '../plan/pairs.ts';
 import type { DataCase } from '../plan/plan-data.ts';
 import {
@@ -51,15 +45,16 @@ import {
   type Takeover,
   timeoutsOf,
 } from '../plan/plan-faults.ts';
-import { ROUND_OVERHEAD } from '../plan/plan-races.ts';
 import { isLeaseTooLong, planTakeover } from '../plan/takeover.ts';
 import { likelyRacesOf } from '../races/forecast.ts';
 import { type DataSearchOptions, DataSearchRules } from './data-search.ts';
 import type { DataTally } from './data-tally.ts';
 import { PairSweep, type RoleFault } from './pair-sweep.ts';
 import type { DataSuspicion, PlayedBatch } from './played-batch.ts';
+import { timeOfTrial } from './trial-time.ts';
 
-export interface DataSweepOptions extends DataSearchOptions {
+export interface DataSweepOptions extends Omit<DataSearchOptions, 'currentCalls'> {
+  readonly calls: CallProfile;
   /** The bugs of `--ignore`. */
   readonly ignored: readonly string[];
   readonly shard?: ShardPart | undefined;
@@ -72,14 +67,14 @@ export interface DataSweepOptions extends DataSearchOptions {
 export interface DataWork extends PlannedWork, RoleFault {}
 
 export class DataSweep {
-  readonly #options: DataSweepOptions;
+  #options: DataSweepOptions;
   /** Runs the trials for the search, and keeps the latest outcome of each in `outcomes`. */
   readonly #rules: DataSearchRules;
   readonly #search: Search<DataCase, DataSuspicion, PlayedBatch>;
   /** The faults that follow the races. */
   readonly #faults: readonly DataFault[];
   /** The pairs that this machine tests. */
-  readonly #pairs: readonly PairSweep[];
+  readonly #pairs: PairSweep[];
   /** By the name of a trial: why its latest try got no answer. */
   readonly #doubts = new Map<string, string | undefined>();
   /** Why the latest trial without an answer has none. */
@@ -96,22 +91,15 @@ export class DataSweep {
   constructor(options: DataSweepOptions) {
     const { service, calls, runs, signal, ignored, shard, onInternalError } = options;
     this.#options = options;
-    this.#rules = new DataSearchRules(options, (dataCase) => this.#pairOf(dataCase).races);
+    this.#rules = new DataSearchRules(
+      { ...options, currentCalls: () => this.#options.calls },
+      (dataCase) => this.#pairOf(dataCase).races,
+    );
     this.#faults = options.isRacesOnly ? [] : injectedFaultsOf(service);
-    const { outcomes } = this.#rules;
+
     // The parts of `--shard` share the pairs. A single pair is shared trial by trial.
     this.#pairs = pairsOf(calls)
-      .raced.map(
-        (pair) =>
-          new PairSweep({
-            pair,
-            service,
-            calls,
-            outcomes,
-            faults: this.#faults,
-            shard: calls.others ? undefined : shard,
-          }),
-      )
+      .raced.map((pair) => this.#sweepOf(pair))
       .filter(({ shardName }) => !calls.others || isInShard(shardName, shard));
     this.#search = new Search<DataCase, DataSuspicion, PlayedBatch>(this.#rules, {
       admit: runs.admit,
@@ -127,6 +115,19 @@ export class DataSweep {
         this.#doubts.set(name, reason);
         this.#doubt = reason && `In the trial ${name}, ${reason.replace(/\.$/, '')}.`;
       },
+    });
+  }
+
+  #sweepOf(pair: Pair): PairSweep {
+    const { service, calls, shard } = this.#options;
+    const { outcomes } = this.#rules;
+    return new PairSweep({
+      pair,
+      service,
+      calls,
+      outcomes,
+      faults: this.#faults,
+      shard: calls.others ? undefined : shard,
     });
   }
 
@@ -274,6 +275,10 @@ export class DataSweep {
     );
   }
 
+  get pairCount(): number {
+    return this.#pairs.length;
+  }
+
   get #selfPairs(): PairSweep[] {
     return this.#pairs.filter(({ isSelf }) => isSelf);
   }
@@ -299,6 +304,17 @@ export class DataSweep {
     for (const pairs of areInOrder ? [groups.flat()] : groups) await this.#racePairs(pairs);
   }
 
+  /** Races the pairs by which the profile of a recording has been extended. */
+  async raceFurther(calls: CallProfile): Promise<void> {
+    const known = pairsOf(this.#options.calls).raced.map(pairNameOf);
+    this.#options = { ...this.#options, calls, service: withCalls(this.#options.service, calls) };
+    const pairs = pairsOf(calls)
+      .raced.filter((pair) => !known.includes(pairNameOf(pair)))
+      .map((pair) => this.#sweepOf(pair));
+    this.#pairs.push(...pairs);
+    await this.#racePairs(pairs);
+  }
+
   #timeOfRaces(pair: PairSweep): Millis {
     // The serial orders and the repeats of a pair take about as long again as its races.
     return 2 * likelyRacesOf([pair.races]).reduce((sum, race) => sum + this.#timeOf(race), 0);
@@ -308,7 +324,7 @@ export class DataSweep {
     // The first race of a pair stands for all of them in the queue.
     const times = new Map(pairs.map((pair) => [pair.races.next, this.#timeOfRaces(pair)]));
     // A further run lacks the sessions that the first one has in its memory.
-    const mostRuns = pairs.some(({ isSticky }) => isSticky) ? 1 : availableParallelism();
+    const mostRuns = this.#pairs.some(({ isSticky }) => isSticky) ? 1 : availableParallelism();
     await this.#tryAll(
       [...times.keys()].filter((race) => race !== undefined),
       { mostRuns, timeOf: (race) => times.get(race) ?? this.#timeOf(race) },
@@ -424,25 +440,13 @@ export class DataSweep {
     await this.#tryAll(cases, { onProgress, mostRuns: availableParallelism() + 1 });
   }
 
-  /** How long a trial is likely to wait for its job, from the longest such wait so far. */
-  #expectedJobTime({ fault, jobDeadline = 0 }: DataTrial): Millis {
-    if (!interruptsCall(fault)) return jobDeadline;
-    const waits = [...this.#rules.outcomes.values()].map(({ race }) => race?.job?.doneAfter ?? 0);
-    return fault === 'kill' ? Math.min(jobDeadline, Math.max(0, ...waits)) : 0;
-  }
-
-  /** An estimate of a trial's duration. After a kill, an instance starts again. */
-  readonly #timeOf = ({ trial: { data } }: DataCase): Millis => {
+  readonly #timeOf = ({ trial }: DataCase): Millis => {
     const { calls, runs } = this.#options;
-    const { held, rival } = profilesOfTrial(calls, data);
-    const roundTime = (held.duration ?? 0) + (rival.duration ?? 0) + ROUND_OVERHEAD;
-    const jobTime = this.#expectedJobTime(data);
-    return (
-      (data.rounds ?? 1) * (roundTime + (held.isAsync ? 2 * quietTimeOf(held) : 0)) +
-      jobTime +
-      (data.fault === 'kill' ? runs.startTime / 2 : 0) +
-      (data.holdsFor ?? (held.locks || data.fault === 'delay' ? (data.patience ?? 0) : 0))
-    );
+    return timeOfTrial(trial.data, {
+      calls,
+      startTime: runs.startTime,
+      outcomes: this.#rules.outcomes,
+    });
   };
 
   #tryAll(cases: readonly DataCase[], options?: Partial<RoundOptions<DataCase>>): Promise<void> {

@@ -39,6 +39,8 @@ const start = async (play: Play, dataCase?: DataCase) => {
           profile: CALLS,
           startTime: 1,
           play: async (step, { data }) => play(data, step),
+          findPairs: vi.fn(),
+          adopt: vi.fn(),
           failQuery: () => Promise.reject(new Error('the data cannot be restored')),
           observe: async () => [],
         },

@@ -46,7 +46,7 @@ export type PlayedTrial = TrialOutcome & { readonly step: string };
 
 export class LiveRun {
   readonly #runner: StoryRunner;
-  readonly #service: DataService;
+  #service: DataService;
   readonly #options: LiveRunOptions;
   /** Resolves when the run has ended and its servers are gone. */
   #ended: Promise<RunResult | undefined> = Promise.resolve(undefined);
@@ -184,6 +184,20 @@ export class LiveRun {
     const failed = this.#end && (await this.#directed?.failQuery(query).catch(() => undefined));
     if (!failed?.hasRecovered) await this.close();
     return failed;
+  }
+
+  /** Undefined if the run has ended. */
+  async findPairs(): Promise<CallProfile | undefined> {
+    const found =
+      this.#end &&
+      (await this.#directed?.findPairs().catch((error: unknown) => this.#end?.(error)));
+    if (!found || found.spoilsRun) await this.close();
+    return found ? found.profile : undefined;
+  }
+
+  adopt(profile: CallProfile): void {
+    this.#service = withCalls(this.#service, profile);
+    if (this.#end) this.#directed?.adopt(profile);
   }
 
   async #snapshot(

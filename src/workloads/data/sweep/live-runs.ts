@@ -7,10 +7,16 @@
  * hands it to the next.
  */
 
+import type { CallProfile } from '../../../model/data.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Admit } from '../../../search/run-batches.ts';
 import type { DataCase } from '../plan/plan-data.ts';
 import type { LiveRun } from './live-run.ts';
+
+const ON_ANY_RUN: DataCase = {
+  name: 'on-any-run',
+  trial: { phase: 'working', data: { fault: 'race' } },
+};
 
 interface LiveRunsOptions {
   /** The run that has learned the calls. It began before the scheduler had any other run. */
@@ -18,7 +24,7 @@ interface LiveRunsOptions {
   /** Waits for a place of the command's scheduler. */
   readonly admit: Admit;
   /** Starts a run for this trial. `number` counts the runs. */
-  readonly start: (dataCase: DataCase, number: number) => Promise<LiveRun>;
+  readonly start: (dataCase: DataCase, number: number, extended?: CallProfile) => Promise<LiveRun>;
 }
 
 export class LiveRuns implements AsyncDisposable {
@@ -30,6 +36,7 @@ export class LiveRuns implements AsyncDisposable {
   readonly #waiting: ((place: Disposable) => void)[] = [];
   readonly #all: LiveRun[];
   readonly #wasFirstIdle: boolean;
+  #extended: CallProfile | undefined;
 
   constructor(options: LiveRunsOptions) {
     this.#options = options;
@@ -77,7 +84,7 @@ export class LiveRuns implements AsyncDisposable {
     if (this.#idle.length > this.#keptPlaces.length) await this.#idle.pop()?.discard();
     // The first run may have filled its history before it could become idle.
     if (!this.#wasFirstIdle) await this.#options.first.close();
-    const run = await this.#options.start(dataCase, this.#all.length);
+    const run = await this.#options.start(dataCase, this.#all.length, this.#extended);
     this.#all.push(run);
     return run;
   }
@@ -88,6 +95,22 @@ export class LiveRuns implements AsyncDisposable {
       if (isWanted && run.isReusable) this.#idle.push(run);
       else await run.discard();
     }
+  }
+
+  /**
+   * Lets one run look for further pairs of a recording, and tells the others. No batch may be under
+   * way.
+   * @returns the extended profile, or undefined if that run has failed
+   */
+  async findPairs(): Promise<CallProfile | undefined> {
+    using _ = await this.admit();
+    const run = await this.take(ON_ANY_RUN);
+    const profile = await run.findPairs();
+    await this.giveBack([run], true);
+    if (!profile) return undefined;
+    this.#extended = profile;
+    for (const idle of this.#idle) idle.adopt(profile);
+    return profile;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -17,7 +17,8 @@ import { DetailFinder, type RaceDetails } from './race-details.ts';
 
 export interface ProverOptions {
   /** The requests that one call sends. */
-  readonly calls: CallProfile;
+  /** The profile of a recording grows during the test. */
+  readonly currentCalls: () => CallProfile;
   readonly signal: AbortSignal;
   /** Gives the races of a trial's pair. */
   readonly racesOf: (dataCase: DataCase) => PairRaces;

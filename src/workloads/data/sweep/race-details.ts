@@ -22,7 +22,7 @@ const inOneInstance = ({ name, trial, ...servers }: DataCase): DataCase =>
   });
 
 interface DetailsOptions {
-  readonly calls: CallProfile;
+  readonly currentCalls: () => CallProfile;
   readonly signal: AbortSignal;
 }
 
@@ -40,20 +40,21 @@ export class DetailFinder {
     query: QueryOfTrial,
     batch: PlayedBatch,
   ): Promise<CodeLocation | undefined> {
+    const { currentCalls, signal } = this.#options;
     const name = `${race.trial.data.pair?.[query.side - 1]} ${query.position}`;
     const code =
       this.#locations.get(name) ??
-      (await locateCode(race, query, this.#options, () => batch.runFor(race)));
+      (await locateCode(race, query, { calls: currentCalls(), signal }, () => batch.runFor(race)));
     this.#locations.set(name, code);
     return code;
   }
 
   async ofRace(race: DataCase, batch: PlayedBatch): Promise<RaceDetails> {
-    const { calls, signal } = this.#options;
+    const { currentCalls, signal } = this.#options;
     const { cause, at, heldSide: side = 1 } = race.trial.data;
     if (!cause) return {};
     // The test cannot choose which instance gets a job.
-    const mayShareInstance = !at?.worker && !calls.loop && !signal.aborted;
+    const mayShareInstance = !at?.worker && !currentCalls().loop && !signal.aborted;
     const passes =
       mayShareInstance && (await batch.playAgain(inOneInstance(race))).result === 'holds';
     return {

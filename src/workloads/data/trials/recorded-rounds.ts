@@ -36,8 +36,6 @@ interface RecordedRoundsOptions {
   readonly calls: Calls;
   readonly profile: CallProfile;
   readonly recordings: Recordings;
-  /** Set in the run that has learned the profile. */
-  readonly recording: Recording | undefined;
 }
 
 export class RecordedRounds {
@@ -48,7 +46,6 @@ export class RecordedRounds {
 
   constructor(options: RecordedRoundsOptions) {
     this.#options = options;
-    this.#recording = options.recording;
   }
 
   /** Undefined until a pair has been started or checked. */
@@ -64,11 +61,7 @@ export class RecordedRounds {
 
   #broken(route: string, why: string): BrokenReplayError {
     const { bed, recordings } = this.#options;
-    return new BrokenReplayError(
-      route,
-      why,
-      recordings.noteBreak(bed, this.#recording as Recording, route, why),
-    );
+    return new BrokenReplayError(route, why, recordings.noteBreak(bed, route, why));
   }
 
   #find(locator: RequestLocator): RecordedRequest {
@@ -88,7 +81,7 @@ export class RecordedRounds {
     const { bed, calls, profile, recordings } = this.#options;
     if (!this.#recording) {
       await Promise.all(bed.instances.map((instance) => calls.caller.ready(instance)));
-      this.#recording = await recordings.forRun(bed, isStickyPair(profile, pair));
+      this.#recording = (await recordings.forRun(bed, isStickyPair(profile, pair))).recording;
     }
     // A warm-up sends a request as it was learned, which need not be a pair that is raced.
     const { recorded } = this.#profileAt(pair[0]);

@@ -82,7 +82,7 @@ export class RoundStarter {
   constructor(
     bed: DataBed,
     calls: Calls,
-    { profile, saved, recording, states = [] }: Learned,
+    { profile, saved, states = [] }: Learned,
     nemesis: TrialsOptions,
     { serialChecks, recordings }: SharedByRuns,
   ) {
@@ -93,8 +93,7 @@ export class RoundStarter {
     this.#saved = saved;
     this.#knownStates = states;
     this.#lifetimes = serialChecks?.lifetimes ?? new Lifetimes();
-    this.recorded =
-      recordings && new RecordedRounds({ bed, calls, profile, recordings, recording });
+    this.recorded = recordings && new RecordedRounds({ bed, calls, profile, recordings });
     const profiles = profilesIn(profile);
     // A recorded request works only on restored data.
     this.isCold =

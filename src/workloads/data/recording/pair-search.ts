@@ -1,0 +1,93 @@
+/**
+ * Looks for the pairs of two different recorded requests. That takes several replays for each, so it
+ * begins only when every request has been raced with itself, and hands over a few pairs at a time.
+ */
+
+import { pairOf } from '../../../model/occurrence.ts';
+import type { PairCounts } from '../../../model/recording.ts';
+import { isInShard, type ShardPart } from '../../../search/planned-trial.ts';
+import type { Candidate, Candidates } from './candidate-pairs.ts';
+import { type Fate, PairFinder } from './pair-finder.ts';
+import type { RacePlan } from './race-plan.ts';
+import type { Replayer, Variant } from './replayer.ts';
+
+const MOST_PAIRS_TRIED = 1_000;
+/** The runs wait for each other after a portion, so it must not be too small. */
+const PORTION = { raced: 12, tried: 60 };
+
+/** The candidates for one pair. */
+type Choice = readonly Candidate[];
+
+const variantsIn = (choice: Choice): Variant[] => choice[0]?.map(({ variant }) => variant) ?? [];
+
+export class PairSearch {
+  readonly plan: RacePlan;
+  #waiting: readonly Choice[];
+  readonly #fates: Fate[] = [];
+  /** The pairs that need no replay, since they share no table or key. */
+  readonly #apart: number;
+  readonly #overLimit: number;
+
+  constructor(plan: RacePlan, { choices, unrelated }: Candidates, shard: ShardPart | undefined) {
+    const isOwn = (variants: readonly Variant[]): boolean =>
+      isInShard(pairOf(variants.map(({ request }) => request.route)), shard);
+    const own = choices.filter((choice) => isOwn(variantsIn(choice)));
+    this.plan = plan;
+    this.#waiting = own.slice(0, MOST_PAIRS_TRIED);
+    this.#overLimit = own.length - this.#waiting.length;
+    this.#apart = unrelated.filter(isOwn).length;
+  }
+
+  #countOf(wanted: Fate): number {
+    return this.#fates.filter((fate) => fate === wanted).length;
+  }
+
+  /** How many more pairs will be raced, by the share so far. The first guess is one in three. */
+  get likelyPairsLeft(): number {
+    return (this.#waiting.length * (this.#countOf('raced') + 1)) / (this.#fates.length + 3);
+  }
+
+  get counts(): PairCounts {
+    return {
+      unrelated: this.#apart + this.#countOf('unrelated'),
+      withoutData: this.#countOf('without-data'),
+      overLimit: this.#overLimit,
+      left: this.#waiting.length,
+    };
+  }
+
+  /**
+   * Adds the next portion of pairs to the plan.
+   * @param onBreak gets a route that no longer replays, and says whether a new run may mend that
+   * @returns false if some pairs must be tried again in a new run
+   * @throws StoreError
+   */
+  async advance(
+    replayer: Replayer,
+    onBreak: (route: string, why: string) => boolean,
+  ): Promise<boolean> {
+    const finder = new PairFinder(replayer, this.plan);
+    const fates = new Map<Choice, Fate>();
+    const choicesWith = (wanted: Fate): Choice[] =>
+      [...fates.keys()].filter((choice) => fates.get(choice) === wanted);
+    for (const choice of this.#waiting.slice(0, PORTION.tried)) {
+      if (choicesWith('raced').length < PORTION.raced)
+        fates.set(choice, await finder.addAny(choice));
+    }
+    // A request whose token has expired works on no data at all.
+    const failed = choicesWith('without-data');
+    let isSound = true;
+    for (const variant of new Set(failed.flatMap(variantsIn))) {
+      const why = replayer.whyBroken(
+        variant,
+        await replayer.replay(variant),
+        variant.profile.recorded,
+      );
+      if (why !== undefined && onBreak(variant.request.route, why)) isSound = false;
+    }
+    for (const choice of isSound ? [] : failed) fates.delete(choice);
+    this.#fates.push(...fates.values());
+    this.#waiting = this.#waiting.filter((choice) => !fates.has(choice));
+    return isSound;
+  }
+}

@@ -1,0 +1,73 @@
+/** The variants of a recording, and the pairs of them that are raced. It grows during the test. */
+
+import { missingFrom } from '../../../history/call-requests.ts';
+import type { Pair } from '../../../model/app-request.ts';
+import type { RecordedPair } from '../../../model/recording.ts';
+import { isPageView, routineWritesOf } from './candidate-pairs.ts';
+import type { RecordedRequest } from './recording.ts';
+import type { Variant } from './replayer.ts';
+
+/** Their order makes no difference. */
+export const areEqual = (one: readonly string[], other: readonly string[]): boolean =>
+  one.length === other.length && missingFrom(one, other).length === 0;
+
+export class RacePlan {
+  /** A variant keeps its position, by which trials name it. */
+  readonly variants: Variant[] = [];
+  readonly #pairs: RecordedPair[] = [];
+  readonly #routine: readonly string[];
+
+  /** @param recorded a variant for each group of recorded requests */
+  constructor(recorded: readonly Variant[]) {
+    this.#routine = routineWritesOf(recorded);
+    // Two groups may differ only because the first of them has met a cold instance.
+    const queriesOf = ({ profile }: Variant): string[] => [...new Set(profile.first)];
+    for (const variant of recorded) {
+      const isKnown = this.variantsOf(variant.request).some((known) =>
+        areEqual(queriesOf(known), queriesOf(variant)),
+      );
+      if (!isKnown) this.#addWithItself(variant);
+    }
+  }
+
+  /** Page views come last, since they seldom have a race that matters. */
+  get pairs(): RecordedPair[] {
+    const rankOf = ({ pair }: RecordedPair): number =>
+      Number(
+        pair.some((position) => isPageView(this.variants[position] as Variant, this.#routine)),
+      );
+    return this.#pairs.toSorted((one, other) => rankOf(one) - rankOf(other));
+  }
+
+  variantsOf({ route }: RecordedRequest): Variant[] {
+    return this.variants.filter(({ request }) => request.route === route);
+  }
+
+  /** The shapes of the routine writes, unless those are all the work that this variant does. */
+  sideWritesOf({ writeShapes }: Variant): readonly string[] {
+    return missingFrom(this.#routine, writeShapes).length > 0 ? this.#routine : [];
+  }
+
+  #addWithItself(variant: Variant): void {
+    const { request, state } = variant.profile.recorded;
+    const position = this.variants.push(variant) - 1;
+    this.#pairs.push({ pair: [position, position], requests: [request, request], state });
+  }
+
+  /** A further variant is raced with itself only if it has a write that is new for its route. */
+  addVariant(variant: Variant): void {
+    const known = this.variantsOf(variant.request).flatMap(({ writeShapes }) => writeShapes);
+    if (missingFrom(known, variant.writeShapes).length > 0) this.#addWithItself(variant);
+    else this.variants.push(variant);
+  }
+
+  /** A pair is known by the positions of its variants, so a variant may need a second position. */
+  addPair(first: Variant, second: Variant, meeting: Omit<RecordedPair, 'pair'>): void {
+    const one = this.variants.indexOf(first);
+    const other = this.variants.indexOf(second);
+    const isTaken =
+      one === other || this.#pairs.some(({ pair }) => pair.includes(one) && pair.includes(other));
+    const pair: Pair = [one, isTaken ? this.variants.push(second) - 1 : other];
+    this.#pairs.push({ ...meeting, pair });
+  }
+}

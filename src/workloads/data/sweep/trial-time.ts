@@ -1,0 +1,40 @@
+/** Estimates how long a trial takes, for the queue and for the progress display. */
+
+import {
+  type CallProfile,
+  type DataTrial,
+  interruptsCall,
+  profilesOfTrial,
+} from '../../../model/data.ts';
+import type { Millis } from '../../../model/time.ts';
+import { quietTimeOf } from '../calls/calls.ts';
+import { ROUND_OVERHEAD } from '../plan/plan-races.ts';
+import type { TrialOutcome } from '../trials/trial-outcome.ts';
+
+interface Experience {
+  readonly calls: CallProfile;
+  readonly startTime: Millis;
+  readonly outcomes: ReadonlyMap<string, TrialOutcome>;
+}
+
+/** How long a trial is likely to wait for its job, from the longest such wait so far. */
+const expectedJobTime = (
+  { fault, jobDeadline = 0 }: DataTrial,
+  { outcomes }: Experience,
+): Millis => {
+  if (!interruptsCall(fault)) return jobDeadline;
+  const waits = [...outcomes.values()].map(({ race }) => race?.job?.doneAfter ?? 0);
+  return fault === 'kill' ? Math.min(jobDeadline, Math.max(0, ...waits)) : 0;
+};
+
+/** After a kill, an instance starts again. */
+export const timeOfTrial = (data: DataTrial, experience: Experience): Millis => {
+  const { held, rival } = profilesOfTrial(experience.calls, data);
+  const roundTime = (held.duration ?? 0) + (rival.duration ?? 0) + ROUND_OVERHEAD;
+  return (
+    (data.rounds ?? 1) * (roundTime + (held.isAsync ? 2 * quietTimeOf(held) : 0)) +
+    expectedJobTime(data, experience) +
+    (data.fault === 'kill' ? experience.startTime / 2 : 0) +
+    (data.holdsFor ?? (held.locks || data.fault === 'delay' ? (data.patience ?? 0) : 0))
+  );
+};
