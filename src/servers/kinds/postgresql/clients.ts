@@ -28,9 +28,6 @@ export const postgresVariables = (host: string, port: string): Record<string, st
   PGUSER: 'postgres',
   PGDATABASE: 'postgres',
   PGSSLMODE: 'disable',
-  // With a Kerberos ticket, libpq would encrypt despite PGSSLMODE, and the test could not record
-  // the queries.
-  PGGSSENCMODE: 'disable',
 });
 
 export const postgresClients: ClientSupport = {
