@@ -6,7 +6,7 @@
  */
 
 import { withoutBackground } from '../../../history/background.ts';
-import { lastingWrites } from '../../../history/call-effects.ts';
+import { doneAt, lastingWrites } from '../../../history/call-effects.ts';
 import { isSqlWork } from '../../../history/call-requests.ts';
 import type { RouteLeftOut } from '../../../model/recording.ts';
 import { millisToNanos, type Nanos } from '../../../model/time.ts';
@@ -37,6 +37,15 @@ export interface ReplayedGroup {
 const overlap = (one: RecordedRequest, other: RecordedRequest): boolean =>
   one !== other && one.from < other.to && other.from < one.to;
 
+/** A thread that a request starts may outrun its reply, so a single replay may not show it. */
+const hasLateWrite = (group: Group, replay: Replay): boolean => {
+  const shapes = lastingWrites(replay.requests).map(({ shape }) => shape);
+  return [...group, { sent: replay.requests, repliedAt: replay.returnedAt }].some(
+    ({ sent, repliedAt }) =>
+      sent.some((query) => shapes.includes(query.shape) && doneAt(query) > repliedAt),
+  );
+};
+
 export class ReplayCheck {
   readonly #replayer: Replayer;
   readonly #recording: Recording;
@@ -52,7 +61,7 @@ export class ReplayCheck {
     const result = isWatched
       ? await this.#replayer.watch(situation)
       : { replay: await this.#replayer.replay(situation) };
-    const attempt = { ...situation, ...result };
+    const attempt = { ...situation, ...result, writesLate: hasLateWrite(group, result.replay) };
     this.#attempts.set(group, attempt);
     return attempt;
   }

@@ -41,7 +41,13 @@ export class PairFinder {
 
   /** Undefined if the request does not do its work on this data. */
   async #tryOn(state: State, { request, variant }: Member): Promise<Working | undefined> {
-    const working = { request, variant, state, rhythm: variant.rhythm };
+    const working = {
+      request,
+      variant,
+      state,
+      rhythm: variant.rhythm,
+      writesLate: variant.writesLate,
+    };
     const { recorded } = variant.profile;
     const replay = await this.#replayer.replay(working);
     const ofWork = lastingWrites(replay.sent).filter(

@@ -30,12 +30,14 @@ export class RacePlan {
     }
   }
 
-  /** Page views come last, since they seldom have a race that matters. */
+  /** Every route gets its turn before any gets a second. Page views seldom have a race that matters. */
   get pairs(): RecordedPair[] {
-    const rankOf = ({ pair }: RecordedPair): number =>
-      Number(
-        pair.some((position) => isPageView(this.variants[position] as Variant, this.#routine)),
-      );
+    const rankOfVariant = (position: number): number => {
+      const variant = this.variants[position] as Variant;
+      if (this.variantsOf(variant.request)[0] !== variant) return 2;
+      return isPageView(variant, this.#routine) ? 1 : 0;
+    };
+    const rankOf = ({ pair }: RecordedPair): number => rankOfVariant(pair[0]);
     return this.#pairs.toSorted((one, other) => rankOf(one) - rankOf(other));
   }
 

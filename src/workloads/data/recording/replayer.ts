@@ -34,8 +34,10 @@ export interface State extends StateLocator {
 export interface Situation {
   readonly request: RecordedRequest;
   readonly state: State;
-  /** Absent if the request is not known to leave work behind. */
+  /** Absent if the request has not been watched after its reply. */
   readonly rhythm?: Rhythm | undefined;
+  /** One of its writes was seen to end after its reply, although it may often be quicker. */
+  readonly writesLate?: boolean | undefined;
 }
 
 /** What every replay of a request must repeat. */
@@ -92,8 +94,12 @@ export class Replayer {
     return this.#options.calls.rhythms[0] as Rhythm;
   }
 
-  #rhythmOf({ rhythm }: Situation): Rhythm {
-    return { ...this.background, gap: rhythm?.gap ?? 0, isAsync: rhythm?.isAsync ?? false };
+  #rhythmOf({ rhythm, writesLate }: Situation): Rhythm {
+    return {
+      ...this.background,
+      gap: rhythm?.gap ?? 0,
+      isAsync: Boolean(writesLate || rhythm?.isAsync),
+    };
   }
 
   async #send(
@@ -189,10 +195,11 @@ export class Replayer {
       requestsOfEveryCall(call, call, rhythm, bed.roles),
     );
     this.#indirectNames ??= await bed.stores.indirectNames();
-    const { request, state } = situation;
+    const { request, state, writesLate } = situation;
     const { status, redirect, writes } = usual;
     const profile = {
       ...profileOfWarmCalls(earlier, warm, rhythm, bed.roles),
+      ...(writesLate && { isAsync: true }),
       repeats: hasUsualAnswer(second.reply, usual) && this.writtenBy(situation, second).length > 0,
       access: accessOf(sent, this.#indirectNames),
       recorded: {
@@ -207,6 +214,6 @@ export class Replayer {
     const writeShapes = distinctShapesOf(
       lastingWrites(requestsOfEveryCall(latest, earlier, rhythm, bed.roles)),
     );
-    return { request, state, rhythm, profile, writeShapes };
+    return { request, state, rhythm, writesLate, profile, writeShapes };
   }
 }

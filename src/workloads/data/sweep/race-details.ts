@@ -1,5 +1,6 @@
 /** The last experiments on a finding. They change no verdict. */
 
+import { isDeepStrictEqual } from 'node:util';
 import type { CallProfile } from '../../../model/data.ts';
 import type { CodeLocation } from '../../../model/duty.ts';
 import { locateCode, type QueryOfTrial } from '../code-lines/locate-code.ts';
@@ -8,6 +9,23 @@ import type { PlayedBatch } from './played-batch.ts';
 
 const ONLY_ACROSS_INSTANCES =
   'This race occurs only across two instances. Within one, the same trial passes, as it would with a lock in memory, or with a server that handles one request at a time.';
+
+const TWO_OF_ONE_ROUTE =
+  'These are two different requests that your client sent to this route, such as those of two users.';
+
+/** A route alone does not tell which requests have met, and on which data. */
+const notesOnRecording = ({ recordedPairs }: CallProfile, { trial }: DataCase): string[] => {
+  const recorded = recordedPairs?.find(({ pair }) => pair.join() === trial.data.pair?.join());
+  if (!recorded) return [];
+  const {
+    requests: [first, second],
+    state,
+  } = recorded;
+  const isOneRequest = isDeepStrictEqual(first, second);
+  if (isOneRequest && isDeepStrictEqual(state, { moment: 'before', request: first })) return [];
+  const data = `The race began on the data from just ${state.moment} your client sent ${state.request.route}.`;
+  return [first.route === second.route && !isOneRequest ? `${TWO_OF_ONE_ROUTE} ${data}` : data];
+};
 
 export interface RaceDetails {
   readonly code?: CodeLocation | undefined;
@@ -52,14 +70,15 @@ export class DetailFinder {
   async ofRace(race: DataCase, batch: PlayedBatch): Promise<RaceDetails> {
     const { currentCalls, signal } = this.#options;
     const { cause, at, heldSide: side = 1 } = race.trial.data;
-    if (!cause) return {};
+    const notes = notesOnRecording(currentCalls(), race);
+    if (!cause) return { notes };
     // The test cannot choose which instance gets a job.
     const mayShareInstance = !at?.worker && !currentCalls().loop && !signal.aborted;
     const passes =
       mayShareInstance && (await batch.playAgain(inOneInstance(race))).result === 'holds';
     return {
       code: await this.codeOf(race, { side, position: cause.read ?? cause.opensWith }, batch),
-      notes: passes ? [ONLY_ACROSS_INSTANCES] : [],
+      notes: passes ? [ONLY_ACROSS_INSTANCES, ...notes] : notes,
     };
   }
 }
