@@ -50,7 +50,7 @@ it('takes the processes and the setup from a Procfile that was saved on Windows'
   expect(flags.process).toEqual({ web: 'node web.js', worker: lines[1]?.slice('worker: '.length) });
   expect(flags).toMatchObject({ on: 'single', data: 'postgresql', setup: 'node migrate.js' });
   expect(text).toContain('Left out clock');
-  expect(text).toMatch(/Then add a request.*redlock-chaos test --request 'POST \/orders'/s);
+  expect(text).toMatch(/test --record\n.*redlock-chaos test --request 'POST \/orders'/s);
 });
 
 it("does not run a release that would change the user's files", () => {

@@ -12,6 +12,7 @@ import { MissingServiceError, NoApplicationError } from '../../servers/runtime/s
 import { filesInFolder, type ProjectFiles } from '../../testbed/project-files.ts';
 import { CONFIGURATION_FILES } from '../configuration/read-configuration.ts';
 import { readJson } from '../stored-runs/read-document.ts';
+import { withClient } from './clients/choose-client.ts';
 import { findComposeFile } from './find-compose-file.ts';
 import { configurationText, type Proposal, proposalInWords } from './proposal.ts';
 import { proposeContainers } from './propose-containers.ts';
@@ -74,8 +75,8 @@ export const initProject = (): string => {
   const files = filesInFolder('.');
   checkNotConfigured();
   const composeFile = findComposeFile();
-  const proposal = composeFile ? proposeForCompose(composeFile, files) : proposeProcesses(files);
-  if (proposal === undefined) {
+  const application = composeFile ? proposeForCompose(composeFile, files) : proposeProcesses(files);
+  if (application === undefined) {
     throw new UsageError(
       'found no compose file, no Procfile, and no application in Django, Rails, Spring Boot or Node.js here',
       {
@@ -83,6 +84,7 @@ export const initProject = (): string => {
       },
     );
   }
+  const proposal = withClient(application);
   try {
     writeFileSync(FILE, configurationText(proposal), { flag: 'wx' });
   } catch (cause) {

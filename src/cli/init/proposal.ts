@@ -6,7 +6,7 @@ import { Document, visit } from 'yaml';
 
 export interface Setting {
   readonly key: string;
-  readonly value: string | readonly string[] | Readonly<Record<string, string>>;
+  readonly value: string | number | readonly string[] | Readonly<Record<string, string>>;
   /** Stands above the setting in the file. It may have several lines. */
   readonly comment: string;
   /** The setting is written as a comment, for the user to complete. */
@@ -17,14 +17,21 @@ export interface Proposal {
   /** What was found, and what the test cannot honour, with one or two sentences for each line. */
   readonly findings: readonly string[];
   readonly settings: readonly Setting[];
-  /** What the user must do before the first test, besides naming a request. */
+  /** What the user must do before the first test, besides supplying the requests. */
   readonly todo: readonly string[];
 }
+
+const CLIENT: Setting = {
+  key: 'client',
+  value: './journey.sh {url}',
+  comment: 'A command that uses your application. The test records its requests, and races them.',
+  isExample: true,
+};
 
 const REQUEST: Setting = {
   key: 'request',
   value: 'POST /orders',
-  comment: 'A request that changes data. The test races it, and injects faults into its work.',
+  comment: 'Instead of a client, you can name a request that changes data.',
   isExample: true,
 };
 
@@ -55,19 +62,31 @@ const settingText = ({ key, value, comment, isExample }: Setting): string => {
   return `${commented(comment)}\n${isExample ? commented(text) : text}`;
 };
 
+const clientIn = (settings: readonly Setting[]): Setting | undefined =>
+  settings.find(({ key }) => key === CLIENT.key);
+
 export const configurationText = ({ settings }: Proposal): string =>
   [
     '# The options of `redlock-chaos test`. Any other option can be added here, without its dashes.\n',
-    ...[...settings, REQUEST].map(settingText),
+    ...[...settings, ...(clientIn(settings) ? [] : [CLIENT]), REQUEST].map(settingText),
   ].join('\n');
 
-export const proposalInWords = ({ findings, todo }: Proposal, file: string): string => {
-  const request =
-    'a request that changes data. Put one of yours in the place of this example:\n\n' +
-    `  npx redlock-chaos test --request '${REQUEST.value}'\n`;
+const STEP_WITH_CLIENT = 'run the test:\n\n  npx redlock-chaos test\n';
+const STEP_WITHOUT_CLIENT = `click through your application while the test records the requests:
+
+  npx redlock-chaos test --record
+
+Or name a request that changes data, in the place of this example:
+
+  npx redlock-chaos test --request '${REQUEST.value}'
+`;
+
+export const proposalInWords = ({ findings, settings, todo }: Proposal, file: string): string => {
+  const client = clientIn(settings);
+  const nextStep = client && !client.isExample ? STEP_WITH_CLIENT : STEP_WITHOUT_CLIENT;
   const rest =
     todo.length === 0
-      ? `One thing is left to add: ${request}`
-      : `Before the first test:\n${todo.map((step) => `- ${step}\n`).join('')}\nThen add ${request}`;
+      ? `Now ${nextStep}`
+      : `Before the first test:\n${todo.map((step) => `- ${step}\n`).join('')}\nThen ${nextStep}`;
   return `${findings.join('\n')}\n\nWrote ${file}. ${rest}`;
 };

@@ -1,0 +1,123 @@
+/**
+ * Reads the code of a Playwright or Cypress suite, to see whether it would send requests past the
+ * test. `init` runs nothing of the project, so it can only look for the usual patterns.
+ */
+import { posix } from 'node:path';
+import { captures, firstFew } from './client.ts';
+import { readText, type TextFile, unreadableAmong } from './client-files.ts';
+import { isLocal, originOf } from './url-parts.ts';
+
+export const SCRIPT = /\.[cm]?[jt]sx?$/;
+/** Strings are matched too, since they may have `//` or `/*`. */
+const STRING_OR_COMMENT = /(\\.|"[^"\n]*"|'[^'\n]*'|`[^`]*`)|\/\/[^\n]*|\/\*.*?\*\//gs;
+const URL_STRING = /["'`](https?:\/\/[^\s"'`]+)/g;
+/** What stands before an address that is used, as opposed to one that is typed into a form. */
+const USE =
+  /(\b(goto|visit|request|fetch|origin|get|post|put|patch|delete)\(|(url|uri|host|api|endpoint|base|server|origin)["']?\s*[:=]|\?\?|\|\|)\s*f?$/i;
+const VARIABLE = /(?:process\.env(?:\.|\[["'])|(?:environ(?:\[|\.get\()|getenv\()["'])(\w+)/g;
+/** What stands between a variable and its default, in JavaScript or in Python. */
+const FALLBACK =
+  /(?:process\.env(?:\.|\[["'])|(?:environ\.get|getenv)\(["'])(\w+)["'\])]*\s*(?:\?\?|\|\||,|or)\s*$/;
+/** The number of characters before an address in which those patterns are searched. */
+const CONTEXT = 120;
+
+export const VARIABLES_OF_TEST = ['BASE_URL', 'CYPRESS_BASE_URL', 'PLAYWRIGHT_TEST_BASE_URL'];
+
+/** Reads a file without its comments. */
+export const readCode = (path: string): TextFile => ({
+  path,
+  text: readText(path)?.replace(path.endsWith('.py') ? /^([ \t]*)#.*/gm : STRING_OR_COMMENT, '$1'),
+});
+
+export const firstUrlIn = (code: string): string | undefined => captures(code, URL_STRING)[0];
+
+export const environmentVariablesIn = (code: string): string[] => captures(code, VARIABLE);
+
+/** The values of an option. Where one is a constant, this gives that constant's definition. */
+export const valuesOf = (option: string, code: string): string[] =>
+  [...code.matchAll(new RegExp(`[{,]\\s*["']?${option}["']?\\s*(?::([^,;}]*)|(?=[,}]))`, 'g'))].map(
+    ([, written = option]) => {
+      const value = written.trim();
+      if (!/^\w+$/.test(value)) return value;
+      const definition = `\\bconst ${value}\\b[^=\\n]*=\\s*((?:[?|:]\\s+|\\n\\s*[?|:]|[^;\\n])+)`;
+      return new RegExp(definition).exec(code)?.[1]?.trim() ?? value;
+    },
+  );
+
+interface Suite {
+  readonly folder: string;
+  /** The path of its configuration file. */
+  readonly configuration?: string;
+}
+
+/** Finds suites by their configuration files, or else by a dependency in a `package.json`. */
+export const suitesIn = (paths: readonly string[], file: RegExp, library: string): Suite[] => {
+  const configured = paths
+    .filter((path) => file.test(posix.basename(path)))
+    // The usual name comes before a variant such as playwright.staging.config.ts.
+    .sort((one, other) => one.length - other.length)
+    .map((path) => ({ folder: posix.dirname(path), configuration: path }))
+    .filter(({ folder }, index, all) => all.findIndex((one) => one.folder === folder) === index);
+  if (configured.length > 0) return configured;
+  return paths
+    .filter((path) => posix.basename(path) === 'package.json')
+    .filter((path) => readText(path)?.includes(`"${library}":`))
+    .map((path) => ({ folder: posix.dirname(path) }));
+};
+
+const fixedOriginsIn = (code: string, variables: readonly string[]): string[] =>
+  [...code.matchAll(URL_STRING)].flatMap(({ 1: url = '', index }) => {
+    const before = code.slice(Math.max(0, index - CONTEXT), index);
+    const isUnusedDefault = variables.includes(FALLBACK.exec(before)?.[1] ?? '');
+    const isExample = /[/.]example\.(com|org|net)$/.test(originOf(url));
+    return !isUnusedDefault && !isExample && (isLocal(url) || USE.test(before))
+      ? [originOf(url)]
+      : [];
+  });
+
+interface Covered {
+  /** The variables that the proposed command sets. */
+  readonly variables?: readonly string[];
+  /** The origins that need no further change. */
+  readonly origins?: readonly string[];
+}
+
+/** What the user must change so that these files use no other address than the test's. */
+export const addressChanges = (files: readonly TextFile[], covered: Covered = {}): string[] => {
+  const variables = [
+    ...VARIABLES_OF_TEST,
+    'DATABASE_URL',
+    'REDIS_URL',
+    ...(covered.variables ?? []),
+  ];
+  const search = (find: (code: string) => string[]): string =>
+    firstFew(files.flatMap(({ path, text = '' }) => find(text).map((one) => `${one} (${path})`)));
+  const origins = search((code) =>
+    fixedOriginsIn(code, variables).filter((origin) => !covered.origins?.includes(origin)),
+  );
+  // The test withholds the user's variables, but a suite may load them from a .env file.
+  const unknown = search((code) =>
+    environmentVariablesIn(code).filter(
+      (name) => /(URL|URI|HOST|ORIGIN|ENDPOINT)$/i.test(name) && !variables.includes(name),
+    ),
+  );
+  const overrides = search((code) =>
+    code.includes('dotenv') ? captures(code, /\b(override(?:: *true|=True))/g) : [],
+  );
+  return [
+    ...unreadableAmong(files),
+    origins &&
+      `The suite names ${origins}. Where that is your application, use a relative path or the variable BASE_URL instead. Leave out the tests that change data elsewhere.`,
+    unknown &&
+      `The suite takes an address from ${unknown}. Where that is your application, write \`NAME={url}\` before the runner in \`client\`. Leave out the tests that change data elsewhere.`,
+    overrides && `Remove ${overrides}, since it lets a .env file replace the test's address.`,
+  ].filter((change) => change !== '');
+};
+
+/** A front end with a development server of its own is not part of what the test starts. */
+export const frontEndAdvice = (folder: string): string[] => {
+  const manifest = readText(posix.join(folder, 'package.json')) ?? '';
+  const advice =
+    'The suite will load its pages from the application that the test starts. Make sure that it serves your front end too, and that the front end calls its API by relative paths.';
+  return /"(vite|react-scripts|@angular\/cli|@vue\/cli-service)":/.test(manifest) ? [advice] : [];
+};

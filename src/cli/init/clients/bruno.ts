@@ -1,0 +1,104 @@
+/** Finds Bruno collections, whose files are either in its own language or in YAML. */
+import { posix } from 'node:path';
+import { parse } from 'yaml';
+import { z } from 'zod';
+import type { Variables } from './address-variables.ts';
+import { type Client, captures, nameIn, pathWord, runIn } from './client.ts';
+import {
+  collectionPaths,
+  isBelow,
+  readFile,
+  type TextFile,
+  unreadableAmong,
+} from './client-files.ts';
+import { assignedByScripts, collectionClient, scriptChanges } from './collection.ts';
+
+interface BrunoFile extends TextFile {
+  readonly urls: readonly string[];
+  readonly variables: Variables;
+}
+
+const MANIFEST = /(^|\/)(bruno\.json|opencollection\.yml)$/;
+const REQUEST_BLOCK =
+  /^(?:get|post|put|patch|delete|head|options|trace|connect|http|auth:oauth2) *\{(.*?)^\}/gms;
+const VARIABLES_BLOCK = /^vars(?::[\w-]+)? *\{(.*?)^\}/gms;
+
+const entriesIn = (text: string, block: RegExp): [string, string][] =>
+  captures(text, block)
+    .flatMap((lines) => [...lines.matchAll(/^[ \t]*@?([\w.-]+) *:(.*)/gm)])
+    .map(([, key = '', value = '']) => [key, value.trim()]);
+
+const parseBru = (file: TextFile): BrunoFile => ({
+  ...file,
+  urls: entriesIn(file.text ?? '', REQUEST_BLOCK).flatMap(([key, value]) =>
+    key === 'url' || key === 'access_token_url' ? [value] : [],
+  ),
+  variables: new Map(entriesIn(file.text ?? '', VARIABLES_BLOCK)),
+});
+
+const parseYaml = (file: TextFile): BrunoFile => {
+  const variable = z.looseObject({ name: z.string() });
+  const scope = z.object({ variables: z.array(variable).nullish() });
+  const target = z.object({ url: z.string().nullish() });
+  const schema = scope.extend({ http: target, graphql: target, request: scope, runtime: scope });
+  try {
+    const yaml = schema.partial().parse(parse(file.text ?? '', { logLevel: 'error' }) ?? {});
+    const entries = [yaml, yaml.request, yaml.runtime]
+      .flatMap((one) => one?.variables ?? [])
+      .filter(({ disabled }) => disabled !== true)
+      .map(({ name, value }) => [name, String(value ?? '')] as const);
+    const urls = [yaml.http, yaml.graphql].flatMap((one) => one?.url ?? []);
+    return { ...file, urls, variables: new Map(entries) };
+  } catch {
+    return { ...file, text: undefined, urls: [], variables: new Map() };
+  }
+};
+
+const brunoClient = (manifest: string, paths: readonly string[]): Client[] => {
+  const folder = posix.dirname(manifest);
+  const isYaml = manifest.endsWith('.yml');
+  const files = collectionPaths(folder)
+    .filter((path) => path.endsWith(isYaml ? '.yml' : '.bru'))
+    .map(readFile)
+    .map(isYaml ? parseYaml : parseBru);
+  const environments = files.filter(({ path }) =>
+    isBelow(posix.join(folder, 'environments'), path),
+  );
+  const items = files.filter((file) => !environments.includes(file));
+  const rootPath = isYaml ? manifest : posix.join(folder, 'collection.bru');
+  const root = items.find(({ path }) => path === rootPath);
+  const requests = items.flatMap(({ urls, path }) =>
+    urls.filter(Boolean).map((url) => ({ url, path })),
+  );
+  if (requests.length === 0) return [];
+  const text = items.map((item) => item.text).join('\n');
+  const client = collectionClient(
+    {
+      name: nameIn(folder, 'the Bruno collection'),
+      folder,
+      requests,
+      text,
+      defaults: root?.variables ?? new Map(),
+      environments: environments.map(({ path, variables }) => ({
+        option: `--env-file ${pathWord(posix.relative(folder, path))}`,
+        values: variables,
+      })),
+      assigned: [
+        ...assignedByScripts(text),
+        ...items.filter((item) => item !== root).flatMap(({ variables }) => [...variables.keys()]),
+      ],
+      changes: [
+        ...unreadableAmong(items),
+        ...items.flatMap((item) => scriptChanges(item.path, item.text ?? '')),
+      ],
+      variableOption: '--env-var',
+      // Without a local installation, `npx bru` would fetch an unrelated package.
+      command: (options) => runIn(folder, ['npx @usebruno/cli run', ...options]),
+    },
+    paths,
+  );
+  return [client];
+};
+
+export const brunoClients = (paths: readonly string[]): Client[] =>
+  paths.filter((path) => MANIFEST.test(path)).flatMap((path) => brunoClient(path, paths));

@@ -1,0 +1,69 @@
+/** Looks for clients in the working folder, and adds the best of them to what `init` proposes. */
+import type { Proposal, Setting } from '../proposal.ts';
+import { brunoClients } from './bruno.ts';
+import { type Client, firstFew } from './client.ts';
+import { projectPaths } from './client-files.ts';
+import { cypressClients } from './cypress.ts';
+import { hurlClients } from './hurl.ts';
+import { playwrightClients } from './playwright.ts';
+import { postmanClients } from './postman.ts';
+import { pytestPlaywrightClients } from './pytest-playwright.ts';
+
+/** Test suites come first, since a collection is often only a list of examples. */
+const FINDERS = [
+  playwrightClients,
+  pytestPlaywrightClients,
+  cypressClients,
+  hurlClients,
+  postmanClients,
+  brunoClients,
+];
+
+/** Those that need no change come first. */
+export const findClients = (): Client[] => {
+  const paths = projectPaths();
+  return FINDERS.flatMap((find) => find(paths)).sort(
+    (one, other) => Math.sign(one.changes.length) - Math.sign(other.changes.length),
+  );
+};
+
+/** The name of a file may have characters that would end a comment or command the terminal. */
+const printable = (text: string): string => text.replace(/\p{Cc}/gu, '?');
+
+const settingsOf = ({ command, changes, recordPort }: Client): Setting[] => {
+  const isExample = changes.length > 0;
+  const comment = [
+    'The test records the requests of this command, and races those that change data.',
+    ...(isExample ? ['Before you use it:', ...changes.map((one) => `- ${printable(one)}`)] : []),
+  ].join('\n');
+  const portComment = 'The client expects your application on this port, so it must be free.';
+  return [
+    { key: 'client', value: command, comment, isExample },
+    ...(recordPort
+      ? [{ key: 'record-port', value: recordPort, comment: portComment, isExample }]
+      : []),
+  ];
+};
+
+export const withClient = (proposal: Proposal): Proposal => {
+  const [client, ...others] = findClients();
+  if (client === undefined) return proposal;
+  const { name, command, changes, advice } = client;
+  const isReady = changes.length === 0;
+  const findings = [
+    isReady
+      ? `Found ${name}, so the client is \`${command}\`.`
+      : `Found ${name}. Some requests might not go to the test, so \`client\` is commented out. Before you use it:`,
+    ...(isReady ? [] : [...changes, ...advice].map((step) => `- ${step}`)),
+    ...(others.length > 0
+      ? [
+          `Also found ${firstFew(others.map((other) => other.name))}. To record another client, change \`client\`.`,
+        ]
+      : []),
+  ];
+  return {
+    findings: [...proposal.findings, ...findings.map(printable)],
+    settings: [...proposal.settings, ...settingsOf(client)],
+    todo: [...proposal.todo, ...(isReady ? advice.map(printable) : [])],
+  };
+};

@@ -1,0 +1,24 @@
+/** Splits the addresses in a client's files. `URL` cannot, since they may have variables. */
+
+const PARTS = /^([^/?#]*:\/\/)?(?:[^/?#]*@)?([^/?#]*)([^?#]*)/;
+
+/** It leaves out a user and a password, so that it can be printed. */
+export const originOf = (url: string): string => {
+  const [, scheme = '', host = ''] = PARTS.exec(url) ?? [];
+  return scheme + host;
+};
+
+export const pathOf = (url: string): string => PARTS.exec(url)?.[3] ?? '';
+
+export const isLocal = (url: string): boolean =>
+  /^(\w+:\/\/)?(localhost|127\.0\.0\.1|0\.0\.0\.0|\[::1\])(:|$)/.test(originOf(url));
+
+/**
+ * The port on which the test can stand in for all these addresses. `localhost` does not qualify,
+ * because it may mean ::1, where the user's development server can listen on the same port.
+ */
+export const recordPortFor = (urls: readonly string[]): number | undefined => {
+  const [origin = '', ...others] = new Set(urls.map(originOf));
+  const port = Number(/^http:\/\/127\.0\.0\.1:(\d+)$/.exec(origin)?.[1]);
+  return others.length === 0 && port >= 1024 && port <= 65_535 ? port : undefined;
+};
