@@ -4,7 +4,12 @@
  * requests.
  */
 import { pathToFileURL } from 'node:url';
-import { type BrowserContextOptions, chromium, type Page } from 'playwright-core';
+import {
+  type BrowserContextOptions,
+  chromium,
+  type LaunchOptions,
+  type Page,
+} from 'playwright-core';
 import { findProgram } from '../servers/runtime/programs.ts';
 
 export interface TestBrowser {
@@ -21,8 +26,13 @@ const OFFLINE = [
   '--disable-sync',
 ];
 
+export const launchOptions = (): LaunchOptions => ({
+  executablePath: findProgram('chromium'),
+  args: OFFLINE,
+});
+
 export const startBrowser = async (): Promise<TestBrowser> => {
-  const browser = await chromium.launch({ executablePath: findProgram('chromium'), args: OFFLINE });
+  const browser = await chromium.launch(launchOptions());
   const complaints: string[] = [];
   return {
     complaints,

@@ -86,6 +86,11 @@ export class RunningCommand implements Disposable {
 
   #onStderr = (): void => {};
 
+  /** What it has printed on standard error so far. */
+  get stderr(): string {
+    return this.#stderr;
+  }
+
   /** Resolves once standard error holds the words; rejects if the command ends before. */
   async says(words: string): Promise<void> {
     const heard = new Promise<void>((resolve) => {
