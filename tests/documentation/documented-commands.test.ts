@@ -221,9 +221,9 @@ it.each(COMMANDS)('%s', async (documented) => {
   // Only a bare `test` or `run` relies on the `init` before it. Others may be from another page, and
   // must not inherit a starter's options.
   if (words.length > 1 || command === 'init') rmSync('redlock-chaos.yaml', { force: true });
-  // A test that names only requests follows a bare `init`, which cannot write its file without
-  // Compose.
-  if (/ test(?: --request '[^']*')+$/.test(documented)) {
+  // A test that names only requests or a client follows a bare `init`, which cannot write its file
+  // without Compose.
+  if (/ test(?: --record| --(?:request|client) '[^']*')+\s*(?:#.*)?$/.test(documented)) {
     writeFileSync('redlock-chaos.yaml', 'stack: compose.yml\n');
   }
   await expectAccepted(words);
