@@ -93,7 +93,8 @@ const scriptOf = (calls: readonly ComposeCall[], project: Project, service: stri
 const PREPARATION: Setting = {
   key: 'prepare',
   value: 'curl -fsS -X POST http://127.0.0.1:{listen}/products',
-  comment: 'Adds the rows that requests need, before each trial.',
+  comment:
+    'Adds the rows that a `request` needs, before each trial. A recorded client must add its own.',
   isExample: true,
 };
 

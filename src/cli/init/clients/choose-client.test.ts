@@ -200,10 +200,12 @@ describe('Playwright', () => {
   });
 
   it.each([
-    ['put `process.env.BASE_URL ??` before', suite("use: { baseURL: 'http://localhost:3000' }")],
+    ['to `process.env.BASE_URL ?? (', suite("use: { baseURL: 'http://localhost:3000' }")],
     ['each `baseURL`', suite('use: { baseURL: process.env.CI ? live : local }')],
     ['`webServer` starts', suite("webServer: { command: 'npm start' }")],
     ['`webServer` starts', suite('webServer: process.env.CI ? undefined : {}')],
+    ['names https://api.test', suite("use: { apiUrl: 'https://api.test' }")],
+    ['(e2e/api.js)', { 'playwright.config.js': '', 'e2e/api.js': "fetch('https://api.test')" }],
     ['may import its address', suite('...base', '', "import base from '../base'")],
     ['Remove override: true', suite('', '', 'dotenv.config({ override: true })')],
     ['https://shop.test (e2e/tests/a.ts)', suite('', "page.goto('https://shop.test/cart')")],

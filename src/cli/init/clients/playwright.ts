@@ -20,6 +20,9 @@ import { originOf, pathOf, recordPortFor } from './url-parts.ts';
 
 const CONFIGURATION = /^playwright(\.(?!ct\.)[\w-]+)?\.config\.[cm]?[jt]s$/;
 const FROM_VARIABLE = /^process\.env(\.\w+|\[["']\w+["']\])!?\s*($|\?\?|\|\||as\b)/;
+/** Other ways in which a configuration can lead elsewhere: dotenv, or an option like `apiUrl`. */
+const OTHER_ADDRESS = /dotenv[^;]{0,20}\.config\([^}]*|\b(?!baseURL)\w+url:[^,}]*|\.baseURL *=.*/gi;
+const USUAL_TEST_FOLDERS = ['e2e', 'tests', 'playwright'];
 const IMPORT = /\b(?:from |require\()["']([^"'\n]+)/g;
 const USUAL_IMPORT =
   /^(@playwright\/test|playwright\/test|dotenv.*|node:.*|path|url|fs|os|process)$/;
@@ -35,7 +38,8 @@ const namedFiles = (folder: string, code: string, paths: readonly string[]): Tex
 };
 
 const testFiles = (folder: string, code: string, paths: readonly string[]): TextFile[] => {
-  const testFolders = captures(code, /\btestDir:\s*["']([^"'\n]+)/g).map((name) =>
+  const named = captures(code, /\btestDir:\s*["']([^"'\n]+)/g);
+  const testFolders = (named.length > 0 ? named : USUAL_TEST_FOLDERS).map((name) =>
     posix.join(folder, name, '.'),
   );
   const isInTestFolder = (path: string): boolean => testFolders.some((one) => isBelow(one, path));
@@ -86,8 +90,7 @@ const playwrightClient = (folder: string, file: TextFile, paths: readonly string
   const fileName = posix.basename(path);
   const option = fileName.startsWith('playwright.config.') ? [] : ['--config', pathWord(fileName)];
   const covered = { variables, origins: recordPort ? literals.map(originOf) : [] };
-  // Only dotenv's options matter in the rest of the configuration.
-  const dotenv = { path, text: code.match(/dotenv[^;]{0,20}\.config\([^}]*/g)?.join() ?? '' };
+  const otherOptions = { path, text: code.match(OTHER_ADDRESS)?.join('\n') ?? '' };
   return {
     name: nameIn(folder, 'the Playwright suite'),
     command: runIn(folder, [...assignments, 'npx playwright test', ...option]),
@@ -95,7 +98,9 @@ const playwrightClient = (folder: string, file: TextFile, paths: readonly string
     changes: [
       ...unreadableAmong([file]),
       ...(isFixed
-        ? [`In ${path}, put \`process.env.BASE_URL ??\` before the value of each \`baseURL\`.`]
+        ? [
+            `In ${path}, change each \`baseURL\` to \`process.env.BASE_URL ?? (its present value)\`.`,
+          ]
         : []),
       ...(mayInherit
         ? [
@@ -103,7 +108,7 @@ const playwrightClient = (folder: string, file: TextFile, paths: readonly string
           ]
         : []),
       ...serverChanges,
-      ...addressChanges([dotenv, ...named, ...testFiles(folder, code, paths)], covered),
+      ...addressChanges([otherOptions, ...named, ...testFiles(folder, code, paths)], covered),
     ],
     advice: frontEndAdvice(folder),
   };
