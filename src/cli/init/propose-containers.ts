@@ -93,8 +93,7 @@ const scriptOf = (calls: readonly ComposeCall[], project: Project, service: stri
 const PREPARATION: Setting = {
   key: 'prepare',
   value: 'curl -fsS -X POST http://127.0.0.1:{listen}/products',
-  comment:
-    'Adds the rows that a `request` needs, before each trial. A recorded client must add its own.',
+  comment: 'Adds the rows that requests need, once the application has started.',
   isExample: true,
 };
 

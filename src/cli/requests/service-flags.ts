@@ -16,7 +16,7 @@ export interface ServiceFlags extends Omit<ServiceOptions, 'load' | 'requests' |
 }
 
 /** A recorded request is sent as it came, so these options cannot apply to it. */
-export const OF_WRITTEN_REQUESTS = ['request', 'load', 'header', 'prepare'] as const;
+export const OF_WRITTEN_REQUESTS = ['request', 'load', 'header'] as const;
 
 /** The different commands of `--load`, in the order in which each was last given. */
 export const loadsOf = ({ load = [] }: Pick<ServiceFlags, 'load'>): string[] =>

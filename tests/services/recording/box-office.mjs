@@ -67,6 +67,10 @@ const ROUTES = {
   },
   'POST /orders/N/pay': async ({ id }) =>
     page((await sql(`UPDATE orders SET state = 'paid' WHERE id = ${id} AND state = 'new'`)) ? 'Thank you' : 'Sorry'),
+  'POST /orders/N/cancel': async ({ id }) => {
+    if ((await sql(`SELECT state FROM orders WHERE id = ${id}`)) === 'paid') return { status: 409 };
+    await sql(`UPDATE orders SET state = 'cancelled' WHERE id = ${id}`);
+  },
   'POST /orders/N/refund': async ({ id }) => {
     let isPaid;
     await transaction(async (inside) => {

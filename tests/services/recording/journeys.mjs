@@ -23,6 +23,11 @@ const JOURNEYS = {
     await send(`${order}/pay`);
     await send(`${order}/refund`);
   },
+  async cancel() {
+    const order = (await send('/orders')).headers.get('location');
+    await send(`${order}/pay`);
+    assert.equal((await send(`${order}/cancel`)).status, 409);
+  },
   async 'two-users'() {
     const sendAsBob = await logIn('bob');
     await send('/front-row');

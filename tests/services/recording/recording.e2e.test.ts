@@ -48,6 +48,11 @@ it('races a session in memory within its instance, and still names the cause', a
   expect(recording.sticky).toEqual([REFUND]);
 });
 
+it('races a refused request with the one that came before it', async () => {
+  const { failingPairs, said } = await raced(testOf('cancel'), '--route', '/orders/*');
+  expect(failingPairs, said).toEqual(['POST /orders/{id}/cancel with POST /orders/{id}/pay']);
+});
+
 it('races two users, and learns which pages are refusals', async () => {
   const { failingPairs, recording, said } = await raced(testOf('two-users edit'));
   expect(recording.routes).toEqual(['POST /front-row', 'POST /edit']);
@@ -100,7 +105,7 @@ it('does not pass if the session keeps ending in the middle of the races', async
   });
 });
 
-it('records again when the session has ended once', async () => {
+it('records again whenever the session has ended', async () => {
   const { code, said } = await raced(testOf('edit'), '--env', 'SESSION_USES=25');
   expect(code, said).toBe(0);
 });

@@ -56,8 +56,25 @@ const areSame = (one: RecordedRequest, other: RecordedRequest): boolean =>
   one.message.body.equals(other.message.body) &&
   credentialsOf(one) === credentialsOf(other);
 
+const countOfSharedIds = (one: RecordedRequest, other: RecordedRequest): number =>
+  [...one.ids].filter((id) => other.ids.has(id)).length;
+
+/** The earlier requests that are the likeliest to have made this one fail. */
+export const obstaclesOf = (
+  refused: RecordedRequest,
+  replayed: readonly ReplayedGroup[],
+): RecordedRequest[] =>
+  replayed
+    .flatMap(({ requests }) => requests)
+    .filter(({ from, message }) => from < refused.from && !isSafeMethod(message.head.method))
+    .sort(
+      (one, other) =>
+        countOfSharedIds(other, refused) - countOfSharedIds(one, refused) || other.from - one.from,
+    )
+    .slice(0, TRIES);
+
 /** Requests with the same ids come first, and then those that the client has sent close together. */
-const closestOf = (first: ReplayedGroup, second: ReplayedGroup): Candidate[] =>
+const closestOf = (first: ReplayedGroup, second: ReplayedGroup, count = TRIES): Candidate[] =>
   first.requests
     .flatMap((one) =>
       second.requests
@@ -66,12 +83,12 @@ const closestOf = (first: ReplayedGroup, second: ReplayedGroup): Candidate[] =>
         .map((other) => ({
           one,
           other,
-          shared: [...one.ids].filter((id) => other.ids.has(id)).length,
+          shared: countOfSharedIds(one, other),
           distance: Math.abs(one.from - other.from),
         })),
     )
     .sort((a, b) => b.shared - a.shared || a.distance - b.distance)
-    .slice(0, TRIES)
+    .slice(0, count)
     .map(({ one, other }) => {
       const members = [
         { request: one, variant: first.variant },
@@ -94,8 +111,8 @@ const promiseOf = (one: Variant, other: Variant, all: readonly Variant[]): numbe
 };
 
 /**
- * A group is also paired with itself, since its requests may come from two users. And it is paired
- * with the requests of its route that were refused, which may have come just too late.
+ * A group is also paired with itself, since its requests may come from two users. The refused
+ * requests of its route are candidates too, because they may only have come too late.
  */
 export const candidatesAmong = (
   replayed: readonly ReplayedGroup[],
@@ -121,17 +138,33 @@ export const candidatesAmong = (
   );
   const areRelated = ([one, other]: (typeof pairs)[number]): boolean =>
     canConflict(one.variant.profile, other.variant.profile);
-  const withRefused = groups.map((group) => {
-    const requests = recorded.filter(
-      (request) => request.route === group.variant.request.route && !raced.has(request),
-    );
-    return [group, { ...group, requests }] as const;
-  });
-  const choices = [...pairs.filter(areRelated), ...withRefused]
-    .map(([one, other]) => ({
-      candidates: closestOf(one, other),
-      promise: promiseOf(one.variant, other.variant, variants),
-    }))
+  const refusedOf = ({ variant }: ReplayedGroup): ReplayedGroup => {
+    const { status, redirect } = variant.profile.recorded;
+    const isRefused = (request: RecordedRequest): boolean =>
+      !raced.has(request) || request.status !== status || request.redirect !== redirect;
+    return {
+      variant,
+      requests: recorded.filter(
+        (request) => request.route === variant.request.route && isRefused(request),
+      ),
+    };
+  };
+  const choicesFor = (one: ReplayedGroup, other: ReplayedGroup): Candidate[][] =>
+    one === other
+      ? [closestOf(one, one), closestOf(one, refusedOf(one))]
+      : [
+          [
+            ...closestOf(one, refusedOf(other), 1),
+            ...closestOf(refusedOf(one), other, 1),
+            ...closestOf(one, other),
+          ],
+        ];
+  const choices = pairs
+    .filter(areRelated)
+    .flatMap(([one, other]) => {
+      const promise = promiseOf(one.variant, other.variant, variants);
+      return choicesFor(one, other).map((candidates) => ({ candidates, promise }));
+    })
     .filter(({ candidates }) => candidates.length > 0)
     .sort((one, other) => other.promise - one.promise)
     .map(({ candidates }) => candidates);

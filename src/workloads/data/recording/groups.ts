@@ -15,7 +15,7 @@ const writeShapesOf = ({ sent }: RecordedRequest): string[] =>
 
 export const groupsOf = (
   requests: readonly RecordedRequest[],
-): { groups: Group[]; leftOut: RouteLeftOut[] } => {
+): { groups: Group[]; refused: RouteLeftOut[]; overLimit: RouteLeftOut[] } => {
   const all = [...grouped(requests, ({ kind }) => kind).values()];
   const ofAccepted = new Set(
     all.flatMap(([first]) => (first.status < 400 ? writeShapesOf(first) : [])),
@@ -23,15 +23,16 @@ export const groupsOf = (
   // A refusal is worth a race only if it has a write of its own, as when it counts failed logins.
   const isPlainRefusal = ([first]: Group): boolean =>
     first.status >= 400 && writeShapesOf(first).every((shape) => ofAccepted.has(shape));
-  const leftOut: RouteLeftOut[] = [];
+  const refused: RouteLeftOut[] = [];
+  const overLimit: RouteLeftOut[] = [];
   const chosen = [...grouped(all, ([first]) => first.route)].flatMap(([route, ofRoute]) => {
     const useful = ofRoute.filter((group) => !isPlainRefusal(group));
     if (useful.length === 0)
-      leftOut.push({ route, why: words.failedWhenRecorded(ofRoute[0][0].status) });
-    if (useful.length > MOST_GROUPS_OF_ROUTE) leftOut.push({ route, why: words.TOO_MANY_KINDS });
+      refused.push({ route, why: words.failedWhenRecorded(ofRoute[0][0].status) });
+    if (useful.length > MOST_GROUPS_OF_ROUTE) overLimit.push({ route, why: words.TOO_MANY_KINDS });
     return useful
       .toSorted(([one], [other]) => other.tables.length - one.tables.length)
       .slice(0, MOST_GROUPS_OF_ROUTE);
   });
-  return { groups: all.filter((group) => chosen.includes(group)), leftOut };
+  return { groups: all.filter((group) => chosen.includes(group)), refused, overLimit };
 };

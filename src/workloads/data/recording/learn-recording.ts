@@ -22,6 +22,7 @@ import { RacePlan } from './race-plan.ts';
 import type { Recording } from './recording.ts';
 import * as words from './recording-words.ts';
 import type { Recordings } from './recordings.ts';
+import { tryOnEarlierData } from './refused-routes.ts';
 import { Replayer, type Variant } from './replayer.ts';
 
 /** An invariant has failed, although the requests came one after the other. */
@@ -45,18 +46,27 @@ const routesOf = (variants: readonly Variant[]): string[] => [
 
 /** @throws BrokenInTurnError, StoreError, UsageError */
 const chooseRaces = async (replayer: Replayer, recording: Recording) => {
-  const { groups, leftOut: ungrouped } = groupsOf(recording.requests);
-  const { replayed, leftOut: unreplayed } = await new ReplayCheck(replayer, recording).check(
-    groups,
-  );
+  const { groups, refused, overLimit } = groupsOf(recording.requests);
+  const checked = await new ReplayCheck(replayer, recording).check(groups);
+  const writingRoutes = [
+    ...checked.replayed.map(({ variant }) => variant.request.route),
+    ...checked.leftOut.flatMap(({ route, isBroken }) => (isBroken ? route : [])),
+  ];
+  const idle = recording.requests.filter(({ route }) => !writingRoutes.includes(route));
+  const replayed = [
+    ...checked.replayed,
+    ...(await tryOnEarlierData(idle, checked.replayed, replayer)),
+  ];
   const variants = replayed.map(({ variant }) => variant);
   const plan = new RacePlan(variants);
   const finder = new PairFinder(replayer, plan);
   for (const variant of [...plan.variants]) await finder.addRepeat(variant);
   const routes = routesOf(variants);
   const leftOut = [
-    ...unreplayed.filter(({ route, isBroken }) => isBroken || !routes.includes(route)),
-    ...ungrouped,
+    ...[...checked.leftOut, ...refused].filter(
+      ({ route, isBroken }) => isBroken || !routes.includes(route),
+    ),
+    ...overLimit,
     ...recording.leftOut,
   ];
   if (routes.length === 0 && !leftOut.some(({ isBroken }) => isBroken)) {

@@ -21,9 +21,10 @@ import { PairSearch } from './pair-search.ts';
 import type { RacePlan } from './race-plan.ts';
 import { type RecordingTerminal, recordClient } from './recorder.ts';
 import type { Recording } from './recording.ts';
+import { runPrepare } from './run-client.ts';
 import { TurnQueue } from './turn-queue.ts';
 
-/** A route is given up when its replay has broken in this many runs. */
+/** A route is given up when its replay has broken in this many runs, with no trial in between. */
 const MOST_BREAKS = 3;
 
 interface RecordingOfRun {
@@ -85,6 +86,7 @@ export class Recordings {
       await bed.stores.restore(recording.end);
       return { recording, busySince: bed.now };
     }
+    await runPrepare(bed);
     const jobs = await JobFollower.start(bed);
     const busySince = bed.now;
     this.#usable = await recordClient(bed, jobs, this.#terminal);
@@ -104,6 +106,10 @@ export class Recordings {
 
   whyGivenUp(route: string): string | undefined {
     return this.#givenUp.get(route);
+  }
+
+  noteTrial(route: string): void {
+    this.#breaks.delete(route);
   }
 
   /** @returns whether a new run, with a new recording, is worth a try */

@@ -1,10 +1,12 @@
-/** Runs the command of `--client` against the recording proxy. */
+/** Runs the user's commands for a recording. */
 
+import { join } from 'node:path';
 import { withPlaceholder } from '../../../model/placeholder.ts';
 import { LISTEN } from '../../../model/service.ts';
 import type { ShellResult } from '../../../testbed/shell.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { redirected } from '../clients/clients.ts';
+import { runPreparation, UNPREPARED } from '../clients/preparation.ts';
 
 /**
  * As with every command, the user's other variables are withheld, because one may have the address
@@ -44,4 +46,21 @@ export const runClient = async (
       output = text;
     },
   });
+};
+
+/**
+ * An application that migrates at its start can be seeded only afterwards, by `--prepare`.
+ * @throws PreparationError
+ */
+export const runPrepare = async ({
+  options: { prepare: command },
+  shell,
+  signal,
+}: DataBed): Promise<void> => {
+  if (command === undefined) return;
+  const cookieFile = join(shell.fill('{folder}'), '.cookies');
+  await runPreparation(
+    { command, name: '--prepare', shell, variables: {}, cookieFile, signal },
+    UNPREPARED,
+  );
 };

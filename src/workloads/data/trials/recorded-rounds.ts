@@ -139,6 +139,12 @@ export class RecordedRounds {
     return known.size > size;
   }
 
+  /** Call it after a trial in which the requests of this pair have worked. */
+  noteTrial(pair: Pair): void {
+    for (const index of pair)
+      this.#options.recordings.noteTrial(this.#profileAt(index).recorded.request.route);
+  }
+
   isChecked(pair: Pair): boolean {
     return this.#knownWrites.has(pair.join());
   }

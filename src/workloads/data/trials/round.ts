@@ -427,6 +427,12 @@ export class Round implements Actions {
   /** Why correct data would prove nothing after this round. */
   get whyVacuous(): string | undefined {
     const needsRival = this.race !== undefined && this.#context.rivalProfile.first.length > 0;
-    return whyVacuous(this.made, this.#unanswered, needsRival);
+    // A released commit may take effect after its instance has ended, and only the retry shows that.
+    const carriedOut =
+      this.#rival?.facts.foundDone && this.#trial.fault === 'deploy'
+        ? this.#held?.request.id
+        : undefined;
+    const unanswered = this.#unanswered ?? this.#context.bed.run.traffic.exchange(carriedOut);
+    return whyVacuous(this.made, unanswered, needsRival);
   }
 }

@@ -1,0 +1,56 @@
+/**
+ * Gives a second chance to the routes whose requests have all changed nothing. A client may pay for
+ * an order, and then check that it cannot be cancelled. On the data from before the payment, that
+ * same cancellation works, and can be raced.
+ */
+
+import { lastingWrites } from '../../../history/call-effects.ts';
+import { grouped } from '../../../model/grouped.ts';
+import { obstaclesOf } from './candidate-pairs.ts';
+import type { ReplayedGroup } from './check-replays.ts';
+import { distinctShapesOf, isSafeMethod, type RecordedRequest } from './recording.ts';
+import type { Replayer, Situation, Variant } from './replayer.ts';
+import { RouteNamer } from './routes.ts';
+import { essentialAmong } from './written-names.ts';
+
+const variantOn = async (
+  situation: Situation,
+  replayer: Replayer,
+): Promise<Variant | undefined> => {
+  const { reply, requests } = await replayer.replay(situation);
+  const ofRefusal = distinctShapesOf(lastingWrites(situation.request.sent));
+  const hasNewWrite = lastingWrites(requests).some(({ shape }) => !ofRefusal.includes(shape));
+  if (!reply.looks || reply.outcome !== 'accepted' || !hasNewWrite) return undefined;
+  const { status, location } = reply.looks;
+  const { replay, rhythm } = await replayer.watch(situation);
+  const writes = essentialAmong(replayer.writtenBy(situation, replay));
+  if (writes.length === 0) return undefined;
+  const usual = { status, redirect: location && new RouteNamer().patternOf(location), writes };
+  const variant = await replayer.learn({ ...situation, rhythm }, replay, usual);
+  return typeof variant === 'string' ? undefined : variant;
+};
+
+/**
+ * @param idle the requests of the routes that have changed nothing
+ * @throws StoreError
+ */
+export const tryOnEarlierData = async (
+  idle: readonly RecordedRequest[],
+  replayed: readonly ReplayedGroup[],
+  replayer: Replayer,
+): Promise<ReplayedGroup[]> => {
+  const found: ReplayedGroup[] = [];
+  for (const [request] of grouped(idle, ({ route, status }) => `${route} ${status}`).values()) {
+    if (isSafeMethod(request.message.head.method) || request.hasWaited) continue;
+    for (const obstacle of obstaclesOf(request, replayed)) {
+      const variant = await variantOn(
+        { request, state: { moment: 'before', request: obstacle } },
+        replayer,
+      );
+      if (!variant) continue;
+      found.push({ requests: [request], variant });
+      break;
+    }
+  }
+  return found;
+};
