@@ -223,7 +223,11 @@ it.each(COMMANDS)('%s', async (documented) => {
   if (words.length > 1 || command === 'init') rmSync('redlock-chaos.yaml', { force: true });
   // A test that names only requests or a client follows a bare `init`, which cannot write its file
   // without Compose.
-  if (/ test(?: --record| --(?:request|client) '[^']*')+\s*(?:#.*)?$/.test(documented)) {
+  if (
+    / test(?: --record| --(?:request|client|route|skip-route) '[^']*')+\s*(?:#.*)?$/.test(
+      documented,
+    )
+  ) {
     writeFileSync('redlock-chaos.yaml', 'stack: compose.yml\n');
   }
   await expectAccepted(words);

@@ -146,3 +146,20 @@ it.each<[object, string]>([
     expect.objectContaining({ exitCode: 64, sentence: expect.stringContaining(message) }),
   );
 });
+
+it('turns the serial check on for a recording', () => {
+  expect(optionsOf({ record: true })).toEqual({ record: true, verifySerial: true });
+  expect(optionsOf({ client: 'curl {url}' })).toEqual({ client: 'curl {url}', verifySerial: true });
+});
+
+it.for<[Partial<RunFlags>, string]>([
+  [{ client: ' ' }, '--client: it names no command'],
+  [{ client: 'true', record: true }, 'does not go with --client'],
+  [{ record: true, shard: { index: 1, total: 2 } }, 'does not go with --shard'],
+  [{ record: true, request: ['POST /'] }, '--request does not go with --record'],
+  [{ request: ['POST /'], skipRoute: ['/'] }, '--skip-route is for recorded requests'],
+  [{ record: true, route: ['orders'] }, '--route "orders": not a route'],
+  [{ record: true, recordPort: 65_536 }, 'not a port'],
+])('refuses the recording %j', ([flags, message]) => {
+  expect(() => optionsOf(flags)).toThrow(message);
+});

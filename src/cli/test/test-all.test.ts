@@ -13,7 +13,7 @@ import { reported } from '../../report/reported.fixture.ts';
 import { check } from '../../report/result.fixture.ts';
 import { scorecardOf } from '../../report/scorecard/scorecard.ts';
 import { renderConclusion } from '../../report/terminal/conclusion.ts';
-import * as deadline from '../../run/conductor/run-deadline.ts';
+
 import type { StoryRunner } from '../../search/story-runner.ts';
 import { SERVICE } from '../../workloads/data/service.fixture.ts';
 import {
@@ -32,6 +32,7 @@ import { withDefaults } from '../run-flags.ts';
 import * as scenarioChoice from '../selection/choose-scenarios.ts';
 import { useWorkingFolder } from '../working-folder.fixture.ts';
 import { testAll } from './test-all.ts';
+import * as timeLimit from './time-limit.ts';
 
 useWorkingFolder();
 afterEach(() => {
@@ -158,10 +159,11 @@ describe('the time limit', () => {
   /** Lets the limit pass as the sixth race ends. */
   const cutShort = async (flags: Flags) => {
     const limit = new AbortController();
-    vi.spyOn(deadline, 'withDeadline').mockReturnValue({
-      signal: limit.signal,
-      [Symbol.dispose]() {},
-    });
+    const { TimeLimit } = timeLimit;
+    class EarlyLimit extends TimeLimit {
+      override readonly signal = limit.signal;
+    }
+    vi.spyOn(timeLimit, 'TimeLimit', 'get').mockReturnValue(EarlyLimit);
     const fakes: FakeRuns = new FakeRuns(() => {
       if (fakes.played.length === 6) limit.abort();
       return HOLDS;

@@ -37,9 +37,9 @@ const titleOfCount = ({ what, inTurn, atOnce }: DifferenceRow, facts: RaceFacts)
   if (kind === 'removed')
     return grave(`${row} ${hasMore ? 'is wrongly deleted' : 'outlives its deletion'}`);
   if (!hasMore) return grave(`${row} is missing`);
-  const isSecond = facts.ofRival.some(
-    (one) => one.traits.verb === 'INSERT' && isNamedIn([what], one),
-  );
+  const isSecond =
+    Number(count) > 1 &&
+    facts.ofRival.some((one) => one.traits.verb === 'INSERT' && isNamedIn([what], one));
   if (isKeyName(what)) return grave(`${what} is wrongly written`);
   return grave(`${isSecond ? 'A second' : 'An extra'} row is inserted into ${what}`);
 };

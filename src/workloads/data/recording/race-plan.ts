@@ -30,12 +30,18 @@ export class RacePlan {
     }
   }
 
-  /** Every route gets its turn before any gets a second. Page views seldom have a race that matters. */
+  /**
+   * Every route gets its turn before any gets a second. A route that writes only what most others
+   * write too, such as a session, seldom has a race that matters.
+   */
   get pairs(): RecordedPair[] {
+    const isCommon = (shape: string): boolean =>
+      2 * this.variants.filter(({ writeShapes }) => writeShapes.includes(shape)).length >
+      this.variants.length;
     const rankOfVariant = (position: number): number => {
       const variant = this.variants[position] as Variant;
       if (this.variantsOf(variant.request)[0] !== variant) return 2;
-      return isPageView(variant, this.#routine) ? 1 : 0;
+      return isPageView(variant, this.#routine) || variant.writeShapes.every(isCommon) ? 1 : 0;
     };
     const rankOf = ({ pair }: RecordedPair): number => rankOfVariant(pair[0]);
     return this.#pairs.toSorted((one, other) => rankOf(one) - rankOf(other));
