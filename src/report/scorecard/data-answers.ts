@@ -118,6 +118,8 @@ export const whyDataIsOpen = (
   // `left` counts the trials without a result. If there are none, then the trials that did not pass
   // ran into a race that the user ignores with `--ignore`.
   if (trials?.left === 0) return RACE_FIRST;
+  if (data?.pairs?.raced === 0 && !trials && !isIncomplete)
+    return 'there was no pair of requests to race';
   return isIncomplete ? ENDED_EARLY : 'some of its trials gave no result';
 };
 

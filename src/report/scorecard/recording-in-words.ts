@@ -24,7 +24,7 @@ export const recordingInWords = ({ requests, writing, routes }: RecordingFacts):
 export const brokenReplaysInWords = (facts: RecordingFacts | undefined): string[] =>
   routesByReason(facts?.leftOut.filter(({ isBroken }) => isBroken) ?? []).map(
     ([why, routes]) =>
-      `${list(routes)} could not be replayed: ${why}. To pass without such a request, add ${shellWords(['--skip-route', routes[0] ?? ''])}.`,
+      `${list(routes)} could not be replayed: ${why}. To pass without such a request, add ${shellWords(routes.flatMap((route) => ['--skip-route', route]))}.`,
   );
 
 /** Each gap follows the words "Not tested:". */

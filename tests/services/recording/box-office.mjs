@@ -11,7 +11,7 @@ const { PORT, SESSIONS, SESSION_USES = Number.POSITIVE_INFINITY } = process.env;
 const [mode] = process.argv.slice(2);
 
 const SCHEMA = [
-  'CREATE TABLE sessions (id varchar(40) PRIMARY KEY, member varchar(20))',
+  'CREATE TABLE sessions (id varchar(40) PRIMARY KEY, member varchar(20), message text)',
   'CREATE TABLE orders (id serial PRIMARY KEY, state varchar(20))',
   'CREATE TABLE refunds (id serial PRIMARY KEY, order_id int)',
   'CREATE TABLE shows (id int PRIMARY KEY, views int, version int, front_row varchar(20))',
@@ -58,7 +58,7 @@ const ROUTES = {
     const session = randomUUID();
     const member = /member=(\w+)/.exec(body)[1];
     if (SESSIONS === 'memory') sessionsInMemory.set(session, member);
-    else await sql(`INSERT INTO sessions VALUES ('${session}', '${member}')`);
+    else await sql(`INSERT INTO sessions VALUES ('${session}', '${member}', '')`);
     return redirect('/', { 'set-cookie': `session=${session}` });
   },
   'POST /orders': async () => {
@@ -94,6 +94,11 @@ const ROUTES = {
     const version = await sql('SELECT version FROM shows');
     const isSaved = await sql(`UPDATE shows SET version = ${version + 1} WHERE version = ${version}`);
     return page(isSaved ? 'The show' : 'The show was edited by someone else');
+  },
+  'POST /edit-with-message': async ({ member }) => {
+    const { body } = await ROUTES['POST /edit']();
+    await sql(`UPDATE sessions SET message = '${/someone/.test(body) ? 'Sorry' : 'Saved'}' WHERE member = '${member}'`);
+    return redirect('/shows');
   },
   'GET /shows/N': countViewBadly,
   'PUT /poster': async ({ body }) => {

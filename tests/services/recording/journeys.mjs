@@ -49,6 +49,7 @@ const JOURNEYS = {
     assert.equal((await send('/letters')).status, 200);
   },
   edit: () => send('/edit'),
+  message: () => send('/edit-with-message'),
   view: () => get('/shows/1'),
   code: () => send('/codes/7'),
   job: () => send('/jobs'),

@@ -59,6 +59,11 @@ it('races two users, and learns which pages are refusals', async () => {
   expect(failingPairs, said).toEqual(['POST /front-row with itself']);
 });
 
+it('only warns if a redirect may hide a refusal in the session', async () => {
+  const { code, findings, said } = await raced(testOf('message'));
+  expect({ code, findings }, said).toMatchObject({ code: 0, findings: [{ level: 'warning' }] });
+});
+
 it('passes streams, a long poll, an upload and a call to its own address', async () => {
   const { code, recording, warnings, said } = await raced(testOf('protocols'));
   expect({ code, warnings }, said).toEqual({ code: 0, warnings: undefined });

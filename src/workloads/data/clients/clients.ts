@@ -154,7 +154,8 @@ export class Clients {
     const from = now();
     const answer = await sendRaw(port, request, sending.signal, sending.startsWhen);
     const reply = replyOfSteps([{ from, to: now(), answer }], options.refusedIf);
-    return { ...reply, ...(answer && { looks: looksOf(answer) }) };
+    const sentCookies = request.head.fields.filter(([name]) => /^cookie$/i.test(name)).join();
+    return { ...reply, sentCookies, ...(answer && { looks: looksOf(answer) }) };
   }
 
   /** Only the serial check needs the HTTP status, so only then does the command get a proxy. */

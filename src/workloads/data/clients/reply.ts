@@ -53,6 +53,8 @@ export interface CallReply {
   readonly errorBody?: () => string;
   /** Only the reply to a recorded request has this. */
   readonly looks?: ReplyLooks;
+  /** The cookies of a recorded request, in which the id of its session may be. */
+  readonly sentCookies?: string;
   readonly steps: readonly (Omit<HttpStep, 'answer'> & { readonly outcome: RequestOutcome })[];
 }
 

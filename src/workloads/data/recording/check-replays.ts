@@ -8,12 +8,14 @@
 import { withoutBackground } from '../../../history/background.ts';
 import { doneAt, lastingWrites } from '../../../history/call-effects.ts';
 import { isSqlWork } from '../../../history/call-requests.ts';
+import type { Exchange } from '../../../history/traffic.ts';
 import type { RouteLeftOut } from '../../../model/recording.ts';
 import { millisToNanos, type Nanos } from '../../../model/time.ts';
 import { RIVAL } from '../../../model/trial.ts';
-import type { Group } from './groups.ts';
+import { type Group, overlap } from './groups.ts';
 import { isOfJob } from './job-follower.ts';
-import type { RecordedRequest, Recording } from './recording.ts';
+import { areEqual } from './race-plan.ts';
+import { distinctShapesOf, type RecordedRequest, type Recording } from './recording.ts';
 import * as words from './recording-words.ts';
 import { hasUsualAnswer, type Replay } from './replay.ts';
 import {
@@ -34,8 +36,8 @@ export interface ReplayedGroup {
   readonly variant: Variant;
 }
 
-const overlap = (one: RecordedRequest, other: RecordedRequest): boolean =>
-  one !== other && one.from < other.to && other.from < one.to;
+const writesOfJob = ({ requests, returnedAt }: Replay): Exchange[] =>
+  lastingWrites(requests).filter((write) => isOfJob(write, returnedAt));
 
 /** A thread that a request starts may outrun its reply, so a single replay may not show it. */
 const hasLateWrite = (group: Group, replay: Replay): boolean => {
@@ -83,32 +85,30 @@ export class ReplayCheck {
     );
   }
 
-  #writtenByJobOf({ replay }: Attempt): string[] {
-    return namesOfWrites(
-      lastingWrites(replay.requests).filter((write) => isOfJob(write, replay.returnedAt)),
-    );
-  }
-
-  /** What other requests may have written during this one's turn. */
-  #writtenByOthers(request: RecordedRequest): string[] {
-    return [...this.#attempts].flatMap(([group, attempt]) => {
-      if (group.some((other) => overlap(request, other)))
-        return this.#replayer.writtenBy(attempt, attempt.replay);
-      return group.some(({ repliedAt }) => repliedAt < request.from)
-        ? this.#writtenByJobOf(attempt)
-        : [];
+  /** The shapes of the writes that other requests may have made during this one's turn. */
+  #writesOfOthers(request: RecordedRequest): string[] {
+    const writes = [...this.#attempts].flatMap(([group, { replay }]) => {
+      if (group.some((other) => overlap(request, other))) return lastingWrites(replay.requests);
+      return group.some(({ repliedAt }) => repliedAt < request.from) ? writesOfJob(replay) : [];
     });
+    return distinctShapesOf(writes);
   }
 
   #expectationOf(attempt: Attempt): Expectation {
     const { request, replay } = attempt;
     const replayed = this.#replayer.writtenBy(attempt, replay);
-    const ofOthers = this.#writtenByOthers(request);
-    const recorded = writtenIn(request, this.#replayer.background);
-    const isRefused = replay.reply.outcome === 'refused';
-    const own = recorded.filter(
-      (name) => isRefused || replayed.includes(name) || !ofOthers.includes(name),
-    );
+    // A long poll rightly gets another answer when nothing happens, but no refusal.
+    const isTurnedAway = request.hasWaited
+      ? replay.reply.outcome === 'refused'
+      : !hasUsualAnswer(replay.reply, request);
+    const ofOthers = isTurnedAway ? [] : this.#writesOfOthers(request);
+    const writes = lastingWrites(request.sent);
+    const certain = writes.filter(({ shape }) => !ofOthers.includes(shape));
+    const isOwn = (name: string): boolean =>
+      certain.length === writes.length ||
+      replayed.includes(name) ||
+      namesOfWrites(certain).includes(name);
+    const own = writtenIn(request, this.#replayer.background).filter(isOwn);
     return {
       status: request.status,
       redirect: request.redirect,
@@ -137,8 +137,8 @@ export class ReplayCheck {
   }
 
   /**
-   * An instance may write a table only once, as when it reserves a block of ids. The other instance
-   * shows that, by making the missing write in its own first replay.
+   * An instance may write a table only once, as when it reserves a block of ids. Then the client's
+   * later requests lack that write too, and the other instance makes it in its own first replay.
    */
   async #withoutFirstWrites(group: Group, attempt: Attempt): Promise<Expectation> {
     const replayer = this.#replayer;
@@ -146,7 +146,16 @@ export class ReplayCheck {
     const written = replayer.writtenBy(attempt, attempt.replay);
     const missing = usual.writes.filter((name) => !written.includes(name));
     const rest = { ...usual, writes: usual.writes.filter((name) => written.includes(name)) };
-    if (missing.length === 0 || rest.writes.length === 0 || this.#whyBroken(attempt, rest))
+    const isUsual = this.#recording.requests.some(
+      ({ route, status, tables }) =>
+        route === group[0].route && status === usual.status && areEqual(tables, rest.writes),
+    );
+    if (
+      missing.length === 0 ||
+      rest.writes.length === 0 ||
+      !isUsual ||
+      this.#whyBroken(attempt, rest)
+    )
       return usual;
     // If a restore set such a table back, both instances would get the same block.
     const { remembered } = replayer;
@@ -184,7 +193,9 @@ export class ReplayCheck {
   #warnOfStrays(): void {
     const { bed, background } = this.#replayer;
     const { strays, requests } = this.#recording;
-    const ofJobs = [...this.#attempts.values()].flatMap((attempt) => this.#writtenByJobOf(attempt));
+    const ofJobs = [...this.#attempts.values()].flatMap(({ replay }) =>
+      namesOfWrites(writesOfJob(replay)),
+    );
     const waiting = requests.filter(({ hasWaited }) => hasWaited);
     const writes = lastingWrites(withoutBackground(strays, background)).filter(
       (write) =>

@@ -10,13 +10,22 @@ const MOST_GROUPS_OF_ROUTE = 10;
 
 export type Group = readonly [RecordedRequest, ...RecordedRequest[]];
 
+export const overlap = (one: RecordedRequest, other: RecordedRequest): boolean =>
+  one !== other && one.from < other.to && other.from < one.to;
+
 const writeShapesOf = ({ sent }: RecordedRequest): string[] =>
   distinctShapesOf(lastingWrites(sent));
 
 export const groupsOf = (
   requests: readonly RecordedRequest[],
 ): { groups: Group[]; refused: RouteLeftOut[]; overLimit: RouteLeftOut[] } => {
-  const all = [...grouped(requests, ({ kind }) => kind).values()];
+  const waiting = requests.filter(({ hasWaited }) => hasWaited);
+  // A state may have half of the work of a waiting request, so the first of a group should have none.
+  const rankOf = (request: RecordedRequest): number =>
+    Number(waiting.some((other) => overlap(request, other) && other.from < request.from));
+  const all = [...grouped(requests, ({ kind }) => kind).values()].map((group) =>
+    group.sort((one, other) => rankOf(one) - rankOf(other)),
+  );
   const ofAccepted = new Set(
     all.flatMap(([first]) => (first.status < 400 ? writeShapesOf(first) : [])),
   );

@@ -119,6 +119,7 @@ export class Recordings {
     // Nobody wants to click through the application again in the middle of a test.
     if (breaks < MOST_BREAKS && !bed.options.record) {
       if (this.#usable === this.#ofRuns.get(bed)?.recording) this.#usable = undefined;
+      this.#terminal.say(`${route} no longer replays, so the test runs your client again.`);
       return true;
     }
     this.#givenUp.set(route, why);

@@ -73,7 +73,8 @@ const hasExpiredToken = ({ head }: RawRequest, now: number): boolean =>
 
 const likelyReasonFor = ({ looks }: CallReply, message: RawRequest, now: number): string => {
   const { status = 0, location = '' } = looks ?? {};
-  if (hasExpiredToken(message, now)) return 'because its token has expired';
+  if (hasExpiredToken(message, now))
+    return 'because its token has expired. Let tokens last for an hour in the test';
   if (status === 429) return 'probably because of a rate limit';
   return [401, 403, 419].includes(status) || /log-?in|sign[-_]?in|auth/i.test(location)
     ? 'probably because its token has expired or works only once, or because its session was kept in memory and has ended'

@@ -8,6 +8,8 @@ import { namesIn } from '../learn/data-access.ts';
 import type { Activity } from './recording.ts';
 
 const KEYS = 'the keys ';
+/** The serial check does not compare how long a key has to live. */
+const RENEWS_KEY = /^P?EXPIRE(?:AT)?$/;
 
 /** A key may end with any random text, so only its first word counts. */
 const nameOfKeys = ({ keys: [key = ''] = [] }: Exchange): string =>
@@ -21,7 +23,7 @@ export const namesOfWrites = (writes: readonly Exchange[]): string[] => [
 /** The changed tables and the written keys, without those that only background work has written. */
 export const writtenIn = ({ sent, tables }: Activity, background: Background): string[] => {
   const own = new Set(withoutBackground(sent, background));
-  const writes = lastingWrites(sent);
+  const writes = lastingWrites(sent).filter(({ traits }) => !RENEWS_KEY.test(traits.verb));
   const ownWrites = writes.filter((write) => own.has(write));
   const ownNames = namesOfWrites(ownWrites);
   const ofBackground = namesOfWrites(writes).filter((name) => !ownNames.includes(name));

@@ -68,6 +68,9 @@ const lessonFrom = (firsts: readonly ObservedCall[], all: readonly ObservedCall[
   const parts = { head: compare('head'), words: compare('words'), cookies: compare('cookies') };
   return {
     hasWorked,
+    hasVainWrite: ({ vainWrites = [] }: ObservedCall): boolean =>
+      firsts.some(({ writes }) => writes.some(({ shape }) => vainWrites.includes(shape))),
+    refusesVisibly: all.some((call) => !hasWorked(call) && parts.head.differs(call)),
     // A page also has other words after a success, as when a cart then says "items".
     isRefusal: (call: ObservedCall): boolean =>
       !hasWorked(call) &&
@@ -115,7 +118,10 @@ export const refusalsLearnedFrom = (samples: readonly Observation[], isOneReques
       (other) => other !== call && other.instance === call.instance,
     );
     if (!lesson || (lesson.hasWorked(call) && !mayHaveWritesOfOther)) return call;
-    return lesson.isUnlikeSuccess(call) ? { ...inTurn(call), outcome: 'unknown' } : call;
+    if (lesson.isUnlikeSuccess(call)) return { ...inTurn(call), outcome: 'unknown' };
+    const lacksWrite = !lesson.hasWorked(call) || lesson.hasVainWrite(call);
+    const isSilent = call.looks?.location !== undefined && !lesson.refusesVisibly;
+    return lacksWrite && isSilent ? { ...call, mayHideRefusal: true } : call;
   };
   return { inTurn, atOnce };
 };

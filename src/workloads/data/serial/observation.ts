@@ -32,6 +32,10 @@ export interface ObservedWrite {
 export interface ObservedCall extends PlannedCall, Omit<CallReply, 'inFull'> {
   /** They may include another call's writes, if both calls were in one instance. */
   readonly writes: readonly ObservedWrite[];
+  /** The shapes of its writes that have failed, or have changed nothing. */
+  readonly vainWrites?: readonly string[];
+  /** It has left out a write, and its redirect does not tell whether it has said so. */
+  readonly mayHideRefusal?: true;
   /** The tables on whose rows its queries depend, which leaves out a plain INSERT. */
   readonly reads: readonly string[];
   /** The patterns of the keys with which it has taken a lock. */

@@ -26,6 +26,7 @@ import {
   harmOf,
 } from './difference.ts';
 import { type Excuse, excuseFor } from './excuses.ts';
+import { hiddenRefusalIn } from './hidden-refusal.ts';
 import { interleavingsOf, MOST_ORDERS } from './orders.ts';
 import { type Reference, THE_REPLIES } from './reference.ts';
 import { isReplyTable } from './reply-rows.ts';
@@ -183,6 +184,8 @@ const warningOnData = (
   if (excuse?.kind === 'added-rows') {
     return words.leftBehind(nameOf(evidence, excuse.call.side), excuse.call, fault, what);
   }
+  const refused = hiddenRefusalIn(evidence.trial, evidence.reference);
+  if (refused) return words.mayBeRefused(nameOf(evidence, refused.side), what);
   // HTTP promises only that a repeated DELETE has no further effect, and not how it is answered.
   const areDeletions = requests.every((one) => 'http' in one && one.http.method === 'DELETE');
   return areDeletions && mismatch.tables.length === 0 ? words.deletedTwice(names) : undefined;

@@ -20,7 +20,12 @@ import { polledTablesOf } from '../../../history/background.ts';
 import type { AppRequest, Pair, Side } from '../../../model/app-request.ts';
 import { type CallProfile, type DataFault, profilesIn } from '../../../model/data.ts';
 import { isKeyName } from '../../../model/data-names.ts';
-import { appRequestsOf, hasInvariant, type ServiceOptions } from '../../../model/service.ts';
+import {
+  appRequestsOf,
+  hasInvariant,
+  recordsClient,
+  type ServiceOptions,
+} from '../../../model/service.ts';
 import { NO_SERIAL_FACTS, type SerialFacts } from '../../../model/test-facts.ts';
 import type { Millis } from '../../../model/time.ts';
 import { listOfFacts } from '../facts/facts.ts';
@@ -256,8 +261,10 @@ export class SerialCheck {
   /** What the check has compared for this pair, and what it has left out. */
   factsFor(pair: Pair): SerialFacts {
     const { serial, varying, keysLeftOut, hasChanges } = this.#samples.referenceOf(pair);
+    // Many recorded requests only set a time, and the answer names that column anyway.
     const isChecked =
       hasInvariant(this.#options) ||
+      (hasChanges && recordsClient(this.#options)) ||
       serial.flatMap(listOfFacts).some(({ table }) => !isReplyTable(table));
     const hasRefusal = serial.some(({ calls }) =>
       calls.some(({ outcome }) => outcome !== 'accepted'),

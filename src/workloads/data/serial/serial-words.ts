@@ -123,5 +123,10 @@ export const deletedTwice = (names: readonly string[]): WarningText => ({
   text: `Two clients can both succeed with ${pairInWords(names)} at once, although one is refused when they take turns. The data is the same.`,
 });
 
+export const mayBeRefused = (name: string, what: string): WarningText => ({
+  kind: 'hidden-refusal',
+  text: `When it overlaps another request, "${name}" can leave out its write, and still redirect as usual. That shows in ${what}. It is right if the next page tells the user so, and a lost update otherwise.`,
+});
+
 export const strayWrite = (tables: readonly string[]): string =>
   `One trial differed from the same requests one after the other in ${list(tables)}, which its requests do not usually write in that way, and its repeat did not. That may be a rare background job, or a race that shows only by chance.`;

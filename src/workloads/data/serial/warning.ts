@@ -14,6 +14,7 @@ const KINDS = {
   keys: { title: (what) => `${what} can be stale in Redis` },
   queue: { title: (what) => `A queue differs in ${what}` },
   'deleted-twice': { title: () => 'Both requests succeed in deleting the same thing' },
+  'hidden-refusal': { title: () => 'A request leaves out its write, and redirects as usual' },
   interleaved: { title: (what) => `The order of HTTP requests decides ${what}` },
   'late-job': { title: (what) => `A late job changes ${what}` },
   'repeated-call': { title: (what) => `The call ${what} takes effect twice`, needsFault: true },

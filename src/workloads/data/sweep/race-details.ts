@@ -8,7 +8,7 @@ import { type DataCase, probeOf } from '../plan/plan-data.ts';
 import type { PlayedBatch } from './played-batch.ts';
 
 const ONLY_ACROSS_INSTANCES =
-  'This race occurs only across two instances. Within one, the same trial passes, as it would with a lock in memory, or with a server that handles one request at a time.';
+  'The test saw this race only across two instances. Within one, the same trial passes, as it would with a lock in memory, a single connection, or a server that handles one request at a time.';
 
 const TWO_OF_ONE_ROUTE =
   'These are two different requests that your client sent to this route, such as those of two users.';
@@ -23,7 +23,8 @@ const notesOnRecording = ({ recordedPairs }: CallProfile, { trial }: DataCase): 
   } = recorded;
   const isOneRequest = isDeepStrictEqual(first, second);
   if (isOneRequest && isDeepStrictEqual(state, { moment: 'before', request: first })) return [];
-  const data = `The race began on the data from just ${state.moment} your client sent ${state.request.route}.`;
+  const { route, position } = state.request;
+  const data = `The race began on the data from just ${state.moment} your client sent ${route}${position > 0 ? ` (number ${position + 1} of that route)` : ''}.`;
   return [first.route === second.route && !isOneRequest ? `${TWO_OF_ONE_ROUTE} ${data}` : data];
 };
 

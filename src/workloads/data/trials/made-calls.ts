@@ -77,6 +77,9 @@ export const observedCallsOf = (
       instance: call.copy,
       ...reply,
       writes,
+      vainWrites: requests.flatMap((request) =>
+        mayWrite(request) && !hasSucceeded(request) ? request.shape : [],
+      ),
       reads,
       lockKeys: lockKeysOf(requests),
       skipped: requests.filter(({ traits }) => traits.skipsLocked).flatMap(namesIn),
