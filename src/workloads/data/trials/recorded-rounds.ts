@@ -4,12 +4,13 @@
  */
 
 import { lastingWrites } from '../../../history/call-effects.ts';
-import { doesWorkOf, signatureOf } from '../../../history/call-requests.ts';
+import { isSqlWork, signatureOf } from '../../../history/call-requests.ts';
 import { type Pair, SIDES, type Side } from '../../../model/app-request.ts';
 import { type CallProfile, isStickyPair, profilesIn } from '../../../model/data.ts';
 import type { RecordedCall, RequestLocator } from '../../../model/recording.ts';
 import type { AppCall, Calls } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
+import { usualWritesOf } from '../calls/job-progress.ts';
 import { restoreData } from '../calls/restore-data.ts';
 import { HOMES } from '../clients/clients.ts';
 import { located, type RecordedRequest, type Recording } from '../recording/recording.ts';
@@ -38,6 +39,23 @@ interface RecordedRoundsOptions {
   readonly recordings: Recordings;
 }
 
+type RecordedProfile = CallProfile & { readonly recorded: RecordedCall };
+
+/** A token is checked by web, so what a worker makes of the job does not count. */
+const hasWorked = (call: AppCall, { requests, recorded }: RecordedProfile): boolean => {
+  const written = lastingWrites(call.possibleRequests()).map(({ shape }) => shape);
+  const ofWeb = usualWritesOf(requests, undefined);
+  const ofData = ofWeb.filter(({ touches }) =>
+    touches?.some((name) => recorded.writes.includes(name)),
+  );
+  return (
+    hasUsualAnswer(call.returned()?.reply ?? {}, recorded) &&
+    (ofData.length > 0 ? ofData : ofWeb).every(({ shape, followedBy = shape }) =>
+      written.includes(followedBy),
+    )
+  );
+};
+
 export class RecordedRounds {
   readonly #options: RecordedRoundsOptions;
   #recording: Recording | undefined;
@@ -54,9 +72,7 @@ export class RecordedRounds {
   }
 
   #profileAt(index: number | undefined) {
-    return profilesIn(this.#options.profile)[index ?? 0] as CallProfile & {
-      readonly recorded: RecordedCall;
-    };
+    return profilesIn(this.#options.profile)[index ?? 0] as RecordedProfile;
   }
 
   #broken(route: string, why: string): BrokenReplayError {
@@ -95,7 +111,7 @@ export class RecordedRounds {
     return { requests, state };
   }
 
-  /** @returns the signatures of its writes */
+  /** @returns the signatures of its SQL writes. Those to caches and queues vary anyway. */
   async #replay(step: string, pair: Pair, side: Side, tries = TRIES): Promise<string[]> {
     const { bed, calls } = this.#options;
     const { recorded: usual } = this.#profileAt(pair[side - 1]);
@@ -117,7 +133,7 @@ export class RecordedRounds {
       message: request.message,
       now: bed.wallClock(),
     });
-    if (why === undefined) return lastingWrites(replay.requests).map(signatureOf);
+    if (why === undefined) return lastingWrites(replay.requests).filter(isSqlWork).map(signatureOf);
     if (tries === 1) throw this.#broken(request.route, why);
     return this.#replay(step, pair, side, tries - 1);
   }
@@ -151,14 +167,8 @@ export class RecordedRounds {
 
   /** Whether these calls show by themselves that each request of the pair still works. */
   haveWorked(pair: Pair, made: readonly AppCall[]): boolean {
-    return pair.every((index) => {
-      const { first, recorded } = this.#profileAt(index);
-      return made.some(
-        (call) =>
-          call.requestIndex === index &&
-          hasUsualAnswer(call.returned()?.reply ?? {}, recorded) &&
-          doesWorkOf(first, call.signatures()),
-      );
-    });
+    return pair.every((index) =>
+      made.some((call) => call.requestIndex === index && hasWorked(call, this.#profileAt(index))),
+    );
   }
 }
