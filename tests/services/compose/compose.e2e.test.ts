@@ -70,6 +70,20 @@ describe.skipIf(missing)(`a compose project${missing ? ` (it needs ${missing})` 
     expect(await leftBehind()).toEqual([]);
   });
 
+  it('finds the same race from a recorded client', async () => {
+    using command = start(
+      SHOP,
+      'test',
+      '--races-only',
+      '--client',
+      'curl -fsS -X POST {url}/orders',
+    );
+    const { code, stdout, stderr } = await command.finished;
+    expect(code, stderr + stdout).toBe(1);
+    expect(stdout).toContain('The test recorded 1 request');
+    expect(stdout).toMatch(/stock\.units +998 +999/);
+  });
+
   it('builds the fix, and sees it survive the pause, kill and deploy of a worker', async () => {
     const fixed = SHOP['worker.js']?.replace('FROM stock WHERE item = $1', '$& FOR UPDATE') ?? '';
     using command = start({ ...SHOP, 'worker.js': fixed }, 'test');

@@ -100,6 +100,10 @@ const ROUTES = {
     await sql(`UPDATE sessions SET message = '${/someone/.test(body) ? 'Sorry' : 'Saved'}' WHERE member = '${member}'`);
     return redirect('/shows');
   },
+  'POST /views/N': async ({ id }) => {
+    if ((await sql('SELECT views FROM shows')) + Number(id) > 100) return { status: 409 };
+    await sql(`UPDATE shows SET views = views + ${id}`);
+  },
   'GET /shows/N': countViewBadly,
   'PUT /poster': async ({ body }) => {
     const digest = createHash('sha256').update(gunzipSync(body)).digest('hex');

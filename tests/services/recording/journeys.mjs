@@ -50,6 +50,7 @@ const JOURNEYS = {
   },
   edit: () => send('/edit'),
   message: () => send('/edit-with-message'),
+  limit: () => send('/views/10').then(() => send('/views/80')),
   view: () => get('/shows/1'),
   code: () => send('/codes/7'),
   job: () => send('/jobs'),

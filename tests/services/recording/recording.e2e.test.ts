@@ -53,6 +53,11 @@ it('races a refused request with the one that came before it', async () => {
   expect(failingPairs, said).toEqual(['POST /orders/{id}/cancel with POST /orders/{id}/pay']);
 });
 
+it('races the request of a route whose double click meets a limit', async () => {
+  const { failingPairs, said } = await raced(testOf('limit'));
+  expect(failingPairs, said).toEqual(['POST /views/{id} with itself']);
+});
+
 it('races two users, and learns which pages are refusals', async () => {
   const { failingPairs, recording, said } = await raced(testOf('two-users edit'));
   expect(recording.routes).toEqual(['POST /front-row', 'POST /edit']);

@@ -61,6 +61,7 @@ const chooseRaces = async (replayer: Replayer, recording: Recording) => {
   const plan = new RacePlan(variants);
   const finder = new PairFinder(replayer, plan);
   for (const variant of [...plan.variants]) await finder.addRepeat(variant);
+  for (const group of replayed) await finder.addLimit(group);
   const routes = routesOf(variants);
   const leftOut = [
     ...[...checked.leftOut, ...refused].filter(
@@ -70,7 +71,7 @@ const chooseRaces = async (replayer: Replayer, recording: Recording) => {
     ...recording.leftOut,
   ];
   if (routes.length === 0 && !leftOut.some(({ isBroken }) => isBroken)) {
-    throw words.nothingToRaceError(recording.counts.requests, leftOut);
+    throw words.nothingToRaceError(replayer.bed.options, recording.counts.requests, leftOut);
   }
   const sticky = routesOf(variants.filter(({ profile }) => profile.recorded.isSticky));
   const facts = { ...recording.counts, routes, sticky, leftOut };

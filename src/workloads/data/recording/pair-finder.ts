@@ -8,6 +8,7 @@ import { lastingWrites } from '../../../history/call-effects.ts';
 import { missingFrom, signatureOf } from '../../../history/call-requests.ts';
 import { plainName } from '../../../history/queries/sql-names.ts';
 import type { Candidate, Member } from './candidate-pairs.ts';
+import type { ReplayedGroup } from './check-replays.ts';
 import { mayInfluence } from './influence.ts';
 import { areEqual, type RacePlan } from './race-plan.ts';
 import { locatorOf } from './recording.ts';
@@ -20,6 +21,8 @@ import {
   type Variant,
 } from './replayer.ts';
 import { essentialAmong } from './written-names.ts';
+
+const TRIES_FOR_LIMIT = 4;
 
 /** A request that has done its work on some data. */
 interface Working extends Situation, Member {
@@ -87,6 +90,30 @@ export class PairFinder {
     if (!profile.repeats || areEqual(profile.first, profile.second)) return;
     const working = await this.#tryOn({ moment: 'after', request }, { request, variant });
     if (working) await this.#variantOf(working);
+  }
+
+  /**
+   * Of 100 units, a client takes 10 and then 80. Both requests send the same queries, but only a
+   * double click on the second meets the limit.
+   */
+  async addLimit({ requests, variant }: ReplayedGroup): Promise<void> {
+    const { repeats, recorded } = variant.profile;
+    if (!repeats || this.#plan.isPageView(variant)) return;
+    for (const request of requests
+      .filter((one) => one !== variant.request)
+      .slice(-TRIES_FOR_LIMIT)
+      .reverse()) {
+      const working = await this.#tryOn({ moment: 'before', request }, { request, variant });
+      if (
+        !working ||
+        !this.#replayer.whyBroken(working, await this.#replayer.sendNext(working), recorded)
+      )
+        continue;
+      const learned = await this.#replayer.learn(working, working.replay, recorded);
+      if (typeof learned !== 'string' && !areEqual(learned.profile.second, variant.profile.second))
+        this.#plan.addWithItself(learned);
+      return;
+    }
   }
 
   /** Call it when the writer has just been replayed. */

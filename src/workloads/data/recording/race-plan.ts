@@ -21,12 +21,15 @@ export class RacePlan {
   constructor(recorded: readonly Variant[]) {
     this.#routine = routineWritesOf(recorded);
     // Two groups may differ only because the first of them has met a cold instance.
-    const queriesOf = ({ profile }: Variant): string[] => [...new Set(profile.first)];
+    const queriesOf = ({ profile }: Variant): string[] => [
+      ...new Set(profile.first),
+      ...new Set(profile.second),
+    ];
     for (const variant of recorded) {
       const isKnown = this.variantsOf(variant.request).some((known) =>
         areEqual(queriesOf(known), queriesOf(variant)),
       );
-      if (!isKnown) this.#addWithItself(variant);
+      if (!isKnown) this.addWithItself(variant);
     }
   }
 
@@ -41,10 +44,14 @@ export class RacePlan {
     const rankOfVariant = (position: number): number => {
       const variant = this.variants[position] as Variant;
       if (this.variantsOf(variant.request)[0] !== variant) return 2;
-      return isPageView(variant, this.#routine) || variant.writeShapes.every(isCommon) ? 1 : 0;
+      return this.isPageView(variant) || variant.writeShapes.every(isCommon) ? 1 : 0;
     };
     const rankOf = ({ pair }: RecordedPair): number => rankOfVariant(pair[0]);
     return this.#pairs.toSorted((one, other) => rankOf(one) - rankOf(other));
+  }
+
+  isPageView(variant: Variant): boolean {
+    return isPageView(variant, this.#routine);
   }
 
   variantsOf({ route }: RecordedRequest): Variant[] {
@@ -56,7 +63,7 @@ export class RacePlan {
     return missingFrom(this.#routine, writeShapes).length > 0 ? this.#routine : [];
   }
 
-  #addWithItself(variant: Variant): void {
+  addWithItself(variant: Variant): void {
     const { request, state } = variant.profile.recorded;
     const position = this.variants.push(variant) - 1;
     this.#pairs.push({ pair: [position, position], requests: [request, request], state });
@@ -65,7 +72,7 @@ export class RacePlan {
   /** A further variant is raced with itself only if it has a write that is new for its route. */
   addVariant(variant: Variant): void {
     const known = this.variantsOf(variant.request).flatMap(({ writeShapes }) => writeShapes);
-    if (missingFrom(known, variant.writeShapes).length > 0) this.#addWithItself(variant);
+    if (missingFrom(known, variant.writeShapes).length > 0) this.addWithItself(variant);
     else this.variants.push(variant);
   }
 

@@ -9,6 +9,7 @@ import { asStoreError, type SavedData, StoreError } from '../../../testbed/store
 import type { DataBed } from '../calls/data-bed.ts';
 import { portOf } from '../clients/clients.ts';
 import type { RequestHead } from '../clients/raw-request.ts';
+import type { HttpAnswer } from '../clients/reply.ts';
 import { isOfJob, type JobFollower } from './job-follower.ts';
 import { digestOfWrites, distinctShapesOf, isSafeMethod, type Recording } from './recording.ts';
 import { type HandledRequest, RecordingProxy } from './recording-proxy.ts';
@@ -82,14 +83,14 @@ class Recorder {
     }
     // A request with another method may write after its turn, or on other data.
     if (isSafeMethod(head.method) && !hasWritten && !isStream) return;
-    if (why !== undefined || !answer) {
-      this.#list.leaveOut(route, why ?? '');
+    if (why !== undefined) {
+      this.#list.leaveOut(route, why, hasWritten && why === words.IS_TOO_LARGE);
       return;
     }
     const own = hasWaited
       ? []
       : withoutBackground(sent, background).filter((query) => !isOfJob(query, repliedAt));
-    const { status, location } = answer;
+    const { status, location } = answer as HttpAnswer;
     const redirect = location === undefined ? undefined : this.#routes.patternOf(location);
     this.#list.add({
       ...request,

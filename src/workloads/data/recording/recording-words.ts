@@ -51,18 +51,19 @@ export const noRequestError = (
   }
   if (record) {
     return new UsageError('--record: no request has reached the address', {
-      hint: 'Open it in a browser, and use your application there before you press Enter. In a script or in CI, use --client.',
+      hint: 'Open it in a browser, and use your application there before you press Enter. The end of the input counts as Enter, so in a script or in CI, use --client.',
     });
   }
   return new UsageError(
     `--client sent no request to the test${failure ? `, and failed (${failure})` : ''}`,
     {
-      hint: "Let it use the address in BASE_URL, or write {url} in its command. Tests that run inside the application's process, as those of Django, Rails and supertest do, send nothing that can be recorded.",
+      hint: "Make sure that the command works. Let it use the address in BASE_URL, or write {url} in its command. Tests that run inside the application's process, as those of Django, Rails and supertest do, send nothing that can be recorded.",
     },
   );
 };
 
 export const nothingToRaceError = (
+  { route: chosen, skipRoute }: ServiceOptions,
   requests: number,
   leftOut: readonly RouteLeftOut[],
 ): UsageError => {
@@ -70,7 +71,10 @@ export const nothingToRaceError = (
   return new UsageError(
     `the recording has ${plural(requests, 'request')}, and none that changes data and can be raced${examples.length > 0 ? ` (${examples.join('; ')})` : ''}`,
     {
-      hint: 'Check that your client gets past its login, that --setup leaves the rows which it needs, and that the application uses the addresses of the test, such as DATABASE_URL.',
+      hint:
+        (chosen ?? skipRoute)
+          ? 'Compare the patterns of --route and --skip-route with these routes.'
+          : 'Check that your client gets past its login, that --setup leaves the rows which it needs, and that the application uses the addresses of the test, such as DATABASE_URL.',
     },
   );
 };

@@ -62,8 +62,8 @@ export class RequestList {
     return [...route, ...skipRoute].filter((pattern) => !this.#usedPatterns.has(pattern));
   }
 
-  leaveOut(route: string, why: string): void {
-    this.#leftOut.set(route, { route, why });
+  leaveOut(route: string, why: string, isBroken = false): void {
+    this.#leftOut.set(`${route} ${isBroken}`, { route, why, ...(isBroken && { isBroken }) });
   }
 
   /** Why the user's options leave this request out, if they do. */

@@ -37,6 +37,7 @@ it('takes a stored value for an id, unless it was a part of a route first', () =
 it.for([
   { operationName: 'pay', query: 'mutation pay { payOrder }' },
   { query: '\n  mutation ($id: ID!) {\n pay(id: $id) }' },
+  { query: 'mutation Mine { alias: pay }' },
   { jsonrpc: '2.0', method: 'pay' },
 ])('adds the operation of %j', (body) => {
   expect(new RouteNamer().routeOf(post('/api', JSON.stringify(body)))).toBe('POST /api (pay)');

@@ -22,7 +22,8 @@ const LONGEST_ROUTE = 120;
 /** GraphQL and JSON-RPC send all requests to one path, and name the operation in the body. */
 const OPERATIONS = [
   /"operationName": ?"(\w{1,60})"/,
-  /"query": ?"(?:\s|\\[nt])*mutation\b[^{"]*\{(?:\s|\\[nt])*(\w{1,60})/,
+  /"query": ?"(?:\s|\\[nt])*mutation\b[^{"]*\{(?:\s|\\[nt])*(?:\w+: ?)?(\w{1,60})/,
+  /"(query)": ?"(?:\s|\\[nt])*(?:query\b|\{)/,
   /"jsonrpc"[^{]*"method": ?"([\w./]{1,60})"/,
 ];
 const READ_OF_BODY = 2_000;
