@@ -125,7 +125,12 @@ export class RecordedRounds {
       instance: HOMES[side],
     });
     const written = writtenIn(replay, NO_BACKGROUND);
-    const missing = usual.writes.filter((name) => !written.includes(name));
+    // A finding may be replayed after a fix, and then the new recording says what the request writes.
+    const isLearned = this.#options.recordings.facts !== undefined;
+    const expected = isLearned
+      ? usual.writes
+      : usual.writes.filter((name) => writtenIn(request, NO_BACKGROUND).includes(name));
+    const missing = expected.filter((name) => !written.includes(name));
     const why = whyBroken({
       reply: replay.reply,
       usual,
