@@ -434,6 +434,14 @@ export const BREACHES = {
     advice: `A renewal that changes nothing means that the lock is lost. ${TELL_HOLDER}`,
     endsLock: false,
   },
+  'continuity:stale-leader': {
+    harm: { text: 'two leaders keep working', risk: 'run twice' },
+    duty: 'heed a refusal',
+    title: 'A leader that has lost the lead does not step down',
+    advice:
+      'Stop leading when the session or the lease ends, and campaign again before any new work. Check that your library reports that loss, and that your code listens for it.',
+    endsLock: true,
+  },
   'continuity:minority-renewal': {
     duty: 'heed a refusal',
     title: 'It renews on a minority of the servers, and works on',

@@ -11,6 +11,8 @@
  */
 
 import type { FailWork } from '../faults/fault.ts';
+import type { HistoryEvent } from '../model/event.ts';
+import type { Millis } from '../model/time.ts';
 import type { ContenderControl } from '../testbed/contender-control.ts';
 import type { Watch } from '../testbed/watch.ts';
 import type { Detainer } from './nemesis/detention.ts';
@@ -28,6 +30,8 @@ export interface Stage {
   readonly watch?: Watch;
   /** Keeps a holder in its critical section. */
   readonly detainer?: Detainer;
+  /** Lets this work last for the given time, without making it the hold that the scenario tests. */
+  prolong?(enter: HistoryEvent, time: Millis): void;
   /** Makes a holder's work fail, for the fault `fail-work`. */
   readonly failWork?: FailWork;
   /**

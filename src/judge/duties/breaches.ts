@@ -26,6 +26,7 @@ import { lossesIn } from './losses.ts';
 import { type Accusation, findingOf } from './proof.ts';
 import { keepThroughShutdown } from './shutdown.ts';
 import { stallsIn } from './stalls.ts';
+import { stepDownInTime } from './step-down.ts';
 import { touchOnlyYourOwn } from './touch-own.ts';
 import { useMajority } from './unused-majority.ts';
 import { wakeUp } from './wake-up.ts';
@@ -86,7 +87,7 @@ export const breachesIn = (run: RunState): Finding[] => {
     [keepNamesApart(run), takeOverInTime(run), keepThroughShutdown(run), letGoAfterFailure(run)],
     recordedDuties(run),
     // Bugs that are inferred from behaviour, where the servers' record shows no request at fault.
-    [sharedSession(run), stayHealthy(run)],
+    [sharedSession(run), stayHealthy(run), stepDownInTime(run)],
   ];
   const breaches =
     tiers.map((duties) => findingsOf(duties, run)).find(({ length }) => length > 0) ?? [];

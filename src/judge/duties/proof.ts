@@ -105,6 +105,12 @@ export const faultLine = ({ injectAt, injectLine, words }: FaultSpan): ProofLine
   text: words,
 });
 
+/** Empty unless the fault was healed by this time. */
+export const healLine = ({ healedAt, healedLine, words }: FaultSpan, by: Nanos): ProofLine[] =>
+  Number.isFinite(healedAt) && healedAt <= by
+    ? [{ at: healedAt, line: healedLine, actor: 'test', text: `has undone "${words}"` }]
+    : [];
+
 /** Empty if the turn has no recorded request for the lock. */
 export const askLine = ({ asker, asked }: Turn): ProofLine[] =>
   asked ? [{ ...asked, actor: asker, text: 'asks for the lock' }] : [];

@@ -2,8 +2,8 @@
  * The last phase of a run, in which the code under test must work again. It has two parts, because
  * the workload makes its last observations between them:
  *
- * 1. `observe` waits for further grants, for unfinished jobs, for all permits of a semaphore, and
- *    for each instance to answer the roll call.
+ * 1. `observe` waits for further grants, for an old leader to step down, for unfinished jobs, for
+ *    all permits of a semaphore, and for each instance to answer the roll call.
  * 2. `examineIdle` makes the roll call's experiment if an instance is still idle. That kills
  *    instances, so nothing else can be observed afterwards.
  */
@@ -11,9 +11,11 @@
 import { MUTEX } from '../../model/contract.ts';
 import { plural } from '../../model/phrases.ts';
 import { millisToNanos } from '../../model/time.ts';
+import type { InjectedFaults } from '../nemesis/injected-faults.ts';
 import type { NemesisLog } from '../nemesis/nemesis-log.ts';
 import { Overtime } from '../nemesis/overtime.ts';
 import { fillPermits } from './fill-permits.ts';
+import { watchDeposedLeaders } from './leader-watch.ts';
 import { LiveContention } from './live-contention.ts';
 import { hasProvedStandstill } from './proved-standstill.ts';
 import { awaitRecovery } from './recovery.ts';
@@ -25,17 +27,19 @@ export class RecoveryPhase {
   readonly overtime: Overtime;
   readonly #context: StoryContext;
   readonly #log: NemesisLog;
+  readonly #faults: InjectedFaults;
   readonly #contention: LiveContention;
   readonly #rollCall: RollCall | undefined;
   #hasRecovered = false;
   #hasIdleInstance = false;
 
   /** Must be created before the story begins. */
-  constructor(context: StoryContext, log: NemesisLog) {
+  constructor(context: StoryContext, log: NemesisLog, faults: InjectedFaults) {
     const { story, stage, history, contenders, hasRollCall, progress, signal } = context;
     const { begin, watch } = history;
     this.#context = context;
     this.#log = log;
+    this.#faults = faults;
     this.#contention = new LiveContention(begin);
     watch.onEvent((event) => this.#contention.observe(event, watch.run.turns));
     this.overtime = new Overtime({
@@ -77,6 +81,7 @@ export class RecoveryPhase {
       log: this.#log,
       signal,
     });
+    if (this.#hasRecovered) await watchDeposedLeaders(this.#context, this.#faults);
     await stage.settle?.();
     if (this.#hasRecovered) await this.#fillPermits();
     this.#hasIdleInstance = await this.#needsExperiment();

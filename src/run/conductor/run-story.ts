@@ -28,7 +28,7 @@ export const runStory = async (context: StoryContext): Promise<Nanos> => {
   // `watch` follows the history file, and is told to read each line that is written.
   const log = new NemesisLog(history.nemesisWriter, clock, () => watch.look());
   const injectedFaults = new InjectedFaults(log);
-  const recovery = new RecoveryPhase(context, log);
+  const recovery = new RecoveryPhase(context, log, injectedFaults);
   const nemesis = new Nemesis({
     ...context,
     begin,

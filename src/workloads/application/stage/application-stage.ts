@@ -128,6 +128,7 @@ export const applicationStage = ({
         key: '',
         detainer,
         settle,
+        prolong: witness.prolong,
         failWork: witness.failWork,
         whyNoRollCall: application && whyNoRollCall(application, log?.leader !== undefined),
       };

@@ -29,8 +29,6 @@ import {
 } from '../../../model/expectation.ts';
 import type { Objection } from '../../../model/objection.ts';
 import type { FaultSpec, Step, Story } from '../../../model/scenario.ts';
-import { millisToNanos, nanosToMillis } from '../../../model/time.ts';
-import { BUSY_DELAY, leastRemaining, timeToStepDown } from '../../../model/tolerances.ts';
 import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
 import {
   type AroundFault,
@@ -170,22 +168,6 @@ const killHolder: ForApplication = (application) => {
   };
 };
 
-/**
- * Steps that give a leader, which has lost its lock, the time to fail a renewal and to step down.
- * If its log is what shows its holds, the wait ends as soon as it has.
- */
-const stepDown = ({ isLeader, callsWork, lease, isLeaseSeen }: Application): Step[] => {
-  // The wait is only known if the lease was read from the key's time to live (`isLeaseSeen`).
-  if (!isLeader || !isLeaseSeen || lease === undefined) return [];
-  const time = Math.round(
-    leastRemaining(lease) + nanosToMillis(timeToStepDown(millisToNanos(lease)) + BUSY_DELAY),
-  );
-  const end = callsWork
-    ? { when: after(time) }
-    : ({ when: { on: 'event', type: 'exit' }, atLatest: time } as const);
-  return [{ name: 'step-down', ...end, limit: time + SLACK, let: [] }];
-};
-
 /** A story in which the fault hinders the holder until a rival has entered, or evidently cannot. */
 const holderIsHeldUp = (
   application: Application,
@@ -202,7 +184,6 @@ const holderIsHeldUp = (
         first,
         watchForRival(time),
         { name: 'back', when: LET_OVERLAP_SHOW.when, heal: [name] },
-        ...stepDown(application),
       ],
       expect,
     });

@@ -14,7 +14,7 @@
 
 import type { FailWork } from '../../../faults/fault.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
-import type { EventOf } from '../../../model/event.ts';
+import type { EventOf, HistoryEvent } from '../../../model/event.ts';
 import { type ServiceOptions, type ServiceTraits, witnessOf } from '../../../model/service.ts';
 import { every } from '../../../model/ticks.ts';
 import { type Millis, nanosToMillis } from '../../../model/time.ts';
@@ -54,6 +54,8 @@ export interface ServiceWitness extends Disposable {
   keep(enter: EventOf<'enter'>): void;
   /** Answers the call of a kept hold, which ends it. */
   finish(enter: EventOf<'enter'>): void;
+  /** Answers this hold's call to the work address only after the given time. */
+  prolong(enter: Pick<HistoryEvent, 'writer'>, time: Millis): void;
   /** Makes a copy's calls to the work address fail. */
   readonly failWork: FailWork;
   /** Whether the copy's log has yet to say that it follows a leader. */
@@ -139,6 +141,10 @@ export const openWitness = async ({
       const hold = holds.named(writer);
       // The name `writer` may by now belong to a later hold. `op` is the id of this very hold.
       if (hold && history.workLog.inside.has(op)) workWitness?.finish(hold);
+    },
+    prolong({ writer }, time) {
+      const hold = holds.named(writer);
+      if (hold) workWitness?.prolong(hold, time);
     },
     failWork: (copy, how) => workWitness?.fail(copy, how),
     isUnannounced: (copy) => logWitness?.isUnannounced(copy) ?? false,

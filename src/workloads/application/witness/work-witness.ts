@@ -11,7 +11,7 @@
 import type { FailWork } from '../../../faults/fault.ts';
 import { USUAL_WORK } from '../../../model/application.ts';
 import type { ServiceOptions } from '../../../model/service.ts';
-import type { Clock } from '../../../model/time.ts';
+import type { Clock, Millis } from '../../../model/time.ts';
 import { safeguardsOf } from '../../../testbed/work-address/call-headers.ts';
 import { type KeyOfCall, routeOf } from '../../../testbed/work-address/call-route.ts';
 import type { Call, WorkAddresses } from '../../../testbed/work-address/work-addresses.ts';
@@ -31,7 +31,7 @@ export interface WorkWitnessOptions {
  */
 interface Work {
   readonly calls: Set<Call>;
-  readonly timer: NodeJS.Timeout;
+  timer: NodeJS.Timeout;
   readonly token: bigint | undefined;
 }
 
@@ -133,6 +133,14 @@ export class WorkWitness implements Disposable {
   keep(hold: ServiceHold): void {
     this.#lastKept = hold;
     clearTimeout(this.#work.get(hold)?.timer);
+  }
+
+  /** Puts the automatic answer off until this time has passed. */
+  prolong(hold: ServiceHold, time: Millis): void {
+    const work = this.#work.get(hold);
+    if (!work) return;
+    clearTimeout(work.timer);
+    work.timer = setTimeout(() => this.finish(hold), time);
   }
 
   /**

@@ -1,0 +1,93 @@
+/**
+ * Checks that two leaders do not last. Every election has two while a fault keeps the old one from
+ * learning of its loss. If both still lead long after that fault, the old one has a bug. The rule
+ * reads only the work, so it holds on any kind of server.
+ */
+
+import {
+  type DeposedLeader,
+  deposedLeadersIn,
+  faultsEndedAt,
+  hasDiedSince,
+  instanceOf,
+  stepDownDeadline,
+} from '../../history/deposed-leaders.ts';
+import type { Hold } from '../../history/holds.ts';
+import { showsOnlyElections } from '../../history/roll-call.ts';
+import type { RunState } from '../../history/run-state.ts';
+import type { Moment } from '../../history/time-span.ts';
+import type { ProofLine } from '../../model/duty.ts';
+import { span } from '../../model/phrases.ts';
+import type { Nanos } from '../../model/time.ts';
+import { RECORDING_LAG } from '../../model/tolerances.ts';
+import { type Accusation, faultLine, healLine } from './proof.ts';
+
+const startOf = ({ enterAt, enterLine }: Hold): Moment => ({ at: enterAt, line: enterLine });
+
+/**
+ * When the instance last showed that it takes itself for the leader. Old work may take any time to
+ * finish, so only its start counts. A log has a single hold for a whole term.
+ */
+const claimOf = (hold: Hold, run: RunState): Moment =>
+  showsOnlyElections(run) ? { at: hold.certainAt, line: hold.certainLine } : startOf(hold);
+
+/** Whether one began well before the other ended, which a handover between them cannot explain. */
+const areSideBySide = (one: Hold, other: Hold): boolean => {
+  const [first, second] = one.enterAt < other.enterAt ? [one, other] : [other, one];
+  return one.key === other.key && first.certainAt - second.enterAt > RECORDING_LAG;
+};
+
+/** Whether the servers show this instance as the leader, so that the other one is at fault. */
+const isElected = (hold: Hold, at: Nanos, { entries, turns }: RunState): boolean =>
+  entries.ofKey(turns.of(hold).key, at)[0]?.owner === instanceOf(hold);
+
+const accusationOf = (
+  { instance, fault, lastHold, takeover }: DeposedLeader,
+  [stale, rightful]: readonly [Hold, Hold],
+  run: RunState,
+): Accusation => {
+  const { at } = claimOf(stale, run);
+  const isTerm = showsOnlyElections(run);
+  const claimLine = (hold: Hold): ProofLine => ({
+    ...claimOf(hold, run),
+    actor: instanceOf(hold),
+    text: isTerm ? 'still leads' : 'begins new work',
+  });
+  return {
+    name: 'continuity:stale-leader',
+    contenders: [instance],
+    key: run.turns.of(stale).key,
+    text: `${instanceOf(takeover)} took the lead from ${instance} after "${fault.words}". ${instance} still ${isTerm ? 'led' : 'began new work'} beside ${instanceOf(rightful)} when all faults had been over for ${span(faultsEndedAt(at, run), at)}.`,
+    proof: [
+      { ...startOf(lastHold), actor: instance, text: 'works as the leader' },
+      faultLine(fault),
+      { ...startOf(takeover), actor: instanceOf(takeover), text: 'takes the lead' },
+      ...healLine(fault, at),
+      claimLine(rightful),
+      { ...claimLine(stale), outcome: 'so there are still two leaders' },
+    ],
+  };
+};
+
+const staleLeader = (deposed: DeposedLeader, run: RunState): Accusation | undefined => {
+  const { instance, lastHold } = deposed;
+  const lateHolds = run.holds.all.filter((hold) => {
+    const { at } = claimOf(hold, run);
+    return at > stepDownDeadline(deposed, at, run) && !hasDiedSince(lastHold, at, run);
+  });
+  const ofOthers = lateHolds.filter((hold) => instanceOf(hold) !== instance);
+  for (const stale of lateHolds.filter((hold) => instanceOf(hold) === instance)) {
+    // An old leader that has stepped down may be elected again, but it then leads alone.
+    const rightful = ofOthers.find((other) => areSideBySide(stale, other));
+    if (!rightful || isElected(stale, claimOf(stale, run).at, run)) continue;
+    const times = [stale, rightful].map((hold) => faultsEndedAt(claimOf(hold, run).at, run));
+    // A further fault between the two may have moved the lead again.
+    if (times[0] === times[1]) return accusationOf(deposed, [stale, rightful], run);
+  }
+  return undefined;
+};
+
+export function* stepDownInTime(run: RunState): Generator<Accusation | undefined> {
+  // Of several faults before a takeover, the last one has brought it about.
+  for (const deposed of deposedLeadersIn(run).toReversed()) yield staleLeader(deposed, run);
+}
