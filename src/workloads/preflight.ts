@@ -83,7 +83,7 @@ const asLockOrApplication = async <T>(
     // On the user's running Redis servers, only the key in LOCK_KEY may be touched.
     const usesExternalServers = options.confinedOn !== undefined;
     if (usesExternalServers) throw ownWorkOnExternalServers(sourceInWords(source));
-    return preflightOfApplication(source, on, options, { writesEvents });
+    return preflightOfApplication({ program: source, on, settings: options, writesEvents });
   };
   if (source.service) return preflightAsApplication({ writesEvents: false });
   return preflightAsLock().catch((error: unknown) => {

@@ -63,17 +63,9 @@ export const actsAsApplication = async (bed: PreflightBed): Promise<boolean> => 
   return log !== undefined && (log.holds.length > 1 || log.isOfLeader);
 };
 
-export type Choice =
-  /**
-   * The requests to Redis have shown the holds, the lock and its lease. Nothing is left to find
-   * out.
-   */
-  | { readonly traits: LockTraits }
-  /**
-   * The witness is chosen. `isReadable` says that the servers may show the lock and its lease,
-   * which would save the experiments.
-   */
-  | { readonly service: ServiceTraits; readonly isReadable: boolean };
+type Choice =
+  | { readonly lockSeenInRequests: LockTraits }
+  | { readonly service: ServiceTraits; readonly mayServersShowLock: boolean };
 
 /**
  * Describes the log for later runs. Its names for locks are used as keys, without a prefix or
@@ -105,7 +97,7 @@ const chooseLog = (
   const followsLoad = !hasOwnWork && hasOneKey && !contract?.oncePer;
   return {
     service: { hasOwnWork, log: logOf(seen, isLeader) },
-    isReadable: followsLoad && seen.hasTimes && canReadServers,
+    mayServersShowLock: followsLoad && seen.hasTimes && canReadServers,
   };
 };
 
@@ -206,13 +198,13 @@ export const chooseWitness = async (context: ServiceContext): Promise<Choice> =>
     // inside. So does one on `other` servers, whose protocol the test does not know.
     return {
       service: { hasOwnWork, ...(bed.hasCalls && { callsWork: true }) },
-      isReadable: !bed.hasCalls && topology !== 'other',
+      mayServersShowLock: !bed.hasCalls && topology !== 'other',
     };
   }
   // `family` is the most likely lock among its keys on Redis. A leader keeps its lock for good, so
   // its holds come from its log.
   const traits = family && !isLeader ? await observeOnRedis(context, family, sighting) : undefined;
-  if (traits) return { traits };
+  if (traits) return { lockSeenInRequests: traits };
   if (!log) throw new Error('the service has shown no hold');
   return chooseLog(context, log, sighting);
 };

@@ -43,6 +43,8 @@ export interface Results {
   readonly service: ServiceTraits;
   /** Its work is done only once on the same servers, as a migration is. */
   readonly worksOnce: boolean;
+  /** No instance has entered for a long time, without any fault, so the experiments broke off. */
+  readonly hasStoppedWorking?: true;
   /** The period of `--once-per`. */
   readonly period?: Millis;
   /** Its command has ended, and was started again. */
@@ -196,6 +198,15 @@ export const conclude = (results: Results): Measured => {
       ...behaviour,
     },
   };
+};
+
+export const witnessInWords = ({ log, callsWork }: ServiceTraits): string => {
+  if (log) {
+    return log.leader
+      ? 'its log shows its leader'
+      : `its log shows holds of ${duration(log.usualHold ?? 0)}`;
+  }
+  return callsWork ? 'it calls $WORK_URL' : 'it writes to $REDLOCK_CHAOS_EVENTS';
 };
 
 /** By how long an instance keeps the lock: for one piece of work, beyond it, or for many. */

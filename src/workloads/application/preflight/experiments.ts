@@ -14,7 +14,6 @@
 
 import { renewalsOf } from '../../../history/entries.ts';
 import {
-  type ApplicationTraits,
   type LeaseTiming,
   longWorkOf,
   takeoverLimitOf,
@@ -29,7 +28,7 @@ import { SECOND_COPY } from '../../lock/preflight/preflight-bed.ts';
 import { Readiness } from '../stage/readiness.ts';
 import type { ServiceWitness } from '../witness/witnesses.ts';
 import { conclude, intervalOf, type LongWork, type Results } from './conclusions.ts';
-import { findLock, hasLeftLock, type SeenLock } from './find-lock.ts';
+import { findLock, hasLeftLock } from './find-lock.ts';
 import { backOffIn, type Pace, paceOf } from './pace.ts';
 import type { RowScout } from './row-scout.ts';
 import type { ServiceContext } from './watch-service.ts';
@@ -52,55 +51,38 @@ const LEAST_FORECAST_LEASE: Millis = 4_000;
  * The context's `bed` runs the servers and the copies, and collects their events. `bed.next` waits
  * for a matching event since the last `bed.mark()`.
  */
-export interface Experiment extends ServiceContext {
+interface Experiment extends ServiceContext {
   /** Reports the holds, and can keep a holder inside. */
   readonly witness: ServiceWitness;
   /** On PostgreSQL, finds the rows that may be the lock, and has their changes recorded. */
   readonly scout: RowScout;
   readonly service: ServiceTraits;
-  /**
-   * An earlier preflight has seen that the work is done only once. Both copies start together, and
-   * the first hold is yet to come.
-   */
-  readonly worksOnce: boolean;
-  /** The result of a kill on earlier servers. */
-  readonly earlierKill: Results['kill'];
   /** Is called with the likely results when the long work has gone well so far. */
   readonly onForecast: (results: Results) => Promise<void>;
 }
 
-/** The work is done, and does not come again on these servers. The experiments need new ones. */
-export class WorkIsDone extends Error {
+/** The work is done, and does not come again on these servers. */
+export interface OneTimeWork {
+  readonly kind: 'one-time-work';
   readonly service: ServiceTraits;
-
-  constructor(service: ServiceTraits) {
-    super('its work is done only once');
-    this.service = service;
-  }
 }
 
 /**
  * Other work goes on, but the killed holder has left a lock that may block every takeover. Long
  * work on these servers would show no lease.
  */
-export class TakeoverIsBlocked extends Error {
-  readonly kill: Results['kill'];
-
-  constructor(kill: Results['kill']) {
-    super('a dead instance has left a lock');
-    this.kill = kill;
-  }
+export interface BlockedTakeover {
+  readonly kind: 'blocked-takeover';
+  readonly service: ServiceTraits;
+  readonly kill: Kill;
 }
 
-/** No copy has entered for a long time, without any fault. `results`: what was known by then. */
-export class NoMoreWork extends Error {
+interface Measurement {
+  readonly kind: 'measured';
   readonly results: Results;
-
-  constructor(results: Results) {
-    super('no instance enters any more');
-    this.results = results;
-  }
 }
+
+type Kill = NonNullable<Results['kill']>;
 
 const isEnter = (event: HistoryEvent): event is Enter => event.type === 'enter';
 const copyOf = ({ writer }: HistoryEvent): string => processOf(writer);
@@ -124,9 +106,78 @@ export class ApplicationExperiments {
     bed.history.watch.onEvent((event) => this.#readiness.see(event));
   }
 
-  /** @throws WorkIsDone, TakeoverIsBlocked, NoMoreWork */
-  async run(): Promise<Results> {
-    return this.#withRerunsAndSleep(await this.#experiment());
+  async measureRecurringWork(): Promise<Measurement | OneTimeWork | BlockedTakeover> {
+    const { service, contract } = this.#options;
+    const measured = (results: Results): Measurement => ({
+      kind: 'measured',
+      results: this.#withRerunsAndSleep(results),
+    });
+    // For work that is due once per period, the scenarios need only the period's length. Each
+    // experiment would also take a whole period.
+    if (contract?.oncePer)
+      return measured({ service, worksOnce: false, period: contract.oncePer.length });
+
+    // The log of a leader shows one long term, and so no pace.
+    const hasPace = service.log?.leader === undefined;
+    if (hasPace && !(await this.#worksAgain())) return { kind: 'one-time-work', service };
+    await this.#start(SECOND_COPY);
+    const beforeKill = {
+      service,
+      worksOnce: false,
+      pace: hasPace ? await this.#watchPace() : undefined,
+    };
+    // The runs will report an overlap without a fault, and no experiment could tell more.
+    if (beforeKill.pace?.overlaps) return measured(await this.#withLock(beforeKill));
+
+    const victim = await this.#keepNextHolder();
+    if (!victim) return measured(await this.#withStoppedWork(beforeKill));
+    const heir = await this.#killAndAwaitHeir(victim, beforeKill);
+    const kill = { victimAt: victim.at, heirAt: heir?.at };
+    const afterKill = await this.#withLock({ ...beforeKill, kill });
+    if (!heir && this.#mayBlockLongWork(victim)) return { kind: 'blocked-takeover', service, kill };
+    if (!heir || !service.callsWork) return measured(afterKill);
+
+    const timing = await this.#restartAsRival(victim, afterKill);
+    return measured(await this.#watchLongWork(afterKill, await this.#keepNextHolder(), timing));
+  }
+
+  /** Both instances start together. The heir is the last holder, so it also does the long work. */
+  async measureOneTimeWork(): Promise<Results> {
+    const { bed, witness, service, options } = this.#options;
+    const beforeKill = { service, worksOnce: true };
+    await bed.startCopy(SECOND_COPY);
+    const firstHolder = this.#keepNextHolder(Math.max(HOLDER_LIMIT, startLimitOf(options)));
+    bed.contenders.go();
+    const victim = await firstHolder;
+    if (!victim) return this.#withStoppedWork(beforeKill);
+
+    const heir = await this.#killAndAwaitHeir(victim, beforeKill);
+    if (heir) witness.keep(heir);
+    const afterKill = await this.#withLock({
+      ...beforeKill,
+      kill: { victimAt: victim.at, heirAt: heir?.at },
+    });
+    if (!heir || !service.callsWork) return this.#withRerunsAndSleep(afterKill);
+
+    const timing = await this.#restartAsRival(victim, afterKill);
+    const timeAlone = nanosToMillis(bed.now - heir.at);
+    return this.#withRerunsAndSleep(await this.#watchLongWork(afterKill, heir, timing, timeAlone));
+  }
+
+  /** Makes up for the experiment that this kill has prevented on earlier servers. */
+  async measureLongWork(kill: Kill): Promise<Results> {
+    const known = { service: this.#options.service, worksOnce: false };
+    if (!(await this.#worksAgain())) return this.#withStoppedWork(known);
+    await this.#start(SECOND_COPY);
+    const paced = { ...known, pace: await this.#watchPace() };
+    if (paced.pace.overlaps) return this.#withRerunsAndSleep(await this.#withLock(paced));
+    const timing = { lease: undefined, interval: intervalOf(paced) };
+    const holder = await this.#keepNextHolder();
+    return this.#withRerunsAndSleep(await this.#watchLongWork({ ...paced, kill }, holder, timing));
+  }
+
+  #withStoppedWork(results: Results): Promise<Results> {
+    return this.#withLock({ ...results, hasStoppedWorking: true, hasRerun: this.#hasRerun });
   }
 
   #withRerunsAndSleep(results: Results): Results {
@@ -138,61 +189,6 @@ export class ApplicationExperiments {
     };
   }
 
-  async #experiment(): Promise<Results> {
-    const { bed, witness, service, contract, worksOnce, earlierKill } = this.#options;
-    // For work that is due once per period, the scenarios need only the period's length. Each
-    // experiment would also take a whole period.
-    if (contract?.oncePer) return { service, worksOnce, period: contract.oncePer.length };
-    const isLeader = service.log?.leader !== undefined;
-    // Neither a leader nor work that is done only once has a series of holds to measure.
-    const pace = worksOnce || isLeader ? undefined : await this.#watchPace();
-    if (isLeader) await this.#start(SECOND_COPY);
-    if (worksOnce) await bed.startCopy(SECOND_COPY);
-    const beforeKill = { service, worksOnce, pace };
-    // Two copies were inside at once without a fault. The runs will report that, and no experiment
-    // could tell more.
-    if (pace?.overlaps) return { ...beforeKill, seen: await this.#findLock() };
-    // The kill on earlier servers blocked all takeovers. Only the long work is left to do on these.
-    if (earlierKill) {
-      const timing = { lease: undefined, interval: intervalOf(beforeKill) };
-      return this.#watchLongWork(
-        { ...beforeKill, kill: earlierKill },
-        await this.#keepNextHolder(),
-        timing,
-      );
-    }
-
-    const victim = await this.#keepNextHolder();
-    if (!victim) {
-      throw new NoMoreWork({
-        ...beforeKill,
-        hasRerun: this.#hasRerun,
-        seen: await this.#findLock(),
-      });
-    }
-    const heir = await this.#kill(victim, intervalOf(beforeKill));
-    // The heir is the last holder of such work, so it must stay inside for the long work.
-    if (heir && worksOnce) witness.keep(heir);
-    const killed = {
-      ...beforeKill,
-      kill: { victimAt: victim.at, heirAt: heir?.at },
-      seen: await this.#findLock(),
-    };
-    // The long work needs a call to the work address that the test can leave unanswered.
-    if (!service.callsWork) return killed;
-    if (!heir && !worksOnce && this.#mayBlockTakeovers(victim)) {
-      throw new TakeoverIsBlocked(killed.kill);
-    }
-    if (!heir) return killed;
-
-    // The lease that the kill suggests (`null` for none) decides how long the long work must last.
-    const { ownTtl: lease, application } = conclude({
-      ...killed,
-      longestSleep: backOffIn(bed.events, bed.history.watch.run),
-    });
-    return this.#runLongWork(killed, victim, heir, { ...application, lease: lease ?? undefined });
-  }
-
   /** Whether a copy's command has ended, and was started again. */
   get #hasRerun(): boolean {
     return this.#options.bed.events.some(({ type }) => type === 'rerun');
@@ -202,18 +198,19 @@ export class ApplicationExperiments {
    * Whether the copies go on with other work, while the dead victim still has a lock on the
    * servers.
    */
-  #mayBlockTakeovers(victim: Enter): boolean {
+  #mayBlockLongWork(victim: Enter): boolean {
     const { events, history } = this.#options.bed;
     return (
+      this.#options.service.callsWork === true &&
       events.some((event) => isEnter(event) && event.at > victim.at + BUSY_DELAY) &&
       hasLeftLock(copyOf(victim), history.watch.run)
     );
   }
 
-  async #findLock(): Promise<SeenLock | undefined> {
+  async #withLock(results: Results): Promise<Results> {
     const { bed, options } = this.#options;
     await bed.catchUp();
-    return findLock(bed.history.watch.run, { pattern: options.key });
+    return { ...results, seen: findLock(bed.history.watch.run, { pattern: options.key }) };
   }
 
   /** Waits for the next matching `enter`. Undefined if none comes within the limit. */
@@ -236,8 +233,7 @@ export class ApplicationExperiments {
     await this.#readiness.waitFor([copy], { hasLoad: false }, signal);
   }
 
-  /** @throws WorkIsDone if the first copy does not work again */
-  async #watchPace(): Promise<Pace> {
+  async #worksAgain(): Promise<boolean> {
     const { bed } = this.#options;
     bed.mark();
     let reruns = 0;
@@ -247,8 +243,11 @@ export class ApplicationExperiments {
       (event) => isEnter(event) || (event.type === 'rerun' && ++reruns > 2),
       WORK_LIMIT,
     );
-    if (!again || !isEnter(again)) throw new WorkIsDone(this.#options.service);
-    await this.#start(SECOND_COPY);
+    return again !== undefined && isEnter(again);
+  }
+
+  async #watchPace(): Promise<Pace> {
+    const { bed } = this.#options;
     // The second copy gets some time for a hold of its own. No interval between holds is known yet.
     const interval = 0;
     await this.#readiness.afterTurns([SECOND_COPY], interval, this.#options.signal);
@@ -266,16 +265,11 @@ export class ApplicationExperiments {
    * the work address.
    * @returns its `enter`, or undefined if no copy enters
    */
-  async #keepNextHolder(): Promise<Enter | undefined> {
-    const { bed, witness, service, worksOnce } = this.#options;
+  async #keepNextHolder(limit = HOLDER_LIMIT): Promise<Enter | undefined> {
+    const { bed, witness, service } = this.#options;
     const isOpen = ({ op }: Enter): boolean => bed.history.workLog.inside.has(op);
     const leader = service.log?.leader ? bed.events.filter(isEnter).findLast(isOpen) : undefined;
     bed.mark();
-    // For work that is done only once, the copies have waited until now, so that it is not missed.
-    if (worksOnce) bed.contenders.go();
-    // Those copies have yet to start.
-    const startTime = worksOnce ? startLimitOf(this.#options.options) : 0;
-    const limit = Math.max(HOLDER_LIMIT, startTime);
     const enter = leader ?? (await this.#nextEnter('a holder', isOpen, limit));
     if (!enter) return undefined;
     witness.keep(enter);
@@ -283,11 +277,10 @@ export class ApplicationExperiments {
     return { ...enter, at: leader ? bed.now : enter.at };
   }
 
-  /** @returns the `enter` of the copy that takes over */
-  async #kill(victim: Enter, interval: Millis): Promise<Enter | undefined> {
+  async #killAndAwaitHeir(victim: Enter, before: Results): Promise<Enter | undefined> {
     const { bed, scout, askedTtl, options } = this.#options;
     // By itself, the scout looks only at work that has recurred, which this work never does.
-    if (this.#options.worksOnce || this.#options.service.log?.leader) await scout.look(victim);
+    if (before.worksOnce || before.service.log?.leader) await scout.look(victim);
     bed.mark();
     await bed.contenders.kill(copyOf(victim), 'the preflight killed it');
     const isHeir = (enter: Enter): boolean =>
@@ -296,33 +289,22 @@ export class ApplicationExperiments {
       'another instance to take over from a killed holder',
       isHeir,
       Math.max(takeoverLimitOf(askedTtl), timeIn('--job-deadline', options.jobDeadline) ?? 0) +
-        interval,
+        intervalOf(before),
     );
   }
 
-  /**
-   * Restarts the victim as a rival, and lets a holder work beside it for longer than any lease.
-   * Work that is done only once has no further holder, so the heir is used. It works `alone` until
-   * the rival has started.
-   */
-  async #runLongWork(
-    before: Results,
-    victim: Enter,
-    heir: Enter,
-    known: ApplicationTraits & LeaseTiming,
-  ): Promise<Results> {
-    const { bed, worksOnce } = this.#options;
+  /** @returns the lease that the kill suggests, which decides how long the long work must last */
+  async #restartAsRival(victim: Enter, afterKill: Results): Promise<LeaseTiming> {
+    const { ownTtl, application } = conclude(this.#withRerunsAndSleep(afterKill));
     await this.#start(copyOf(victim));
-    if (known.takesTurns) {
-      await this.#readiness.afterTurns([copyOf(victim)], known.interval, this.#options.signal);
+    if (application.takesTurns) {
+      await this.#readiness.afterTurns(
+        [copyOf(victim)],
+        application.interval,
+        this.#options.signal,
+      );
     }
-    const alone = worksOnce ? nanosToMillis(bed.now - heir.at) : 0;
-    return this.#watchLongWork(
-      before,
-      worksOnce ? heir : await this.#keepNextHolder(),
-      known,
-      alone,
-    );
+    return { ...application, lease: ownTtl ?? undefined };
   }
 
   /**
@@ -336,11 +318,8 @@ export class ApplicationExperiments {
   ): Promise<Results> {
     const { bed, onForecast } = this.#options;
     // What the rival did beside a working holder may confirm the lock, or refute it.
-    const resultsWith = async (longWork: LongWork | undefined): Promise<Results> => ({
-      ...before,
-      longWork,
-      seen: await this.#findLock(),
-    });
+    const resultsWith = (longWork: LongWork | undefined): Promise<Results> =>
+      this.#withLock({ ...before, longWork });
     if (!holder) return resultsWith(undefined);
     const { traffic, entries } = bed.history.watch.run;
     const keptLock = (): LongWork => ({

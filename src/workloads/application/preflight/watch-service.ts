@@ -61,8 +61,8 @@ export interface ServiceContext {
   readonly options: ServiceOptions;
   /** What the user says that its lock promises. */
   readonly contract?: Contract | undefined;
-  /** The words of its command, and the values of `--env`. */
-  readonly texts: readonly string[];
+
+  readonly argumentsAndVariables: readonly string[];
   /** An earlier start has written to the events file. */
   readonly writesEvents: boolean;
   /** LOCK_TTL_MS of its copies. */
@@ -116,13 +116,17 @@ class Output implements Disposable {
 /**
  * Whether the user has given the program the work address, so that calls to it are to be expected.
  */
-const namesWork = ({ texts, options }: ServiceContext): boolean =>
-  options.call !== undefined || texts.some((text) => /\{work\}|WORK_URL/.test(text));
+const namesWork = ({ argumentsAndVariables, options }: ServiceContext): boolean =>
+  options.call !== undefined ||
+  argumentsAndVariables.some((text) => /\{work\}|WORK_URL/.test(text));
 
 /** Whether the work address stands in for an API, whose paths the user did not choose. */
-const isApi = ({ bed, texts, options }: ServiceContext): boolean => {
+const isApi = ({ bed, argumentsAndVariables, options }: ServiceContext): boolean => {
   // An API needs a base URL, so `{work}` must be passed without a path after it.
-  if (options.call !== undefined || !texts.some((text) => /\{work\}\/?(?:$|[\s"'])/.test(text))) {
+  if (
+    options.call !== undefined ||
+    !argumentsAndVariables.some((text) => /\{work\}\/?(?:$|[\s"'])/.test(text))
+  ) {
     return false;
   }
   // A service under `--load` is taken for a client of an API. So is one whose calls have fields, or

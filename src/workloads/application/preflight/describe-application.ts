@@ -1,0 +1,133 @@
+/** Turns what an application's preflight has found into the description that its runs start from. */
+
+import type { ApplicationTraits } from '../../../model/application.ts';
+import type { CustomLock } from '../../../model/custom-lock.ts';
+import { RedlockChaosError } from '../../../model/errors.ts';
+import { runsInContainers } from '../../../model/roles.ts';
+import { serverNamesOf, sharesLinks } from '../../../testbed/users-servers.ts';
+import { checkBytesWereSent, checkLinksAreUsed } from '../../lock/preflight/bypass-checks.ts';
+import type { ServersInUse } from '../../lock/preflight/server-inspector.ts';
+import { conclude, measuredInWords, type Results } from './conclusions.ts';
+import type { LockFacts } from './read-lock.ts';
+import { noWorkLeft } from './service-refusals.ts';
+import type { Session } from './session.ts';
+import { judgeStoppedWork, StoppedWorkError } from './stopped-preflight.ts';
+import { workTraitsOf } from './work-traits.ts';
+
+export interface DescribedApplication {
+  readonly kind: 'described';
+  readonly customLock: CustomLock;
+  readonly servers: ServersInUse;
+}
+
+/** Every custom lock must have these traits, but they mean nothing for an application. */
+const UNUSED_TRAITS = { key: '', extends: false, sameValue: false, fenced: false } as const;
+
+const customLockOf = (
+  { program, options, on, settings }: Session,
+  facts: LockFacts,
+): CustomLock => {
+  const { usersServers } = settings.deployment;
+  const serverFacts = on === 'other' && {
+    serverNames: serverNamesOf(usersServers),
+    ...(sharesLinks(usersServers) && { sharesLinks: true as const }),
+  };
+  return {
+    // A program that reports its own holds, and whose lock was read, is not run as a service.
+    source: facts.service ? { ...program, service: options } : program,
+    on,
+    traits: { ...UNUSED_TRAITS, ...facts, ...serverFacts },
+  };
+};
+
+const factsOf = (
+  { bed, askedTtl, contract }: Session,
+  results: Results,
+  workTraits: Partial<ApplicationTraits> = {},
+): LockFacts => {
+  const { application, ...lease } = conclude(results);
+  const firstKey = bed.events.find((event) => event.type === 'enter')?.key ?? '';
+  return {
+    word: firstKey,
+    askedTtl,
+    ...lease,
+    ...(results.seen && { foundLock: results.seen.lock }),
+    ...(contract && { contract }),
+    service: { ...results.service, application: { ...application, ...workTraits } },
+  };
+};
+
+const checkUsesProxies = async ({ bed, name, settings, say }: Session): Promise<void> => {
+  await checkLinksAreUsed(bed, name, say);
+  checkBytesWereSent(bed, name, settings);
+};
+
+const withIgnoredSigterm = async (
+  { bed: { contenders }, name, say }: Session,
+  facts: LockFacts,
+): Promise<LockFacts> => {
+  const firstProcess = await contenders.firstProcessOf(contenders.alive.at(-1) ?? '');
+  const reason = await firstProcess?.whyDeaf({ mayEnd: true });
+  if (!firstProcess || reason === undefined) return facts;
+  say(`${name} ignores SIGTERM, because ${reason}. ${firstProcess.remedy}`);
+  const { service } = facts;
+  if (!service?.application) return facts;
+  return {
+    ...facts,
+    service: { ...service, application: { ...service.application, deafness: reason } },
+  };
+};
+
+/** @throws UsageError if the application does not reach its servers through the test's proxies */
+export const describeFromFacts = async (
+  session: Session,
+  facts: LockFacts,
+): Promise<DescribedApplication> => {
+  await checkUsesProxies(session);
+  const anyKey = undefined;
+  const servers = await session.bed.servers.serversInUse(anyKey);
+  // Trying SIGTERM may end an instance, so it comes last.
+  const allFacts = runsInContainers(session.program)
+    ? await withIgnoredSigterm(session, facts)
+    : facts;
+  return { kind: 'described', customLock: customLockOf(session, allFacts), servers };
+};
+
+/** @throws StoppedWorkError if the work has stopped with some left, UsageError if it has run out */
+export const describeFromExperiments = async (
+  session: Session,
+  results: Results,
+): Promise<DescribedApplication> => {
+  const { bed, name, settings, askedTtl, say } = session;
+  if (results.hasStoppedWorking) {
+    const run = await judgeStoppedWork(
+      bed,
+      customLockOf(session, factsOf(session, results)),
+      settings,
+    );
+    throw run ? new StoppedWorkError(run) : noWorkLeft(name);
+  }
+  for (const line of measuredInWords(conclude(results), results, askedTtl)) say(line);
+  const workTraits = workTraitsOf(results, session);
+  if (workTraits.jobs && session.options.delivery === undefined && !results.worksOnce) {
+    say(
+      'No key recurs, so each counts as a job. Add --delivery to fail the test if one is lost or repeated. If its instances should compete for a key, use one that recurs.',
+    );
+  }
+  return describeFromFacts(session, factsOf(session, results, workTraits));
+};
+
+/** Passes on the likely result during a long wait, so that runs can start early. */
+export const forecast = async (session: Session, results: Results): Promise<void> => {
+  const { onForecast } = session.settings;
+  if (!onForecast) return;
+  try {
+    // If the program bypasses the addresses that it was given, further instances might reach a real
+    // server of the user. So no run may start before this check.
+    await checkUsesProxies({ ...session, say: () => {} });
+    onForecast(customLockOf(session, factsOf(session, results, workTraitsOf(results, session))));
+  } catch (error) {
+    // Only the final results can refuse the program.
+    if (!(error instanceof RedlockChaosError)) throw error;
+  }
+};
