@@ -48,12 +48,20 @@ export const shapesOf = (
       .filter((shape) => !except.includes(shape)),
   );
 
+/** These commands go on listening after their reply. A blocking read ends with its reply. */
+const SUBSCRIBES = /subscribe|listen|tracking|watch/i;
+const UNSUBSCRIBES = /unsubscribe|unlisten/i;
+
 type Connection = EventOf<'connection'> & TimeSpan;
+
+/** A message that a server has sent by itself. */
+type Notification = EventOf<'reply'> & TimeSpan;
 
 export class Traffic {
   readonly #byId = new Map<number | undefined, Exchange>();
   readonly #exchanges = new SpanIndex<Exchange>();
   readonly #connections = new SpanIndex<Connection>();
+  readonly #notifications = new SpanIndex<Notification>();
   /** The current segment of each connection that has had a transaction. */
   readonly #segments = new Map<number, number>();
   readonly #traitsOf = createTraitsReader();
@@ -77,6 +85,8 @@ export class Traffic {
     } else if (event.type === 'reply') {
       const exchange = this.#byId.get(event.request);
       if (exchange) exchange.reply ??= event;
+      if (event.request === undefined)
+        this.#notifications.add(event.by, { ...event, from: at, to: at });
     }
   }
 
@@ -91,6 +101,23 @@ export class Traffic {
   /** The requests of the process in this time that concern the lock. */
   lockRequestsOf(process: string, from: Nanos, to: Nanos): Exchange[] {
     return this.sentBy(process, from, to).filter(({ topic }) => topic === 'lock');
+  }
+
+  notificationsTo(process: string, from: Nanos, to: Nanos): Notification[] {
+    return this.#notifications.touching(process, from, to);
+  }
+
+  /** The last request with which the process has asked to be notified, if that still holds at `at`. */
+  subscriptionOf(process: string, at: Nanos): Exchange | undefined {
+    const last = this.sentBy(process, 0, at).findLast(
+      ({ listens, shape }) => listens || UNSUBSCRIBES.test(shape),
+    );
+    if (!last || UNSUBSCRIBES.test(last.shape) || last.reply?.error) return undefined;
+    const isOver = last.reply !== undefined && last.reply.at <= at && !SUBSCRIBES.test(last.shape);
+    const isClosed = this.connectionsOf(process, last.at, at).some(
+      ({ connection, state }) => connection === last.connection && state === 'closed',
+    );
+    return isOver || isClosed ? undefined : last;
   }
 
   /** The lines about connections of the process that opened or closed in this time. */

@@ -23,7 +23,7 @@ import { type TrialOptions, trialTask } from '../run/run-trial.ts';
 import type { Start } from './head-start.ts';
 import { startsFirst } from './starts-first.ts';
 import type { TestContext } from './test-context.ts';
-import { whyNoSweep } from './why-no-sweep.ts';
+import { ONLY_HEARTBEATS, whyNoSweep } from './why-no-sweep.ts';
 
 /** Repetitions of a scenario are numbered from 1, and `test` makes only one. */
 const ONLY_REPETITION = 1;
@@ -88,6 +88,7 @@ export const makeTestRuns = async (
       proved: record.bugs,
       tally: NOTHING_TRIED,
       onTally: (tally) => void report(() => record.setSweep(tally)),
+      onNoRequests: () => void report(() => record.skipSweep(ONLY_HEARTBEATS)),
       // A find is a run that proves a bug. The runner would otherwise remove its folder.
       onFind: (find) =>
         report(() => {

@@ -10,6 +10,9 @@ import type { LockDefinition } from '../../model/lock.ts';
 import { LONGEST_AWAITED_PERIOD } from '../../model/period.ts';
 import type { RunFlags } from '../run-flags.ts';
 
+/** This reason shows only in the sweep's first run. */
+export const ONLY_HEARTBEATS = 'while the work goes on, the instances send at most heartbeats';
+
 /** The reason, which the report puts in parentheses. Undefined if the lock can be swept. */
 export const whyNoSweep = (
   { customLock, contract }: LockDefinition,

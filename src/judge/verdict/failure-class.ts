@@ -41,6 +41,22 @@ export const isTooSlow = ({ verdict, checks }: RunResult): boolean => {
   );
 };
 
+/**
+ * Whether all that failed is an overlap that a fault can have brought about even in a correct lock,
+ * and what follows from it.
+ */
+export const isUnprovedOverlap = ({ causeUnknown, checks }: RunResult): boolean => {
+  const failures = checks.flatMap(({ findings }) => findings.filter(({ counts }) => counts));
+  return (
+    causeUnknown === true &&
+    failures.length > 0 &&
+    failures.every(
+      ({ check, ofOverlap, withoutFault }) =>
+        (check === 'mutual-exclusion' || ofOverlap) && !withoutFault,
+    )
+  );
+};
+
 /** Undefined if the lock did not fail. A failure that was expected has a class too. */
 export const failureClassOf = (result: RunResult): FailureClass | undefined => {
   const { verdict, asExpected, causeUnknown } = result;

@@ -133,12 +133,12 @@ const correctedByCause = (
 
 /**
  * The only server came back from a kill, and granted the lock again. A client with a lease cannot
- * notice that.
+ * notice that. A lock that belongs to a connection ends with every restart.
  */
 const wasLostInRestart = (cause: Cause, { run }: Facts): boolean =>
   cause.kind === 'server-killed' &&
   run.servers.nodes.length === 1 &&
-  run.lock.timeout !== undefined &&
+  (run.lock.timeout !== undefined || run.begin.endsWithConnection === true) &&
   cause.kill.healAt < cause.later.grant.okAt;
 
 /**

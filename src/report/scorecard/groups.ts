@@ -6,7 +6,11 @@
  * safeguard, such as renewal), or a limit, which every correct lock of this kind has.
  */
 
-import { type FailureClass, hasFailed } from '../../judge/verdict/failure-class.ts';
+import {
+  type FailureClass,
+  hasFailed,
+  isUnprovedOverlap,
+} from '../../judge/verdict/failure-class.ts';
 import { duration } from '../../model/phrases.ts';
 import { type SubjectWords, wordsOfRuns } from '../../model/subject.ts';
 import { fencingAdvice } from '../outcome/fencing-advice.ts';
@@ -121,7 +125,10 @@ export const GROUPS: readonly GroupDefinition[] = [
   },
   {
     name: 'cause-unknown',
-    title: () => 'Failed, cause unknown',
+    title: (runs) =>
+      runs.every(({ status, result }) => status === 'passed' && isUnprovedOverlap(result))
+        ? 'Overlaps that prove no bug'
+        : 'Failed, cause unknown',
     label: 'of unknown cause',
     colour: 'red',
     needsAction: true,

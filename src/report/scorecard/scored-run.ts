@@ -8,7 +8,7 @@
  */
 
 import { basename } from 'node:path';
-import type { FailureClass } from '../../judge/verdict/failure-class.ts';
+import { type FailureClass, isUnprovedOverlap } from '../../judge/verdict/failure-class.ts';
 import { type Mistake, mistakesOf } from '../../judge/verdict/mistakes.ts';
 import { plural } from '../../model/phrases.ts';
 import { wordsOfRuns } from '../../model/subject.ts';
@@ -140,9 +140,9 @@ export const statusInTest = (
     failureClass === 'bug' &&
     mistakes.length > 0 &&
     mistakes.every(({ name }) => ignored.includes(name));
-  return failureClass === 'limit' || failureClass === 'precaution' || isIgnored
-    ? 'passed'
-    : 'failed';
+  const provesNoBug =
+    failureClass === 'limit' || failureClass === 'precaution' || isUnprovedOverlap(result);
+  return provesNoBug || isIgnored ? 'passed' : 'failed';
 };
 
 export const labelInTest = ({ failureClass, word }: ScoredRun): string => {
@@ -188,6 +188,7 @@ const rescoreForTest = (run: ScoredRun, test: TestFacts): ScoredRun => {
     ...run,
     status,
     label: labelInTest(run),
+    ...(isUnprovedOverlap(result) && { colour: 'yellow' }),
     ...(isIgnored && { isIgnored, colour: 'yellow' }),
   };
 };

@@ -6,6 +6,7 @@
  */
 
 import { obsoleteFindings } from '../../judge/baseline/accepted-findings.ts';
+import { isUnprovedOverlap } from '../../judge/verdict/failure-class.ts';
 import { PRECAUTIONS } from '../../model/failures.ts';
 import type { SubjectWords } from '../../model/subject.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
@@ -17,6 +18,9 @@ import type { ScoredRun } from './scored-run.ts';
 
 const IDEMPOTENCY_ADVICE =
   'To make it harmless that work runs twice, use an idempotency key, or a fencing token that your database checks.';
+
+const UNPROVED_OVERLAP =
+  'An overlap has an unknown cause. Its fault can end even a correct lock, so it proves no bug. To fail on it, name its situation with --require.';
 
 /** A job's UUID is shortened to its first part, which is enough to find it in the run's events. */
 const UUID = /\b([\da-f]{8})(?:-[\da-f]{4}){3}-[\da-f]{12}\b/g;
@@ -76,6 +80,7 @@ export const remediesOf = (
     ),
     jobNoteOf(runs, rows),
     sweep.slowest ? `Slow, but no bug: ${sweep.slowest.text}` : '',
+    tolerated.some(({ result }) => isUnprovedOverlap(result)) ? UNPROVED_OVERLAP : '',
     hasLimit ? limitInWords(subject) : '',
     precautions.size > 0
       ? `A precaution is missing. That is no bug, and you may accept the risk. To be safer: ${[...precautions].join('; ')}.`

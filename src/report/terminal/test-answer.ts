@@ -128,7 +128,8 @@ export const renderTestAnswer = (
   const sections = [
     ...drawFindings(test, false, style),
     ...card.unlisted
-      .filter(({ needsAction }) => needsAction)
+      // Only the reader can tell whether an unexplained overlap matters, even if it passes.
+      .filter(({ needsAction, name }) => needsAction || name === 'cause-unknown')
       .map((group) => failureLines(group, bugs, hasRoles, style)),
     table.length === 0
       ? lines(

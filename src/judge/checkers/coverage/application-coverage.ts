@@ -353,7 +353,35 @@ export class ApplicationCoverage implements CoverageRule {
     );
     // A waiter that blocks on the server sends nothing. It shows itself when it takes over, or by
     // the reply that it had to wait for.
-    return hasAsked || (!hasLostServer && (successors.has(hold) || this.#hasBlockedRival(hold)));
+    return (
+      hasAsked ||
+      this.#hasListeningRival(hold) ||
+      (!hasLostServer && (successors.has(hold) || this.#hasBlockedRival(hold)))
+    );
+  }
+
+  /** The other copies, without those that a fault kept from asking during this hold. */
+  #unhinderedRivalsOf(hold: Hold): string[] {
+    const { begin, faults } = this.#run;
+    const isHeldUp = (copy: string): boolean =>
+      faults
+        .disturbing(copy, 'links', hold.enterAt, hold.endAt)
+        .some(({ kind }) => effectsOf(kind).stallsHolder);
+    return begin.contenders.filter((copy) => copy !== copyOf(hold) && !isHeldUp(copy));
+  }
+
+  /** A candidate that watches the lock sends nothing, and would be told if the lock were free. */
+  #hasListeningRival(hold: Hold): boolean {
+    const { traffic, faults, contract } = this.#run;
+    return this.#unhinderedRivalsOf(hold).some((copy) => {
+      const watch = traffic.subscriptionOf(copy, hold.certainAt);
+      // If the lock was not found, no request is known to be about it. But a candidate waits for
+      // nothing else.
+      if (!watch || !(watch.topic === 'lock' || contract.leader)) return false;
+      return !faults
+        .disturbing(copy, 'servers', hold.certainAt, hold.certainAt)
+        .some(({ kind, nodes }) => effectsOf(kind).silencesNode && nodes.includes(watch.node));
+    });
   }
 
   /**
@@ -361,14 +389,8 @@ export class ApplicationCoverage implements CoverageRule {
    * the hold.
    */
   #hasBlockedRival(hold: Hold): boolean {
-    const { begin, traffic, faults } = this.#run;
-    const isHeldUp = (copy: string): boolean =>
-      faults
-        .disturbing(copy, 'links', hold.enterAt, hold.endAt)
-        .some(({ kind }) => effectsOf(kind).stallsHolder);
-    return begin.contenders
-      .filter((copy) => copy !== copyOf(hold) && !isHeldUp(copy))
-      .flatMap((copy) => traffic.sentBy(copy, 0, hold.endAt - BUSY_DELAY))
+    return this.#unhinderedRivalsOf(hold)
+      .flatMap((copy) => this.#run.traffic.sentBy(copy, 0, hold.endAt - BUSY_DELAY))
       .some(({ reply }) => reply !== undefined && !reply.error && reply.at >= hold.endAt);
   }
 

@@ -30,6 +30,7 @@ import {
   locksInWords,
   otherLockFamiliesOf,
   serviceOnRedis,
+  whyNoPeriodicJob,
   whyNoWitness,
 } from './service-traits.ts';
 import { type ServiceContext, type Sighting, watchService } from './watch-service.ts';
@@ -167,8 +168,15 @@ const observeOnRedis = async (
   // Unless the log or `--key` says which lock is meant, the user must choose among several.
   const isLockNamed = logNamesKeys || options.key !== undefined;
   const otherLocks = isLockNamed ? [] : otherLockFamiliesOf(family, sighting.uses);
-  if (otherLocks.length > 0) throw whichLock(name, [family, ...otherLocks]);
-  const reason = whyNoWitness(family, traits) ?? (await whyNoWitnessWithTwoCopies(context, family));
+  // Under `--load`, it is the test that makes the service ask several times in a period.
+  const period = logNamesKeys || options.load !== undefined ? undefined : contract?.oncePer;
+  const isPossibleLock = (one: KeyFamily): boolean => whyNoPeriodicJob(one, period) === undefined;
+  if (otherLocks.some(isPossibleLock))
+    throw whichLock(name, [family, ...otherLocks].filter(isPossibleLock));
+  const reason =
+    whyNoPeriodicJob(family, period) ??
+    whyNoWitness(family, traits) ??
+    (await whyNoWitnessWithTwoCopies(context, family));
   if (reason !== undefined && hasLog) return undefined;
   if (reason !== undefined) throw needsWitness(name, reason);
   for (const line of locksInWords(name, family, traits, sighting)) say(line);

@@ -202,7 +202,7 @@ export const whichCall = (name: string, calls: readonly SeenCall[]): UsageError 
 
 export const whichLock = (name: string, kinds: readonly KeyFamily[]): UsageError =>
   new UsageError(`${name} uses several locks, and the test takes one at a time`, {
-    hint: 'Choose one of these:',
+    hint: `${WORK_HINT} Or, if one of these keys guards that work, choose it:`,
     choices: kinds.map(({ pattern }) => `--key '${pattern}'`),
   });
 

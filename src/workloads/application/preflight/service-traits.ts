@@ -7,9 +7,12 @@
  * such as `order:*`. Both come from request-holds.ts.
  */
 
+import { NEVER } from '../../../history/time-span.ts';
 import { namesKey } from '../../../model/conversation.ts';
 import { type LockTraits, PREFLIGHT_TTL } from '../../../model/custom-lock.ts';
+import { grouped } from '../../../model/grouped.ts';
 import { namingsIn } from '../../../model/job-lock.ts';
+import type { Period } from '../../../model/period.ts';
 import { duration, list } from '../../../model/phrases.ts';
 import { countParts, type ServiceLog, type ServiceOptions } from '../../../model/service.ts';
 import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
@@ -151,6 +154,26 @@ export const whyNoWitness = (
   return showsEnd
     ? undefined
     : `takes ${pattern}, and its requests do not show when it releases such a key`;
+};
+
+/**
+ * The same for work that is due once in each period. A key that one instance takes again and again
+ * within a period guards a poll, and counting its uses as jobs would accuse a correct scheduler.
+ */
+export const whyNoPeriodicJob = (
+  { pattern, uses }: KeyFamily,
+  period: Period | undefined,
+): string | undefined => {
+  if (!period) return undefined;
+  const isPolled = [...grouped(uses, ({ key }) => key).values()].some((ofKey) =>
+    // Two uses may be those of neighbouring periods, but a third one cannot.
+    ofKey.some(
+      ({ from }, index) => nanosToMillis((ofKey[index + 2]?.from ?? NEVER) - from) < period.length,
+    ),
+  );
+  return isPolled
+    ? `takes ${pattern} several times in each ${period.words}, so that key does not show when its job runs`
+    : undefined;
 };
 
 /** The traits with which later runs test the service, if this family is its lock. */

@@ -27,7 +27,7 @@ import {
 } from './request-holds.ts';
 import { type SeenLog, seenLogOf, type TimedLine } from './seen-log.ts';
 import { noHoldSeen, type Observation, whichCall } from './service-refusals.ts';
-import { chooseKeyFamily, hasSeenEnough } from './service-traits.ts';
+import { chooseKeyFamily, hasSeenEnough, otherLockFamiliesOf } from './service-traits.ts';
 
 const LOOK_INTERVAL: Millis = 200;
 const READ_INTERVAL: Millis = 10;
@@ -41,6 +41,8 @@ const BEFORE_LOAD: Millis = 600;
  * may be waiting for a timer of a minute.
  */
 const LIMITS = { atWork: 12_000, idle: 65_000 } as const satisfies Record<string, Millis>;
+/** A scheduler may notice this late that a job is due. */
+const LATE_JOB: Millis = 3_000;
 /** A copy that uses this share of a processor is still starting. */
 const STARTING_SHARE = 0.1;
 /** A possible leader that has stayed inside for this long is taken to be one. */
@@ -186,6 +188,17 @@ class WatchDeadline {
     return this.#readyAt === undefined;
   }
 
+  /** Whether a scheduler's first job may still be to come, since no whole period has passed. */
+  get isInFirstPeriod(): boolean {
+    const { bed, contract } = this.#context;
+    if (!contract?.oncePer) return false;
+    return nanosToMillis(bed.now - (this.#readyAt ?? bed.now)) < this.#period + LATE_JOB;
+  }
+
+  get #period(): Millis {
+    return Math.min(this.#context.contract?.oncePer?.length ?? 0, LIMITS.idle);
+  }
+
   /** This is no error, because a busy program that never takes a lock looks the same. */
   sayIfStarting(): void {
     if (!this.isStarting) return;
@@ -223,7 +236,7 @@ class WatchDeadline {
 
   /** The short limit is for a copy that visibly works, and yet is in no hold. */
   #limit(lines: number, { uses, log }: Sighting): Millis {
-    const { bed, options, contract } = this.#context;
+    const { bed, options } = this.#context;
     // A hold that has begun and not ended may just be a long one.
     const isInHold =
       (log !== undefined && log.holds.length === 0 && !log.repeatsEntry) ||
@@ -233,9 +246,7 @@ class WatchDeadline {
       rerunsIn(bed) > 1 ||
       uses.length > 1 ||
       lines - this.#linesWhenReady > 5;
-    // A periodic job may first have to wait for its next period.
-    const period = Math.min(contract?.oncePer?.length ?? 0, LIMITS.idle);
-    return isAtWork && !isInHold ? period + LIMITS.atWork : LIMITS.idle;
+    return Math.max(this.#period + LIMITS.atWork, isAtWork && !isInHold ? 0 : LIMITS.idle);
   }
 
   /** Whether the copy has created a key, and only its requests are expected to show its holds. */
@@ -299,6 +310,22 @@ const hasEnoughHolds = (
   return loggedHolds >= neededHolds;
 };
 
+/**
+ * Whether the locks so far may all be a library's housekeeping, so that the real work is worth
+ * waiting for. Schedulers and queues take such locks long before their first job.
+ */
+const mayBeHousekeeping = (
+  { options }: ServiceContext,
+  { family, uses, log }: Sighting,
+  deadline: WatchDeadline,
+): boolean => {
+  if (!family || (log?.holds.length ?? 0) > 0) return false;
+  const isChosenByUser = options.key !== undefined || options.load !== undefined;
+  return (
+    deadline.isInFirstPeriod || (!isChosenByUser && otherLockFamiliesOf(family, uses).length > 0)
+  );
+};
+
 /** Searches the copy's requests and its log for holds. `readTime` is how long that took. */
 const readHolds = async (context: ServiceContext, output: Output) => {
   const { bed, on, options } = context;
@@ -343,7 +370,9 @@ export const watchService = async (context: ServiceContext): Promise<Sighting> =
     if (firstEnter) return sighting;
     const isOver = deadline.isOver(output.count, sighting);
     const hasEnough = sighting.isLeader || hasEnoughHolds(context, sighting, began, isOver);
-    if (hasEnough && !awaitsReport(context)) return sighting;
+    const awaitsRealWork =
+      !isOver && !sighting.isLeader && mayBeHousekeeping(context, sighting, deadline);
+    if (hasEnough && !awaitsReport(context) && !awaitsRealWork) return sighting;
     if (isOver) {
       deadline.sayIfStarting();
       throw noHoldSeen(name, observationOf(context, sighting, output));

@@ -60,6 +60,8 @@ export interface SweepOptions extends Omit<HuntOptions, 'jobs' | 'scope'> {
   readonly mayUseOneRedis?: boolean;
   readonly clock: Clock;
   readonly onProgress?: (progress: SweepProgress) => void;
+  /** Is called in place of any trial if the lock works, but sends nothing that a fault could hit. */
+  readonly onNoRequests?: () => void;
   readonly onFind: (find: Find) => Promise<void>;
 }
 
@@ -194,7 +196,7 @@ export class Sweep {
    * @returns the lock unless nothing was learned, and the number of phases that did not finish
    */
   async #learn(): Promise<{ lock?: LearnedLock; phasesLeft: number }> {
-    const { profile, doing, runner, admit } = this.#options;
+    const { profile, doing, runner, admit, onNoRequests } = this.#options;
     using _ = await admit();
     doing("learning the lock's requests");
     const trials = learningTrials(profile);
@@ -209,7 +211,15 @@ export class Sweep {
     runner.discard(result);
     // A lock that fails in one phase is still swept in the others.
     const phasesLeft = trials.length - judged.length;
-    if (phasesLeft > 0 || lock.requests.length === 0) {
+    // A leader and its candidates may send only heartbeats for as long as nothing disturbs them.
+    const isQuiet =
+      profile.isApplication &&
+      phasesLeft === 0 &&
+      lock.requests.length === 0 &&
+      result.verdict === 'holds';
+    if (isQuiet && onNoRequests) {
+      onNoRequests();
+    } else if (phasesLeft > 0 || lock.requests.length === 0) {
       this.#updateTally({ doubt: whyUnlearned(result, phasesLeft, this.#options.signal) });
     }
     return {
