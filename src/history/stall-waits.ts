@@ -13,7 +13,7 @@ import type { TimeSpan } from './time-span.ts';
 export class StallWaits {
   readonly #begin: Pick<Begin, 'overtime' | 'work'>;
   /** When the test gave up a wait. */
-  readonly #gaveUpAt: Nanos[] = [];
+  readonly gaveUpAt: Nanos[] = [];
   /** The test is waiting past a deadline. The next milestone says how that ended. */
   #isOverdue = false;
   /** By process: when it got the lock. Only kept in a run with overtime. */
@@ -30,8 +30,8 @@ export class StallWaits {
       this.#isOverdue = true;
     } else if (event.type === 'milestone') {
       // A run waits in vain only once. After that, each missed deadline is final.
-      const isFinal = this.#isOverdue || this.#gaveUpAt.length > 0;
-      if (isFinal && ['missed', 'stuck'].includes(event.what)) this.#gaveUpAt.push(event.at);
+      const isFinal = this.#isOverdue || this.gaveUpAt.length > 0;
+      if (isFinal && ['missed', 'stuck'].includes(event.what)) this.gaveUpAt.push(event.at);
       this.#isOverdue = false;
     } else if (isGrant(event, this.#begin)) {
       const process = processOf(event.writer);
@@ -43,12 +43,12 @@ export class StallWaits {
 
   /** Whether all work had stopped at some time in this span, for as long as the test waited. */
   gaveUpDuring({ from, to }: TimeSpan): boolean {
-    return this.#gaveUpAt.some((at) => from <= at && at <= to);
+    return this.gaveUpAt.some((at) => from <= at && at <= to);
   }
 
   /** Whether the test gave up on the lock before this waiter, kept out since `from`, got it. */
   gaveUpOn(waiter: string, from: Nanos): boolean {
-    const gaveUpAt = this.#gaveUpAt.find((at) => at > from);
+    const gaveUpAt = this.gaveUpAt.find((at) => at > from);
     const grantedAt = this.#grantedAt.get(processOf(waiter)) ?? [];
     return gaveUpAt !== undefined && !grantedAt.some((at) => at > from && at <= gaveUpAt);
   }

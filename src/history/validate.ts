@@ -214,6 +214,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
   discovery: fields({}),
   submit: fields({ job: text }),
   rerun: fields({ code: optional(count) }),
+  printed: fields({ instance: text, text }),
   standstill: fields({
     from: number,
     sign: oneOf(...SIGNS_OF_WORK),

@@ -122,6 +122,7 @@ export const checkHistory = async (
     }
     rollCall.see(event, line);
     if (event.type === 'reply') readers.evidence.on.reply?.(event, line);
+    if (event.type === 'printed') readers.evidence.on.printed?.(event, line);
   });
   const { dispatcher, checkers, facts, passFacts, inconclusiveReasons, blindSpot, evidence } =
     readers;
@@ -171,8 +172,14 @@ export const checkHistory = async (
   const explanation = overlap
     ? explainOverlap(overlap, judged, narrator)
     : { outcome: explainWithoutOverlap(judged, passFacts, narrator) };
+  const isExplained =
+    breaches.length > 0 ||
+    judged.precaution !== undefined ||
+    !(judged.causeUnknown || judged.mistakes?.length);
   const publish = (findings: readonly Finding[]): Finding[] =>
-    evidence.addTo(findings, narrator.start).map((finding) => published(finding, narrator));
+    evidence
+      .addTo(findings, narrator.start, isExplained)
+      .map((finding) => published(finding, narrator));
   return {
     ...(begin && { begin, subject: subjectOfHistory(begin, profile) }),
     ...judged,

@@ -392,6 +392,13 @@ export interface Standstill {
   readonly printed?: { readonly line: string; readonly times: number };
 }
 
+/** An instance has printed a line that reads like an error. It is evidence, and decides nothing. */
+interface Printed {
+  readonly type: 'printed';
+  readonly instance: string;
+  readonly text: string;
+}
+
 /**
  * A program has reported a loss or a renewal after its release had returned, and before its next
  * attempt.
@@ -652,6 +659,7 @@ export type Body =
   | Discovery
   | Submit
   | Standstill
+  | Printed
   | LateReport
   | Cancel
   | GateLine

@@ -617,12 +617,27 @@ export const BREACHES = {
       'Give each request a timeout that is far below the lease, and check that your client applies it. Or enter as soon as a majority has granted the lock.',
     endsLock: false,
   },
+  'liveness:needs-every-server': {
+    duty: 'wake up',
+    title: 'An attempt gives up at the first dead server, although a majority is up',
+    advice: ({ quorum, count }) =>
+      `Catch the error of each server by itself, count it as a refusal, and go on to the next one, also in the release. ${quorum} grants of the ${count} servers are enough.`,
+    endsLock: false,
+  },
+  'liveness:no-notification': {
+    harm: { text: 'a waiting instance never takes over', risk: 'stall' },
+    duty: 'wake up',
+    title: 'A waiter only listens for a notification that does not come',
+    advice: ({ isRedis }) =>
+      `Put a time limit on the wait, and then ask again. A holder that dies sends no message${isRedis ? ', and Redis announces an expiry only if notify-keyspace-events is set, which a restart can undo' : ''}.`,
+    endsLock: false,
+  },
   'liveness:hung-instance': {
     harm: { text: 'an instance stops working until it is restarted', risk: 'stall' },
     duty: 'wake up',
     title: 'An instance stays alive, but never works again',
     advice:
-      'Look for the last error in its output. Catch errors in the loop that asks for work, replace a broken connection, and put a time limit on each request. If the loop ends, let the process exit, so that it is restarted.',
+      'Catch errors in the loop that asks for work, replace a broken connection, and put a time limit on each request. If the loop ends, let the process exit, so that it is restarted.',
     endsLock: false,
   },
   'delivery:overdue': {
@@ -722,6 +737,12 @@ export const BREACHES = {
 
 export type BreachName = keyof typeof BREACHES;
 export const BREACH_NAMES = Object.keys(BREACHES) as BreachName[];
+
+/** The breaches that only the experiment of the roll call can prove. */
+export const ROLL_CALL_BREACHES: readonly BreachName[] = [
+  'liveness:hung-instance',
+  'liveness:no-notification',
+];
 
 /** Undefined for any other violation, and for a name of a later version. */
 export const breachNamed = (name: string): BreachRow | undefined =>

@@ -105,7 +105,8 @@ export interface Finding {
   readonly notice?: Breach;
   /**
    * The requests with which instances claimed the job, and the requests that a server kept answering
-   * with an error. A finding with a `breach` has both kinds in its proof instead.
+   * with an error. A finding with a `breach` has both kinds in its proof instead. A failure without a
+   * named cause also has the faults, and each instance's last commands and last printed error.
    */
   readonly evidence?: Proof;
   /** The errors that a server kept returning during a stall, or while a job was stuck or repeated. */

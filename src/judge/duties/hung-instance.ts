@@ -17,9 +17,13 @@ import {
   showsOnlyElections,
 } from '../../history/roll-call.ts';
 import type { RunState } from '../../history/run-state.ts';
+import type { Exchange } from '../../history/traffic.ts';
 import type { ProofLine } from '../../model/duty.ts';
 import { list, plural, span } from '../../model/phrases.ts';
+import type { Nanos } from '../../model/time.ts';
+import { BUSY_DELAY } from '../../model/tolerances.ts';
 import type { CheckResult } from '../../model/verdict.ts';
+import { lastCommands } from '../evidence/last-steps.ts';
 import { type Accusation, enterLine, exchangeLine, faultLine } from './proof.ts';
 
 const FAULTS_SHOWN = 3;
@@ -38,6 +42,35 @@ const freshWorkLine = ({ instance, at, line }: SeenWork): ProofLine => ({
   text: 'begins its work',
   outcome: 'as a fresh instance',
 });
+
+/**
+ * The instance's subscription, if it has done nothing but listen since it last asked for the lock,
+ * and no message has come until `to`.
+ */
+const unansweredSubscription = (
+  instance: string,
+  workedAt: Nanos,
+  to: Nanos,
+  run: RunState,
+): Exchange | undefined => {
+  const records = [run.traffic, run.rollCall.traffic];
+  const subscription = run.traffic.subscriptionOf(instance, to);
+  const last = records
+    .flatMap((traffic) => traffic.sentBy(instance, 0, to))
+    .findLast(({ topic }) => topic !== 'heartbeat');
+  if (!subscription || !last || subscription.at < workedAt) return undefined;
+  // Many clients subscribe to something at their start, whatever they wait for later.
+  const isPartOfAttempt =
+    last === subscription || (last.reply?.refused && last.at - subscription.at < BUSY_DELAY);
+  const isUndisturbed = records.every(
+    (traffic) =>
+      traffic.notificationsTo(instance, last.at, to).length === 0 &&
+      traffic
+        .connectionsOf(instance, last.at, to)
+        .every(({ connection }) => connection !== subscription.connection),
+  );
+  return isPartOfAttempt && isUndisturbed ? subscription : undefined;
+};
 
 export const hungInstance = (run: RunState): Accusation | undefined => {
   // Only this record includes the experiment. The rest of `run` ends before it.
@@ -65,11 +98,20 @@ export const hungInstance = (run: RunState): Accusation | undefined => {
   const requests = record.traffic.sentBy(instance, firstChance.at, other.at);
   const sent = requests.length > 0 ? plural(requests.length, 'request') : 'no request';
   const since = faults.length > 0 ? ` after ${list(faults.map(({ words }) => `"${words}"`))}` : '';
+  const subscription = unansweredSubscription(instance, lastHold?.from ?? 0, other.at, run);
+  const alone = `the only instance for ${span(firstChance.at, other.at)}`;
+  const symptom = subscription
+    ? `${instance} waited for a notification, and none came. It did not ask again, even when it was ${alone}.`
+    : `${instance} stayed alive and did no more work${since}, even when it was ${alone}. It sent ${sent} in that time.`;
   return {
-    name: 'liveness:hung-instance',
+    name: subscription ? 'liveness:no-notification' : 'liveness:hung-instance',
     contenders: [instance],
     key: lastHold?.key ?? run.begin.keys[0] ?? '',
-    text: `${instance} stayed alive and did no more work${since}, even when it was the only instance for ${span(firstChance.at, other.at)}. It sent ${sent} in that time. When it was restarted, it began to work after ${span(successor.at, first.at)}.`,
+    text: `${symptom} When it was restarted, it began to work after ${span(successor.at, first.at)}.`,
+    background: [
+      ...lastCommands(instance, { from: 0, to: other.at }, run),
+      ...(subscription ? [exchangeLine(subscription, 'and no notification follows')] : []),
+    ],
     proof: [
       ...(lastHold ? enterLine(lastHold) : []).map((line) => ({
         ...line,

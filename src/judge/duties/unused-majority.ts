@@ -1,18 +1,47 @@
 /**
  * Explains a stall of a lock on independent servers, such as Redlock, while a minority of them is
- * down or frozen. Such a lock must go on with the others. But if each attempt waits for the silent
- * servers, the grants of the majority expire before the attempt is over, and nobody ever enters.
+ * down, frozen or out of reach. Such a lock must go on with the others. It fails to do so if:
  *
- * An entry is a contender's key on one server, and a turn is one call to acquire the lock.
+ * - an attempt waits for the silent servers until the grants of the majority have expired;
+ * - the others split their votes, and an attempt waits for the silent servers to decide;
+ * - the error of one server ends the whole attempt.
  */
 
 import { type Entry, storesOf } from '../../history/entries.ts';
+import type { FaultSpan } from '../../history/fault-spans.ts';
+import { settledAt } from '../../history/inferred/attempts.ts';
 import type { RunState } from '../../history/run-state.ts';
+import type { TimeSpan } from '../../history/time-span.ts';
+import type { Exchange } from '../../history/traffic.ts';
 import type { Turn } from '../../history/turns.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
+import { processOf } from '../../model/life.ts';
 import { list, span } from '../../model/phrases.ts';
-import { REACTION_TIME } from '../../model/tolerances.ts';
-import { type Accusation, changeLine, faultLine } from './proof.ts';
+import type { Nanos } from '../../model/time.ts';
+import { BACKOFF, leastRemaining, REACTION_TIME } from '../../model/tolerances.ts';
+import { type Accusation, changeLine, exchangeLine, faultLine } from './proof.ts';
+
+/** Fewer failed attempts than this may be a client that has yet to notice the outage. */
+const FEWEST_FAILURES = 3;
+
+/** A time in which nothing hindered a process but a minority of silent servers. */
+interface Outage extends TimeSpan {
+  readonly process: string;
+  readonly faults: readonly FaultSpan[];
+  readonly silent: readonly string[];
+}
+
+const outageOf = (process: string, { from, to }: TimeSpan, run: RunState): Outage | undefined => {
+  const faults = run.faults.disturbing(process, 'servers', from, to);
+  const silent = [...new Set(faults.flatMap(({ nodes }) => nodes))];
+  const { nodes, grantsNeeded } = run.servers;
+  const isOutage = faults.every(
+    ({ kind }) => effectsOf(kind).silencesNode || effectsOf(kind).losesRequests,
+  );
+  return isOutage && silent.length > 0 && nodes.length - silent.length >= grantsNeeded
+    ? { process, faults, silent, from, to }
+    : undefined;
+};
 
 /** Whether the server answered the request for this key at once, and the key then expired. */
 const wasLeftToExpire = ({ created, ended }: Entry): boolean => {
@@ -35,20 +64,16 @@ const unusedMajorityOf = (turn: Turn, run: RunState): Accusation | undefined => 
     .find((all) => storesOf(all).size >= run.servers.grantsNeeded);
   const [grant] = grants ?? [];
   if (!grants || !grant?.ended || !run.stallWaits.gaveUpOn(process, grant.from)) return undefined;
-  // The silent servers must be all that hindered the contender.
-  const faults = run.faults.disturbing(process, 'servers', grant.from, grant.to);
-  const isAboutOtherServers = faults.every(
-    ({ kind, nodes }) =>
-      effectsOf(kind).silencesNode && grants.every(({ node = '' }) => !nodes.includes(node)),
-  );
+  const outage = outageOf(process, grant, run);
   const wasRunning = run.pauses.timePausedWithProxy(process, grant.from, grant.to) < REACTION_TIME;
-  if (faults.length === 0 || !isAboutOtherServers || !wasRunning) return undefined;
-  const silent = list([...new Set(faults.flatMap(({ nodes }) => nodes))]);
+  if (!outage || !wasRunning || grants.some(({ node }) => outage.silent.includes(node)))
+    return undefined;
+  const { faults, silent } = outage;
   return {
     name: 'liveness:unused-majority',
     contenders: [asker],
     key,
-    text: `${asker} had the grants of a majority for ${span(grant.from, grant.to)}, and let them expire without entering, while ${silent} did not answer.`,
+    text: `${asker} had the grants of a majority for ${span(grant.from, grant.to)}, and let them expire without entering, while ${list(silent)} did not answer.`,
     proof: [
       ...faults.map(faultLine),
       ...grants.map(({ created }) => changeLine(created)),
@@ -57,7 +82,119 @@ const unusedMajorityOf = (turn: Turn, run: RunState): Accusation | undefined => 
   };
 };
 
+/** The outage in which nobody got the lock until the test gave up. */
+const stallOf = (process: string, gaveUpAt: Nanos, run: RunState): Outage | undefined => {
+  const holds = run.turns.held.filter(({ entered }) => entered.at < gaveUpAt);
+  const faultChanges = run.faults.all.flatMap(({ provedAt, healedAt }) => [provedAt, healedAt]);
+  const from =
+    REACTION_TIME +
+    Math.max(
+      holds.reduce((latest, { exited }) => Math.max(latest, exited?.at ?? gaveUpAt), 0),
+      ...faultChanges.filter((at) => at < gaveUpAt),
+    );
+  return gaveUpAt - from > BACKOFF ? outageOf(process, { from, to: gaveUpAt }, run) : undefined;
+};
+
+const isAnsweredBy = (at: Nanos, { reply }: Exchange): boolean =>
+  reply !== undefined && !reply.error && reply.at <= at;
+
+const waitsForSilentServers = (
+  { process, faults, silent, to }: Outage,
+  run: RunState,
+): Accusation | undefined => {
+  const turn = run.turns
+    .ofProcess(process, to, to)
+    .find(({ asked, entered }) => asked && (entered?.at ?? to) >= to);
+  if (!turn) return undefined;
+  const sent = run.traffic.lockRequestsOf(process, turn.from, to);
+  const lastToEach = [...new Map(sent.map((request) => [request.node, request])).values()];
+  const pending = lastToEach.filter((request) => settledAt(request, run.traffic) > to);
+  const lastAt = sent.at(-1)?.at ?? to;
+  const isFree = run.entries
+    .ofKey(turn.key, to - BACKOFF, to)
+    .every(({ node }) => silent.includes(node));
+  const waitsOnlyForThem = pending.length > 0 && pending.every(({ node }) => silent.includes(node));
+  if (!waitsOnlyForThem || !isFree || to - lastAt < run.lock.longestWait) return undefined;
+  return {
+    name: 'liveness:unused-majority',
+    title:
+      'An attempt waits for the silent servers without a time limit, although a majority is up',
+    contenders: [turn.asker],
+    key: turn.key,
+    text: `${turn.asker} waited for ${list(pending.map(({ node }) => node))} for ${span(lastAt, to)}, and did not ask again, although the lock had become free on all servers that were up.`,
+    advice:
+      'Give each request a timeout that is far below the lease, and count a timeout as a refusal.',
+    proof: [...faults.map(faultLine), ...lastToEach.map((request) => exchangeLine(request))],
+  };
+};
+
+/** Whether nothing but a silent server can have made the attempts of this time fail. */
+const failsAtSilentServer = (
+  { from, to }: TimeSpan,
+  { process, silent }: Outage,
+  { traffic, servers, lock }: RunState,
+): boolean => {
+  const contacts = [
+    ...traffic.sentBy(process, from, to),
+    ...traffic.connectionsOf(process, from, to),
+  ];
+  const toOthers = traffic
+    .lockRequestsOf(process, from, to)
+    .filter(({ node, unlocks }) => !unlocks && !silent.includes(node));
+  const isUnopposed = toOthers.every(
+    (request) => isAnsweredBy(to, request) && !request.reply?.refused,
+  );
+  const askedMajority = new Set(toOthers.map(({ node }) => node)).size >= servers.grantsNeeded;
+  const grants = toOthers.filter(({ changes }) => changes.some(({ what }) => what === 'created'));
+  // A lock rightly gives up a majority that has taken it much of the lease to collect.
+  const hadMajorityInTime =
+    grants.length >= servers.grantsNeeded && to - from < leastRemaining(lock.outlivesOwner);
+  return (
+    contacts.some(({ node }) => silent.includes(node)) &&
+    isUnopposed &&
+    (!askedMajority || hadMajorityInTime)
+  );
+};
+
+const needsEveryServer = (outage: Outage, run: RunState): Accusation | undefined => {
+  const { process, faults, silent, from, to } = outage;
+  const failed = run.turns
+    .ofProcess(process, from, to)
+    .filter((turn) => turn.asked && turn.from >= from && turn.to <= to)
+    .filter((turn) => failsAtSilentServer(turn, outage, run));
+  // A lock may also retry within one call, which then never returns.
+  const retriesInVain =
+    run.traffic.lockRequestsOf(process, from, to).length >= FEWEST_FAILURES &&
+    failsAtSilentServer(outage, outage, run);
+  if (failed.length < FEWEST_FAILURES && !retriesInVain) return undefined;
+  const shown = failed.at(-1) ?? outage;
+  const { nodes } = run.servers;
+  const requests = run.traffic.sentBy(process, shown.from, shown.to).slice(-nodes.length);
+  const up = nodes.filter((node) => !silent.includes(node));
+  const unasked = up.filter((node) => requests.every((request) => request.node !== node));
+  return {
+    name: 'liveness:needs-every-server',
+    contenders: [process],
+    key: failed[0]?.key ?? run.begin.keys[0] ?? '',
+    text: `Nobody got the lock for ${span(from, to)}, while ${list(silent)} did not answer. ${process} kept giving up, ${unasked.length > 0 ? `without asking ${list(unasked)}` : `although ${list(up)} had not refused it`}.`,
+    proof: [
+      ...faults.map(faultLine),
+      ...requests.map((request) =>
+        exchangeLine(request, request === requests.at(-1) ? 'and the attempt ends' : undefined),
+      ),
+    ],
+  };
+};
+
 export function* useMajority(run: RunState): Generator<Accusation | undefined> {
   if (run.servers.grantsNeeded === 1 || run.begin.overtime === undefined) return;
+  const processes = [...new Set(run.begin.contenders.map(processOf))];
+  const stalls = run.stallWaits.gaveUpAt.flatMap((at) =>
+    processes.flatMap((process) => stallOf(process, at, run) ?? []),
+  );
+  const abandoned = stalls.flatMap((stall) => needsEveryServer(stall, run) ?? []);
+  // The keys of an abandoned attempt expire too, which is no second bug.
+  if (abandoned.length > 0) return yield* abandoned;
   for (const turn of run.turns.all) if (turn.asked) yield unusedMajorityOf(turn, run);
+  for (const stall of stalls) yield waitsForSilentServers(stall, run);
 }

@@ -1,29 +1,38 @@
 /**
  * Adds to a finding what the recorded requests say about it. A finding about a job gets the requests
  * with which each instance claimed that job. It also gets the errors that a server kept returning
- * meanwhile, and so does a stall.
+ * meanwhile, and so does a stall. Any failure without a proof gets the faults, and each instance's
+ * last commands and last printed error.
  *
  * This is done after the verdict, and changes none. The new lines join the proof of a breach. Any
  * other finding gets them as its `evidence`, which the reports draw in the same way.
  */
 
 import type { RunState } from '../../history/run-state.ts';
+import type { TimeSpan } from '../../history/time-span.ts';
 import type { JobAttempt } from '../../history/work-record.ts';
 import type { ProofLine } from '../../model/duty.ts';
-import type { CheckName } from '../../model/failures.ts';
+import { CHECKS, type CheckName } from '../../model/failures.ts';
 import { processOf } from '../../model/life.ts';
 import { list, span } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
+import { SAMPLING_DELAY } from '../../model/tolerances.ts';
 import type { Finding, RepeatedError } from '../../model/verdict.ts';
 import type { Handlers } from '../checkers/checker.ts';
 import { attemptLines } from '../duties/delivery.ts';
 import { claimOf } from './claims.ts';
+import { entriesAt, lastCommands, lastFaults } from './last-steps.ts';
 import { RepeatedErrors } from './repeated-errors.ts';
 
 /** The checks that find work that was done twice, or not at all. */
 const CHECKS_OF_WORK: readonly CheckName[] = ['delivery', 'mutual-exclusion', 'once-per'];
 /** Reports show only the first findings of a check, and a run may have a hundred. */
 const MOST_FINDINGS = 10;
+const INSTANCES_SHOWN = 3;
+
+/** The data has proofs of its own, and a missed threshold has no single moment. */
+const isFailureOfLock = ({ counts, check }: Finding): boolean =>
+  counts && CHECKS[check].harm !== undefined && check !== 'data' && check !== 'thresholds';
 
 const errorLine = (repeated: RepeatedError): ProofLine => {
   const { error, count, isSample, contenders, from, to, example } = repeated;
@@ -46,6 +55,7 @@ export class Evidence {
   readonly #errors: RepeatedErrors;
   /** The time of each milestone by its line. A missed recovery has no other mark of its end. */
   readonly #milestones = new Map<number, Nanos>();
+  readonly #printedErrors: ProofLine[] = [];
 
   constructor(run: RunState) {
     this.#run = run;
@@ -53,45 +63,83 @@ export class Evidence {
     this.on = {
       ...this.#errors.on,
       milestone: ({ at }, line) => void this.#milestones.set(line, at),
+      printed: ({ at, instance, text }, line) =>
+        void this.#printedErrors.push({ at, line, actor: instance, text: `prints: ${text}` }),
     };
   }
 
   /**
    * @param findings those of one check
    * @param zero the moment from which reports count the times
+   * @param isExplained the run's failure has a proof, or is a limit or a missing precaution
    */
-  addTo(findings: readonly Finding[], zero: Nanos): Finding[] {
+  addTo(findings: readonly Finding[], zero: Nanos, isExplained: boolean): Finding[] {
     return findings.map((finding, index) =>
-      index < MOST_FINDINGS ? this.#withEvidence(finding, zero) : finding,
+      index < MOST_FINDINGS ? this.#withEvidence(finding, zero, isExplained) : finding,
     );
   }
 
-  #withEvidence(finding: Finding, zero: Nanos): Finding {
+  #withEvidence(finding: Finding, zero: Nanos, isExplained: boolean): Finding {
     const run = this.#run;
-    const isAboutWork = run.begin.work === true && CHECKS_OF_WORK.includes(finding.check);
-    if (!isAboutWork && finding.check !== 'liveness') return finding;
+    const { breach, check } = finding;
+    const isAboutWork = run.begin.work === true && CHECKS_OF_WORK.includes(check);
+    const needsLastSteps = !isExplained && !breach && isFailureOfLock(finding);
+    if (!isAboutWork && check !== 'liveness' && !needsLastSteps) return finding;
     const attempts = isAboutWork
       ? finding.lines.flatMap((enterLine) => run.work.of({ enterLine }) ?? [])
       : [];
-    const claims = attempts.flatMap((attempt) => claimOf(attempt, run));
-    const repeatedErrors = this.#errors.between(...this.#timeOf(finding, attempts));
-    if (claims.length === 0 && repeatedErrors.length === 0) return finding;
-    const { breach } = finding;
-    // The line of a repeated error replaces a plain line about the same request.
-    const lines = [...repeatedErrors.map(errorLine), ...(breach?.proof ?? []), ...claims];
+    const [from, to] = this.#timeOf(finding, attempts);
+    const repeatedErrors = this.#errors.between(from, to);
     const noun = run.begin.jobs ? 'job' : 'the work';
+    const claims = attempts.flatMap((attempt) => claimOf(attempt, run));
+    const circumstances = [
+      ...(needsLastSteps ? this.#lastSteps(finding, { from, to }) : []),
+      ...(needsLastSteps || breach ? this.#lastErrors(finding, to) : []),
+    ];
+    if (claims.length + repeatedErrors.length + circumstances.length === 0) return finding;
+    // The line of a repeated error replaces a plain line about the same request.
+    const proof = inOrder([
+      ...repeatedErrors.map(errorLine),
+      ...(breach?.proof ?? []),
+      ...claims,
+      ...(breach ? [] : attempts.flatMap((one) => attemptLines(one, noun))),
+      ...circumstances,
+    ]);
     return {
       ...finding,
       ...(repeatedErrors.length > 0 && { repeatedErrors }),
-      ...(breach
-        ? { breach: { ...breach, proof: inOrder(lines) } }
-        : {
-            evidence: {
-              proof: inOrder([...lines, ...attempts.flatMap((one) => attemptLines(one, noun))]),
-              zero,
-            },
-          }),
+      ...(breach ? { breach: { ...breach, proof } } : { evidence: { proof, zero } }),
     };
+  }
+
+  #instancesOf({ contenders }: Finding): string[] {
+    const concerned = contenders.length > 0 ? contenders : this.#run.begin.contenders;
+    return [...new Set(concerned.map(processOf))].slice(0, INSTANCES_SHOWN);
+  }
+
+  #lastSteps(finding: Finding, time: TimeSpan): ProofLine[] {
+    const run = this.#run;
+    // An overlap is decided when it begins. A stall may end with the healing, and the commands that
+    // succeed from then on say nothing about it.
+    const isOverlap = finding.check === 'mutual-exclusion';
+    const gaveUpAt = run.stallWaits.gaveUpAt.find((at) => time.from <= at && at <= time.to);
+    const to = (isOverlap ? finding.from : gaveUpAt) ?? time.to;
+    return [
+      ...lastFaults(to, run),
+      ...this.#instancesOf(finding).flatMap((instance) =>
+        lastCommands(instance, { ...time, to }, run),
+      ),
+      ...entriesAt(finding.lines, run),
+    ];
+  }
+
+  #lastErrors(finding: Finding, until: Nanos): ProofLine[] {
+    return this.#instancesOf(finding).flatMap(
+      (instance) =>
+        this.#printedErrors.findLast(
+          ({ actor, at }) => actor === instance && at <= until + SAMPLING_DELAY,
+        ) ?? [],
+    );
   }
 
   /** The time that a finding is about. A stall without times began with the last hold before it. */

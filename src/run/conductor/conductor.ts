@@ -46,6 +46,7 @@ import { clusterInWords } from './cluster-in-words.ts';
 import type { RunFolder } from './folder.ts';
 import { Observer } from './observer.ts';
 import { checkPatiently, harnessOf, serversOf } from './patience.ts';
+import { watchPrintedErrors } from './printed-errors.ts';
 import { RunHistory } from './run-history.ts';
 import { runStory } from './run-story.ts';
 import type { Schedule } from './schedule.ts';
@@ -207,6 +208,7 @@ export class Conductor implements Disposable {
   async #play(workload: WorkloadRun, bed: Testbed, observer: Observer): Promise<Nanos> {
     const { plan, clock, seed, signal, progress, isWanted, onStarted } = this.#options;
     const start = clock.now();
+    using _printedErrors = this.#recordPrintedErrors();
     const afterStory = async (): Promise<void> => workload.afterStory?.();
     const stage = await workload.stage(onStarted);
     if (!stage) {
@@ -214,7 +216,7 @@ export class Conductor implements Disposable {
       return start;
     }
     onStarted();
-    return runStory({
+    return await runStory({
       story: plan.story,
       stage,
       key: this.#mainKey,
@@ -280,6 +282,18 @@ export class Conductor implements Disposable {
     });
     watch.onEvent((event) => observer.onEvent(event));
     return observer;
+  }
+
+  #recordPrintedErrors(): Disposable | undefined {
+    const { plan, folder, clock } = this.#options;
+    const { begin, writer } = this.#history;
+    // An error may quote the values of the user's rows, which a test of the data must not record.
+    if (!plan.workload.program || begin.data) return undefined;
+    return watchPrintedErrors(
+      contenderNames(plan.story.workload.contenders),
+      folder.logs,
+      (instance, text) => writer.append({ type: 'printed', instance, text }, clock.now()),
+    );
   }
 
   /** Ends the run if Toxiproxy or the ledger stops answering, so that no lock is blamed for it. */

@@ -14,13 +14,16 @@ import type { Millis } from '../../model/time.ts';
 
 const TAIL_BYTES = 65_536;
 
-/** The end of an instance's output. Empty if the instance has not been started yet. */
-export const endOfOutput = (file: string): string => {
+/**
+ * The end of an instance's output. Empty if the instance has not been started yet.
+ * @param since leaves out this many bytes at its beginning
+ */
+export const endOfOutput = (file: string, since = 0): string => {
   if (!existsSync(file)) return '';
   const descriptor = openSync(file, 'r');
   try {
     const bytes = Buffer.alloc(TAIL_BYTES);
-    const from = Math.max(0, fstatSync(descriptor).size - TAIL_BYTES);
+    const from = Math.max(since, fstatSync(descriptor).size - TAIL_BYTES);
     return bytes.toString('utf8', 0, readSync(descriptor, bytes, 0, TAIL_BYTES, from));
   } finally {
     closeSync(descriptor);

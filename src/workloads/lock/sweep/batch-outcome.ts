@@ -11,6 +11,7 @@
 import { join } from 'node:path';
 import { HistoryReader } from '../../../history/read-history.ts';
 import type { Milestone } from '../../../model/event.ts';
+import { ROLL_CALL_BREACHES } from '../../../model/failures.ts';
 import type { RunResult } from '../../../model/verdict.ts';
 import type { PlannedTrial } from '../../../search/planned-trial.ts';
 import type { BatchOutcome, Suspicion } from '../../../search/search.ts';
@@ -90,7 +91,9 @@ export const outcomeOfBatch = async (
     const latestFault = faultLines.findLast((line) => line <= lastLine);
     // A hung instance shows only at the end of the run, and its proof has the fault that it met.
     const isToBlame = (line: number): boolean =>
-      cause.breach === 'liveness:hung-instance' ? faultLines.includes(line) : line === latestFault;
+      cause.breach && ROLL_CALL_BREACHES.includes(cause.breach)
+        ? faultLines.includes(line)
+        : line === latestFault;
     const blamedLine = proof.find(isToBlame) ?? lastLine;
     const begunBy = (line: number): PlannedTrial[] =>
       reached.filter(({ name }) => (firstLines.get(name) ?? 0) <= line);

@@ -1,0 +1,60 @@
+/**
+ * Copies the errors that the instances print into the history, so that a failure can be shown with
+ * the program's own account of it.
+ */
+
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
+import { serviceOutputOf } from '../../model/service.ts';
+import { every } from '../../model/ticks.ts';
+import type { Millis } from '../../model/time.ts';
+import { endOfOutput } from '../../testbed/drivers/service-start.ts';
+
+/** An instance may print thousands of errors a second, and only its last in this time is kept. */
+const INTERVAL: Millis = 500;
+const LONGEST_TEXT = 200;
+const ERROR =
+  /(?:error|exception|\berr|\bpanic|\bfatal|\bfail(?:ed|ure)|\btimed out|i\/o timeout|\bEOF|connection (?:refused|reset|closed|lost))\b|\bECONN/i;
+/** The frames and the headings of a stack trace say less than its message. */
+const PART_OF_TRACE = /^(?:\s|Emitted 'error'|During handling of|The above exception)/;
+const PASSWORD = /(:\/\/[^\s:/@]*:)\S+(?=@)|((?:password|secret|token)["']?\s*[=:]\s*)\S+/gi;
+
+export const lastErrorIn = (output: string): string | undefined =>
+  stripVTControlCharacters(output)
+    .split('\n')
+    .findLast((line) => ERROR.test(line) && !PART_OF_TRACE.test(line))
+    ?.replaceAll(PASSWORD, '$1$2***')
+    .trim()
+    .slice(0, LONGEST_TEXT);
+
+const sizeOf = (file: string): number | undefined =>
+  statSync(file, { throwIfNoEntry: false })?.size;
+
+/** @param logs the folder with the output of the instances */
+export const watchPrintedErrors = (
+  instances: readonly string[],
+  logs: string,
+  onError: (instance: string, text: string) => void,
+): Disposable => {
+  const readBytes = new Map<string, number>();
+  const look = (): void => {
+    for (const instance of instances) {
+      // The second file of a service has only what the test says about it.
+      const ofService = join(logs, serviceOutputOf(instance));
+      const file = sizeOf(ofService) === undefined ? join(logs, `${instance}.log`) : ofService;
+      const since = readBytes.get(file) ?? 0;
+      const size = sizeOf(file) ?? 0;
+      readBytes.set(file, size);
+      const error = size > since ? lastErrorIn(endOfOutput(file, since)) : undefined;
+      if (error !== undefined) onError(instance, error);
+    }
+  };
+  const timer = every(INTERVAL, look);
+  return {
+    [Symbol.dispose]() {
+      timer[Symbol.dispose]();
+      look();
+    },
+  };
+};
