@@ -30,7 +30,8 @@ export interface TrialOptions {
       ExecuteOptions,
       'compose' | 'deployment' | 'keep' | 'signal' | 'environment' | 'pool' | 'onInternalError'
     >
-  >;
+  > &
+    Pick<ExecuteOptions, 'knownBugs'>;
   readonly trials: number;
   readonly retries: number;
   /** The command has several locks, so progress must say which one a run tests. */

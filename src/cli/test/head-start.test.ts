@@ -5,11 +5,11 @@ import { type Start, withHeadStart } from './head-start.ts';
 type Value = { readonly lease: number };
 
 /** A measurement that forecasts a lease of 5, and work that lasts until it counts or is aborted. */
-const play = async (result: Value | Error, failure?: Error): Promise<string[]> => {
+const play = async (result: Value | Error, failure?: Error, secondLease = 5): Promise<string[]> => {
   const steps: string[] = [];
   const measure = async (onForecast: (value: Value) => void): Promise<Value> => {
     onForecast({ lease: 5 });
-    onForecast({ lease: 6 });
+    onForecast({ lease: secondLease });
     steps.push('measured');
     if (result instanceof Error) throw result;
     return result;
@@ -54,5 +54,15 @@ it('throws the error of early work that counts', async () => {
     'measured',
     'reported 5',
     'no disk',
+  ]);
+});
+
+it('replaces the early work if the forecast changes', async () => {
+  expect(await play({ lease: 6 }, undefined, 6)).toEqual([
+    'began 5',
+    'measured',
+    'dropped 5',
+    'began 6',
+    'reported 6',
   ]);
 });

@@ -5,6 +5,7 @@
  * and count only if the result equals it. Otherwise they are aborted, and begin anew.
  */
 
+import { once } from 'node:events';
 import { isDeepStrictEqual } from 'node:util';
 
 export interface Start {
@@ -27,35 +28,53 @@ const startOf = (signal: AbortSignal, forecastConfirmed: Promise<boolean>): Star
   },
 });
 
+interface EarlyWork<Value> {
+  readonly forecast: Value;
+  readonly isConfirmed: Promise<boolean>;
+  readonly ended: Promise<void>;
+  /** Aborts the work, and resolves when it has ended. */
+  readonly drop: () => Promise<void>;
+}
+
 /**
- * Calls `work` once or twice. Only the first forecast is used. Without any forecast, the work
- * simply follows the measurement.
+ * Calls `work` for each new forecast, and for the result unless the last forecast was right. Each
+ * call begins only when the previous one has ended.
  * @throws the error of the measurement, or of the work that counts
  */
 export const withHeadStart = async <Value>(
   measure: (onForecast: (forecast: Value) => void) => Promise<Value>,
   work: (value: Value, start: Start) => Promise<void>,
 ): Promise<void> => {
-  const refutation = new AbortController();
-  let early: { readonly isConfirmed: Promise<boolean>; readonly ended: Promise<void> } | undefined;
+  const beginOn = (forecast: Value, previous: EarlyWork<Value> | undefined): EarlyWork<Value> => {
+    const refutation = new AbortController();
+    const isConfirmed = Promise.race([
+      measured.then(
+        (value) => !refutation.signal.aborted && isDeepStrictEqual(value, forecast),
+        () => false,
+      ),
+      once(refutation.signal, 'abort').then(() => false),
+    ]);
+    const begin = () => work(forecast, startOf(refutation.signal, isConfirmed));
+    const ended = previous ? previous.drop().then(begin) : begin();
+    // Its error is thrown below, if the work counts.
+    const settled = ended.catch(() => {});
+    const drop = (): Promise<void> => {
+      refutation.abort(new Error('the preflight has refuted its forecast'));
+      return settled;
+    };
+    return { forecast, isConfirmed, ended, drop };
+  };
+  let early: EarlyWork<Value> | undefined;
   // `measure` starts a tick later, so that `measured` is assigned before a forecast can come.
   const measured: Promise<Value> = Promise.resolve().then(() =>
     measure((forecast) => {
-      if (early) return;
-      const isConfirmed = measured.then(
-        (value) => isDeepStrictEqual(value, forecast),
-        () => false,
-      );
-      early = { isConfirmed, ended: work(forecast, startOf(refutation.signal, isConfirmed)) };
-      // Its error is thrown below, if the work counts.
-      early.ended.catch(() => {});
+      if (!isDeepStrictEqual(forecast, early?.forecast)) early = beginOn(forecast, early);
     }),
   );
   // An error of the measurement is thrown in the last line, after the early work has stopped.
   await measured.catch(() => {});
   if (await early?.isConfirmed) return early?.ended;
-  refutation.abort(new Error('the preflight has refuted its forecast'));
-  await early?.ended.catch(() => {});
+  await early?.drop();
   const neverAborted = new AbortController().signal;
   await work(await measured, startOf(neverAborted, Promise.resolve(true)));
 };

@@ -45,9 +45,16 @@ export const makeTestRuns = async (
   const onInternalError: OnInternalError = (error) =>
     void report(() => context.onInternalError(error));
   const failure = new AbortController();
-  // `record.signal` aborts when a bug ends the test early, and `failure` when either part throws.
-  const signal = AbortSignal.any([settings.signal, record.signal, failure.signal]);
-  const execution = { compose, deployment, environment: flags.env ?? {}, pool, onInternalError };
+  // `failure` aborts when either part throws.
+  const signal = AbortSignal.any([settings.signal, failure.signal]);
+  const execution = {
+    compose,
+    deployment,
+    environment: flags.env ?? {},
+    pool,
+    onInternalError,
+    knownBugs: record.failingBugs,
+  };
 
   const runSweep = async (): Promise<void> => {
     const reason = whyNoSweep(lock, flags);
@@ -116,7 +123,8 @@ export const makeTestRuns = async (
     say: (line) => void report(() => progress.detail(line)),
     forecastConfirmed,
     isNeeded: () => !signal.aborted,
-    hasTime: () => !signal.aborted,
+    // A bug that needs no fault would spoil a repeat just as it has spoiled the first try.
+    hasTime: () => !signal.aborted && !record.hasBugWithoutFault,
     onResult: async (cell, _, result) => record.addRun(cell, result, signal.aborted),
   };
   const planRecorded = report(() => record.expect(cells));

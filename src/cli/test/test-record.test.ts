@@ -7,7 +7,11 @@ import { TestRecord } from './test-record.ts';
 useWorkingFolder();
 
 it('puts a find under the question of its trial, even if it showed only in the next one', () => {
-  const context = { record: { runs: { runs: [] } }, clock: { now: () => 0 }, say: () => {} };
+  const context = {
+    record: { runs: { runs: [], skipped: [] } },
+    clock: { now: () => 0 },
+    say: () => {},
+  };
   const record = new TestRecord(
     ...([{}, context] as unknown as ConstructorParameters<typeof TestRecord>),
   );

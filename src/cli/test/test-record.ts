@@ -37,8 +37,8 @@ import type { CommandRuns } from '../output/run-output.ts';
 import type { CommandContext } from '../run/run-context.ts';
 import type { RunFlags } from '../run-flags.ts';
 import type { Cell } from '../selection/selection.ts';
-import { unfitPairOf } from '../selection/unfit-pairs.ts';
-import { bugsOf, endsTest, redundantRuns } from './early-end.ts';
+import { skippedRunOf, unfitPairOf } from '../selection/unfit-pairs.ts';
+import { bugsOf, showsBugWithoutFault, spoiledRuns } from './bug-without-fault.ts';
 
 /**
  * Classifies a run's failure. The run's position in the report does not matter here, so it is 0.
@@ -48,6 +48,8 @@ const classified = (result: RunResult) => scoredRun(result, 0);
 /** Whether the run broke off (`failure`) before it showed a bug, so that it says nothing. */
 const isSpoiled = (result: RunResult): boolean =>
   result.failure !== undefined && classified(result).failureClass !== 'bug';
+
+const FAILS_WITHOUT_FAULT = 'a bug that needs no fault hides the answer, so fix that first';
 
 export class TestRecord {
   /** The options that decide what passes. */
@@ -64,14 +66,18 @@ export class TestRecord {
   #cells: readonly Cell[] | undefined;
   readonly #finished = new Map<Cell, RunResult>();
   readonly #earlyEnd = new AbortController();
-  /** Aborts when a run shows a bug that needs no fault. */
+  /** Aborts if the preflight has shown a failure. */
   readonly signal = this.#earlyEnd.signal;
   /** The run that ended the test early, if any. */
   #endingRun: RunResult | undefined;
+  /** The first run that has shown a bug without a fault. */
+  #faultlessRun: RunResult | undefined;
   /** By their folders, since one run may show several bugs. */
   readonly #finds = new Map<string, RunResult>();
   /** The names of the bugs so far. */
   readonly bugs = new Set<string>();
+  /** The same without the ignored ones, behind which another bug could hide. */
+  readonly failingBugs = new Set<string>();
   readonly #ids = new Set<string>();
   /**
    * The number of finds that the end of the command has cut short. Their trials count as not tried.
@@ -122,15 +128,19 @@ export class TestRecord {
     // data is tested, its invariant decides whether that is a bug.
     if (this.#data && isOnlyOverlap(result)) return;
     this.#announce(result);
-    if (isStopping || !endsTest(result, cell.plan.story, this.rules.ignored)) return;
-    this.#endingRun = result;
-    this.#earlyEnd.abort(new Error('the test ended early, since a bug shows without a fault'));
+    if (showsBugWithoutFault(result, cell.plan.story, this.rules.ignored))
+      this.#faultlessRun ??= result;
+  }
+
+  get hasBugWithoutFault(): boolean {
+    return this.#faultlessRun !== undefined;
   }
 
   /** The preflight has shown a failure, so no run follows. */
   endWithPreflight(result: RunResult): void {
     this.#context.record.add(result, 0);
     this.#endingRun = result;
+    this.#earlyEnd.abort(new Error('the test ended early, since its preflight has failed'));
   }
 
   /**
@@ -221,16 +231,19 @@ export class TestRecord {
   }
 
   /**
-   * Everything that the report needs, as far as it is known. Runs that only repeat the bug that
-   * ended the test are left out.
+   * Everything that the report needs, as far as it is known. Scenarios that show only the effects
+   * of a bug without a fault are listed as skipped.
    */
   conclude(isOutOfTime: boolean): CommandRuns & { readonly test: TestFacts } {
-    const { runs, ...rest } = this.#context.record.runs;
+    const { runs, skipped, ...rest } = this.#context.record.runs;
     const allRuns = [...runs, ...this.#finds.values()];
-    const redundant =
-      this.#endingRun && redundantRuns(this.#endingRun, allRuns, this.rules.ignored);
-    const isShown = (run: RunResult | undefined): boolean =>
-      run !== undefined && !redundant?.has(run);
+    const spoiled =
+      this.#faultlessRun && spoiledRuns(this.#faultlessRun, allRuns, this.rules.ignored);
+    const unanswered = [...this.#finished]
+      .filter(([, run]) => spoiled?.has(run))
+      .map(([cell, run]) =>
+        skippedRunOf(unfitPairOf(cell, { ...run, failure: FAILS_WITHOUT_FAULT })),
+      );
     const namesOf = (fits: (cell: Cell) => boolean) =>
       this.#cells?.filter(fits).map(({ plan }) => plan.scenario.name);
     const test = {
@@ -238,13 +251,18 @@ export class TestRecord {
       // The scenarios that even a correct lock of this kind fails in some runs.
       occasional: namesOf(({ plan }) => failsOccasionally(plan.reference?.expectation)) ?? [],
       ...(isOutOfTime && { timeLimit: this.#timeLimit, ...this.#times }),
-      unfinished: namesOf((cell) => !isShown(this.#finished.get(cell))) ?? [ALL_SCENARIOS],
+      unfinished: namesOf((cell) => !this.#finished.has(cell)) ?? [ALL_SCENARIOS],
       isOutOfTime,
       ...(this.#data && { data: { ...this.#data, ...this.#readTrials?.() } }),
       ...(this.#endingRun && { endedBy: this.#endingRun.scenario }),
       sweep: { ...this.#sweep, tried: Math.max(0, this.#sweep.tried - this.#spoiledFinds) },
     };
-    return { ...rest, runs: allRuns.filter(isShown), test };
+    return {
+      ...rest,
+      runs: allRuns.filter((run) => !spoiled?.has(run)),
+      skipped: [...skipped, ...unanswered],
+      test,
+    };
   }
 
   #announce(result: RunResult): void {
@@ -253,12 +271,12 @@ export class TestRecord {
       // Many findings about the data have the same name.
       const isKnown = breach?.label ? this.#ids.has(breach.label.id) : this.bugs.has(name);
       if (isKnown) continue;
-      // A `breach` is a broken rule that the run proves. After an early end, a failure without one
-      // may only be a symptom of the bug that ended the test.
-      if (this.#endingRun && !breach) continue;
+      // Without a proof of its own, it may only be a symptom of the bug that needs no fault.
+      if (this.#faultlessRun && !breach) continue;
       this.bugs.add(name);
       if (breach?.label) this.#ids.add(breach.label.id);
       if (this.rules.ignored.includes(name)) continue;
+      this.failingBugs.add(name);
       say(`Bug after ${duration(nanosToMillis(clock.now()))}: ${title} (${name}).`);
       say(`  Its proof: npx redlock-chaos report ${relative('.', result.folder)}`);
     }

@@ -10,6 +10,7 @@
  *   can have kept the survivor out.
  */
 
+import type { FaultSpan } from '../../history/fault-spans.ts';
 import {
   type RollCallRecord,
   type RollCallStep,
@@ -42,6 +43,9 @@ const freshWorkLine = ({ instance, at, line }: SeenWork): ProofLine => ({
   text: 'begins its work',
   outcome: 'as a fresh instance',
 });
+
+const afterFaults = (faults: readonly FaultSpan[]): string =>
+  faults.length > 0 ? ` after ${list(faults.map(({ words }) => `"${words}"`))}` : '';
 
 /**
  * The instance's subscription, if it has done nothing but listen since it last asked for the lock,
@@ -97,12 +101,11 @@ export const hungInstance = (run: RunState): Accusation | undefined => {
   const faults = run.faults.disturbing(instance, 'servers', lastHold?.from).slice(0, FAULTS_SHOWN);
   const requests = record.traffic.sentBy(instance, firstChance.at, other.at);
   const sent = requests.length > 0 ? plural(requests.length, 'request') : 'no request';
-  const since = faults.length > 0 ? ` after ${list(faults.map(({ words }) => `"${words}"`))}` : '';
   const subscription = unansweredSubscription(instance, lastHold?.from ?? 0, other.at, run);
   const alone = `the only instance for ${span(firstChance.at, other.at)}`;
   const symptom = subscription
     ? `${instance} waited for a notification, and none came. It did not ask again, even when it was ${alone}.`
-    : `${instance} stayed alive and did no more work${since}, even when it was ${alone}. It sent ${sent} in that time.`;
+    : `${instance} stayed alive and did no more work${afterFaults(faults)}, even when it was ${alone}. It sent ${sent} in that time.`;
   return {
     name: subscription ? 'liveness:no-notification' : 'liveness:hung-instance',
     contenders: [instance],

@@ -38,6 +38,7 @@ import {
   exchangeLine,
 } from './proof.ts';
 import { orphanLifetimeOf, type Stall } from './stalls.ts';
+import { unnoticedGrant } from './unnoticed-grant.ts';
 
 /** The turns of the entry's owner that were under way when it was created. */
 const creatingTurnsOf = (entry: Entry, run: RunState): Turn[] =>
@@ -366,7 +367,8 @@ const refusedReleases = (run: RunState): Accusation | undefined => {
 
 /** Applies each rule of this file to the entries, holds or stalls that it is about. */
 export function* letGo(run: RunState, stalls: readonly Stall[]): Generator<Accusation | undefined> {
-  for (const entry of run.entries.all) yield stillRenewed(entry, run) ?? failedAttempt(entry, run);
+  for (const entry of run.entries.all)
+    yield stillRenewed(entry, run) ?? failedAttempt(entry, run) ?? unnoticedGrant(entry, run);
   yield refusedReleases(run);
   for (const turn of run.turns.held) yield revivedKey(turn, run);
   for (const stall of stalls) yield blockingLeftover(stall, run);

@@ -12,7 +12,7 @@ import { setMaxListeners } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { hidesHolds, isBlindness, MOST_TAP_BYTES_OF_DATA } from '../../model/conversation.ts';
-import { BlindTapError, BypassError, CrashError } from '../../model/errors.ts';
+import { BlindTapError, BypassError, CrashError, UsageError } from '../../model/errors.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import { plural } from '../../model/phrases.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
@@ -47,6 +47,7 @@ import type { RunFolder } from './folder.ts';
 import { Observer } from './observer.ts';
 import { checkPatiently, harnessOf, serversOf } from './patience.ts';
 import { watchPrintedErrors } from './printed-errors.ts';
+import { awaitRepeatedStall } from './repeated-stall.ts';
 import { RunHistory } from './run-history.ts';
 import { runStory } from './run-story.ts';
 import type { Schedule } from './schedule.ts';
@@ -72,6 +73,7 @@ export interface ConductorOptions extends Pick<StoryContext, 'isWanted'> {
   /** Environment variables for a custom lock. */
   readonly environment: Readonly<Record<string, string>>;
   readonly pool: TestbedPool | undefined;
+  readonly knownBugs?: ReadonlySet<string> | undefined;
   /** Called when servers run and all contenders have connected. */
   readonly onStarted: () => void;
 }
@@ -148,6 +150,8 @@ export class Conductor implements Disposable {
     });
     await this.#conduct(runtime).catch((error: unknown) => {
       const { reason } = this.#failure.signal;
+      // The waits that an abort has interrupted may fail with errors of their own.
+      if (reason instanceof UsageError) throw reason;
       if (!(reason instanceof BlindTapError)) throw this.#bed?.withTlsCause(error) ?? error;
       // The history itself says why the run has ended, so it gets its `end` line. The empty map and
       // the 0 mean that neither the contenders nor the tap have reported how many lines they wrote.
@@ -216,6 +220,7 @@ export class Conductor implements Disposable {
       return start;
     }
     onStarted();
+    using _repeatedStall = this.#endAtRepeatedStall();
     return await runStory({
       story: plan.story,
       stage,
@@ -282,6 +287,18 @@ export class Conductor implements Disposable {
     });
     watch.onEvent((event) => observer.onEvent(event));
     return observer;
+  }
+
+  #endAtRepeatedStall(): Disposable | undefined {
+    const { knownBugs, clock } = this.#options;
+    // A run without overtime expects its stall, or has a deadline of the user's.
+    if (!knownBugs || this.#history.begin.overtime === undefined) return undefined;
+    const storyEnd = new AbortController();
+    const endRun = (reason: unknown): void => {
+      if (!storyEnd.signal.aborted) this.#failure.abort(reason);
+    };
+    awaitRepeatedStall(this.#history, knownBugs, clock, storyEnd.signal).then(endRun, endRun);
+    return { [Symbol.dispose]: () => storyEnd.abort() };
   }
 
   #recordPrintedErrors(): Disposable | undefined {

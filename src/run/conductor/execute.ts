@@ -76,6 +76,8 @@ export interface ExecuteOptions {
   readonly environment?: Readonly<Record<string, string>>;
   /** Shared with the other runs of the command. Default: nothing is shared. */
   readonly pool?: TestbedPool;
+  /** The bugs that other runs have proved. If one of them stalls this run too, it ends as a skip. */
+  readonly knownBugs?: ReadonlySet<string>;
   /** Asked before each step, with the file of the history. If it says no, that step is skipped. */
   readonly isWanted?: ((step: string, history: string) => Promise<boolean>) | undefined;
   readonly onBegin?: ((run: RunHandle) => void) | undefined;
@@ -154,6 +156,7 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
     progress,
     environment,
     pool,
+    knownBugs: options.knownBugs,
     isWanted:
       isWanted &&
       (async (step) => {

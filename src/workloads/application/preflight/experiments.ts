@@ -12,7 +12,7 @@
  * conclusions.ts interprets the results.
  */
 
-import { renewalsOf } from '../../../history/entries.ts';
+import { expiryOf, renewalsOf } from '../../../history/entries.ts';
 import {
   type LeaseTiming,
   longWorkOf,
@@ -46,6 +46,8 @@ const HOLDER_LIMIT: Millis = 120_000;
  * the machine, so it does that only from this lease on: a shorter one might not be renewed in time.
  */
 const LEAST_FORECAST_LEASE: Millis = 4_000;
+/** If nobody has taken over by then, and no lease is running out, most likely nobody will. */
+const USUAL_TAKEOVER: Millis = 15_000;
 
 /**
  * The context's `bed` runs the servers and the copies, and collects their events. `bed.next` waits
@@ -57,7 +59,7 @@ interface Experiment extends ServiceContext {
   /** On PostgreSQL, finds the rows that may be the lock, and has their changes recorded. */
   readonly scout: RowScout;
   readonly service: ServiceTraits;
-  /** Is called with the likely results when the long work has gone well so far. */
+  /** Is called with the likely results during a wait that seldom changes them. */
   readonly onForecast: (results: Results) => Promise<void>;
 }
 
@@ -278,19 +280,28 @@ export class ApplicationExperiments {
   }
 
   async #killAndAwaitHeir(victim: Enter, before: Results): Promise<Enter | undefined> {
-    const { bed, scout, askedTtl, options } = this.#options;
+    const { bed, scout, askedTtl, options, onForecast } = this.#options;
     // By itself, the scout looks only at work that has recurred, which this work never does.
     if (before.worksOnce || before.service.log?.leader) await scout.look(victim);
     bed.mark();
     await bed.contenders.kill(copyOf(victim), 'the preflight killed it');
     const isHeir = (enter: Enter): boolean =>
       enter.key === victim.key && copyOf(enter) !== copyOf(victim);
-    return this.#nextEnter(
-      'another instance to take over from a killed holder',
-      isHeir,
+    const what = 'another instance to take over from a killed holder';
+    const promptHeir = await this.#nextEnter(what, isHeir, USUAL_TAKEOVER);
+    if (promptHeir) return promptHeir;
+
+    const limit =
       Math.max(takeoverLimitOf(askedTtl), timeIn('--job-deadline', options.jobDeadline) ?? 0) +
-        intervalOf(before),
-    );
+      intervalOf(before);
+    const expiresInTime = bed.history.watch.run.entries
+      .ofProcess(copyOf(victim), bed.now)
+      .some((entry) => expiryOf(entry) < victim.at + millisToNanos(limit));
+    if (!expiresInTime && !before.worksOnce && !this.#mayBlockLongWork(victim)) {
+      const kill = { victimAt: victim.at, heirAt: undefined };
+      await onForecast(this.#withRerunsAndSleep(await this.#withLock({ ...before, kill })));
+    }
+    return this.#nextEnter(what, isHeir, limit - USUAL_TAKEOVER);
   }
 
   /** @returns the lease that the kill suggests, which decides how long the long work must last */

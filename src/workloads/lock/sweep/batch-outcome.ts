@@ -13,6 +13,7 @@ import { HistoryReader } from '../../../history/read-history.ts';
 import type { Milestone } from '../../../model/event.ts';
 import { ROLL_CALL_BREACHES } from '../../../model/failures.ts';
 import type { RunResult } from '../../../model/verdict.ts';
+import { hasRepeatedStall } from '../../../run/conductor/repeated-stall.ts';
 import type { PlannedTrial } from '../../../search/planned-trial.ts';
 import type { BatchOutcome, Suspicion } from '../../../search/search.ts';
 import type { RunFindings } from '../../../search/until-find.ts';
@@ -106,8 +107,10 @@ export const outcomeOfBatch = async (
   });
   const endedAs = (what: Milestone['what']): PlannedTrial[] =>
     reached.filter(({ name }) => ends.get(name) === what);
-  // A stuck trial has an answer only if a suspected bug accounts for it.
-  const ended = [...endedAs('settled'), ...(suspicions.length > 0 ? endedAs('stuck') : [])];
+  // A stuck trial has an answer only if a suspected or a known bug accounts for it.
+  const stuck = suspicions.length > 0 ? endedAs('stuck') : [];
+  const stalledByKnownBug = hasRepeatedStall(result) ? reached.slice(-1) : [];
+  const ended = [...new Set([...endedAs('settled'), ...stuck, ...stalledByKnownBug])];
   // A trial does not apply if its request never came, even if it then went on with an earlier one.
   const absent = [...endedAs('missed'), ...ended.filter(({ name }) => (starts.get(name) ?? 0) > 1)];
   // These trials were really played, and have an answer.
@@ -116,7 +119,8 @@ export const outcomeOfBatch = async (
   );
   // The first trial without an answer counts as a failed try. But a run with a bug is ended on
   // purpose, so then a trial that never began has not failed.
-  const candidates = suspicions.length > 0 && reached.length > 0 ? reached : trials;
+  const candidates =
+    suspicions.length + stalledByKnownBug.length > 0 && reached.length > 0 ? reached : trials;
   const failed = candidates.find((trial) => !judged.includes(trial) && !absent.includes(trial));
   const isWarm = reached.length > 0;
   const unreached = trials.filter((trial) => !reached.includes(trial) && trial !== failed);

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { SCENARIOS } from '../../../chaos/catalogue.ts';
 import type { Story } from '../../model/scenario.ts';
 import { breachedRun, FOREIGN_DELETE, failedRun } from '../../report/breach.fixture.ts';
-import { endsTest, redundantRuns } from './early-end.ts';
+import { showsBugWithoutFault, spoiledRuns } from './bug-without-fault.ts';
 
 const storyOf = (scenario: string) =>
   SCENARIOS.find(({ name }) => name === scenario)?.stories.single as Story;
@@ -18,17 +18,22 @@ it.each([
   ['baseline', unexplained, [], false],
   ['long-work', breach, [], false],
   ['pause-holder', breach, [], false],
-])('ends the test only for a new bug without a fault (%s, %#)', (scenario, run, ignored, ends) => {
-  expect(endsTest(run, storyOf(scenario), ignored)).toBe(ends);
+])('recognises a new bug without a fault (%s, %#)', (scenario, run, ignored, isShown) => {
+  expect(showsBugWithoutFault(run, storyOf(scenario), ignored)).toBe(isShown);
 });
 
 it('tells the bug once, and keeps limits and other breaches', () => {
-  const echoes = [{ ...breach }, overlap, unexplained];
+  const echoes = [overlap, unexplained];
   const other = breachedRun('kill-holder', { ...FOREIGN_DELETE, name: 'residue:no-expiry' });
-  expect([...redundantRuns(breach, [...echoes, breach, limit, other], [])]).toEqual(echoes);
+  expect([...spoiledRuns(breach, [...echoes, breach, limit, other], [])]).toEqual(echoes);
 });
 
 it('prefers a breach to the bare overlap that it explains, unless it is ignored', () => {
-  expect([...redundantRuns(overlap, [overlap, breach], [])]).toEqual([overlap]);
-  expect([...redundantRuns(overlap, [overlap, breach], [FOREIGN_DELETE.name])]).toEqual([]);
+  expect([...spoiledRuns(overlap, [overlap, breach], [])]).toEqual([overlap]);
+  expect([...spoiledRuns(overlap, [overlap, breach], [FOREIGN_DELETE.name])]).toEqual([]);
+});
+
+it('keeps a stall beside an overlap that needs no fault', () => {
+  const stall = failedRun({ verdict: 'unavailable', exitCode: 2, mistakes: ['liveness'] });
+  expect([...spoiledRuns(overlap, [overlap, unexplained, stall], [])]).toEqual([unexplained]);
 });

@@ -1,0 +1,90 @@
+/**
+ * A lock that fails even without a fault will fail in most runs, and those failures say nothing
+ * about their faults. The test goes on, since a fault may show a different bug. This file tells
+ * which runs show nothing but the effects of the first one.
+ */
+
+import { checkOf } from '../../model/failures.ts';
+import { faultsOf, hasTrials, isLongWork, type Story } from '../../model/scenario.ts';
+import type { RunResult } from '../../model/verdict.ts';
+import { scoredRun } from '../../report/scorecard/scored-run.ts';
+import { huntCauseOf, isReported } from '../../workloads/lock/hunt/cause.ts';
+
+/**
+ * Two kinds of story have no fault as a step, and still provoke failures: one whose work outlasts
+ * the lease, and one with trials, which are steps that inject a fault at a single request.
+ */
+const provokesFailure = (story: Story): boolean => isLongWork(story) || hasTrials(story);
+
+/** `story.random` would add faults that are chosen during the run. */
+const isFaultless = (story: Story): boolean =>
+  !provokesFailure(story) && !story.random && faultsOf(story).length === 0;
+
+/**
+ * Classifies a run's failure. The run's position in the report does not matter here, so it is 0.
+ */
+const classified = (result: RunResult) => scoredRun(result, 0);
+
+/**
+ * The bugs that a run shows. Each has a name, and a `breach` if the history proves the broken rule.
+ * A failure that every lock of this kind has, or a missing optional safeguard, is not a bug.
+ */
+export const bugsOf = (result: RunResult) => {
+  const { failureClass, mistakes } = classified(result);
+  return failureClass === 'bug' ? mistakes : [];
+};
+
+const breachesWithoutFault = ({ checks }: RunResult): string[] =>
+  checks.flatMap(({ findings }) =>
+    findings.flatMap(({ breach, withoutFault }) => (breach && withoutFault ? breach.name : [])),
+  );
+
+/**
+ * Whether the run shows a bug that needs no fault and is not ignored: in a story without faults, or
+ * as a breach that no fault excuses, such as one before the first fault. `ignored` has the bug
+ * names of `--ignore`.
+ */
+export const showsBugWithoutFault = (
+  result: RunResult,
+  story: Story,
+  ignored: readonly string[],
+): boolean => {
+  const isFailureAccepted = result.accepted !== undefined;
+  if (provokesFailure(story) || isFailureAccepted) return false;
+  return bugsOf(result).some(
+    ({ name }) =>
+      !ignored.includes(name) &&
+      (isFaultless(story) || breachesWithoutFault(result).includes(name)),
+  );
+};
+
+/**
+ * The runs that prove nothing, or fail without a proof of their own in a way that the bug of
+ * `faultless` explains. That run is itself among them if it shows only a symptom, such as two
+ * holders at once, whose cause another run proves.
+ */
+export const spoiledRuns = (
+  faultless: RunResult,
+  runs: readonly RunResult[],
+  ignored: readonly string[],
+): Set<RunResult> => {
+  // An ignored bug explains no other failure, which could be a second bug.
+  const explanations = new Set(
+    runs
+      .flatMap(bugsOf)
+      .flatMap(({ breach }) => breach?.name ?? [])
+      .filter((name) => !ignored.includes(name)),
+  );
+  const symptoms = bugsOf(faultless).map(({ name }) => checkOf(name));
+  const isSpoiled = (run: RunResult): boolean => {
+    // `failure` is an error of the test itself, which the lock's bug does not explain.
+    if (run.verdict === 'inconclusive') return run.failure === undefined;
+    const { failureClass, mistakes } = classified(run);
+    const isBlamed = failureClass === 'bug' || failureClass === 'cause-unknown';
+    if (!isBlamed || mistakes.some(({ breach }) => breach)) return false;
+    const symptom = huntCauseOf(run, 'own');
+    if (symptom && isReported(symptom, explanations)) return true;
+    return run !== faultless && mistakes.every(({ name }) => symptoms.includes(checkOf(name)));
+  };
+  return new Set(runs.filter(isSpoiled));
+};

@@ -1,0 +1,70 @@
+/**
+ * Finds a waiter that has set the free key without noticing, and then waits for its own key. A lock
+ * may leave the key of an attempt to expire if a fault hid the reply, but here none did.
+ */
+
+import type { Entry } from '../../history/entries.ts';
+import type { RunState } from '../../history/run-state.ts';
+import { hasOneHolder } from '../../model/contract.ts';
+import { effectsOf } from '../../model/fault-kinds.ts';
+import { hasPhases } from '../../model/found-lock.ts';
+import { span } from '../../model/phrases.ts';
+import type { Nanos } from '../../model/time.ts';
+import {
+  BUSY_DELAY,
+  REACTION_TIME,
+  RECORDING_LAG,
+  ROUND_TRIP,
+  renewalInterval,
+} from '../../model/tolerances.ts';
+import { type Accusation, asDecidingWrite, changeLine, exchangeLine } from './proof.ts';
+
+/** Whether a fault may have made the attempt run out of time, or have kept its work from beginning. */
+const wasHindered = ({ owner = '', created, from }: Entry, to: Nanos, run: RunState): boolean =>
+  run.faults.all.some(({ kind, injectAt, healAt }) => {
+    const { atRequest, cutsLinks } = effectsOf(kind);
+    const isBriefDelay = atRequest && cutsLinks && healAt - injectAt < renewalInterval(to - from);
+    return injectAt < to && healAt > created.earliestAt - (isBriefDelay ? 0 : BUSY_DELAY);
+  }) || run.pauses.timePausedWithProxy(owner, from, to) > (to - from) / 2;
+
+export const unnoticedGrant = (entry: Entry, run: RunState): Accusation | undefined => {
+  const { owner, key, created, from } = entry;
+  const { exchange } = created;
+  const { begin, contract, servers, traffic, turns } = run;
+  const to = Math.min(entry.to, run.entries.end) - RECORDING_LAG;
+  const isPlainLock =
+    hasOneHolder(contract) &&
+    servers.grantsNeeded === 1 &&
+    !begin.staysWhenFree &&
+    (!begin.work || hasPhases(begin.foundLock));
+  if (!isPlainLock || owner === undefined || created.what !== 'created' || created.queued)
+    return undefined;
+  // An empty reply is what a lock takes for a refusal, as with the `nil` of GETSET.
+  if (!exchange?.reply?.refused || exchange.reply.at - exchange.at > REACTION_TIME)
+    return undefined;
+  if (to - from < BUSY_DELAY || wasHindered(entry, to, run)) return undefined;
+  const isUsed = turns.held.some(
+    (turn) => turn.key === key && turn.entered.at < to && (turn.exited?.at ?? to) > from,
+  );
+  const refusal = traffic
+    .lockRequestsOf(owner, from + BUSY_DELAY, to)
+    .findLast(({ reply, unlocks }) => reply?.refused && !unlocks);
+  if (isUsed || !refusal) return undefined;
+  const previous = traffic
+    .lockRequestsOf(owner, from - BUSY_DELAY, from + ROUND_TRIP)
+    .findLast(({ line }) => line < exchange.line);
+  return {
+    name: 'residue:failed-attempt',
+    title: 'A waiter sets the free key without noticing, and then waits for it',
+    contenders: [owner],
+    key,
+    text: `${owner} created ${key}, and took the reply for a refusal. That key kept everybody out for ${span(from, to)}, while nobody held the lock and no fault was active.`,
+    advice:
+      'The key may vanish between two requests of an attempt. Take the lock in a single request, whose reply says whether it has set the key.',
+    proof: [
+      ...(previous ? [exchangeLine(previous)] : []),
+      asDecidingWrite(changeLine(created, 'and the key is set')),
+      exchangeLine(refusal, 'because of its own key'),
+    ],
+  };
+};

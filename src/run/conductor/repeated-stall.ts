@@ -1,0 +1,95 @@
+/**
+ * Ends a run that has stalled in a way that another run has already proved to be a bug. Proving a
+ * stall takes up to three minutes of waiting, and one bug may stall a dozen scenarios. Which ones
+ * cannot be told from their faults, so each begins, and its own history decides.
+ */
+
+import { readFileSync } from 'node:fs';
+import { Readable } from 'node:stream';
+import { takeoverTimeOf } from '../../history/roll-call.ts';
+import { checkHistory } from '../../judge/check-history.ts';
+import { pause } from '../../model/deadline.ts';
+import { UsageError } from '../../model/errors.ts';
+import type { Body } from '../../model/event.ts';
+import { checkOf, isSafetyCheck, ROLL_CALL_BREACHES } from '../../model/failures.ts';
+import { type Clock, type Millis, type Nanos, nanosToMillis } from '../../model/time.ts';
+import type { RunResult } from '../../model/verdict.ts';
+import type { RunHistory } from './run-history.ts';
+
+const LOOK_INTERVAL: Millis = 1_000;
+const REPEATS_STALL = 'the test did not wait again for the stall of the bug';
+
+export const hasRepeatedStall = ({ failure }: Pick<RunResult, 'failure'>): boolean =>
+  failure?.startsWith(REPEATS_STALL) === true;
+
+const GIVING_UP: readonly Body[] = [
+  { type: 'overtime' },
+  { type: 'milestone', step: 'stall', what: 'stuck', detail: 'nobody gets the lock' },
+];
+
+interface Stall {
+  /** The text of the history so far. */
+  readonly history: string;
+  readonly from: Nanos;
+  readonly to: Nanos;
+  /** The roll call is waiting for an instance. */
+  readonly hasIdleInstance: boolean;
+}
+
+/**
+ * The known bug that this stall would prove again if it lasted. Undefined if it would prove none, or
+ * also a new one.
+ */
+export const knownBugBehind = async (
+  { history, from, to, hasIdleInstance }: Stall,
+  knownBugs: ReadonlySet<string>,
+): Promise<string | undefined> => {
+  const wholeLines = history.slice(0, history.lastIndexOf('\n') + 1);
+  const ending = GIVING_UP.map(
+    (body, index) =>
+      `${JSON.stringify({ writer: 'forecast', incarnation: 1, seq: index + 1, at: to, ...body })}\n`,
+  );
+  const { checks } = await checkHistory(Readable.from([Buffer.from(wholeLines + ending.join(''))]));
+  const bugs = checks
+    .flatMap(({ name, findings }) => (isSafetyCheck(name) ? [] : findings))
+    .flatMap(({ breach, to: end = to }) => (breach ? { name: breach.name, end } : []));
+  if (bugs.some(({ name }) => !knownBugs.has(name))) return undefined;
+  const ofRollCall = hasIdleInstance ? ROLL_CALL_BREACHES : [];
+  return (
+    bugs.find(({ end }) => end >= from)?.name ?? ofRollCall.find((name) => knownBugs.has(name))
+  );
+};
+
+/**
+ * Resolves to the error with which the run is to be skipped, and rejects when the signal aborts.
+ * @param knownBugs may grow meanwhile
+ */
+export const awaitRepeatedStall = async (
+  { file, watch }: RunHistory,
+  knownBugs: ReadonlySet<string>,
+  clock: Clock,
+  signal: AbortSignal,
+): Promise<UsageError> => {
+  const { run } = watch;
+  let from = clock.now();
+  let patience = takeoverTimeOf(run);
+  watch.onEvent(({ type, at }) => {
+    if (!['enter', 'exit', 'fault', 'roll-call'].includes(type)) return;
+    from = at;
+    patience = takeoverTimeOf(run);
+  });
+  for (;;) {
+    await pause(LOOK_INTERVAL, signal);
+    const to = clock.now();
+    const knowsStall = [...knownBugs].some((name) => !isSafetyCheck(checkOf(name)));
+    if (!knowsStall || run.turns.inside.length > 0 || nanosToMillis(to - from) < patience) continue;
+    // Each look judges the whole history, so they get rarer.
+    patience = 1.5 * nanosToMillis(to - from);
+    const history = readFileSync(file, 'utf8');
+    const bug = await knownBugBehind(
+      { history, from, to, hasIdleInstance: run.rollCall.idle.size > 0 },
+      knownBugs,
+    );
+    if (bug !== undefined) return new UsageError(`${REPEATS_STALL} ${bug}`);
+  }
+};
