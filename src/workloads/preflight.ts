@@ -18,6 +18,7 @@ import {
   EventsFound,
   type LockPreflightOptions,
 } from './lock/preflight/application-found.ts';
+import { AbandonedAttemptError } from './lock/preflight/first-copy.ts';
 import { measureOpaqueLock } from './lock/preflight/measure-lease.ts';
 import { type ObservedLock, observeLock } from './lock/preflight/observe-lock.ts';
 import { observeOnUsedServers } from './lock/preflight/on-used-servers.ts';
@@ -35,8 +36,33 @@ export const preflightOnKnownServers = (
   // The preflight is repeated on fewer servers if the lock uses only some of those that it is
   // given.
   observeOnUsedServers(source, on, detectingApplications(options), (attemptOptions) =>
-    asLockOrApplication(source, on, attemptOptions, () => observeLock(source, on, attemptOptions)),
+    asLockOrApplication(source, on, attemptOptions, () =>
+      observePatiently(source, on, attemptOptions),
+    ),
   );
+
+const MOST_STARTS = 3;
+
+/**
+ * A first request is often slow, and a lock with a short timeout may hang after it. The test can
+ * prove that bug by delaying a reply on purpose, but only once it has seen the lock work.
+ */
+const observePatiently = async (
+  source: Source,
+  on: TopologyKind,
+  options: LockPreflightOptions,
+): Promise<ObservedLock> => {
+  for (let start = 1; ; start += 1) {
+    try {
+      return await observeLock(source, on, options);
+    } catch (error) {
+      if (!(error instanceof AbandonedAttemptError) || start === MOST_STARTS) throw error;
+      options.say(
+        `${error.message}. A reply may have been too slow for it, so it is started again.`,
+      );
+    }
+  }
+};
 
 /**
  * The preflight on servers that the user names, and whose protocol the test does not understand.

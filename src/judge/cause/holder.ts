@@ -6,12 +6,15 @@
  * snapshots, the test's own readings of the key on all servers.
  */
 
+import { type Entry, storesOf } from '../../history/entries.ts';
 import { linksOf } from '../../history/fault-spans.ts';
 import type { Grant, Hold } from '../../history/holds.ts';
 import type { Snapshot } from '../../history/snapshots.ts';
 import { hasKey, isEmpty } from '../../history/snapshots.ts';
 import { NEVER } from '../../history/time-span.ts';
+import { processOf } from '../../model/life.ts';
 import type { Nanos } from '../../model/time.ts';
+import { RECORDING_LAG } from '../../model/tolerances.ts';
 import type { Facts } from './facts.ts';
 
 export interface Holder {
@@ -31,8 +34,8 @@ export interface Holder {
    * For a lock such as Redlock, which needs the grants of a majority of nodes:
    * - `enough`: it had a majority, or nothing proves otherwise. All other locks have this value.
    * - `too-few`: it had no majority.
-   * - `expired`: it had no majority, but a fault had delayed its nodes for longer than a lease, so
-   *   that the grants of the other nodes had expired meanwhile.
+   * - `expired`: it had no majority left, because some of its grants had expired while it waited
+   *   for the other nodes.
    */
   readonly votes: 'enough' | 'too-few' | 'expired';
 }
@@ -58,11 +61,32 @@ const nodesOf = ({ key, token, okAt, answers }: Grant, { run }: Facts): Map<stri
   return seenSince;
 };
 
+/** The keys that the last request of the acquire to each server has set. */
+const grantedEntriesOf = ({ contender, key, askedAt, okAt }: Grant, { run }: Facts): Entry[] => {
+  const sent = run.traffic.lockRequestsOf(processOf(contender), askedAt, okAt);
+  const lastTo = new Map(sent.map((request) => [request.node, request]));
+  return run.entries
+    .ofKey(key, askedAt, okAt + RECORDING_LAG)
+    .filter(
+      ({ node, created: { exchange } }) =>
+        exchange === lastTo.get(node) && (exchange?.reply?.at ?? NEVER) <= okAt,
+    );
+};
+
 /** Only recorded answers can prove a minority, since snapshots may be incomplete. */
 const votesOf = (grant: Grant, nodes: readonly string[], facts: Facts): Holder['votes'] => {
   const { areIndependent, grantsNeeded } = facts.run.servers;
   if (!areIndependent || grant.answers.length === 0 || nodes.length >= grantsNeeded) {
     return 'enough';
+  }
+  // A program's answers are read from the servers when it enters, so they lack any key that has
+  // gone since its server granted it.
+  const granted = grantedEntriesOf(grant, facts);
+  if (storesOf(granted).size >= grantsNeeded) {
+    const unexpired = granted.filter(
+      ({ ended, to }) => ended?.what !== 'expired' || to > grant.okAt + RECORDING_LAG,
+    );
+    return storesOf(unexpired).size < grantsNeeded ? 'expired' : 'enough';
   }
   return nodes.every((node) => wasSilentForLease(node, grant, facts)) ? 'expired' : 'too-few';
 };

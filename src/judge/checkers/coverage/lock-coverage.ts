@@ -237,7 +237,8 @@ export class LockCoverage implements CoverageRule {
     // After a SIGTERM, a holder may die at once, before any rival has asked.
     if (effectsOf(fault.kind).terminates) return undefined;
     const hasEnded = (hold: Hold): boolean => endedWithConnection(hold, fault.injectAt, this.#run);
-    if (hitHolds.length > 0 && hitHolds.every(hasEnded)) return undefined;
+    // The successor of such a holder may enter while the fault still lasts.
+    if (hitHolds[0] && hasEnded(hitHolds[0])) return undefined;
     const early = this.#unreadyServers.releasedEarly(fault);
     if (early !== undefined) return unreadyInWords(fault.words, early);
     const during =

@@ -19,6 +19,7 @@ import type { Nanos } from '../../../model/time.ts';
 import { SAMPLING_DELAY } from '../../../model/tolerances.ts';
 import type { CheckVerdict, Finding } from '../../../model/verdict.ts';
 import type { Checker, Handlers } from '../checker.ts';
+import { endedWithConnection } from '../coverage/ended-with-connection.ts';
 import type { OverlapFinding } from '../hold-findings.ts';
 import { metFault } from '../hold-ups.ts';
 import { absorptionOf } from '../safety/safeguards.ts';
@@ -211,6 +212,8 @@ export class MutualExclusion implements Checker {
     if (kind === 'indeterminate' && holds.some(hasDied)) {
       return this.#unfinishedHoldOf(holds) !== undefined;
     }
+    // So is the end of a process that a broken connection has ended.
+    if (kind === 'indeterminate' && this.#hasEndedWithConnection(holds)) return false;
     // The end of an instance that exits at SIGTERM is recorded late too.
     if (
       kind === 'indeterminate' &&
@@ -222,6 +225,10 @@ export class MutualExclusion implements Checker {
     const wasStopped = (hold: Hold): boolean =>
       hold.grant?.pausedInAcquire === true && metFault(hold, this.#run);
     return !(kind === 'undetermined' && holds.some(wasStopped));
+  }
+
+  #hasEndedWithConnection(holds: readonly Hold[]): boolean {
+    return holds.some((hold) => endedWithConnection(hold, hold.enterAt, this.#run));
   }
 
   /**
@@ -266,7 +273,7 @@ export class MutualExclusion implements Checker {
     if (witness && areBothEndsKnown) {
       return 'it is so short that a late line could explain it';
     }
-    if (holds.some(hasDied)) {
+    if (holds.some(hasDied) || this.#hasEndedWithConnection(holds)) {
       return 'it lies between the last certain moment of a dead holder and its recorded death';
     }
     if (witness === 'work') {

@@ -38,6 +38,9 @@ export const SILENT_WAIT: Millis = 5_000;
 /** Completes the progress message "waiting for". */
 export const FIRST_GRANT = 'its first instance to get the lock, and to print `enter`';
 
+/** The lock has undone its first attempt, and has neither failed nor tried again. */
+export class AbandonedAttemptError extends InfrastructureError {}
+
 export const isEnter = ({ type }: HistoryEvent): boolean => type === 'enter';
 export const isExit = ({ type }: HistoryEvent): boolean => type === 'exit';
 
@@ -132,7 +135,7 @@ const noGrantError = (
   const change = bed.events.findLast((event) => event.type === 'change');
   const hasAskedForLock = bed.events.some(({ type }) => type === 'invoke');
   if (hasAskedForLock && change?.type === 'change' && change.what === 'deleted') {
-    return new InfrastructureError(
+    return new AbandonedAttemptError(
       `${name} set ${change.key}, deleted it again, and did not report that it has the lock`,
       {
         hint: 'Print `enter KEY` after each grant. If it does, its lock gave up the attempt and hangs: a short time limit may have run out on a busy machine.',
