@@ -90,7 +90,7 @@ const main = async (names: readonly string[], flags: Flags): Promise<void> => {
 
 await exitOnError(
   new Command('npm run bench:production --')
-    .argument('[names...]', 'list-1, list-2, a report, NAME.buggy or NAME.control; default: all')
+    .argument('[names...]', 'list-N, a report, NAME.buggy or NAME.control; default: all')
     .option('--for <time>', 'how long a test lasts at most', '4m')
     .option('--again', 'repeat what this build has measured')
     .option('--build-only', 'build the workers, and end')

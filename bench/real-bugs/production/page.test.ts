@@ -26,7 +26,14 @@ it.each([
     0,
   ],
 ])('%s', (_, results, found) => {
-  expect(renderResults(reports, results)).toContain(`**${found} of 1**`);
+  expect(renderResults(reports, results)).toContain(`first test, **${found} of 1**`);
+});
+
+it('says that a bug is no longer unseen when a later test finds it', () => {
+  const results = [result('buggy', false), result('control', false), result('buggy', true)];
+  expect(renderResults(reports, results)).toMatch(
+    /no longer unseen.* repeated 1 of the 2 tests.* \*\*1 of 1\*\*.*yes, but not at first/s,
+  );
 });
 
 it('does not show a test without a full answer as a pass', () => {

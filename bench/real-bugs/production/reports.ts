@@ -13,7 +13,7 @@ const reportSchema = z.strictObject({
   /** Undefined if the report guided the work on the product, and so counts in no list. */
   list: z.int().positive().optional(),
   report: z.url(),
-  /** The reported symptom in a sentence, for the page. Only the newest list needs it. */
+  /** The reported symptom in a sentence, for the page. Only the lists on it need one. */
   summary: z.string().optional(),
   /** A failure whose name begins with one of `names`. Without `scenario`, any run may show it. */
   symptom: z.strictObject({ names: z.array(z.string()), scenario: z.string().optional() }),

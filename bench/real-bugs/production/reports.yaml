@@ -1,5 +1,5 @@
-# Each list has two reports for each symptom. A list, with what counts as each symptom, was fixed
-# before any of its reports was run.
+# A list, with what counts as each symptom, was fixed before any of its reports was run. The first
+# two lists have two reports for each symptom.
 
 # The first list.
 - name: pgqueuer-stuck-job
@@ -240,6 +240,38 @@
   buggy: ["2.10.6"]
   control: ["3.0.1"]
   worker: { sources: [redis_py_app.py, work_address.py], package: redis, runtime: python-3.7 }
+
+# The third list has three reports whose bugs need Sentinel or Cluster. Each symptom was reproduced
+# without redlock-chaos, and its control lacked it.
+- name: ioredis-silent-primary
+  list: 3
+  report: https://github.com/redis/ioredis/issues/1314
+  summary: A client misses a failover while its connection to the old primary hangs.
+  symptom: { names: [liveness] }
+  options: [--on, sentinel]
+  buggy: ["4.26.0"]
+  control: ["4.27.9", detector]
+  worker:
+    { sources: [ioredis-sentinel-app.mjs, recurring-job.mjs, work-address.mjs], package: ioredis }
+- name: redis-py-old-primary
+  list: 3
+  report: https://github.com/redis/redis-py/issues/3874
+  summary: A client retries the dead primary, and does not ask the sentinels again.
+  symptom: { names: [liveness] }
+  options: [--on, sentinel]
+  buggy: ["7.1.0"]
+  control: ["7.1.0", impatient]
+  worker: { sources: [redis_py_sentinel_app.py, work_address.py], package: redis }
+- name: node-redis-old-slots
+  list: 3
+  report: https://github.com/civitai/civitai/pull/1953
+  summary: A client of a cluster never finds the replica that has replaced a dead primary.
+  symptom: { names: [liveness] }
+  options: [--on, cluster]
+  buggy: ["4.7.0"]
+  control: ["4.7.0", rediscover]
+  worker:
+    { sources: [node-redis-cluster-app.mjs, recurring-job.mjs, work-address.mjs], package: redis }
 
 # These guided the work on the product, and belong to no list.
 - name: bullmq-closing-unrenewed
