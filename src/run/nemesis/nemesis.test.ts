@@ -49,6 +49,17 @@ describe('a trigger', () => {
     ]);
   });
 
+  it('is not awaited any longer when the only attempt of its contender has failed', async () => {
+    play = new Play({ hold: [500, 500], waiting: ['c2'], roles: { c2: { attempts: 1 } } });
+    const whole = await play.tell(
+      1_000,
+      { name: 'let', when: entered, let: ['c2'] },
+      { name: 'second', when: { ...entered, by: 'c2' }, limit: 60_000, let: [] },
+    );
+    expect(whole).toBe(false);
+    expect(story()).toContain('second missed');
+  });
+
   it('that never fires ends the story, and releases the contenders behind closed gates', async () => {
     play = new Play();
     const whole = await play.tell(

@@ -117,6 +117,10 @@ const needsGrant = ({ when, atLatest, refusable, leftOut }: Step): boolean => {
   return followsGrant && !hasOtherOutcome;
 };
 
+/** A failure with `waits` is none, because that acquire goes on waiting inside the lock. */
+const isRefusal = (event: HistoryEvent): boolean =>
+  event.type === 'fail' && event.f === 'acquire' && !event.waits;
+
 export class Nemesis {
   readonly #options: NemesisOptions;
   readonly #acquireGates: AcquireGates;
@@ -208,12 +212,19 @@ export class Nemesis {
     this.#companions.see(event);
     this.#trials?.see?.(event);
     this.#countAttempts(event);
-    const hasOneAttempt = this.#options.story.workload.roles?.[event.writer]?.attempts === 1;
     // `lost`: its lock told it that it was lost. `left`: its program went on without waiting.
     const hasLeftByItself = event.type === 'exit' && (event.lost || event.left);
-    if (hasLeftByItself && hasOneAttempt) {
-      this.#earlyExits.push(event);
-    }
+    if (hasLeftByItself && this.#hasOneAttempt(event.writer)) this.#earlyExits.push(event);
+  }
+
+  #hasOneAttempt(asker: string): boolean {
+    return this.#options.story.workload.roles?.[asker]?.attempts === 1;
+  }
+
+  /** Whether the step waits for the grant of a contender whose only attempt fails with this event. */
+  #losesOnlyAttempt(step: Step, event: HistoryEvent): boolean {
+    const isAwaited = needsGrant(step) && step.when.on === 'event' && step.when.by === event.writer;
+    return isAwaited && isRefusal(event) && this.#hasOneAttempt(event.writer);
   }
 
   /** Counts grants and refusals, which explain why a trigger may not have come. */
@@ -226,14 +237,8 @@ export class Nemesis {
     ) {
       this.#enters += 1;
     }
-    // A death counts, because a program may exit when its lock refuses it. A failure with `waits`
-    // does not, because that acquire goes on waiting inside the lock.
-    if (
-      event.type === 'death' ||
-      (event.type === 'fail' && event.f === 'acquire' && !event.waits)
-    ) {
-      this.#refusals += 1;
-    }
+    // A death counts, because a program may exit when its lock refuses it.
+    if (event.type === 'death' || isRefusal(event)) this.#refusals += 1;
     if (event.type === 'fail' && event.waits) this.#hasWaited = true;
     if (event.type !== 'ok' || event.f !== 'acquire') return;
     this.#refusals = 0;
@@ -305,6 +310,7 @@ export class Nemesis {
       periods: watch.run.holds.periods,
       ttl: story.workload.ttl,
       earlyExits: this.#earlyExits,
+      rulesOutTrigger: (event: HistoryEvent) => this.#losesOnlyAttempt(step, event),
       atGate: this.#acquireGates.waiting,
     };
     const entersBefore = this.#enters;
@@ -313,6 +319,14 @@ export class Nemesis {
       this.#detention.presentHolder?.(step) ?? (await this.#waitForTrigger(step, context));
     this.#detention.stopClosingGates?.();
     if (trigger === 'late') return this.#withoutTrigger(step, this.#enters > entersBefore);
+    if (trigger && this.#losesOnlyAttempt(step, trigger)) {
+      log.milestone(
+        step.name,
+        'missed',
+        `it gives ${trigger.writer} one attempt to get the lock, and that attempt failed`,
+      );
+      return { kind: 'missed' };
+    }
     log.milestone(
       step.name,
       'triggered',

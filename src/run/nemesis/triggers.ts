@@ -36,6 +36,8 @@ export interface TriggerContext extends FaultContext {
    * A step that waits for such an exit would otherwise wait in vain.
    */
   readonly earlyExits?: readonly HistoryEvent[];
+  /** Whether the awaited event cannot come after this one, with which the wait then ends. */
+  readonly rulesOutTrigger?: (event: HistoryEvent) => boolean;
 }
 
 const pauseUntil = (moment: Nanos, { clock, signal }: TriggerContext): Promise<void> =>
@@ -160,7 +162,10 @@ const waitForEvent = (
   const { by, count = 1 } = trigger;
   const matches = (event: HistoryEvent): boolean => isMatch(event, trigger, context);
   const earlyExit = by !== undefined && count === 1 ? context.earlyExits?.find(matches) : undefined;
-  return earlyExit ?? watch.next(nth(count, matches), limit, signal);
+  const fires = nth(count, matches);
+  const endsWait = (event: HistoryEvent): boolean =>
+    fires(event) || context.rulesOutTrigger?.(event) === true;
+  return earlyExit ?? watch.next(endsWait, limit, signal);
 };
 
 /**
