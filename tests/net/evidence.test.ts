@@ -38,9 +38,26 @@ it('shows how a holder lost its own key, before it deleted that of the next', as
 
 it('says "at least" if only a sample of the failed requests was recorded', async () => {
   const { lines } = await findingIn('mended/queue-stuck-with-unknown-lease', 'liveness');
-  expect(lines).toEqual([
-    '2.24 s c1 → redis-1 XREADGROUP NOGROUP; c1 and c2 got this error at least 1,602 times in 75 s',
-  ]);
+  expect(lines).toContain(
+    ' 2.24 s c1 → redis-1 XREADGROUP NOGROUP; c1 and c2 got this error at least 1,602 times in 75 s',
+  );
+});
+
+it('shows the fault and the last commands of each instance for a stall without a named cause', async () => {
+  const { finding, lines } = await findingIn('mended/queue-stuck-with-unknown-lease', 'liveness');
+  expect(finding?.breach).toBeUndefined();
+  expect(lines).toEqual(
+    expect.arrayContaining([
+      ' 1.62 s test kill redis-1',
+      '76.59 s c1 → redis-1 XADD returned a string',
+      '77.24 s c2 → redis-1 XREADGROUP NOGROUP',
+    ]),
+  );
+});
+
+it('quotes the last error that a stalled program has printed', async () => {
+  const { lines } = await findingIn('mended/redlock-gives-up-at-dead-server', 'liveness');
+  expect(lines.join('\n')).toMatch(/c1 prints: ConnectionError/);
 });
 
 it('shows no error from which the client has recovered at once', async () => {

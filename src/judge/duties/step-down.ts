@@ -64,7 +64,7 @@ const accusationOf = (
       { ...startOf(takeover), actor: instanceOf(takeover), text: 'takes the lead' },
       ...healLine(fault, at),
       claimLine(rightful),
-      { ...claimLine(stale), outcome: 'so there are still two leaders' },
+      { ...claimLine(stale), outcome: 'although it has lost the lead' },
     ],
   };
 };

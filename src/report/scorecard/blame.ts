@@ -19,12 +19,24 @@ const findingsBehind = ({ name }: Mistake, { checks }: RunResult): Finding[] => 
   return named.length > 0 ? named : counting;
 };
 
+/** A waiter rightly listens while the holder lives. It fails when the roll call kills that one. */
+const needsDeadHolder = ({ name }: Mistake): boolean => name === 'liveness:no-notification';
+
+/** Whether the only fault behind the run's failure is that its roll call has killed the holder. */
+export const failedOnlyToTakeOver = ({ mistakes, result }: ScoredRun): boolean =>
+  mistakes.length > 0 &&
+  mistakes.every(
+    (mistake) =>
+      needsDeadHolder(mistake) &&
+      findingsBehind(mistake, result).every(({ withoutFault }) => withoutFault),
+  );
+
 /**
  * Whether the run shows that this mistake needs no fault. The data has a row of its own for that,
  * so its bugs are left out.
  */
 const needsNoFault = (mistake: Mistake, result: RunResult): boolean => {
-  if (isDataBug(mistake)) return false;
+  if (isDataBug(mistake) || needsDeadHolder(mistake)) return false;
   // An application, whose run has a `witness`, works by itself all the time. So its holders can also
   // overlap after a fault has begun. The judge sets `withoutFault` if that fault was not the cause.
   const worksByItself = result.witness !== undefined && result.asked?.question !== 'long-work';

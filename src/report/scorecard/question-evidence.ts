@@ -11,6 +11,7 @@
 import type { Asked, QuestionId } from '../../model/question.ts';
 import { luckOf, openFindingOf, sawOverlap } from '../outcome/open-finding.ts';
 import type { SkippedRun } from '../report.ts';
+import { failedOnlyToTakeOver } from './blame.ts';
 import { BUILT_IN_QUESTIONS, builtInQuestionsOn } from './built-in-questions.ts';
 import type { ScoredRun } from './scored-run.ts';
 
@@ -47,9 +48,12 @@ const DECIDING_SCENARIOS: readonly string[] = [
   'deploy',
 ];
 
-/** The question that a run asked. Results of earlier releases do not store it. */
-const askedIn = ({ result: { asked, scenario, topology } }: ScoredRun): Asked | undefined =>
-  asked ?? builtInQuestionsOn([topology]).find((row) => row.scenario === scenario);
+/** The question that a run answers. Results of earlier releases do not store it. */
+const askedIn = (run: ScoredRun): Asked | undefined => {
+  if (failedOnlyToTakeOver(run)) return { question: 'holder-dies' };
+  const { asked, scenario, topology } = run.result;
+  return asked ?? builtInQuestionsOn([topology]).find((row) => row.scenario === scenario);
+};
 
 /**
  * Whether the run passed with a real verdict, and not merely by luck, as when the holder left

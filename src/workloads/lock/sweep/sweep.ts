@@ -15,6 +15,7 @@ import type { Story } from '../../../model/scenario.ts';
 import { slowestOf } from '../../../model/test-facts.ts';
 import { type Clock, type Millis, nanosToMillis } from '../../../model/time.ts';
 import { caveatsIn, type RunResult, SLOW } from '../../../model/verdict.ts';
+import { hasRepeatedStall } from '../../../run/conductor/repeated-stall.ts';
 import { isInShard, type PlannedTrial } from '../../../search/planned-trial.ts';
 import { Repeats } from '../../../search/repeats.ts';
 import type { Admit } from '../../../search/run-batches.ts';
@@ -216,7 +217,7 @@ export class Sweep {
       profile.isApplication &&
       phasesLeft === 0 &&
       lock.requests.length === 0 &&
-      result.verdict === 'holds';
+      (result.verdict === 'holds' || suspicions.length > 0 || hasRepeatedStall(result));
     if (isQuiet && onNoRequests) {
       onNoRequests();
     } else if (phasesLeft > 0 || lock.requests.length === 0) {

@@ -1,0 +1,20 @@
+import { expect, it } from 'vitest';
+import { lastErrorIn } from './printed-errors.ts';
+
+it.each([
+  ['the last of several errors', 'Error: first\nError: second\nretrying\n', 'Error: second'],
+  [
+    'the message of a stack trace',
+    'Error: read ECONNRESET\n    at onError (net.js:1:1)\n',
+    'Error: read ECONNRESET',
+  ],
+  ['an error without its colours', '\u001b[31mfatal: gone\u001b[0m', 'fatal: gone'],
+  [
+    'an error without its passwords',
+    'failed: redis://app:p@ss@db password=hunter2',
+    'failed: redis://app:***@db password=***',
+  ],
+  ['nothing in ordinary output', 'job 7 is done\n0 errors\n', undefined],
+])('finds %s', (_, output, error) => {
+  expect(lastErrorIn(output)).toBe(error);
+});
