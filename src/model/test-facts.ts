@@ -37,7 +37,7 @@ export interface TestFacts {
   readonly timeSpent?: TimeSpent;
   /** Present if the time ran out after the test had measured its pace. */
   readonly timeNeeded?: TimeNeeded;
-  /** The scenario that showed a bug without a fault, which ended the test. */
+  /** The first run, if its failure has ended the test. In a stored test, it may be any scenario. */
   readonly endedBy?: string;
   /** Present if the command has an invariant or the serial check. */
   readonly data?: DataFacts;

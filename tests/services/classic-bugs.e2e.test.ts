@@ -1,6 +1,5 @@
-// @module-tag quick
 /**
- * The cells of the table of classic bugs whose bug needs no fault, so that `test` ends early.
+ * The cells of the table of classic bugs whose bug needs no fault, and so spoils most runs.
  * `npm run bench:classic-bugs` runs all cells.
  */
 import { expect, it } from 'vitest';

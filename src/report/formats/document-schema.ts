@@ -206,9 +206,7 @@ export const testFactsSchema = z.object({
       })
       .describe('present if the time ran out after the test had measured its pace'),
   ),
-  endedBy: z.exactOptional(
-    z.string().describe('the scenario that showed a bug without a fault, which ended the test'),
-  ),
+  endedBy: z.exactOptional(z.string().describe('the first run, if its failure has ended the test')),
   data: z.exactOptional(
     z
       .object({

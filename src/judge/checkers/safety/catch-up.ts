@@ -83,15 +83,27 @@ const firstDuePeriod = (
 };
 
 /**
+ * The period in which an instance first reached the servers. Some schedulers queue a job for that
+ * period when they store the schedule, although its tick has passed, and any instance may take it.
+ */
+const periodOfFirstRequest = ({ begin, traffic, readyAt }: RunState, periods: RunPeriods): number =>
+  Math.min(
+    ...begin.contenders
+      .flatMap((instance) => traffic.sentBy(instance, 0, readyAt).slice(0, 1))
+      .map(({ at }) => periods.numberAt(at)),
+  );
+
+/**
  * The earliest period that the opening jobs may make up for. They get just as many periods as they
  * need, so that none is left over to excuse a later repeat.
  */
 export const firstCaughtUpPeriod = (
   openingJobs: readonly Hold[],
   laterJobs: readonly Hold[],
-  { emptyAt, readyAt }: RunState,
+  run: RunState,
   periods: RunPeriods,
 ): number => {
+  const { emptyAt, readyAt } = run;
   // If the timer fires late in a period, the next regular job shares the period of the backlog.
   const needed = firstNeededPeriod([...openingJobs, ...laterJobs.slice(0, 1)], periods);
   // A backlog ends. Jobs that follow each other closely throughout a run are something else.
@@ -101,7 +113,9 @@ export const firstCaughtUpPeriod = (
   // may store a schedule of any age, so the number of due ticks is not known.
   if (hasEnded && (isOfOneInstance(openingJobs) || emptyAt === undefined)) return needed;
   if (emptyAt === undefined) return Number.POSITIVE_INFINITY;
-  return Math.max(needed, firstDuePeriod(emptyAt, laterJobs, periods));
+  const due = firstDuePeriod(emptyAt, laterJobs, periods);
+  const worksAtStart = openingJobs.some(({ enterAt }) => enterAt < readyAt);
+  return Math.max(needed, worksAtStart ? Math.min(due, periodOfFirstRequest(run, periods)) : due);
 };
 
 /**
