@@ -7,17 +7,26 @@
 import { readFileSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { takeoverTimeOf } from '../../history/roll-call.ts';
+import type { RunState } from '../../history/run-state.ts';
 import { checkHistory } from '../../judge/check-history.ts';
 import { pause } from '../../model/deadline.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { Body } from '../../model/event.ts';
-import { checkOf, isSafetyCheck, ROLL_CALL_BREACHES } from '../../model/failures.ts';
+import {
+  type BreachName,
+  checkOf,
+  isSafetyCheck,
+  ROLL_CALL_BREACHES,
+} from '../../model/failures.ts';
+import { effectsOf } from '../../model/fault-kinds.ts';
 import { type Clock, type Millis, type Nanos, nanosToMillis } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { RunHistory } from './run-history.ts';
 
 const LOOK_INTERVAL: Millis = 1_000;
 const REPEATS_STALL = 'the test did not wait again for the stall of the bug';
+
+const skipFor = (bug: string): UsageError => new UsageError(`${REPEATS_STALL} ${bug}`);
 
 export const hasRepeatedStall = ({ failure }: Pick<RunResult, 'failure'>): boolean =>
   failure?.startsWith(REPEATS_STALL) === true;
@@ -60,6 +69,11 @@ export const knownBugBehind = async (
   );
 };
 
+const NEEDS_EVERY_SERVER: BreachName = 'liveness:needs-every-server';
+
+const hasUnreachableServer = ({ faults }: RunState): boolean =>
+  faults.lasting.some(({ kind }) => effectsOf(kind).silencesNode || effectsOf(kind).losesRequests);
+
 /**
  * Resolves to the error with which the run is to be skipped, and rejects when the signal aborts.
  * @param knownBugs may grow meanwhile
@@ -73,13 +87,20 @@ export const awaitRepeatedStall = async (
   const { run } = watch;
   let from = clock.now();
   let patience = takeoverTimeOf(run);
-  watch.onEvent(({ type, at }) => {
-    if (!['enter', 'exit', 'fault', 'roll-call'].includes(type)) return;
-    from = at;
+  // Some stories give a contender one attempt while servers are out of its reach. If that fails,
+  // the rest of the run only waits for its keys to expire.
+  let hasFailedInOutage = false;
+  watch.onEvent((event) => {
+    if (event.type === 'milestone' && event.what === 'missed') {
+      hasFailedInOutage ||= hasUnreachableServer(run) && run.turns.inside.length === 0;
+    }
+    if (!['enter', 'exit', 'fault', 'roll-call'].includes(event.type)) return;
+    from = event.at;
     patience = takeoverTimeOf(run);
   });
   for (;;) {
     await pause(LOOK_INTERVAL, signal);
+    if (hasFailedInOutage && knownBugs.has(NEEDS_EVERY_SERVER)) return skipFor(NEEDS_EVERY_SERVER);
     const to = clock.now();
     const knowsStall = [...knownBugs].some((name) => !isSafetyCheck(checkOf(name)));
     if (!knowsStall || run.turns.inside.length > 0 || nanosToMillis(to - from) < patience) continue;
@@ -90,6 +111,6 @@ export const awaitRepeatedStall = async (
       { history, from, to, hasIdleInstance: run.rollCall.idle.size > 0 },
       knownBugs,
     );
-    if (bug !== undefined) return new UsageError(`${REPEATS_STALL} ${bug}`);
+    if (bug !== undefined) return skipFor(bug);
   }
 };
