@@ -17,6 +17,7 @@ import {
   endsWithHolder,
   longWorkOf,
   patienceOf,
+  startsWithStory,
   USUAL_WORK,
   WORK_LIMIT,
 } from '../../../model/application.ts';
@@ -235,12 +236,34 @@ const ENDS_WITH_CONNECTION = violates(
   'a lock that belongs to a connection ends with it',
 );
 
+const BRIEF_LOSS = {
+  inject: { kind: 'refuse', nodes: 'all', from: 'the holder' },
+  for: 600,
+} as const;
+const TIME_TO_RECONNECT = 3_000;
+
+/**
+ * A consumer that reconnects sets itself up again while its old connections are torn down. A mistake
+ * there shows only now and then, so the workers of a busy queue go through it several times. Each
+ * loss hits a worker that has just begun a job, because a further one could revive a hung worker.
+ */
+const earlierLosses = (application: Application): Step[] => {
+  const { jobs, callsWork, interval } = application;
+  if (!jobs || !callsWork || startsWithStory(application) || interval > TIME_TO_RECONNECT)
+    return [];
+  return [1, 2, 3, 4, 5].flatMap((number): Step[] => [
+    { ...onHolder(application, `lost-${number}`, USEFUL_HOLD), ...BRIEF_LOSS },
+    { name: `back-${number}`, when: after(TIME_TO_RECONNECT), let: [] },
+  ]);
+};
+
 const lostConnection: ForApplication = (application) =>
   whyCannotHold(application, USEFUL_HOLD) ??
   faultDuringHold(
     application,
-    { name: 'lost', inject: { kind: 'refuse', nodes: 'all', from: 'the holder' }, for: 600 },
+    { name: 'lost', ...BRIEF_LOSS },
     {
+      before: earlierLosses(application),
       expect: endsWithHolder(application)
         ? ENDS_WITH_CONNECTION
         : holds('the lock survives the loss of a connection'),
