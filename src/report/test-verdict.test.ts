@@ -72,6 +72,7 @@ describe.each<[string, RunResult[], Partial<TestFacts>, number]>([
     0,
   ],
   ['a bug', [BUG, STALL], {}, 1],
+  ['a stall beside an overlap that is a limit', [{ ...LIMIT, mistakes: ['liveness'] }], {}, 2],
   ['a bug that its scenario tolerates', [{ ...BUG, asExpected: true, exitCode: 0 }], {}, 1],
   [
     'a tolerated failure of unknown cause',

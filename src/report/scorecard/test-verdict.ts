@@ -13,7 +13,7 @@ import type { FailureClass } from '../../judge/verdict/failure-class.ts';
 import { harmOf } from '../../judge/verdict/mistakes.ts';
 import { CALLS_IN_TURN } from '../../model/data.ts';
 import { EXIT } from '../../model/errors.ts';
-import { RISKS } from '../../model/failures.ts';
+import { checkOf, isSafetyCheck, RISKS } from '../../model/failures.ts';
 import { list, plural } from '../../model/phrases.ts';
 import type { QuestionId } from '../../model/question.ts';
 import type { SubjectWords } from '../../model/subject.ts';
@@ -109,10 +109,17 @@ const EXIT_CODE_PRIORITY = [
   EXIT.inconclusive,
 ];
 
+/** A bug that only blocks the lock may show in a run whose overlap is a limit of every such lock. */
+const isUnsafe = ({ failureClass, result: { verdict, mistakes = [] } }: ScoredRun): boolean => {
+  const onlyBlocks =
+    failureClass === 'bug' &&
+    mistakes.length > 0 &&
+    !mistakes.some((name) => isSafetyCheck(checkOf(name)));
+  return failureClass !== undefined && verdict === 'violated' && !onlyBlocks;
+};
+
 const exitCodeOfFailures = (runs: readonly ScoredRun[]): number =>
-  runs.some(({ failureClass, result }) => failureClass && result.verdict === 'violated')
-    ? EXIT.violated
-    : EXIT.unavailable;
+  runs.some(isUnsafe) ? EXIT.violated : EXIT.unavailable;
 
 const unmetRequirements = ({ facts, answers, isPart }: TestResults): TestObjection[] =>
   answers.flatMap(({ id, outcome, label, effect, runs, hasOnlyCaveats }) => {
