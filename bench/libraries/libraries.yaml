@@ -94,6 +94,7 @@
     - on: independent
       examined:
         "liveness:lost-wake-up": { is: bug, section: redlock-acquire-hangs-after-a-tied-vote }
+        "liveness:unused-majority": { is: bug, section: redlock-acquire-hangs-after-a-tied-vote }
     - on: independent
       variant: using
       setting: "`using()`, and its signal"
@@ -116,6 +117,7 @@
     - on: independent
       examined:
         "liveness:lost-wake-up": { is: bug, section: redlock-acquire-hangs-after-a-tied-vote }
+        "liveness:unused-majority": { is: bug, section: redlock-acquire-hangs-after-a-tied-vote }
     - on: independent
       variant: using
       setting: "`using()`, and its signal"

@@ -2,6 +2,7 @@
  * Renders the results for `docs/libraries.md`. It names only those bugs that were traced to the
  * library's source.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { PRECAUTIONS } from '../../src/model/failures.ts';
 import { code, methodOf, paragraphs, table } from '../harness/markdown.ts';
 import { type FindResult, newestWholeSeries, type Result } from '../harness/results.ts';
@@ -91,7 +92,23 @@ export const renderResults = (rows: readonly Row[], stored: FindResult): string 
   );
 };
 
+/** Rows that were measured again get a second table, so that the first keeps its one commit. */
 export const renderPage = (rows: readonly Row[], results: readonly Result[]): string => {
   const shown = rows.filter(({ name }) => PAGE_ROWS.includes(name));
-  return renderResults(shown, newestWholeSeries(results, shown.map(subjectOf)));
+  const ofSeries = newestWholeSeries(results, shown.map(subjectOf));
+  const newest: FindResult = (subject) =>
+    results.findLast(
+      (result) =>
+        result.subject === subject && isDeepStrictEqual(result.options, ofSeries(subject)?.options),
+    );
+  const repeated = shown.filter((row) => newest(subjectOf(row)) !== ofSeries(subjectOf(row)));
+  return paragraphs(
+    renderResults(
+      shown.filter((row) => !repeated.includes(row)),
+      ofSeries,
+    ),
+    ...(repeated.length > 0
+      ? ['These libraries were tested again with a later commit.', renderResults(repeated, newest)]
+      : []),
+  );
 };
