@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
 import { breachedRun, FOREIGN_DELETE } from '../../report/breach.fixture.ts';
+import { result } from '../../report/result.fixture.ts';
+import { FIRST_ACQUIRE } from '../../testbed/drivers/connect.ts';
 import type { Find } from '../../workloads/lock/hunt/investigate.ts';
 import { useWorkingFolder } from '../working-folder.fixture.ts';
 import { TestRecord } from './test-record.ts';
@@ -30,4 +32,20 @@ it('puts a find under the question of its trial, even if it showed only in the n
   expect(record.conclude(false).runs).toMatchObject([
     { scenario: 'sweep/late', asked: { question: 'slow-request' } },
   ]);
+});
+
+it('leaves out a run that hung in its warm-up only once the lock is known to hang', () => {
+  const hung = result({
+    verdict: 'unknown',
+    exitCode: 4,
+    failure: `instance c1: c1 ${FIRST_ACQUIRE}: no answer within 50000 ms`,
+  });
+  const context = { record: { runs: { runs: [hung], skipped: [] } } };
+  const record = new TestRecord(
+    ...([{}, context] as unknown as ConstructorParameters<typeof TestRecord>),
+  );
+  record.failingBugs.add('release:foreign-delete');
+  expect(record.conclude(false).runs).toEqual([hung]);
+  record.failingBugs.add('liveness:lost-wake-up');
+  expect(record.conclude(false).runs).toEqual([]);
 });

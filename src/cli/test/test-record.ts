@@ -14,6 +14,7 @@ import { relative } from 'node:path';
 import { isUnfit } from '../../judge/verdict/exit-code.ts';
 import { askedByTrial } from '../../model/asked-by.ts';
 import { failsOccasionally } from '../../model/expectation.ts';
+import { checkOf } from '../../model/failures.ts';
 import { duration } from '../../model/phrases.ts';
 import {
   ALL_SCENARIOS,
@@ -30,6 +31,7 @@ import type { RunResult } from '../../model/verdict.ts';
 import { isOnlyOverlap } from '../../report/scorecard/data-answers.ts';
 import { scoredRun } from '../../report/scorecard/scored-run.ts';
 import { writeResult } from '../../run/conductor/execute.ts';
+import { FIRST_ACQUIRE } from '../../testbed/drivers/connect.ts';
 import type { Sighting } from '../../workloads/data/sweep/sightings.ts';
 import type { Find } from '../../workloads/lock/hunt/investigate.ts';
 import type { HuntTally } from '../../workloads/lock/hunt/tally.ts';
@@ -50,6 +52,7 @@ const isSpoiled = (result: RunResult): boolean =>
   result.failure !== undefined && classified(result).failureClass !== 'bug';
 
 const FAILS_WITHOUT_FAULT = 'a bug that needs no fault hides the answer, so fix that first';
+const HANGS_AT_START = 'an instance hung in its first attempt, before any fault';
 
 export class TestRecord {
   /** The options that decide what passes. */
@@ -239,11 +242,16 @@ export class TestRecord {
     const allRuns = [...runs, ...this.#finds.values()];
     const spoiled =
       this.#faultlessRun && spoiledRuns(this.#faultlessRun, allRuns, this.rules.ignored);
-    const unanswered = [...this.#finished]
-      .filter(([, run]) => spoiled?.has(run))
-      .map(([cell, run]) =>
-        skippedRunOf(unfitPairOf(cell, { ...run, failure: FAILS_WITHOUT_FAULT })),
-      );
+    // Once the lock is known to hang, a hang in the warm-up is no reason to blame the machine.
+    const canHang = [...this.failingBugs].some((name) => checkOf(name) === 'liveness');
+    const whyUnanswered = (run: RunResult): string | undefined => {
+      if (spoiled?.has(run)) return FAILS_WITHOUT_FAULT;
+      return canHang && run.failure?.includes(FIRST_ACQUIRE) ? HANGS_AT_START : undefined;
+    };
+    const unanswered = [...this.#finished].flatMap(([cell, run]) => {
+      const failure = whyUnanswered(run);
+      return failure ? skippedRunOf(unfitPairOf(cell, { ...run, failure })) : [];
+    });
     const namesOf = (fits: (cell: Cell) => boolean) =>
       this.#cells?.filter(fits).map(({ plan }) => plan.scenario.name);
     const test = {
@@ -259,7 +267,7 @@ export class TestRecord {
     };
     return {
       ...rest,
-      runs: allRuns.filter((run) => !spoiled?.has(run)),
+      runs: allRuns.filter((run) => whyUnanswered(run) === undefined),
       skipped: [...skipped, ...unanswered],
       test,
     };

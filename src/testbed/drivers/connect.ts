@@ -392,13 +392,12 @@ const awaitFreedKey = async (lookup: KeyLookup, key: string, clock: Clock): Prom
   }
 };
 
+/** The failure of a run has these words if an instance has hung in its warm-up. */
+export const FIRST_ACQUIRE = 'acquiring its lock for the first time';
+
 /** @returns whether the lock was granted; then it has been released */
 const acquireOnce = async (driver: AskerDriver, name: string): Promise<boolean> => {
-  const outcome = await within(
-    WARM_UP_LIMIT,
-    `${name} acquiring its lock for the first time`,
-    driver.acquire(),
-  );
+  const outcome = await within(WARM_UP_LIMIT, `${name} ${FIRST_ACQUIRE}`, driver.acquire());
   if ('refused' in outcome) return false;
   await within(WARM_UP_LIMIT, `${name} releasing its lock`, driver.release());
   return true;
