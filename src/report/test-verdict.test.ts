@@ -40,6 +40,11 @@ const STALL = run('aftermath', {
   mistakes: ['liveness'],
   checks: [],
 });
+const REPEAT = run('cut-off-holder', {
+  mistakes: ['once-per'],
+  causeUnknown: true,
+  checks: [check('once-per', 'fail', '', '')],
+});
 const UNPROVED = run('latency', { verdict: 'inconclusive', exitCode: 3, checks: [] });
 const CORRECT = [passed('kill-holder'), LIMIT, PRECAUTION];
 
@@ -74,20 +79,11 @@ describe.each<[string, RunResult[], Partial<TestFacts>, number]>([
   ['a bug', [BUG, STALL], {}, 1],
   ['a stall beside an overlap that is a limit', [{ ...LIMIT, mistakes: ['liveness'] }], {}, 2],
   ['a bug that its scenario tolerates', [{ ...BUG, asExpected: true, exitCode: 0 }], {}, 1],
-  [
-    'a tolerated failure of unknown cause',
-    [{ ...BUG, causeUnknown: true, asExpected: true, exitCode: 0 }],
-    {},
-    1,
-  ],
+  ['a tolerated failure of unknown cause', [{ ...REPEAT, asExpected: true, exitCode: 0 }], {}, 1],
   ['a limit that its scenario tolerates', [{ ...LIMIT, asExpected: true, exitCode: 0 }], {}, 0],
   ['a bug beside an ignored one', [BUG, STALL], { ignored: ['mutual-exclusion:split-brain'] }, 2],
-  [
-    'a failure of unknown cause',
-    [{ ...BUG, causeUnknown: true }],
-    { ignored: ['mutual-exclusion:split-brain'] },
-    1,
-  ],
+  ['a failure of unknown cause', [REPEAT], { ignored: ['once-per'] }, 1],
+  ['an overlap that proves no bug', [{ ...BUG, causeUnknown: true }], {}, 0],
   ['a required question that is not survived', [], { required: ['long-work'] }, 1],
   ['a stall, and a run without proof', [STALL, UNPROVED], {}, 2],
   ['a run without proof', [UNPROVED], {}, 3],

@@ -6,13 +6,13 @@
  * snapshots, the test's own readings of the key on all servers.
  */
 
-import { type Entry, storesOf } from '../../history/entries.ts';
+import { storesOf } from '../../history/entries.ts';
 import { linksOf } from '../../history/fault-spans.ts';
+import { grantedEntriesOf } from '../../history/granted-entries.ts';
 import type { Grant, Hold } from '../../history/holds.ts';
 import type { Snapshot } from '../../history/snapshots.ts';
 import { hasKey, isEmpty } from '../../history/snapshots.ts';
 import { NEVER } from '../../history/time-span.ts';
-import { processOf } from '../../model/life.ts';
 import type { Nanos } from '../../model/time.ts';
 import { RECORDING_LAG } from '../../model/tolerances.ts';
 import type { Facts } from './facts.ts';
@@ -61,18 +61,6 @@ const nodesOf = ({ key, token, okAt, answers }: Grant, { run }: Facts): Map<stri
   return seenSince;
 };
 
-/** The keys that the last request of the acquire to each server has set. */
-const grantedEntriesOf = ({ contender, key, askedAt, okAt }: Grant, { run }: Facts): Entry[] => {
-  const sent = run.traffic.lockRequestsOf(processOf(contender), askedAt, okAt);
-  const lastTo = new Map(sent.map((request) => [request.node, request]));
-  return run.entries
-    .ofKey(key, askedAt, okAt + RECORDING_LAG)
-    .filter(
-      ({ node, created: { exchange } }) =>
-        exchange === lastTo.get(node) && (exchange?.reply?.at ?? NEVER) <= okAt,
-    );
-};
-
 /** Only recorded answers can prove a minority, since snapshots may be incomplete. */
 const votesOf = (grant: Grant, nodes: readonly string[], facts: Facts): Holder['votes'] => {
   const { areIndependent, grantsNeeded } = facts.run.servers;
@@ -81,7 +69,7 @@ const votesOf = (grant: Grant, nodes: readonly string[], facts: Facts): Holder['
   }
   // A program's answers are read from the servers when it enters, so they lack any key that has
   // gone since its server granted it.
-  const granted = grantedEntriesOf(grant, facts);
+  const granted = grantedEntriesOf(grant, facts.run);
   if (storesOf(granted).size >= grantsNeeded) {
     const unexpired = granted.filter(
       ({ ended, to }) => ended?.what !== 'expired' || to > grant.okAt + RECORDING_LAG,

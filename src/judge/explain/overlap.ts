@@ -11,6 +11,7 @@
  */
 
 import type { FaultSpan } from '../../history/fault-spans.ts';
+import { hasOnlyExpiredKeys } from '../../history/granted-entries.ts';
 import { lastRenewalOf } from '../../history/held-key.ts';
 import { lapseOf } from '../../history/loss.ts';
 import type { RunState } from '../../history/run-state.ts';
@@ -364,7 +365,11 @@ const describeKeyTheft = (
     : `${thief} released the lock ${narrator.at(at)}, and deleted ${victim.contender}'s key on ${narrator.nodes(nodes)}.`;
 
 /** The earlier holder entered the critical section only after its lease had expired. */
-const describeLateEntry = ({ earlier, later }: Overlap, { facts }: Narrator): string[] => {
+const describeLateEntry = (overlap: Overlap, { facts }: Narrator): string[] => {
+  // A holder that was credited with its rival's keys only seems to have the later grant.
+  const [earlier, later] = hasOnlyExpiredKeys(overlap.later, facts.run)
+    ? [overlap.later, overlap.earlier]
+    : [overlap.earlier, overlap.later];
   const { contender, lossReported, enterAt, endAt } = earlier;
   const wasHeldUp =
     facts.run.faults.disturbing(contender, 'servers', attemptedAt(earlier), enterAt).length > 0;

@@ -14,6 +14,7 @@
 
 import { longestOf } from '../../../history/fault-spans.ts';
 import { grantingNodes } from '../../../history/grant.ts';
+import { hasOnlyExpiredKeys } from '../../../history/granted-entries.ts';
 import { lastRenewalOf, lastSightingOf } from '../../../history/held-key.ts';
 import {
   decisionOf,
@@ -62,6 +63,7 @@ type Classifier = (earlier: Hold, later: Hold, run: RunState) => OverlapClass;
 /** For an overlap in which at least one holder has no recorded grant. */
 const classWithoutGrant: Classifier = (earlier, later, run) => {
   if (leaseBefore(earlier, run) !== undefined) return 'overrun';
+  if ([earlier, later].some((hold) => hasOnlyExpiredKeys(hold, run))) return 'overrun';
   if (run.lock.lease === undefined) return 'split-brain';
   // `keylessSince` marks a holder that is known to have entered without a running lease. It had no
   // expired one either, so it was never granted the lock, or its server lost the key. Without that

@@ -1,0 +1,36 @@
+/**
+ * Reads from the recorded requests which keys an acquire has set. A program's own grant is less
+ * exact, since it is read from the servers when the program enters. By then its keys may have
+ * expired, and the keys of a rival that has yet to enter may be taken for its own.
+ */
+
+import { processOf } from '../model/life.ts';
+import { RECORDING_LAG } from '../model/tolerances.ts';
+import { type Entry, storesOf } from './entries.ts';
+import type { Grant, Hold } from './holds.ts';
+import type { RunState } from './run-state.ts';
+import { NEVER } from './time-span.ts';
+
+/** The keys that the last request of the acquire to each server has set. */
+export const grantedEntriesOf = ({ contender, key, okAt }: Grant, run: RunState): Entry[] => {
+  const process = processOf(contender);
+  const from =
+    run.turns.ofProcess(process, okAt, okAt).find(({ asker }) => asker === contender)?.from ?? okAt;
+  const sent = run.traffic.lockRequestsOf(process, from, okAt);
+  const lastTo = new Map(sent.map((request) => [request.node, request]));
+  return run.entries
+    .ofKey(key, from, okAt + RECORDING_LAG)
+    .filter(
+      ({ node, created: { exchange } }) =>
+        exchange === lastTo.get(node) && (exchange?.reply?.at ?? NEVER) <= okAt,
+    );
+};
+
+/** Whether the servers did grant the lock, but all those keys had expired when the holder entered. */
+export const hasOnlyExpiredKeys = ({ grant, enterAt }: Hold, run: RunState): boolean => {
+  const granted = grant ? grantedEntriesOf(grant, run) : [];
+  return (
+    storesOf(granted).size >= run.servers.grantsNeeded &&
+    granted.every(({ ended, to }) => ended?.what === 'expired' && to < enterAt)
+  );
+};
