@@ -11,7 +11,7 @@ import { LONGEST_AWAITED_PERIOD } from '../../model/period.ts';
 import type { RunFlags } from '../run-flags.ts';
 
 /** This reason shows only in the sweep's first run. */
-export const ONLY_HEARTBEATS = 'while the work goes on, the instances send at most heartbeats';
+export const ONLY_HEARTBEATS = 'the test saw no query during the work, except for any heartbeats';
 
 /** The reason, which the report puts in parentheses. Undefined if the lock can be swept. */
 export const whyNoSweep = (
