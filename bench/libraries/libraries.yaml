@@ -229,6 +229,8 @@
       examined:
         "liveness:lost-wake-up": { is: bug, section: rueidislock-withcontext-waits-for-a-free-lock }
         "liveness:no-reconnect": { is: bug, section: rueidislock-withcontext-waits-for-a-free-lock }
+        "liveness:hung-instance":
+          { is: bug, section: rueidislock-withcontext-waits-for-a-free-lock }
 
 - name: etcd-concurrency
   title: etcd `concurrency`
