@@ -23,7 +23,7 @@ import { type TrialOptions, trialTask } from '../run/run-trial.ts';
 import type { Start } from './head-start.ts';
 import { startsFirst } from './starts-first.ts';
 import type { TestContext } from './test-context.ts';
-import { whyNoSweep } from './why-no-sweep.ts';
+import { ONLY_HEARTBEATS, whyNoSweep } from './why-no-sweep.ts';
 
 /** Repetitions of a scenario are numbered from 1, and `test` makes only one. */
 const ONLY_REPETITION = 1;
@@ -45,9 +45,16 @@ export const makeTestRuns = async (
   const onInternalError: OnInternalError = (error) =>
     void report(() => context.onInternalError(error));
   const failure = new AbortController();
-  // `record.signal` aborts when a bug ends the test early, and `failure` when either part throws.
-  const signal = AbortSignal.any([settings.signal, record.signal, failure.signal]);
-  const execution = { compose, deployment, environment: flags.env ?? {}, pool, onInternalError };
+  // `failure` aborts when either part throws.
+  const signal = AbortSignal.any([settings.signal, failure.signal]);
+  const execution = {
+    compose,
+    deployment,
+    environment: flags.env ?? {},
+    pool,
+    onInternalError,
+    knownBugs: record.failingBugs,
+  };
 
   const runSweep = async (): Promise<void> => {
     const reason = whyNoSweep(lock, flags);
@@ -88,6 +95,7 @@ export const makeTestRuns = async (
       proved: record.bugs,
       tally: NOTHING_TRIED,
       onTally: (tally) => void report(() => record.setSweep(tally)),
+      onNoRequests: () => void report(() => record.skipSweep(ONLY_HEARTBEATS)),
       // A find is a run that proves a bug. The runner would otherwise remove its folder.
       onFind: (find) =>
         report(() => {
@@ -115,7 +123,8 @@ export const makeTestRuns = async (
     say: (line) => void report(() => progress.detail(line)),
     forecastConfirmed,
     isNeeded: () => !signal.aborted,
-    hasTime: () => !signal.aborted,
+    // A bug that needs no fault would spoil a repeat just as it has spoiled the first try.
+    hasTime: () => !signal.aborted && !record.hasBugWithoutFault,
     onResult: async (cell, _, result) => record.addRun(cell, result, signal.aborted),
   };
   const planRecorded = report(() => record.expect(cells));

@@ -12,7 +12,7 @@ import { setMaxListeners } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { hidesHolds, isBlindness, MOST_TAP_BYTES_OF_DATA } from '../../model/conversation.ts';
-import { BlindTapError, BypassError, CrashError } from '../../model/errors.ts';
+import { BlindTapError, BypassError, CrashError, UsageError } from '../../model/errors.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import { plural } from '../../model/phrases.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
@@ -46,6 +46,8 @@ import { clusterInWords } from './cluster-in-words.ts';
 import type { RunFolder } from './folder.ts';
 import { Observer } from './observer.ts';
 import { checkPatiently, harnessOf, serversOf } from './patience.ts';
+import { watchPrintedErrors } from './printed-errors.ts';
+import { awaitRepeatedStall } from './repeated-stall.ts';
 import { RunHistory } from './run-history.ts';
 import { runStory } from './run-story.ts';
 import type { Schedule } from './schedule.ts';
@@ -71,6 +73,7 @@ export interface ConductorOptions extends Pick<StoryContext, 'isWanted'> {
   /** Environment variables for a custom lock. */
   readonly environment: Readonly<Record<string, string>>;
   readonly pool: TestbedPool | undefined;
+  readonly knownBugs?: ReadonlySet<string> | undefined;
   /** Called when servers run and all contenders have connected. */
   readonly onStarted: () => void;
 }
@@ -147,6 +150,8 @@ export class Conductor implements Disposable {
     });
     await this.#conduct(runtime).catch((error: unknown) => {
       const { reason } = this.#failure.signal;
+      // The waits that an abort has interrupted may fail with errors of their own.
+      if (reason instanceof UsageError) throw reason;
       if (!(reason instanceof BlindTapError)) throw this.#bed?.withTlsCause(error) ?? error;
       // The history itself says why the run has ended, so it gets its `end` line. The empty map and
       // the 0 mean that neither the contenders nor the tap have reported how many lines they wrote.
@@ -207,6 +212,7 @@ export class Conductor implements Disposable {
   async #play(workload: WorkloadRun, bed: Testbed, observer: Observer): Promise<Nanos> {
     const { plan, clock, seed, signal, progress, isWanted, onStarted } = this.#options;
     const start = clock.now();
+    using _printedErrors = this.#recordPrintedErrors();
     const afterStory = async (): Promise<void> => workload.afterStory?.();
     const stage = await workload.stage(onStarted);
     if (!stage) {
@@ -214,7 +220,8 @@ export class Conductor implements Disposable {
       return start;
     }
     onStarted();
-    return runStory({
+    using _repeatedStall = this.#endAtRepeatedStall();
+    return await runStory({
       story: plan.story,
       stage,
       key: this.#mainKey,
@@ -280,6 +287,30 @@ export class Conductor implements Disposable {
     });
     watch.onEvent((event) => observer.onEvent(event));
     return observer;
+  }
+
+  #endAtRepeatedStall(): Disposable | undefined {
+    const { knownBugs, clock } = this.#options;
+    // A run without overtime expects its stall, or has a deadline of the user's.
+    if (!knownBugs || this.#history.begin.overtime === undefined) return undefined;
+    const storyEnd = new AbortController();
+    const endRun = (reason: unknown): void => {
+      if (!storyEnd.signal.aborted) this.#failure.abort(reason);
+    };
+    awaitRepeatedStall(this.#history, knownBugs, clock, storyEnd.signal).then(endRun, endRun);
+    return { [Symbol.dispose]: () => storyEnd.abort() };
+  }
+
+  #recordPrintedErrors(): Disposable | undefined {
+    const { plan, folder, clock } = this.#options;
+    const { begin, writer } = this.#history;
+    // An error may quote the values of the user's rows, which a test of the data must not record.
+    if (!plan.workload.program || begin.data) return undefined;
+    return watchPrintedErrors(
+      contenderNames(plan.story.workload.contenders),
+      folder.logs,
+      (instance, text) => writer.append({ type: 'printed', instance, text }, clock.now()),
+    );
   }
 
   /** Ends the run if Toxiproxy or the ledger stops answering, so that no lock is blamed for it. */

@@ -30,6 +30,7 @@ import {
   locksInWords,
   otherLockFamiliesOf,
   serviceOnRedis,
+  whyNoPeriodicJob,
   whyNoWitness,
 } from './service-traits.ts';
 import { type ServiceContext, type Sighting, watchService } from './watch-service.ts';
@@ -63,17 +64,9 @@ export const actsAsApplication = async (bed: PreflightBed): Promise<boolean> => 
   return log !== undefined && (log.holds.length > 1 || log.isOfLeader);
 };
 
-export type Choice =
-  /**
-   * The requests to Redis have shown the holds, the lock and its lease. Nothing is left to find
-   * out.
-   */
-  | { readonly traits: LockTraits }
-  /**
-   * The witness is chosen. `isReadable` says that the servers may show the lock and its lease,
-   * which would save the experiments.
-   */
-  | { readonly service: ServiceTraits; readonly isReadable: boolean };
+type Choice =
+  | { readonly lockSeenInRequests: LockTraits }
+  | { readonly service: ServiceTraits; readonly mayServersShowLock: boolean };
 
 /**
  * Describes the log for later runs. Its names for locks are used as keys, without a prefix or
@@ -105,7 +98,7 @@ const chooseLog = (
   const followsLoad = !hasOwnWork && hasOneKey && !contract?.oncePer;
   return {
     service: { hasOwnWork, log: logOf(seen, isLeader) },
-    isReadable: followsLoad && seen.hasTimes && canReadServers,
+    mayServersShowLock: followsLoad && seen.hasTimes && canReadServers,
   };
 };
 
@@ -175,8 +168,15 @@ const observeOnRedis = async (
   // Unless the log or `--key` says which lock is meant, the user must choose among several.
   const isLockNamed = logNamesKeys || options.key !== undefined;
   const otherLocks = isLockNamed ? [] : otherLockFamiliesOf(family, sighting.uses);
-  if (otherLocks.length > 0) throw whichLock(name, [family, ...otherLocks]);
-  const reason = whyNoWitness(family, traits) ?? (await whyNoWitnessWithTwoCopies(context, family));
+  // Under `--load`, it is the test that makes the service ask several times in a period.
+  const period = logNamesKeys || options.load !== undefined ? undefined : contract?.oncePer;
+  const isPossibleLock = (one: KeyFamily): boolean => whyNoPeriodicJob(one, period) === undefined;
+  if (otherLocks.some(isPossibleLock))
+    throw whichLock(name, [family, ...otherLocks].filter(isPossibleLock));
+  const reason =
+    whyNoPeriodicJob(family, period) ??
+    whyNoWitness(family, traits) ??
+    (await whyNoWitnessWithTwoCopies(context, family));
   if (reason !== undefined && hasLog) return undefined;
   if (reason !== undefined) throw needsWitness(name, reason);
   for (const line of locksInWords(name, family, traits, sighting)) say(line);
@@ -206,13 +206,13 @@ export const chooseWitness = async (context: ServiceContext): Promise<Choice> =>
     // inside. So does one on `other` servers, whose protocol the test does not know.
     return {
       service: { hasOwnWork, ...(bed.hasCalls && { callsWork: true }) },
-      isReadable: !bed.hasCalls && topology !== 'other',
+      mayServersShowLock: !bed.hasCalls && topology !== 'other',
     };
   }
   // `family` is the most likely lock among its keys on Redis. A leader keeps its lock for good, so
   // its holds come from its log.
   const traits = family && !isLeader ? await observeOnRedis(context, family, sighting) : undefined;
-  if (traits) return { traits };
+  if (traits) return { lockSeenInRequests: traits };
   if (!log) throw new Error('the service has shown no hold');
   return chooseLog(context, log, sighting);
 };

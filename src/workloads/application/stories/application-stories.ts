@@ -17,6 +17,7 @@ import {
   endsWithHolder,
   longWorkOf,
   patienceOf,
+  startsWithStory,
   USUAL_WORK,
   WORK_LIMIT,
 } from '../../../model/application.ts';
@@ -29,8 +30,6 @@ import {
 } from '../../../model/expectation.ts';
 import type { Objection } from '../../../model/objection.ts';
 import type { FaultSpec, Step, Story } from '../../../model/scenario.ts';
-import { millisToNanos, nanosToMillis } from '../../../model/time.ts';
-import { BUSY_DELAY, leastRemaining, timeToStepDown } from '../../../model/tolerances.ts';
 import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
 import {
   type AroundFault,
@@ -170,22 +169,6 @@ const killHolder: ForApplication = (application) => {
   };
 };
 
-/**
- * Steps that give a leader, which has lost its lock, the time to fail a renewal and to step down.
- * If its log is what shows its holds, the wait ends as soon as it has.
- */
-const stepDown = ({ isLeader, callsWork, lease, isLeaseSeen }: Application): Step[] => {
-  // The wait is only known if the lease was read from the key's time to live (`isLeaseSeen`).
-  if (!isLeader || !isLeaseSeen || lease === undefined) return [];
-  const time = Math.round(
-    leastRemaining(lease) + nanosToMillis(timeToStepDown(millisToNanos(lease)) + BUSY_DELAY),
-  );
-  const end = callsWork
-    ? { when: after(time) }
-    : ({ when: { on: 'event', type: 'exit' }, atLatest: time } as const);
-  return [{ name: 'step-down', ...end, limit: time + SLACK, let: [] }];
-};
-
 /** A story in which the fault hinders the holder until a rival has entered, or evidently cannot. */
 const holderIsHeldUp = (
   application: Application,
@@ -202,7 +185,6 @@ const holderIsHeldUp = (
         first,
         watchForRival(time),
         { name: 'back', when: LET_OVERLAP_SHOW.when, heal: [name] },
-        ...stepDown(application),
       ],
       expect,
     });
@@ -254,12 +236,34 @@ const ENDS_WITH_CONNECTION = violates(
   'a lock that belongs to a connection ends with it',
 );
 
+const BRIEF_LOSS = {
+  inject: { kind: 'refuse', nodes: 'all', from: 'the holder' },
+  for: 600,
+} as const;
+const TIME_TO_RECONNECT = 3_000;
+
+/**
+ * A consumer that reconnects sets itself up again while its old connections are torn down. A mistake
+ * there shows only now and then, so the workers of a busy queue go through it several times. Each
+ * loss hits a worker that has just begun a job, because a further one could revive a hung worker.
+ */
+const earlierLosses = (application: Application): Step[] => {
+  const { jobs, callsWork, interval } = application;
+  if (!jobs || !callsWork || startsWithStory(application) || interval > TIME_TO_RECONNECT)
+    return [];
+  return [1, 2, 3, 4, 5].flatMap((number): Step[] => [
+    { ...onHolder(application, `lost-${number}`, USEFUL_HOLD), ...BRIEF_LOSS },
+    { name: `back-${number}`, when: after(TIME_TO_RECONNECT), let: [] },
+  ]);
+};
+
 const lostConnection: ForApplication = (application) =>
   whyCannotHold(application, USEFUL_HOLD) ??
   faultDuringHold(
     application,
-    { name: 'lost', inject: { kind: 'refuse', nodes: 'all', from: 'the holder' }, for: 600 },
+    { name: 'lost', ...BRIEF_LOSS },
     {
+      before: earlierLosses(application),
       expect: endsWithHolder(application)
         ? ENDS_WITH_CONNECTION
         : holds('the lock survives the loss of a connection'),

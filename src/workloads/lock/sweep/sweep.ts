@@ -15,6 +15,7 @@ import type { Story } from '../../../model/scenario.ts';
 import { slowestOf } from '../../../model/test-facts.ts';
 import { type Clock, type Millis, nanosToMillis } from '../../../model/time.ts';
 import { caveatsIn, type RunResult, SLOW } from '../../../model/verdict.ts';
+import { hasRepeatedStall } from '../../../run/conductor/repeated-stall.ts';
 import { isInShard, type PlannedTrial } from '../../../search/planned-trial.ts';
 import { Repeats } from '../../../search/repeats.ts';
 import type { Admit } from '../../../search/run-batches.ts';
@@ -60,6 +61,8 @@ export interface SweepOptions extends Omit<HuntOptions, 'jobs' | 'scope'> {
   readonly mayUseOneRedis?: boolean;
   readonly clock: Clock;
   readonly onProgress?: (progress: SweepProgress) => void;
+  /** Is called in place of any trial if the lock works, but sends nothing that a fault could hit. */
+  readonly onNoRequests?: () => void;
   readonly onFind: (find: Find) => Promise<void>;
 }
 
@@ -194,7 +197,7 @@ export class Sweep {
    * @returns the lock unless nothing was learned, and the number of phases that did not finish
    */
   async #learn(): Promise<{ lock?: LearnedLock; phasesLeft: number }> {
-    const { profile, doing, runner, admit } = this.#options;
+    const { profile, doing, runner, admit, onNoRequests } = this.#options;
     using _ = await admit();
     doing("learning the lock's requests");
     const trials = learningTrials(profile);
@@ -209,7 +212,15 @@ export class Sweep {
     runner.discard(result);
     // A lock that fails in one phase is still swept in the others.
     const phasesLeft = trials.length - judged.length;
-    if (phasesLeft > 0 || lock.requests.length === 0) {
+    // A leader and its candidates may send only heartbeats for as long as nothing disturbs them.
+    const isQuiet =
+      profile.isApplication &&
+      phasesLeft === 0 &&
+      lock.requests.length === 0 &&
+      (result.verdict === 'holds' || suspicions.length > 0 || hasRepeatedStall(result));
+    if (isQuiet && onNoRequests) {
+      onNoRequests();
+    } else if (phasesLeft > 0 || lock.requests.length === 0) {
       this.#updateTally({ doubt: whyUnlearned(result, phasesLeft, this.#options.signal) });
     }
     return {
