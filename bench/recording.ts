@@ -1,5 +1,5 @@
 /**
- * Records 300 writing requests, and then ten times as many, on each kind of store. It needs a build,
+ * Records 100 writing requests, and then ten times as many, on each kind of store. It needs a build,
  * and the machine to itself.
  *
  *     npx tsx bench/recording.ts
@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { invoke } from './harness/product.ts';
 
-const REQUESTS = 300;
+const REQUESTS = 100;
 const STORES =
   process.argv.length > 2 ? process.argv.slice(2) : ['postgresql-single', 'mysql', 'single'];
 const GUEST_BOOK = `node '${fileURLToPath(new URL('requests/guest-book.mjs', import.meta.url))}'`;

@@ -49,3 +49,11 @@ it('leaves out a run that hung in its warm-up only once the lock is known to han
   record.failingBugs.add('liveness:lost-wake-up');
   expect(record.conclude(false).runs).toEqual([]);
 });
+
+it('ignores a waiter without a notification under the name that it had before', () => {
+  const flags = { ignore: ['liveness:hung-instance'] };
+  const record = new TestRecord(
+    ...([flags, {}] as unknown as ConstructorParameters<typeof TestRecord>),
+  );
+  expect(record.rules.ignored).toContain('liveness:no-notification');
+});

@@ -14,7 +14,7 @@ import { relative } from 'node:path';
 import { isUnfit } from '../../judge/verdict/exit-code.ts';
 import { askedByTrial } from '../../model/asked-by.ts';
 import { failsOccasionally } from '../../model/expectation.ts';
-import { checkOf } from '../../model/failures.ts';
+import { checkOf, ROLL_CALL_BREACHES } from '../../model/failures.ts';
 import { duration } from '../../model/phrases.ts';
 import {
   ALL_SCENARIOS,
@@ -53,6 +53,12 @@ const isSpoiled = (result: RunResult): boolean =>
 
 const FAILS_WITHOUT_FAULT = 'a bug that needs no fault hides the answer, so fix that first';
 const HANGS_AT_START = 'an instance hung in its first attempt, before any fault';
+
+/** Earlier releases had only the wider name, and a test that ignores it must keep passing. */
+const withNarrowerNames = (ignored: readonly string[]): readonly string[] =>
+  ignored.includes('liveness:hung-instance')
+    ? [...new Set([...ignored, ...ROLL_CALL_BREACHES])]
+    : ignored;
 
 export class TestRecord {
   /** The options that decide what passes. */
@@ -102,7 +108,7 @@ export class TestRecord {
     this.#timeLimit = timeLimit;
     this.rules = {
       required,
-      ignored,
+      ignored: withNarrowerNames(ignored),
       ...(racesOnly && { isRacesOnly: true }),
       ...(failOnWarnings && { failsOnWarnings: true }),
       ...(baseline && { baseline }),
