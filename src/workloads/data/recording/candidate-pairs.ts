@@ -2,9 +2,8 @@
 
 import { grouped } from '../../../model/grouped.ts';
 import { canConflict } from '../plan/pairs.ts';
-import type { ReplayedGroup } from './check-replays.ts';
 import { isSafeMethod, type RecordedRequest } from './recording.ts';
-import type { Variant } from './replayer.ts';
+import type { ReplayedGroup, Variant } from './replayer.ts';
 
 /** A recorded request, and the variant whose work it should do. */
 export interface Member {

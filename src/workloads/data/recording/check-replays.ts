@@ -21,6 +21,7 @@ import { hasUsualAnswer, type Replay } from './replay.ts';
 import {
   asRecorded,
   type Expectation,
+  type ReplayedGroup,
   type Replayer,
   type Situation,
   type Variant,
@@ -29,11 +30,6 @@ import { essentialAmong, namesOfWrites, writtenIn } from './written-names.ts';
 
 interface Attempt extends Situation {
   readonly replay: Replay;
-}
-
-export interface ReplayedGroup {
-  readonly requests: readonly RecordedRequest[];
-  readonly variant: Variant;
 }
 
 const writesOfJob = ({ requests, returnedAt }: Replay): Exchange[] =>

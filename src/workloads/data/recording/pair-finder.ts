@@ -8,11 +8,11 @@ import { lastingWrites } from '../../../history/call-effects.ts';
 import { missingFrom, signatureOf } from '../../../history/call-requests.ts';
 import { plainName } from '../../../history/queries/sql-names.ts';
 import type { Candidate, Member } from './candidate-pairs.ts';
-import type { ReplayedGroup } from './check-replays.ts';
 import { mayInfluence } from './influence.ts';
 import { areEqual, type RacePlan } from './race-plan.ts';
 import { locatorOf } from './recording.ts';
 import { hasUsualAnswer, type Replay } from './replay.ts';
+import type { ReplayedGroup } from './replayer.ts';
 import {
   locatorOfState,
   type Replayer,

@@ -151,7 +151,6 @@ class Recorder {
 
   async record(saved: SavedData): Promise<Recording> {
     const bed = this.#bed;
-
     const { failure, end, strays } = await this.#watchClient(saved);
     const { requests, leftOut, unusedPatterns } = this.#list;
     if (this.#counts.requests === 0)

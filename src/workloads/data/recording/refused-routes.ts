@@ -7,9 +7,8 @@
 import { lastingWrites } from '../../../history/call-effects.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { obstaclesOf } from './candidate-pairs.ts';
-import type { ReplayedGroup } from './check-replays.ts';
 import { distinctShapesOf, isSafeMethod, type RecordedRequest } from './recording.ts';
-import type { Replayer, Situation, Variant } from './replayer.ts';
+import type { ReplayedGroup, Replayer, Situation, Variant } from './replayer.ts';
 import { RouteNamer } from './routes.ts';
 import { essentialAmong } from './written-names.ts';
 

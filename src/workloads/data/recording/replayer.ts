@@ -49,6 +49,11 @@ export interface Variant extends Situation {
   readonly writeShapes: readonly string[];
 }
 
+export interface ReplayedGroup {
+  readonly requests: readonly RecordedRequest[];
+  readonly variant: Variant;
+}
+
 export const asRecorded = (request: RecordedRequest): Situation => ({
   request,
   state: { moment: 'before', request },
