@@ -12,9 +12,9 @@ import { mayInfluence } from './influence.ts';
 import { areEqual, type RacePlan } from './race-plan.ts';
 import { locatorOf } from './recording.ts';
 import { hasUsualAnswer, type Replay } from './replay.ts';
-import type { ReplayedGroup } from './replayer.ts';
 import {
   locatorOfState,
+  type ReplayedGroup,
   type Replayer,
   type Situation,
   type State,
