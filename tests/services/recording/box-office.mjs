@@ -1,13 +1,14 @@
 // A service with the habits that make recording and replaying hard. journeys.mjs is its client.
 import { createHash, randomUUID } from 'node:crypto';
 import { EventEmitter, once } from 'node:events';
+import { appendFileSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 import { setTimeout } from 'node:timers/promises';
 import { gunzipSync } from 'node:zlib';
 import { sql, transaction } from '../data/database.mjs';
 
-const { PORT, SESSIONS, SESSION_USES = Number.POSITIVE_INFINITY } = process.env;
+const { PORT, SESSIONS, SESSION_LOG, SESSION_USES = Number.POSITIVE_INFINITY } = process.env;
 const [mode] = process.argv.slice(2);
 
 const SCHEMA = [
@@ -41,11 +42,18 @@ const usesOfSessions = new Map();
 const usedCodes = new Set();
 const news = new EventEmitter();
 
+/** With a log, which all runs share, only the very first session ends. */
+const mayEnd = (session) => {
+  if (!SESSION_LOG) return true;
+  appendFileSync(SESSION_LOG, `${session}\n`);
+  return readFileSync(SESSION_LOG, 'utf8').startsWith(session);
+};
+
 const memberOf = async ({ headers }) => {
   const session = /session=([\w-]+)/.exec(headers.cookie)?.[1];
   // A count of uses stands in for a token's lifetime, which would depend on the machine's speed.
   usesOfSessions.set(session, (usesOfSessions.get(session) ?? 0) + 1);
-  if (usesOfSessions.get(session) > Number(SESSION_USES)) return undefined;
+  if (usesOfSessions.get(session) > Number(SESSION_USES) && mayEnd(session)) return undefined;
   if (SESSIONS === 'memory') return sessionsInMemory.get(session);
   return sql(`SELECT member FROM sessions WHERE id = '${session}'`);
 };

@@ -1,7 +1,10 @@
 // @module-tag long
 /** `test --client`, with the habits of applications that make a recording hard. */
 import { spawnSync } from 'node:child_process';
-import { afterAll, expect, it } from 'vitest';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, it, onTestFinished } from 'vitest';
 import { leftBehind, RunningCommand } from '../../../src/cli/command.fixture.ts';
 import { answerOf, BOX_OFFICE, raced, testOf } from './box-office.fixture.ts';
 
@@ -115,8 +118,14 @@ it('does not pass if the session keeps ending in the middle of the races', async
   });
 });
 
-it('records again whenever the session has ended', async () => {
-  const { code, said } = await raced(testOf('edit'), '--env', 'SESSION_USES=25');
+it('records again when the session has ended', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'sessions-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const { code, said } = await raced(
+    testOf('edit'),
+    ...['--env', 'SESSION_USES=6', '--env', `SESSION_LOG=${join(folder, 'log')}`],
+  );
+  expect(said).toContain('POST /edit no longer replays, so the test runs your client again');
   expect(code, said).toBe(0);
 });
 
