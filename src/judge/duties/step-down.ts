@@ -88,6 +88,6 @@ const staleLeader = (deposed: DeposedLeader, run: RunState): Accusation | undefi
 };
 
 export function* stepDownInTime(run: RunState): Generator<Accusation | undefined> {
-  // Of several faults before a takeover, the last one has brought it about.
+  // Start with the latest fault, because the last fault before a takeover has caused the takeover.
   for (const deposed of deposedLeadersIn(run).toReversed()) yield staleLeader(deposed, run);
 }

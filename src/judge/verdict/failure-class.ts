@@ -42,8 +42,8 @@ export const isTooSlow = ({ verdict, checks }: RunResult): boolean => {
 };
 
 /**
- * Whether all that failed is an overlap that a fault can have brought about even in a correct lock,
- * and what follows from it.
+ * Whether the run failed only because of an overlap and its consequences, where a fault could have
+ * caused that overlap even in a correct lock.
  */
 export const isUnprovedOverlap = ({ causeUnknown, checks }: RunResult): boolean => {
   const failures = checks.flatMap(({ findings }) => findings.filter(({ counts }) => counts));

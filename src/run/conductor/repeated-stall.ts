@@ -1,7 +1,7 @@
 /**
  * Ends a run that has stalled in a way that another run has already proved to be a bug. Proving a
- * stall takes up to three minutes of waiting, and one bug may stall a dozen scenarios. Which ones
- * cannot be told from their faults, so each begins, and its own history decides.
+ * stall takes up to three minutes of waiting, and one bug may stall a dozen scenarios. A scenario's
+ * faults do not show whether it will stall, so every scenario starts, and its history decides.
  */
 
 import { readFileSync } from 'node:fs';

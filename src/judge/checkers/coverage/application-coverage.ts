@@ -360,7 +360,7 @@ export class ApplicationCoverage implements CoverageRule {
     );
   }
 
-  /** The other copies, without those that a fault kept from asking during this hold. */
+  /** An instance is no rival if a fault kept it from asking for the lock during this hold. */
   #unhinderedRivalsOf(hold: Hold): string[] {
     const { begin, faults } = this.#run;
     const isHeldUp = (copy: string): boolean =>
@@ -370,7 +370,7 @@ export class ApplicationCoverage implements CoverageRule {
     return begin.contenders.filter((copy) => copy !== copyOf(hold) && !isHeldUp(copy));
   }
 
-  /** A candidate that watches the lock sends nothing, and would be told if the lock were free. */
+  /** An instance that watches the lock is a rival, although it sends no command while it waits. */
   #hasListeningRival(hold: Hold): boolean {
     const { traffic, faults, contract } = this.#run;
     return this.#unhinderedRivalsOf(hold).some((copy) => {

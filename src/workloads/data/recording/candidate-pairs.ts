@@ -72,7 +72,7 @@ export const obstaclesOf = (
     )
     .slice(0, TRIES);
 
-/** Requests with the same ids come first, and then those that the client has sent close together. */
+/** Pairs that share more ids come first. Among equal pairs, the closest in time comes first. */
 const closestOf = (first: ReplayedGroup, second: ReplayedGroup, count = TRIES): Candidate[] =>
   first.requests
     .flatMap((one) =>

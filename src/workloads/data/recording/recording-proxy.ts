@@ -187,7 +187,7 @@ export class RecordingProxy implements AsyncDisposable {
     for (const query of this.#sentSince(this.#lastTurnEndedAt)) this.strays.push(query);
   }
 
-  /** Waits for the requests that have arrived, apart from those that are waiting themselves. */
+  /** Waits for the requests that have arrived, except for waiting requests such as long polls. */
   async finish(): Promise<SavedData> {
     using _ = await this.#turns.take();
     this.#noteStrays();

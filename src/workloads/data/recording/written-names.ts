@@ -20,7 +20,7 @@ export const namesOfWrites = (writes: readonly Exchange[]): string[] => [
   ...new Set(writes.flatMap((write) => (isSqlWork(write) ? namesIn(write) : nameOfKeys(write)))),
 ];
 
-/** The changed tables and the written keys, without those that only background work has written. */
+/** The changed tables and keys. A table or key that only background work wrote is left out. */
 export const writtenIn = ({ sent, tables }: Activity, background: Background): string[] => {
   const own = new Set(withoutBackground(sent, background));
   const writes = lastingWrites(sent).filter(({ traits }) => !RENEWS_KEY.test(traits.verb));
