@@ -61,7 +61,7 @@ const ENTRIES = [
   'src/testbed/contender/clock-steps',
   'src/testbed/docker-guard/stand-in',
   'src/cli/server-host/main',
-  'src/servers/tap-thread',
+  'src/servers/proxy-thread',
   'src/logs/log-thread',
   'src/index',
 ];

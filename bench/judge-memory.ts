@@ -1,6 +1,6 @@
 /**
  * The memory that the judge needs for the largest histories: `npx tsx bench/judge-memory.ts
- * lock|service [megabytes]`. The tap's lines fill their limit, and the other writers go on until
+ * lock|service [megabytes]`. The proxy's lines fill their limit, and the other writers go on until
  * the history has this size. The default is an hour of a busy lock.
  * - `lock`: contenders take turns at one key, and each hold has a refused rival and a snapshot.
  * - `service`: each hold has a new key.
@@ -8,16 +8,16 @@
 import { KEY } from '../src/history/history-builder.fixture.ts';
 import { checkHistory } from '../src/judge/check-history.ts';
 import { CREATED, DELETED, Talk } from '../src/judge/duties/talk.fixture.ts';
-import { MOST_TAP_MEGABYTES, TAP } from '../src/model/conversation.ts';
+import { MOST_PROXY_MEGABYTES, PROXY } from '../src/model/conversation.ts';
 
 const MEGABYTE = 2 ** 20;
 
 const [kind = 'lock', megabytes = '180'] = process.argv.slice(2);
 const talk = new Talk(kind === 'service' ? { work: true, lockPer: 'key', witness: 'log' } : {});
-const bytes = { all: 0, tap: 0 };
-let isTapFull = false;
+const bytes = { all: 0, proxy: 0 };
+let isProxyFull = false;
 
-const send: Talk['send'] = (...request) => (isTapFull ? talk : talk.send(...request));
+const send: Talk['send'] = (...request) => (isProxyFull ? talk : talk.send(...request));
 
 const hold = (number: number): void => {
   const holder = `c${(number % 3) + 1}`;
@@ -59,7 +59,7 @@ const newLines = (): Uint8Array => {
   const lines = talk.events.splice(0).map((event) => {
     const line = `${JSON.stringify(event)}\n`;
     bytes.all += line.length;
-    if (event.writer === TAP) bytes.tap += line.length;
+    if (event.writer === PROXY) bytes.proxy += line.length;
     return line;
   });
   return Buffer.from(lines.join(''));
@@ -70,9 +70,9 @@ let holds = 0;
 async function* history(): AsyncGenerator<Uint8Array> {
   while (bytes.all < Number(megabytes) * MEGABYTE) {
     hold(++holds);
-    if (!isTapFull && bytes.tap > MOST_TAP_MEGABYTES * MEGABYTE) {
-      isTapFull = true;
-      talk.line(TAP, { type: 'tap-full' });
+    if (!isProxyFull && bytes.proxy > MOST_PROXY_MEGABYTES * MEGABYTE) {
+      isProxyFull = true;
+      talk.line(PROXY, { type: 'tap-full' });
     }
     yield newLines();
   }

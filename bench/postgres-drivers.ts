@@ -1,5 +1,5 @@
 /**
- * `npx tsx bench/postgres-drivers.ts`: compares the statements and errors that the tap reads from
+ * `npx tsx bench/postgres-drivers.ts`: compares the statements and errors that the proxy reads from
  * four drivers with the log of PostgreSQL 15 or later.
  */
 import assert from 'node:assert/strict';
@@ -9,8 +9,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { HistoryEvent } from '../src/model/event.ts';
-import { shortenedSql, withoutValues } from '../src/servers/kinds/postgresql/tap/statement.ts';
-import { withTappedPostgres } from '../src/servers/kinds/postgresql/tap/tapped-postgres.fixture.ts';
+import { withProxiedPostgres } from '../src/servers/kinds/postgresql/proxy/proxied-postgres.fixture.ts';
+import { shortenedSql, withoutValues } from '../src/servers/kinds/postgresql/proxy/statement.ts';
 import { composePath } from '../src/servers/runtime/package-root.ts';
 import { buildWorker } from './harness/build-worker.ts';
 
@@ -44,7 +44,7 @@ const loggedIn = (file: string): string[] => {
     });
 };
 
-const tappedIn = (lines: readonly HistoryEvent[]): string[] => {
+const proxiedIn = (lines: readonly HistoryEvent[]): string[] => {
   const replies = new Map(
     lines.flatMap((line) => (line.type === 'reply' ? [[line.request, line]] : [])),
   );
@@ -63,7 +63,7 @@ for (const [source, name, version] of DRIVERS) {
   const logging = `-c log_statement=all -c log_parameter_max_length=0 -c logging_collector=on -c log_destination=jsonlog -c log_directory=${folder} -c log_filename=server`;
   const compose = join(folder, 'compose.yml');
   writeFileSync(compose, readFileSync(composePath(), 'utf8').replace('-c jit=off', logging));
-  await withTappedPostgres(
+  await withProxiedPostgres(
     { compose, key: '', tables: 'create table items (id int primary key, note text)' },
     async ({ addressOf, lines }) => {
       const { host, port } = addressOf('c1');
@@ -73,13 +73,13 @@ for (const [source, name, version] of DRIVERS) {
         JDBC_DATABASE_URL: `jdbc:postgresql://${host}:${port}/postgres?user=postgres`,
       };
       await promisify(execFile)(worker.path, { env: { ...process.env, ...env } });
-      const tapped = tappedIn(lines());
+      const proxied = proxiedIn(lines());
       const history = JSON.stringify(lines());
-      assert.deepEqual(tapped, loggedIn(join(folder, 'server.json')));
+      assert.deepEqual(proxied, loggedIn(join(folder, 'server.json')));
       assert.match(history, /"notification".*"DELETE 3"/);
       assert.doesNotMatch(history, /secret|unreadable/);
       console.log(
-        `${name} ${version}: all ${tapped.length} statements and errors agree with the server's log`,
+        `${name} ${version}: all ${proxied.length} statements and errors agree with the server's log`,
       );
     },
   );

@@ -11,7 +11,7 @@ interface Row {
   readonly exitCode: number;
   /** Absent for a correct lock. */
   readonly cause?: string;
-  /** It also runs on servers whose protocol the tap does not read. */
+  /** It also runs on servers whose protocol the proxy does not read. */
   readonly onOwnServers?: true;
   /** Only a call to the work address can show its bug. */
   readonly needsWorkAddress?: true;

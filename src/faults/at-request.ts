@@ -1,6 +1,6 @@
 /**
  * The faults that hit one exact request: delay it or its reply, close its connection, or answer it
- * with an error. A trap is a rule in the test's proxy (the tap) that waits for a certain request,
+ * with an error. A trap is a rule in the test's proxy (the proxy) that waits for a certain request,
  * and has sprung once it holds that request back. This file wraps sprung traps as an ordinary
  * fault, which can be injected, proved (seen to take effect) and healed (undone). The proof needs
  * no measurement, since the trap has reported the request.

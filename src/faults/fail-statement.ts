@@ -4,7 +4,7 @@
  * whether the lock is released after failed work.
  *
  * The statement is chosen by its shape, which is its text without values. Injecting sets a trap for
- * it in the tap, the proxy that the contender's queries pass. The error is sent in `prove`, once
+ * it in the proxy, the proxy that the contender's queries pass. The error is sent in `prove`, once
  * the trap has caught the statement.
  */
 
@@ -30,7 +30,7 @@ export const failStatement = defineFault({
       let trap: Trap | undefined;
       return {
         async inject() {
-          trap = await context.tap.setTrap({
+          trap = await context.proxy.setTrap({
             contender: name,
             // Any statement, whether or not it is about the lock.
             topics: ['lock', 'other'],

@@ -19,7 +19,7 @@ import { firstIssue } from '../model/first-issue.ts';
 import type { FaultSpec } from '../model/scenario.ts';
 import type { Clock, Millis } from '../model/time.ts';
 import type { Ability } from '../model/topology.ts';
-import type { TapControl } from '../model/trap.ts';
+import type { ProxyControl } from '../model/trap.ts';
 import type { Cluster } from '../servers/cluster.ts';
 import type { ContenderControl } from '../testbed/contender-control.ts';
 import type { ActiveEffects } from './active-effects.ts';
@@ -44,7 +44,7 @@ export interface FaultContext {
   readonly cluster: Cluster;
   readonly contenders: ContenderControl;
   /** The proxy that records the contenders' requests, and can catch a single one. */
-  readonly tap: TapControl;
+  readonly proxy: ProxyControl;
   /** Only for an application that calls the work address. */
   readonly failWork?: FailWork | undefined;
   readonly clock: Clock;

@@ -4,7 +4,7 @@
  * that a job is due and taking the lock.
  *
  * The request is chosen by its shape, which is its text without values. A trap for it is set in the
- * tap, the proxy that the contender's requests pass.
+ * proxy, the proxy that the contender's requests pass.
  */
 
 import { z } from 'zod';
@@ -35,7 +35,7 @@ export const holdRequest = defineFault({
       let trap: Trap | undefined;
       return {
         async inject() {
-          trap = await context.tap.setTrap({
+          trap = await context.proxy.setTrap({
             contender: name,
             // Any request but a heartbeat. `burst` stands for bytes that the proxy cannot parse.
             topics: ['lock', 'burst', 'other'],

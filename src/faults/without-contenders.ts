@@ -43,7 +43,7 @@ export const withoutContenders = (
   contenders: NO_CONTENDERS,
   // There is no proxy for single requests, no holder of the lock, and no history of events
   // (`next`).
-  tap: { setTrap: throwNoContenders },
+  proxy: { setTrap: throwNoContenders },
   clock: clockFrom(newOrigin()),
   random: randomFrom(seed),
   signal,

@@ -5,13 +5,13 @@
  * An entry is one stored item of the lock: a key, a hash field, a set member or a place in a queue.
  * It ends when it is removed, gets another owner, or is marked as free.
  *
- * The input is the `change` lines that the test's proxy (the tap) writes. Each says `what` happened
+ * The input is the `change` lines that the test's proxy (the proxy) writes. Each says `what` happened
  * to an entry, and `by` which contender (a process that competes for the lock), if any. The lines
  * are complete only during a watch, which is a time in which the proxy follows all changes on a
  * server. Where there is no watch, snapshots.ts is the fallback.
  */
 
-import { TAP } from '../model/conversation.ts';
+import { PROXY } from '../model/conversation.ts';
 import type { Begin, EventOf, HistoryEvent } from '../model/event.ts';
 import { millisToNanos, type Nanos, nanosToMillis } from '../model/time.ts';
 import { CLOCK_ERROR, RECORDING_LAG } from '../model/tolerances.ts';
@@ -36,7 +36,7 @@ export interface Entry {
    * and `created.key` is the real key on the server.
    */
   readonly key: string;
-  /** The process that wrote it, if the tap can tell. */
+  /** The process that wrote it, if the proxy can tell. */
   readonly owner: string | undefined;
   readonly created: Change;
   /** Later changes that left it with its owner. */
@@ -175,7 +175,7 @@ export class Entries {
   readonly #open = new Map<string, Map<string, OpenEntries>>();
   /** By `placeOf`: the entries that were open when their watch ended. */
   readonly #unwatched = new Map<string, Entry>();
-  #lastTapLine = { seq: 0, at: 0 };
+  #lastProxyLine = { seq: 0, at: 0 };
 
   constructor(
     { nodes, keys, otherKeys = [], contract, startedAt, foundLock }: Begin,
@@ -249,10 +249,10 @@ export class Entries {
   }
 
   see(event: HistoryEvent, line: number): void {
-    if (event.writer !== TAP) return;
+    if (event.writer !== PROXY) return;
     // A missing line may have been a change, so the watches are no longer complete.
-    if (event.seq > this.#lastTapLine.seq + 1) this.#endWatches(this.#lastTapLine.at);
-    this.#lastTapLine = event;
+    if (event.seq > this.#lastProxyLine.seq + 1) this.#endWatches(this.#lastProxyLine.at);
+    this.#lastProxyLine = event;
     if (event.type === 'change') this.#changed(event, line);
     else if (event.type === 'watch') this.#watched(event);
     // The proxy has reached its limit, and records nothing more.
@@ -295,7 +295,7 @@ export class Entries {
     // A change cannot precede its request. Without a known request, allow for the usual delay of
     // the recording, and for a recent pause of the proxy itself.
     const earliestAt =
-      exchange?.at ?? at - RECORDING_LAG - this.#pauses.longest(TAP, at - 2 * RECORDING_LAG, at);
+      exchange?.at ?? at - RECORDING_LAG - this.#pauses.longest(PROXY, at - 2 * RECORDING_LAG, at);
     const open: OpenEntries = keys.get(key) ?? new Map();
     // If all holders write the same value, a watch reports a write over another holder's key as a
     // renewal. It is really a takeover.

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { ChangeLine } from '../model/conversation.ts';
-import { TAP } from '../model/conversation.ts';
+import { PROXY } from '../model/conversation.ts';
 import type { Begin } from '../model/event.ts';
 import { nanosToMillis } from '../model/time.ts';
 import { HistoryBuilder, KEY } from './history-builder.fixture.ts';
@@ -202,7 +202,7 @@ describe('a lock on a watched server', () => {
     constructor(options: ConstructorParameters<typeof HistoryBuilder>[0] = {}) {
       super({ ttl: 60_000, topology: 'single', nodes: ['redis-1'], ...options });
       for (const node of options.nodes ?? ['redis-1']) {
-        this.line(TAP, { type: 'watch', node, state: 'on' });
+        this.line(PROXY, { type: 'watch', node, state: 'on' });
       }
     }
 
@@ -215,7 +215,7 @@ describe('a lock on a watched server', () => {
 
     writes(by: string, ...writes: Write[]): this {
       const id = ++this.#requests;
-      this.line(TAP, {
+      this.line(PROXY, {
         type: 'request',
         by,
         node: 'redis-1',
@@ -227,7 +227,7 @@ describe('a lock on a watched server', () => {
         keys: [KEY],
       });
       for (const write of writes) {
-        this.line(TAP, { type: 'change', node: 'redis-1', key: KEY, by, request: id, ...write });
+        this.line(PROXY, { type: 'change', node: 'redis-1', key: KEY, by, request: id, ...write });
       }
       return this;
     }
@@ -260,7 +260,7 @@ describe('a lock on a watched server', () => {
   it('is not lost while the watch is off', () => {
     const story = new Watched().takes('c1', { what: 'created', ttl: 1_000 });
     expect(
-      story.line(TAP, { type: 'watch', node: 'redis-1', state: 'off' }).wait(2_000).loss,
+      story.line(PROXY, { type: 'watch', node: 'redis-1', state: 'off' }).wait(2_000).loss,
     ).toBeUndefined();
   });
 
@@ -304,7 +304,7 @@ describe('a lock on a watched server', () => {
       .writes('c1', { what: 'created' })
       .writes('c1', { what: 'deleted' })
       .takes('c1');
-    story.line(TAP, {
+    story.line(PROXY, {
       type: 'change',
       node: 'redis-1',
       key: KEY,
@@ -322,7 +322,7 @@ describe('a lock on a watched server', () => {
         'c1',
         { what: 'created', ttl: 1_000 },
       );
-      for (const copy of copies) story.line(TAP, { type: 'change', key: KEY, ...copy });
+      for (const copy of copies) story.line(PROXY, { type: 'change', key: KEY, ...copy });
       promoted(story, 'redis-2');
       return story.wait(2_000);
     };

@@ -3,18 +3,18 @@
  * blocked or short of CPU time. Each is a `gap` line in the history. The judge uses them to tell a
  * slow machine from a faulty lock.
  *
- * Pauses are recorded for contenders (the processes that compete for the lock), and for the tap
+ * Pauses are recorded for contenders (the processes that compete for the lock), and for the proxy
  * (the proxy that all their requests pass). A contender may run the user's lock as a child program.
  * A pause of that program is listed under the contender's name, and is marked with `program`.
  */
 
-import { TAP } from '../model/conversation.ts';
+import { PROXY } from '../model/conversation.ts';
 import type { EventOf } from '../model/event.ts';
 import type { Nanos } from '../model/time.ts';
 import { lengthWithin, longestWithin } from './time-span.ts';
 
 /**
- * The tap counts as starved of CPU time if its pauses fill more than this share of a time span.
+ * The proxy counts as starved of CPU time if its pauses fill more than this share of a time span.
  * Short pauses are not recorded, so the real share is higher.
  */
 const STARVED_SHARE = 1 / 5;
@@ -46,22 +46,22 @@ export class Pauses {
   }
 
   /**
-   * For how long the machine, or a fault, kept the process, its program or the tap from running.
+   * For how long the machine, or a fault, kept the process, its program or the proxy from running.
    * Pauses that overlap count twice.
    */
   timePausedWithProxy(process: string, from: Nanos, to: Nanos): Nanos {
-    return [...this.of(process), ...this.of(TAP)].reduce(
+    return [...this.of(process), ...this.of(PROXY)].reduce(
       (sum, gap) => sum + lengthWithin(gap, from, to),
       0,
     );
   }
 
   /**
-   * Whether the machine kept the tap from running for much of this time, which delays every
+   * Whether the machine kept the proxy from running for much of this time, which delays every
    * request.
    */
-  starvedTap(from: Nanos, to: Nanos): boolean {
-    return this.total(TAP, from, to) > STARVED_SHARE * (to - from);
+  starvedProxy(from: Nanos, to: Nanos): boolean {
+    return this.total(PROXY, from, to) > STARVED_SHARE * (to - from);
   }
 
   /** The total time in which the contender's own process did not run. */

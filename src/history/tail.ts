@@ -5,14 +5,14 @@
  */
 
 import { closeSync, openSync, readSync } from 'node:fs';
-import { TAP } from '../model/conversation.ts';
+import { PROXY } from '../model/conversation.ts';
 import type { HistoryEvent } from '../model/event.ts';
 
 const CHUNK_BYTES = 64 * 1024;
-const TAP_LINE_PREFIX = `{"writer":"${TAP}",`;
+const PROXY_LINE_PREFIX = `{"writer":"${PROXY}",`;
 
-/** Whether the tap (the proxy that records requests) wrote this line. The line is not parsed. */
-export const isTapLine = (line: string): boolean => line.startsWith(TAP_LINE_PREFIX);
+/** Whether the proxy (the proxy that records requests) wrote this line. The line is not parsed. */
+export const isProxyLine = (line: string): boolean => line.startsWith(PROXY_LINE_PREFIX);
 
 export class Tail implements Disposable {
   readonly #fd: number;
@@ -33,9 +33,9 @@ export class Tail implements Disposable {
     return this.lines().flatMap(parse);
   }
 
-  /** Like `read`, but skips the tap's lines without parsing them. They are most of a history. */
-  readWithoutTap(): HistoryEvent[] {
-    return this.lines().flatMap((line) => (isTapLine(line) ? [] : parse(line)));
+  /** Like `read`, but skips the proxy's lines without parsing them. They are most of a history. */
+  readWithoutProxy(): HistoryEvent[] {
+    return this.lines().flatMap((line) => (isProxyLine(line) ? [] : parse(line)));
   }
 
   /**

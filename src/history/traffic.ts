@@ -1,6 +1,6 @@
 /**
  * Indexes the traffic in a history by process and time, so that the judge can look up what a
- * process sent to the servers. The lines come from the tap, which is the proxy between the
+ * process sent to the servers. The lines come from the proxy, which is the proxy between the
  * processes and the servers. Each request is joined with its reply, and entries.ts adds the changes
  * that it made to the lock's keys.
  */

@@ -1,5 +1,5 @@
 /**
- * The lines that the tap writes into a history (the event log of a run). The tap is a proxy between
+ * The lines that the proxy writes into a history (the event log of a run). The proxy is a proxy between
  * the contenders, which compete for the lock, and the servers. It records each request and reply,
  * and each change of the lock's keys. For example, a granted `SET orders c1 NX` gives a `request`,
  * a `change` (`created`) and a `reply`.
@@ -13,7 +13,7 @@ import type { Witness } from './service.ts';
 import type { Millis, Nanos } from './time.ts';
 
 /** The writer of these lines. */
-export const TAP = 'tap';
+export const PROXY = 'tap';
 
 /** One connection of a contender to a server. */
 interface OnConnection {
@@ -37,12 +37,12 @@ export interface ConnectionLine extends OnConnection {
  * - `heartbeat`: it keeps a connection or a session alive.
  * - `other`: anything else, such as the set-up of a connection, or another key. Its text is only
  *   the command's name.
- * - `burst`: bytes of a protocol that the tap does not read.
+ * - `burst`: bytes of a protocol that the proxy does not read.
  */
 export const TOPICS = ['lock', 'heartbeat', 'other', 'burst'] as const;
 export type Topic = (typeof TOPICS)[number];
 
-/** Written when the tap has read a request, and before it passes the request on. */
+/** Written when the proxy has read a request, and before it passes the request on. */
 export interface RequestLine extends OnConnection {
   readonly type: 'request';
   /** Unique in the run. */
@@ -113,7 +113,7 @@ export const namesKey = ({ keys = [] }: Pick<RequestLine, 'keys'>, key: string):
 export const ERROR_KINDS = ['unready', 'unknown-script'] as const;
 export type ErrorKind = (typeof ERROR_KINDS)[number];
 
-/** Written when the tap passes a reply on to the contender, and before it does. */
+/** Written when the proxy passes a reply on to the contender, and before it does. */
 export interface ReplyLine extends OnConnection {
   readonly type: 'reply';
   /**
@@ -139,7 +139,7 @@ export interface ReplyLine extends OnConnection {
   readonly answer?: number;
   /** For a request with `replicas`: how many replicas have the writes. */
   readonly replicas?: number;
-  /** The tap gave this error in the server's place, and the request never arrived. */
+  /** The proxy gave this error in the server's place, and the request never arrived. */
   readonly injected?: true;
 }
 
@@ -180,7 +180,7 @@ export interface ChangeLine {
    */
   readonly entry?: string;
   readonly what: ChangeKind;
-  /** The contender whose request did it. Absent if none did, or the tap cannot tell. */
+  /** The contender whose request did it. Absent if none did, or the proxy cannot tell. */
   readonly by?: string;
   /** The `id` of that request. */
   readonly request?: number;
@@ -224,25 +224,25 @@ export interface WatchLine {
 }
 
 /**
- * The tap has written as many lines as it may. It still passes all traffic, and records nothing
+ * The proxy has written as many lines as it may. It still passes all traffic, and records nothing
  * more.
  */
-export interface TapFull {
+export interface ProxyFull {
   readonly type: 'tap-full';
 }
 
 /**
- * The tap has met data that it cannot parse. It passes the rest of this connection on as bursts.
+ * The proxy has met data that it cannot parse. It passes the rest of this connection on as bursts.
  */
 export interface UnreadableLine extends OnConnection {
   readonly type: 'unreadable';
 }
 
 /**
- * Since `from`, the tap has been too busy with requests that do not concern the lock to pass any on
+ * Since `from`, the proxy has been too busy with requests that do not concern the lock to pass any on
  * in time. Written once.
  */
-export interface TapOverloaded {
+export interface ProxyOverloaded {
   readonly type: 'tap-overloaded';
   readonly from: Nanos;
   /** How many such requests it passed on in a second. */
@@ -250,10 +250,10 @@ export interface TapOverloaded {
 }
 
 /**
- * The lines that say that the tap's record is incomplete: from such a line on, requests are missing
+ * The lines that say that the proxy's record is incomplete: from such a line on, requests are missing
  * in the history, or their times mean nothing.
  */
-export type Blindness = TapFull | TapOverloaded | UnreadableLine;
+export type Blindness = ProxyFull | ProxyOverloaded | UnreadableLine;
 
 export const isBlindness = <Line extends { readonly type: string }>(
   line: Line,
@@ -263,7 +263,7 @@ export const isBlindness = <Line extends { readonly type: string }>(
 /**
  * Whether this problem makes the recorded holds (stays in the critical section) unreliable.
  * `witness` is the evidence from which a service's holds are derived, such as its `log` or its
- * `requests`. It is undefined if the lock reports its own holds, which no problem of the tap
+ * `requests`. It is undefined if the lock reports its own holds, which no problem of the proxy
  * affects.
  *
  * A full record only stops the writing of requests, so it matters only if they are that evidence.
@@ -273,17 +273,17 @@ export const isBlindness = <Line extends { readonly type: string }>(
 export const hidesHolds = ({ type }: Blindness, witness: Witness | undefined): boolean =>
   type === 'tap-full' ? witness === 'requests' : witness !== undefined;
 
-/** The most that the tap adds to one history. */
-export const MOST_TAP_MEGABYTES = 64;
+/** The most that the proxy adds to one history. */
+export const MOST_PROXY_MEGABYTES = 64;
 /** The same for a run of the data, which needs three times its history's size in memory. */
-export const MOST_TAP_BYTES_OF_DATA = 256 * 1_024 * 1_024;
+export const MOST_PROXY_BYTES_OF_DATA = 256 * 1_024 * 1_024;
 
 export const blindnessInWords = (line: Blindness): string => {
   if (line.type === 'unreadable') {
     return `The test could not read what ${line.by} and ${line.node} sent each other, so later requests on that connection were not seen`;
   }
   return line.type === 'tap-full'
-    ? `The service sent more requests than a history records (${MOST_TAP_MEGABYTES} MB), so its later holds were not seen. Give it less work`
+    ? `The service sent more requests than a history records (${MOST_PROXY_MEGABYTES} MB), so its later holds were not seen. Give it less work`
     : `This machine passed on ${line.rate} requests a second for other keys than the lock's, and could not keep up. Turn the cache off, or give it less work`;
 };
 

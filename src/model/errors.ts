@@ -129,7 +129,7 @@ export class TooLateError extends InfrastructureError {}
  * The proxy no longer records the requests that show when a service holds its lock, or what a
  * trial of the data does, so the run cannot prove anything. Exit 3.
  */
-export class BlindTapError extends RedlockChaosError {
+export class BlindProxyError extends RedlockChaosError {
   readonly exitCode = EXIT.inconclusive;
 }
 

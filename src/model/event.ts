@@ -9,7 +9,7 @@
  *   is a hold, in which the holder updates the test's own data, the ledger.
  * - The conductor leads the run, and reads the lock's keys from the servers (nodes).
  * - The nemesis injects faults, by the steps of the run's script, the story.
- * - The tap is the proxy that records requests. Its lines are in conversation.ts.
+ * - The proxy is the proxy that records requests. Its lines are in conversation.ts.
  *
  * The preflight is an earlier run that finds out how a user's lock behaves. A self-driven program
  * or application takes its locks by itself, and a copy is one instance of it.
@@ -356,7 +356,7 @@ export interface Kept {
 }
 
 /**
- * A service has connected to a sentinel for the first time. The tap does not see these connections.
+ * A service has connected to a sentinel for the first time. The proxy does not see these connections.
  */
 interface Discovery {
   readonly type: 'discovery';

@@ -42,7 +42,7 @@ export interface FaultEffects {
   /** Contenders' connections are closed, idle ones too. */
   readonly closesConnections?: true;
   /**
-   * The recording proxy (the tap) applies it to a single request. Scenarios cannot name it as a
+   * The recording proxy (the proxy) applies it to a single request. Scenarios cannot name it as a
    * fault.
    */
   readonly atRequest?: true;

@@ -87,13 +87,13 @@ export const topologyInWords = (kind: string): string =>
 /** The servers as a lock sees them, through its contender's own links. */
 export interface LockServers {
   /**
-   * The servers that store keys, each with the address of the contender's link. `untapped` reaches
+   * The servers that store keys, each with the address of the contender's link. `unproxied` reaches
    * the link without the proxy that records requests, and is for requests that are not the lock's.
    */
   readonly nodes: readonly {
     readonly name: string;
     readonly address: Endpoint;
-    readonly untapped?: Endpoint;
+    readonly unproxied?: Endpoint;
   }[];
   /** The recognised servers of the user's compose file, by name. */
   readonly known?: Readonly<Record<string, KnownServer>>;

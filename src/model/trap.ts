@@ -1,8 +1,8 @@
 /**
- * The interface for injecting a fault at one exact request. The tap is the proxy through which a
+ * The interface for injecting a fault at one exact request. The proxy is the proxy through which a
  * contender (a process that competes for the lock) talks to the servers. A trap tells it to catch a
  * certain request, such as "the second lock request of c1". When that request comes, the trap
- * springs: the tap holds back the request or its reply. The test then closes the connection,
+ * springs: the proxy holds back the request or its reply. The test then closes the connection,
  * answers with an error, or lifts the trap to let the traffic go on.
  */
 
@@ -127,7 +127,7 @@ export interface Trap {
   lift(): Promise<void>;
 }
 
-export interface TapControl {
+export interface ProxyControl {
   /** Resolves when the trap is set. */
   setTrap(spec: TrapSpec): Promise<Trap>;
 }

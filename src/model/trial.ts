@@ -5,8 +5,8 @@
  * c2 in meanwhile.
  *
  * The victim is the contender that the fault hits, and the rival is the one that competes with it.
- * The tap is the proxy that can catch a single request. A trial's fault is either something that
- * the tap does to that request (`RequestFault`), or an ordinary fault, such as a kill or a pause
+ * The proxy is the proxy that can catch a single request. A trial's fault is either something that
+ * the proxy does to that request (`RequestFault`), or an ordinary fault, such as a kill or a pause
  * (`FaultSpec`).
  */
 
@@ -46,7 +46,7 @@ export const PHASES = [
 export type LockPhase = (typeof PHASES)[number];
 
 /**
- * What the tap does to a request. `close-before`: the request never arrives. `close-after`: its
+ * What the proxy does to a request. `close-before`: the request never arrives. `close-after`: its
  * reply is lost.
  */
 export const REQUEST_FAULTS = [
@@ -60,7 +60,7 @@ export type RequestFault = (typeof REQUEST_FAULTS)[number];
 
 /**
  * How long the fault lasts.
- * - `moment`: shorter than usual timeouts. The tap then disturbs only the request's connection. For
+ * - `moment`: shorter than usual timeouts. The proxy then disturbs only the request's connection. For
  *   any longer fault, it disturbs all of the victim's connections.
  * - `lease`: until the contender's lease or session is over.
  * - `timeouts`: until its acquire or release has ended, with all of its retries.
@@ -149,7 +149,7 @@ export interface Trial {
 
 /**
  * Which requests a trial may aim at, apart from heartbeats. Usually these are the lock's own
- * requests (`lock`), and bytes that the tap cannot parse (`burst`). All `other` requests are added
+ * requests (`lock`), and bytes that the proxy cannot parse (`burst`). All `other` requests are added
  * where any of them may matter to the lock: in a new process, and in an application whose phases
  * are not known.
  */

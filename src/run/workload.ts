@@ -20,7 +20,7 @@ import type { Scenario, Story } from '../model/scenario.ts';
 import type { Millis } from '../model/time.ts';
 import type { TopologyKind } from '../model/topology.ts';
 import type { Trial } from '../model/trial.ts';
-import type { LockKeySpec } from '../servers/links/tap/lock-keys.ts';
+import type { LockKeySpec } from '../servers/links/proxy/lock-keys.ts';
 import type { ProgramContext } from '../testbed/environment.ts';
 import type { LiveHistory } from '../testbed/live-history.ts';
 import type { Testbed } from '../testbed/testbed.ts';
@@ -97,7 +97,7 @@ export interface WorkloadKeys {
   /** Every key to delete from the user's own servers afterwards, including fencing counters. */
   readonly toRemove: readonly string[];
   /** Tells the proxy in front of the servers which requests to record. */
-  readonly tapped: LockKeySpec;
+  readonly proxied: LockKeySpec;
   /** Whether to record the entries that waiting contenders have in a queue on the servers. */
   readonly watchesQueue: boolean;
 }

@@ -4,8 +4,8 @@ import { polledTablesOf } from '../history/background.ts';
 import { targetOf } from '../history/call-effects.ts';
 import { signatureOf, useOf } from '../history/call-requests.ts';
 import type { Exchange } from '../history/traffic.ts';
-import { describeMysql } from './kinds/mysql/tap.ts';
-import { describeStatement, type SqlStatement } from './kinds/postgresql/tap/statement.ts';
+import { describeMysql } from './kinds/mysql/proxy.ts';
+import { describeStatement, type SqlStatement } from './kinds/postgresql/proxy/statement.ts';
 
 const NAMES = ['Tea Stock', 'v1.stock', 'a;b', 'stock (old)', '2024-sales', 'Größe', 'to update'];
 

@@ -1,6 +1,6 @@
 /**
  * Explains to the user what TLS has done to a run: a program that has failed because it insists on
- * TLS, and queries that the tap cannot read. The signs come from `links/tls-watch.ts`.
+ * TLS, and queries that the proxy cannot read. The signs come from `links/tls-watch.ts`.
  */
 import { BypassError, InfrastructureError, InternalError, UsageError } from '../model/errors.ts';
 import type { Node } from './cluster.ts';
@@ -53,10 +53,10 @@ export const withTlsCause = (error: unknown, who: string, signs: TlsSigns): unkn
   return error;
 };
 
-/** A warning for each SQL server whose queries the tap could not read. */
+/** A warning for each SQL server whose queries the proxy could not read. */
 export const tlsWarningsOf = (signs: TlsSigns): string[] =>
   [...signs]
-    // Those that begin with a handshake speak other protocols, which the tap could not read anyway.
+    // Those that begin with a handshake speak other protocols, which the proxy could not read anyway.
     .filter(([, seen]) => seen.has('encrypted') && !seen.has('hello'))
     .map(
       ([server]) =>

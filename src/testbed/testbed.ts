@@ -1,6 +1,6 @@
 /**
  * A *test bed* is everything that one run needs to be running: the servers, and the *contenders*,
- * the processes that compete for the lock. Each contender reaches a server through the *tap*, a
+ * the processes that compete for the lock. Each contender reaches a server through the *proxy*, a
  * proxy that records requests, and then through a *link*, a Toxiproxy proxy in which network faults
  * act.
  *
@@ -22,8 +22,8 @@ import type { Millis, Origin } from '../model/time.ts';
 import type { LockServers } from '../model/topology.ts';
 import type { Cluster } from '../servers/cluster.ts';
 import { withDataServer } from '../servers/data-server.ts';
-import type { Tap, TapOptions } from '../servers/links/tap/tap.ts';
-import { openTap, startTapThread } from '../servers/open-tap.ts';
+import type { ProxyOptions, QueryProxy } from '../servers/links/proxy/proxy.ts';
+import { openProxy, startProxyThread } from '../servers/open-proxy.ts';
 import type { ClusterPlan } from '../servers/runtime/plan.ts';
 import type { Runtime } from '../servers/runtime/runtime.ts';
 import { startCluster } from '../servers/start-cluster.ts';
@@ -50,10 +50,10 @@ export interface TestbedOptions
   readonly servers: ClusterPlan;
   /** Names of the contenders to start. */
   readonly contenders: readonly string[];
-  /** The options of the tap. Its `contenders` lists every contender of the run, started or not. */
-  readonly tap: Pick<TapOptions, 'contenders' | 'keys' | 'mostBytes'>;
+  /** The options of the proxy. Its `contenders` lists every contender of the run, started or not. */
+  readonly proxy: Pick<ProxyOptions, 'contenders' | 'keys' | 'mostBytes'>;
   /**
-   * Called if the tap fails, if an instance turns out to be out of the reach of faults, or if a
+   * Called if the proxy fails, if an instance turns out to be out of the reach of faults, or if a
    * command of the user is kept away from their containers or databases.
    */
   readonly onFailure: (error: RedlockChaosError) => void;
@@ -79,7 +79,7 @@ export interface LockTask
   /** Replaces the lease that a contender asks for. */
   readonly ttlOf?: (contender: string) => Millis | undefined;
   /**
-   * Replaces the addresses that a contender gets. Default: its own links. The tap is put in front
+   * Replaces the addresses that a contender gets. Default: its own links. The proxy is put in front
    * of them.
    */
   readonly serversFor?: (contender: string) => LockServers;
@@ -88,7 +88,7 @@ export interface LockTask
 interface Parts {
   readonly contenders: Contenders;
   readonly cluster: Cluster;
-  readonly tap: Tap;
+  readonly proxy: QueryProxy;
   readonly resources: CopyResources | undefined;
   readonly containers: Containers | undefined;
   readonly dockerGuard: DockerGuard | undefined;
@@ -98,7 +98,7 @@ interface Parts {
 /** Runs `--setup`, if there is one. */
 const setUp = async (
   { runtime, program, logs, contenders, pool, doing, signal, history }: TestbedOptions,
-  { cluster, resources, containers, dockerGuard, databaseGuard }: Omit<Parts, 'contenders' | 'tap'>,
+  { cluster, resources, containers, dockerGuard, databaseGuard }: Omit<Parts, 'contenders' | 'proxy'>,
 ): Promise<void> => {
   if (!resources || !program || !dockerGuard || !databaseGuard) return;
   const { source } = program;
@@ -137,7 +137,7 @@ const setUp = async (
 export class Testbed implements AsyncDisposable {
   readonly cluster: Cluster;
   readonly contenders: Contenders;
-  readonly tap: Tap;
+  readonly proxy: QueryProxy;
   /** The HTTP servers behind `WORK_URL`, which a program calls in place of its real work. */
   readonly work = new WorkAddresses();
   readonly #options: TestbedOptions;
@@ -151,12 +151,12 @@ export class Testbed implements AsyncDisposable {
   readonly containers: Containers | undefined;
 
   private constructor(options: TestbedOptions, parts: Parts) {
-    const { contenders, cluster, tap } = parts;
+    const { contenders, cluster, proxy } = parts;
     this.#resources = parts.resources;
     this.containers = parts.containers;
     this.#dockerGuard = parts.dockerGuard;
     this.databaseGuard = parts.databaseGuard;
-    this.tap = tap;
+    this.proxy = proxy;
     this.#options = options;
     this.contenders = contenders;
     this.cluster = cluster;
@@ -170,13 +170,13 @@ export class Testbed implements AsyncDisposable {
     }
   }
 
-  /** Names TLS as the cause of this failure of the run, if the tap has seen that. */
+  /** Names TLS as the cause of this failure of the run, if the proxy has seen that. */
   withTlsCause(error: unknown): unknown {
-    return withTlsCause(error, 'your program', this.tap.tlsSigns);
+    return withTlsCause(error, 'your program', this.proxy.tlsSigns);
   }
 
   async #trafficOf(name: string): Promise<ClientTraffic> {
-    const toServers = await this.tap.trafficOf(name);
+    const toServers = await this.proxy.trafficOf(name);
     const toWork = this.work.trafficOf(name);
     return {
       openConnections: toServers.openConnections + toWork.openConnections,
@@ -215,9 +215,9 @@ export class Testbed implements AsyncDisposable {
     let cluster: Cluster | undefined;
     let dockerGuard: DockerGuard | undefined;
     try {
-      // The contenders and the tap's thread load their code while the servers start.
+      // The contenders and the proxy's thread load their code while the servers start.
       for (const name of options.contenders) contenders.launch(name);
-      startTapThread();
+      startProxyThread();
       databaseGuard =
         program &&
         (await DatabaseGuard.open({
@@ -247,15 +247,15 @@ export class Testbed implements AsyncDisposable {
       databaseGuard?.addServersOf(cluster);
       const parts = { cluster, resources, containers, dockerGuard, databaseGuard };
       await setUp(options, parts);
-      const tap = await openTap(cluster, servers, {
-        ...options.tap,
+      const proxy = await openProxy(cluster, servers, {
+        ...options.proxy,
         onFailure: options.onFailure,
         onLocalhost: resources?.needsLocalhost,
         history: history.file,
         origin,
         onWrite: () => watch.look(),
       });
-      return new Testbed(options, { ...parts, contenders, tap });
+      return new Testbed(options, { ...parts, contenders, proxy });
     } catch (cause) {
       await contenders[Symbol.asyncDispose]();
       await cluster?.[Symbol.asyncDispose]();
@@ -274,17 +274,17 @@ export class Testbed implements AsyncDisposable {
     ...task
   }: LockTask): Promise<void> {
     const { history, origin, signal, pool, clockSteps } = this.#options;
-    const serversFor = (name: string): LockServers => this.tap.tapped(name, linksFor(name));
+    const serversFor = (name: string): LockServers => this.proxy.proxied(name, linksFor(name));
     // Whether a contender's process may be reused by the next run. Not with a replaced clock, and
     // not with a user's lock: a module would stay loaded, with all that it remembers.
     const mayStay = pool !== undefined && !clockSteps && !customLock;
     const copies = this.#copies;
-    for (const name of this.#options.tap.contenders) {
+    for (const name of this.#options.proxy.contenders) {
       const copy = await this.#resources?.create(name);
       copies.set(name, copy);
       if (copy) this.databaseGuard?.addInstance(copy, serversFor(name));
     }
-    if (customLock?.source.kind === 'program') await this.work.open(this.#options.tap.contenders);
+    if (customLock?.source.kind === 'program') await this.work.open(this.#options.proxy.contenders);
     await this.#addContainers(serversFor);
     const customLockOf = (name: string): Pick<Assignment, 'customLock'> => {
       const copy = this.#guardedCopy(name, name);
@@ -346,12 +346,12 @@ export class Testbed implements AsyncDisposable {
   }
 
   /**
-   * A shell with the variables of an instance that has its assignment. With `tapped` it reaches the
-   * servers as that instance does. With `direct` it bypasses the tap and all faults.
+   * A shell with the variables of an instance that has its assignment. With `proxied` it reaches the
+   * servers as that instance does. With `direct` it bypasses the proxy and all faults.
    */
-  shellOf(name: string, way: 'tapped' | 'direct'): Promise<Shell> {
+  shellOf(name: string, way: 'proxied' | 'direct'): Promise<Shell> {
     const { program } = this.#options;
-    const copy = this.#guardedCopy(name, way === 'tapped' ? name : undefined);
+    const copy = this.#guardedCopy(name, way === 'proxied' ? name : undefined);
     const servers = this.cluster.serversFor(name);
     if (!program || !copy) throw new Error(`${name} is not an instance of a program`);
     const environment = {
@@ -359,9 +359,11 @@ export class Testbed implements AsyncDisposable {
       ...this.work.variablesOf(name),
       ...program.environment,
     };
-    const scripts = way === 'tapped' ? '--prepare or --load' : '--verify or --state';
+    const scripts = way === 'proxied' ? '--prepare or --load' : '--verify or --state';
     return openShell({ ...program, environment }, copy, `a command of ${scripts}`, (open) =>
-      way === 'tapped' ? this.tap.tapped(name, servers) : withoutLinks(this.cluster, servers, open),
+      way === 'proxied'
+        ? this.proxy.proxied(name, servers)
+        : withoutLinks(this.cluster, servers, open),
     );
   }
 
@@ -370,7 +372,7 @@ export class Testbed implements AsyncDisposable {
     this.#dockerGuard?.[Symbol.dispose]();
     this.databaseGuard?.[Symbol.dispose]();
     this.work[Symbol.dispose]();
-    await this.tap[Symbol.asyncDispose]();
+    await this.proxy[Symbol.asyncDispose]();
     await this.cluster[Symbol.asyncDispose]();
     this.#resources?.[Symbol.dispose]();
   }

@@ -6,7 +6,7 @@
  */
 
 import { RunState } from '../history/run-state.ts';
-import { TAP } from '../model/conversation.ts';
+import { PROXY } from '../model/conversation.ts';
 import { TooLateError } from '../model/errors.ts';
 import type { Begin, HistoryEvent } from '../model/event.ts';
 import type { Millis } from '../model/time.ts';
@@ -15,7 +15,7 @@ type Listener = (event: HistoryEvent) => void;
 
 /**
  * Bounds the memory of a long run that never calls `mark`. At twice this number of events, those of
- * the recording proxy (the writer `TAP`) and the oldest are dropped, so `next` no longer finds
+ * the recording proxy (the writer `PROXY`) and the oldest are dropped, so `next` no longer finds
  * them.
  */
 const KEPT_EVENTS = 50_000;
@@ -54,7 +54,7 @@ export class Watch {
     for (let event = this.#unread.pop(); event; event = this.#unread.pop()) {
       if (this.#sinceMark.length >= 2 * KEPT_EVENTS) {
         this.#sinceMark = this.#sinceMark
-          .filter(({ writer }) => writer !== TAP)
+          .filter(({ writer }) => writer !== PROXY)
           .slice(-KEPT_EVENTS);
       }
       this.#sinceMark.push(event);

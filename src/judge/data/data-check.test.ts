@@ -32,7 +32,7 @@ const redis =
   (command: string, topic: 'lock' | 'other' = 'other'): Send =>
   (talk) =>
     talk.send('c2', command, '1', undefined, { topic });
-/** The tap gives every statement the topic `lock`, unless it knows that the lock is elsewhere. */
+/** The proxy gives every statement the topic `lock`, unless it knows that the lock is elsewhere. */
 const sql =
   (shape: string, rows = 1, effect?: typeof RENEWED): Send =>
   (talk) =>

@@ -1,5 +1,5 @@
 /**
- * A test helper that builds a history with the requests, replies and key changes that the tap (the
+ * A test helper that builds a history with the requests, replies and key changes that the proxy (the
  * test's recording proxy) would write, and then names the duties that the lock broke in it.
  *
  * For example, `new Talk().take('c1').give('c1').breaches` is empty: c1 sets its key, enters,
@@ -8,7 +8,7 @@
 import { HistoryBuilder, KEY } from '../../history/history-builder.fixture.ts';
 import { createLineUpgrader } from '../../history/older-lines.ts';
 import { RunState } from '../../history/run-state.ts';
-import { type ChangeLine, type RequestLine, TAP } from '../../model/conversation.ts';
+import { type ChangeLine, PROXY, type RequestLine } from '../../model/conversation.ts';
 import type { Begin } from '../../model/event.ts';
 import { EventDispatcher } from '../checkers/event-dispatcher.ts';
 import { breachesIn } from './breaches.ts';
@@ -37,7 +37,7 @@ export class Talk extends HistoryBuilder {
 
   /** Starts or stops the recording of changes on a server. */
   watch(state: 'on' | 'off', node = this.#node): this {
-    return this.line(TAP, { type: 'watch', state, ...(node && { node }) });
+    return this.line(PROXY, { type: 'watch', state, ...(node && { node }) });
   }
 
   /**
@@ -56,10 +56,10 @@ export class Talk extends HistoryBuilder {
     this.#requests += 1;
     const id = this.#requests;
     const where = { by, node: more.node ?? 'redis-1', connection: 1 };
-    this.line(TAP, { type: 'request', ...where, id, topic: 'lock', text, shape: text, ...more });
+    this.line(PROXY, { type: 'request', ...where, id, topic: 'lock', text, shape: text, ...more });
     if (effect) this.change({ ...effect, by, request: id }, this.#node && where.node);
     if (reply !== undefined) {
-      this.line(TAP, {
+      this.line(PROXY, {
         type: 'reply',
         ...where,
         request: id,
@@ -72,7 +72,7 @@ export class Talk extends HistoryBuilder {
 
   /** A late reply to the last request. */
   answer(by: string, text: string): this {
-    return this.line(TAP, {
+    return this.line(PROXY, {
       type: 'reply',
       by,
       node: 'redis-1',
@@ -83,7 +83,7 @@ export class Talk extends HistoryBuilder {
   }
 
   change(change: Change, node = this.#node): this {
-    return this.line(TAP, { type: 'change', key: KEY, ...(node && { node }), ...change });
+    return this.line(PROXY, { type: 'change', key: KEY, ...(node && { node }), ...change });
   }
 
   ask(writer: string): this {
@@ -107,10 +107,10 @@ export class Talk extends HistoryBuilder {
     return this.line(writer, { type: 'ok', op, f: 'release', key: KEY });
   }
 
-  /** The tap closes the contender's connection. */
+  /** The proxy closes the contender's connection. */
   disconnect(by: string): this {
     const close = (): this =>
-      this.line(TAP, { type: 'connection', by, node: 'redis-1', connection: 1, state: 'closed' });
+      this.line(PROXY, { type: 'connection', by, node: 'redis-1', connection: 1, state: 'closed' });
     return this.during(`${by}>redis-1`, close, 'close-after');
   }
 

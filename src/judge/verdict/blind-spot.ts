@@ -1,5 +1,5 @@
 /**
- * Withdraws findings that rest on requests which the test failed to record. The tap, the proxy that
+ * Withdraws findings that rest on requests which the test failed to record. The proxy, the proxy that
  * records all requests to the servers, can go blind: its record is full, it is overloaded, or it
  * cannot read the traffic. A missing request could then make a correct lock look broken.
  *
@@ -47,7 +47,7 @@ export class BlindSpot {
   }
 
   /**
-   * The findings that were complete before the tap went blind. Notes for `limit` if it drops any.
+   * The findings that were complete before the proxy went blind. Notes for `limit` if it drops any.
    */
   before<F extends Finding>(findings: readonly F[]): readonly F[] {
     if (!this.#start) return findings;

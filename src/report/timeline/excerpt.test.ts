@@ -74,7 +74,7 @@ it('a short one is drawn whole', async () => {
   expect(timeline?.keys[0]?.lanes.map(({ segments }) => segments.length)).toEqual([2, 2, 0]);
 });
 
-it("the tap's lines do not make a history long", async () => {
+it("the proxy's lines do not make a history long", async () => {
   const story = new HistoryBuilder().turn('c1');
   for (let line = 0; line < 200; line += 1) story.line('tap', { type: 'watch', state: 'on' });
   const events = story.turn('c2').finish();

@@ -3,11 +3,11 @@
  * holding a huge file in memory. A short history is drawn whole. Of a long one, only an excerpt is
  * drawn: the lines around the overlap, where two processes held the lock at once.
  *
- * The tap is the proxy that records every request. Its lines are normally left out.
+ * The proxy is the proxy that records every request. Its lines are normally left out.
  */
 import { eachLine } from '../../history/lines.ts';
 import { readEvents } from '../../history/read-history.ts';
-import { isTapLine } from '../../history/tail.ts';
+import { isProxyLine } from '../../history/tail.ts';
 import { decisiveOverlap } from '../../judge/verdict/decisive-overlap.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import type { RunResult } from '../../model/verdict.ts';
@@ -41,7 +41,7 @@ class KeptLines {
 
 /**
  * `bytes` is the whole history, and `maxLines` limits the drawn lines, not counting those of the
- * tap.
+ * proxy.
  * @returns undefined if the history is too long, and has no overlap or one whose excerpt is too
  *   long as well
  */
@@ -55,10 +55,10 @@ export const timelineOf = async (
   const [first, last] = overlap ? [Math.min(...overlap), Math.max(...overlap)] : [0, 0];
   // The file is read once, so lines are collected for both cases. To draw the whole history:
   const whole = new KeptLines(maxLines);
-  // The same with the tap's lines. They are needed if the key's value was `overwritten`, because
-  // only the tap shows a renewal of that kind.
-  const withTap = new KeptLines(maxLines);
-  let needsTap = false;
+  // The same with the proxy's lines. They are needed if the key's value was `overwritten`, because
+  // only the proxy shows a renewal of that kind.
+  const withProxy = new KeptLines(maxLines);
+  let needsProxy = false;
   // To draw an excerpt: its own lines, and the earlier lines that still matter.
   const excerpt = new KeptLines(maxLines);
   const before = new KeptLines(maxLines);
@@ -80,10 +80,10 @@ export const timelineOf = async (
   await eachLine(bytes, (data, from, to) => {
     line += 1;
     const text = data.subarray(from, to);
-    withTap.add(text);
-    needsTap ||= withTap.lines !== undefined && text.includes('"what":"overwritten"');
+    withProxy.add(text);
+    needsProxy ||= withProxy.lines !== undefined && text.includes('"what":"overwritten"');
     // The first bytes of a line name its writer.
-    if (isTapLine(text.toString('latin1', 0, 20))) return;
+    if (isProxyLine(text.toString('latin1', 0, 20))) return;
     whole.add(text);
     if (line > last) linesAfter += 1;
     if (!overlap || linesAfter > CONTEXT_LINES) return;
@@ -94,7 +94,8 @@ export const timelineOf = async (
     leadIn.push(Buffer.from(text));
     if (leadIn.length > CONTEXT_LINES) keepIfStillRelevant(leadIn.shift() as Buffer);
   });
-  if (whole.lines) return buildTimeline(await eventsIn((needsTap && withTap.lines) || whole.lines));
+  if (whole.lines)
+    return buildTimeline(await eventsIn((needsProxy && withProxy.lines) || whole.lines));
   if (!overlap || !excerpt.lines || !before.lines) return undefined;
   return buildTimeline(await eventsIn(excerpt.lines), await eventsIn(before.lines));
 };

@@ -7,7 +7,7 @@
 
 import type { Hold } from '../../history/holds.ts';
 import { RunState } from '../../history/run-state.ts';
-import { TAP } from '../../model/conversation.ts';
+import { PROXY } from '../../model/conversation.ts';
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
 import { grouped } from '../../model/grouped.ts';
 import { processOf } from '../../model/life.ts';
@@ -67,12 +67,12 @@ const MAX_COMPARED_HOLDS = 50;
 
 /**
  * Whether the event counts for the timeline's extent. Bookkeeping does not: the events of the run's
- * conductor and of the recording proxy (the tap), and the start and stop of processes.
+ * conductor and of the recording proxy (the proxy), and the start and stop of processes.
  */
 const isDrawn = ({ writer, type }: HistoryEvent): boolean =>
   type === 'death' ||
   type === 'kill' ||
-  (writer !== 'conductor' && writer !== TAP && type !== 'started' && type !== 'stopped');
+  (writer !== 'conductor' && writer !== PROXY && type !== 'started' && type !== 'stopped');
 
 /**
  * If `events` are only an excerpt, `before` holds the beginning of the history and the earlier

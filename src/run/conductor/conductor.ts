@@ -2,7 +2,7 @@
  * Conducts one run, from its plan to a finished history, which is the log of all its events.
  *
  * The conductor opens a test bed: the servers, the contenders that compete for the lock, and the
- * tap, a proxy that records their requests. It lets the workload (the lock, application or data
+ * proxy, a proxy that records their requests. It lets the workload (the lock, application or data
  * under test) get ready, plays the scenario's story (its steps and faults), stops the contenders,
  * and ends the history. Meanwhile it watches the test's own infrastructure, and aborts the run if
  * that fails. Judging the history is left to execute.ts.
@@ -11,8 +11,8 @@
 import { setMaxListeners } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { hidesHolds, isBlindness, MOST_TAP_BYTES_OF_DATA } from '../../model/conversation.ts';
-import { BlindTapError, BypassError, CrashError, UsageError } from '../../model/errors.ts';
+import { hidesHolds, isBlindness, MOST_PROXY_BYTES_OF_DATA } from '../../model/conversation.ts';
+import { BlindProxyError, BypassError, CrashError, UsageError } from '../../model/errors.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import { plural } from '../../model/phrases.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
@@ -93,7 +93,7 @@ export class Conductor implements Disposable {
   readonly #history: RunHistory;
   readonly #phases: Phase[] = [];
   /**
-   * Aborts when a part of the test itself has failed: Toxiproxy, the tap, or the ledger (the store
+   * Aborts when a part of the test itself has failed: Toxiproxy, the proxy, or the ledger (the store
    * of the test data that holders update). It also aborts when a program connects to a server
    * directly, where no network fault can reach it.
    */
@@ -136,13 +136,13 @@ export class Conductor implements Disposable {
    */
   async run(runtime: Runtime): Promise<void> {
     this.#history.watch.onEvent((event) => {
-      // The tap reports when it is full, is overloaded or cannot parse the traffic. That ends the
+      // The proxy reports when it is full, is overloaded or cannot parse the traffic. That ends the
       // run if the test relies on those requests to tell when the application held its lock.
       const hasLostHolds = isBlindness(event) && hidesHolds(event, this.#history.begin.witness);
-      const hasLostTrials = event.type === 'tap-full' && this.#keys.tapped.recordsAll;
+      const hasLostTrials = event.type === 'tap-full' && this.#keys.proxied.recordsAll;
       if (hasLostHolds || hasLostTrials) {
         this.#failure.abort(
-          new BlindTapError(
+          new BlindProxyError(
             'the run was ended early, because the proxy could not follow its requests',
           ),
         );
@@ -152,9 +152,9 @@ export class Conductor implements Disposable {
       const { reason } = this.#failure.signal;
       // The waits that an abort has interrupted may fail with errors of their own.
       if (reason instanceof UsageError) throw reason;
-      if (!(reason instanceof BlindTapError)) throw this.#bed?.withTlsCause(error) ?? error;
+      if (!(reason instanceof BlindProxyError)) throw this.#bed?.withTlsCause(error) ?? error;
       // The history itself says why the run has ended, so it gets its `end` line. The empty map and
-      // the 0 mean that neither the contenders nor the tap have reported how many lines they wrote.
+      // the 0 mean that neither the contenders nor the proxy have reported how many lines they wrote.
       this.#history.end(new Map(), 0);
       throw reason;
     });
@@ -227,7 +227,7 @@ export class Conductor implements Disposable {
       key: this.#mainKey,
       cluster: bed.cluster,
       contenders: bed.contenders,
-      tap: bed.tap,
+      proxy: bed.proxy,
       history: this.#history,
       clock,
       seed,
@@ -249,7 +249,7 @@ export class Conductor implements Disposable {
   async #endHistory(bed: Testbed, runtime: Runtime, start: Nanos): Promise<void> {
     const { cluster, contenders } = bed;
     const { tally } = this.#history;
-    const tapLines = await bed.tap.close();
+    const proxyLines = await bed.proxy.close();
     this.#failure.signal.throwIfAborted();
     await checkPatiently(
       (limit) => cluster.checkServers(limit),
@@ -257,7 +257,7 @@ export class Conductor implements Disposable {
       runtime,
       serversOf(this.#servers),
     );
-    this.#history.end(contenders.counts, tapLines);
+    this.#history.end(contenders.counts, proxyLines);
 
     const [failure] = contenders.failures;
     const { contenders: count, ttl } = this.#options.plan.story.workload;
@@ -372,10 +372,10 @@ export class Conductor implements Disposable {
       contenders,
       clockSteps: plan.needs.contenderClocks,
       mayEnd,
-      tap: {
+      proxy: {
         contenders,
-        keys: this.#keys.tapped,
-        mostBytes: this.#keys.tapped.recordsAll ? MOST_TAP_BYTES_OF_DATA : undefined,
+        keys: this.#keys.proxied,
+        mostBytes: this.#keys.proxied.recordsAll ? MOST_PROXY_BYTES_OF_DATA : undefined,
       },
       onFailure: (error) => this.#failure.abort(error),
       program: workload.program && {

@@ -8,7 +8,7 @@
  */
 
 import type { HistoryWriter } from '../../history/writer.ts';
-import { TAP } from '../../model/conversation.ts';
+import { PROXY } from '../../model/conversation.ts';
 import type { Begin } from '../../model/event.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
 import { LiveHistory, type LiveHistoryOptions } from '../../testbed/live-history.ts';
@@ -37,7 +37,7 @@ export class RunHistory extends LiveHistory {
    * Writes the last line. `counted`: the number of lines that each contender reports. For one that
    * has died, the lines in the file count.
    */
-  end(counted: ReadonlyMap<string, number>, tapLines: number): void {
+  end(counted: ReadonlyMap<string, number>, proxyLines: number): void {
     this.finish(); // copies the writers' last lines
     // The keys name a writer and its process: `c1#2` is c1 after one restart.
     const counts: { [writer: string]: number } = {
@@ -45,7 +45,7 @@ export class RunHistory extends LiveHistory {
       ...Object.fromEntries(counted),
       'conductor#1': this.writer.count + 1, // including the line that is written below
     };
-    if (tapLines > 0) counts[`${TAP}#1`] = tapLines;
+    if (proxyLines > 0) counts[`${PROXY}#1`] = proxyLines;
     if (this.nemesisWriter.count > 0) counts['nemesis#1'] = this.nemesisWriter.count;
     this.writer.append({ type: 'end', counts }, this.clock.now());
   }

@@ -4,7 +4,7 @@ import type { BypassError } from '../../model/errors.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
 import type { Story } from '../../model/scenario.ts';
 import type { Clock } from '../../model/time.ts';
-import type { TapControl } from '../../model/trap.ts';
+import type { ProxyControl } from '../../model/trap.ts';
 import type { Cluster } from '../../servers/cluster.ts';
 import type { Contenders } from '../../testbed/contenders.ts';
 import type { Stage } from '../stage.ts';
@@ -17,7 +17,7 @@ export interface StoryContext {
   readonly cluster: Cluster;
   readonly contenders: Contenders;
   /** Controls the proxy that records the contenders' requests, and can hold one back. */
-  readonly tap: TapControl;
+  readonly proxy: ProxyControl;
   readonly history: RunHistory;
   /**
    * Overrides and hooks for the kind of program under test, such as a whole application. If it has

@@ -38,7 +38,7 @@ import {
   type Story,
 } from '../../model/scenario.ts';
 import { type Clock, type Millis, type Nanos, nanosToMillis } from '../../model/time.ts';
-import type { TapControl } from '../../model/trap.ts';
+import type { ProxyControl } from '../../model/trap.ts';
 import { progressOfStep } from '../../report/scenarios/step-in-words.ts';
 import type { Cluster } from '../../servers/cluster.ts';
 import type { ContenderControl } from '../../testbed/contender-control.ts';
@@ -75,7 +75,7 @@ export interface NemesisOptions {
   readonly cluster: Cluster;
   readonly contenders: ContenderControl;
   /** Controls the proxy that records the contenders' requests, and can hold one back. */
-  readonly tap: TapControl;
+  readonly proxy: ProxyControl;
   /** Follows the events of the history, and waits for them. */
   readonly watch: Watch;
   /** Keeps holders in their critical section. By default, gates at its exit do that. */
@@ -246,11 +246,11 @@ export class Nemesis {
   }
 
   get #faultContext(): FaultContext {
-    const { cluster, contenders, tap, clock, random, signal, watch } = this.#options;
+    const { cluster, contenders, proxy, clock, random, signal, watch } = this.#options;
     return {
       cluster,
       contenders,
-      tap,
+      proxy,
       clock,
       random,
       signal,

@@ -125,7 +125,7 @@ export class Play implements AsyncDisposable {
     const { clock } = stage;
     const next: TriggerContext['next'] = (wanted, limit) => watch.next(wanted, limit, abort.signal);
     return {
-      tap: { setTrap: () => Promise.reject(new Error('a play has no tap')) },
+      proxy: { setTrap: () => Promise.reject(new Error('a play has no proxy')) },
       cluster: NO_CLUSTER,
       contenders,
       clock,

@@ -9,7 +9,7 @@ import type { AimableFault } from '../../faults/fault.ts';
 import type { Begin, HistoryEvent } from '../../model/event.ts';
 import type { ContenderSettings } from '../../model/scenario.ts';
 import type { Clock } from '../../model/time.ts';
-import type { TapControl } from '../../model/trap.ts';
+import type { ProxyControl } from '../../model/trap.ts';
 import type { Trial } from '../../model/trial.ts';
 import type { ContenderControl } from '../../testbed/contender-control.ts';
 import type { Watch } from '../../testbed/watch.ts';
@@ -22,7 +22,7 @@ export interface TrialsOptions {
   readonly settings: ContenderSettings;
   readonly contenders: ContenderControl;
   /** Controls the proxy that records the contenders' requests, and can hold one back. */
-  readonly tap: TapControl;
+  readonly proxy: ProxyControl;
   /** Follows the events of the history, and waits for them. */
   readonly watch: Watch;
   readonly log: NemesisLog;

@@ -7,7 +7,7 @@
 import type { FaultContext } from '../../faults/fault.ts';
 import { findNodes } from '../../faults/target.ts';
 import type { RunPeriods } from '../../history/run-periods.ts';
-import { TAP } from '../../model/conversation.ts';
+import { PROXY } from '../../model/conversation.ts';
 import { pause, until } from '../../model/deadline.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import { processOf } from '../../model/life.ts';
@@ -61,11 +61,11 @@ const OUTCOMES: readonly HistoryEvent['type'][] = ['ok', 'fail', 'info'];
 type EventTrigger = Extract<Trigger, { on: 'event' }>;
 
 /**
- * Lines of the recording proxy (`TAP`) never trigger a step. Nor does a pause (`gap`) of a program
+ * Lines of the recording proxy (`PROXY`) never trigger a step. Nor does a pause (`gap`) of a program
  * that a contender has started, as opposed to a pause of the contender itself.
  */
 const hasType = (event: HistoryEvent, type: EventTrigger['type']): boolean => {
-  if (event.writer === TAP || (event.type === 'gap' && event.program)) return false;
+  if (event.writer === PROXY || (event.type === 'gap' && event.program)) return false;
   return type === 'done' ? OUTCOMES.includes(event.type) : event.type === type;
 };
 

@@ -25,7 +25,7 @@ const ENDLESS_DELAY: Millis = 3_600_000;
 /**
  * The `limit_data` value that blocks connections that begin while the link is down. A real link
  * would not let them connect. Toxiproxy accepts them, and their requests would arrive later, even
- * if the client has left. (The tap, our relay in front of the link, keeps such connections of the
+ * if the client has left. (The proxy, our relay in front of the link, keeps such connections of the
  * programs under test waiting, so those do not get here.)
  *
  * `limit_data` allows a connection `bytes` minus the bytes it has sent, in 64 bits that overflow.

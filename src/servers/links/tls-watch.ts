@@ -10,7 +10,7 @@ import { capabilitiesIn, HEADER, isMysqlGreeting, SSL } from './mysql-greeting.t
  * - `declined`: PostgreSQL has said no to the client's request for TLS.
  * - `not-offered`: the client has waited for MySQL's greeting, which offers no TLS.
  * - `hello`: the client has begun with a TLS handshake.
- * - `certificate`: the tap presents its own certificate to the client.
+ * - `certificate`: the proxy presents its own certificate to the client.
  * - `readable`: the client goes on, and the proxy can read it.
  * - `encrypted`: client and server have agreed on TLS, and the proxy cannot read it.
  */
@@ -71,7 +71,7 @@ export class TlsWatch {
     this.#awaited = 'nothing';
   }
 
-  /** The tap has ended the client's TLS, so further chunks are decrypted. */
+  /** The proxy has ended the client's TLS, so further chunks are decrypted. */
   onDecrypted(): void {
     this.#note('certificate', 'first-bytes');
   }

@@ -39,7 +39,7 @@ type ProgramName =
   | 'src/testbed/contender/clock-steps'
   | 'src/testbed/docker-guard/stand-in'
   | 'src/cli/server-host/main'
-  | 'src/servers/tap-thread'
+  | 'src/servers/proxy-thread'
   | 'src/logs/log-thread';
 
 /** The built program, or its source through tsx (in tests). */

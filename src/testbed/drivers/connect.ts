@@ -142,7 +142,7 @@ type Connection = Pick<
 
 /** The address of each server's link, without the proxy that records requests. */
 const linksOf = ({ servers }: ContenderContext): ReadonlyMap<string, Address> =>
-  new Map(servers.nodes.map(({ name, address, untapped }) => [name, untapped ?? address]));
+  new Map(servers.nodes.map(({ name, address, unproxied }) => [name, unproxied ?? address]));
 
 /**
  * Opens two readers of the lock's key. `lookup` asks the servers directly. `linkedLookup` asks

@@ -72,7 +72,7 @@ export class OtherHolders implements AsyncDisposable {
    * operation `f`, and `ok` its success. `observed` is a reading of the key on all servers.
    */
   #read(): void {
-    for (const event of this.#tail.readWithoutTap()) {
+    for (const event of this.#tail.readWithoutProxy()) {
       if (event.type === 'invoke' && event.f === 'release') this.#noteRelease(event);
       else if (event.type === 'observed') this.#noteObservation(event);
       else if (event.type === 'ok' && event.f === 'acquire') this.#noteGrant(event);

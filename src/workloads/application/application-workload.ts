@@ -101,9 +101,9 @@ const withTrials = (
   trialsOf: (options) =>
     new Trials(options, (trialStage) => {
       const { detainer } = stage;
-      const { tap, watch } = options;
+      const { proxy, watch } = options;
       return detainer && callsWork
-        ? new ApplicationMoves({ ...trialStage, detainer, tap, watch, takesTurns })
+        ? new ApplicationMoves({ ...trialStage, detainer, proxy, watch, takesTurns })
         : selfDrivenMoves(trialStage);
     }),
 });

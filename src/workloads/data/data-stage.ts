@@ -127,7 +127,7 @@ class Instances implements AsyncDisposable {
     const { learned, deaf } = await learning.catch((error) => withUnusedDatabase(bed, error));
     warnOfOtherDatabases(bed);
     if (!learned) return undefined;
-    for (const warning of tlsWarningsOf(bed.testbed.tap.tlsSigns)) bed.warn(warning);
+    for (const warning of tlsWarningsOf(bed.testbed.proxy.tlsSigns)) bed.warn(warning);
     const workTraits = workTraitsOf(bed.workCalls.all, learned.profile);
     return { ...learned, profile: { ...learned.profile, ...workTraits, ...deaf } };
   }

@@ -3,7 +3,7 @@
  * run/workload.ts). The test calls a service, and checks the data that
  * those calls leave. README.md in this folder describes the whole flow.
  *
- * The *tap* is the proxy that records the service's requests. A *story* is the list of steps that a
+ * The *proxy* is the proxy that records the service's requests. A *story* is the list of steps that a
  * scenario has for one kind of servers.
  */
 
@@ -36,13 +36,13 @@ import { openDataStage, type RunCompany } from './data-stage.ts';
 const TRIAL_LIMIT: Millis = 4 * LONGEST_SETTLE;
 
 /**
- * Any request may matter to the data, so the tap records all. `isPreflight` makes it store keys,
+ * Any request may matter to the data, so the proxy records all. `isPreflight` makes it store keys,
  * but no values. No lock is known, so the other lists are empty.
  */
 const KEYS: WorkloadKeys = {
   contended: [],
   toRemove: [],
-  tapped: { exact: [], patterns: ['*'], isPreflight: true, recordsAll: true },
+  proxied: { exact: [], patterns: ['*'], isPreflight: true, recordsAll: true },
   watchesQueue: false,
 };
 
@@ -116,8 +116,8 @@ const runOf = (
   // none of the service's options.
   const source = { ...service.source, service: {} };
   // A call to the work address is recorded, and can be held back, like a query.
-  const { work, tap } = context.bed;
-  work.proxyFor = (copy, server) => tap.tapWork(copy, server, service.source.service?.call);
+  const { work, proxy } = context.bed;
+  work.proxyFor = (copy, server) => proxy.proxyWork(copy, server, service.source.service?.call);
   return {
     assignment: {
       ...assignCustomLock({ source, on: onTopology.on }, context.bed.cluster, context),

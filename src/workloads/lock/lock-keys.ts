@@ -1,6 +1,6 @@
 /**
  * Works out which keys on the servers belong to the lock under test. A run needs them to tell the
- * tap (the relay that records the contenders' requests) what to watch, and to clean up the user's
+ * proxy (the relay that records the contenders' requests) what to watch, and to clean up the user's
  * own servers afterwards.
  *
  * A built-in lock names its keys itself. For a custom lock or an application they come from the
@@ -16,7 +16,7 @@ import type { LockDefinition } from '../../model/lock.ts';
 import type { Story } from '../../model/scenario.ts';
 import { hasAbility } from '../../model/topology.ts';
 import type { KeyNames, ScenarioPlan, WorkloadKeys } from '../../run/workload.ts';
-import type { LockKeySpec } from '../../servers/links/tap/lock-keys.ts';
+import type { LockKeySpec } from '../../servers/links/proxy/lock-keys.ts';
 import { lockOn } from './planning/plan-lock-run.ts';
 
 export const keysOfLock = (
@@ -29,7 +29,7 @@ export const keysOfLock = (
     contended,
     // Permanent keys are those that the lock never deletes, such as a counter of fencing tokens.
     toRemove: contended.flatMap((key) => [key, ...(lock.permanentKeys?.(key) ?? [])]),
-    tapped: tappedKeysOf(lockOn(topology, lock).customLock, contended, lockName),
+    proxied: proxiedKeysOf(lockOn(topology, lock).customLock, contended, lockName),
     watchesQueue: hasQueue(lock, story) && killsContender(story),
   };
 };
@@ -45,8 +45,8 @@ const hasQueue = ({ customLock }: LockDefinition, story: Story): boolean =>
 const killsContender = ({ steps }: Story): boolean =>
   steps.some((step) => 'inject' in step && effectsOf(step.inject.kind).killsContender);
 
-/** Tells the tap which keys and patterns count as the lock. */
-const tappedKeysOf = (
+/** Tells the proxy which keys and patterns count as the lock. */
+const proxiedKeysOf = (
   customLock: CustomLock | undefined,
   contended: readonly string[],
   lockName: string,
@@ -57,7 +57,7 @@ const tappedKeysOf = (
   const description = foundLock ?? service?.locks;
   const pattern = description?.pattern ?? (jobLock ? patternOf(jobLock) : undefined);
   const patterns = pattern === undefined ? [] : [pattern];
-  // The busiest key is the one that the service locks most often. Naming it lets the tap treat it
+  // The busiest key is the one that the service locks most often. Naming it lets the proxy treat it
   // as a lock even before its first acquire.
   if (pattern !== undefined && service?.busiestKey !== undefined) patterns.push(service.busiestKey);
   // A lock for periodic work may have the number or the time of the period in its key.

@@ -21,7 +21,7 @@ describe('residue', () => {
     expect(check(story)).toMatchObject({ verdict: 'pass', values: { left: 0 } });
   });
 
-  it('does not blame the lock for a key while the machine hardly ran the tap', () => {
+  it('does not blame the lock for a key while the machine hardly ran the proxy', () => {
     const story = new HistoryBuilder().turn('c1').wait(600);
     story
       .line('tap', { type: 'gap', from: story.now - 400e6, to: story.now, cpu: 0 })

@@ -164,9 +164,9 @@ export class Residue implements Checker {
     if (!done || from - done.at <= CLEANUP_TIME || !this.#isHealthySince(node, done.since)) {
       return undefined;
     }
-    // If the machine starved the test's proxy (the tap), a request may have arrived after its
+    // If the machine starved the test's proxy (the proxy), a request may have arrived after its
     // release.
-    if (this.#run.pauses.starvedTap(done.since, from) || this.#lackedLeader(done.at)) {
+    if (this.#run.pauses.starvedProxy(done.since, from) || this.#lackedLeader(done.at)) {
       return undefined;
     }
     // A release whose outcome is unknown. A key that outlives a whole lease after that must have

@@ -3,7 +3,7 @@
  * the machine was too slow or the lock's timeout is too short. The history cannot tell which, so
  * the liveness check does not count that time against the lock.
  *
- * A built-in lock reports its timeouts. A user's lock shows a timeout only at the tap (the test's
+ * A built-in lock reports its timeouts. A user's lock shows a timeout only at the proxy (the test's
  * recording proxy), as a connection that closes before its reply.
  */
 
@@ -38,11 +38,11 @@ export class SilentServers {
    * Failed attempts at the lock, as the lock reported them. One attempt may ask several servers.
    */
   readonly #attempts: Sample[] = [];
-  /** Single requests to a server, as the tap saw them. */
+  /** Single requests to a server, as the proxy saw them. */
   readonly #requests: Sample[] = [];
   /** By connection: when the request was sent that waits for its reply. */
   readonly #pending = new Map<number, Nanos>();
-  /** By contender and node: when the last reply passed the tap. */
+  /** By contender and node: when the last reply passed the proxy. */
   readonly #heardAt = new Map<string, Nanos>();
 
   constructor(run: RunState) {
@@ -106,8 +106,8 @@ export class SilentServers {
    * answering.
    */
   excuse(from: Nanos, to: Nanos): string | undefined {
-    // If the tap itself got too little CPU time, every request was delayed.
-    if (this.#run.pauses.starvedTap(from, to)) return STARVATION;
+    // If the proxy itself got too little CPU time, every request was delayed.
+    if (this.#run.pauses.starvedProxy(from, to)) return STARVATION;
     const { contenders } = this.#run.begin;
     // A ZooKeeper that is starting may accept a connection, and neither answer nor close it.
     if (

@@ -190,7 +190,7 @@ describe('a standstill', () => {
     });
   });
 
-  it('is not known where the machine did not run the tap for much of the time', () => {
+  it('is not known where the machine did not run the proxy for much of the time', () => {
     const withPauses = (length: number) => {
       const story = new HistoryBuilder().turn('c1');
       for (let second = 0; second < 8; second += 1) {
@@ -259,7 +259,7 @@ describe('a standstill', () => {
     ['all', 8, 'inconclusive'],
     ['only its first', 1, 'fail'],
   ])(
-    'is judged by the tap where a program gives up %s requests before their reply',
+    'is judged by the proxy where a program gives up %s requests before their reply',
     (_, timeouts, verdict) => {
       const story = new HistoryBuilder().turn('c1');
       for (let id = 1; id <= 8; id += 1) {

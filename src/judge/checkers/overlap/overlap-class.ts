@@ -28,7 +28,7 @@ import type { HoldSource } from '../../../history/lock-model.ts';
 import { lapseOf, lastSeenAlive, lossOf } from '../../../history/loss.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { NEVER } from '../../../history/time-span.ts';
-import { TAP } from '../../../model/conversation.ts';
+import { PROXY } from '../../../model/conversation.ts';
 import type { OverlapClass } from '../../../model/failures.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { processOf } from '../../../model/life.ts';
@@ -234,9 +234,11 @@ export const connectionEndOf = (earlier: Grant, later: Grant, run: RunState): Na
   ) {
     return undefined;
   }
-  // The test's proxy (`TAP`) records a closed connection late, and later still if it was paused.
+  // The test's proxy (`PROXY`) records a closed connection late, and later still if it was paused.
   const until =
-    later.okAt + RECORDING_LAG + run.pauses.longest(TAP, earlier.start, later.okAt + RECORDING_LAG);
+    later.okAt +
+    RECORDING_LAG +
+    run.pauses.longest(PROXY, earlier.start, later.okAt + RECORDING_LAG);
   return run.traffic.disconnectsOf(processOf(earlier.contender), earlier.start, until)[0];
 };
 

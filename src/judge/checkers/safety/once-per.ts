@@ -15,7 +15,7 @@ import type { Hold } from '../../../history/holds.ts';
 import type { RunPeriods } from '../../../history/run-periods.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { withEffect } from '../../../history/work-record.ts';
-import { TAP } from '../../../model/conversation.ts';
+import { PROXY } from '../../../model/conversation.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { processOf } from '../../../model/life.ts';
 import { list, plural, span } from '../../../model/phrases.ts';
@@ -253,9 +253,9 @@ export class OncePer implements Checker {
       enterAt < to && (end === 'open' || endAt + (end === 'death' ? recoveryTime : 0) > from);
     const wasPausedLong = (process: string): boolean =>
       pauses.longest(process, from - periodLength, to) > periodLength / 4;
-    // `TAP` is the test's proxy, which every request passes.
+    // `PROXY` is the test's proxy, which every request passes.
     return (
-      hadFault || this.#holds.some(wasInTheWay) || [...begin.contenders, TAP].some(wasPausedLong)
+      hadFault || this.#holds.some(wasInTheWay) || [...begin.contenders, PROXY].some(wasPausedLong)
     );
   }
 

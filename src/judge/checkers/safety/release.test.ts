@@ -47,7 +47,7 @@ describe('release', () => {
   it.each([
     ['pass', 'c2'],
     ['fail', 'c1'],
-  ])('is %s for the release of c1 if the tap saw %s delete the key', (verdict, by) => {
+  ])('is %s for the release of c1 if the proxy saw %s delete the key', (verdict, by) => {
     const story = new HistoryBuilder({ ttl: 10_000 })
       .acquireAndEnter('c2', { nodes: ['redis-1'] })
       .wait(5);

@@ -1,6 +1,6 @@
 /**
  * The zod schema of a `trial` step in a scenario file. A trial injects a fault at one request of
- * one contender, the victim, while another, the rival, asks for the lock. The tap, a proxy in front
+ * one contender, the victim, while another, the rival, asks for the lock. The proxy, a proxy in front
  * of the servers, holds that request back. Afterwards the trial checks that the lock still works.
  * Editors show these descriptions to users.
  */
@@ -57,7 +57,7 @@ export const trialForm = (fault: z.ZodType<object>) =>
         .union([z.enum(REQUEST_FAULTS), fault])
         .optional()
         .describe(
-          'What the tap does to the request, or a fault that comes while its reply is held back.',
+          'What the proxy does to the request, or a fault that comes while its reply is held back.',
         ),
       lasts: z
         .union([z.enum(TRIAL_LENGTHS), z.number().positive()])

@@ -1,12 +1,12 @@
 /**
- * Interprets an HTTP request to Consul for the tap, the relay that records clients' requests. It
+ * Interprets an HTTP request to Consul for the proxy, the relay that records clients' requests. It
  * yields a text for the run's history, the keys that the request names, and what it may do to their
  * locks. For example, `PUT /v1/kv/orders?acquire=<session>` may acquire `orders`.
  *
  * Only the query parameters that locks use are read, since another one may be an access token.
  */
 import type { Millis } from '../../../model/time.ts';
-import { type HttpMessage, jsonIn } from '../../links/tap/http-messages.ts';
+import { type HttpMessage, jsonIn } from '../../links/proxy/http-messages.ts';
 import { millisOf } from './duration.ts';
 
 /** What a request may do to the holder of a key. */

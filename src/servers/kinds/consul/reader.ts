@@ -1,14 +1,14 @@
 /**
- * Parses one client's HTTP connection to Consul for the tap, the relay that records clients'
+ * Parses one client's HTTP connection to Consul for the proxy, the relay that records clients'
  * requests. It describes each request and its reply for the run's history, with details only if
  * they concern the lock. It also passes them to `ConsulWrites`, which finds the request behind each
  * change of a key.
  */
 import type { Topic } from '../../../model/conversation.ts';
-import { type HttpMessage, HttpMessages, jsonIn } from '../../links/tap/http-messages.ts';
-import type { LockKeys } from '../../links/tap/lock-keys.ts';
-import { described, type MessageReader } from '../../links/tap/observed-protocol.ts';
-import type { Reply, Request } from '../../links/tap/protocol.ts';
+import { type HttpMessage, HttpMessages, jsonIn } from '../../links/proxy/http-messages.ts';
+import type { LockKeys } from '../../links/proxy/lock-keys.ts';
+import { described, type MessageReader } from '../../links/proxy/observed-protocol.ts';
+import type { Reply, Request } from '../../links/proxy/protocol.ts';
 import { type ConsulCall, consulCallOf, shortId } from './calls.ts';
 import type { ConsulWrites } from './writes.ts';
 

@@ -13,8 +13,8 @@ import {
   type ReportedChange,
   type SentRequest,
   type Suspect,
-} from '../../links/tap/attribution.ts';
-import { jsonIn } from '../../links/tap/http-messages.ts';
+} from '../../links/proxy/attribution.ts';
+import { jsonIn } from '../../links/proxy/http-messages.ts';
 import type { ConsulCall, ConsulWrite } from './calls.ts';
 
 /** The fact that a session holds a key. */

@@ -1,5 +1,5 @@
 /**
- * Interprets the calls of etcd's API for the tap, the relay that records clients' requests. For
+ * Interprets the calls of etcd's API for the proxy, the relay that records clients' requests. For
  * each call that locks use, it says which keys it names, what it may write, and how to summarise
  * its reply. For example, a transaction that creates a lock reads `Txn Put orders`, and its reply
  * `succeeded` or `comparison failed`.

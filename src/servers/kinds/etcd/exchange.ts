@@ -5,9 +5,9 @@
  * to `EtcdWrites`, which finds the request behind each change of a key.
  */
 import type { Topic } from '../../../model/conversation.ts';
-import type { SentRequest } from '../../links/tap/attribution.ts';
-import type { LockKeys } from '../../links/tap/lock-keys.ts';
-import type { Reply, Request } from '../../links/tap/protocol.ts';
+import type { SentRequest } from '../../links/proxy/attribution.ts';
+import type { LockKeys } from '../../links/proxy/lock-keys.ts';
+import type { Reply, Request } from '../../links/proxy/protocol.ts';
 import { type EtcdCall, etcdCallOf, isInRange } from './calls.ts';
 import type { Fields } from './fields.ts';
 import type { CallOutcome, EtcdWrites } from './writes.ts';

@@ -4,7 +4,7 @@
  * offset at which it ends in the chunk. Frames that only keep the connection going, such as PING,
  * SETTINGS and WINDOW_UPDATE, are skipped: their number varies from run to run.
  */
-import type { Ending } from '../../links/tap/observed-protocol.ts';
+import type { Ending } from '../../links/proxy/observed-protocol.ts';
 import { HeaderDecoder } from './hpack.ts';
 
 export type GrpcEvent = { readonly stream: number } & (

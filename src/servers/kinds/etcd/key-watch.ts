@@ -15,10 +15,10 @@ import { abortedAfter, pause } from '../../../model/deadline.ts';
 import { sendRequest } from '../../../model/http.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
-import type { Attributed } from '../../links/tap/attribution.ts';
-import { keepAttached } from '../../links/tap/keep-attached.ts';
-import { type LockPlace, lockPlaceOf } from '../../links/tap/lock-place.ts';
-import type { KeyWatch, KindContext } from '../../links/tap/protocol.ts';
+import type { Attributed } from '../../links/proxy/attribution.ts';
+import { keepAttached } from '../../links/proxy/keep-attached.ts';
+import { type LockPlace, lockPlaceOf } from '../../links/proxy/lock-place.ts';
+import type { KeyWatch, KindContext } from '../../links/proxy/protocol.ts';
 import { inHex } from './calls.ts';
 import type { EtcdWrites } from './writes.ts';
 

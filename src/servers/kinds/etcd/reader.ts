@@ -1,14 +1,14 @@
 /**
- * Parses one client's connection to etcd for the tap, the relay that records clients' requests.
+ * Parses one client's connection to etcd for the proxy, the relay that records clients' requests.
  * etcd serves gRPC and a JSON gateway on the same port, so there is a reader for each, and the
  * client's first bytes choose between them. Both hand their messages to an `EtcdExchange`, which
  * describes the requests and replies of one gRPC stream or one HTTP request.
  */
 import { parseExactJson } from '../../../model/exact-json.ts';
-import { HttpMessages, jsonIn } from '../../links/tap/http-messages.ts';
-import type { LockKeys } from '../../links/tap/lock-keys.ts';
-import { described, type MessageReader } from '../../links/tap/observed-protocol.ts';
-import type { Reply } from '../../links/tap/protocol.ts';
+import { HttpMessages, jsonIn } from '../../links/proxy/http-messages.ts';
+import type { LockKeys } from '../../links/proxy/lock-keys.ts';
+import { described, type MessageReader } from '../../links/proxy/observed-protocol.ts';
+import type { Reply } from '../../links/proxy/protocol.ts';
 import { EtcdExchange } from './exchange.ts';
 import { jsonFields, protobufFields } from './fields.ts';
 import { type GrpcEvent, GrpcFrames, PREFACE } from './grpc-frames.ts';

@@ -13,7 +13,7 @@ import {
   type ReportedChange,
   type SentRequest,
   type Suspect,
-} from '../../links/tap/attribution.ts';
+} from '../../links/proxy/attribution.ts';
 import { type EtcdCall, type EtcdWrite, isInRange } from './calls.ts';
 import type { Fields } from './fields.ts';
 

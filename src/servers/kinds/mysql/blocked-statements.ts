@@ -7,8 +7,8 @@
  * that is refreshed only after nobody has read it for 0.1 s, so polling would freeze it.
  */
 
+import { describeMysql } from './proxy.ts';
 import type { Session } from './session.ts';
-import { describeMysql } from './tap.ts';
 
 const RUNNING = 'select id, state, info from information_schema.processlist where info is not null';
 const WAITING_STATE = /^(?:User lock|Waiting for (?!query cache).* lock)$/;

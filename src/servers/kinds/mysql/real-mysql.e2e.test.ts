@@ -1,4 +1,4 @@
-/** The tap and the store on MySQL itself, with its default authentication and TLS. */
+/** The proxy and the store on MySQL itself, with its default authentication and TLS. */
 import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,9 +6,9 @@ import { promisify } from 'node:util';
 import { createConnection, type SslOptions } from 'mysql2/promise';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { Address } from '../../../model/topology.ts';
-import { newCertificate } from '../../links/tap/certificate.ts';
+import { newCertificate } from '../../links/proxy/certificate.ts';
+import { withProxiedData } from '../../proxied-data.fixture.ts';
 import { lookForProgram } from '../../runtime/programs.ts';
-import { withTappedData } from '../../tapped-data.fixture.ts';
 import { ACCOUNT, MYSQL_SERVERS, mysqlFolderOf, prepareMysql } from './real-mysql.fixture.ts';
 import { mysqlStore } from './store.ts';
 
@@ -33,7 +33,7 @@ describe.for(MYSQL_SERVERS.filter(lookForProgram))('%s', (server) => {
   afterAll(() => mysql[Symbol.dispose]());
 
   it("reads the queries of MySQL's own client, which makes its first login over TLS", () =>
-    withTappedData(mysql.command, async (data) => {
+    withProxiedData(mysql.command, async (data) => {
       const { host, port } = data.addressOf('c1');
       const { stdout } = await promisify(execFile)(join(mysqlFolderOf(server), 'bin/mysql'), [
         ...['--no-defaults', `--host=${host}`, `--port=${port}`, `--user=${ACCOUNT.user}`],
@@ -45,7 +45,7 @@ describe.for(MYSQL_SERVERS.filter(lookForProgram))('%s', (server) => {
     }));
 
   it('holds a commit and cuts a connection inside TLS', () =>
-    withTappedData(`${mysql.command} --require-secure-transport`, async (data) => {
+    withProxiedData(`${mysql.command} --require-secure-transport`, async (data) => {
       const one = await connect(data.addressOf('c1'));
       const other = await connect(data.addressOf('c2'));
       using store = storeAt(data.addressOf('c2'));
@@ -75,14 +75,14 @@ describe.for(MYSQL_SERVERS.filter(lookForProgram))('%s', (server) => {
     const { certificate, key } = await newCertificate();
     const file = join(mysql.folder, 'own.pem');
     writeFileSync(file, `${certificate}${key}`);
-    await withTappedData(`${mysql.command} --ssl-cert=${file} --ssl-key=${file}`, async (data) => {
+    await withProxiedData(`${mysql.command} --ssl-cert=${file} --ssl-key=${file}`, async (data) => {
       const query = await connect(data.addressOf('c1'), { ca: String(certificate) });
       expect(await query('select 7')).toEqual([[7]]);
     });
   });
 
   it('watches and restores a second database, with foreign keys between the two', () =>
-    withTappedData(mysql.command, async (data) => {
+    withProxiedData(mysql.command, async (data) => {
       using store = storeAt(data.addressOf('c2'));
       const query = await connect(data.addressOf('c1'));
       await query(`create database billing; create table users (id int primary key);
@@ -102,7 +102,7 @@ describe.for(MYSQL_SERVERS.filter(lookForProgram))('%s', (server) => {
     }));
 
   it('saves, restores and dumps its types of columns, from the very first login', () =>
-    withTappedData(mysql.command, async (data) => {
+    withProxiedData(mysql.command, async (data) => {
       using store = storeAt(data.addressOf('c2'));
       expect(await store.isEmpty()).toBe(true);
       const query = await connect(data.addressOf('c1'));

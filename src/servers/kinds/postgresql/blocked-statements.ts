@@ -4,7 +4,7 @@
  */
 
 import type { Client } from 'pg';
-import { describeStatement } from './tap/statement.ts';
+import { describeStatement } from './proxy/statement.ts';
 
 /**
  * `pg_blocking_pids` covers rows, tables and advisory locks. The state is null if our role may not

@@ -9,8 +9,8 @@
 import { abortedAfter, pause, within } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
-import { keepAttached } from '../../links/tap/keep-attached.ts';
-import type { KeyWatch, KindContext } from '../../links/tap/protocol.ts';
+import { keepAttached } from '../../links/proxy/keep-attached.ts';
+import type { KeyWatch, KindContext } from '../../links/proxy/protocol.ts';
 import { ZookeeperServer } from './server.ts';
 import { text, ZookeeperConnection } from './wire-client.ts';
 import type { ZookeeperWrites } from './writes.ts';

@@ -1,14 +1,14 @@
 /**
- * Parses one client's connection to ZooKeeper for the tap, the relay that records clients'
+ * Parses one client's connection to ZooKeeper for the proxy, the relay that records clients'
  * requests: first the handshake, and then requests, replies and notifications. It describes each
  * for the run's history, with paths only if they concern the lock. It also passes requests and
  * their results to `ZookeeperWrites`, which finds the request behind each change of a znode.
  */
 import type { Topic } from '../../../model/conversation.ts';
-import type { SentRequest } from '../../links/tap/attribution.ts';
-import type { LockKeys } from '../../links/tap/lock-keys.ts';
-import type { Ending, MessageReader } from '../../links/tap/observed-protocol.ts';
-import type { Reply, Request } from '../../links/tap/protocol.ts';
+import type { SentRequest } from '../../links/proxy/attribution.ts';
+import type { LockKeys } from '../../links/proxy/lock-keys.ts';
+import type { Ending, MessageReader } from '../../links/proxy/observed-protocol.ts';
+import type { Reply, Request } from '../../links/proxy/protocol.ts';
 import {
   EVENTS,
   errorName,

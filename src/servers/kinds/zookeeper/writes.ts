@@ -16,7 +16,7 @@ import {
   type ReportedChange,
   type SentRequest,
   type Suspect,
-} from '../../links/tap/attribution.ts';
+} from '../../links/proxy/attribution.ts';
 import { isSequential, withoutNumber } from './queue-order.ts';
 import {
   isRefusalCode,

@@ -9,8 +9,8 @@
  */
 import type { ChangeKind } from '../../../model/conversation.ts';
 import type { Millis } from '../../../model/time.ts';
-import type { Attributed } from '../../links/tap/attribution.ts';
-import type { KindContext } from '../../links/tap/protocol.ts';
+import type { Attributed } from '../../links/proxy/attribution.ts';
+import type { KindContext } from '../../links/proxy/protocol.ts';
 import { byNumber, pathOfLock } from './queue-order.ts';
 import {
   flag,

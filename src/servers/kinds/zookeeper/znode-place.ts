@@ -3,8 +3,8 @@
  * by creating sequential children, whose names end in a number that the server assigns. So
  * `/orders/lock-0000000007` is the entry `lock-0000000007` in the queue of the lock `/orders`.
  */
-import type { LockKeys } from '../../links/tap/lock-keys.ts';
-import { type LockPlace, lockPlaceOf } from '../../links/tap/lock-place.ts';
+import type { LockKeys } from '../../links/proxy/lock-keys.ts';
+import { type LockPlace, lockPlaceOf } from '../../links/proxy/lock-place.ts';
 import { isSequential, pathOfLock } from './queue-order.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { TapLines } from '../witness/tap-lines.fixture.ts';
+import { ProxyLines } from '../witness/proxy-lines.fixture.ts';
 import { commonPatternOf } from './lock-forms.ts';
 import { isHandedOver, keyUsesIn } from './request-holds.ts';
 import {
@@ -9,14 +9,14 @@ import {
   whyNoWitness,
 } from './service-traits.ts';
 
-const traitsOf = ({ events }: TapLines, key?: string) => {
+const traitsOf = ({ events }: ProxyLines, key?: string) => {
   const uses = keyUsesIn(events, key);
   const kind = chooseKeyFamily(uses, undefined, key === undefined ? {} : { key });
   return kind && serviceOnRedis(kind, { uses, log: undefined, loadedAt: undefined });
 };
 
-const withOtherKeys = (): TapLines =>
-  new TapLines()
+const withOtherKeys = (): ProxyLines =>
+  new ProxyLines()
     .calls('c1', 'SET', 'cache:1', { what: 'created', ttl: 60_000 })
     .calls('c1', 'SET NX', 'session:1', { what: 'created', ttl: 60_000 })
     .calls('c1', 'SET', 'session:1', { what: 'overwritten' })
@@ -52,7 +52,7 @@ it('finds the keys, the lease, the release and the key that comes again', () => 
 });
 
 it('finds a lock whose lease always ends before its release', () => {
-  const lines = new TapLines()
+  const lines = new ProxyLines()
     .takes('c1', 'order:7')
     .wait(1_000)
     .expires('order:7')
@@ -65,7 +65,7 @@ it('finds a lock whose lease always ends before its release', () => {
 });
 
 it('counts the GET before a DEL as the start of the release, and no renewal', () => {
-  const lines = new TapLines()
+  const lines = new ProxyLines()
     .takes('c1', 'a')
     .wait(500)
     .calls('c1', 'PEXPIRE', 'a', { what: 'renewed', ttl: 1_000 });
@@ -77,7 +77,7 @@ it('counts the GET before a DEL as the start of the release, and no renewal', ()
 });
 
 it('finds one holder at a time if a release overtakes an earlier request of another thread', () => {
-  const lines = new TapLines()
+  const lines = new ProxyLines()
     .takes('c1', 'a')
     .wait(100)
     .sends('c1', 'SET NX', 'a')
@@ -98,7 +98,7 @@ it('finds one holder at a time if a release overtakes an earlier request of anot
 });
 
 it('refuses a semaphore', () => {
-  const lines = new TapLines().calls('c1', 'script 444444', 'api', {
+  const lines = new ProxyLines().calls('c1', 'script 444444', 'api', {
     what: 'created',
     entry: 'x',
     scored: true,
@@ -132,7 +132,7 @@ it('does not take the version in a prefix for an ID', () => {
 });
 
 it('finds a second lock that the user may mean, and no brief one', () => {
-  const lines = new TapLines()
+  const lines = new ProxyLines()
     .takes('c1', 'order:7')
     .wait(200)
     .releases('c1', 'order:7')
@@ -146,7 +146,7 @@ it('finds a second lock that the user may mean, and no brief one', () => {
 });
 
 it('sees that another copy has released a key', () => {
-  const lines = new TapLines()
+  const lines = new ProxyLines()
     .takes('c1', 'job:7')
     .wait(100)
     .releases('c2', 'job:7')

@@ -9,7 +9,7 @@ import { writeFileSync } from 'node:fs';
 import { Tail } from '../../../history/tail.ts';
 import type { Contract } from '../../../model/contract.ts';
 import { blindnessInWords, isBlindness } from '../../../model/conversation.ts';
-import { BlindTapError, UsageError } from '../../../model/errors.ts';
+import { BlindProxyError, UsageError } from '../../../model/errors.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { type ServiceOptions, startLimitOf } from '../../../model/service.ts';
 import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
@@ -268,7 +268,7 @@ const awaitsReport = (context: ServiceContext): boolean =>
   namesWork(context) || context.writesEvents;
 
 /**
- * @throws UsageError for a mistake in what the program reports, BlindTapError if only its requests
+ * @throws UsageError for a mistake in what the program reports, BlindProxyError if only its requests
  *   could show its holds and they cannot be read
  */
 const checkObservable = (context: ServiceContext, hasEntered: boolean): void => {
@@ -282,7 +282,7 @@ const checkObservable = (context: ServiceContext, hasEntered: boolean): void => 
   if (hasEntered || awaitsReport(context) || options.enter || !hasAbility(on, 'redis')) return;
   // Such an event says that the proxy cannot follow the copy's requests or their effects.
   const blindness = bed.events.find(isBlindness);
-  if (blindness) throw new BlindTapError(blindnessInWords(blindness));
+  if (blindness) throw new BlindProxyError(blindnessInWords(blindness));
 };
 
 const showsLeader = ({ bed, contract }: ServiceContext, log: SeenLog | undefined): boolean => {

@@ -20,7 +20,7 @@ import type { Begin, Body, EventOf, GateName, HistoryEvent } from '../../../mode
 import { processOf } from '../../../model/life.ts';
 import { matchesPattern, type ServiceTraits, serviceOutputOf } from '../../../model/service.ts';
 import { type Millis, nanosToMillis } from '../../../model/time.ts';
-import type { TapControl, Trap } from '../../../model/trap.ts';
+import type { ProxyControl, Trap } from '../../../model/trap.ts';
 import type { ContenderControl, GateState } from '../../../testbed/contender-control.ts';
 import { lateStartError, showStart } from '../../../testbed/drivers/service-start.ts';
 import type { LiveHistory } from '../../../testbed/live-history.ts';
@@ -101,11 +101,11 @@ export class ServiceGates implements Disposable {
    * Traps each copy's first request about a lock. Call it before the copies start, if they have
    * work of their own.
    */
-  async holdFirstRequests(tap: TapControl): Promise<void> {
+  async holdFirstRequests(proxy: ProxyControl): Promise<void> {
     for (const contender of this.#options.begin.contenders) {
       this.#traps.set(
         contender,
-        await tap.setTrap({
+        await proxy.setTrap({
           contender,
           topics: ['lock'],
           count: 1,
@@ -371,7 +371,7 @@ export class ServiceGates implements Disposable {
   [Symbol.dispose](): void {
     this.#exitGates.clear();
     for (const copy of [...this.#detained.keys()]) this.#release(copy);
-    // This fails if the tap has already been closed, and nothing is held back then.
+    // This fails if the proxy has already been closed, and nothing is held back then.
     this.go([]).catch(() => {});
   }
 }

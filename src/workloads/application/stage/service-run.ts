@@ -32,7 +32,7 @@ export const openServiceRun = async (
   customLock: CustomLock,
   { plan: { story }, bed, history, logs, progress, signal }: WorkloadContext,
 ): Promise<ServiceRun | undefined> => {
-  const { contenders, work: addresses, tap } = bed;
+  const { contenders, work: addresses, proxy } = bed;
   const { service, jobDuration: usualHold = 0 } = customLock.traits;
   if (!service || customLock.source.kind !== 'program') return undefined;
   const { begin } = history;
@@ -88,7 +88,7 @@ export const openServiceRun = async (
   };
   // A service that works without `--load` would begin at once, so the proxy (`tap`) holds it back.
   if (hasOwnWork) {
-    await gates?.holdFirstRequests(tap).catch((error: unknown) => {
+    await gates?.holdFirstRequests(proxy).catch((error: unknown) => {
       close();
       throw error;
     });

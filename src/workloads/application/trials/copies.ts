@@ -15,7 +15,7 @@ import { hasPhases } from '../../../model/found-lock.ts';
 import { duration } from '../../../model/phrases.ts';
 import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import { BUSY_DELAY, renewalInterval } from '../../../model/tolerances.ts';
-import type { TapControl, Trap } from '../../../model/trap.ts';
+import type { ProxyControl, Trap } from '../../../model/trap.ts';
 import type { Detainer } from '../../../run/nemesis/detention.ts';
 import type { Watch } from '../../../testbed/watch.ts';
 import { StuckError } from '../../lock/trials/aftermath.ts';
@@ -28,7 +28,7 @@ export interface ApplicationTrialStage extends TrialStage {
   /** Without a fault, every copy gets some of the work. A leader's standby does not. */
   readonly takesTurns: boolean;
   /** The proxy. */
-  readonly tap: TapControl;
+  readonly proxy: ProxyControl;
   /**
    * Its `run` is the present state of the run, and `run.begin` has what the preflight has measured.
    */
@@ -131,7 +131,7 @@ export class Copies {
    * waits in the proxy, until `admitRivals`.
    */
   async freeFor(copy: string, hold: string): Promise<void> {
-    const { tap, names, watch, detainer, cast, ttl } = this.#stage;
+    const { proxy, names, watch, detainer, cast, ttl } = this.#stage;
     const { begin, lock } = watch.run;
     // One trap for each other copy and each command (`shape`) that was seen to take the lock.
     const specs = names
@@ -142,7 +142,13 @@ export class Copies {
     await this.admitRivals();
     this.#trapsOnRivals = await Promise.all(
       specs.map((spec) =>
-        tap.setTrap({ ...spec, topics: ['lock'], count: 1, holds: 'request', scope: 'connection' }),
+        proxy.setTrap({
+          ...spec,
+          topics: ['lock'],
+          count: 1,
+          holds: 'request',
+          scope: 'connection',
+        }),
       ),
     );
     // The history records no fault for this delay. So it must end before it can cost a copy a

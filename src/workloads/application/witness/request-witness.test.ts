@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
+import { ProxyLines } from './proxy-lines.fixture.ts';
 import { RequestWitness } from './request-witness.ts';
 import { ServiceHolds } from './service-holds.ts';
-import { TapLines } from './tap-lines.fixture.ts';
 
 const KEY = 'order:7';
 
-const holdsIn = ({ events }: TapLines, quorum = 1): string[] => {
+const holdsIn = ({ events }: ProxyLines, quorum = 1): string[] => {
   const written: string[] = [];
   const holds = new ServiceHolds({
     note() {},
@@ -21,7 +21,7 @@ const holdsIn = ({ events }: TapLines, quorum = 1): string[] => {
 };
 
 it('ends a hold with its release request, also after its key has expired', () => {
-  const lines = new TapLines()
+  const lines = new ProxyLines()
     .takes('c1', KEY)
     .wait(1_000)
     .expires(KEY)
@@ -31,19 +31,19 @@ it('ends a hold with its release request, also after its key has expired', () =>
 });
 
 it('sees no hold before the reply, nor after a reply that comes too late', () => {
-  const lines = new TapLines().sends('c1', 'SET NX', KEY, { what: 'created', ttl: 1_000 });
+  const lines = new ProxyLines().sends('c1', 'SET NX', KEY, { what: 'created', ttl: 1_000 });
   expect(holdsIn(lines)).toEqual([]);
   expect(holdsIn(lines.wait(1_100).answers('c1'))).toEqual([]);
 });
 
 it('ends a hold whose grant is reported after its release', () => {
-  const lines = new TapLines().calls('c1', 'SET NX', KEY).calls('c1', 'script abc123', KEY);
+  const lines = new ProxyLines().calls('c1', 'SET NX', KEY).calls('c1', 'script abc123', KEY);
   lines.line({ type: 'change', node: 'redis-1', key: KEY, what: 'created', by: 'c1', request: 1 });
   expect(holdsIn(lines)).toEqual(['c1/1 enter', 'c1/1 exit']);
 });
 
 it('does not take the clean-up of a failed attempt for a release that was lost with its connection', () => {
-  const lines = new TapLines()
+  const lines = new ProxyLines()
     .takes('c1', KEY)
     .line({ type: 'connection', by: 'c1', node: 'redis-1', connection: 1, state: 'closed' });
   lines.wait(500).takes('c2', KEY).calls('c1', 'SET NX', KEY).calls('c1', 'script abc123', KEY);
@@ -51,7 +51,7 @@ it('does not take the clean-up of a failed attempt for a release that was lost w
 });
 
 it('needs the grants of a majority', () => {
-  const lines = new TapLines().takes('c1', KEY);
+  const lines = new ProxyLines().takes('c1', KEY);
   expect(holdsIn(lines, 2)).toEqual([]);
   expect(holdsIn(lines.on('redis-2').takes('c1', KEY).on('redis-3').takes('c1', KEY), 2)).toEqual([
     'c1/1 enter',
@@ -59,7 +59,7 @@ it('needs the grants of a majority', () => {
 });
 
 it('does not add up the votes of failed attempts', () => {
-  const lines = new TapLines()
+  const lines = new ProxyLines()
     .takes('c1', KEY)
     .releases('c1', KEY)
     .takes('c1', KEY)
@@ -75,7 +75,7 @@ it('begins no hold with a write of another kind, or of a longer key', () => {
     1,
     holds,
   );
-  const lines = new TapLines()
+  const lines = new ProxyLines()
     .calls('c1', 'SET', 'order:list', { what: 'created' })
     .takes('c1', 'order:7:customer')
     .takes('c1', KEY);

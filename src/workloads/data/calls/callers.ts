@@ -67,9 +67,10 @@ export const requestCaller = (bed: DataBed): Promise<Caller> =>
   openTogether(async (open, close) => {
     const { testbed } = bed;
     const shells = new Map<string, Shell>();
-    // `tapped`: the shell reaches the servers through the proxy that records the instance's
+    // `proxied`: the shell reaches the servers through the proxy that records the instance's
     // requests.
-    for (const copy of WEB_INSTANCES) shells.set(copy, open(await testbed.shellOf(copy, 'tapped')));
+    for (const copy of WEB_INSTANCES)
+      shells.set(copy, open(await testbed.shellOf(copy, 'proxied')));
     const shellOf = (copy: string): Shell => shells.get(copy) as Shell;
     const { options, signal } = bed;
     const clients = new Clients({ options, shellOf, now: () => bed.now, signal });

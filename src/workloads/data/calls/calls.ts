@@ -388,7 +388,7 @@ export class Calls implements Disposable {
   /** Call it when the call is over. */
   async summaryOf(call: AppCall): Promise<FinishedCall> {
     // Waits until the proxy has recorded what the requests have changed on the servers.
-    await this.#bed.testbed.tap.catchUp();
+    await this.#bed.testbed.proxy.catchUp();
     const { at: returnedAt = 0, reply = noReply('') } = call.returned() ?? {};
     const begin = this.#bed
       .sentBy(call.copy, call.from)

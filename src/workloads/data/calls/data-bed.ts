@@ -3,7 +3,7 @@
  * running instances of the application: the stores to save and restore, the user's invariants, the
  * requests that each instance has sent, and a way to hold one of them back.
  *
- * A *copy* is an instance. The *tap* is the proxy that records the requests, and a *trap* is a rule
+ * A *copy* is an instance. The *proxy* is the proxy that records the requests, and a *trap* is a rule
  * that makes it hold one back.
  */
 
@@ -142,7 +142,7 @@ export class DataBed implements AsyncDisposable {
 
   /** Call this when the instances have their assignments, which give them their addresses. */
   static open(options: DataBedOptions): Promise<DataBed> {
-    // The shell is for the invariants and the stores. `direct` makes it bypass the tap and all
+    // The shell is for the invariants and the stores. `direct` makes it bypass the proxy and all
     // faults.
     return openTogether(
       async (open, close) =>
@@ -306,7 +306,7 @@ export class DataBed implements AsyncDisposable {
       ...(followedBy && { followedBy }),
       ...(notOn && { notOn }),
     };
-    return this.testbed.tap.setTrap({ ...spec, holds, scope });
+    return this.testbed.proxy.setTrap({ ...spec, holds, scope });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -8,7 +8,7 @@ it.each([new TooLateError('c1 did not begin the next round'), new StoreError('pe
   (error) => expect(whyNoLoopIn(error)).toBe(error.message),
 );
 
-it.each([new TypeError('x is not a function'), new InfrastructureError('the tap has ended')])(
+it.each([new TypeError('x is not a function'), new InfrastructureError('the proxy has ended')])(
   'does not take %s for an application without a loop',
   (error) => expect(() => whyNoLoopIn(error)).toThrow(error),
 );

@@ -162,7 +162,7 @@ export class RecordingProxy implements AsyncDisposable {
     }
     const answer = await answered;
     using _ = hasWaited ? await this.#turns.take() : undefined;
-    await bed.testbed.tap.catchUp();
+    await bed.testbed.proxy.catchUp();
     const times = { from, repliedAt: repliedAt ?? from };
     const mayHaveWritten = !isSafe || this.#sentSince(from).some(mayWrite);
     if (mayHaveWritten && !(isSafe && hasWaited)) await jobs.awaitJobs(from, times.repliedAt);

@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { MOST_TAP_BYTES_OF_DATA } from '../../../model/conversation.ts';
+import { MOST_PROXY_BYTES_OF_DATA } from '../../../model/conversation.ts';
 import type { RunPlan } from '../../../run/planning/plan-run.ts';
 import type { StoryRun, StoryRunner } from '../../../search/story-runner.ts';
 import * as workloads from '../data-workload.ts';
@@ -110,10 +110,10 @@ it('stores the calls for the replay of a trial, and lets that of the learning le
 
 it('takes no further trials long before its history is full, and trusts none after that', async () => {
   const { run, handle } = await start(() => HOLDS);
-  handle.historyBytes.mockReturnValue(0.6 * MOST_TAP_BYTES_OF_DATA);
+  handle.historyBytes.mockReturnValue(0.6 * MOST_PROXY_BYTES_OF_DATA);
   expect(await run.play(PLAIN)).toMatchObject(HOLDS);
   expect(run.isReusable).toBe(false);
-  handle.historyBytes.mockReturnValue(MOST_TAP_BYTES_OF_DATA);
+  handle.historyBytes.mockReturnValue(MOST_PROXY_BYTES_OF_DATA);
   expect(await run.play(PLAIN)).toMatchObject({ result: 'open' });
 });
 

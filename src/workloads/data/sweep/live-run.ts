@@ -9,9 +9,9 @@
  */
 
 import { askedBy } from '../../../model/asked-by.ts';
-import { MOST_TAP_BYTES_OF_DATA } from '../../../model/conversation.ts';
+import { MOST_PROXY_BYTES_OF_DATA } from '../../../model/conversation.ts';
 import { CALLS_IN_TURN, type CallProfile } from '../../../model/data.ts';
-import { BlindTapError } from '../../../model/errors.ts';
+import { BlindProxyError } from '../../../model/errors.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { RunResult } from '../../../model/verdict.ts';
 import type { RunHandle } from '../../../run/conductor/execute.ts';
@@ -29,7 +29,7 @@ import type { TrialOutcome } from '../trials/trial-outcome.ts';
 
 const SCENARIO = 'data';
 /** It leaves ample room for the last trial and its serial orders. */
-const MOST_BYTES_TO_REUSE = MOST_TAP_BYTES_OF_DATA / 2;
+const MOST_BYTES_TO_REUSE = MOST_PROXY_BYTES_OF_DATA / 2;
 const HISTORY_IS_FULL = 'the application sent more queries than one run can record';
 
 interface LiveRunOptions extends Pick<Director, 'onWarning' | 'learns'>, SharedByRuns {
@@ -145,9 +145,9 @@ export class LiveRun {
 
   /** A run ends by itself when its proxy stops recording, but a trial may return just before that. */
   async #closeIfFull(): Promise<boolean> {
-    const isFull = this.#hasRecorded(MOST_TAP_BYTES_OF_DATA);
+    const isFull = this.#hasRecorded(MOST_PROXY_BYTES_OF_DATA);
     if (isFull) {
-      this.#end?.(new BlindTapError(HISTORY_IS_FULL));
+      this.#end?.(new BlindProxyError(HISTORY_IS_FULL));
       await this.close();
     }
     return isFull;

@@ -19,10 +19,10 @@ import { ARRANGEMENTS, hasAbility, type TopologyKind } from '../../../model/topo
 export interface HuntProfile {
   readonly topology: TopologyKind;
   /**
-   * The servers for faults of the tap, the proxy that delays or fails single requests. Those faults
+   * The servers for faults of the proxy, the proxy that delays or fails single requests. Those faults
    * touch no server, so one server will do if the lock runs on one, and it starts sooner.
    */
-  readonly tapTopology: TopologyKind;
+  readonly proxyTopology: TopologyKind;
   /** The lease that contenders ask for. */
   readonly ttl: Millis;
   /** Neither the lock nor the user has fixed the lease. */
@@ -77,7 +77,7 @@ const REDIS_TTL: Millis = 1_000;
 const OTHER_TTL: Millis = 3_000;
 const VOTERS = 5;
 
-const tapTopologyOf = (lock: LockDefinition, topology: TopologyKind): TopologyKind => {
+const proxyTopologyOf = (lock: LockDefinition, topology: TopologyKind): TopologyKind => {
   // A built-in lock keeps its usual servers, unless those are a cluster that elects a leader, such
   // as etcd.
   if (!lock.customLock && !hasAbility(topology, 'consensus')) return topology;
@@ -115,7 +115,7 @@ export const huntProfileOf = (lock: LockDefinition, requested: Millis | undefine
   const canPauseAll = isKnownKindOfServer && !hasFailover;
   return {
     topology,
-    tapTopology: tapTopologyOf(lock, topology),
+    proxyTopology: proxyTopologyOf(lock, topology),
     ttl: fixedTtl ?? (hasAbility(topology, 'redis') ? REDIS_TTL : OTHER_TTL),
     mayChangeTtl: fixedTtl === undefined,
     voters:

@@ -3,7 +3,7 @@
  * lock or application behaves. This class starts the servers and up to two copies (instances) of
  * the user's code, collects every event in memory, and lets the preflight wait for the next one.
  *
- * Each copy reaches its servers through the tap, a relay that records its requests. The test can
+ * Each copy reaches its servers through the proxy, a relay that records its requests. The test can
  * make a copy wait at two gates: `acquire` before an attempt, and `exit` before a release.
  *
  * Call `open`, then `prepare`, then `contenders.go()`. Disposing of the bed removes everything.
@@ -122,7 +122,7 @@ export class PreflightBed implements AsyncDisposable {
   /** The links (proxies) to these servers refuse connections. Must be set before `prepare`. */
   blocked: ReadonlySet<string> = new Set();
   /**
-   * All events so far, including those of the tap, which treats every key as a key of the lock
+   * All events so far, including those of the proxy, which treats every key as a key of the lock
    * here.
    */
   readonly events: HistoryEvent[] = [];
@@ -218,14 +218,14 @@ export class PreflightBed implements AsyncDisposable {
     return new Set(this.events.flatMap((event) => (event.type === 'request' ? [event.node] : [])));
   }
 
-  /** Lets the tap watch these locks too, on servers that do not report every key. */
+  /** Lets the proxy watch these locks too, on servers that do not report every key. */
   async watchKeys(keys: readonly string[]): Promise<void> {
-    await this.#testbed?.tap.watchKeys(keys);
+    await this.#testbed?.proxy.watchKeys(keys);
   }
 
   /** Resolves when `events` and the history have every change of a key so far. */
   async catchUp(): Promise<void> {
-    await this.#testbed?.tap.catchUp();
+    await this.#testbed?.proxy.catchUp();
     this.#history.watch.look();
   }
 
@@ -270,7 +270,7 @@ export class PreflightBed implements AsyncDisposable {
       runtime: this.#runtime,
       servers: withUsersServers(planCluster(compose, requirements), deployment, on),
       contenders: [FIRST_COPY],
-      tap: {
+      proxy: {
         contenders: [FIRST_COPY, SECOND_COPY],
         keys: { exact: [lockName], patterns: ['*'], isPreflight: true },
       },

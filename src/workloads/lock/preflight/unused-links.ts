@@ -42,7 +42,7 @@ export const checkUnusedLinks = async (
   const { usersServers } = options.deployment;
   const unused = serverNamesOf(usersServers).filter((server) => !usedServers.has(server));
   // With shared links or a Compose stack, clients learn the addresses of their links from the
-  // servers. They then go past the tap, the relay that counts their bytes.
+  // servers. They then go past the proxy, the relay that counts their bytes.
   if (unused.length === 0 || sharesLinks(usersServers) || usersServers?.kind === 'compose') return;
   const name = sourceInWords(source);
   await using bed = await PreflightBed.open(options);

@@ -4,9 +4,9 @@
  * starting, acquiring, waiting, waking, holding and releasing. A program that decides for itself
  * when to lock has only the phase `working`.
  *
- * The requests come from the tap, the proxy that records them. A request's shape is its text
+ * The requests come from the proxy, the proxy that records them. A request's shape is its text
  * without the values, such as `SET NX`. Its topic is `lock`, `heartbeat`, `other` (such as the
- * set-up of a connection) or `burst` (a protocol that the tap cannot read). Later runs find a
+ * set-up of a connection) or `burst` (a protocol that the proxy cannot read). Later runs find a
  * request again by its shape or its number.
  */
 
@@ -26,7 +26,7 @@ export interface LearnedRequest {
   readonly victim?: string;
   /** It only sets up a connection, or the like. */
   readonly isSetup?: true;
-  /** The tap cannot read it, so only its number identifies it. */
+  /** The proxy cannot read it, so only its number identifies it. */
   readonly isBurst?: true;
   /**
    * Its number in the phase, among the heartbeats or among the other requests. On independent

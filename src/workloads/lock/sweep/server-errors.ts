@@ -1,7 +1,7 @@
 /**
  * Decides whether a server could really answer a request with a given error, such as READONLY. The
  * test injects errors only where that is so. For example, Redis never answers a read with OOM. This
- * only prunes the plan: the tap, the proxy that injects the error, checks each request again.
+ * only prunes the plan: the proxy, the proxy that injects the error, checks each request again.
  */
 
 import { hasAbility } from '../../../model/topology.ts';
@@ -28,7 +28,7 @@ const ON_REDIS: Readonly<Record<RedisError, (request: LearnedRequest) => boolean
 };
 
 /**
- * For other servers than Redis, the tap has listed the possible errors when it recorded the
+ * For other servers than Redis, the proxy has listed the possible errors when it recorded the
  * request.
  */
 export const canFail = (

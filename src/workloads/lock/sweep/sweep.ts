@@ -364,10 +364,10 @@ export class Sweep {
     more: Partial<Pick<StoryRun, 'name' | 'onStep' | 'isWanted'>> = {},
   ): Promise<RunResult | undefined> {
     const { runner, seed, signal, profile } = this.#options;
-    // `tapTopology` names the servers for trials whose faults hit only requests, and no server.
+    // `proxyTopology` names the servers for trials whose faults hit only requests, and no server.
     const topology = topologyFor(
       trials,
-      this.#isOnOneRedis ? { ...profile, tapTopology: 'single' } : profile,
+      this.#isOnOneRedis ? { ...profile, proxyTopology: 'single' } : profile,
     );
     this.#runs += 1;
     return runner.run({

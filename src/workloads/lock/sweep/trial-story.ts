@@ -64,17 +64,17 @@ export const hitsServers = ({ trial: { fault } }: PlannedTrial): boolean => {
 
 /**
  * Only a fault that hits some of the servers, but not all, needs the full `topology`. Other trials
- * run on `tapTopology`, which is a single server if the lock works on one.
+ * run on `proxyTopology`, which is a single server if the lock works on one.
  */
 export const topologyFor = (
   trials: readonly PlannedTrial[],
-  { topology, tapTopology }: HuntProfile,
+  { topology, proxyTopology }: HuntProfile,
 ): TopologyKind =>
   trials
     .filter(hitsServers)
     .some(({ trial: { fault } }) => typeof fault === 'object' && fault['nodes'] !== 'all')
     ? topology
-    : tapTopology;
+    : proxyTopology;
 
 /** How many contenders the trials need, and the special roles among them. */
 const contendersFor = (trials: readonly PlannedTrial[], profile: HuntProfile) => {

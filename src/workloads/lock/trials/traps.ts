@@ -1,7 +1,7 @@
 /**
  * Sets the traps for one fault of a trial, which is a test of one fault at one request of a lock.
  *
- * A trap is a rule in the tap, the proxy between a contender (a process that competes for the lock)
+ * A trap is a rule in the proxy, the proxy between a contender (a process that competes for the lock)
  * and its servers. It waits for a certain request, such as the second one of an acquire, and then
  * "springs": it holds that request or its reply back until it is lifted. A trial needs one trap for
  * all servers together, or one for each of several independent servers.
@@ -10,7 +10,7 @@
 import { heldFor, type SprungTrap } from '../../../faults/at-request.ts';
 import { within } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
-import type { TapControl, Trap, TrapSpec } from '../../../model/trap.ts';
+import type { ProxyControl, Trap, TrapSpec } from '../../../model/trap.ts';
 import type { Trial } from '../../../model/trial.ts';
 
 /** Requests to independent servers that are sent together arrive within this time. */
@@ -53,7 +53,7 @@ export class TrialTraps implements AsyncDisposable {
    *   at a heartbeat ignores them.
    */
   static async set(
-    tap: TapControl,
+    proxy: ProxyControl,
     contender: string,
     { request: count = 1, heartbeat, shape, nodes, fault, lasts = 'moment' }: Trial,
     topics: TrapSpec['topics'],
@@ -75,7 +75,10 @@ export class TrialTraps implements AsyncDisposable {
       scope,
     } as const satisfies TrapSpec;
     const specs = nodes?.map((node) => ({ ...spec, nodes: [node] })) ?? [spec];
-    return new TrialTraps(await Promise.all(specs.map((nodeSpec) => tap.setTrap(nodeSpec))), scope);
+    return new TrialTraps(
+      await Promise.all(specs.map((nodeSpec) => proxy.setTrap(nodeSpec))),
+      scope,
+    );
   }
 
   /** Lets through what the traps hold back. */

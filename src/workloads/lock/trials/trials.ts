@@ -240,8 +240,8 @@ export class Trials implements TrialRunner {
   }
 
   #setTraps(trial: Trial): Promise<TrialTraps> {
-    const { tap, begin } = this.#options;
-    return TrialTraps.set(tap, this.#moves.victim(), trial, sweptTopics(begin, trial.phase));
+    const { proxy, begin } = this.#options;
+    return TrialTraps.set(proxy, this.#moves.victim(), trial, sweptTopics(begin, trial.phase));
   }
 
   /**

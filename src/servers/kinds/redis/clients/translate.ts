@@ -5,7 +5,7 @@
  * front of the server applies this translation to every reply.
  */
 import type { Address } from '../../../../model/topology.ts';
-import { encodeValue, type RespPiece, RespReader, type RespValue } from '../tap/resp-reader.ts';
+import { encodeValue, type RespPiece, RespReader, type RespValue } from '../proxy/resp-reader.ts';
 
 /** Returns the address to use for an announced `host:port`, or undefined to leave it as it is. */
 export type AddressMapper = (host: string, port: string) => Address | undefined;

@@ -1,0 +1,118 @@
+/**
+ * Sums up MySQL's response to a statement for the history, such as `no rows` or `error 1062`. No
+ * value of a row is recorded, except whether GET_LOCK has granted its lock.
+ */
+
+import { plural } from '../../../model/phrases.ts';
+import type { ReplyContent } from '../../links/proxy/answers.ts';
+import type { Reply } from '../../links/proxy/protocol.ts';
+import type { SqlStatement } from '../postgresql/proxy/statement.ts';
+import {
+  affectedRowsIn,
+  CURSOR_EXISTS,
+  HEADER,
+  IN_TRANSACTION,
+  OK,
+  type PacketRole,
+  statusIn,
+  statusOffsetIn,
+} from './proxy-packets.ts';
+
+const GET_LOCK = /^select (?:(?:coalesce|ifnull) ?\( ?)?get_lock ?\(/i;
+const NULL = 0xfb;
+
+/** Whether the first value of a row is 0 or NULL. A prepared statement's rows are binary. */
+const beginsWithNothing = (row: Buffer, columns: number, isBinary: boolean): boolean => {
+  if (!isBinary) {
+    return row[HEADER] === NULL || row.toString('latin1', HEADER, HEADER + 2) === '\x010';
+  }
+  // A binary row has a byte of 0, a bitmap of its NULLs that begins at the third bit, and values.
+  const isNull = (row.readUInt8(HEADER + 1) & 0b100) !== 0;
+  return isNull || row[HEADER + 1 + Math.ceil((columns + 2) / 8)] === 0;
+};
+
+/**
+ * Whether an OK packet reports a row. MySQL counts only the rows that an UPDATE has changed, but
+ * one that writes the value that a row has already was not refused. Its text has `Rows matched: 1`
+ * first, in the server's language.
+ */
+const reportsRow = (packet: Buffer, { shape }: SqlStatement): boolean => {
+  if (packet[HEADER + 1] !== 0) return true;
+  const text = packet.toString('latin1', statusOffsetIn(packet) + 4);
+  return /^(?:UPDATE|WITH)\b/.test(shape) && Number(/: ?(\d+)/.exec(text)?.[1]) > 0;
+};
+
+export class Outcome {
+  readonly #statement: SqlStatement;
+  readonly #isBinary: boolean;
+  /** Undefined if the reply gets no `answer`. */
+  #content: ReplyContent | undefined;
+  #error: number | undefined;
+  #hasResultSet = false;
+  #rows = 0;
+  #hasWritten = false;
+  #isLockRefused = false;
+  #isInTransaction = false;
+
+  constructor(statement: SqlStatement, isBinary: boolean, content: ReplyContent | undefined) {
+    this.#content = content;
+    this.#statement = statement;
+    this.#isBinary = isBinary;
+  }
+
+  /** `columns` is 0 unless the response has a result set. */
+  add(packet: Buffer, role: PacketRole, columns: number): void {
+    if (this.#content) this.#addContent(this.#content, packet, role);
+    if (role === 'error') {
+      this.#error = packet.readUInt16LE(HEADER + 1);
+    } else if (role === 'row') {
+      this.#rows += 1;
+      this.#isLockRefused ||=
+        this.#rows === 1 &&
+        GET_LOCK.test(this.#statement.sql) &&
+        beginsWithNothing(packet, columns, this.#isBinary);
+    } else if (role === 'status') {
+      // The rows of a cursor are not part of this response, so their absence says nothing.
+      this.#hasResultSet ||= columns > 0 && (statusIn(packet) & CURSOR_EXISTS) === 0;
+      this.#isInTransaction = (statusIn(packet) & IN_TRANSACTION) !== 0;
+      this.#hasWritten ||= packet[HEADER] === OK && reportsRow(packet, this.#statement);
+    }
+  }
+
+  #addContent(content: ReplyContent, packet: Buffer, role: PacketRole): void {
+    if (role === 'row' || role === 'continuation') {
+      content.add(`row ${packet.length}:`);
+      content.add(packet.subarray(HEADER));
+    } else if (role === 'head') {
+      content.add('result');
+    } else if (role === 'error') {
+      content.add(`error ${packet.readUInt16LE(HEADER + 1)}`);
+    } else if (role === 'status' && (statusIn(packet) & CURSOR_EXISTS) !== 0) {
+      this.#content = undefined;
+    } else if (role === 'status' && packet[HEADER] === OK) {
+      content.add(reportsRow(packet, this.#statement) ? 'matched' : 'unmatched');
+      content.add(affectedRowsIn(packet));
+    }
+  }
+
+  finish(): Reply {
+    return { ...this.#summary, ...this.#content?.finish(this.#statement.shape) };
+  }
+
+  get #summary(): Reply {
+    if (this.#error !== undefined) return { text: `error ${this.#error}`, error: true };
+    if (this.#isLockRefused) return { text: 'not granted', refused: true };
+    const { shape, writes } = this.#statement;
+    // A SELECT … FOR UPDATE only locks, so nothing of it waits for the commit.
+    const onlyReads =
+      shape.startsWith('SELECT') || (shape.startsWith('WITH') && this.#hasResultSet);
+    const isWrite = (writes && !onlyReads) || shape.startsWith('REPLACE');
+    const didNothing = this.#rows === 0 && !this.#hasWritten;
+    if (didNothing && this.#hasResultSet) return { text: 'no rows', refused: true };
+    if (didNothing && isWrite) return { text: 'no row changed', refused: true };
+    return {
+      text: this.#rows > 0 ? plural(this.#rows, 'row') : 'OK',
+      ...(isWrite && this.#isInTransaction && { deferred: true }),
+    };
+  }
+}

@@ -1,0 +1,178 @@
+/**
+ * Reads the packets of a MySQL connection for the proxy, the relay that records clients' requests.
+ *
+ * A packet has a length of three bytes, a sequence number, and a body. The response to a command is
+ * an OK packet, an error, or a result set: the number of columns, their definitions, the rows, and
+ * a closing packet. The server commits a statement before it sends the last packet, but it may send
+ * rows earlier. So the proxy must find the end of each response.
+ */
+import { HEADER, sizeOf } from '../../links/mysql-greeting.ts';
+import type { MessageBuffer } from '../postgresql/proxy/wire.ts';
+
+export { HEADER };
+
+/** A body of this size is continued in the next packet. */
+const FULL_BODY = 0xff_ff_ff;
+
+// The first byte of a packet from the server.
+export const OK = 0x00;
+export const ERROR = 0xff;
+const EOF = 0xfe;
+/** The server asks for the file of a LOAD DATA LOCAL. */
+export const SEND_FILE = 0xfb;
+/** MariaDB reports progress in an error packet with this code. */
+const PROGRESS = 0xff_ff;
+/** The size of a real EOF packet. An OK packet that takes its place is longer. */
+const EOF_SIZE = HEADER + 5;
+
+// The server's status flags.
+export const IN_TRANSACTION = 0x1;
+export const AUTOCOMMIT = 0x2;
+export const IN_READ_ONLY_TRANSACTION = 0x2000;
+const MORE_RESULTS = 0x8;
+export const CURSOR_EXISTS = 0x40;
+
+export const isFull = (packet: Buffer): boolean => packet.length === HEADER + FULL_BODY;
+
+/** Yields the complete packets. Each stays in `input` if reading it throws. */
+export function* packetsIn(input: MessageBuffer): Generator<Buffer> {
+  for (let header = input.peek(HEADER); header; header = input.peek(HEADER)) {
+    const packet = input.peek(sizeOf(header));
+    if (!packet) return;
+    yield packet;
+    input.skip(packet);
+  }
+}
+
+/** What client and server have agreed on at the login. */
+export interface Dialect {
+  /** An EOF packet follows each list of definitions. */
+  readonly hasEof: boolean;
+  /** A query begins with the number of its attributes, as in MySQL 8. */
+  readonly hasAttributes: boolean;
+}
+
+export const queryPacket = (sql: string, { hasAttributes }: Dialect): Buffer => {
+  const packet = Buffer.from(`\0\0\0\0\x03${hasAttributes ? '\0\x01' : ''}${sql}`);
+  packet.writeUIntLE(packet.length - HEADER, 0, 3);
+  return packet;
+};
+
+/** How many more bytes a length-encoded integer has, by its first byte. */
+const NUMBER_SIZES: Readonly<Record<number, number>> = { 252: 2, 253: 3, 254: 8 };
+
+const afterNumber = (packet: Buffer, at: number): number =>
+  at + 1 + (NUMBER_SIZES[packet.readUInt8(at)] ?? 0);
+
+/** The count of rows in an OK packet, as it is encoded there. */
+export const affectedRowsIn = (packet: Buffer): Buffer =>
+  packet.subarray(HEADER + 1, afterNumber(packet, HEADER + 1));
+
+/** Where an OK or EOF packet has its status flags. */
+export const statusOffsetIn = (packet: Buffer): number =>
+  packet[HEADER] === EOF && packet.length === EOF_SIZE
+    ? HEADER + 3
+    : afterNumber(packet, afterNumber(packet, HEADER + 1));
+
+export const statusIn = (packet: Buffer): number => packet.readUInt16LE(statusOffsetIn(packet));
+
+/**
+ * What a command is answered with.
+ * - `results`: one or more of OK packet and result set.
+ * - `prepared`: a statement's id, and the definitions of its parameters and columns.
+ * - `rows`: packets up to a closing one.
+ * - `packet`: a single packet.
+ */
+export type ResponseForm = 'results' | 'prepared' | 'rows' | 'packet';
+
+/**
+ * `status` is a packet with status flags, `head` begins a result set, and `continuation` has more of
+ * a huge row.
+ */
+export type PacketRole = 'status' | 'head' | 'row' | 'continuation' | 'error' | 'other';
+
+/** Follows the response to one command, packet by packet. */
+export class Response {
+  /** Whether an EOF packet follows a list of definitions. Newer clients ask to omit it. */
+  readonly #hasEof: boolean;
+  #next: ResponseForm | 'definitions' | 'columns' | 'nothing';
+  /** The packets that are missing from a list of definitions. */
+  #missing = 0;
+  #isContinued = false;
+  /** The number of columns of the latest result set. */
+  columns = 0;
+
+  constructor(form: ResponseForm, hasEof: boolean) {
+    this.#next = form;
+    this.#hasEof = hasEof;
+  }
+
+  get isComplete(): boolean {
+    return this.#next === 'nothing';
+  }
+
+  /** @throws if the packet is too short for its role */
+  read(packet: Buffer): PacketRole {
+    const isContinuation = this.#isContinued;
+    this.#isContinued = isFull(packet);
+    if (isContinuation) return 'continuation';
+    if (packet[HEADER] === ERROR) {
+      if (packet.readUInt16LE(HEADER + 1) === PROGRESS) return 'other';
+      this.#next = 'nothing';
+      return 'error';
+    }
+    // A huge row may begin like a closing packet.
+    const isClosing = packet[HEADER] === EOF && !isFull(packet);
+    switch (this.#next) {
+      case 'results':
+        return this.#beginResult(packet);
+      case 'prepared':
+        return this.#beginPrepared(packet);
+      case 'definitions':
+      case 'columns':
+        return this.#readDefinition(packet, isClosing);
+      case 'rows':
+        return isClosing ? this.#endResult(packet) : 'row';
+      default:
+        this.#next = 'nothing';
+        return packet[HEADER] === OK ? 'status' : 'other';
+    }
+  }
+
+  #beginResult(packet: Buffer): PacketRole {
+    if (packet[HEADER] === OK) return this.#endResult(packet);
+    if (packet[HEADER] === SEND_FILE) {
+      this.#next = 'nothing';
+      return 'other';
+    }
+    const end = afterNumber(packet, HEADER);
+    this.columns = end === HEADER + 1 ? packet.readUInt8(HEADER) : packet.readUInt16LE(HEADER + 1);
+    // A further byte of 0 says that the definitions are left out, since the client knows them.
+    this.#missing = (packet[end] === 0 ? 0 : this.columns) + Number(this.#hasEof);
+    this.#next = this.#missing > 0 ? 'columns' : 'rows';
+    return 'head';
+  }
+
+  #beginPrepared(packet: Buffer): PacketRole {
+    const packetsFor = (count: number): number => (count > 0 ? count + Number(this.#hasEof) : 0);
+    this.#missing =
+      packetsFor(packet.readUInt16LE(HEADER + 5)) + packetsFor(packet.readUInt16LE(HEADER + 7));
+    this.#next = this.#missing > 0 ? 'definitions' : 'nothing';
+    return 'other';
+  }
+
+  #readDefinition(packet: Buffer, isClosing: boolean): PacketRole {
+    this.#missing -= 1;
+    if (this.#missing === 0) {
+      // The rows of a cursor come only when the client fetches them.
+      const opensCursor = isClosing && (statusIn(packet) & CURSOR_EXISTS) !== 0;
+      this.#next = this.#next === 'columns' && !opensCursor ? 'rows' : 'nothing';
+    }
+    return isClosing ? 'status' : 'other';
+  }
+
+  #endResult(packet: Buffer): PacketRole {
+    this.#next = statusIn(packet) & MORE_RESULTS ? 'results' : 'nothing';
+    return 'status';
+  }
+}

@@ -1,0 +1,158 @@
+/**
+ * Describes an SQL statement for the run's history, without any of its values:
+ * `UPDATE leases SET owner = 'c1'` becomes `UPDATE leases SET owner = ?`.
+ */
+import { createHash } from 'node:crypto';
+import { classifySql, type SqlClass } from '../../../../history/queries/classify-sql.ts';
+import type { SqlDialect } from '../../../../history/queries/sql-housekeeping.ts';
+import type { Request } from '../../../links/proxy/protocol.ts';
+
+export interface SqlStatement extends Omit<SqlClass, 'work' | 'subject'> {
+  /** They may have values, and are never recorded. */
+  readonly comments?: readonly string[];
+  /** Without comments, and with `?` for each literal. */
+  readonly sql: string;
+  /**
+   * What all repetitions have in common: the verb, the subject and a hash, as in
+   * `UPDATE leases 3f2a1b`.
+   */
+  readonly shape: string;
+}
+
+/**
+ * Matches, in this order: a comment, a quoted string, a dollar-quoted string, a name or parameter,
+ * and a number. A text may have been cut, so each literal also ends with the text. Names are
+ * matched so that their digits and quotes do not start a literal.
+ */
+const TOKEN = new RegExp(
+  [
+    /(?<comment>--[^\n]*|\/\*)/,
+    /[eE]'(?:[^'\\]|\\.?|'')*'?|[bBxXnN]?'(?:[^']|'')*'?/,
+    /(?<tag>\$(?:[\p{L}_][\p{L}\w]*)?\$).*?(?:\k<tag>|$)/u,
+    /(?<name>"[^"]*"?|[\p{L}_][\p{L}\w$]*|\$\d+)/u,
+    /\.?\d[\w.]*/,
+  ]
+    .map(({ source }) => source)
+    .join('|'),
+  'gsu',
+);
+
+/** The index after the block comment whose content begins at `from`. Block comments can nest. */
+const endOfComment = (sql: string, from: number): number => {
+  let depth = 1;
+  for (const { 0: mark, index } of sql.slice(from).matchAll(/\/\*|\*\//g)) {
+    depth += mark === '/*' ? 1 : -1;
+    if (depth === 0) return from + index + mark.length;
+  }
+  return sql.length;
+};
+
+/**
+ * Matches a plain string whose end is uncertain. `\'` usually ends such a string, but not with
+ * `standard_conforming_strings=off`, or in the continuation of an `E'…'`. So the text after it may
+ * still be a value.
+ */
+const UNCERTAIN_END = /^[nN]?'.*\\'/s;
+
+/**
+ * Replaces each literal by `?`, and removes comments. With `hidesUncertain`, everything after a
+ * string whose end is uncertain is replaced by `…`.
+ */
+export const withoutValues = (sql: string, hidesUncertain = true): string => {
+  let text = '';
+  let at = 0;
+  for (let token = TOKEN.exec(sql); token; token = TOKEN.exec(sql)) {
+    text +=
+      sql.slice(at, token.index) +
+      (token.groups?.['name'] ?? (token.groups?.['comment'] ? ' ' : '?'));
+    if (token[0] === '/*') TOKEN.lastIndex = endOfComment(sql, TOKEN.lastIndex);
+    if (hidesUncertain && UNCERTAIN_END.test(token[0]) && TOKEN.lastIndex < sql.length) {
+      text += ' …';
+      TOKEN.lastIndex = sql.length;
+    }
+    at = TOKEN.lastIndex;
+  }
+  return (text + sql.slice(at)).replaceAll(/\s+/g, ' ').replaceAll(/^ | ?;? ?$/g, '');
+};
+
+const BLOCK_COMMENT = /\/\*[^*]{1,2000}\*\//g;
+
+/** Describes a statement, and keeps its comments, which may name the line that has sent it. */
+export const withComments = (
+  describe: (sql: string) => SqlStatement,
+  sql: string,
+): SqlStatement => {
+  const comments = sql.match(BLOCK_COMMENT);
+  return comments ? { ...describe(sql), comments } : describe(sql);
+};
+
+/** A short hash of a statement, which ignores the signs of values and the lengths of lists. */
+const digestOf = (sql: string): string =>
+  createHash('sha256')
+    .update(sql.replaceAll(/[ -]/g, '').replaceAll(/(?:\?|\$\d+)(?:,(?:\?|\$\d+))*/g, '?'))
+    .digest('hex')
+    .slice(0, 6);
+
+/**
+ * Classifies a query whose end `withoutValues` has hidden. What it does may come from that end, but
+ * no name may, since it could be a part of a value.
+ */
+const classifyPartly = (source: string, shown: string): SqlClass => {
+  const whole = classifySql(withoutValues(source, false));
+  const { subject, tables, traits: named } = classifySql(shown);
+  const { target: _target, sets: _sets, ...traits } = whole.traits;
+  return {
+    ...whole,
+    subject,
+    tables,
+    traits: {
+      ...traits,
+      verb: named.verb,
+      ...(named.target !== undefined && { target: named.target }),
+      ...(whole.work && { reads: named.reads ?? [], writes: named.writes ?? [] }),
+      ...(whole.tables.length > tables.length && { hasUnknownEffects: true }),
+    },
+  };
+};
+
+export const describeStatement = (source: string, dialect?: SqlDialect): SqlStatement => {
+  const sql = withoutValues(source);
+  const { work, subject, ...sqlClass } = sql.endsWith('…')
+    ? classifyPartly(source, sql)
+    : classifySql(sql, dialect);
+  const { verb } = sqlClass.traits;
+  const shape = work ? [verb, subject ?? [], digestOf(work)].flat().join(' ') : verb;
+  return { ...sqlClass, sql, shape };
+};
+
+/** Describes a step of the protocol that runs no SQL, such as `connect`. */
+export const protocolStep = (shape: string, sql = shape): SqlStatement => ({
+  ...describeStatement(''),
+  kind: 'setup',
+  shape,
+  sql,
+  traits: { use: 'chatter', verb: shape },
+});
+
+const KEPT_HEAD = 56;
+const KEPT_TAIL = 100;
+
+/** Shortens a long statement in the middle, because its WHERE clause is at the end. */
+export const shortenedSql = (sql: string): string =>
+  sql.length > KEPT_HEAD + KEPT_TAIL + 3
+    ? `${sql.slice(0, KEPT_HEAD).replace(/ \S*$/, '')} … ${sql.slice(-KEPT_TAIL).replace(/^\S* /, '')}`
+    : sql;
+
+const MAX_TABLES = 12;
+
+/** What the history records of a statement, on PostgreSQL and MySQL alike. */
+export const recordOf = (statement: SqlStatement): Omit<Request, 'id' | 'topic'> => {
+  const { sql, shape, traits, tables, commits } = statement;
+  return {
+    text: shortenedSql(sql) || shape,
+    shape,
+    traits,
+    ...(tables.length > 1 && { tables: tables.slice(0, MAX_TABLES) }),
+    ...(commits && { commits }),
+  };
+};

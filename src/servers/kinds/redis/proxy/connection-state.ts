@@ -1,0 +1,116 @@
+/**
+ * Tracks the state of one Redis connection for the proxy, the relay that records clients' requests:
+ * the open transaction, and whether replies are switched off (CLIENT REPLY).
+ *
+ * A command's meaning depends on that state. For example, MULTI, EXEC and WAIT name no key, but
+ * they count as requests of the lock when the commands around them use the lock's key.
+ */
+import type { Command, Disclosure } from './describe-command.ts';
+
+/** These commands have no key, and belong to the commands before them. */
+const BELONG_TO_PREVIOUS = ['WAIT', 'WAITAOF', 'UNWATCH'];
+const TRANSACTION_ENDS = ['EXEC', 'DISCARD', 'RESET'];
+/** These commands apply to the next command only, so nothing may be inserted after them. */
+const PREFIXES = ['ASKING', 'CLIENT CACHING'];
+
+/**
+ * What a command means at its place in the connection. From `Command` it has a `topic`, which is
+ * `lock` if it concerns the lock, and a `disclosure`, which says how much of its reply may be
+ * recorded: all `values`, only `numbers`, or `nothing`.
+ */
+export interface PlacedCommand extends Command {
+  readonly getsReply: boolean;
+  readonly isInTransaction: boolean;
+  /** Only for EXEC: for each queued command, how much of its result may be recorded. */
+  readonly results: readonly Disclosure[] | undefined;
+}
+
+/** The reply mode that a command asks for. Undefined for commands that do not change it. */
+const replyModeSetBy = (name: string, words: readonly string[]): string | undefined => {
+  if (name === 'RESET') return 'ON';
+  return name === 'CLIENT REPLY' ? words[2]?.toUpperCase() : undefined;
+};
+
+export class ConnectionState {
+  /** The commands that are queued since MULTI. Undefined outside a transaction. */
+  #transaction: Command[] | undefined;
+  #replies: 'ON' | 'OFF' | 'SKIP' = 'ON';
+  /** Whether the latest command with keys concerned the lock. */
+  #isAboutLock = false;
+  #isAfterPrefix = false;
+
+  /** Whether the proxy may insert a command of its own at this point, and would get its reply. */
+  get allowsInsertion(): boolean {
+    return !this.#transaction && this.#replies === 'ON' && !this.#isAfterPrefix;
+  }
+
+  /**
+   * Advances the state by one command, and returns the command with what its context adds.
+   * `following` returns the later commands of the same chunk, which show what a MULTI is about.
+   */
+  place(
+    command: Command,
+    words: readonly string[],
+    following: () => readonly Command[],
+  ): PlacedCommand {
+    const { name } = command;
+    const queued = this.#transaction;
+    const isAboutLock = this.#concernsLock(command, following);
+    if (command.hasKeys || name === 'EXEC') this.#isAboutLock = isAboutLock;
+    this.#isAfterPrefix = PREFIXES.includes(name);
+    if (TRANSACTION_ENDS.includes(name)) this.#transaction = undefined;
+    else if (name === 'MULTI') this.#transaction ??= [];
+    else queued?.push(command);
+    // True for a MULTI, EXEC or WAIT that concerns the lock only through the commands around it.
+    const isLockByContext = isAboutLock && command.topic !== 'lock';
+    // The fields are listed one by one, because this runs for every request and a spread is slow.
+    return {
+      name,
+      shape: command.shape,
+      hasKeys: command.hasKeys,
+      keys: command.keys,
+      listens: command.listens,
+      topic: isLockByContext ? 'lock' : command.topic,
+      disclosure: isLockByContext ? 'numbers' : command.disclosure,
+      // The arguments of WAIT are only numbers, so they reveal no data of the user.
+      text:
+        isAboutLock && name.startsWith('WAIT')
+          ? [name, ...words.slice(1).map(Number)].join(' ')
+          : command.text,
+      results: name === 'EXEC' ? queued?.map(({ disclosure }) => disclosure) : undefined,
+      getsReply: this.#getsReply(name, words),
+      isInTransaction: queued !== undefined || name === 'MULTI',
+    };
+  }
+
+  #concernsLock({ name, topic }: Command, following: () => readonly Command[]): boolean {
+    if (name === 'EXEC' || name === 'DISCARD') return this.#anyLock(this.#transaction ?? []);
+    if (name !== 'MULTI') {
+      return topic === 'lock' || (BELONG_TO_PREVIOUS.includes(name) && this.#isAboutLock);
+    }
+    // A MULTI concerns the lock if a command of its transaction does, so we look ahead.
+    const next = following();
+    const end = next.findIndex((command) => TRANSACTION_ENDS.includes(command.name));
+    return this.#anyLock(end < 0 ? next : next.slice(0, end));
+  }
+
+  /** Whether a transaction concerns the lock. If it is empty, the commands before it decide. */
+  #anyLock(commands: readonly Command[]): boolean {
+    return commands.length === 0
+      ? this.#isAboutLock
+      : commands.some((command) => command.topic === 'lock');
+  }
+
+  /** Applies CLIENT REPLY and RESET, and returns whether the server will answer this command. */
+  #getsReply(name: string, words: readonly string[]): boolean {
+    const mode = replyModeSetBy(name, words);
+    if (mode === 'ON' || mode === 'OFF' || mode === 'SKIP') {
+      // Redis ignores SKIP while replies are off.
+      if (mode !== 'SKIP' || this.#replies !== 'OFF') this.#replies = mode;
+      return mode === 'ON';
+    }
+    const getsReply = this.#replies === 'ON';
+    if (this.#replies === 'SKIP') this.#replies = 'ON';
+    return getsReply;
+  }
+}

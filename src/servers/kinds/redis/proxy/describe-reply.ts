@@ -1,0 +1,110 @@
+/**
+ * Describes a Redis reply for the history, the file in which a run records its requests. The user's
+ * data must stay out of that file, so each command has a `Disclosure` that says how much of its
+ * reply may be shown. The same reply reads `"c1-7f3a"` with the disclosure `values`, and `a string`
+ * with `numbers` or `nothing`.
+ */
+import type { ErrorKind } from '../../../../model/conversation.ts';
+import type { LockKeys } from '../../../links/proxy/lock-keys.ts';
+import type { Reply } from '../../../links/proxy/protocol.ts';
+import { type Command, type Disclosure, shortened } from './describe-command.ts';
+import { isError, type RespValue, textsOf } from './resp-reader.ts';
+
+const USUAL_STATUS = ['OK', 'QUEUED', 'PONG', 'RESET'];
+/** The type characters of integers, doubles, big numbers and booleans in Redis's protocol. */
+const NUMBER_KINDS = ':,(#';
+const INTEGER_KIND = ':';
+const STATUS_KIND = '+';
+const MAX_ITEMS = 8;
+
+/**
+ * The code of an error, such as `READONLY` or `NOSCRIPT`. A script may begin its own error with any
+ * text, which is reported as `ERR`.
+ */
+export const errorCodeOf = ({ text = '' }: RespValue): string =>
+  /^[A-Z]{2,20}(?= |$)/.exec(text)?.[0] ?? 'ERR';
+
+/** The errors of a server that cannot grant a lock to anybody at the moment. */
+const UNREADY = [
+  'LOADING',
+  'MASTERDOWN',
+  'CLUSTERDOWN',
+  'NOREPLICAS',
+  'TRYAGAIN',
+  'OOM',
+  'MISCONF',
+  'BUSY',
+];
+
+const errorKindOf = (code: string): ErrorKind | undefined => {
+  if (UNREADY.includes(code)) return 'unready';
+  return code === 'NOSCRIPT' ? 'unknown-script' : undefined;
+};
+
+export const errorFacts = (code: string): Pick<Reply, 'error' | 'errorKind'> => {
+  const errorKind = errorKindOf(code);
+  return { error: true, ...(errorKind && { errorKind }) };
+};
+
+/**
+ * The fields of a reply that the checks of the history read.
+ * - `deferred`: the command is queued in a transaction.
+ * - `replicas`: how many replicas have confirmed a WAIT.
+ * - `refused`: the reply is nil or 0, which is how a conditional command says that it did nothing.
+ *
+ * A number counts only if it may be disclosed.
+ */
+export const replyFacts = (
+  value: RespValue,
+  { name, disclosure }: Pick<Command, 'name' | 'disclosure'>,
+): Omit<Reply, 'text'> => {
+  const { kind, text, items } = value;
+  if (isError(value)) return errorFacts(errorCodeOf(value));
+  if (kind === STATUS_KIND && text === 'QUEUED') return { deferred: true };
+  const number = kind === INTEGER_KIND && disclosure !== 'nothing' ? Number(text) : undefined;
+  if (name === 'WAIT' && number !== undefined) return { replicas: number };
+  const isNil = text === undefined && !items;
+  return number === 0 || isNil ? { refused: true } : {};
+};
+
+const listOf = (
+  items: readonly RespValue[],
+  describe: (item: RespValue, index: number) => string,
+): string =>
+  `[${[...items.slice(0, MAX_ITEMS).map(describe), ...(items.length > MAX_ITEMS ? ['…'] : [])].join(', ')}]`;
+
+export const describeReply = (value: RespValue, disclosure: Disclosure): string => {
+  const { kind, text, items } = value;
+  if (items) {
+    return disclosure === 'nothing'
+      ? 'a list'
+      : listOf(items, (item) => describeReply(item, disclosure));
+  }
+  if (text === undefined) return 'nil';
+  if (isError(value)) return disclosure === 'values' ? text : errorCodeOf(value);
+  if (NUMBER_KINDS.includes(kind)) return disclosure === 'nothing' ? 'a number' : text;
+  if (kind === STATUS_KIND && (disclosure === 'values' || USUAL_STATUS.includes(text))) return text;
+  return disclosure === 'values' ? JSON.stringify(shortened(text)) : 'a string';
+};
+
+/** Describes the reply to EXEC. `disclosures` are those of the transaction's commands. */
+export const describeResults = (value: RespValue, disclosures: readonly Disclosure[]): string =>
+  value.items
+    ? listOf(value.items, (item, index) => describeReply(item, disclosures[index] ?? 'nothing'))
+    : describeReply(value, 'nothing');
+
+/**
+ * Describes what the server pushes by itself: a message of a channel, the confirmation of a
+ * subscription, or an invalidation. The text has its type, and the names that concern the lock.
+ */
+export const describePush = (value: RespValue, keys: LockKeys): string => {
+  const [type = '', first = '', second = ''] = textsOf(value);
+  if (!/^[a-z-]{1,24}$/.test(type)) return describeReply(value, 'nothing');
+  // With RESP2, an invalidation is a message whose content is a list of keys.
+  const invalidated = textsOf(value.items?.at(-1));
+  // A `pmessage` has the pattern first and the channel second. Other pushes begin with the channel.
+  const names = [type === 'pmessage' ? second : first, ...invalidated].filter(
+    (name) => name !== '' && keys.concerns(name),
+  );
+  return [type, ...names.slice(0, MAX_ITEMS).map(shortened)].join(' ');
+};

@@ -1,0 +1,231 @@
+/**
+ * Works out how the lock's keys change on one Redis, and who changed them, for the `change` lines
+ * of the run's history.
+ *
+ * It starts from a snapshot of the keys, and then gets two streams in the server's order. Keyspace
+ * events say what happened (`del` on `orders`), and MONITOR's lines say by which command and from
+ * which client. It pairs each event with its command, applies both to its own copy of the key
+ * (`TrackedKey`), and reports what changed for each entry: the whole value, a field, or a member.
+ */
+import { createHash } from 'node:crypto';
+import type { ChangeLine } from '../../../../model/conversation.ts';
+import type { Millis } from '../../../../model/time.ts';
+import type { LockKeys } from '../../../links/proxy/lock-keys.ts';
+import { describeCommand } from './describe-command.ts';
+import type { MonitorLine } from './monitor-line.ts';
+import type { SentCommand } from './senders.ts';
+import type { KeySnapshot } from './snapshot.ts';
+import { type EntryChange, scoreOf, TrackedKey } from './stored-key.ts';
+
+export interface KeyspaceEvent {
+  readonly db: string;
+  readonly key: string;
+  readonly event: string;
+}
+
+/** A command that MONITOR has shown, and the client's request behind it, if that is known. */
+interface Cause {
+  readonly line: MonitorLine;
+  readonly sent: SentCommand | undefined;
+}
+
+export interface KeyChangesOptions {
+  /**
+   * Knows which keys may belong to the lock (`has`), which of those are recorded by now
+   * (`follows`), and whose values may be recorded too (`showsValueOf`). The rest may be the user's
+   * data.
+   */
+  readonly keys: LockKeys;
+  /**
+   * Since Redis 6.2, MONITOR shows a command after its events. A script always precedes its
+   * commands.
+   */
+  readonly eventsComeFirst: boolean;
+  /** Finds the client's request behind a line of MONITOR. */
+  readonly identify: (line: MonitorLine) => SentCommand | undefined;
+  readonly onChange: (
+    change: Omit<ChangeLine, 'node' | 'replicated'>,
+    sent: SentCommand | undefined,
+  ) => void;
+  /** Called when our copy of a key could not follow an event, so that a new snapshot is needed. */
+  readonly onLost: () => void;
+}
+
+/** The events that the server causes by itself, without a command. */
+const BY_SERVER = ['expired', 'hexpired', 'evicted'];
+/** Writes that Redis allows even when it is out of memory, and those that it then refuses. */
+const WRITE_WITHOUT_MEMORY =
+  /^(?:[HX]?DEL|UNLINK|H?GETDEL|H?P?EXPIRE(?:AT)?$|H?PERSIST|[LSZ]REM|[LX]TRIM|[LRSZ]POP(?!LPUSH)|RENAME)/i;
+const WRITE_WITH_MEMORY = /SET|ADD|PUSH|INCR|DECR|APPEND|INSERT|STORE/i;
+
+/**
+ * Whether a full Redis would refuse this write. A fault injects an out-of-memory error into a
+ * script only if its first write is of that kind. Undefined for a command that does not write.
+ */
+const memoryNeedOf = (name = ''): SentCommand['firstWrite'] => {
+  if (WRITE_WITHOUT_MEMORY.test(name)) return 'needs none';
+  return WRITE_WITH_MEMORY.test(name) ? 'needs memory' : undefined;
+};
+
+/**
+ * Whether this command can have caused the event. A push does not explain a pop: it may wake a
+ * blocked client, whose pop has events but no line in MONITOR.
+ */
+const explains = ({ words }: MonitorLine, { key, event }: KeyspaceEvent): boolean =>
+  !BY_SERVER.includes(event) &&
+  words.includes(key, 1) &&
+  !(/pop|^del$/.test(event) && /^(?:[LR]PUSH|ZADD)/i.test(words[0] ?? ''));
+
+export class KeyChanges {
+  readonly #options: KeyChangesOptions;
+  /** Our copies of the keys, by database and key. */
+  readonly #stored = new Map<string, Map<string, TrackedKey>>();
+  /**
+   * The keys that the history has, and whether it shows their values. That choice stays until the
+   * key is gone, so that an entry keeps the same name (plain or hashed) in the history.
+   */
+  readonly #reported = new WeakMap<TrackedKey, boolean>();
+  /** The events whose command MONITOR has yet to show. */
+  #waitingEvents: KeyspaceEvent[] = [];
+  #latestCommand: Cause | undefined;
+  #now: Millis;
+
+  constructor({ at, keys }: KeySnapshot, options: KeyChangesOptions) {
+    this.#options = options;
+    this.#now = at;
+    for (const { db, key, type, ttl, entries } of keys) {
+      const stored = this.#storedKey(db, key);
+      stored.deadline = ttl === undefined ? undefined : at + ttl;
+      for (const [entry, content, left] of entries) {
+        const deadline = left === undefined ? undefined : at + left;
+        stored.entries.set(
+          entry,
+          type === 'zset' ? { score: scoreOf(content ?? '') } : { value: content, deadline },
+        );
+      }
+      this.#report(db, key, stored.asCreated(), undefined);
+    }
+  }
+
+  /** Called when the proxy begins to follow a key. Its present entries are reported as created. */
+  reveal(key: string): void {
+    for (const [db, keys] of this.#stored) {
+      const stored = keys.get(key);
+      if (stored && !this.#reported.has(stored)) {
+        this.#report(db, key, stored.asCreated(), undefined);
+      }
+    }
+  }
+
+  #storedKey(db: string, key: string): TrackedKey {
+    const keys = this.#stored.get(db) ?? new Map<string, TrackedKey>();
+    const stored = keys.get(key) ?? new TrackedKey();
+    this.#stored.set(db, keys.set(key, stored));
+    return stored;
+  }
+
+  /** Handles a line of MONITOR. A command that a script runs has the client `lua`. */
+  onCommand(line: MonitorLine): void {
+    const cause = {
+      line,
+      sent: line.client === 'lua' ? this.#latestCommand?.sent : this.#options.identify(line),
+    };
+    this.#latestCommand = cause;
+    this.#now = line.at;
+    if (cause.sent && line.client === 'lua') cause.sent.firstWrite ??= memoryNeedOf(line.words[0]);
+    for (const event of this.#waitingEvents.splice(0)) this.#apply(event, cause);
+    const name = line.words[0]?.toUpperCase();
+    // SWAPDB, FLUSHALL and FLUSHDB change keys without any keyspace event.
+    if (name === 'SWAPDB') this.#options.onLost();
+    if (name !== 'FLUSHALL' && name !== 'FLUSHDB') return;
+    for (const [db, keys] of this.#stored) {
+      if (name === 'FLUSHALL' || db === line.db) {
+        for (const [key, stored] of keys) this.#report(db, key, stored.remove('dropped'), cause);
+      }
+    }
+  }
+
+  onEvent(event: KeyspaceEvent): void {
+    if (!this.#options.keys.has(event.key)) return;
+    // An event waits for its command. An expiry has none, but must not overtake events that wait.
+    const waits =
+      this.#options.eventsComeFirst &&
+      (this.#waitingEvents.length > 0 || !BY_SERVER.includes(event.event));
+    if (waits) this.#waitingEvents.push(event);
+    else this.#apply(event, this.#latestCommand);
+  }
+
+  #apply(event: KeyspaceEvent, candidate: Cause | undefined): void {
+    const { db, key } = event;
+    const cause = candidate && explains(candidate.line, event) ? candidate : undefined;
+    const { keys, onLost } = this.#options;
+    // A request that creates a key may have locked it, so `keys` may begin to follow that key.
+    if (cause?.sent && !this.#stored.get(db)?.has(key)) keys.created(cause.sent.request.shape, key);
+    const changes = this.#storedKey(db, key).apply(key, event.event, cause?.line);
+    // Without `changes`, our copy is out of date. That matters only for a key that is recorded.
+    if (changes) this.#report(db, key, changes, cause);
+    else if (keys.follows(key)) onLost();
+    else this.#stored.get(db)?.delete(key);
+  }
+
+  /**
+   * The fields that describe a changed entry. Unless `isShown`, its name is hashed and its value
+   * omitted. `adds` marks a write that builds on the old value, as INCR does.
+   */
+  #contentOf(
+    { entry, value, score, adds }: EntryChange,
+    deadline: Millis | undefined,
+    isShown: boolean,
+  ) {
+    return {
+      ...(entry !== undefined && {
+        entry: isShown ? entry : createHash('sha1').update(entry).digest('hex').slice(0, 8),
+      }),
+      ...(value !== undefined && isShown && { value }),
+      ...(adds && { adds }),
+      ...(score !== undefined && {
+        scored: true as const,
+        ...(isShown && Number.isFinite(score) && { score }),
+      }),
+      ...(deadline !== undefined && { ttl: Math.max(0, Math.round(deadline - this.#now)) }),
+    };
+  }
+
+  /**
+   * Passes the changes of a key to `onChange`, if the history should have them. `cause` is
+   * undefined for an expiry, and for entries that are reported as they were found.
+   */
+  #report(
+    db: string,
+    key: string,
+    changes: readonly EntryChange[],
+    cause: Cause | undefined,
+  ): void {
+    const { keys, onChange } = this.#options;
+    const stored = this.#storedKey(db, key);
+    const { entries } = stored;
+    if (entries.size === 0) this.#stored.get(db)?.delete(key);
+    // The preflight is a first run that looks for the lock. It records a sample of all requests
+    // under the topic `lock`, and needs their effects on any key.
+    const isSampled = keys.isPreflight && cause?.sent?.request.topic === 'lock';
+    const endsReportedKey = entries.size === 0 && this.#reported.has(stored);
+    if (!keys.follows(key) && !isSampled && !endsReportedKey) return;
+    const isShown = this.#reported.get(stored) ?? keys.showsValueOf(key);
+    this.#reported.set(stored, isShown);
+    const origin = {
+      ...(cause?.sent && { by: cause.sent.by }),
+      ...(cause?.sent?.isRecorded && { request: cause.sent.request.id }),
+      ...(cause?.line.client === 'lua' && {
+        command: describeCommand(cause.line.words, keys).text,
+      }),
+    };
+    for (const change of changes) {
+      const { what } = change;
+      const content = this.#contentOf(change, stored.deadlineOf(change.entry), isShown);
+      onChange(
+        { type: 'change', ...(db !== '0' && { db: Number(db) }), key, what, ...origin, ...content },
+        cause?.sent,
+      );
+    }
+  }
+}

@@ -1,0 +1,427 @@
+/**
+ * Parses one Redis connection for the proxy, the relay that records the traffic of the contenders
+ * (the processes that compete for the lock). It has three jobs:
+ * - It describes each request, and pairs it with its reply. Unrelated traffic is only sampled.
+ * - It inserts a marker, an ECHO with the connection's number. The watch, which reads the server's
+ *   MONITOR output, learns from it which contender is behind a client address.
+ * - It injects errors such as READONLY, in place of the reply to a request that a fault has held.
+ *
+ * A request's shape is its command without key and values, such as `SET NX`.
+ */
+import { classifyCommand } from '../../../../history/queries/classify-command.ts';
+import type { RedisError } from '../../../../model/trap.ts';
+import type { ReplyContent } from '../../../links/proxy/answers.ts';
+import type { LockKeys } from '../../../links/proxy/lock-keys.ts';
+import type { ConnectionContext, Protocol, Reply, Request } from '../../../links/proxy/protocol.ts';
+import { ConnectionState, type PlacedCommand } from './connection-state.ts';
+import {
+  type Command,
+  describeCommand,
+  type ParsedCommand,
+  type Purpose,
+  parseCommand,
+  purposeIn,
+  READS,
+  SCRIPTS,
+  SUBSCRIPTIONS,
+  scriptHashOf,
+} from './describe-command.ts';
+import {
+  describePush,
+  describeReply,
+  describeResults,
+  errorCodeOf,
+  errorFacts,
+  replyFacts,
+} from './describe-reply.ts';
+import { encodeCommand, isError, RespReader, type RespValue, textsOf } from './resp-reader.ts';
+import type { Sampler } from './sampler.ts';
+import type { Sender, Senders, SentCommand } from './senders.ts';
+import { Subscriptions } from './subscriptions.ts';
+
+const ERROR_TEXTS: Readonly<Record<Exclude<RedisError, 'NOSCRIPT'>, string>> = {
+  READONLY: "You can't write against a read only replica.",
+  LOADING: 'Redis is loading the dataset in memory',
+  OOM: "command not allowed when used memory > 'maxmemory'.",
+};
+/** Redis gives these errors before it runs a command, so MONITOR does not show that command. */
+const REJECTIONS =
+  /^(?:READONLY|LOADING|OOM|MOVED|ASK|TRYAGAIN|CLUSTERDOWN|MASTERDOWN|NOREPLICAS|MISCONF|BUSY|NOAUTH|NOPERM)$/;
+/** After these, the server sends a stream that answers no request. */
+const STREAMS = ['MONITOR', 'SYNC', 'PSYNC'];
+/**
+ * The parser keeps this many items of a reply. The history shows only the first, and the lock's
+ * keys in an invalidation.
+ */
+const MAX_ITEMS = 1_000;
+
+/**
+ * What requests of one shape were seen to do. `creates` means that one has created an entry, and
+ * that its first write needs memory, so that Redis could refuse it with OOM.
+ */
+export type ShapeEffect = 'writes' | 'creates';
+
+export interface RedisProtocolOptions {
+  /**
+   * Knows which keys belong to the lock. They are given exactly, or by `patterns`. A key that only
+   * matches a pattern is recorded (`follows`) from when a request may have locked it.
+   */
+  readonly keys: LockKeys;
+  /**
+   * A rate limiter for recording. `admit` returns undefined for a message that is left out, and
+   * otherwise the number of such messages that were left out before this one.
+   */
+  readonly sampler: Pick<Sampler, 'admit'>;
+  /** What each shape was seen to do to the lock's keys. */
+  readonly effects: ReadonlyMap<string, ShapeEffect>;
+  /**
+   * What each shape is for: setting an expiry, or unlocking. All connections share this, as a
+   * script's source may pass only once.
+   */
+  readonly purposes: Map<string, Purpose>;
+  /** A node of a cluster redirects a write, and never says READONLY. */
+  readonly isInCluster: boolean;
+  /** Set only for a server that the test has started. On any other, the proxy inserts no command. */
+  readonly watched?: {
+    readonly senders: Senders;
+    /** Called when a contender has set `notify-keyspace-events`, on which the watch depends. */
+    onNotificationsSet(): void;
+  };
+}
+
+interface AwaitedReply {
+  readonly command: PlacedCommand;
+  readonly sent: SentCommand;
+  /** How many replies a subscription still awaits. It gets one for each channel. */
+  confirmations: number;
+  /**
+   * True if the server has the beginning of this long request already, so no error can replace it.
+   */
+  readonly isUnderWay: boolean;
+  /** The error that the proxy gives in place of the server's reply. */
+  injected?: { readonly code: string; readonly message: string };
+}
+
+/** The reply to a command of the proxy, which the contender never sees. */
+type OwnReply = 'marker' | 'script flush';
+
+const textOfReply = (value: RespValue, { results, disclosure }: PlacedCommand): string =>
+  results ? describeResults(value, results) : describeReply(value, disclosure);
+
+const replyTo = (
+  { command, sent }: AwaitedReply,
+  value: RespValue,
+  content: ReplyContent | undefined,
+): Reply => {
+  const facts = replyFacts(value, command);
+  return {
+    request: sent.request.id,
+    text: textOfReply(value, command),
+    ...facts,
+    // The result of a queued command comes with the reply to EXEC.
+    ...(!facts.deferred && content?.finish(command.shape)),
+  };
+};
+
+export class RedisProtocol implements Protocol {
+  readonly #connection: ConnectionContext;
+  readonly #options: RedisProtocolOptions;
+  readonly #readers = {
+    client: new RespReader('client'),
+    server: new RespReader('server', { mostItems: MAX_ITEMS }),
+  };
+  /** For each side: a long message is partly forwarded, so the proxy can insert nothing now. */
+  readonly #isMidway = { client: false, server: false };
+  readonly #state = new ConnectionState();
+  readonly #subscriptions = new Subscriptions();
+  /** The replies that are due, in the order in which Redis sends them. */
+  readonly #awaited: (AwaitedReply | OwnReply)[] = [];
+  /**
+   * This connection's requests, which the watch matches with MONITOR's lines. Undefined without a
+   * watch.
+   */
+  readonly #sender: Sender | undefined;
+  /** How often the watch had attached when the last marker was sent. */
+  #markedAt: number | undefined;
+  #isStream = false;
+  /** The server's current message. Its parsed value would not do, because that is cut short. */
+  #content: ReplyContent | undefined;
+
+  constructor(connection: ConnectionContext, options: RedisProtocolOptions) {
+    this.#connection = connection;
+    this.#options = options;
+    this.#sender = options.watched?.senders.open(connection.connection);
+  }
+
+  fromClient(chunk: Buffer): void {
+    // A long command comes in several pieces, and only the last one has its `words`.
+    const pieces = this.#readers.client
+      .push(chunk)
+      .map(({ value, bytes }) => ({ words: value && textsOf(value), bytes }));
+    const commands = pieces.flatMap(({ words }) => (words ? [this.#describe(words)] : []));
+    for (const [index, { words, bytes }] of pieces.entries()) {
+      if (words?.length !== 0 && !this.#isMidway.client) this.#insertMarker();
+      // Redis ignores an empty command.
+      if (!words?.length) {
+        this.#connection.toServer(bytes);
+      } else {
+        // `place` adds what the context says about a command, such as that it is in a transaction.
+        this.#request(
+          this.#state.place(commands[index] as Command, words, () => commands.slice(index + 1)),
+          words,
+          bytes,
+        );
+      }
+      this.#isMidway.client = !words;
+    }
+    // When this throws, the proxy stops parsing the connection and only forwards its bytes.
+    if (this.#isStream) throw new Error('the connection has become a stream');
+  }
+
+  #describe(words: readonly string[]): Command {
+    const { keys, effects } = this.#options;
+    const parsed = parseCommand(words);
+    const { name, shape, keys: named = [] } = parsed;
+    keys.requested(shape, named); // begins to follow the keys that this request may lock
+    const isTreatedAsUnrelated = keys.isPreflight && this.#isSurplus(parsed);
+    const command = describeCommand(words, isTreatedAsUnrelated ? undefined : keys, parsed);
+    // A job queue's script may make up the keys of its locks itself. Then only its effects show
+    // that it concerns them.
+    const computesLockKeys =
+      command.topic === 'other' &&
+      keys.patterns.length > 0 &&
+      SCRIPTS.has(name) &&
+      (effects.has(shape) || keys.isAcquire(shape));
+    return computesLockKeys ? { ...command, topic: 'lock' } : command;
+  }
+
+  /**
+   * Whether to treat a request as unrelated, to keep the history small. In the preflight (the first
+   * run, which looks for the lock) any key may be the lock. But a sample is enough of reads, and of
+   * writes to keys that no request may have locked.
+   */
+  #isSurplus({ name, shape, keys: named = [] }: ParsedCommand): boolean {
+    const { keys, sampler } = this.#options;
+    const isFollowed = named.some((key) => keys.follows(key));
+    if (keys.mayLock(shape) || (isFollowed && !READS.has(name))) return false;
+    return sampler.admit(`${this.#connection.by} ${shape} ${isFollowed}`) === undefined;
+  }
+
+  /** Inserts the marker, unless the watch knows this connection or has a marker on its way. */
+  #insertMarker(): void {
+    const sender = this.#sender;
+    const attachments = this.#options.watched?.senders.attachments;
+    const needsMarker = sender && sender.address === undefined && this.#markedAt !== attachments;
+    if (!needsMarker || !this.#state.allowsInsertion) return;
+    this.#markedAt = attachments;
+    this.#awaited.push('marker');
+    this.#connection.toServer(encodeCommand('ECHO', sender.marker));
+  }
+
+  #request(command: PlacedCommand, words: readonly string[], bytes: Buffer): void {
+    const { by, newId, toServer } = this.#connection;
+    const { name, topic, text, shape, keys, listens } = command;
+    const { purposes, sampler } = this.#options;
+    const revealedPurpose = purposeIn(command, words);
+    if (revealedPurpose) purposes.set(...revealedPurpose);
+    const purpose = topic === 'lock' && purposes.get(shape);
+    // Undefined if this request is not recorded. Otherwise the number of skipped ones before it.
+    const omitted = topic === 'lock' ? 0 : sampler.admit(`${by} ${shape}`);
+    const replicas = name === 'WAIT' && Number(words[1]);
+    const request: Request = {
+      id: newId(),
+      topic,
+      text,
+      shape,
+      traits: classifyCommand(shape),
+      keys,
+      ...(replicas && Number.isSafeInteger(replicas) && replicas > 0 && { replicas }),
+      ...(name === 'EXEC' && { commits: true }),
+      ...(listens && { listens }),
+      ...(purpose === 'sets-expiry' && { setsExpiry: true }),
+      ...(purpose === 'unlocks' && { unlocks: true }),
+      ...(omitted && { omitted }),
+    };
+    const sent = { by, request, words, isRecorded: omitted !== undefined, isAnswered: false };
+    // Even a script that is not recorded may change the lock's keys, so the watch must know it.
+    if (sent.isRecorded || SCRIPTS.has(name)) this.#sender?.add(sent);
+    if (command.getsReply) {
+      this.#awaited.push({
+        command,
+        sent,
+        confirmations: words.length - 1,
+        isUnderWay: this.#isMidway.client,
+      });
+    }
+    this.#isStream ||= STREAMS.includes(name);
+    toServer(bytes, sent.isRecorded ? request : undefined);
+  }
+
+  fromServer(chunk: Buffer): void {
+    for (const { value, bytes } of this.#readers.server.push(chunk)) {
+      this.#isMidway.server = !value;
+      const content = this.#content ?? this.#connection.answers?.begin();
+      content?.add(bytes);
+      this.#content = value ? undefined : content;
+      if (value) this.#reply(value, bytes, content);
+      else this.#connection.toClient(bytes);
+      this.#emitInjected();
+    }
+  }
+
+  #reply(value: RespValue, bytes: Buffer, content: ReplyContent | undefined): void {
+    const { by, toClient } = this.#connection;
+    const { keys, sampler } = this.#options;
+    const [next] = this.#awaited;
+    const awaited = typeof next === 'object' ? next : undefined;
+    // A push is a pub/sub message or the confirmation of a subscription.
+    if (this.#subscriptions.isPush(value, awaited?.command.name)) {
+      const request = this.#confirm(value, awaited);
+      const text = describePush(value, keys);
+      // The text has a space if it names a channel or key that concerns the lock. In a preflight
+      // all of them do, so pushes are sampled there.
+      const isRecorded =
+        request !== undefined ||
+        (text.includes(' ') && !keys.isPreflight) ||
+        sampler.admit(`${by} push`) !== undefined;
+      toClient(bytes, isRecorded ? { ...(request !== undefined && { request }), text } : undefined);
+      return;
+    }
+    this.#awaited.shift();
+    const error = isError(value) && errorFacts(errorCodeOf(value));
+    if (awaited) {
+      this.#onAnswered(awaited, value);
+      toClient(bytes, awaited.sent.isRecorded ? replyTo(awaited, value, content) : undefined);
+    } else if (next === undefined) {
+      // The server has sent this without a request.
+      toClient(bytes, { text: describeReply(value, 'nothing'), ...error });
+    } else if (next === 'marker' && error) {
+      // The marker was refused, for example before AUTH, so it must be sent again.
+      this.#markedAt = undefined;
+    }
+  }
+
+  /** @returns the id of the request that this push confirms, if any */
+  #confirm(push: RespValue, awaited: AwaitedReply | undefined): number | undefined {
+    const confirmed = this.#subscriptions.confirm(push);
+    if (!awaited || confirmed?.command !== awaited.command.name) return undefined;
+    awaited.confirmations -= 1;
+    // Without a channel, UNSUBSCRIBE ends all subscriptions of its family.
+    if (awaited.confirmations === 0 || (awaited.confirmations < 0 && confirmed.left === 0)) {
+      this.#awaited.shift();
+    }
+    return awaited.sent.isRecorded ? awaited.sent.request.id : undefined;
+  }
+
+  #onAnswered({ command, sent }: AwaitedReply, value: RespValue): void {
+    const { name, isInTransaction } = command;
+    // A command in a transaction is only queued, and runs later.
+    sent.isAnswered = !isInTransaction;
+    if (isError(value) && REJECTIONS.test(errorCodeOf(value))) {
+      this.#sender?.forget((candidate) => candidate === sent);
+    }
+    if (name === 'RESET') this.#subscriptions.reset();
+    if (
+      name === 'CONFIG SET' &&
+      sent.words.some((word) => word.toLowerCase() === 'notify-keyspace-events')
+    ) {
+      this.#options.watched?.onNotificationsSet();
+    }
+  }
+
+  #awaitedOf(request: Request): AwaitedReply | undefined {
+    return this.#awaited.findLast(
+      (entry): entry is AwaitedReply => typeof entry === 'object' && entry.sent.request === request,
+    );
+  }
+
+  /**
+   * The errors that a real Redis could give to this request, and that a fault may therefore inject.
+   */
+  errorsFor(request: Request): readonly RedisError[] {
+    const { command, isUnderWay } = this.#awaitedOf(request) ?? {};
+    // The server has the beginning of the request, and would wait for the rest.
+    if (isUnderWay) return [];
+    if (
+      !command?.hasKeys ||
+      command.isInTransaction ||
+      SUBSCRIPTIONS.has(command.name) ||
+      command.name.endsWith('PUBLISH')
+    ) {
+      return [];
+    }
+    const { effects, isInCluster, watched } = this.#options;
+    const effect = effects.get(request.shape);
+    const errors: RedisError[] = [];
+    // NOSCRIPT is caused by flushing the scripts, which we do only on a server of our own.
+    if (watched && command.name.startsWith('EVALSHA')) errors.push('NOSCRIPT');
+    if (effect && !isInCluster) errors.push('READONLY');
+    if (command.name !== 'WATCH') errors.push('LOADING');
+    if (effect === 'creates') errors.push('OOM');
+    return errors;
+  }
+
+  /**
+   * Makes a held request fail with `error`. Returns the bytes that the server gets in its place.
+   */
+  fail(request: Request, bytes: Buffer, error: RedisError): Buffer {
+    const awaited = this.#awaitedOf(request);
+    if (!awaited) return bytes;
+    if (error === 'NOSCRIPT') {
+      // This error is real: the server forgets its scripts just before it gets the request.
+      this.#awaited.splice(this.#awaited.indexOf(awaited), 0, 'script flush');
+      return Buffer.concat([encodeCommand('SCRIPT', 'FLUSH'), bytes]);
+    }
+    // Since Redis 7, a write that fails within a script names that script.
+    const hash =
+      error === 'LOADING' ? undefined : scriptHashOf(awaited.command.name, awaited.sent.words);
+    const place = hash === undefined ? '' : ` script: ${hash}, on @user_script:1.`;
+    return this.#inject(awaited, error, `${ERROR_TEXTS[error]}${place}`);
+  }
+
+  reject(request: Request, bytes: Buffer, message: string): Buffer {
+    const awaited = this.#awaitedOf(request);
+    const canFail = awaited && this.errorsFor(request).length > 0;
+    return canFail ? this.#inject(awaited, 'ERR', message) : bytes;
+  }
+
+  #inject(awaited: AwaitedReply, code: string, message: string): Buffer {
+    awaited.injected = { code, message };
+    this.#sender?.forget((sent) => sent === awaited.sent);
+    this.#emitInjected();
+    return Buffer.alloc(0);
+  }
+
+  /** Sends the injected errors that are due. Each waits for the replies to all earlier requests. */
+  #emitInjected(): void {
+    if (this.#isMidway.server) return;
+    for (
+      let [next] = this.#awaited;
+      typeof next === 'object' && next.injected;
+      [next] = this.#awaited
+    ) {
+      this.#awaited.shift();
+      const { code, message } = next.injected;
+      const reply = {
+        request: next.sent.request.id,
+        text: code,
+        ...errorFacts(code),
+        injected: true,
+      } as const;
+      this.#connection.toClient(Buffer.from(`-${code} ${message}\r\n`), reply);
+    }
+  }
+
+  /** Whether the server has yet to answer a command that the proxy has inserted. */
+  awaitsOwnReply(): boolean {
+    return this.#awaited.some((entry) => typeof entry === 'string');
+  }
+
+  unread(side: 'client' | 'server'): Buffer {
+    return this.#readers[side].unread();
+  }
+
+  onClosed(): void {
+    if (this.#sender) this.#options.watched?.senders.close(this.#sender);
+  }
+}

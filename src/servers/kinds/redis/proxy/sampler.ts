@@ -1,0 +1,44 @@
+/**
+ * Limits how many Redis messages that do not concern the lock are recorded, since a busy cache
+ * would flood the run's history. It is a rate limiter for each kind of message, such as one
+ * client's GETs. The sample still shows that the client was active, and that its server answered.
+ */
+
+import { type Clock, millisToNanos, type Nanos } from '../../../../model/time.ts';
+import { RecentMap } from '../../../links/proxy/recent-map.ts';
+
+/** Each kind may have this many messages recorded at once, and then one in each interval. */
+const BURST = 50;
+const INTERVAL: Nanos = millisToNanos(100);
+const KINDS_REMEMBERED = 1_000;
+
+export class Sampler {
+  readonly #clock: Pick<Clock, 'now'>;
+  /**
+   * The state of each kind. Each recorded message moves `paidUntil` ahead by one INTERVAL, and
+   * messages are left out while it is BURST intervals ahead of the clock. So of 60 messages at
+   * once, 50 are recorded. `omitted` counts those that were left out since the last recorded one.
+   */
+  readonly #kinds = new RecentMap<string, { paidUntil: Nanos; omitted: number }>(KINDS_REMEMBERED);
+
+  constructor(clock: Pick<Clock, 'now'>) {
+    this.#clock = clock;
+  }
+
+  /**
+   * @returns undefined if this message is left out; else how many of its kind were left out since
+   *   the last one that was not
+   */
+  admit(kind: string): number | undefined {
+    const now = this.#clock.now();
+    const { paidUntil, omitted } = this.#kinds.get(kind) ?? { paidUntil: now, omitted: 0 };
+    const isAdmitted = paidUntil - now < BURST * INTERVAL;
+    this.#kinds.set(
+      kind,
+      isAdmitted
+        ? { paidUntil: Math.max(paidUntil, now) + INTERVAL, omitted: 0 }
+        : { paidUntil, omitted: omitted + 1 },
+    );
+    return isAdmitted ? omitted : undefined;
+  }
+}

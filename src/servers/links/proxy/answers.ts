@@ -1,0 +1,35 @@
+/**
+ * Finds the `answer` of each reply in one run. A small value could be guessed from its digest, so
+ * the digests never leave this module.
+ */
+import { createHash } from 'node:crypto';
+import type { ReplyLine } from '../../../model/conversation.ts';
+import { bounded } from './proxy-log.ts';
+
+/** The content of one reply, which is hashed as it arrives. */
+export interface ReplyContent {
+  add(part: Buffer | string): void;
+  /** May be called only once. `shape` is that of the reply's request. */
+  finish(shape: string): Pick<ReplyLine, 'answer'>;
+}
+
+export class Answers {
+  /** For each shape, the number of each digest. */
+  readonly #numbers = new Map<string, Map<string, number>>();
+
+  begin(): ReplyContent {
+    const hash = createHash('sha256');
+    return {
+      add: (part) => void hash.update(part),
+      // Two long shapes may look the same in the history, and must then share their numbers.
+      finish: (shape) => ({ answer: this.#numberOf(bounded(shape), hash.digest('binary')) }),
+    };
+  }
+
+  #numberOf(shape: string, digest: string): number {
+    const numbers = this.#numbers.get(shape) ?? new Map<string, number>();
+    const number = numbers.get(digest) ?? numbers.size + 1;
+    this.#numbers.set(shape, numbers.set(digest, number));
+    return number;
+  }
+}

@@ -1,0 +1,219 @@
+/**
+ * Works out which client request caused each change of a lock's key. The watches on etcd, Consul
+ * and ZooKeeper report that a key has changed, but not who changed it.
+ *
+ * All clients write through the proxy, the relay that records their requests. So a change was made by
+ * one of the recorded requests that could have made it (the suspects), or else by an expiry. For
+ * example, if `orders` is deleted while only c1 has a delete under way, and its lease cannot have
+ * run out, then c1 is the author. An author is named only if nothing else is possible. A change
+ * waits briefly for replies that may settle the question.
+ */
+import { clockFrom, type Millis, nanosToMillis } from '../../../model/time.ts';
+
+// Only differences between times matter here, so the clock's origin is arbitrary.
+const clock = clockFrom('0');
+/** The clock for all times in this file and its users. */
+export const now = (): Millis => nanosToMillis(clock.now());
+
+/**
+ * How long a change waits for replies that may decide its author. The judge, which reads the
+ * recorded history, allows a change to be recorded somewhat later than this.
+ */
+const MAX_WAIT: Millis = 150;
+/**
+ * The reply to a request older than this is probably lost, so a change waits less for it. If a
+ * network fault has only delayed the request, its reply comes together with the change.
+ */
+const OVERDUE_AFTER: Millis = 1_000;
+const MAX_WAIT_IF_OVERDUE: Millis = 50;
+/**
+ * A request without a reply after this long is considered lost. No network fault delays it so long.
+ */
+const LOST_AFTER: Millis = 120_000;
+const MAX_SUSPECTS = 1_000;
+
+export interface SentRequest {
+  /** The name of the client process, such as `c1`. */
+  readonly by: string;
+  readonly id: number;
+  /** When the proxy passed it on to the server. Undefined while a fault holds it back in the proxy. */
+  readonly passedAt: Millis | undefined;
+}
+
+/** Whether a request made a change: certainly, possibly, or certainly not. */
+export type Involvement = 'did' | 'may' | 'did-not';
+
+/** A request that can change a key. */
+export interface Suspect<Change> {
+  readonly request: SentRequest;
+  /** The server's revision or transaction id in the reply. Undefined while the outcome is open. */
+  readonly position: bigint | undefined;
+  involvement(change: Change): Involvement;
+}
+
+export interface ReportedChange {
+  /** What happened to which key, such as `delete /orders`. One request does that only once. */
+  readonly subject: string;
+  /** The position (revision or transaction id) up to which the watch has reported all changes. */
+  readonly after: bigint;
+  /** True while the watch is still asking the server for details of the change. */
+  readonly isIncomplete?: boolean;
+  /** Whether it is a removal, and the lease or session may have run out by then. */
+  mayBeExpiry(at: Millis): boolean;
+}
+
+export interface Attributed<Found> {
+  /** The client and its request, each only if it is certain. */
+  readonly author: { readonly by?: string; readonly request?: number };
+  /** The requests that may have made the change. */
+  readonly suspects: readonly Found[];
+  /** It is certain that no request made it. */
+  readonly isUnprompted: boolean;
+}
+
+interface WaitingChange<Change, Found> {
+  readonly change: Change;
+  readonly at: Millis;
+  readonly write: (finding: Attributed<Found>) => void;
+}
+
+/** Names the client if all requests are its own, and the request too if there is only one. */
+const authorAmong = ([first, ...others]: readonly SentRequest[]): Attributed<never>['author'] => {
+  if (!first || others.some(({ by }) => by !== first.by)) return {};
+  return others.length === 0 ? { by: first.by, request: first.id } : { by: first.by };
+};
+
+export class Attribution<
+  Change extends ReportedChange,
+  Found extends Suspect<Change> = Suspect<Change>,
+> {
+  /** For each suspect, the changes that it is known to have made, such as `delete /orders`. */
+  readonly #suspects = new Map<Found, Set<string>>();
+  readonly #waiting: WaitingChange<Change, Found>[] = [];
+  #timer: NodeJS.Timeout | undefined;
+  #knowsAllRequests = true;
+
+  /** Whether every request so far could be read, so that the suspects are complete. */
+  get knowsAllRequests(): boolean {
+    return this.#knowsAllRequests;
+  }
+
+  get suspects(): readonly Found[] {
+    return [...this.#suspects.keys()];
+  }
+
+  /** Adds a suspect. Beyond the limit, it drops the oldest answered one, or else the oldest. */
+  add(suspect: Found): void {
+    this.#suspects.set(suspect, new Set());
+    if (this.#suspects.size <= MAX_SUSPECTS) return;
+    const all = [...this.#suspects.keys()];
+    const answered = all.find(({ position }) => position !== undefined);
+    // An unanswered request may still change a key, and we would no longer know of it.
+    if (!answered) this.noteUnknownRequests();
+    this.#suspects.delete(answered ?? all[0] ?? suspect);
+  }
+
+  /** Drops a suspect that the server has refused, and that has therefore changed nothing. */
+  clear(suspect: Found): void {
+    this.#suspects.delete(suspect);
+    this.review();
+  }
+
+  /**
+   * Notes that some requests are unknown, for example because a connection cannot be parsed. From
+   * then on, only a reply can prove an author.
+   */
+  noteUnknownRequests(): void {
+    this.#knowsAllRequests = false;
+  }
+
+  /** Calls `write` once the author of the change is decided. Changes keep their order. */
+  report(change: Change, write: (finding: Attributed<Found>) => void): void {
+    this.#waiting.push({ change, at: now(), write });
+    this.review();
+  }
+
+  /** Writes the changes that are decided. Call it when a suspect or a change has new facts. */
+  review(): void {
+    this.#writeDecided({ mayWait: true });
+  }
+
+  /** Writes all changes with what is known now. */
+  flush(): void {
+    this.#writeDecided({ mayWait: false });
+  }
+
+  #writeDecided({ mayWait }: { readonly mayWait: boolean }): void {
+    clearTimeout(this.#timer);
+    for (let [next] = this.#waiting; next; [next] = this.#waiting) {
+      const { finding, maxWait } = this.#examine(next);
+      const timeLeft = next.at + maxWait - now();
+      if (mayWait && maxWait > 0 && timeLeft > 0) {
+        // After a stall of this process, replies that have arrived meanwhile are read first.
+        this.#timer = setTimeout(() => setImmediate(() => this.review()), timeLeft + 1).unref();
+        return;
+      }
+      this.#waiting.shift();
+      // A request that has made this change cannot also explain a later one of the same subject.
+      if (finding.author.request !== undefined) {
+        for (const suspect of finding.suspects) {
+          this.#suspects.get(suspect)?.add(next.change.subject);
+        }
+      }
+      next.write(finding);
+    }
+  }
+
+  /**
+   * Sorts the suspects by their part in a change. It also drops those that can explain no more
+   * changes: lost requests, and those whose changes the watch has reported already.
+   */
+  #groupSuspects(change: Change, at: Millis): Record<Involvement, Found[]> {
+    const involved: Record<Involvement, Found[]> = { did: [], may: [], 'did-not': [] };
+    for (const [suspect, subjects] of this.#suspects) {
+      const { passedAt = Number.POSITIVE_INFINITY } = suspect.request;
+      const isLost = suspect.position === undefined && at - passedAt > LOST_AFTER;
+      const isFullyReported = suspect.position !== undefined && suspect.position <= change.after;
+      const wasSentBeforeChange = passedAt <= at;
+      if (isLost || isFullyReported) {
+        this.#suspects.delete(suspect);
+      } else if (wasSentBeforeChange && !subjects.has(change.subject)) {
+        involved[suspect.involvement(change)].push(suspect);
+      }
+    }
+    return involved;
+  }
+
+  /**
+   * Returns what is known about a change, and how long after it more facts are worth waiting for.
+   */
+  #examine({ change, at }: WaitingChange<Change, Found>): {
+    finding: Attributed<Found>;
+    maxWait: Millis;
+  } {
+    const involved = this.#groupSuspects(change, at);
+    const isProved = involved.did.length > 0;
+    const suspects = isProved ? involved.did : involved.may;
+    // Without a proof, the author follows by elimination, if no unseen request and no expiry can be
+    // the cause.
+    const isCertain = isProved || (this.#knowsAllRequests && !change.mayBeExpiry(at));
+    const author = isCertain ? authorAmong(suspects.map(({ request }) => request)) : {};
+    const finding = {
+      author,
+      suspects,
+      isUnprompted: this.#knowsAllRequests && suspects.length === 0,
+    };
+    const unansweredAges = suspects.flatMap(({ position, request }) =>
+      position === undefined ? [at - (request.passedAt ?? at)] : [],
+    );
+    if (author.request !== undefined) return { finding, maxWait: 0 };
+    // Details of the change, or the reply to a recent request, should arrive any moment.
+    if (change.isIncomplete || unansweredAges.some((age) => age < OVERDUE_AFTER)) {
+      return { finding, maxWait: MAX_WAIT };
+    }
+    // Any missing reply is overdue by now. It is worth a short wait only if not even the client is
+    // known.
+    const awaitsOverdueReply = unansweredAges.length > 0 && author.by === undefined;
+    return { finding, maxWait: awaitsOverdueReply ? MAX_WAIT_IF_OVERDUE : 0 };
+  }
+}

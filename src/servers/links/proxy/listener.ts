@@ -1,0 +1,65 @@
+/**
+ * A TCP listener of the proxy, the relay that records clients' requests. There is one for each pair
+ * of a client process and a server. When a fault closes the route to that server, the listener
+ * refuses connections, and afterwards accepts them again on the same port.
+ */
+import { randomInt } from 'node:crypto';
+import { once } from 'node:events';
+import { createServer, type Server, type Socket } from 'node:net';
+import type { Address } from '../../../model/topology.ts';
+
+/**
+ * The range of ports to choose from. It lies below the ports of outgoing connections, one of which
+ * could otherwise take the port while the listener refuses.
+ */
+const PORTS = { from: 28_100, to: 32_768 };
+const MAX_ATTEMPTS = 100;
+
+/** The ports of this thread's listeners. A listener keeps its port while it refuses connections. */
+const takenPorts = new Set<number>();
+
+export class Listener {
+  readonly address: Address;
+  readonly #server: Server;
+
+  private constructor(server: Server, address: Address) {
+    this.#server = server;
+    this.address = address;
+  }
+
+  /** Listens on a random free port of `host`. */
+  static async open(host: string, onClient: (client: Socket) => void): Promise<Listener> {
+    for (let attempt = 1; ; attempt += 1) {
+      const port = randomInt(PORTS.from, PORTS.to);
+      if (takenPorts.has(port) && attempt < MAX_ATTEMPTS) continue;
+      takenPorts.add(port);
+      const listener = new Listener(
+        createServer({ allowHalfOpen: true, noDelay: true }, onClient),
+        { host, port },
+      );
+      try {
+        await listener.accept();
+        return listener;
+      } catch (error) {
+        listener.close();
+        if (attempt >= MAX_ATTEMPTS) throw error;
+      }
+    }
+  }
+
+  async accept(): Promise<void> {
+    if (!this.#server.listening) {
+      await once(this.#server.listen(this.address.port, this.address.host), 'listening');
+    }
+  }
+
+  /** Stops listening, so that new connections are refused. Open connections stay. */
+  refuse(): void {
+    if (this.#server.listening) this.#server.close();
+  }
+
+  close(): void {
+    this.refuse();
+    takenPorts.delete(this.address.port);
+  }
+}

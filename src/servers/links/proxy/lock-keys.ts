@@ -1,0 +1,187 @@
+/**
+ * Decides which keys belong to the lock under test. The proxy (the relay that records clients'
+ * requests) asks this, so that it records the lock's traffic in full and keeps the user's data out.
+ *
+ * Keys are given exactly, or by a pattern. A pattern may match the user's data too, as `order:*`
+ * matches `order:7:customer`. So a matching key can pass through three levels:
+ * 1. It only matches (`has`).
+ * 2. A request may have locked it, so its requests and changes are recorded (`follows`).
+ * 3. A request has acquired it, so its values are recorded too (`showsValueOf`).
+ *
+ * Requests are told apart by their shape: the command without key and values, such as `SET NX`.
+ */
+import { RecentMap } from './recent-map.ts';
+
+export interface LockKeySpec {
+  readonly exact: readonly string[];
+  /** `*` stands for any text: `order:*`, or `*` for every key. */
+  readonly patterns?: readonly string[];
+  /**
+   * The shapes of the requests that an earlier run saw acquire the lock. If absent, a write with a
+   * condition (such as NX) or a script counts as an acquire when it creates a key that matches a
+   * pattern other than `*`.
+   */
+  readonly acquires?: readonly string[] | undefined;
+  /** True in the preflight, the first run, which has yet to find the lock. No value is recorded. */
+  readonly isPreflight?: boolean;
+  /** True in a test of the application's data, where every request to every server is recorded. */
+  readonly recordsAll?: boolean;
+  /** True if the lock shares its key with the user's data, so that no value may be recorded. */
+  readonly hidesValues?: boolean | undefined;
+  /**
+   * The name that the lock was given. If its key is `lock:orders`, then `lock-signal:orders` is
+   * named after the lock too.
+   */
+  readonly name?: string;
+}
+
+const EVERY_KEY = '*';
+/** A history has no room for the requests of more keys than this. */
+const KEYS_REMEMBERED = 200_000;
+/** The shapes of writes that have a condition, or may have one because they run a script. */
+const CONDITIONAL = /\b(?:F?NX|IFEQ|IFNE)\b|SETNX|^(?:script|function) /;
+/** The shapes of deletions. A lock that is set without a condition is recognised by its release. */
+const REMOVAL = /^(?:DEL|UNLINK|GETDEL)/;
+
+/** Whether a key matches a pattern. `parts` is the pattern, split at its stars. */
+const matches = (parts: readonly string[], key: string): boolean => {
+  const first = parts[0] ?? '';
+  const last = parts.at(-1) ?? '';
+  if (parts.length === 1) return key === first;
+  let at = key.startsWith(first) ? first.length : -1;
+  for (const part of parts.slice(1, -1)) {
+    const found = at < 0 ? -1 : key.indexOf(part, at);
+    at = found < 0 ? -1 : found + part.length;
+  }
+  return at >= 0 && key.length - last.length >= at && key.endsWith(last);
+};
+
+export class LockKeys {
+  readonly exact: readonly string[];
+  readonly patterns: readonly string[];
+  readonly isPreflight: boolean;
+  readonly recordsAll: boolean;
+  /** The patterns other than `*`, split at their stars. */
+  readonly #narrowPatterns: readonly (readonly string[])[];
+  /** For each exact key, the text that another key or channel must contain to be named after it. */
+  readonly #stems: readonly string[];
+  readonly #acquires: readonly string[] | undefined;
+  /**
+   * The keys that a request may have locked (level 2), and whether one has acquired them (level 3).
+   */
+  readonly #followed = new RecentMap<string, boolean>(KEYS_REMEMBERED);
+  readonly #hidesValues: boolean;
+  readonly #listeners: ((key: string) => void)[] = [];
+
+  constructor({
+    exact,
+    patterns = [],
+    acquires,
+    isPreflight = false,
+    recordsAll = false,
+    hidesValues = isPreflight,
+    name,
+  }: LockKeySpec) {
+    this.#hidesValues = hidesValues;
+    this.isPreflight = isPreflight;
+    this.recordsAll = recordsAll;
+    this.#acquires = acquires;
+    this.exact = exact.filter((key) => key !== '');
+    this.patterns = patterns;
+    this.#stems = this.exact.map((key) => (name && key.includes(name) ? name : key));
+    this.#narrowPatterns = patterns
+      .filter((pattern) => pattern !== EVERY_KEY)
+      .map((pattern) => pattern.split('*'));
+  }
+
+  /** Whether it may be a key of the lock. */
+  has(key: string): boolean {
+    return (
+      this.patterns.includes(EVERY_KEY) || this.exact.includes(key) || this.#matchesNarrowly(key)
+    );
+  }
+
+  #matchesNarrowly(key: string): boolean {
+    return this.#narrowPatterns.some((parts) => matches(parts, key));
+  }
+
+  /** Whether its requests and changes are recorded. */
+  follows(key: string): boolean {
+    // If the acquiring requests are neither known nor being looked for, a match is enough.
+    const followsEveryMatch = !this.isPreflight && !this.#acquires;
+    if (followsEveryMatch) return this.has(key);
+    // `patterns.includes` is for a request that names the pattern itself, such as `order:*`.
+    return this.#followed.has(key) || this.exact.includes(key) || this.patterns.includes(key);
+  }
+
+  /** Whether the key's values may be recorded. */
+  showsValueOf(key: string): boolean {
+    return !this.#hidesValues && (this.exact.includes(key) || this.#followed.get(key) === true);
+  }
+
+  /**
+   * Whether it is a key of the lock, or is named after one, such as `orders:queue`. A match of `*`
+   * does not count.
+   */
+  isNamedAfterLock(name: string): boolean {
+    return (
+      this.#stems.some((stem) => name.includes(stem)) ||
+      // Values are shown only for keys that are known to be the lock's.
+      this.showsValueOf(name) ||
+      (this.follows(name) && this.#matchesNarrowly(name))
+    );
+  }
+
+  /**
+   * Whether a request that names this key or channel counts as a request of the lock. In the
+   * preflight all do, since the lock is not known yet.
+   */
+  concerns(name: string): boolean {
+    return this.isPreflight || this.follows(name) || this.isNamedAfterLock(name);
+  }
+
+  /** Whether requests of this shape were seen to acquire. */
+  isAcquire(shape: string): boolean {
+    return this.#acquires?.includes(shape) ?? false;
+  }
+
+  /** Whether a request of this shape makes its keys followed. */
+  mayLock(shape: string): boolean {
+    return (
+      CONDITIONAL.test(shape) || this.isAcquire(shape) || (this.isPreflight && REMOVAL.test(shape))
+    );
+  }
+
+  /**
+   * Notes that a request names these keys, and begins to follow those that it may lock. If it names
+   * several, only its effects show which of them it acquires.
+   */
+  requested(shape: string, keys: readonly string[]): void {
+    const matching = this.mayLock(shape) ? keys.filter((key) => this.has(key)) : [];
+    for (const key of matching) this.#follow(key, { isAcquired: false });
+    if (matching.length === 1 && this.isAcquire(shape)) {
+      this.#follow(matching[0] as string, { isAcquired: true });
+    }
+  }
+
+  /** Notes that a request has created this key, which it may not have named. */
+  created(shape: string, key: string): void {
+    const isAcquire = this.#acquires
+      ? this.isAcquire(shape)
+      : CONDITIONAL.test(shape) && this.#matchesNarrowly(key);
+    if (this.mayLock(shape)) this.#follow(key, { isAcquired: isAcquire });
+  }
+
+  #follow(key: string, { isAcquired }: { readonly isAcquired: boolean }): void {
+    const isNew = !this.follows(key);
+    this.#followed.set(key, isAcquired || this.#followed.get(key) === true);
+    if (isNew) {
+      for (const listener of this.#listeners) listener(key);
+    }
+  }
+
+  /** `listener` is called when a key begins to be followed. */
+  onFollow(listener: (key: string) => void): void {
+    this.#listeners.push(listener);
+  }
+}

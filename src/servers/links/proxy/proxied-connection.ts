@@ -1,0 +1,379 @@
+/**
+ * One client connection through the proxy, the relay that records the traffic of the contenders (the
+ * processes that compete for the lock).
+ *
+ * Bytes from either socket go to the server's `Protocol`, which splits them into requests and
+ * replies. These are written to the history and queued in a `Lane`, one for each direction. A lane
+ * forwards them unless a trap (a fault that waits for a particular request) holds them back. If the
+ * protocol cannot parse the data, the rest is recorded only as bursts of bytes.
+ */
+import { Socket } from 'node:net';
+import type { Clock } from '../../../model/time.ts';
+import type { Address } from '../../../model/topology.ts';
+import type { ServerError } from '../../../model/trap.ts';
+import { type TlsSign, TlsWatch } from '../tls-watch.ts';
+import { bursts } from './bursts.ts';
+import { HeldCommit } from './held-commit.ts';
+import { type Chunk, Lane } from './lane.ts';
+import type {
+  ConnectionContext,
+  KindProxy,
+  Protocol,
+  Reply,
+  Request,
+  Sockets,
+  WrapSockets,
+} from './protocol.ts';
+import type { ProxyLog } from './proxy-log.ts';
+
+type Side = 'client' | 'server';
+type ConnectionName = Pick<ConnectionContext, 'by' | 'node' | 'connection'>;
+
+const NO_BYTES = Buffer.alloc(0);
+/**
+ * How many bytes the proxy reads on behalf of a contender that is paused. Toxiproxy, the proxy behind
+ * the proxy, cannot change a fault while nobody reads its data.
+ */
+const READ_AHEAD = 64 * 1_024 * 1_024;
+
+/** How a connection shows its messages to the traps, and asks whether a chunk is held back. */
+export interface ConnectionTraps {
+  onRequest(connection: ProxiedConnection, queued: Chunk<Request>, request: Request): void;
+  onReply(connection: ProxiedConnection, queued: Chunk<Reply>, reply: Reply): void;
+  /** The client has sent bytes that are no request of their own, such as PostgreSQL's Sync. */
+  onContinuation(connection: ProxiedConnection, queued: Chunk<Request>): void;
+  /** Called after each chunk from the server has been read. */
+  onProgress(connection: ProxiedConnection): void;
+  holds(connection: ProxiedConnection, queued: Chunk<unknown>): boolean;
+}
+
+export interface ProxiedConnectionOptions {
+  readonly name: ConnectionName;
+  readonly client: Socket;
+  /** The address of the proxy that leads to the server. */
+  readonly link: Address;
+  readonly protocol: KindProxy['protocol'];
+  readonly newId: () => number;
+  readonly answers: ConnectionContext['answers'];
+  readonly log: ProxyLog;
+  readonly traps: ConnectionTraps;
+  readonly clock: Clock;
+  readonly onTlsSign: (sign: TlsSign) => void;
+  /** Called when both sockets have closed. */
+  readonly onGone: () => void;
+}
+
+export class ProxiedConnection {
+  readonly name: ConnectionName;
+  readonly #log: ProxyLog;
+  readonly #tcpSockets: Sockets;
+  /** The sockets that are read and written. They differ from those of TCP once the proxy ends TLS. */
+  #sockets: Sockets;
+  #isReplacingSockets = false;
+  /** The queues, by the side that sends. */
+  readonly #lanes: { readonly client: Lane<Request>; readonly server: Lane<Reply> };
+  readonly #protocol: Protocol;
+  /** The fallback, which parses nothing, and records only the times and sizes of the traffic. */
+  readonly #bursts: Protocol;
+  /** For each side, whether the protocol still parses its bytes. */
+  readonly #isParsed = { client: true, server: true };
+  readonly #link: Address;
+  readonly #traps: ConnectionTraps;
+  readonly #tlsWatch: TlsWatch;
+  #heldCommit: HeldCommit | undefined;
+  #isOpen = true;
+  #isConnected = false;
+
+  constructor({
+    name,
+    client,
+    link,
+    protocol,
+    newId,
+    answers,
+    log,
+    traps,
+    clock,
+    onTlsSign,
+    onGone,
+  }: ProxiedConnectionOptions) {
+    this.name = name;
+    this.#log = log;
+    this.#link = link;
+    this.#traps = traps;
+    this.#tlsWatch = new TlsWatch(onTlsSign);
+    const server = new Socket({ allowHalfOpen: true }).setNoDelay();
+    this.#tcpSockets = { client, server };
+    this.#sockets = this.#tcpSockets;
+    const shared = {
+      isHeld: (queued: Chunk<unknown>) => !this.#isConnected || traps.holds(this, queued),
+      // A message must be in the history before its receiver can react to it.
+      beforeSend: () => log.flush(),
+    };
+    this.#lanes = {
+      client: new Lane<Request>({
+        ...shared,
+        // A request also waits while our watch on the server has yet to see what the previous one
+        // did to the lock.
+        isHeld: (queued) =>
+          shared.isHeld(queued) ||
+          this.#heldCommit?.holds(queued) === true ||
+          this.#protocol.awaitsWatch?.() === true,
+        from: client,
+        to: server,
+        onPass: (queued) => this.#passRequest(queued),
+      }),
+      server: new Lane<Reply>({
+        ...shared,
+        from: server,
+        to: client,
+        readAhead: READ_AHEAD,
+        onPass: (queued) => this.#passReply(queued),
+      }),
+    };
+    // The protocol hands the parsed bytes back through these functions. A request is recorded as it
+    // arrives, but a reply only when it is passed on (`#passReply`).
+    const context: ConnectionContext = {
+      ...name,
+      newId,
+      answers,
+      resume: () => this.pass(),
+      replaceSockets: (unread, wrap) => void this.#replaceSockets(unread, wrap),
+      toServer: (bytes, message) => {
+        const queued = { bytes, message };
+        this.#lanes.client.add(queued);
+        if (!message) return traps.onContinuation(this, queued);
+        log.add({ type: 'request', ...name, ...message });
+        traps.onRequest(this, queued, message);
+      },
+      toClient: (bytes, message) => {
+        const queued = { bytes, message };
+        this.#lanes.server.add(queued);
+        if (message) traps.onReply(this, queued, message);
+      },
+    };
+    this.#bursts = bursts(context, clock);
+    this.#protocol = protocol?.(context) ?? this.#bursts;
+    log.add({ type: 'connection', ...name, state: 'open' });
+    this.#listen();
+    let openSockets = 2;
+    for (const socket of [client, server]) {
+      socket.on('close', () => {
+        openSockets -= 1;
+        if (openSockets > 0) return;
+        this.#protocol.onClosed?.();
+        onGone();
+      });
+    }
+  }
+
+  #listen(): void {
+    const sockets = this.#sockets;
+    // A wrapper takes over the bytes that wait in its socket, which then emits them too.
+    const isCurrent = (): boolean => sockets === this.#sockets && !this.#isReplacingSockets;
+    for (const side of ['client', 'server'] as const) {
+      sockets[side]
+        .on('data', (chunk: Buffer) => isCurrent() && this.#read(side, chunk))
+        .on('end', () => this.#end(side, 'close'))
+        .on('error', () => this.#end(side, 'reset'));
+    }
+  }
+
+  async #replaceSockets(unread: Buffer, wrap: WrapSockets): Promise<void> {
+    const { client, server } = this.#sockets;
+    this.#isReplacingSockets = true;
+    client.pause().unshift(unread);
+    server.pause();
+    const wrapped = await wrap(this.#sockets, this.#link).catch(() => this.close());
+    this.#isReplacingSockets = false;
+    if (wrapped) {
+      this.#tlsWatch.onDecrypted();
+      this.#sockets = wrapped;
+      this.#lanes.client.reroute(wrapped.client, wrapped.server);
+      this.#lanes.server.reroute(wrapped.server, wrapped.client);
+      this.#listen();
+    }
+    this.pass();
+  }
+
+  /** Connects to the link. Nothing is forwarded until this is called. */
+  connect(): void {
+    if (!this.#isOpen) return;
+    this.#isConnected = true;
+    this.#sockets.server.connect(this.#link.port, this.#link.host);
+    this.pass();
+  }
+
+  #read(side: Side, chunk: Buffer): void {
+    if (side === 'client') this.#tlsWatch.fromClient(chunk);
+    else this.#tlsWatch.fromServer(chunk);
+    if (side === 'server' && this.#heldCommit) this.#readWhileHeld(this.#heldCommit, chunk);
+    else this.#parse(side, chunk);
+    if (side === 'server') this.#traps.onProgress(this);
+    this.pass();
+  }
+
+  #readWhileHeld(held: HeldCommit, chunk: Buffer): void {
+    try {
+      held.fromServer(chunk);
+    } catch {
+      // The proxy could neither end its own transaction nor hide the replies to it.
+      this.#log.add({ type: 'unreadable', ...this.name });
+      this.close();
+    }
+    this.#advanceCommit();
+  }
+
+  /** Queues a held commit that is due, and the statement's reply once the commit is answered. */
+  #advanceCommit(): void {
+    const commit = this.#heldCommit?.takeCommit();
+    if (commit) this.#lanes.client.addFirst(commit);
+    if (this.#heldCommit?.isOver) this.#endHeldCommit();
+  }
+
+  #endHeldCommit(): void {
+    const reply = this.#heldCommit?.takeReply();
+    this.#heldCommit = undefined;
+    if (reply?.length) this.#parse('server', reply);
+  }
+
+  #parse(side: Side, chunk: Buffer): void {
+    const reader = this.#isParsed[side] ? this.#protocol : this.#bursts;
+    try {
+      if (side === 'client') reader.fromClient(chunk);
+      else reader.fromServer(chunk);
+    } catch {
+      // An error on either side ends the parsing of requests, so `#isParsed.client` is true only at
+      // the first error.
+      if (this.#isParsed.client) this.#log.add({ type: 'unreadable', ...this.name });
+      this.#stopParsing(side);
+      this.#stopParsing('client');
+    }
+    // The protocol may have inserted requests of its own, whose replies the client must not get. So
+    // it goes on parsing the server's side until it has removed those replies.
+    if (!this.#isParsed.client && !this.#protocol.awaitsOwnReply?.()) this.#stopParsing('server');
+  }
+
+  /**
+   * Switches one side to the fallback, which also takes over the bytes that the protocol has not
+   * forwarded.
+   */
+  #stopParsing(side: Side): void {
+    if (!this.#isParsed[side]) return;
+    this.#isParsed[side] = false;
+    const bytes = this.#protocol.unread(side);
+    if (bytes.length === 0) return;
+    if (side === 'client') this.#bursts.fromClient(bytes);
+    else this.#bursts.fromServer(bytes);
+  }
+
+  #end(side: Side, end: 'close' | 'reset'): void {
+    // The requests of a client that gave up before it was connected never reach the server.
+    if (!this.#isConnected) {
+      this.close();
+      return;
+    }
+    if (side === 'server') this.#endHeldCommit();
+    else this.#tlsWatch.onClientEnd();
+    const bytes = this.#isParsed[side] ? this.#protocol.unread(side) : NO_BYTES;
+    // A client's reset is forwarded as a close, which Toxiproxy would make of it anyway. After a
+    // close, the proxy still reads the replies that are on their way.
+    this.#lanes[side].add({ bytes, message: undefined, end: side === 'client' ? 'close' : end });
+    if (side === 'client') this.#recordClosed();
+    this.pass();
+  }
+
+  #passRequest({ message }: Chunk<Request>): void {
+    // A burst comes from the fallback, so the protocol does not know it.
+    if (message && message.topic !== 'burst') this.#protocol.onPassed?.(message);
+  }
+
+  #passReply({ message, end }: Chunk<Reply>): void {
+    if (message) this.#log.add({ type: 'reply', ...this.name, ...message });
+    if (end) this.#recordClosed();
+  }
+
+  /** Records the end once: when the contender has closed the connection, or can see its end. */
+  #recordClosed(): void {
+    if (this.#isOpen) this.#log.add({ type: 'connection', ...this.name, state: 'closed' });
+    this.#isOpen = false;
+  }
+
+  /**
+   * Whether the contender's side is certainly open. A paused socket does not count, since it would
+   * not show its end.
+   */
+  get hasClient(): boolean {
+    return this.#isOpen && !this.#sockets.client.isPaused();
+  }
+
+  /** The number of bytes that the contender has sent. */
+  get sent(): number {
+    return this.#tcpSockets.client.bytesRead;
+  }
+
+  get waitingRequests(): readonly Chunk<Request>[] {
+    return this.#lanes.client.waiting;
+  }
+
+  /** Passes on what no trap holds. */
+  pass(): void {
+    if (this.#isReplacingSockets) return;
+    this.#lanes.client.pass();
+    this.#lanes.server.pass();
+  }
+
+  /** The errors that can be injected as the reply to this request. */
+  errorsFor(request: Request): readonly ServerError[] {
+    return (this.#isParsed.client && this.#protocol.errorsFor?.(request)) || [];
+  }
+
+  /** Makes a request fail. `queued` must be held back, and `error` must be one of `errorsFor`. */
+  fail(queued: Chunk<Request>, error: ServerError): void {
+    if (queued.message) {
+      queued.bytes = this.#protocol.fail?.(queued.message, queued.bytes, error) ?? queued.bytes;
+    }
+  }
+
+  commentsOf(request: Request): readonly string[] | undefined {
+    return this.#protocol.commentsOf?.(request);
+  }
+
+  /** Makes a held request fail with this message, if its protocol can. */
+  reject(queued: Chunk<Request>, message: string): void {
+    if (!queued.message || !this.#isParsed.client) return;
+    queued.bytes = this.#protocol.reject?.(queued.message, queued.bytes, message) ?? queued.bytes;
+  }
+
+  /**
+   * Lets the request that was just queued run without its implicit commit.
+   * @returns undefined if that is not possible, in which case nothing has changed
+   */
+  holdCommit(queued: Chunk<Request>): HeldCommit | undefined {
+    if (this.#heldCommit || !queued.message) return undefined;
+    const split = this.#protocol.split?.(queued.message, queued.bytes);
+    if (!split) return undefined;
+    queued.bytes = split.statement;
+    this.#heldCommit = new HeldCommit(split, this.waitingRequests);
+    return this.#heldCommit;
+  }
+
+  /** Lets the held commit go on with the next `pass`, or as soon as its statement has run. */
+  releaseCommit(): void {
+    this.#heldCommit?.release();
+    this.#advanceCommit();
+  }
+
+  /** Whether the request's implicit commit is still to come, even if it has been answered. */
+  awaitsCommit(request: Request | undefined): boolean {
+    return request !== undefined && this.#protocol.awaitsCommit?.(request) === true;
+  }
+
+  /** Closes both sockets, and drops what is held back. */
+  close(): void {
+    this.#recordClosed();
+    this.#log.flush();
+    this.#sockets.client.destroy();
+    this.#sockets.server.destroy();
+  }
+}

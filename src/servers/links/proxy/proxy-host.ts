@@ -1,0 +1,280 @@
+/**
+ * The proxy of one run, inside the proxy's worker thread. The proxy is a relay: it listens for the
+ * connections of the contenders (the processes that compete for the lock), records their traffic,
+ * and forwards it to the links (the proxies in front of the servers).
+ *
+ * `ProxyHost` owns the listeners, the connections, the watches (which report changes of the lock's
+ * keys on the servers) and the traps (which hold back a chosen request). The main thread calls its
+ * methods through a message port, and `messages.ts` documents them.
+ */
+
+import type { Socket } from 'node:net';
+import type { MessagePort } from 'node:worker_threads';
+import type { ClientTraffic } from '../../../model/client-traffic.ts';
+import { within } from '../../../model/deadline.ts';
+import { messageOf } from '../../../model/errors.ts';
+import { type Clock, clockFrom, type Millis } from '../../../model/time.ts';
+import type { Address, NodeRole } from '../../../model/topology.ts';
+import type { ServerError, TrapSpec } from '../../../model/trap.ts';
+import { WORK_NODE } from '../../../model/work-route.ts';
+import type { LinkState } from '../links.ts';
+import type { TlsSign } from '../tls-watch.ts';
+import { Answers } from './answers.ts';
+import { Listener } from './listener.ts';
+import { LockKeys } from './lock-keys.ts';
+import type { FromProxy, ProxyCall, ProxyCalls, ProxyPlan, Route } from './messages.ts';
+import type { KeyWatch, KindProxy, OpenKindProxy, ProxiedServer } from './protocol.ts';
+import { ProxiedConnection } from './proxied-connection.ts';
+import { ProxyLog } from './proxy-log.ts';
+import { Traps } from './traps.ts';
+import { workProtocol } from './work-protocol.ts';
+
+/** A run goes on without a watch that is not attached by then. */
+const ATTACH_LIMIT: Millis = 5_000;
+const CATCH_UP_LIMIT: Millis = 500;
+
+/** For each role of a server, how to parse its protocol and watch its keys. */
+export type KindProxies = Readonly<Partial<Record<NodeRole, OpenKindProxy>>>;
+
+class ProxyHost implements ProxyCalls {
+  readonly #kinds: KindProxies;
+  readonly #post: (message: FromProxy) => void;
+  readonly #listeners: { readonly link: string; readonly listener: Listener }[] = [];
+  readonly #connections = new Set<ProxiedConnection>();
+  /**
+   * For each link that is down, the connections that have begun since, and wait to be connected.
+   */
+  readonly #dialing = new Map<string, ProxiedConnection[]>();
+  readonly #traps = new Traps(this.#connections);
+  readonly #watches: KeyWatch[] = [];
+  readonly #lastIds = { connection: 0, request: 0 };
+  /** The number of bytes that each contender sent on connections that are gone. */
+  readonly #sentEarlier = new Map<string, number>();
+  /** Each server's name with a sign that the main thread has heard of. */
+  readonly #postedSigns = new Set<string>();
+  #servers: readonly ProxiedServer[] = [];
+  #answers: Answers | undefined;
+  #log: ProxyLog | undefined;
+  #clock: Clock | undefined;
+
+  constructor(kinds: KindProxies, post: (message: FromProxy) => void) {
+    this.#kinds = kinds;
+    this.#post = post;
+  }
+
+  async open(plan: ProxyPlan): Promise<readonly Address[]> {
+    const clock = clockFrom(plan.origin);
+    const log = new ProxyLog({
+      file: plan.history,
+      clock,
+      mostBytes: plan.mostBytes,
+      onWrite: () => this.#post({ type: 'wrote' }),
+      onFailure: (error) => this.#post({ type: 'failed', error: messageOf(error) }),
+    });
+    this.#log = log;
+    this.#clock = clock;
+    this.#servers = plan.servers;
+    if (plan.keys.recordsAll) this.#answers = new Answers();
+    const protocols = this.#openKinds(plan, log, clock);
+    for (const route of plan.routes) {
+      // A route leads from one contender (`by`) to one server (`node`). Without a protocol to parse
+      // it, only the times and sizes of its traffic are recorded.
+      const protocol = route.isEncrypted ? undefined : protocols.get(route.node);
+      await this.#listen(route, protocol);
+    }
+    await within(
+      ATTACH_LIMIT,
+      'the watches',
+      Promise.all(this.#watches.map(({ attached }) => attached)),
+    ).catch(() => {});
+    return this.#listeners.map(({ listener }) => listener.address);
+  }
+
+  proxyWork(by: string, server: Address, call: string | undefined): Promise<Address> {
+    // No link lies in between, so no fault of the network reaches these calls.
+    const link = `${by}>${WORK_NODE}`;
+    return this.#listen(
+      { by, node: WORK_NODE, link, linkAddress: server, host: server.host, isEncrypted: false },
+      (connection) => workProtocol(connection, call),
+    );
+  }
+
+  async #listen(route: Route, protocol: KindProxy['protocol']): Promise<Address> {
+    const log = this.#log;
+    const clock = this.#clock;
+    if (!log || !clock) throw new Error('it has not been opened');
+    const listener = await Listener.open(route.host, (client) =>
+      this.#accept(client, route, { protocol, log, clock }),
+    );
+    this.#listeners.push({ link: route.link, listener });
+    return listener.address;
+  }
+
+  /**
+   * Sets up each kind of server once, which starts its watch.
+   * @returns the protocol of each server that has one, by the server's name
+   */
+  #openKinds(
+    { servers: all, keys }: ProxyPlan,
+    log: ProxyLog,
+    clock: Clock,
+  ): ReadonlyMap<string, KindProxy['protocol']> {
+    const protocols = new Map<string, KindProxy['protocol']>();
+    // Several roles, such as a Redis primary and its replicas, may share one function to open their
+    // kind.
+    const openers = new Set(all.flatMap(({ role }) => this.#kinds[role] ?? []));
+    for (const open of openers) {
+      const servers = all.filter(({ role }) => this.#kinds[role] === open);
+      const kind = open({
+        servers,
+        keys: new LockKeys(keys),
+        clock,
+        write: (line) => log.add(line),
+      });
+      if (kind.watch) this.#watches.push(kind.watch);
+      for (const { name } of servers) protocols.set(name, kind.protocol?.bind(kind));
+    }
+    return protocols;
+  }
+
+  #accept(
+    client: Socket,
+    route: Route,
+    shared: { protocol: KindProxy['protocol']; log: ProxyLog; clock: Clock },
+  ): void {
+    this.#lastIds.connection += 1;
+    const connection = new ProxiedConnection({
+      ...shared,
+      name: { by: route.by, node: route.node, connection: this.#lastIds.connection },
+      client,
+      link: route.linkAddress,
+      newId: () => ++this.#lastIds.request,
+      answers: this.#answers,
+      traps: this.#traps,
+      onTlsSign: (sign) => this.#onTlsSign(connection, sign),
+      onGone: () => {
+        this.#connections.delete(connection);
+        this.#sentEarlier.set(route.by, (this.#sentEarlier.get(route.by) ?? 0) + connection.sent);
+      },
+    });
+    this.#connections.add(connection);
+    const dialing = this.#dialing.get(route.link); // defined only while the link is down
+    const isCutOffByFault = this.#traps.closes(route);
+    if (isCutOffByFault) connection.close();
+    else if (dialing) dialing.push(connection);
+    else connection.connect();
+  }
+
+  #onTlsSign(connection: ProxiedConnection, sign: TlsSign): void {
+    const { node } = connection.name;
+    if (!this.#postedSigns.has(`${node} ${sign}`)) this.#post({ type: 'tls', node, sign });
+    this.#postedSigns.add(`${node} ${sign}`);
+    const server = this.#servers.find(({ name }) => name === node);
+    if (sign === 'hello' && server?.ignoresHandshakes) connection.close();
+  }
+
+  /**
+   * Makes new connections behave as on a real network. TCP repeats its handshake, so a connection
+   * that begins while the link is down is established afterwards, if its client still waits. A link
+   * that is `closed`, unlike one that is `down`, refuses connections.
+   */
+  async switchLink(name: string, state: LinkState): Promise<void> {
+    const dialing = this.#dialing.get(name) ?? [];
+    if (state === 'down') this.#dialing.set(name, dialing);
+    else this.#dialing.delete(name);
+    if (state === 'up') {
+      for (const connection of dialing) connection.connect();
+    }
+    if (state === 'closed') {
+      for (const connection of dialing) connection.close();
+    }
+    for (const { listener } of this.#listeners.filter(({ link }) => link === name)) {
+      if (state === 'closed') listener.refuse();
+      else await listener.accept();
+    }
+  }
+
+  async watchKeys(keys: readonly string[]): Promise<void> {
+    await within(
+      ATTACH_LIMIT,
+      'the watches',
+      Promise.all(this.#watches.map((watch) => watch.add?.(keys))),
+    ).catch(() => {});
+  }
+
+  /**
+   * Waits briefly until the watches have reported all changes so far, and writes them to the
+   * history.
+   */
+  async catchUp(): Promise<void> {
+    await within(
+      CATCH_UP_LIMIT,
+      'the last changes',
+      Promise.all(this.#watches.map((watch) => watch.caughtUp?.())),
+    ).catch(() => {});
+    this.#log?.flush();
+  }
+
+  trafficOf(contender: string): ClientTraffic {
+    const ownConnections = [...this.#connections].filter(({ name }) => name.by === contender);
+    return {
+      openConnections: ownConnections.filter(({ hasClient }) => hasClient).length,
+      sent: ownConnections.reduce(
+        (sum, { sent }) => sum + sent,
+        this.#sentEarlier.get(contender) ?? 0,
+      ),
+    };
+  }
+
+  /**
+   * When the chosen request comes, the main thread is told that the trap with this id has `sprung`.
+   * It then closes the connection, fails the request, or lifts the trap to let the traffic go on.
+   */
+  setTrap(trap: number, spec: TrapSpec): void {
+    this.#traps.set(trap, spec, (request) => {
+      // The request must be in the history before anything that a fault does about it.
+      this.#log?.flush();
+      this.#post({ type: 'sprung', trap, request });
+    });
+  }
+
+  closeTrap(trap: number): void {
+    this.#traps.close(trap);
+  }
+
+  failTrap(trap: number, error: ServerError): void {
+    this.#traps.fail(trap, error);
+  }
+
+  rejectTrap(trap: number, message: string): void {
+    this.#traps.reject(trap, message);
+  }
+
+  liftTrap(trap: number): void {
+    this.#traps.lift(trap);
+  }
+
+  async close(): Promise<number> {
+    for (const { listener } of this.#listeners.splice(0)) listener.close();
+    await this.catchUp();
+    const count = this.#log?.close() ?? 0;
+    for (const watch of this.#watches.splice(0)) watch.close();
+    for (const connection of this.#connections) connection.close();
+    this.#traps.liftAll();
+    return count;
+  }
+}
+
+/** Serves one run until its port closes. */
+export const hostProxy = (port: MessagePort, kinds: KindProxies): void => {
+  const post = (message: FromProxy): void => port.postMessage(message);
+  const host = new ProxyHost(kinds, post);
+  port.on('message', async ({ id, method, parameters }: ProxyCall) => {
+    try {
+      post({ type: 'answer', id, value: await Reflect.apply(host[method], host, parameters) });
+    } catch (error) {
+      post({ type: 'answer', id, error: messageOf(error) });
+    }
+  });
+  port.once('close', () => void host.close());
+};

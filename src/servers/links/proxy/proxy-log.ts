@@ -1,0 +1,179 @@
+/**
+ * Appends the records of the proxy (the relay between clients and servers) to the run's history, a
+ * file with one JSON event on each line. It shortens long texts, and stops at a size limit. Lines
+ * are collected until `flush`, so that several share one write.
+ *
+ * It also records when the proxy itself has stalled or is overloaded, so that the judge of the
+ * history does not blame the lock for that delay.
+ */
+
+import { closeSync, openSync } from 'node:fs';
+import { writeLine } from '../../../history/writer.ts';
+import { type ConversationLine, MOST_PROXY_MEGABYTES, PROXY } from '../../../model/conversation.ts';
+import type { Gap } from '../../../model/event.ts';
+import type { QueryTraits } from '../../../model/query-traits.ts';
+import { every } from '../../../model/ticks.ts';
+import { type Clock, type Millis, millisToNanos, type Nanos } from '../../../model/time.ts';
+import { Overload } from './overload.ts';
+
+const MAX_BYTES = MOST_PROXY_MEGABYTES * 1_024 * 1_024;
+const LONGEST_TEXT = 160;
+/**
+ * The names of keys, and of entries within them, get more room: cutting could make two of them
+ * equal.
+ */
+const LONGEST_NAME = 512;
+const TICK: Millis = 20;
+/** A longer time without activity means that the thread stood still, since the timer was due. */
+const STALL: Nanos = millisToNanos(TICK + 50);
+
+/** Cuts a text to `most` characters, the last of which is then `…`. */
+export const bounded = (text: string, most = LONGEST_TEXT): string =>
+  text.length > most ? `${text.slice(0, most - 1)}…` : text;
+
+const MAX_KEYS = 12;
+
+export const boundedKeys = (keys: readonly string[] = []): string[] =>
+  keys.slice(0, MAX_KEYS).map((key) => bounded(key, LONGEST_NAME));
+
+const boundedNames = (names: readonly string[]): string[] => names.map((name) => bounded(name));
+
+const boundedTraits = (traits: QueryTraits): QueryTraits => ({
+  ...traits,
+  verb: bounded(traits.verb),
+  ...(traits.target && { target: bounded(traits.target) }),
+  ...(traits.reads && { reads: boundedNames(traits.reads) }),
+  ...(traits.writes && { writes: boundedNames(traits.writes) }),
+  ...(traits.sets && { sets: boundedNames(traits.sets) }),
+});
+
+const withBoundedTexts = (line: ConversationLine | Gap): ConversationLine | Gap => {
+  if (line.type === 'request') {
+    return {
+      ...line,
+      text: bounded(line.text),
+      shape: bounded(line.shape),
+      keys: boundedKeys(line.keys),
+      ...(line.tables && { tables: boundedNames(line.tables) }),
+      ...(line.traits && { traits: boundedTraits(line.traits) }),
+    };
+  }
+  if (line.type === 'reply') return { ...line, text: bounded(line.text) };
+  if (line.type !== 'change') return line;
+  const { key, entry, command, value } = line;
+  return {
+    ...line,
+    key: bounded(key, LONGEST_NAME),
+    ...(entry !== undefined && { entry: bounded(entry, LONGEST_NAME) }),
+    ...(command !== undefined && { command: bounded(command) }),
+    ...(value !== undefined && { value: bounded(value) }),
+  };
+};
+
+export interface ProxyLogOptions {
+  readonly file: string;
+  readonly clock: Clock;
+  /** Called at most once in each tick, if lines were written. */
+  readonly onWrite: () => void;
+  readonly onFailure: (error: unknown) => void;
+  readonly mostBytes?: number | undefined;
+}
+
+export class ProxyLog {
+  readonly #options: ProxyLogOptions;
+  readonly #fd: number;
+  readonly #timer: Disposable;
+  #waiting: string[] = [];
+  #lineCount = 0;
+  /** The value of `#lineCount` when `onWrite` was last considered. */
+  #reported = 0;
+  #bytes = 0;
+  #state: 'recording' | 'full' | 'closed' = 'recording';
+  #lastActive: Nanos;
+  readonly #overload: Overload;
+
+  constructor(options: ProxyLogOptions) {
+    this.#options = options;
+    this.#fd = openSync(options.file, 'a');
+    this.#lastActive = options.clock.now();
+    this.#overload = new Overload(this.#lastActive);
+    this.#timer = every(TICK, () => this.#tick());
+  }
+
+  /** Queues a line. At the size limit it writes `tap-full` instead, and nothing after that. */
+  add(line: ConversationLine): void {
+    if (this.#state !== 'recording') return;
+    const now = this.#noticeStall();
+    this.#overload.see(line, now);
+    if (this.#bytes < (this.#options.mostBytes ?? MAX_BYTES)) {
+      this.#append(line, now);
+      return;
+    }
+    this.#append({ type: 'tap-full' }, now);
+    this.#state = 'full';
+  }
+
+  #append(line: ConversationLine | Gap, at: Nanos): void {
+    this.#lineCount += 1;
+    const text = JSON.stringify({
+      writer: PROXY,
+      incarnation: 1, // counts the starts of a writer, and the proxy is never restarted
+      seq: this.#lineCount,
+      at,
+      ...withBoundedTexts(line),
+    });
+    this.#bytes += Buffer.byteLength(text) + 1;
+    const isFirstWaiting = this.#waiting.push(text) === 1;
+    if (isFirstWaiting) queueMicrotask(() => this.flush());
+  }
+
+  /**
+   * Writes a `gap` line if the thread has stalled. Its `cpu` is 0, because Node.js 20 does not
+   * report the CPU time of a thread.
+   * @returns the current time
+   */
+  #noticeStall(): Nanos {
+    const from = this.#lastActive;
+    const to = this.#options.clock.now();
+    this.#lastActive = to;
+    if (to - from > STALL) this.#append({ type: 'gap', from, to, cpu: 0 }, to);
+    return to;
+  }
+
+  #noticeOverload(now: Nanos): void {
+    const line = this.#overload.tick(now);
+    if (line) this.#append(line, now);
+  }
+
+  #tick(): void {
+    if (this.#state === 'recording') this.#noticeOverload(this.#noticeStall());
+    this.flush();
+    if (this.#reported < this.#lineCount) this.#options.onWrite();
+    this.#reported = this.#lineCount;
+  }
+
+  flush(): void {
+    if (this.#waiting.length === 0) return;
+    const lines = this.#waiting;
+    this.#waiting = [];
+    try {
+      writeLine(this.#fd, this.#options.file, lines.join('\n'));
+    } catch (error) {
+      this.#state = 'full'; // record nothing more, as at the size limit
+      this.#options.onFailure(error);
+    }
+  }
+
+  /**
+   * Flushes and closes the file.
+   * @returns the number of lines written
+   */
+  close(): number {
+    if (this.#state === 'closed') return this.#lineCount;
+    this.flush();
+    this.#state = 'closed';
+    this.#timer[Symbol.dispose]();
+    closeSync(this.#fd);
+    return this.#lineCount;
+  }
+}

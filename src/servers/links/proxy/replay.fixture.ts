@@ -1,0 +1,92 @@
+/**
+ * A helper for unit tests of the protocol parsers of the proxy, the relay that records clients'
+ * requests. It feeds the recorded bytes of a connection to a parser, without a server or a socket,
+ * and returns the requests and replies that the parser has found, as text.
+ */
+import { readFileSync } from 'node:fs';
+import { expect } from 'vitest';
+import { clockFrom } from '../../../model/time.ts';
+import { LockKeys } from './lock-keys.ts';
+import type { OpenKindProxy } from './protocol.ts';
+
+type Side = 'client' | 'server';
+/** The chunks of one connection in their order, each with its sender. */
+export type Traffic = readonly (readonly [Side, Buffer])[];
+
+/**
+ * Loads the traffic of one client from a JSON file. The file has recordings of real clients and
+ * servers: for each client's name, its chunks in base64.
+ */
+export const captured = (file: URL, client: string): Traffic =>
+  (JSON.parse(readFileSync(file, 'utf8'))[client] as [Side, string][]).map(([side, bytes]) => [
+    side,
+    Buffer.from(bytes, 'base64'),
+  ]);
+
+/** Feeds the traffic in chunks of at most `size` bytes. `key` is the key of the lock. */
+const replayInChunks = (
+  open: OpenKindProxy,
+  key: string,
+  traffic: Traffic,
+  size: number,
+): string[] => {
+  const lines: string[] = [];
+  const passed: Record<Side, Buffer[]> = { client: [], server: [] };
+  let lastId = 0;
+  const kind = open({
+    servers: [{ name: 'a', role: 'other' }],
+    keys: new LockKeys({ exact: [key] }),
+    clock: clockFrom('0'),
+    write() {},
+  });
+  const protocol = kind.protocol?.({
+    by: 'c1',
+    node: 'a',
+    connection: 1,
+    newId: () => ++lastId,
+    toServer(bytes, request) {
+      passed.client.push(bytes);
+      if (request) {
+        lines.push(
+          `${request.id} ${request.topic}: ${request.text}${request.listens ? ' (listens)' : ''}`,
+        );
+      }
+    },
+    toClient(bytes, reply) {
+      passed.server.push(bytes);
+      if (reply) {
+        lines.push(`  ${reply.request ?? '-'} ${reply.error ? 'error: ' : ''}${reply.text}`);
+      }
+    },
+  });
+  const sides = {
+    client: (chunk: Buffer) => protocol?.fromClient(chunk),
+    server: (chunk: Buffer) => protocol?.fromServer(chunk),
+  };
+  for (const [side, bytes] of traffic) {
+    for (let at = 0; at < bytes.length; at += size) {
+      try {
+        sides[side](bytes.subarray(at, at + size));
+      } catch {
+        expect(protocol?.unread(side)).toEqual(bytes.subarray(at, at + size));
+        return [...lines, 'unreadable'];
+      }
+    }
+  }
+  for (const side of ['client', 'server'] as const) {
+    const sent = traffic.flatMap(([sender, bytes]) => (sender === side ? [bytes] : []));
+    expect(Buffer.concat(passed[side]).equals(Buffer.concat(sent))).toBe(true);
+  }
+  return lines;
+};
+
+/**
+ * Checks that all bytes pass unchanged, and that the messages do not depend on how the bytes are
+ * split.
+ * @returns a line for each message
+ */
+export const replay = (open: OpenKindProxy, key: string, traffic: Traffic): string => {
+  const whole = replayInChunks(open, key, traffic, Number.POSITIVE_INFINITY);
+  for (const size of [1, 2, 7, 64]) expect(replayInChunks(open, key, traffic, size)).toEqual(whole);
+  return whole.join('\n');
+};

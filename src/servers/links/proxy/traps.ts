@@ -1,0 +1,261 @@
+/**
+ * The traps of one run. A trap lets a fault strike at an exact request: it waits in the proxy (the
+ * relay between clients and servers) for a matching request of one contender (a process that
+ * competes for the lock), and holds back that request, its reply or its commit. For example: "hold
+ * the reply to c1's second `SET NX`".
+ *
+ * The trap then springs, which means that it notifies the fault. The fault ends it with `lift`
+ * (forward everything) or `fail` (reply with an error), and may `close` its connections first.
+ *
+ * A trap's `scope` says what else waits once it has caught its request:
+ * - `connection`: only what follows on that connection, in the same direction.
+ * - `contender`: all traffic between the contender and the trap's servers (`nodes`).
+ * - `machine`: all traffic of the contender, to any server.
+ */
+import type { Millis } from '../../../model/time.ts';
+import {
+  keyFamilyOf,
+  type ServerError,
+  type TrappedRequest,
+  type TrapSpec,
+} from '../../../model/trap.ts';
+import type { HeldCommit } from './held-commit.ts';
+import type { Chunk } from './lane.ts';
+import type { Reply, Request } from './protocol.ts';
+import type { ConnectionTraps, ProxiedConnection } from './proxied-connection.ts';
+import { bounded, boundedKeys } from './proxy-log.ts';
+
+/**
+ * A trap that holds a reply or a commit springs after this time even without a reply, because a
+ * request may block in the server, or get no reply at all.
+ */
+const REPLY_LIMIT: Millis = 300;
+/**
+ * The limit for the COMMIT of SQL. One that takes long is usually waiting for the disk, and a fault
+ * at its reply is meant to strike when the transaction is durable.
+ */
+const COMMIT_LIMIT: Millis = 2_000;
+
+/** The request that a trap has caught. */
+interface CaughtRequest {
+  readonly connection: ProxiedConnection;
+  readonly chunk: Chunk<Request>;
+  readonly request: TrappedRequest;
+  /** The chunks that came with the request or before it, and may still pass. */
+  readonly passing: Set<Chunk<unknown>>;
+  /** Set if the request runs, and the trap holds its commit. */
+  readonly commit: HeldCommit | undefined;
+}
+
+interface ActiveTrap {
+  readonly spec: TrapSpec;
+  readonly onSprung: (request: TrappedRequest) => void;
+  /** How many matching requests have come so far. */
+  matchCount: number;
+  /**
+   * A trap with `spec.followedBy` lets its matching request pass, and catches the next request of
+   * that second shape on the same connection. This is that connection.
+   */
+  followed?: ProxiedConnection;
+  caught?: CaughtRequest;
+  /** The reply that the trap holds back. */
+  reply?: Chunk<Reply>;
+  /** Runs while the trap waits for the server. */
+  timer?: NodeJS.Timeout | undefined;
+  /** The fault has closed the connections in the trap's scope. */
+  isClosed?: true;
+}
+
+/** Whether the trap applies to connections from this contender to this server. */
+const covers = (
+  { contender, nodes }: TrapSpec,
+  { by, node }: Pick<ProxiedConnection['name'], 'by' | 'node'>,
+): boolean => by === contender && (nodes?.includes(node) ?? true);
+
+/**
+ * Counts a request if it matches the trap's shape (the command without its key and values).
+ * @returns whether it is the request that the trap waits for
+ */
+const countAndMatch = (
+  trap: ActiveTrap,
+  connection: ProxiedConnection,
+  request: Request,
+): boolean => {
+  const { spec, followed } = trap;
+  // The spec has its shapes and keys from the history, where long texts are cut, so these are cut
+  // too.
+  const shape = bounded(request.shape);
+  if (followed) return followed === connection && shape === spec.followedBy;
+  // `notOn` excludes families of keys, in which `worker:*:alive` stands for `worker:17:alive`.
+  if (spec.notOn?.includes(keyFamilyOf({ keys: boundedKeys(request.keys) }))) return false;
+  if (spec.shape !== undefined && spec.shape !== shape) return false;
+  trap.matchCount += 1;
+  if (trap.matchCount < spec.count) return false;
+  if (spec.followedBy === undefined) return true;
+  trap.followed = connection;
+  return false;
+};
+
+export class Traps implements ConnectionTraps {
+  readonly #traps = new Map<number, ActiveTrap>();
+  readonly #connections: ReadonlySet<ProxiedConnection>;
+
+  constructor(connections: ReadonlySet<ProxiedConnection>) {
+    this.#connections = connections;
+  }
+
+  set(id: number, spec: TrapSpec, onSprung: ActiveTrap['onSprung']): void {
+    this.#traps.set(id, { spec, onSprung, matchCount: 0 });
+  }
+
+  onRequest(connection: ProxiedConnection, chunk: Chunk<Request>, request: Request): void {
+    for (const trap of this.#traps.values()) {
+      const { spec } = trap;
+      // A trap catches only one request. The topic says what a request is about, such as `lock` or
+      // `heartbeat`.
+      if (trap.caught || !covers(spec, connection.name) || !spec.topics.includes(request.topic)) {
+        continue;
+      }
+      if (countAndMatch(trap, connection, request)) this.#catch(trap, connection, chunk, request);
+    }
+  }
+
+  #catch(
+    trap: ActiveTrap,
+    connection: ProxiedConnection,
+    chunk: Chunk<Request>,
+    request: Request,
+  ): void {
+    const commit = trap.spec.holds === 'commit' ? connection.holdCommit(chunk) : undefined;
+    const goesOn = trap.spec.holds === 'reply' || commit !== undefined;
+    const comments = connection.commentsOf(request);
+    const trapped: TrappedRequest = {
+      id: request.id,
+      node: connection.name.node,
+      text: bounded(request.text),
+      keys: boundedKeys(request.keys),
+      // An error can replace only a request that has not reached the server.
+      errors: goesOn ? [] : connection.errorsFor(request),
+      ...(commit && { hasRun: true }),
+      ...(comments && { comments }),
+    };
+    const passing = new Set(
+      connection.waitingRequests.filter((waiting) => goesOn || waiting !== chunk),
+    );
+    trap.caught = { connection, chunk, request: trapped, passing, commit };
+    const limit = request.shape === 'COMMIT' ? COMMIT_LIMIT : REPLY_LIMIT;
+    if (goesOn) trap.timer = setTimeout(() => this.#spring(trap), limit);
+    else this.#spring(trap);
+  }
+
+  /** A trap that holds a reply lets the server have the rest of the request, up to its commit. */
+  onContinuation(connection: ProxiedConnection, chunk: Chunk<Request>): void {
+    for (const { spec, caught } of this.#traps.values()) {
+      if (spec.holds !== 'reply' || caught?.connection !== connection) continue;
+      if (connection.awaitsCommit(caught.chunk.message)) caught.passing.add(chunk);
+    }
+  }
+
+  onReply(_: ProxiedConnection, chunk: Chunk<Reply>, reply: Reply): void {
+    for (const trap of this.#traps.values()) {
+      const awaitsReply = trap.spec.holds === 'reply' && !trap.reply;
+      if (!awaitsReply || !trap.caught || trap.caught.request.id !== reply.request) continue;
+      trap.reply = chunk;
+    }
+  }
+
+  onProgress(connection: ProxiedConnection): void {
+    for (const trap of this.#traps.values()) {
+      const { caught, reply, timer } = trap;
+      // Without a timer, the trap has sprung already.
+      if (!timer || caught?.connection !== connection) continue;
+      const isAnswered = reply !== undefined && !connection.awaitsCommit(caught.chunk.message);
+      if (isAnswered || caught.commit?.hasRun) this.#spring(trap);
+    }
+  }
+
+  #spring(trap: ActiveTrap): void {
+    clearTimeout(trap.timer);
+    trap.timer = undefined;
+    if (trap.caught) trap.onSprung(trap.caught.request);
+  }
+
+  /** Whether any trap holds this chunk back. */
+  holds(connection: ProxiedConnection, chunk: Chunk<unknown>): boolean {
+    for (const { spec, caught, reply } of this.#traps.values()) {
+      if (!caught || caught.passing.has(chunk)) continue;
+      if (spec.scope === 'machine' && connection.name.by === spec.contender) return true;
+      // For a single connection it is enough to hold one chunk, since all later ones queue behind
+      // it.
+      const isInScope =
+        spec.scope === 'contender'
+          ? covers(spec, connection.name)
+          : chunk === caught.chunk || chunk === reply;
+      if (isInScope) return true;
+    }
+    return false;
+  }
+
+  /** Whether a trap closes the new connections of this contender to this node. */
+  closes(name: Pick<ProxiedConnection['name'], 'by' | 'node'>): boolean {
+    return [...this.#traps.values()].some(
+      ({ spec, isClosed }) => isClosed && spec.scope === 'contender' && covers(spec, name),
+    );
+  }
+
+  /**
+   * Closes the connections in the trap's scope, except that `machine` spares the one with the
+   * caught request. The trap stays until it is lifted.
+   */
+  close(id: number): void {
+    const trap = this.#traps.get(id);
+    if (!trap) return;
+    trap.isClosed = true;
+    const { spec, caught } = trap;
+    const isInScope = (connection: ProxiedConnection): boolean =>
+      spec.scope === 'machine'
+        ? connection.name.by === spec.contender && connection !== caught?.connection
+        : covers(spec, connection.name);
+    if (spec.scope === 'connection') {
+      caught?.connection.close();
+    } else {
+      for (const connection of this.#connections) {
+        if (isInScope(connection)) connection.close();
+      }
+    }
+  }
+
+  /**
+   * Answers the held request with an error, and lifts the trap so that the error is delivered.
+   * @throws if the trap holds no request that can get this error
+   */
+  fail(id: number, error: ServerError): void {
+    const caught = this.#traps.get(id)?.caught;
+    if (!caught?.request.errors.includes(error)) {
+      throw new Error(`the trap holds no request that can get the error ${error}`);
+    }
+    caught.connection.fail(caught.chunk, error);
+    this.lift(id);
+  }
+
+  /** Answers the held request with an error that has this message, and lifts the trap. */
+  reject(id: number, message: string): void {
+    const { spec, caught } = this.#traps.get(id) ?? {};
+    if (spec?.holds === 'request') caught?.connection.reject(caught.chunk, message);
+    this.lift(id);
+  }
+
+  /** Removes the trap, and forwards what it held. */
+  lift(id: number): void {
+    const trap = this.#traps.get(id);
+    clearTimeout(trap?.timer);
+    this.#traps.delete(id);
+    if (trap?.caught?.commit) trap.caught.connection.releaseCommit();
+    trap?.caught?.connection.pass();
+    for (const connection of this.#connections) connection.pass();
+  }
+
+  liftAll(): void {
+    for (const id of this.#traps.keys()) this.lift(id);
+  }
+}

@@ -1,0 +1,105 @@
+/**
+ * Opens the proxy for a running cluster. The proxy is a relay between the contenders (the processes
+ * that compete for the lock) and the servers, which records every request and can hold one back. It
+ * runs in a worker thread that all runs of this process share. This file starts that thread, and
+ * tells the proxy which servers and links (the proxies in front of them) there are.
+ */
+
+import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads';
+import { DATA_NODE } from '../model/data.ts';
+import { InfrastructureError, messageOf } from '../model/errors.ts';
+import type { Cluster } from './cluster.ts';
+import type { ProxiedServer } from './links/proxy/protocol.ts';
+import { type ProxiedLink, type ProxyOptions, QueryProxy } from './links/proxy/proxy.ts';
+import { programOf } from './runtime/package-root.ts';
+import type { ClusterPlan } from './runtime/plan.ts';
+import { knownServersOf } from './stack-addresses.ts';
+import { ignoresHandshakes } from './tls-trouble.ts';
+
+let thread: Worker | undefined;
+/** The error with which the last thread ended. */
+let crash: unknown;
+
+/**
+ * Returns the proxy's thread. It starts at the first call, and does not keep the process alive. The
+ * result is undefined when we run from TypeScript source, where Node.js 20 cannot start one.
+ */
+export const startProxyThread = (): Worker | undefined => {
+  const { file, options } = programOf('src/servers/proxy-thread');
+  const isFromSource = options.length > 0; // Node.js then needs options to load TypeScript
+  if (thread || isFromSource) return thread;
+  thread = new Worker(file).on('error', (error) => {
+    thread = undefined;
+    crash = error;
+  });
+  thread.unref();
+  return thread;
+};
+
+/** Opens a channel to a new proxy in the thread. Without a thread, the proxy runs in this one. */
+const portToHost = async (): Promise<MessagePort> => {
+  const { port1, port2 } = new MessageChannel();
+  const worker = startProxyThread();
+  if (worker) {
+    worker.postMessage(port2, [port2]);
+  } else {
+    const [{ hostProxy }, { KIND_PROXIES }] = await Promise.all([
+      import('./links/proxy/proxy-host.ts'),
+      import('./proxy-kinds.ts'),
+    ]);
+    hostProxy(port2, KIND_PROXIES);
+  }
+  return port1;
+};
+
+/**
+ * The proxy relays the traffic of all servers that store keys. It also watches their keys over a
+ * connection of its own, but only on servers that we start, and whose protocol we know.
+ * @throws InfrastructureError
+ */
+export const openProxy = async (
+  cluster: Cluster,
+  plan: ClusterPlan,
+  options: Omit<ProxyOptions, 'links' | 'servers'>,
+): Promise<QueryProxy> => {
+  const known = knownServersOf(plan);
+  const servers = cluster.lockNodes.map((node): ProxiedServer => {
+    const { name, role } = node;
+    // The role `other` is a server of the user, such as the Redis of their compose file. Only a
+    // server with an `admin` address is watched.
+    const { product, password } = known[name] ?? {};
+    const isOurs = role !== 'other' && plan.nodes.some((planned) => planned.name === name);
+    const admin = isOurs || product === 'redis' ? cluster.addresses.get(name) : undefined;
+    // As with a `rediss://` address of `--own-redis`.
+    const speaksTls = cluster.addresses.get(name)?.tls !== undefined;
+    return {
+      name,
+      role,
+      ignoresHandshakes: !speaksTls && ignoresHandshakes(node, product),
+      ...(admin && { admin: { ...admin, ...(password && { password }) } }),
+    };
+  });
+  // If the thread has crashed, that is the real cause of the failure.
+  const onFailure = (error: InfrastructureError): void =>
+    options.onFailure(
+      thread || crash === undefined
+        ? error
+        : new InfrastructureError(`the proxy: ${messageOf(crash)}`, { cause: crash }),
+    );
+  const links: ProxiedLink[] = cluster.links.filter(({ ofContenders }) => ofContenders);
+  // The server of `--data` keeps the application's data. It is proxied only in a test of that data
+  // (`recordsAll`). In a test of the lock, its queries would be mistaken for requests of the lock.
+  // All contenders get the same address for it, so no contender is named.
+  const address = options.keys.recordsAll && cluster.serversFor('').data;
+  if (address) {
+    servers.push({ name: DATA_NODE, role: 'other' });
+    links.push({
+      name: `contenders>${DATA_NODE}`,
+      from: 'contenders',
+      to: DATA_NODE,
+      address,
+      onSwitch() {}, // no fault ever takes this link down
+    });
+  }
+  return QueryProxy.open(await portToHost(), { ...options, onFailure, servers, links });
+};

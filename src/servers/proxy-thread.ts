@@ -1,0 +1,10 @@
+/**
+ * The entry point of the worker thread in which the proxy runs, the relay that records clients'
+ * requests. The thread serves all runs of the process: `open-proxy.ts` sends it a message port for
+ * each.
+ */
+import { type MessagePort, parentPort } from 'node:worker_threads';
+import { hostProxy } from './links/proxy/proxy-host.ts';
+import { KIND_PROXIES } from './proxy-kinds.ts';
+
+parentPort?.on('message', (port: MessagePort) => hostProxy(port, KIND_PROXIES));
