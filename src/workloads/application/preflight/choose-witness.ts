@@ -1,12 +1,10 @@
 /**
- * Chooses, in an application's preflight, the witness of its holds. A hold is the time that an
- * instance (here called a copy) spends in its critical section, and the witness is how the test
- * learns of it. The strongest one that the application offers is taken:
+ * Chooses the strongest witness that an application offers:
  *
  * 1. its calls to the work address, WORK_URL;
  * 2. the events file that it writes;
  * 3. its log;
- * 4. its requests to Redis, from the one that takes a key to the one that releases it.
+ * 4. its queries to Redis, from the one that takes a key to the one that releases it.
  */
 
 import type { LockTraits } from '../../../model/custom-lock.ts';
@@ -38,8 +36,8 @@ import { type ServiceContext, type Sighting, watchService } from './watch-servic
 const MOST_LINES = 5_000;
 const NEXT_HOLD_LIMIT: Millis = 65_000;
 /**
- * If a key may be released by another copy than the one that took it, that happens within this many
- * holds.
+ * If a key may be released by another instance than the one that took it, that happens within this
+ * many holds.
  */
 const HANDOVER_HOLDS = 12;
 const HANDOVER_LIMIT = 15_000;
@@ -83,8 +81,8 @@ const logOf = ({ sample, usualHold, repeatsEntry }: SeenLog, isLeader: boolean):
  * Makes the log the witness.
  *
  * The lock is worth reading from the servers only if the test can direct the service by starting
- * and stopping `--load`, the user's command that makes it work. So the service must work only under
- * that load, always on the same key, and not by a timer (`oncePer`).
+ * and stopping `--load`. So the service must work only under that load, always on the same key, and
+ * not by a timer (`oncePer`).
  */
 const chooseLog = (
   { on: topology, contract }: ServiceContext,
@@ -103,15 +101,14 @@ const chooseLog = (
 };
 
 /**
- * Whether one copy takes the key and another releases it, as the sender and the worker of a job do.
- * Only two copies can show that, so this may start the second one.
+ * Whether one instance takes the key and another releases it, as the sender and the worker of a job
+ * do. Only two instances can show that, so this may start the second one.
  */
 const isReleasedByOtherCopy = async (
   { bed }: ServiceContext,
   { pattern, uses }: KeyFamily,
 ): Promise<boolean> => {
-  // A "use" is one key from its creation to its release. If any use began and ended on the same
-  // connection, one process does both.
+  // If any use began and ended on the same connection, one process does both.
   if (!uses.every(changesConnection)) return false;
   await bed.startCopy(SECOND_COPY);
   const usesSince = (since: number) =>
@@ -146,8 +143,8 @@ const showsHolds = (log: SeenLog | undefined): boolean =>
   log !== undefined && log.flaw === undefined && log.holds.length > 0;
 
 /**
- * Derives all traits from the requests for one family of keys, such as `order:*`.
- * @returns undefined if the requests cannot direct the service or show its holds, but its log can
+ * Derives all traits from the queries for one family of keys, such as `order:*`.
+ * @returns undefined if the queries cannot direct the service or show its holds, but its log can
  * @throws UsageError if neither can
  */
 const observeOnRedis = async (
@@ -161,8 +158,8 @@ const observeOnRedis = async (
   const logNamesKeys = log !== undefined;
   const hasLog = showsHolds(sighting.log);
   // The log is used alone in two cases. It names these keys, but none of them recurs, so there is
-  // no key to direct the copies to. Or it names other things, and the user has chosen its messages
-  // with `--enter`.
+  // no key to direct the instances to. Or it names other things, and the user has chosen its
+  // messages with `--enter`.
   const prefersLogAlone = logNamesKeys ? recurringKey === undefined : options.enter !== undefined;
   if (hasLog && prefersLogAlone) return undefined;
   // Unless the log or `--key` says which lock is meant, the user must choose among several.
@@ -184,7 +181,7 @@ const observeOnRedis = async (
 };
 
 /**
- * Watches the first copy until it has shown holds, and chooses the witness.
+ * Watches the first instance until it has shown holds, and chooses the witness.
  * @throws UsageError if the application shows no hold that can be judged
  */
 export const chooseWitness = async (context: ServiceContext): Promise<Choice> => {
@@ -209,8 +206,7 @@ export const chooseWitness = async (context: ServiceContext): Promise<Choice> =>
       mayServersShowLock: !bed.hasCalls && topology !== 'other',
     };
   }
-  // `family` is the most likely lock among its keys on Redis. A leader keeps its lock for good, so
-  // its holds come from its log.
+  // A leader keeps its lock for good, so its holds come from its log.
   const traits = family && !isLeader ? await observeOnRedis(context, family, sighting) : undefined;
   if (traits) return { lockSeenInRequests: traits };
   if (!log) throw new Error('the service has shown no hold');

@@ -1,11 +1,7 @@
 /**
- * Works out an application's lease, renewal and back-off from the results of its preflight
- * (experiments.ts), and words them for the user. It does no I/O.
- *
- * There are two experiments. In the "kill", a holder (the victim) is killed, and the time until
- * another instance (the heir) enters is the takeover. In the "long work", a holder is kept inside
- * while another instance, its rival, asks. For example, a takeover of 10 s and a holder that keeps
- * its lock through long work mean a renewed lease of about 10 s.
+ * Works out an application's lease, renewal and back-off from the results of experiments.ts, and
+ * words them for the user. For example, a takeover of 10 s and a holder that keeps its lock through
+ * long work mean a renewed lease of about 10 s.
  */
 
 import {
@@ -28,18 +24,16 @@ const LEASE_MARGIN: Millis = 500;
 /** The instances that do not lead are assumed to ask for the lock at least this often. */
 const FOLLOWER_INTERVAL: Millis = 2_000;
 
-/** How the long work ended. */
 export type LongWork =
   /** The rival entered. `alone`: how long the holder had worked before the rival started. */
   | { readonly lostAfter: Millis; readonly alone: Millis }
   /** The holder gave up its call to the work address, which ended the hold. */
   | { readonly hangsUpAfter: Millis }
-  /** The holder kept its lock. `wasSilent`: it sent no request meanwhile. */
+  /** The holder kept its lock. `wasSilent`: it sent no query meanwhile. */
   | { readonly wasSilent: boolean };
 
 /** An experiment that was not made has no result. */
 export interface Results {
-  /** How it shows its work: by calls to WORK_URL (`callsWork`), or in its `log`. */
   readonly service: ServiceTraits;
   /** Its work is done only once on the same servers, as a migration is. */
   readonly worksOnce: boolean;
@@ -102,7 +96,6 @@ const isLease = (time: Millis, results: Results): boolean =>
 const expiryOf = ({ seen }: Results): Nanos | undefined =>
   seen?.lock.isQueue ? undefined : seen?.expiredAt;
 
-/** Combines the time of the takeover, the expiry that the servers showed, and the long work. */
 const leaseOf = (takeover: Millis, results: Results): Lease => {
   const { seen, longWork } = results;
   const hasExpired = expiryOf(results) !== undefined;
@@ -111,7 +104,7 @@ const leaseOf = (takeover: Millis, results: Results): Lease => {
   const ownTtl = hasExpired ? (seen?.lease ?? null) : leaseByTakeover;
   // Without long work, only a leader has shown that it keeps its lock.
   if (!longWork) return { ownTtl, ...(isLeader(results) && { renews: true }) };
-  // The holder kept its lock. If it needed no request for that, the lock has no lease, and the
+  // The holder kept its lock. If it needed no query for that, the lock has no lease, and the
   // takeover was late only because the heir slept.
   if ('wasSilent' in longWork) {
     return { ownTtl: longWork.wasSilent && !hasExpired ? null : ownTtl, renews: true };
@@ -162,7 +155,6 @@ const conclusionOf = (results: Results): Conclusion => {
   const { seen, kill, longWork, longestSleep = 0 } = results;
   if (!kill) return concludeWithoutKill(results);
   const { victimAt, heirAt } = kill;
-  // `{ hangsUpAfter }` if the holder gave up its call, and otherwise nothing to spread.
   const hangUp = longWork && 'hangsUpAfter' in longWork && longWork;
   if (heirAt === undefined) {
     // `takeover: null` says that none came. An absent `takeover` says that no holder was killed.

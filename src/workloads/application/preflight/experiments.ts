@@ -1,15 +1,13 @@
 /**
- * Finds out how an application's lock behaves, by experiments on two copies (instances) in the
- * preflight. None of them needs to know the lock, its server or its protocol:
+ * Finds out how an application's lock behaves, by experiments on two instances. None of them needs
+ * to know the lock, its server or its protocol:
  *
- * 1. Watch the pace: how often and how long the copies work. One stay in the critical section is a
- *    hold.
- * 2. Kill a holder, the victim, and time how long it takes until another copy, the heir, enters.
- * 3. Keep a holder inside for longer than that, by not answering its call to the work address. If
- *    the other copy stays out during this "long work", the lease is renewed.
+ * 1. Watch how often and how long the instances work.
+ * 2. Kill a holder, and time how long it takes until the heir enters.
+ * 3. Keep a holder inside for longer than that. If the rival stays out during this long work, the
+ *    lease is renewed.
  *
  * If the test can read the servers, the same experiments also show which key is the lock.
- * conclusions.ts interprets the results.
  */
 
 import { expiryOf, renewalsOf } from '../../../history/entries.ts';
@@ -38,7 +36,7 @@ type Enter = EventOf<'enter'>;
 /** The pace is measured over this many holds, or for this time, and then over two more holds. */
 const PACE_HOLDS = 5;
 const PACE_TIME = 4_000;
-/** How long running copies may take until one of them holds the lock. */
+/** How long running instances may take until one of them holds the lock. */
 const HOLDER_LIMIT: Millis = 120_000;
 
 /**
@@ -49,14 +47,8 @@ const LEAST_FORECAST_LEASE: Millis = 4_000;
 /** If nobody has taken over by then, and no lease is running out, most likely nobody will. */
 const USUAL_TAKEOVER: Millis = 15_000;
 
-/**
- * The context's `bed` runs the servers and the copies, and collects their events. `bed.next` waits
- * for a matching event since the last `bed.mark()`.
- */
 interface Experiment extends ServiceContext {
-  /** Reports the holds, and can keep a holder inside. */
   readonly witness: ServiceWitness;
-  /** On PostgreSQL, finds the rows that may be the lock, and has their changes recorded. */
   readonly scout: RowScout;
   readonly service: ServiceTraits;
   /** Is called with the likely results during a wait that seldom changes them. */
@@ -191,13 +183,12 @@ export class ApplicationExperiments {
     };
   }
 
-  /** Whether a copy's command has ended, and was started again. */
   get #hasRerun(): boolean {
     return this.#options.bed.events.some(({ type }) => type === 'rerun');
   }
 
   /**
-   * Whether the copies go on with other work, while the dead victim still has a lock on the
+   * Whether the instances go on with other work, while the dead victim still has a lock on the
    * servers.
    */
   #mayBlockLongWork(victim: Enter): boolean {
@@ -215,7 +206,7 @@ export class ApplicationExperiments {
     return { ...results, seen: findLock(bed.history.watch.run, { pattern: options.key }) };
   }
 
-  /** Waits for the next matching `enter`. Undefined if none comes within the limit. */
+  /** Undefined if none comes within the limit. */
   async #nextEnter(
     what: string,
     matches: (event: Enter) => boolean,
@@ -250,7 +241,8 @@ export class ApplicationExperiments {
 
   async #watchPace(): Promise<Pace> {
     const { bed } = this.#options;
-    // The second copy gets some time for a hold of its own. No interval between holds is known yet.
+    // The second instance gets some time for a hold of its own. No interval between holds is known
+    // yet.
     const interval = 0;
     await this.#readiness.afterTurns([SECOND_COPY], interval, this.#options.signal);
     bed.mark();
@@ -265,7 +257,7 @@ export class ApplicationExperiments {
   /**
    * Waits for the next holder, or takes the present leader, and keeps it inside if it has called
    * the work address.
-   * @returns its `enter`, or undefined if no copy enters
+   * @returns its `enter`, or undefined if no instance enters
    */
   async #keepNextHolder(limit = HOLDER_LIMIT): Promise<Enter | undefined> {
     const { bed, witness, service } = this.#options;

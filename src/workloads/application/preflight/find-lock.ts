@@ -2,13 +2,11 @@
  * Finds out which of the things that an application writes to its servers is its lock, from the
  * record of its preflight.
  *
- * A hold is a time in which one instance (a copy) does some work, such as `order-7`, which is the
- * hold's `key`. An entry is something on a server: a key, a field, a row, or a place in a queue.
  * The lock is the entry that a holder creates before its work, that lasts through the work, and
  * that the next holder of the same work takes. For example, if `lock:order-7` exists during every
  * hold of `order-7`, the lock is `lock:*`.
  *
- * `findLock`, at the end, pairs each hold with its holder's entries, groups these "sightings" into
+ * `findLock`, at the end, pairs each hold with its holder's entries, groups these sightings into
  * candidates by the form of their keys, and ranks the candidates. It drops a candidate if the holds
  * do not confirm it, or if no work has waited for its key (key-guards-work.ts).
  */
@@ -87,7 +85,7 @@ const formOf = ({ hold: { asker, key: work }, entry: { key } }: Sighting): strin
   return (naming ? `${naming.prefix}*${naming.suffix}` : key).replaceAll(ID, '*');
 };
 
-/** The owner under which entries are listed if it is not known who wrote them. */
+/** Entries whose writer is not known are listed under this owner. */
 const UNKNOWN_OWNER = '';
 
 const sightingsOf = (hold: HeldTurn, { entries }: RunState): Sighting[] => {
@@ -95,7 +93,7 @@ const sightingsOf = (hold: HeldTurn, { entries }: RunState): Sighting[] => {
   const createdBefore = entries
     .ofProcess(hold.process, hold.from, hold.from + RECORDING_LAG)
     .filter(({ created }) => created.earliestAt <= hold.from + OUTPUT_DELAY);
-  // If recording began during a leader's hold, its lock is listed without the request that created
+  // If recording began during a leader's hold, its lock is listed without the query that created
   // it, and perhaps without an owner. Such entries are taken from the moment of its death.
   const listedAtDeath = hold.died
     ? [hold.process, UNKNOWN_OWNER]
@@ -141,8 +139,8 @@ const guardingAmong = (sightings: readonly Sighting[], run: RunState): Sighting[
 };
 
 /**
- * A copy may have several keys of one form at once. For each work, this keeps the key that all its
- * holds had, and prefers one that is named after the work, or else the newest.
+ * An instance may have several keys of one form at once. For each work, this keeps the key that all
+ * its holds had, and prefers one that is named after the work, or else the newest.
  * @returns undefined if some work has no such key
  */
 const withOneKeyEach = (sightings: readonly Sighting[]): Sighting[] | undefined => {
@@ -200,8 +198,9 @@ const ignoredRefusal = (hold: HeldTurn, { sightings }: Candidate, run: RunState)
 
 /**
  * Whether enough holds had the candidate's key, and none contradicts it. A hold contradicts it if
- * it began without the key and without overlapping another hold: either under another copy's entry,
- * or as the successor of a dead holder. An instance that has just asked for the key is an exception.
+ * it began without the key and without overlapping another hold: either under another instance's
+ * entry, or as the successor of a dead holder. An instance that has just asked for the key is an
+ * exception.
  */
 const isConfirmed = (candidate: Candidate, run: RunState): boolean => {
   const { entries } = run;
@@ -210,7 +209,7 @@ const isConfirmed = (candidate: Candidate, run: RunState): boolean => {
   const agreeing = new Set(candidate.sightings.map(({ hold }) => hold));
   // If different work has had the same key, that key must guard all work.
   const [commonKey] = keys.size > 1 && new Set(keys.values()).size === 1 ? keys.values() : [];
-  // The holds that count against the key. Those that can say nothing about it are left out.
+  // The holds that count against the key. A hold that can say nothing about it is left out.
   const holdsWithoutKey = held.flatMap((hold) => {
     const key = commonKey ?? keys.get(hold.key);
     const earlierHolds = held.filter(
@@ -269,8 +268,8 @@ const isTakenAsLock = ({ entry }: Pick<Sighting, 'entry'>): boolean =>
   mayExclude(entry.created.exchange?.shape ?? '', firstExpiryOf(entry) !== undefined);
 
 /**
- * A faulty lock may also check and write in two requests. It is then a plain key that rivals read,
- * and that has a lease or is removed. Lists and sets do not count, since all copies use those
+ * A faulty lock may also check and write in two queries. It is then a plain key that rivals read,
+ * and that has a lease or is removed. Lists and sets do not count, since all instances use those
  * anyway.
  */
 const mayBeLock = (sighting: Sighting, run: RunState): boolean => {
@@ -315,7 +314,7 @@ const releaseLimitOf = (entry: Entry): Nanos => {
 };
 
 /**
- * How long a copy keeps the lock: for one piece of `work`, for a `period` beyond it, or for a
+ * How long an instance keeps the lock: for one piece of `work`, for a `period` beyond it, or for a
  * `term` of many holds. One piece of work may make several calls, and go on for a while after the
  * last.
  */
@@ -424,13 +423,13 @@ const describeLock = (candidate: Candidate, run: RunState): SeenLock => {
 const compareScores = (a: readonly number[], b: readonly number[]): number =>
   b.map((score, index) => score - (a[index] ?? 0)).find(Boolean) ?? 0;
 
-/** Whether a dead copy still has some lock, which need not be that of its work. */
+/** Whether a dead instance still has some lock, which need not be that of its work. */
 export const hasLeftLock = (copy: string, { entries }: RunState): boolean =>
   entries.open.some((entry) => entry.owner === copy && isTakenAsLock({ entry }));
 
 /**
  * Whether the key is used as a lock is, and has failed: each holder takes it for one piece of work,
- * and yet that work was done twice at once. No work waits for such a key, but its requests explain
+ * and yet that work was done twice at once. No work waits for such a key, but its queries explain
  * the overlap. A queue's keys are left out, since the record of a job is used in the same way.
  */
 const isBrokenLock = ({ sightings }: Candidate, { lock }: SeenLock, run: RunState): boolean =>
@@ -439,11 +438,11 @@ const isBrokenLock = ({ sightings }: Candidate, { lock }: SeenLock, run: RunStat
 interface Search {
   /** The keys that the user has named. */
   readonly pattern?: string | undefined;
-  /** The record is of a single copy, so no work can have waited for a key. */
+  /** The record is of a single instance, so no work can have waited for a key. */
   readonly isAlone?: boolean;
   /**
-   * Is set for a record of a single copy. A key that is named after its work then needs no second
-   * hold, and shows how other copies name theirs.
+   * Is set for a record of a single instance. A key that is named after its work then needs no
+   * second hold, and shows how other instances name theirs.
    */
   readonly trustsNames?: boolean;
 }
@@ -469,7 +468,7 @@ export const findLock = (
   const records = new Set(
     candidates.filter(isRecordOfJobs).flatMap((candidate) => [...keysOf(candidate).values()]),
   );
-  // No rival confirms a key in the record of a single copy, so its name or its release must.
+  // No rival confirms a key in the record of a single instance, so its name or its release must.
   const isNamedOrReleased = ({ naming, sightings }: Candidate): boolean =>
     naming !== undefined || sightings.some(({ entry }) => releaseOf(entry));
   const [best] = candidates

@@ -1,11 +1,10 @@
 /**
- * Decides from the record of a preflight whether a key guards an application's work. find-lock.ts
- * calls a key the lock only if it does.
+ * Decides from the record of a preflight whether a key guards an application's work.
  *
  * It is not enough that an instance has a key while it works. A queue's worker may also have the
  * key of a clean-up task, or the record of its job. The work must wait for the key: while one
- * instance has it, the other one (the rival) wants that work and does not do it. The preflight's
- * experiments bring this about, by killing a holder and by keeping one in its critical section.
+ * instance has it, its rival wants that work and does not do it. The preflight's experiments bring
+ * this about, by killing a holder and by keeping one in its critical section.
  */
 
 import type { Entry } from '../../../history/entries.ts';
@@ -19,12 +18,7 @@ import type { Nanos } from '../../../model/time.ts';
 import { BACKOFF, RECORDING_LAG, ROUND_TRIP } from '../../../model/tolerances.ts';
 import { FIRST_COPY, SECOND_COPY } from '../../lock/preflight/preflight-bed.ts';
 
-/**
- * An entry (a key, field or row) that a holder had at the start of its hold. Both last `from` one
- * time `to` another. The changes of an entry are `created`, `updates` and `ended`. A change has the
- * request that caused it in `exchange`, and that request's `shape` is its command without values,
- * such as `SET NX`.
- */
+/** An entry that a holder had at the start of its hold. */
 export interface Sighting {
   readonly hold: HeldTurn;
   readonly entry: Entry;
@@ -44,7 +38,7 @@ export const wordOfLock = (key: string): string | undefined => {
 const rivalOf = ({ process }: HeldTurn): string =>
   process === FIRST_COPY ? SECOND_COPY : FIRST_COPY;
 
-/** The requests about the sighting's key that the holder's rival has sent in this time. */
+/** The queries about the sighting's key that the holder's rival has sent in this time. */
 export const rivalRequestsFor = (
   { hold, entry: { key } }: Sighting,
   from: Nanos,
@@ -60,7 +54,7 @@ export const rivalRequestsFor = (
 };
 
 /**
- * Whether the request did not get the key when it was sent. It has changed nothing, has only joined
+ * Whether the query did not get the key when it was sent. It has changed nothing, has only joined
  * the queue, or was blocked until the key was free.
  */
 const wasTurnedAway = ({ at, changes }: Exchange, key: string): boolean =>
@@ -81,17 +75,16 @@ const lastEntryOf = ({ hold, entry }: Sighting, { entries }: RunState): Entry =>
 interface Keys {
   /** The holds that had such a key. */
   readonly holds: ReadonlySet<HeldTurn>;
-  /** The shapes of the requests with which holders have taken it. */
+  /** The shapes of the queries with which holders have taken it. */
   readonly acquires: ReadonlySet<string>;
   /** All work has had the same key, so that key must guard all work. */
   readonly isCommon: boolean;
 }
 
-/** Whether the rival's work has waited for the key of this hold. */
 const hasRivalWaited = (sighting: Sighting, keys: Keys, run: RunState): boolean => {
   const { hold, entry } = sighting;
   const { ended, to: freedAt } = lastEntryOf(sighting, run);
-  // A request that blocks may have been sent before the holder got the key.
+  // A query that blocks may have been sent before the holder got the key.
   const requests = rivalRequestsFor(sighting, entry.from - BACKOFF, freedAt, run).filter(
     (request) => (request.reply?.at ?? NEVER) > entry.from && wasTurnedAway(request, entry.key),
   );

@@ -1,7 +1,6 @@
 /**
- * Two heuristics with which an application's preflight recognises a lock on Redis: which requests
- * may take one, and which pattern its keys share. A request's "shape" is its command without the
- * arguments that vary, such as `SET NX`.
+ * Two heuristics with which an application's preflight recognises a lock on Redis: which queries
+ * may take one, and which pattern its keys share.
  */
 
 import { partsOf } from '../../../model/service.ts';
@@ -14,7 +13,7 @@ const CONDITIONAL = /\bF?NX\b|SETNX/;
  */
 const COMPOUND = /^(?:script|function|EXEC)\b/;
 
-/** Whether a request of this shape may refuse to write a key that exists. */
+/** Whether a query of this shape may refuse to write a key that exists. */
 export const mayExclude = (shape: string, hasLease: boolean): boolean =>
   CONDITIONAL.test(shape) || (COMPOUND.test(shape) && hasLease);
 

@@ -1,8 +1,7 @@
 /**
  * Measures the pace of an application from the events of its preflight: how often and how long its
- * copies (instances) work, and how long a copy sleeps after it was refused the lock. The scenarios
- * take their waiting times from these figures. A hold is one stay in the critical section, from an
- * `enter` event to its `exit`.
+ * instances work, and how long an instance sleeps after it was refused the lock. The scenarios take
+ * their waiting times from these figures.
  */
 
 import type { RunState } from '../../../history/run-state.ts';
@@ -18,13 +17,13 @@ export interface Pace {
   readonly usualHold: Millis;
   /** Two holds of the same key were open at once. */
   readonly overlaps: boolean;
-  /** More than one copy has had a hold. */
+  /** More than one instance has had a hold. */
   readonly takesTurns: boolean;
 }
 
 /** Measures the holds that began at or after `since`. */
 export const paceOf = (events: readonly HistoryEvent[], since: Nanos): Pace => {
-  // The holds that have not ended, by `op`, the number that an `enter` shares with its `exit`.
+  // The holds that have not ended, by their `op`.
   const open = new Map<number, EventOf<'enter'>>();
   const lengths: Nanos[] = [];
   let restingSince: Nanos | undefined;
@@ -56,7 +55,6 @@ export const paceOf = (events: readonly HistoryEvent[], since: Nanos): Pace => {
   };
 };
 
-/** Whether the event is a request or a reply, and no heartbeat. */
 const isRequestOrReply = (
   event: HistoryEvent,
   { traffic }: RunState,
@@ -65,21 +63,20 @@ const isRequestOrReply = (
   return event.type === 'reply' && traffic.exchange(event.request)?.topic !== 'heartbeat';
 };
 
-/** Whether other copies, and only they, were inside at this time. */
+/** Whether other instances, and only they, were inside at this time. */
 const isLockedOut = (copy: string, at: Nanos, { turns }: RunState): boolean => {
-  // `turns.held` lists all holds, each with its copy in `process`.
   const holders = turns.held.filter(({ from, to }) => from <= at && at <= to);
   return holders.length > 0 && holders.every(({ process }) => process !== copy);
 };
 
 /**
- * The longest time for which a copy slept between a refusal and its next request. A waiter that
+ * The longest time for which an instance slept between a refusal and its next query. A waiter that
  * blocks, or is notified, does not sleep.
  */
 export const backOffIn = (events: readonly HistoryEvent[], run: RunState): Millis => {
-  // The lock's protocol is not known here. So any request or reply of a copy counts as a refusal,
-  // if another copy is inside at that time. The sleep lasts from then until the copy's next
-  // request.
+  // The lock's protocol is not known here. So any query or reply of an instance counts as a
+  // refusal, if another instance is inside at that time. The sleep lasts from then until the
+  // instance's next query.
   const refusedAt = new Map<string, Nanos>();
   let longest = 0;
   for (const event of events) {

@@ -1,10 +1,10 @@
 /**
- * Reads an application's lock and lease from its servers, during the preflight, while one copy
- * (instance) works. If that succeeds, the slower experiments are not needed.
+ * Reads an application's lock and lease from its servers while one instance works. If that
+ * succeeds, the slower experiments are not needed.
  *
- * A hold is one stay in the critical section, from `enter` to `exit`. A snapshot of the servers
- * during a hold shows the lease, even for keys whose changes are not being recorded, and for a lock
- * with several holders. The recorded changes during the next holds then show which key is the lock.
+ * A reading of the servers during a hold shows the lease, even for keys whose changes are not being
+ * recorded, and for a lock with several holders. The recorded changes during the next holds then
+ * show which key is the lock.
  */
 
 import { type Contract, contractOfClaim, hasOneHolder, isMutex } from '../../../model/contract.ts';
@@ -89,7 +89,8 @@ const takeSnapshot = async (
     hasAbility(topology, 'redis') ? bed.servers.entries() : undefined,
   ]);
   const readAt = bed.now;
-  // PostgreSQL reports no changes by itself. This has the rows recorded that may be the lock now.
+  // PostgreSQL reports no changes by itself. So the rows that may be the lock are watched from now
+  // on.
   await scout.look(enter);
   const exitAt = await awaitExit(context, enter);
   const mayHaveMissedHold = exitAt <= readAt + millisToNanos(SHORTEST_HOLD);
@@ -100,7 +101,7 @@ const takeSnapshot = async (
 };
 
 /**
- * A snapshot shows only what is left of a lease. The recorded changes of the key, if there are any,
+ * A reading shows only what is left of a lease. The recorded changes of the key, if there are any,
  * show all of it. The result is -1 for a key that never expires. An `ephemeral` change belongs to a
  * session, and shows no lease of the key.
  */
@@ -154,12 +155,12 @@ const findLockAfter = async (
   const lock = findLock(bed.history.watch.run, {
     pattern: options.key,
     isAlone: true,
-    // Only one copy is running, so no rival can confirm a key. On Redis, a key that is named after
-    // the work, such as `lock:order-7` for `order-7`, is accepted without that.
+    // Only one instance is running, so no rival can confirm a key. On Redis, a key that is named
+    // after the work, such as `lock:order-7` for `order-7`, is accepted without that.
     trustsNames: hasAbility(topology, 'redis'),
   })?.lock;
-  // A key that outlasts all holds (the tenure `term`) may only be the copy's own registration.
-  // Without a second copy, it counts only if the user has said that there is a leader.
+  // A key that outlasts all holds (the tenure `term`) may only be the instance's own registration.
+  // Without a second instance, it counts only if the user has said that there is a leader.
   if (lock && (lock.tenure !== 'term' || contract?.leader)) return lock;
   return next && holds > 1
     ? findLockAfter(context, await awaitExit(context, next), holds - 1)
@@ -215,11 +216,10 @@ export const readLock = async (
   const claims = bed.events.flatMap((event) =>
     event.type === 'enter' ? contractOfClaim(event) : [],
   );
-  // The contract says what kind of lock it is, such as a semaphore. The user's options come last,
-  // and so win.
+  // The user's options come last, and so win.
   const contract: Contract = Object.assign({}, ...claims, context.contract);
   // The lock's key is searched for only if it has one holder at a time. With several holders, later
-  // runs could not tell attempts and releases from the requests for it.
+  // runs could not tell attempts and releases from the queries for it.
   const isExclusive = hasOneHolder(contract);
   const [lease, foundLock] = await Promise.all([
     leaseIn(context, snapshot, contract),
@@ -227,7 +227,6 @@ export const readLock = async (
   ]);
   const queue = isExclusive && isFromQueue(snapshot, bed.events) && { isQueue: true as const };
   return {
-    // The program's own name for its lock.
     word: first.key,
     jobDuration,
     ...(!isMutex(contract) && { contract }),

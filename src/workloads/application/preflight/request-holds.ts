@@ -1,12 +1,10 @@
 /**
- * Finds possible locks in the requests that an application sent to Redis during its preflight. This
+ * Finds possible locks in the queries that an application sent to Redis during its preflight. This
  * is for a service that shows in no other way when it is in its critical section.
  *
- * A lock's key is created by a conditional request, such as SET NX, and a later request removes it
- * or tries to. That is one "use" of the key. Other data looks different: a cache is written without
- * a condition, a session is overwritten, and a rate limit is left to expire. Uses of similar keys
- * form a "family", such as `order:*`. A request's "shape" is its command without the arguments that
- * vary.
+ * A lock's key is created by a conditional query, such as SET NX, and a later query removes it or
+ * tries to. Other data looks different: a cache is written without a condition, a session is
+ * overwritten, and a rate limit is left to expire.
  */
 
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
@@ -16,9 +14,9 @@ import { commonPatternOf, mayExclude } from './lock-forms.ts';
 
 type Request = EventOf<'request'>;
 
-/** The shapes of the requests that may remove a key. */
+/** The shapes of the queries that may remove a key. */
 const MAY_REMOVE = /^(?:DEL|DELEX|DELIFEQ|UNLINK|script|function)\b/;
-/** The requests of one release, or of one grant, follow each other within this time. */
+/** The queries of one release, or of one grant, follow each other within this time. */
 const ONE_OPERATION: Nanos = millisToNanos(50);
 
 /** One use of a key, from its creation to its release. */
@@ -27,7 +25,7 @@ export interface KeyUse {
   readonly from: Nanos;
   readonly to: Nanos;
   readonly acquire: Request;
-  /** The requests of the release that name the key. */
+  /** The queries of the release that name the key. */
   readonly releases: readonly Request[];
   readonly lease: Millis | undefined;
   readonly isRenewed: boolean;
@@ -42,12 +40,12 @@ interface OpenUse {
   readonly created: EventOf<'change'>;
   readonly acquire: Request;
   readonly changes: EventOf<'change'>[];
-  /** The requests that have named the key since it was created. */
+  /** The queries that have named the key since it was created. */
   readonly requests: Request[];
   hasExpired: boolean;
 }
 
-/** @param last the request that removed the key, or tried to */
+/** @param last the query that removed the key, or tried to */
 const finishedUse = ({ created, acquire, changes, requests }: OpenUse, last: Request): KeyUse => {
   const renewals = changes.filter(
     ({ what, at }) => what === 'renewed' && at - created.at > ONE_OPERATION,
@@ -56,8 +54,8 @@ const finishedUse = ({ created, acquire, changes, requests }: OpenUse, last: Req
     acquire,
     ...requests.filter(({ id }) => renewals.some(({ request }) => request === id)),
   ].map(({ shape }) => shape);
-  // A release may take several requests, such as GET and then DEL. So it includes those just before
-  // the last one, unless they belong to the grant or look like an acquire or a renewal.
+  // A release may take several queries, such as GET and then DEL. So it includes the queries just
+  // before the last one, unless they belong to the grant or look like an acquire or a renewal.
   const isOfRelease = ({ id, at, shape }: Request): boolean =>
     id === last.id ||
     (id < last.id &&
@@ -80,8 +78,8 @@ const finishedUse = ({ created, acquire, changes, requests }: OpenUse, last: Req
 };
 
 /**
- * Sorts each change of a key next to the request that caused it, since it may have been recorded
- * after later requests. The changes of one key stay in their server's order.
+ * Sorts each change of a key next to the query that caused it, since it may have been recorded
+ * after later queries. The changes of one key stay in their server's order.
  */
 const withChangesAtRequests = (
   events: readonly HistoryEvent[],
@@ -122,7 +120,7 @@ class UseCollector {
     }
   }
 
-  /** @param request the request that caused the change, if that is known */
+  /** @param query the query that caused the change, if that is known */
   seeChange(change: EventOf<'change'>, request: Request | undefined): void {
     const use = this.#open.get(change.key);
     if (use && change.node !== use.created.node) return;
@@ -152,7 +150,7 @@ class UseCollector {
 
 /**
  * Every use of a key that began and ended in these events.
- * @param pattern keys that count even if their request has no condition
+ * @param pattern keys that count even if their query has no condition
  */
 export const keyUsesIn = (events: readonly HistoryEvent[], pattern?: string): KeyUse[] => {
   const requests = new Map(
@@ -170,7 +168,7 @@ export const keyUsesIn = (events: readonly HistoryEvent[], pattern?: string): Ke
 };
 
 /**
- * Whether the key was created by a request that can refuse an existing key, and was never replaced.
+ * Whether the key was created by a query that can refuse an existing key, and was never replaced.
  */
 export const looksLikeLock = ({ acquire: { shape }, lease, isOverwritten }: KeyUse): boolean =>
   mayExclude(shape, lease !== undefined) && !isOverwritten;
@@ -224,7 +222,7 @@ export const familyMatching = (pattern: string, uses: readonly KeyUse[]): KeyFam
   };
 };
 
-/** Whether a copy has released a key that another one took. */
+/** Whether an instance has released a key that another one took. */
 export const isHandedOver = ({ acquire, releases }: KeyUse): boolean =>
   releases.some(({ by }) => by !== acquire.by);
 

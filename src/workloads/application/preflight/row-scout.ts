@@ -1,9 +1,8 @@
 /**
  * Helps an application's preflight to find a lock on PostgreSQL. Redis, etcd, ZooKeeper and Consul
  * report the changes of every key, but on PostgreSQL the test can only follow rows and advisory
- * locks that it knows by name. So this looks at the database while the application is in its
- * critical section (a hold), and has everything watched that may be a lock. The recorded changes
- * during the next holds then show which one it is.
+ * locks that it knows by name. So this looks at the database during a hold, and has everything
+ * watched that may be a lock. The recorded changes during the next holds then show which one it is.
  */
 
 import type { EventOf } from '../../../model/event.ts';
@@ -31,8 +30,6 @@ export class RowScout implements Disposable {
   /**
    * From now on, looks at the database whenever a piece of work is entered for the second time or
    * later.
-   * @param bed runs the servers and the application, and records their events
-   * @param witness records the application's holds, for example from its log
    */
   constructor(bed: PreflightBed, witness: ServiceWitness) {
     this.#bed = bed;
@@ -58,7 +55,7 @@ export class RowScout implements Disposable {
     if (this.#looks > MOST_LOOKS) return;
     this.#scouted.add(key);
     const names = await servers.possibleLocks().catch(() => []);
-    // Brings the record of the holds up to date. `op` is the number of this hold.
+    // Brings the record of the holds up to date.
     this.#witness.look();
     const hasHoldEnded = !history.workLog.inside.has(op);
     if (hasHoldEnded) {

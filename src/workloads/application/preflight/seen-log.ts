@@ -1,8 +1,8 @@
 /**
  * Reads what an application printed during its preflight, and sums up what that says about its
- * holds, the times in which it works under its lock. A hold lasts from a line such as "acquired
- * lock order-7" to one such as "released lock order-7". The summary tells the preflight whether
- * later runs can rely on the log. They cannot if its lines come late, from a buffer.
+ * holds. A hold lasts from a line such as "acquired lock order-7" to one such as "released lock
+ * order-7". The summary tells the preflight whether later runs can rely on the log. They cannot if
+ * its lines come late, from a buffer.
  */
 
 import type { ServiceOptions } from '../../../model/service.ts';
@@ -10,13 +10,13 @@ import type { Millis } from '../../../model/time.ts';
 import { isEnd, type LockMessage, messageReader, recogniseLog } from '../witness/service-log.ts';
 
 /**
- * So many lines are stored, from which each run recognises the format. That is enough to find the
- * fields for threads and keys.
+ * Each run recognises the log's format from a sample of this many lines, which is enough to find
+ * the fields for threads and keys.
  */
 const SAMPLE_LINES = 60;
 /** If lines have no time, holds that are shorter than this show that they came from a buffer. */
 const SHORTEST_HOLD: Millis = 20;
-/** If lines have a time, those that are older than this when they are read came from a buffer. */
+/** If lines have a time, a line came from a buffer if it is older than this when it is read. */
 const LONGEST_LINE_DELAY: Millis = 400;
 
 export interface TimedLine {
@@ -94,7 +94,8 @@ const pairMessages = (
       enteredAt.set(holder, since ?? loggedAt);
     } else if (since !== undefined) {
       enteredAt.delete(holder);
-      // The only other message says that the instance does not lead, which shows no time of an end.
+      // The message may instead say that the instance does not lead, which does not show when its
+      // term ended.
       if (isEnd(type)) holds.push({ key, length: loggedAt - since });
     }
   }
@@ -109,7 +110,8 @@ export const seenLogOf = async (
   lines: readonly TimedLine[],
   options: ServiceOptions,
 ): Promise<SeenLog | undefined> => {
-  // The first pass recognises the format from all lines, only to pick those that are about a lock.
+  // The first pass recognises the format from all lines, only to pick the lines that are about a
+  // lock.
   const texts = lines.map(({ text }) => text);
   const sample = (await readAll(lines, texts, options)).messages
     .slice(0, SAMPLE_LINES)

@@ -1,9 +1,6 @@
 /**
- * The errors with which the preflight refuses an application that it cannot test as it was named.
- * The usual reason is that nothing showed a hold, the time in which an instance (a copy) works
- * under its lock. The test learns of holds from calls to the work address (WORK_URL), from the log,
- * or from requests to Redis. Each error says what was seen, and which option is most likely to
- * help.
+ * The errors with which the preflight refuses an application, usually because no witness has shown
+ * a hold. Each error says what was seen, and which option is most likely to help.
  */
 
 import { UsageError } from '../../../model/errors.ts';
@@ -13,7 +10,6 @@ import type { SeenCall } from '../../../testbed/work-address/call-route.ts';
 import type { KeyFamily } from './request-holds.ts';
 import type { SeenLog } from './seen-log.ts';
 
-/** `LISTEN` is the placeholder for the port that each instance of a service gets. */
 const LOAD_HINT = `If it is a web service, give \`test\` a request that changes data, such as --request 'POST /orders'. To send it requests from a command of your own, let it listen on ${LISTEN}, and add --load 'curl -X POST http://127.0.0.1:${LISTEN}/orders'.`;
 
 const WORK_HINT =
@@ -22,7 +18,7 @@ const WORK_HINT =
 const LINES_SHOWN = 3;
 const LONGEST_LINE = 160;
 
-/** All that one copy has shown so far. */
+/** All that one instance has shown so far. */
 export interface Observation {
   readonly options: ServiceOptions;
   /** The command, a variable or `--call` mentions the work address. */
@@ -30,7 +26,6 @@ export interface Observation {
   /** The variable with the address of its servers. */
   readonly variable: string | undefined;
   readonly hasRequests: boolean;
-  /** The families of keys on Redis that it used as locks. */
   readonly kinds: readonly KeyFamily[];
   readonly lines: readonly string[];
   readonly log: SeenLog | undefined;
@@ -206,13 +201,13 @@ export const whichLock = (name: string, kinds: readonly KeyFamily[]): UsageError
     choices: kinds.map(({ pattern }) => `--key '${pattern}'`),
   });
 
-/** Its requests show a lock, but cannot show who is working under it. */
+/** Its queries show a lock, but cannot show who is working under it. */
 export const needsWitness = (name: string, reason: string): UsageError =>
   new UsageError(`${name} ${reason}`, {
     hint: `${WORK_HINT} Or name its log messages for the start and the end of the work: --enter 'BEGIN {key}' --exit 'END {key}'.`,
   });
 
-/** A line of the events file begins with another name than that of the copy which wrote it. */
+/** A line of the events file begins with another name than that of the instance which wrote it. */
 export const wrongName = (name: string, stated: string, copy: string): UsageError =>
   new UsageError(
     `${name} calls itself ${stated} in REDLOCK_CHAOS_EVENTS, but its name is ${copy}`,

@@ -1,10 +1,7 @@
 /**
  * Derives the traits of a service on Redis from the keys that it used in its preflight: which of
- * them are its lock, how long the lease is, and whether its log or its requests show when it works.
+ * them are its lock, how long the lease is, and whether its log or its queries show when it works.
  * It also words the result for the user.
- *
- * A "use" is one key from its creation to its release, and a "family" is all uses of similar keys,
- * such as `order:*`. Both come from request-holds.ts.
  */
 
 import { NEVER } from '../../../history/time-span.ts';
@@ -140,7 +137,7 @@ const logOf = (family: KeyFamily, log: SeenLog | undefined): ServiceLog | undefi
 };
 
 /**
- * Why the requests for this lock cannot show when the service works, or undefined if they can. The
+ * Why the queries for this lock cannot show when the service works, or undefined if they can. The
  * text completes a sentence that begins with the service's name.
  */
 export const whyNoWitness = (
@@ -157,8 +154,9 @@ export const whyNoWitness = (
 };
 
 /**
- * The same for work that is due once in each period. A key that one instance takes again and again
- * within a period guards a poll, and counting its uses as jobs would accuse a correct scheduler.
+ * Why this lock cannot show a job that is due once in each period, or undefined if it can. A key
+ * that one instance takes again and again within a period guards a poll, and counting its uses as
+ * jobs would accuse a correct scheduler.
  */
 export const whyNoPeriodicJob = (
   { pattern, uses }: KeyFamily,
@@ -185,13 +183,12 @@ export const serviceOnRedis = (
   const log = logOf(family, seenLog);
   const releases = [...new Set(uses.flatMap((use) => use.releases.map(({ shape }) => shape)))];
   const acquires = [...new Set(uses.map(({ acquire }) => acquire.shape))];
-  // A shape is a command without its values, such as `SET NX`. If one shape both acquires and
-  // releases, a later run could not tell the two apart.
+  // If one shape both acquires and releases, a later run could not tell the two apart.
   const showsReleases = releases.length > 0 && !releases.some((shape) => acquires.includes(shape));
   const busiest = busiestOf(uses.filter(({ from }) => from >= (loadedAt ?? 0)));
-  // A queue's script chooses the job, so the request does not name its key.
+  // A queue's script chooses the job, so the query does not name its key.
   const isQueue = !uses.some(({ acquire, key }) => namesKey(acquire, key));
-  // The scenarios make the copies compete for this key.
+  // The scenarios make the instances compete for this key.
   const busiestKey = busiest && busiest.count >= REPEATS && !isQueue ? busiest.key : undefined;
   return {
     // The name of the lock in reports.
@@ -214,7 +211,7 @@ export const serviceOnRedis = (
     foundLock: { keys: [], pattern, acquires, tenure: 'work', ...(isQueue && { isQueue }) },
     service: {
       hasOwnWork: loadedAt === undefined || uses.some(({ from }) => from < loadedAt),
-      // How later runs recognise the lock's requests.
+      // How later runs recognise the lock's queries.
       locks: {
         pattern,
         parts: [...new Set(uses.map(({ key }) => countParts(key)))],
@@ -241,7 +238,6 @@ const witnessInWords = ({ service }: LockTraits, log: SeenLog | undefined): stri
 const LEASE_IS_VARIED =
   'That lease comes from LOCK_TTL_MS, which the test sets. Later runs use other lengths, so that the test need not wait long for a lease to end.';
 
-/** The lines that tell the user which lock was found. */
 export const locksInWords = (
   name: string,
   { pattern, uses }: KeyFamily,

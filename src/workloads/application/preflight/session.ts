@@ -40,7 +40,7 @@ export const ONE_INSTANCE: Launch = {
 
 const NO_ADDED_DELAYS = { hold: [0, 0], think: [0, 0], retry: [0, 0] } as const;
 
-/** Starts writing the holds of both copies into the history of the preflight. */
+/** Starts writing the holds of both instances into the history of the preflight. */
 export const openWitnessOn = (
   bed: PreflightBed,
   service: ServiceTraits,

@@ -107,7 +107,6 @@ const historyOf = (
 
 /**
  * Writes the run's folder, and judges it.
- * @param bed has run the preflight's servers and copies (instances), and has their events
  * @returns undefined if nothing shows that work is left, so that the application may simply have
  *   finished
  */
@@ -131,7 +130,6 @@ export const judgeStoppedWork = async (
     foundLock,
   });
   for (const event of events) progress.see(event);
-  // A standstill is the event that says: work is left, and nobody does it.
   const standstill = progress.standstillAt(now);
   if (!standstill) return undefined;
 
@@ -144,7 +142,7 @@ export const judgeStoppedWork = async (
     SEED,
   );
   const folder = createRunFolder(process.cwd(), clock, [BASELINE.name, SEED]);
-  // The line that the copies printed most often is usually the error that stops them.
+  // The line that the instances printed most often is usually the error that stops them.
   const printed = commonestLine(linesPrintedBy(COPIES, bed.keepLogs(folder.logs)));
   const startedAt = isoDate(clock.wall() - nanosToMillis(now));
   const begin = {
@@ -155,7 +153,6 @@ export const judgeStoppedWork = async (
     'history.jsonl',
     historyOf(begin, events, { ...standstill, ...(printed && { printed }) }, now),
   );
-  // The recipe is what a replay of the run starts from.
   writeRecipe(folder, plan, {
     seed: SEED,
     infra,

@@ -1,8 +1,6 @@
 /**
- * The first step of an application's preflight. It starts the work of one copy (instance), and
- * watches until something has shown its holds, the times in which it works under its lock. That may
- * be a call to the work address (WORK_URL), a line in the events file, its log, or its requests to
- * Redis. choose-witness.ts then decides which of these the runs will rely on.
+ * The first step of an application's preflight: lets one instance work, and watches it until some
+ * witness has shown its holds.
  */
 
 import { writeFileSync } from 'node:fs';
@@ -37,13 +35,13 @@ const READ_INTERVAL: Millis = 10;
  */
 const BEFORE_LOAD: Millis = 600;
 /**
- * How long a copy has to show a hold. One that is visibly at work shows it soon. One that is idle
- * may be waiting for a timer of a minute.
+ * How long an instance has to show a hold. If it is visibly at work, it shows one soon. If it is
+ * idle, it may be waiting for a timer of a minute.
  */
 const LIMITS = { atWork: 12_000, idle: 65_000 } as const satisfies Record<string, Millis>;
 /** A scheduler may notice this late that a job is due. */
 const LATE_JOB: Millis = 3_000;
-/** A copy that uses this share of a processor is still starting. */
+/** An instance that uses this share of a processor is still starting. */
 const STARTING_SHARE = 0.1;
 /** A possible leader that has stayed inside for this long is taken to be one. */
 const SHORTEST_TERM: Millis = 3_000;
@@ -54,11 +52,9 @@ const MOST_LINES = 5_000;
 
 /** What the steps of an application's preflight share. */
 export interface ServiceContext {
-  /** Runs the servers and the copies (`bed.contenders`), and collects their events. */
   readonly bed: PreflightBed;
   /** The program's name in messages. */
   readonly name: string;
-  /** The kind of servers, such as `sentinel`. `other` stands for the user's own, of any kind. */
   readonly on: TopologyKind;
   readonly options: ServiceOptions;
   /** What the user says that its lock promises. */
@@ -67,13 +63,13 @@ export interface ServiceContext {
   readonly argumentsAndVariables: readonly string[];
   /** An earlier start has written to the events file. */
   readonly writesEvents: boolean;
-  /** LOCK_TTL_MS of its copies. */
+  /** LOCK_TTL_MS of its instances. */
   readonly askedTtl: Millis;
   readonly say: (line: string) => void;
   readonly signal: AbortSignal;
 }
 
-/** What the first copy has shown so far. */
+/** What the first instance has shown so far. */
 export interface Sighting {
   /** The first hold that the work address or the events file has shown. */
   readonly firstEnter: EventOf<'enter'> | undefined;
@@ -90,7 +86,7 @@ export interface Sighting {
   readonly linesBeforeLoad: number;
 }
 
-/** The output of the first copy, with the time at which each line was read. */
+/** The output of the first instance, with the time at which each line was read. */
 class Output implements Disposable {
   readonly lines: TimedLine[] = [];
   readonly #tail: Tail;
@@ -141,7 +137,7 @@ const isApi = ({ bed, argumentsAndVariables, options }: ServiceContext): boolean
   );
 };
 
-/** How often the copy's command has ended, and was started again. */
+/** How often the instance's command has ended, and was started again. */
 const rerunsIn = (bed: PreflightBed): number =>
   bed.events.filter(({ type }) => type === 'rerun').length;
 
@@ -167,14 +163,14 @@ const observationOf = (
 };
 
 /**
- * Decides when to stop waiting for a copy that shows no hold. The time counts from when it has
+ * Decides when to stop waiting for an instance that shows no hold. The time counts from when it has
  * finished starting.
  */
 class WatchDeadline {
   readonly #context: ServiceContext;
   readonly #began: Nanos;
   #readyAt: Nanos | undefined;
-  /** The copy's total CPU time at the last check. */
+  /** The instance's total CPU time at the last check. */
   #last: { readonly at: Nanos; readonly cpu: Millis };
   #linesWhenReady = 0;
 
@@ -207,7 +203,7 @@ class WatchDeadline {
     say(lateStartError({ instance: name, limit, output: bed.serviceOutput }).sentence);
   }
 
-  /** @param lines how many lines the copy has printed */
+  /** @param lines how many lines the instance has printed */
   isOver(lines: number, sighting: Sighting): boolean {
     const { bed, options, writesEvents } = this.#context;
     const { now } = bed;
@@ -221,7 +217,7 @@ class WatchDeadline {
     return nanosToMillis(now - this.#readyAt) > this.#limit(lines, sighting);
   }
 
-  /** The copy has started once it rests, its command has ended, or it has answered its load. */
+  /** The instance has started once it rests, its command has ended, or it has answered its load. */
   #checkReadiness(now: Nanos, lines: number): void {
     const { bed, options } = this.#context;
     const cpu = bed.contenders.cpu(FIRST_COPY);
@@ -234,7 +230,7 @@ class WatchDeadline {
     this.#linesWhenReady = lines;
   }
 
-  /** The short limit is for a copy that visibly works, and yet is in no hold. */
+  /** The short limit is for an instance that visibly works, and yet is in no hold. */
   #limit(lines: number, { uses, log }: Sighting): Millis {
     const { bed, options } = this.#context;
     // A hold that has begun and not ended may just be a long one.
@@ -249,7 +245,9 @@ class WatchDeadline {
     return Math.max(this.#period + LIMITS.atWork, isAtWork && !isInHold ? 0 : LIMITS.idle);
   }
 
-  /** Whether the copy has created a key, and only its requests are expected to show its holds. */
+  /**
+   * Whether the instance has created a key, and only its queries are expected to show its holds.
+   */
   get #holdsKey(): boolean {
     const { bed, options } = this.#context;
     return (
@@ -268,7 +266,7 @@ const awaitsReport = (context: ServiceContext): boolean =>
   namesWork(context) || context.writesEvents;
 
 /**
- * @throws UsageError for a mistake in what the program reports, BlindProxyError if only its requests
+ * @throws UsageError for a mistake in what the program reports, BlindProxyError if only its queries
  *   could show its holds and they cannot be read
  */
 const checkObservable = (context: ServiceContext, hasEntered: boolean): void => {
@@ -280,7 +278,7 @@ const checkObservable = (context: ServiceContext, hasEntered: boolean): void => 
     );
   }
   if (hasEntered || awaitsReport(context) || options.enter || !hasAbility(on, 'redis')) return;
-  // Such an event says that the proxy cannot follow the copy's requests or their effects.
+  // Such an event says that the proxy cannot follow the instance's queries or their effects.
   const blindness = bed.events.find(isBlindness);
   if (blindness) throw new BlindProxyError(blindnessInWords(blindness));
 };
@@ -291,7 +289,7 @@ const showsLeader = ({ bed, contract }: ServiceContext, log: SeenLog | undefined
 };
 
 /**
- * Whether the requests or the log have shown enough holds to stop watching.
+ * Whether the queries or the log have shown enough holds to stop watching.
  * @param isOver the time is up, so whatever was seen must do
  */
 const hasEnoughHolds = (
@@ -301,7 +299,7 @@ const hasEnoughHolds = (
   isOver: boolean,
 ): boolean => {
   const loggedHolds = log?.flaw === undefined ? (log?.holds.length ?? 0) : 0;
-  // If the user has named a message with `--enter`, the requests alone are not enough.
+  // If the user has named a message with `--enter`, the queries alone are not enough.
   if (family !== undefined && (!options.enter || loggedHolds > 0)) {
     return isOver || hasSeenEnough(family, began, bed.now);
   }
@@ -326,7 +324,7 @@ const mayBeHousekeeping = (
   );
 };
 
-/** Searches the copy's requests and its log for holds. `readTime` is how long that took. */
+/** Searches the instance's queries and its log for holds. `readTime` is how long that took. */
 const readHolds = async (context: ServiceContext, output: Output) => {
   const { bed, on, options } = context;
   const startedAt = bed.now;

@@ -1,9 +1,8 @@
 /**
  * Concludes from an application's preflight what its work is like, so that the right scenarios can
  * be run. It answers four questions: Does the work consist of jobs, each of which should be done
- * once? Which requests lead up to it? Does an instance wait for its turn on the servers? And which
- * SQL statement belongs to the work, so that a scenario can make that fail? A copy is one instance
- * of the application, and a request's "shape" is its command or statement without the values.
+ * once? Which queries lead up to it? Does an instance wait for its turn on the servers? And which
+ * SQL statement belongs to the work, so that a scenario can make that fail?
  */
 
 import { releaseOf } from '../../../history/entries.ts';
@@ -21,8 +20,8 @@ import { wordOfLock } from './key-guards-work.ts';
 import type { ServiceContext } from './watch-service.ts';
 
 /**
- * How many of the last requests before the work are kept. Each costs one run, which delays that
- * request.
+ * How many of the last queries before the work are kept. Each costs one run, which delays that
+ * query.
  */
 const LONGEST_APPROACH = { once: 8, periodic: 4 };
 
@@ -31,7 +30,6 @@ const LONGEST_APPROACH = { once: 8, periodic: 4 };
  * experiment has kept a holder of it inside, since that may cause a repetition.
  */
 const hasRecurringKeys = ({ work }: RunState, events: readonly HistoryEvent[]): boolean => {
-  // A `kept` event marks such a holder, and `work.attempts` lists each piece of work that began.
   const kept = events.filter((event) => event.type === 'kept');
   const undisturbed = work.attempts.filter(
     ({ key, began }) => !kept.some((hold) => hold.key === key && hold.at < began.at),
@@ -40,9 +38,9 @@ const hasRecurringKeys = ({ work }: RunState, events: readonly HistoryEvent[]): 
 };
 
 /**
- * The "approach": the last requests that a copy sent before its first work. For a periodic job they
- * count from when its timer fires, and for a command from its latest start (`rerun`). Each is given
- * as the `count`-th request of its shape.
+ * The "approach": the last queries that an instance sent before its first work. For a periodic job
+ * they count from when its timer fires, and for a command from its latest start (`rerun`). Each is
+ * given as the `count`-th query of its shape.
  */
 const approachOf = (
   {
@@ -59,7 +57,7 @@ const approachOf = (
   const startedAt =
     events.findLast(({ type, writer, at }) => type === 'rerun' && writer === copy && at < began.at)
       ?.at ?? 0;
-  // The timer is assumed to have fired at most BUSY_DELAY before the work. Only requests about a
+  // The timer is assumed to have fired at most BUSY_DELAY before the work. Only queries about a
   // lock count, and those of a protocol that the proxy cannot read (`burst`).
   const shapes = traffic
     .sentBy(copy, isPeriodic ? began.at - BUSY_DELAY : startedAt, began.at)
@@ -81,14 +79,13 @@ const workStatementOf = (
   { entries, traffic }: RunState,
   events: readonly HistoryEvent[],
 ): string | undefined => {
-  // `errors` lists the errors that the test could answer this request with.
+  // `errors` lists the errors that the test could answer this query with.
   const canFail = new Set(
     events.flatMap((event) =>
       event.type === 'request' && event.errors?.includes('statement-timeout') ? event.shape : [],
     ),
   );
-  // Each entry is one time for which the lock was stored on the server. A statement is about the
-  // lock if it changes it, or contains `wordOfLock`: the name of its table, or `advisory`.
+  // A statement is about the lock if it changes the lock, or names it.
   const [earlier = [], later = []] = entries.all
     .filter((entry) => exactKeysOf(lock).includes(entry.key) && releaseOf(entry))
     .slice(-2)
@@ -107,8 +104,9 @@ const workStatementOf = (
 };
 
 /**
- * Whether some copy has waited for the lock on the servers, as opposed to asking again and again.
- * It then had an entry or an unanswered request there from the previous holder's time until its own.
+ * Whether some instance has waited for the lock on the servers, as opposed to asking again and
+ * again. It then had an entry or an unanswered query there from the previous holder's time until
+ * its own.
  */
 const waitsOnServer = ({ turns: { held }, entries, traffic }: RunState): boolean =>
   held.some(({ process, key, from }) => {
@@ -136,7 +134,6 @@ export const workTraitsOf = (
 ): Partial<ApplicationTraits> => {
   const { events } = bed;
   const { run } = bed.history.watch;
-  // A submission is a job that `--load` has sent, with its number in place of JOB (`{job}`).
   const { attempts, submissions } = run.work;
   if (
     hasPlaceholder(options.load, JOB) &&
@@ -161,8 +158,8 @@ export const workTraitsOf = (
     submissions.length > 0 ||
     worksOnce ||
     (pace && !contract?.leader && !hasRecurringKeys(run, events));
-  // `seen` is the lock as found on the servers. A statement can be tied to the work only if that
-  // lock is acquired and released around each piece of work (`hasPhases`).
+  // A statement can be tied to the work only if the lock is acquired and released around each piece
+  // of work.
   const workStatement = seen && hasPhases(seen.lock) && workStatementOf(seen.lock, run, events);
   const jobs = { ...(promise && { promise }), ...(deadline && { deadline }) };
   const isPeriodic = !worksOnce && period !== undefined;
