@@ -4,6 +4,7 @@
  * first is healed, it must still be 2 s ahead. Each fault adds or removes only its own value, and
  * the target is then set from all values that remain.
  */
+import pLimit, { type LimitFunction } from 'p-limit';
 
 /** An object, so that two effects with the same value stay distinct in a set. */
 interface Effect {
@@ -18,11 +19,8 @@ interface EffectActions {
 
 export class ActiveEffects {
   readonly #effects = new Map<string, ReadonlySet<Effect>>();
-  /**
-   * By target: the latest change. Changes are applied one after the other, so that the last one
-   * wins.
-   */
-  readonly #lastChange = new Map<string, Promise<void>>();
+  /** The changes of each target are applied one after the other, so that the last one wins. */
+  readonly #queues = new Map<string, LimitFunction>();
 
   /** The values of all effects on the target. */
   valuesFor(target: string): number[] {
@@ -39,12 +37,11 @@ export class ActiveEffects {
     apply: (all: readonly number[]) => void | Promise<void>,
   ): EffectActions {
     const own: Effect = { value };
+    const oneAtATime = this.#queues.get(target) ?? pLimit(1);
+    this.#queues.set(target, oneAtATime);
     const change = (effects: ReadonlySet<Effect>): Promise<void> => {
       this.#effects.set(target, effects);
-      const before = this.#lastChange.get(target) ?? Promise.resolve();
-      const applied = before.catch(() => {}).then(() => apply(this.valuesFor(target)));
-      this.#lastChange.set(target, applied);
-      return applied;
+      return oneAtATime(() => apply(this.valuesFor(target)));
     };
     const otherEffects = (): Effect[] =>
       [...(this.#effects.get(target) ?? [])].filter((effect) => effect !== own);

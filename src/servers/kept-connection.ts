@@ -3,6 +3,7 @@
  * first, because the server must load the definition of every table again.
  */
 
+import pLimit from 'p-limit';
 import { within } from '../model/deadline.ts';
 import type { Millis } from '../model/time.ts';
 
@@ -20,8 +21,7 @@ interface Connector<Connection> {
 export class KeptConnection<Connection> implements Disposable {
   readonly #connector: Connector<Connection>;
   #connection: Connection | undefined;
-  /** Settles when the latest work has. */
-  #idle: Promise<unknown> = Promise.resolve();
+  readonly #oneAtATime = pLimit(1);
   #isDisposed = false;
 
   constructor(connector: Connector<Connection>) {
@@ -30,9 +30,7 @@ export class KeptConnection<Connection> implements Disposable {
 
   /** Runs `work` after all earlier work, so that their transactions do not mix. */
   use<T>(work: (connection: Connection) => Promise<T>): Promise<T> {
-    const result = this.#idle.then(async () => work(await this.#connected()));
-    this.#idle = result.catch(() => {});
-    return result;
+    return this.#oneAtATime(async () => work(await this.#connected()));
   }
 
   async #connected(): Promise<Connection> {

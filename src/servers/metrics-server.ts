@@ -7,6 +7,7 @@
  * sends. If the server's counter for that request grows, the request has arrived, even if its reply
  * was lost.
  */
+import pLimit from 'p-limit';
 import type { Millis } from '../model/time.ts';
 import type { Address } from '../model/topology.ts';
 import { answeredWithin } from './answered-within.ts';
@@ -32,8 +33,8 @@ export interface MetricsApi extends HttpApi {
 
 export class MetricsServer extends HttpConnection {
   readonly #api: MetricsApi;
-  /** The end of the queue of probes. They run one at a time, since they share one counter. */
-  #lastInQueue: Promise<unknown> = Promise.resolve();
+  /** Probes run one at a time, since they share one counter. */
+  readonly #oneAtATime = pLimit(1);
   #probesCounted = 0;
 
   constructor(name: string, address: Address, api: MetricsApi) {
@@ -77,7 +78,7 @@ export class MetricsServer extends HttpConnection {
 
   /** Remembers how many requests of probes have arrived so far. `arrival` compares with that. */
   async countProbes(): Promise<void> {
-    await this.#enqueue(async () => {
+    await this.#oneAtATime(async () => {
       this.#probesCounted = await this.metric(...this.#api.probeCounters);
     });
   }
@@ -87,18 +88,12 @@ export class MetricsServer extends HttpConnection {
    * a probe's request since the last count.
    */
   arrival(send: () => Promise<boolean>): Promise<Arrival> {
-    return this.#enqueue(async () => {
+    return this.#oneAtATime(async () => {
       const before = this.#probesCounted;
       const answered = await send();
       this.#probesCounted = await this.metric(...this.#api.probeCounters);
       return { answered, arrived: this.#probesCounted > before };
     });
-  }
-
-  #enqueue<T>(act: () => Promise<T>): Promise<T> {
-    const done = this.#lastInQueue.then(act);
-    this.#lastInQueue = done.catch(() => {});
-    return done;
   }
 }
 

@@ -10,6 +10,7 @@
  * its link.go).
  */
 import { isDeepStrictEqual } from 'node:util';
+import pLimit from 'p-limit';
 import type {
   ICreateToxicBody,
   Proxy as ToxiproxyProxy,
@@ -102,8 +103,7 @@ export class Outage {
   readonly #toxics = new Map<string, ToxiproxyToxic<unknown>>();
   /** The last state of each toxic that Toxiproxy has confirmed, by name. */
   readonly #confirmed = new Map<string, ICreateToxicBody<unknown>>();
-  /** The latest change. The next one waits for it, so that changes do not interleave. */
-  #lastChange: Promise<void> = Promise.resolve();
+  readonly #oneAtATime = pLimit(1);
 
   constructor(proxy: ToxiproxyProxy) {
     this.#proxy = proxy;
@@ -124,11 +124,7 @@ export class Outage {
 
   /** Switches the toxics. `wanted` is called only when earlier changes are done. */
   change(wanted: () => WantedOutages): Promise<void> {
-    const changed = this.#lastChange
-      .catch(() => {})
-      .then(() => this.#change(outageToxics(wanted())));
-    this.#lastChange = changed;
-    return changed;
+    return this.#oneAtATime(() => this.#change(outageToxics(wanted())));
   }
 
   /** An update releases what a toxic holds, so only toxics whose state changes are updated. */

@@ -5,6 +5,7 @@
  * still in the session that took a lock.
  */
 import { randomBytes } from 'node:crypto';
+import pLimit, { type LimitFunction } from 'p-limit';
 import type { Client, ClientConfig, QueryResult } from 'pg';
 import type { Millis } from '../../../model/time.ts';
 import type { Endpoint } from '../../../model/topology.ts';
@@ -45,10 +46,8 @@ interface PostgresSession {
   /** Its `application_name` on the server. */
   readonly name: string;
   readonly client: Client;
-  /**
-   * Settles when the latest query has. The next query waits for it, as `pg` accepts one at a time.
-   */
-  settled: Promise<unknown>;
+  /** `pg` accepts only one query at a time. */
+  readonly oneAtATime: LimitFunction;
 }
 
 export class PostgresClient implements AsyncDisposable {
@@ -85,7 +84,7 @@ export class PostgresClient implements AsyncDisposable {
   async #connect(): Promise<PostgresSession> {
     const name = randomBytes(16).toString('hex');
     const client = await newClient(this.#endpoint, name);
-    const session: PostgresSession = { name, client, settled: Promise.resolve() };
+    const session: PostgresSession = { name, client, oneAtATime: pLimit(1) };
     client.once('end', () => {
       if (this.#connected === session) this.drop();
     });
@@ -100,10 +99,9 @@ export class PostgresClient implements AsyncDisposable {
    */
   async query(text: string, values: readonly unknown[] = []): Promise<readonly Row[]> {
     const session = await this.#currentSession();
-    const answer: Promise<QueryResult<Row> | readonly QueryResult<Row>[]> = session.settled.then(
-      () => session.client.query<Row>(text, [...values]),
+    const answer: Promise<QueryResult<Row> | readonly QueryResult<Row>[]> = session.oneAtATime(() =>
+      session.client.query<Row>(text, [...values]),
     );
-    session.settled = answer.catch(() => {});
     return [await answer].flat().at(-1)?.rows ?? [];
   }
 
