@@ -14,7 +14,7 @@ import { findingInWords } from '../scorecard/finding-in-words.ts';
 import { isOpen, type TestFinding } from '../scorecard/findings.ts';
 import { scorecardOf } from '../scorecard/scorecard.ts';
 import { classInWords } from '../scorecard/scored-run.ts';
-import { objectionInWords } from '../scorecard/test-verdict.ts';
+import { objectionInWords } from '../scorecard/test-objections.ts';
 import { escapeText } from '../text/escape.ts';
 
 /** GitHub shows at most ten errors of a step, and drops the others silently. */

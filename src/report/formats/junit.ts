@@ -13,7 +13,7 @@ import { acceptanceInWords, findingInWords } from '../scorecard/finding-in-words
 import { findingsOfTest, isListedIn, isOpen, type TestFinding } from '../scorecard/findings.ts';
 import { scorecardOf } from '../scorecard/scorecard.ts';
 import { classInWords, type ScoredRun, scoredRunsOf } from '../scorecard/scored-run.ts';
-import { objectionInWords } from '../scorecard/test-verdict.ts';
+import { objectionInWords } from '../scorecard/test-objections.ts';
 import { escapeText } from '../text/escape.ts';
 
 type TestOutcome = 'failure' | 'error' | 'skipped';

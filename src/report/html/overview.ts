@@ -12,7 +12,8 @@ import { verdictInWords } from '../outcome/verdict-in-words.ts';
 import { rateInWords } from '../outcome/violation-rate.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
 import { nameOn, type Scorecard } from '../scorecard/scorecard.ts';
-import { objectionInWords, PIN_IN_WORDS } from '../scorecard/test-verdict.ts';
+import { objectionInWords } from '../scorecard/test-objections.ts';
+import { PIN_IN_WORDS } from '../scorecard/test-verdict.ts';
 import { icon, iconOfColour } from './icons.ts';
 import { html, prose } from './text.ts';
 

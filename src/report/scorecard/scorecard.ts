@@ -21,7 +21,8 @@ import { isListedIn } from './findings.ts';
 import { GROUPS, type GroupDefinition, type GroupName } from './groups.ts';
 import { type Headline, headlineOf } from './headline.ts';
 import { type ScoredRun, scoredRunsOf } from './scored-run.ts';
-import { objectionInWords, type TestVerdict, testVerdictOf } from './test-verdict.ts';
+import { objectionInWords } from './test-objections.ts';
+import { type TestVerdict, testVerdictOf } from './test-verdict.ts';
 
 export interface Group extends Pick<GroupDefinition, 'name' | 'label' | 'colour' | 'needsAction'> {
   readonly title: string;

@@ -33,7 +33,7 @@ const printable = (text: string): string => text.replace(/\p{Cc}/gu, '?');
 const settingsOf = ({ command, changes, recordPort }: Client): Setting[] => {
   const isExample = changes.length > 0;
   const comment = [
-    'The test records the requests of this command, and races those that change data.',
+    'The test records the requests of this command, and races each request that changes data.',
     ...(isExample ? ['Before you use it:', ...changes.map((one) => `- ${printable(one)}`)] : []),
   ].join('\n');
   const portComment = 'The client expects your application on this port, so it must be free.';

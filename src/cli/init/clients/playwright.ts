@@ -62,10 +62,21 @@ const webServerChanges = (
   return startsServer ? [change] : [];
 };
 
-const playwrightClient = (folder: string, file: TextFile, paths: readonly string[]): Client => {
-  const { path, text: code = '' } = file;
+/** How the test's address reaches the suite. */
+interface Addressing {
+  /** The variables that `baseURL` reads, each with the value it needs, such as `{url}/shop`. */
+  readonly variables: ReadonlyMap<string, string>;
+  /** Set if the test can listen at the address that is written in the configuration. */
+  readonly recordPort: Client['recordPort'];
+  /** The origins that lead to the test because of `recordPort`. */
+  readonly origins: string[];
+  /** Whether a `baseURL` leads elsewhere until the user changes it. */
+  readonly isFixed: boolean;
+}
+
+const addressingOf = (code: string): Addressing => {
   const baseUrls = valuesOf('baseURL', code);
-  const addresses = new Map(
+  const variables = new Map(
     baseUrls
       .filter((value) => FROM_VARIABLE.test(value))
       .map((value) => [
@@ -73,41 +84,52 @@ const playwrightClient = (folder: string, file: TextFile, paths: readonly string
         `{url}${pathOf(firstUrlIn(value) ?? '')}`,
       ]),
   );
-  const variables = [...VARIABLES_OF_TEST, ...addresses.keys()];
-  const named = namedFiles(folder, code, paths);
-  const serverChanges = [file, ...named].flatMap((one) => webServerChanges(one, variables));
   const literals = baseUrls.map((value) => /^["'`]([^"'`]*)["'`]$/.exec(value)?.[1] ?? '');
   const recordPort = recordPortFor(literals);
-  const isFixed = !recordPort && baseUrls.some((value) => !FROM_VARIABLE.test(value));
-  const mayInherit =
-    baseUrls.length === 0 && captures(code, IMPORT).some((name) => !USUAL_IMPORT.test(name));
   const fixedUrls = baseUrls.filter((value) => !FROM_VARIABLE.test(value)).map(firstUrlIn);
+  const isFixed = !recordPort && fixedUrls.length > 0;
   const prefix = pathOf(fixedUrls[0] ?? '').replace(/^\/$/, '');
-  if (isFixed && prefix) addresses.set('BASE_URL', `{url}${prefix}`);
-  const assignments = [...addresses]
+  if (isFixed && prefix) variables.set('BASE_URL', `{url}${prefix}`);
+  return { variables, recordPort, origins: recordPort ? literals.map(originOf) : [], isFixed };
+};
+
+const baseUrlChanges = ({ path, text = '' }: TextFile, { isFixed }: Addressing): string[] => {
+  if (isFixed) {
+    return [
+      `In ${path}, change each \`baseURL\` to \`process.env.BASE_URL ?? (its present value)\`.`,
+    ];
+  }
+  const mayInherit =
+    valuesOf('baseURL', text).length === 0 &&
+    captures(text, IMPORT).some((name) => !USUAL_IMPORT.test(name));
+  const change = `${path} may import its address. Add \`baseURL: process.env.BASE_URL\` at the end of its \`use\`.`;
+  return mayInherit ? [change] : [];
+};
+
+const commandWords = ({ path }: TextFile, { variables }: Addressing): string[] => {
+  const assignments = [...variables]
     .filter(([name, value]) => value !== '{url}' || !VARIABLES_OF_TEST.includes(name))
     .map(([name, value]) => `${name}=${addressWord(value)}`);
   const fileName = posix.basename(path);
   const option = fileName.startsWith('playwright.config.') ? [] : ['--config', pathWord(fileName)];
-  const covered = { variables, origins: recordPort ? literals.map(originOf) : [] };
+  return [...assignments, 'npx playwright test', ...option];
+};
+
+const playwrightClient = (folder: string, file: TextFile, paths: readonly string[]): Client => {
+  const { path, text: code = '' } = file;
+  const addressing = addressingOf(code);
+  const variables = [...VARIABLES_OF_TEST, ...addressing.variables.keys()];
+  const covered = { variables, origins: addressing.origins };
+  const named = namedFiles(folder, code, paths);
   const otherOptions = { path, text: code.match(OTHER_ADDRESS)?.join('\n') ?? '' };
   return {
     name: nameIn(folder, 'the Playwright suite'),
-    command: runIn(folder, [...assignments, 'npx playwright test', ...option]),
-    recordPort,
+    command: runIn(folder, commandWords(file, addressing)),
+    recordPort: addressing.recordPort,
     changes: [
       ...unreadableAmong([file]),
-      ...(isFixed
-        ? [
-            `In ${path}, change each \`baseURL\` to \`process.env.BASE_URL ?? (its present value)\`.`,
-          ]
-        : []),
-      ...(mayInherit
-        ? [
-            `${path} may import its address. Add \`baseURL: process.env.BASE_URL\` at the end of its \`use\`.`,
-          ]
-        : []),
-      ...serverChanges,
+      ...baseUrlChanges(file, addressing),
+      ...[file, ...named].flatMap((one) => webServerChanges(one, variables)),
       ...addressChanges([otherOptions, ...named, ...testFiles(folder, code, paths)], covered),
     ],
     advice: frontEndAdvice(folder),

@@ -7,7 +7,7 @@ import { type DataTrial, RACE_FIRST, type RaceLine } from '../../../model/data.t
 import { type DataFacts, joinedFaults, NO_SERIAL_FACTS } from '../../../model/test-facts.ts';
 import { mergeParts } from '../../../report/outcome/merge-parts.ts';
 import { scorecardOf } from '../../../report/scorecard/scorecard.ts';
-import { objectionInWords } from '../../../report/scorecard/test-verdict.ts';
+import { objectionInWords } from '../../../report/scorecard/test-objections.ts';
 import { isInShard } from '../../../search/planned-trial.ts';
 import { Slots } from '../../../testbed/slots.ts';
 import { pairNameOf } from '../plan/pairs.ts';

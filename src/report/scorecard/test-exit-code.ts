@@ -1,0 +1,44 @@
+/** Computes the exit code of `test` from its runs and its objections. */
+
+import { EXIT } from '../../model/errors.ts';
+import { checkOf, isSafetyCheck } from '../../model/failures.ts';
+import type { ScoredRun } from './scored-run.ts';
+import type { TestResults } from './test-results.ts';
+
+/** If several exit codes apply, the first of these wins. */
+const EXIT_CODE_PRIORITY = [
+  EXIT.infrastructure,
+  EXIT.violated,
+  EXIT.unavailable,
+  EXIT.inconclusive,
+];
+
+/** A bug that only blocks the lock may show in a run whose overlap is a limit of every such lock. */
+const isUnsafe = ({ failureClass, result: { verdict, mistakes = [] } }: ScoredRun): boolean => {
+  const onlyBlocks =
+    failureClass === 'bug' &&
+    mistakes.length > 0 &&
+    !mistakes.some((name) => isSafetyCheck(checkOf(name)));
+  return failureClass !== undefined && verdict === 'violated' && !onlyBlocks;
+};
+
+export const exitCodeOfFailures = (runs: readonly ScoredRun[]): number =>
+  runs.some(isUnsafe) ? EXIT.violated : EXIT.unavailable;
+
+const exitCodeOfRun = (run: ScoredRun): number => {
+  if (run.status === 'passed') return EXIT.asExpected;
+  if (run.failureClass) return exitCodeOfFailures([run]);
+  return run.result.exitCode === EXIT.infrastructure ? EXIT.infrastructure : EXIT.inconclusive;
+};
+
+export const exitCodeOfTest = (
+  { runs, isIncomplete }: TestResults,
+  objections: readonly { readonly exitCode: number }[],
+): number => {
+  const codes = [
+    ...runs.map(exitCodeOfRun),
+    ...objections.map(({ exitCode }) => exitCode),
+    ...(isIncomplete ? [EXIT.infrastructure] : []),
+  ];
+  return EXIT_CODE_PRIORITY.find((code) => codes.includes(code)) ?? EXIT.asExpected;
+};

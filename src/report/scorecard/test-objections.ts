@@ -1,0 +1,95 @@
+/** Finds the objections that keep `test` from passing, and words them. */
+
+import { basename } from 'node:path';
+import { EXIT } from '../../model/errors.ts';
+import { list } from '../../model/phrases.ts';
+import { failureInWords, type TestFacts } from '../../model/test-facts.ts';
+import { whyUnjudged } from './data-answers.ts';
+import { findingsOfTest, isOpen } from './findings.ts';
+import { brokenReplaysInWords } from './recording-in-words.ts';
+import { exitCodeOfFailures } from './test-exit-code.ts';
+import type { TestResults } from './test-results.ts';
+import type { WorkLeft } from './work-left.ts';
+
+/** A reason for the test to fail that no single run shows, such as an unmet `--require`. */
+export interface TestObjection {
+  readonly title: string;
+  readonly text: string;
+  /** The planned work that has no result. Only the objection that the test is incomplete has it. */
+  readonly unfinished?: readonly string[];
+  readonly exitCode: number;
+}
+
+export const NOT_FINISHED = 'Not finished';
+
+/** The whole objection as a paragraph, for a format that has no lists. */
+export const objectionInWords = ({ text, unfinished = [] }: TestObjection): string =>
+  unfinished.length === 0 ? text : `${text} ${NOT_FINISHED}: ${unfinished.join('; ')}.`;
+
+const unmetRequirements = ({ facts, answers, isPart }: TestResults): TestObjection[] =>
+  answers.flatMap(({ id, outcome, label, effect, runs, hasOnlyCaveats }) => {
+    const isOpen = outcome === 'not-tested';
+    // A caveat, such as a late job, changes a row's label but fails nothing.
+    const isMet = outcome === 'survives' || hasOnlyCaveats;
+    // Another part may have tested the question.
+    const isLeftToOtherParts = isOpen && isPart;
+    if (!facts.required.includes(id) || isMet || isLeftToOtherParts) return [];
+    return {
+      title: `${id} is required`,
+      text: `--require ${id} is not met (${label}: ${effect}).`,
+      exitCode: isOpen ? EXIT.inconclusive : exitCodeOfFailures(runs),
+    };
+  });
+
+/** A failure that was seen keeps the test from passing, even if it could not be repeated. */
+const failuresSeenOnce = ({ data }: TestFacts): TestObjection[] =>
+  (data?.seenOnce ?? []).map(({ why, folder, ...sighting }) => {
+    const failure = failureInWords(sighting, ` in the trial ${sighting.trial}`);
+    return {
+      title: sighting.isSerial ? 'the serial check has not failed' : 'no invariant has failed',
+      text: `Seen once: ${failure}, but ${why}. Its evidence: npx redlock-chaos report .redlock-chaos/${basename(folder)}`,
+      exitCode: EXIT.inconclusive,
+    };
+  });
+
+export const forbiddenWarnings = (facts: TestFacts): TestObjection[] => {
+  const ids = findingsOfTest(facts).flatMap((one) =>
+    isOpen(one) && one.level === 'warning' ? one.id : [],
+  );
+  if (!facts.failsOnWarnings || ids.length === 0) return [];
+  const text = `With --fail-on-warnings, the test fails because of ${list(ids)}.`;
+  return [{ title: 'there is no warning', text, exitCode: EXIT.violated }];
+};
+
+const unjudgedRequests = ({ data }: TestFacts): TestObjection[] =>
+  whyUnjudged(data).map((text) => ({
+    title: 'the serial check can judge the requests',
+    text,
+    exitCode: EXIT.inconclusive,
+  }));
+
+const brokenReplays = ({ data }: TestFacts): TestObjection[] =>
+  brokenReplaysInWords(data?.recording).map((text) => ({
+    title: 'the recorded requests can be replayed',
+    text,
+    exitCode: EXIT.inconclusive,
+  }));
+
+const incompleteTest = ({ reason, unfinished }: WorkLeft): TestObjection => ({
+  title: 'the test is complete',
+  text: reason,
+  unfinished,
+  exitCode: EXIT.inconclusive,
+});
+
+export const objectionsOf = (
+  results: TestResults,
+  workLeft: WorkLeft | undefined,
+): TestObjection[] => [
+  ...failuresSeenOnce(results.facts),
+  ...unjudgedRequests(results.facts),
+  ...brokenReplays(results.facts),
+  ...forbiddenWarnings(results.facts),
+  ...unmetRequirements(results),
+  ...(workLeft === undefined ? [] : [incompleteTest(workLeft)]),
+];

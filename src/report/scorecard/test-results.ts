@@ -1,0 +1,22 @@
+/** The facts from which the verdict of `test` is derived. */
+
+import type { QuestionId } from '../../model/question.ts';
+import type { SubjectWords } from '../../model/subject.ts';
+import type { TestFacts } from '../../model/test-facts.ts';
+import type { Answer } from './answers.ts';
+import type { ScoredRun } from './scored-run.ts';
+
+export type QuestionAnswer = Answer & { readonly id: QuestionId };
+
+export interface TestResults {
+  readonly facts: TestFacts;
+  readonly runs: readonly ScoredRun[];
+  readonly answers: readonly QuestionAnswer[];
+  /** The rows of all situations that apply, whether or not they were tested. */
+  readonly situations: readonly Answer[];
+  readonly subject: SubjectWords;
+  /** An error or a signal has ended the command. */
+  readonly isIncomplete: boolean;
+  /** Whether this is one part of `--shard`, so that other machines make the other runs. */
+  readonly isPart: boolean;
+}
