@@ -1,11 +1,6 @@
 /**
- * Describes an application to the judge. The judge reads nothing but a run's history, so these
- * facts go into the history's first line: how the lease ends, which lock the preflight has found,
- * and which witness (such as the log) shows when an instance is in its critical section.
- *
- * The facts come from `traits`, the findings of the *preflight*, a first exploring run. It has
- * either measured the lease by experiments (`service.application` is set), or read it from the
- * servers. A *story* is the list of steps and faults of one run.
+ * Describes an application to the judge, in the first line of the history: how its lease ends,
+ * which lock the preflight has found, and which witness shows its holds.
  */
 
 import { type ApplicationTraits, WORK_LIMIT } from '../../model/application.ts';
@@ -30,7 +25,6 @@ export const traitsOfApplication = (
     : ofObservedProgram(lock, traits, plan);
   return {
     work: true, // it takes locks for its own work, and not on the test's orders
-    // Such as the number of permits, and whether it has fencing tokens.
     ...promisesOf(lock, plan),
     ...(service && { witness: witnessOf(service) }),
     ...(foundLock && { foundLock }),
@@ -58,9 +52,8 @@ const ofMeasuredApplication = (
   { interval, backOff, isLeaseSeen, jobs }: ApplicationTraits,
   { topology, story }: ScenarioPlan,
 ): WorkloadTraits => {
-  // `asked` is the situation under which the report lists this run, such as a paused holder. Such
-  // an application has stories of its own, so it is read from this story, and not from the
-  // scenario's usual one.
+  // A measured application has stories of its own, so the question is read from this story, and not
+  // from the scenario's usual story.
   const asked = askedBy(story, topology);
   const keepsHolders = keepsHoldersInside(story, service);
   // How long a job may stay undone, unless the user has stated a deadline in `jobs`.
@@ -74,12 +67,9 @@ const ofMeasuredApplication = (
     ...(typeof traits.ownTtl === 'number' && { session: story.workload.ttl }),
     ...(traits.renews && { renewed: true }),
     application: {
-      // The longest pause between two critical sections, and the longest sleep after a refusal.
       interval,
       ...(backOff && { backOff }),
-      // The lease was read from the key's time to live, and not timed by a takeover.
       ...(isLeaseSeen && { isLeaseSeen: true }),
-      // The holder is an elected leader, and leaves only if it loses the lock.
       ...(service.log?.leader && { leads: true }),
       ...(!keepsHolders && { unkept: true }),
     },
@@ -88,14 +78,12 @@ const ofMeasuredApplication = (
   };
 };
 
-/** Whether the story makes a holder stay in its critical section for longer than it would. */
+/** Whether the story makes a holder stay in its critical section for longer than its work takes. */
 const keepsHoldersInside = (story: Story, { callsWork }: ServiceTraits): boolean =>
-  // A step keeps the holder inside until somebody else has had a turn, or the step is done.
   story.steps.some(({ detain }) => detain) ||
-  // A fault delays one of the application's requests before it takes its lock.
+  // A fault delays one of the application's queries before it takes its lock.
   hasFault(story, 'slowsApproach') ||
-  // The work is a call to the test's HTTP server, whose answer can be delayed while single requests
-  // get faults (trials).
+  // Trials delay the answers of the work address.
   (callsWork === true && hasTrials(story));
 
 /**
@@ -107,13 +95,12 @@ const ofObservedProgram = (
   traits: LockTraits,
   plan: ScenarioPlan,
 ): WorkloadTraits => {
-  const isUnseen = !isOnRecord(plan.topology, traits); // the servers do not show who has the lock
+  const isUnseen = !isOnRecord(plan.topology, traits);
   // A program that reports its jobs, and whose locks on Redis expire. `ownTtl: null` means that
   // they do not.
   const hasLeasedJobs =
     !traits.service && hasAbility(plan.topology, 'redis') && traits.ownTtl !== null;
   return {
-    // The situation that the run tests, such as a paused holder, and how the lease ends.
     ...questionOf(lock, plan),
     ...leaseOf(lock, plan, { isUnseen }),
     ...(isUnseen && { unseen: true }),

@@ -1,10 +1,6 @@
 /**
- * The workload of an application: a worker, a scheduler or a service that decides for itself when
- * to take its lock. A workload is what a run knows of the thing under test (src/run/workload.ts).
- *
- * This one plans each scenario with a story (a list of steps) that is written for applications, or
- * else adapts the usual one. For each run it then supplies a stage, which lets those steps observe
- * and hold up instances that take no orders. README.md has an overview.
+ * The workload of an application. It plans each scenario with a story that is written for
+ * applications, or else adapts the usual story. For each run it then supplies a stage.
  */
 
 import type { CustomLock } from '../../model/custom-lock.ts';
@@ -29,7 +25,6 @@ import { selfDrivenMoves } from './trials/self-driven-moves.ts';
 /** At the end of a run, work in progress gets three times its usual length, and this on top. */
 const FINISH_MARGIN: Millis = 5_000;
 
-/** @param customLock the user's program, with what the preflight has found out about it */
 export const applicationWorkload = (lock: LockDefinition, customLock: CustomLock): Workload => ({
   name: lock.name,
   program: customLock,
@@ -46,10 +41,9 @@ export const applicationWorkload = (lock: LockDefinition, customLock: CustomLock
 
 const openRun = async (customLock: CustomLock, context: WorkloadContext): Promise<WorkloadRun> => {
   const { history, signal } = context;
-  // Undefined if the program reports its own holds, and needs nothing set up for it.
   const service = await openServiceRun(customLock, context);
-  // Its work is a call to WORK_URL, which this process answers and records. If this process stalls,
-  // the times of those calls are wrong, so such pauses go into the history.
+  // This process answers and records the calls to the work address. If this process stalls, the
+  // times of those calls are wrong, so such pauses go into the history.
   const callsWork = history.begin.witness === 'work';
   const ownPauses = callsWork
     ? watchOwnPauses(history.clock, (gap) => history.writer.append(gap, gap.to))
@@ -86,12 +80,8 @@ const openRun = async (customLock: CustomLock, context: WorkloadContext): Promis
 };
 
 /**
- * Adds support for trials, which are steps that inject one fault at one request of the lock. The
- * "moves" say what the instances do around that fault.
- *
- * If the application calls WORK_URL, the stage's `detainer` can keep a holder in its critical
- * section by delaying the answer. Otherwise a trial just waits for the application to take its
- * lock.
+ * If the application calls the work address, a trial can detain a holder. Otherwise the trial just
+ * waits for the application to take its lock.
  */
 const withTrials = (
   stage: ServiceStage,

@@ -1,11 +1,9 @@
 /**
- * Lets the steps of a scenario keep ("detain") an application's lock holder in its critical
- * section. The holder's work is a call to the work address (WORK_URL), and it stays inside for as
- * long as the test does not answer. The witness, which records these calls, does the actual
- * keeping: `keep` withholds the answer, and `finish` sends it.
+ * Lets the steps of a story detain an application's holder. The witness does the actual work:
+ * `keep` withholds the answer of the work address, and `finish` sends it.
  *
- * A holder that only its log shows cannot be kept, and a leader stays inside by itself. Either is
- * just marked in the history as the holder under test.
+ * A holder that only its log shows cannot be detained, and a leader stays inside by itself. Either
+ * is just marked in the history as the holder under test.
  */
 
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
@@ -91,7 +89,7 @@ export class ApplicationDetention implements Detainer {
     for (const holder of [...this.#detained.keys()]) await this.release(holder);
   }
 
-  /** Is called after the last step, beyond which no holder is kept. */
+  /** No holder is detained beyond the last step. */
   ended(): Promise<void> {
     return this.releaseAll();
   }

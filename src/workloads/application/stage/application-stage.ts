@@ -1,9 +1,7 @@
 /**
- * Prepares and ends one run of an application whose lock the preflight has measured by experiments.
- * Before the scenario's steps, it waits until all copies (instances) are ready. It then gives the
- * steps a way to keep a holder in its critical section, and to make its work fail. Afterwards it
- * waits for unfinished jobs, and notes in the history if the application has stopped working
- * without a fault (a "standstill").
+ * Prepares and ends one run of a measured application. Before the story, it waits until all
+ * instances are ready. It then lets the steps detain a holder, and make its work fail. Afterwards
+ * it waits for unfinished jobs, and records a standstill if there is one.
  */
 
 import { type ApplicationTraits, RARE_WORK, startsWithStory } from '../../../model/application.ts';
@@ -28,27 +26,18 @@ import { WorkProgress } from './work-progress.ts';
 const OVERDUE = { suspect: 20_000, certain: 90_000 } as const satisfies Record<string, Millis>;
 
 interface StageOptions {
-  /**
-   * What the preflight has found out. Without `hasOwnWork`, it works only under the user's
-   * `--load`.
-   */
   readonly service: ServiceTraits;
-  /** The copies that start at once. */
+  /** The instances that start at once. */
   readonly copies: readonly string[];
   /** Its work is due once in a period. */
   readonly isPeriodic: boolean;
-  /** The run consists of trials, each of which injects one fault at one request. */
   readonly isTrial: boolean;
-  /** Shows a status line to the user. */
   readonly progress: (text: string) => void;
   readonly history: LiveHistory;
-  /** Records when each copy is in its critical section. */
   readonly witness: ServiceWitness;
-  /** Controls the copies' processes. */
   readonly contenders: Contenders;
-  /** The folder of the copies' output. */
+  /** The folder of the instances' output. */
   readonly logs: string;
-  /** How long a copy may take to start. */
   readonly startLimit: Millis;
   readonly signal: AbortSignal;
 }
@@ -62,7 +51,7 @@ const whyNoRollCall = (application: ApplicationTraits, isLeader: boolean): strin
     : undefined;
 };
 
-/** Must be called before the copies start. */
+/** Must be called before the instances start. */
 export const applicationStage = ({
   service,
   copies,
@@ -105,8 +94,8 @@ export const applicationStage = ({
       if (application && !startsWithStory(application)) {
         await readiness.waitFor(copies, { hasLoad: !hasOwnWork }, signal);
         onStarted();
-        // If the copies are known to share the work, each gets time for a hold of its own. Periodic
-        // work only gets time to finish the jobs that piled up during the start.
+        // If the instances are known to share the work, each gets time for a hold of its own.
+        // Periodic work only gets time to finish the jobs that piled up during the start.
         if (application.takesTurns && hasOwnWork) {
           await readiness.afterTurns(copies, application.interval, signal);
         } else if (isPeriodic) {

@@ -1,8 +1,8 @@
 /**
  * Notices when the test's own process stands still for over a second, for example on an overloaded
  * machine, and records that as a gap. This process answers an application's calls to the work
- * address (WORK_URL). During a gap they wait, and are recorded late, so the judge must know of it
- * in order not to blame the lock.
+ * address. During a gap they wait, and are recorded late, so the judge must know of it in order not
+ * to blame the lock.
  */
 
 import type { Gap } from '../../../model/event.ts';

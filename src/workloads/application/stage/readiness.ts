@@ -1,8 +1,8 @@
 /**
- * Waits until all copies (instances) of an application compete for its work, however slowly they
- * start. A fault that came sooner would meet no competition, and prove nothing.
+ * Waits until all instances of an application compete for its work, however slowly they start. A
+ * fault that came sooner would meet no competition, and prove nothing.
  *
- * An application does not say that it is ready, so that is inferred. A copy is ready if it has
+ * An application does not say that it is ready, so that is inferred. An instance is ready if it has
  * worked, or its command has ended. It is also ready if it has connected to a server and has
  * finished starting: it is idle, or has used as much CPU time as the first holder needed before its
  * work.
@@ -23,13 +23,13 @@ import { unlessLate } from '../../../testbed/unless-late.ts';
 
 const LOOK_INTERVAL: Millis = 400;
 /**
- * A copy that uses less than this share of a processor is idle. One that is starting uses more,
- * even on a busy machine.
+ * An instance that uses less than this share of a processor is idle. One that is starting uses
+ * more, even on a busy machine.
  */
 const RESTING_SHARE = 0.04;
 /**
- * Some libraries for leader election log that a copy follows the leader. Such a copy is waited for
- * this long.
+ * Some libraries for leader election log that an instance follows the leader. Such an instance is
+ * waited for this long.
  */
 const ANNOUNCEMENT_LIMIT: Millis = 30_000;
 
@@ -40,24 +40,24 @@ const LEAST_TIME_FOR_TURNS = 4_000;
 export const BACKLOG_TIME: Millis = 1_000;
 
 export interface ReadinessOptions {
-  /** The copies' processes. `cpu` is the total CPU time that one has used. */
   readonly contenders: Pick<Contenders, 'cpu' | 'failures' | 'isRunnable' | 'lastLines'>;
   readonly clock: Clock;
-  /** How long a copy may take to start. */
   readonly startLimit: Millis;
-  /** The folder of the copies' output. */
+  /** The folder of the instances' output. */
   readonly logs: string;
   /** Shows a wait to the user. */
   readonly doing: (text: string) => void;
-  /** Whether the copy's log has yet to say that it follows a leader. */
+  /** Whether the instance's log has yet to say that it follows a leader. */
   readonly isUnannounced: (copy: string) => boolean;
 }
 
 export class Readiness {
   readonly #options: ReadinessOptions;
-  /** The copies that have entered their critical section, or whose command has ended (`rerun`). */
+  /**
+   * The instances that have entered their critical section, or whose command has ended (`rerun`).
+   */
   readonly #working = new Set<string>();
-  /** When each copy first reached a server. */
+  /** When each instance first reached a server. */
   readonly #connectedAt = new Map<string, Nanos>();
   /** The CPU time of the first holder when it entered. */
   #startCost: Millis | undefined;
@@ -83,9 +83,9 @@ export class Readiness {
   }
 
   /**
-   * Resolves when these copies are ready.
-   * @param hasLoad the work begins only when all copies are ready
-   * @throws InfrastructureError if a copy ends, or is not ready in time
+   * Resolves when these instances are ready.
+   * @param hasLoad the work begins only when all instances are ready
+   * @throws InfrastructureError if an instance ends, or is not ready in time
    */
   async waitFor(
     copies: readonly string[],
@@ -102,8 +102,8 @@ export class Readiness {
       await pause(LOOK_INTERVAL, signal);
       const [failure] = contenders.failures;
       if (failure !== undefined) throw new CrashError(`instance ${failure}`, contenders.lastLines);
-      // Until some copy has worked, an idle copy is not taken to be ready. Under a load that would
-      // wait forever, since no copy works before all are ready.
+      // Until some instance has worked, an idle instance is not taken to be ready. Under a load
+      // that would wait forever, since no instance works before all are ready.
       const mayBeReady = hasLoad || this.#startCost !== undefined;
       starting = starting.filter(
         (copy, index) =>
@@ -124,8 +124,8 @@ export class Readiness {
   }
 
   /**
-   * For copies that are known to take turns: gives each a while to prove that it is ready, by a
-   * hold (a stay in the critical section). It goes on even if some do not. Call it after `waitFor`.
+   * For instances that are known to take turns: gives each a while to prove that it is ready, by a
+   * hold. It goes on even if some do not. Call it after `waitFor`.
    * @param interval the time between two holds
    */
   async afterTurns(
@@ -155,7 +155,8 @@ export class Readiness {
       return false;
     }
     const cpu = contenders.cpu(copy);
-    // On a busy machine, a starting copy may use little CPU time because it waits for a processor.
+    // On a busy machine, a starting instance may use little CPU time because it waits for a
+    // processor.
     const isResting =
       cpu - cpuBefore < RESTING_SHARE * LOOK_INTERVAL && !contenders.isRunnable(copy);
     return isResting || cpu >= (this.#startCost ?? Number.POSITIVE_INFINITY);

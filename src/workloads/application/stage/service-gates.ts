@@ -1,15 +1,13 @@
 /**
- * Lets the usual scenarios run on the copies (instances) of an unmodified service. Their steps are
- * written for test programs that report each attempt, and that wait at two "gates" while those are
- * closed: before an acquire, and before leaving the critical section. This class imitates all that
- * for one key:
+ * Lets the usual stories run on an unmodified service. Their steps are written for contenders that
+ * report each attempt and wait at gates. This class imitates both for one key:
  *
- * - A closed acquire gate stops `--load`, the command that gives the service work. A copy with work
- *   of its own is held back at its first request, by a "trap" in the proxy to its servers.
- * - A closed exit gate "detains" a holder by stopping its processes, which looks like slow work.
- *   They are resumed in time to finish within their leases.
- * - The requests for the key are "shown" to the steps as the events of a test program: `invoke`,
- *   `ok`, `fail`, `enter` and `exit`. These are never written to the history.
+ * - A closed acquire gate stops `--load`. An instance with work of its own is held back by a trap
+ *   on its first query.
+ * - A closed exit gate detains a holder by stopping its processes, which looks like slow work. They
+ *   are resumed in time to finish within their leases.
+ * - The queries for the key are *shown* to the steps as the events of a contender: `invoke`, `ok`,
+ *   `fail`, `enter` and `exit`. These are never written to the history.
  */
 
 import { join } from 'node:path';
@@ -29,7 +27,7 @@ import { isRelease } from '../witness/request-witness.ts';
 import type { ServiceWitness } from '../witness/witnesses.ts';
 
 const STOP_LIMIT: Millis = 1_000;
-/** A request that was sent before a stop is in the history after this time. */
+/** A query that was sent before a stop is in the history after this time. */
 const IN_FLIGHT: Millis = 15;
 /** A detained holder is resumed so that this share of its lease is left when its work is done. */
 const SPARE_LEASE = 0.1;
@@ -39,30 +37,26 @@ const SPARE_LEASE = 0.1;
  */
 const SESSION_SHARE = 0.3;
 /**
- * If a fault has stopped a holder and another copy enters, the steps learn of that only after
+ * If a fault has stopped a holder and another instance enters, the steps learn of that only after
  * this time. The first holder is thus resumed later, since a log cannot prove a shorter overlap.
  */
 const OVERLAP_TIME: Millis = 120;
 
 export interface ServiceGatesOptions {
   readonly service: ServiceTraits;
-  /** How long the service usually stays in its critical section. */
   readonly usualHold: Millis;
-  /** The scenario holds back the reply that grants a key, until another copy has that key. */
+  /** The scenario holds back the reply that grants a key, until another instance has that key. */
   readonly withholdsGrants: boolean;
-  /** The first line of the history, which describes the run. */
   readonly begin: Begin;
   readonly history: LiveHistory;
-  /** Records when each copy is in its critical section. */
   readonly witness: ServiceWitness;
   readonly contenders: ContenderControl;
   readonly signal: AbortSignal;
 }
 
 interface StartWait {
-  /** How long a copy may take to start. */
   readonly limit: Millis;
-  /** The folder of the copies' output. */
+  /** The folder of the instances' output. */
   readonly logs: string;
   /** Shows the wait to the user. */
   readonly doing: (text: string) => void;
@@ -78,16 +72,16 @@ export class ServiceGates implements Disposable {
   readonly #traps = new Map<string, Trap>();
   /** Closed exit gates, and how long each keeps a holder at most. */
   readonly #exitGates = new Map<string, Millis>();
-  /** The copies that an exit gate has stopped, each with the timer that resumes it. */
+  /** The instances that an exit gate has stopped, each with the timer that resumes it. */
   readonly #detained = new Map<string, NodeJS.Timeout>();
   readonly #stoppedByFault = new Set<string>();
-  /** For each copy, the number (`op`) of its open hold that the steps have been shown. */
+  /** For each instance, the number (`op`) of its open hold that the steps have been shown. */
   readonly #shownHolds = new Map<string, number>();
-  /** What each request that the steps have been shown was for, by its ID. */
+  /** The operation of each query that the steps have been shown, by the query's ID. */
   readonly #requests = new Map<number, 'acquire' | 'release'>();
-  /** The IDs of the requests whose reply has been delivered. */
+  /** The IDs of the queries whose reply has been delivered. */
   readonly #answered = new Set<number>();
-  /** The keys that a server has created, by their requests, until the reply is delivered. */
+  /** The keys that a server has created, by their queries, until the reply is delivered. */
   readonly #withheld = new Map<number, EventOf<'change'>>();
 
   constructor(options: ServiceGatesOptions) {
@@ -98,8 +92,8 @@ export class ServiceGates implements Disposable {
   }
 
   /**
-   * Traps each copy's first request about a lock. Call it before the copies start, if they have
-   * work of their own.
+   * Traps each instance's first query about a lock. Call it before the instances start, if they
+   * have work of their own.
    */
   async holdFirstRequests(proxy: ProxyControl): Promise<void> {
     for (const contender of this.#options.begin.contenders) {
@@ -117,8 +111,8 @@ export class ServiceGates implements Disposable {
   }
 
   /**
-   * Resolves when every copy has asked for a lock.
-   * @returns the key that the first copy asks for
+   * Resolves when every instance has asked for a lock.
+   * @returns the key that the first instance asks for
    */
   async firstRequests({ limit, logs, doing }: StartWait): Promise<string | undefined> {
     const { service, signal } = this.#options;
@@ -135,26 +129,27 @@ export class ServiceGates implements Disposable {
       return within(limit, late, trap.sprung, signal).finally(() => starting.delete(copy));
     });
     const [first] = await Promise.all(caughtRequests);
-    // A word that ends in an ellipsis was cut short when it was recorded.
+    // A key that ends in an ellipsis was cut short when it was recorded.
     return first?.keys.find(
       (word) => !word.endsWith('…') && matchesPattern(service.locks?.pattern ?? '', word),
     );
   }
 
-  /** Removes the traps of these copies, which lets their requests through. */
+  /** Removes the traps of these instances, which lets their queries through. */
   async #lift(copies: readonly string[]): Promise<void> {
     const traps = copies.flatMap((copy) => this.#traps.get(copy) ?? []);
     for (const copy of copies) this.#traps.delete(copy);
     await Promise.all(traps.map((trap) => trap.lift()));
   }
 
-  /** Lets the trapped requests through, except those of the copies that are to wait. */
+  /** Lets the trapped queries through, except those of the instances that are to wait. */
   go(waiting: readonly string[]): Promise<void> {
     return this.#lift([...this.#traps.keys()].filter((copy) => !waiting.includes(copy)));
   }
 
   /**
-   * The control of the copies for steps and faults, with the imitated gates in place of real ones.
+   * The control of the instances for steps and faults, with the imitated gates in place of real
+   * ones.
    */
   get contenders(): ContenderControl {
     const { contenders } = this.#options;
@@ -219,8 +214,8 @@ export class ServiceGates implements Disposable {
   }
 
   /**
-   * Several threads of a copy may each be waiting for a withheld grant. The first of their keys
-   * that another copy takes becomes the key that the scenario is about.
+   * Several threads of an instance may each be waiting for a withheld grant. The first of their
+   * keys that another instance takes becomes the key that the scenario is about.
    */
   #followWithheldGrants(event: HistoryEvent): void {
     if (event.type === 'reply' && event.request !== undefined) {
@@ -233,7 +228,7 @@ export class ServiceGates implements Disposable {
       this.#exitGates.has(processOf(event.writer)) &&
       this.#shownHolds.size + this.#detained.size === 0
     ) {
-      // This copy is to be detained, and no holder has been chosen yet, so the key may still
+      // This instance is to be detained, and no holder has been chosen yet, so the key may still
       // change.
       const isWithheldFromOther = [...this.#withheld.values()].some(
         ({ key, by }) => key === event.key && by !== processOf(event.writer),
@@ -258,24 +253,24 @@ export class ServiceGates implements Disposable {
   }
 
   /**
-   * Shows a request or reply as the start or end of an acquire or a release, which events call `f`.
-   * An attempt that is answered counts as refused, until its `enter` follows.
+   * Shows a query or reply as the start or end of an acquire or a release. An attempt that is
+   * answered counts as refused, until its `enter` follows.
    */
   #showAsOperation(event: EventOf<'request' | 'reply'>): void {
     const { key } = this;
     if (event.type === 'request') {
-      // `locks` describes the lock's requests on Redis, and is undefined on other servers.
+      // `locks` is undefined on other servers than Redis.
       const { locks } = this.#options.service;
       const f = locks && isRelease(locks, event, key) ? 'release' : 'acquire';
-      // A rival's threads may all wait for other keys of the detained copy.
+      // A rival's threads may all wait for other keys of the detained instance.
       const heldKeys = [...this.#detained.keys()].flatMap((copy) =>
         this.#options.witness.holds.of(copy).map((hold) => hold.key),
       );
-      // On other servers than Redis, `--load` causes every request, and it asks for this key.
+      // On other servers than Redis, `--load` causes every query, and it asks for this key.
       const isAboutKey = locks
         ? [key, ...heldKeys].some((heldKey) => namesKey(event, heldKey))
         : event.topic !== 'heartbeat';
-      // A holder's further requests are renewals, or come from its other threads. They are no
+      // A holder's further queries are renewals, or come from its other threads. They are no
       // attempts.
       const isFromHolder = f === 'acquire' && this.#shownHolds.has(event.by);
       if (!isAboutKey || isFromHolder) return;
@@ -316,7 +311,6 @@ export class ServiceGates implements Disposable {
    */
   async #detain(copy: string, writer: string, atMost: Millis): Promise<boolean> {
     const { contenders, witness } = this.#options;
-    // `writer` names one of the copy's simultaneous holds by its lane, as in `c1/2`.
     const hold = witness.holds
       .of(copy)
       .find(({ key, lane }) => key === this.key && writer === `${copy}/${lane}`);
@@ -338,7 +332,7 @@ export class ServiceGates implements Disposable {
     return isInside;
   }
 
-  /** How long the copy may stand still, and yet finish all its holds within their leases. */
+  /** How long the instance may stand still, and yet finish all its holds within their leases. */
   #timeLeft(copy: string): Millis {
     const { witness, history, usualHold, begin } = this.#options;
     if (begin.session !== undefined) return SESSION_SHARE * begin.session;

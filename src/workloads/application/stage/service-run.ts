@@ -1,12 +1,9 @@
 /**
- * Sets up what one run needs to test a program as it is (a "service"), apart from its servers and
- * processes. It opens the witness, which records when each copy (instance) is in its critical
- * section, for example from its log. It then chooses how the scenario's steps can act on the
- * copies:
+ * Opens the witness for one run of a service, and chooses how the steps can act on its instances:
  *
  * - If the preflight has measured the lock by experiments, they keep holders inside through the
  *   work address (application-stage.ts).
- * - If it has found a key that the service takes again and again, they hold back requests and stop
+ * - If it has found a key that the service takes again and again, they hold back queries and stop
  *   processes (service-gates.ts).
  * - Otherwise they only watch.
  */
@@ -24,7 +21,7 @@ import { ServiceGates } from './service-gates.ts';
 import type { ServiceRun } from './service-stage.ts';
 
 /**
- * Must be called before the copies start.
+ * Must be called before the instances start.
  * @returns undefined if the program needs no witness, since it reports its holds itself and its
  *   lock was read from the servers
  */
@@ -47,10 +44,9 @@ export const openServiceRun = async (
     logs,
     quorum: grantsNeeded(begin),
   });
-  // The copies that start at once. The `waiting` ones are started later, by a step.
+  // The `waiting` instances are started later, by a step.
   const copies = begin.contenders.filter((copy) => !story.workload.waiting?.includes(copy));
   const isPeriodic = begin.contract?.oncePer !== undefined;
-  // `application` has the results of the preflight's experiments, if it made any.
   if (service.application) {
     return applicationStage({
       isTrial: hasTrials(story),
@@ -67,8 +63,6 @@ export const openServiceRun = async (
     });
   }
   const withholdsGrants = faultsOf(story).some(({ kind }) => effectsOf(kind).holdsReplies);
-  // The gates imitate the two points at which a test program waits for the test: before an acquire,
-  // and before a release. They need a key that the service takes again and again.
   const hasRecurringKey = steeringOf(customLock.traits) === 'gates';
   const gates = hasRecurringKey
     ? new ServiceGates({
@@ -86,7 +80,7 @@ export const openServiceRun = async (
     gates?.[Symbol.dispose]();
     witness[Symbol.dispose]();
   };
-  // A service that works without `--load` would begin at once, so the proxy (`tap`) holds it back.
+  // A service that works without `--load` would begin at once, so the proxy holds it back.
   if (hasOwnWork) {
     await gates?.holdFirstRequests(proxy).catch((error: unknown) => {
       close();
@@ -102,16 +96,16 @@ export const openServiceRun = async (
         doing: progress,
       });
       // By default, the steps are about the key that was used most in the preflight. The key of the
-      // first request is certain to be asked for, so it is taken instead if no `--load` asks for
-      // the usual key, or if a step waits for the key to appear on the servers.
+      // first query is certain to be asked for, so it is taken instead if no `--load` asks for the
+      // usual key, or if a step waits for the key to appear on the servers.
       const needsFirstKey =
         options.load === undefined || story.steps.some(({ when }) => when.on === 'key');
       if (firstKey !== undefined && needsFirstKey) gates.key = firstKey;
       return {
         key: gates.key,
         contenders: gates.contenders,
-        // `gates.watch` shows the holds of one key only. A trial, which injects a fault at a single
-        // request, may hit any key and must see all events.
+        // `gates.watch` shows the holds of one key only. A trial may hit any key and must see all
+        // events.
         watch: hasTrials(story) ? history.watch : gates.watch,
         go: () => gates.go(story.workload.waiting ?? []),
       };

@@ -1,16 +1,8 @@
-/**
- * The interface between an application's workload and the code that prepares one of its runs
- * (service-run.ts). A "service" is a program that is tested as it is. Its "stage" is what a
- * scenario's steps use to act on its instances, for example to keep one in its critical section.
- * See src/run/stage.ts.
- */
+/** The interface between an application's workload and the code that prepares one of its runs. */
 
 import type { Stage } from '../../../run/stage.ts';
 
-/**
- * A stage without `trialsOf`, which runs the steps that inject a fault at one single request.
- * application-workload.ts adds that.
- */
+/** application-workload.ts adds `trialsOf`. */
 export type ServiceStage = Omit<Stage, 'trialsOf'>;
 
 export interface ServiceRun extends Disposable {

@@ -27,15 +27,15 @@ interface SettleOptions {
   readonly history: Pick<LiveHistory, 'watch' | 'clock' | 'writer'>;
   readonly contenders: ContenderControl;
   /**
-   * The run consists of trials (faults at single requests). Their jobs are awaited only if a
-   * promise forbids losing them, since nothing reports the unfinished jobs of a trial otherwise.
+   * The run consists of trials. Their jobs are awaited only if a promise forbids losing them, since
+   * nothing reports the unfinished jobs of a trial otherwise.
    */
   readonly isTrial: boolean;
   readonly signal: AbortSignal;
 }
 
 /**
- * Whether the run should still wait for this job. One that the servers may have lost in a fault
+ * Whether the run should still wait for this job. A job that the servers may have lost in a fault
  * breaks no promise, so it gets only a short wait instead of its deadline.
  */
 const isAwaited = (job: QueuedJob, now: Nanos, patience: Millis, run: RunState): boolean => {
@@ -43,8 +43,7 @@ const isAwaited = (job: QueuedJob, now: Nanos, patience: Millis, run: RunState):
   // may sleep (BACKOFF), since the report says whether it was tried again.
   const [first, retry] = job.tries;
   if (first?.outcome === 'failed' && !retry) return now - (first.ended?.at ?? 0) <= BACKOFF;
-  // `waitOf` says since when the job has been waiting for a try. It is undefined while a try is
-  // running.
+  // Undefined once the job is done, and while a try is running.
   const wait = hasOutcome(job, 'done') ? undefined : waitOf(job, now, run);
   if (!wait) return false;
   const mayBeLostByServers = dataLossIn(job.known.at, now, run);
@@ -73,8 +72,6 @@ export const settleWork = async ({
   signal,
 }: SettleOptions): Promise<void> => {
   const { run } = watch;
-  // What the preflight has found out. `jobs` is set if the work consists of jobs, and `foundLock`
-  // if the servers show the lock.
   const { jobs, application, session: lease, foundLock } = run.begin;
   // The time within which another instance takes over a lock that has ended.
   const patience = patienceOf({ interval: 0, ...application, lease });

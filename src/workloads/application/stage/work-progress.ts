@@ -1,9 +1,8 @@
 /**
- * Tells an application that is stuck (a "standstill") from one that has finished its work. Silence
- * alone proves nothing, since an empty queue is silent too. So a standstill needs a sign that work
- * is left:
+ * Tells a standstill from an application that has finished its work. Silence alone proves nothing,
+ * since an empty queue is silent too. So a standstill needs a sign that work is left:
  *
- * - `locked`: the copies (instances) keep asking for a lock that stays taken.
+ * - `locked`: the instances keep asking for a lock that stays taken.
  * - `failing`: their command keeps ending with an error.
  * - `unstarted`: no work has ever been done on these fresh servers.
  *
@@ -26,14 +25,13 @@ export interface KnownWork {
    * False for the user's own running servers, which may remember work that an earlier run has done.
    */
   readonly hasNewServers: boolean;
-  /** The lock that the preflight has found on the servers, if any. */
   readonly foundLock: FoundLock | undefined;
 }
 
 export class WorkProgress {
   readonly #run: RunState;
   readonly #work: KnownWork;
-  /** Each time that a copy's command has ended, and was started again. */
+  /** Each time that an instance's command has ended, and was started again. */
   readonly #reruns: EventOf<'rerun'>[] = [];
   #firstRequestAt: Nanos | undefined;
   #isDisturbed = false;
@@ -47,8 +45,8 @@ export class WorkProgress {
   see(event: HistoryEvent): void {
     if (event.type === 'rerun') this.#reruns.push(event);
     if (event.type === 'request') this.#firstRequestAt ??= event.at;
-    // In a run with `longWork`, the test keeps a holder in its critical section (`kept`) for longer
-    // than its lease. That can cost it its lock, as a fault can.
+    // In a run with `longWork`, the test detains a holder for longer than its lease. That can cost
+    // it its lock, as a fault can.
     const isKeptTooLong = event.type === 'kept' && this.#run.begin.longWork;
     if (event.type === 'fault' || event.type === 'death' || isKeptTooLong) this.#isDisturbed = true;
   }
@@ -59,7 +57,7 @@ export class WorkProgress {
    */
   standstillAt(now: Nanos): Standstill | undefined {
     if (this.#isDisturbed || this.#firstRequestAt === undefined) return undefined;
-    // The silence began when the last holder left, or with the first request if nobody has worked.
+    // The silence began when the last holder left, or with the first query if nobody has worked.
     const from = this.#run.turns.held.reduce(
       (latest, { to }) => Math.max(latest, to),
       this.#firstRequestAt,
@@ -83,7 +81,7 @@ export class WorkProgress {
     return isUnstarted ? 'unstarted' : undefined;
   }
 
-  /** Whether the lock was taken for this whole time, while a copy asked for it. */
+  /** Whether the lock was taken for this whole time, while an instance asked for it. */
   #isLockedOut(from: Nanos, to: Nanos): boolean {
     const { foundLock, copies } = this.#work;
     // Some locks stay taken by design, such as a leader's. So this applies only to a lock that is
@@ -92,7 +90,6 @@ export class WorkProgress {
     const { entries, traffic } = this.#run;
     const isLock = (key: string): boolean =>
       exactKeysOf(foundLock).includes(key) || matchesPattern(foundLock.pattern ?? '', key);
-    // A shape is a command without its values, such as `SET NX`.
     const attempts = copies
       .flatMap((copy) => traffic.lockRequestsOf(copy, from, to))
       .filter(({ shape }) => foundLock.acquires.includes(shape));
@@ -100,7 +97,6 @@ export class WorkProgress {
     const isOnPostgres = (key: string): boolean => lockNameOf(key) !== undefined;
     const isWanted = (key: string): boolean =>
       attempts.some((request) => isOnPostgres(key) || namesKey(request, key));
-    // An entry is one key on a server, from its creation to its removal.
     return entries.all.some(
       (entry) => entry.from < from && entry.to >= to && isLock(entry.key) && isWanted(entry.key),
     );

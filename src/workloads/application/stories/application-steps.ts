@@ -1,11 +1,9 @@
 /**
- * The building blocks of the stories for an application. A story is a list of steps, each of which
- * waits for a trigger (`when`) and then injects a fault, heals one, or does nothing (`let: []`).
+ * The building blocks of the stories for an application.
  *
- * The test cannot tell a copy (an instance of the application) when to take its lock. So the
- * typical story is `[onHolder, watchForRival, LET_OVERLAP_SHOW]`: wait until any copy enters its
- * critical section and keep ("detain") it there while a fault is injected, then watch whether
- * another copy, a rival, enters too. All times come from `Application`, which is what the preflight
+ * The test cannot tell an instance when to take its lock. So the typical story is
+ * `[onHolder, watchForRival, LET_OVERLAP_SHOW]`: wait until any instance enters, detain it while a
+ * fault is injected, and watch whether a rival enters too. All times follow from what the preflight
  * has measured.
  */
 
@@ -21,15 +19,15 @@ import { duration } from '../../../model/phrases.ts';
 import type { FaultSpec, Step, Story } from '../../../model/scenario.ts';
 
 /**
- * Is added to the limits of steps. It covers the start of a copy that the story does not wait for,
- * and the time to prove that a fault has taken effect.
+ * This is added to the limits of steps. It covers the start of an instance that the story does not
+ * wait for, and the time to prove that a fault has taken effect.
  */
 export const SLACK = 30_000;
 /** If work is due less often than this, stories avoid waiting for it a third time. */
 export const SHORT_PERIOD = 10_000;
 /**
- * Faults that make copies late begin this long before their timers fire, so that they are proved by
- * then.
+ * Faults that make instances late begin this long before their timers fire, so that they are proved
+ * by then.
  */
 const BEFORE_TIMERS = 3_000;
 
@@ -46,7 +44,6 @@ export const safeHoldTimeOf = (application: Application): number => {
   return Math.round(Math.min(holdTime, 0.8 * hangsUpAfter));
 };
 
-/** The reason why a holder cannot be kept inside for this long, or undefined if it can. */
 export const whyCannotHold = (
   { longestHold, hangsUpAfter = Number.POSITIVE_INFINITY }: Application,
   time: number,
@@ -64,18 +61,18 @@ export const whyCannotHold = (
     : undefined;
 };
 
-/** Triggers a step as soon as the previous one is done. */
 export const NOW = { on: 'previous' } as const;
 export const after = (time: number) => ({ on: 'previous', plus: time }) as const;
-/** Triggers a step when another copy enters with the holder's key. */
+/** Triggers a step when another instance enters with the holder's key. */
 export const RIVAL_ENTERS = { on: 'event', type: 'enter', held: true } as const;
-/** Cuts the holder off from all servers. */
 export const CUT: FaultSpec = { kind: 'cut', nodes: 'all', from: 'the holder', direction: 'both' };
 /** Keeps the holder inside until a rival has been in too, or for `atMost`. */
 export const keepInside = (atMost: number) =>
   ({ gate: 'exit', until: 'another-exit', atMost }) as const;
 
-/** The start of a step that waits until any copy enters, and keeps it inside for up to `atMost`. */
+/**
+ * The start of a step that waits until any instance enters, and keeps it inside for up to `atMost`.
+ */
 export const onHolder = (application: Application, name: string, atMost: number) =>
   ({
     name,
@@ -84,7 +81,6 @@ export const onHolder = (application: Application, name: string, atMost: number)
     detain: keepInside(atMost),
   }) as const;
 
-/** A step that ends when a rival enters, or after `time`. */
 export const watchForRival = (time: number): Step => ({
   name: 'rival',
   when: RIVAL_ENTERS,
@@ -134,7 +130,6 @@ export const storyOf = (
     // An application sets its own pace, so `think` and `retry` add no pause between attempts.
     workload: { contenders: copies, ttl: lease, hold: [hold, hold], think: [0, 0], retry: [0, 0] },
     steps,
-    // After the steps, the lock must be granted this many times within this time.
     recovery: {
       grants: expectsNoFurtherHold ? 0 : 2,
       within: takeoverLimit + 2 * interval,
@@ -149,13 +144,12 @@ type FaultStep = Pick<Step, 'name'> & { readonly inject: FaultSpec; readonly for
 
 /** The rest of a story that is built around one fault. */
 export interface AroundFault extends Omit<Outline, 'steps'> {
-  /** The steps before the fault. */
   readonly before?: readonly Step[];
   /** The steps right after the fault. */
   readonly sequel?: readonly Step[];
   /**
    * Gives the rival a head start. After the servers have lost a lock, the holder's renewal races
-   * the rival's attempt, and a holder that wins passes by luck. So the holder's requests are held
+   * the rival's attempt, and a holder that wins passes by luck. So the holder's queries are held
    * back: for as long as that cannot end its lease, or to the end of the story if the lock is lost
    * for certain.
    */
@@ -179,7 +173,7 @@ const headStartOf = (application: Application, hasTakenOver: boolean): number =>
 
 /**
  * A story in which a holder is kept inside through a fault, but not beyond its lease. `holder`
- * replaces the trigger that waits for any copy to enter.
+ * replaces the trigger that waits for any instance to enter.
  */
 export const faultDuringHold = (
   application: Application,
@@ -214,22 +208,22 @@ export const faultDuringHold = (
 };
 
 /**
- * Steps that wait until just before the next period begins. A copy that is held back for most of a
- * long period might give up, or might not even have started.
+ * Steps that wait until just before the next period begins. An instance that is held back for most
+ * of a long period might give up, or might not even have started.
  */
 export const beforeTimers = ({ interval }: Application): Step[] => [
   { name: 'started', when: after(SHORT_PERIOD), let: [] },
   { name: 'due', when: { on: 'period', before: BEFORE_TIMERS }, limit: interval + SLACK, let: [] },
 ];
 
-/** Makes c2 late by cutting its connections, so that its request waits on the way. */
+/** Makes c2 late by cutting its connections, so that its query waits on the way. */
 export const LATE_REQUEST = {
   name: 'late-request',
   inject: { kind: 'cut', nodes: 'all', from: 'c2', direction: 'both' },
 } as const;
 
 /**
- * Makes c3 late by stopping its process. Unlike a request that waits on the way, this survives a
+ * Makes c3 late by stopping its process. Unlike a query that waits on the way, this survives a
  * server closing its connections.
  */
 export const LATE_TIMER = {
@@ -238,9 +232,9 @@ export const LATE_TIMER = {
 } as const;
 
 /**
- * A story for periodic work. All timers fire together, and only a copy that asks late in a period
- * can repeat its work. So the faults of `late` hold copies back until c1 has done the job, and
- * until `fault` is over.
+ * A story for periodic work. All timers fire together, and only an instance that asks late in a
+ * period can repeat its work. So the faults of `late` hold instances back until c1 has done the
+ * job, and until `fault` is over.
  */
 export const withLateCopies = (
   application: Application,
@@ -249,8 +243,8 @@ export const withLateCopies = (
 ): Story => {
   const { interval, longestHold } = application;
   const jobTime = Number.isFinite(longestHold) ? longestHold : USUAL_WORK;
-  // A late copy may be the one that schedules the jobs, and c1 then gets none. So the wait for c1
-  // ends after two periods. Waiting until c1 takes over would test a cut-off leader instead.
+  // A late instance may be the one that schedules the jobs, and c1 then gets none. So the wait for
+  // c1 ends after two periods. Waiting until c1 takes over would test a cut-off leader instead.
   const done = {
     when: { on: 'event', type: 'exit', by: 'c1' },
     atLatest: 2 * interval + jobTime,
@@ -263,7 +257,7 @@ export const withLateCopies = (
     { name: 'done', let: [], ...done },
     ...(fault ? [{ ...fault, when: NOW }] : []),
     ...sequel,
-    // The late copies go on only after the job has released its lock.
+    // The late instances go on only after the job has released its lock.
     { name: 'late', when: after(USUAL_WORK), heal: late.map(({ name }) => name) },
     watchForRival(Math.min(interval, SHORT_PERIOD)),
     { name: 'repeated', when: after(jobTime + USUAL_WORK), let: [] },

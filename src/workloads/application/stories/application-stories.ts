@@ -1,15 +1,7 @@
 /**
- * The story (list of steps) that each built-in scenario has for an application. The table at the
- * end maps the scenarios' names to them.
- *
- * The test cannot tell a copy (an instance of the application) when to take its lock. So each story
- * waits for any copy to enter its critical section, keeps this holder inside, and injects a fault.
- * It then watches whether another copy, a rival, enters too. For example, `pause-holder` stops the
- * holder's process until a rival has entered, or until its lease must be over.
- *
- * All times follow from `Application`, which is what the preflight has measured. There, `period` is
- * set for work that is due once per period, and `worksOnce` for work such as a migration. A story's
- * `expect` is its normal outcome: `holds` for no violation, or else `violates` or `mayViolate`.
+ * The story that each built-in scenario has for a measured application. For example, `pause-holder`
+ * waits for any instance to enter, and stops its process until a rival has entered, or until its
+ * lease must be over.
  */
 
 import {
@@ -83,7 +75,6 @@ const baseline: ForApplication = (application) => {
       ? Math.min(safeHoldTimeOf(application), 2 * interval + backOff + 2_000)
       : USUAL_WORK;
   const steps = [
-    // `let: []` is the action of a step that injects no fault.
     { ...onHolder(application, 'inside', holdTime), let: [] },
     watchForRival(Math.max(holdTime, 2_000)),
     LET_OVERLAP_SHOW,
@@ -120,16 +111,16 @@ const killOfHolder = (application: Application): Step => ({
 });
 
 /**
- * One copy may schedule a periodic job that another one works on. So both get the fault in turn,
- * unless that would take minutes.
+ * One instance may schedule a periodic job that another one works on. So both get the fault in
+ * turn, unless that would take minutes.
  */
 const hitsBothCopies = ({ period }: Application): boolean =>
   period !== undefined && period <= SHORT_PERIOD;
 
 /**
- * A step that heals the fault once the other copy has worked twice. Its first job may have been
- * scheduled earlier, by the copy that has the fault. Later steps that name `the holder` mean this
- * other copy.
+ * A step that heals the fault once the other instance has worked twice. Its first job may have been
+ * scheduled earlier, by the instance that has the fault. Later steps that name `the holder` mean
+ * this other instance.
  */
 const afterHandover = (fault: string): Step => ({
   name: `${fault}-over`,
@@ -143,8 +134,6 @@ const killHolder: ForApplication = (application) => {
   const { takeover, takeoverLimit } = application;
   const kill = killOfHolder(application);
   const expect = holds('the lock of a dead holder ends by itself');
-  // `unhealed`: the work must go on while the holder is still dead. `meeting`: only these faults
-  // must hit while the lock is held.
   if (hitsBothCopies(application)) {
     const steps = [kill, afterHandover(kill.name), { name: 'other', when: NOW, inject: KILL }];
     return storyOf(application, { steps, expect, unhealed: true, meeting: [kill.name] });
@@ -189,8 +178,8 @@ const holderIsHeldUp = (
       expect,
     });
   }
-  // If two copies now act as the scheduler, that shows only after they have caught up on the missed
-  // periods.
+  // If two instances now act as the scheduler, that shows only after they have caught up on the
+  // missed periods.
   const steps: Step[] = [
     first,
     afterHandover(name),
@@ -201,10 +190,6 @@ const holderIsHeldUp = (
   return storyOf(application, { steps, expect, meeting: [name] });
 };
 
-/**
- * The expected `overrun` is an overlap in which the first holder has outlasted its lease. A
- * periodic job may also be repeated (`once-per`).
- */
 const pauseHolder: ForApplication = (application) =>
   holderIsHeldUp(
     application,
@@ -314,7 +299,7 @@ const latency: ForApplication = (application) => {
 
 /**
  * The holder finishes in time while it is cut off, so its release arrives only when a rival has the
- * lock. A third copy shows whether that frees the rival's lock.
+ * lock. A third instance shows whether that frees the rival's lock.
  */
 const delayedRelease: ForApplication = (application) => {
   const { lease, isLeader, worksOnce, period } = application;
@@ -364,7 +349,7 @@ const delayedRelease: ForApplication = (application) => {
 };
 
 /**
- * What is expected after a fault of the servers. Those that agree by consensus keep their locks.
+ * What is expected after a fault of the servers. Servers that agree by consensus keep their locks.
  * All others may lose them, and that is assumed for a server of an unknown kind too.
  */
 const afterLossOfServer = (
@@ -389,7 +374,7 @@ const headStartFor = (
 
 /**
  * A story with a fault of the servers during a hold. For periodic work, the fault comes between the
- * job and the copies that ask late in its period.
+ * job and the instances that ask late in its period.
  */
 const faultOnServers = (
   application: Application,
@@ -399,8 +384,8 @@ const faultOnServers = (
   if (application.period === undefined) {
     return whyCannotHold(application, USEFUL_HOLD) ?? faultDuringHold(application, fault, around);
   }
-  // Stopping a copy (LATE_TIMER) may repeat a job by itself. If the servers keep their locks, they
-  // would wrongly get the blame for that.
+  // Stopping an instance (LATE_TIMER) may repeat a job by itself. If the servers keep their locks,
+  // they would wrongly get the blame for that.
   if (!allowsViolation(around.expect)) {
     return withLateCopies(application, { late: [LATE_REQUEST], fault }, around);
   }
@@ -415,12 +400,11 @@ const faultOnServers = (
   );
 };
 
-/** Whether another server can take the place of the primary or leader. */
 const hasFailover = (topology: TopologyKind): boolean => hasAbility(topology, 'succession');
 
 const crashRestart: ForApplication = (application, topology) => {
   const nodes = hasFailover(topology) ? 'primary' : 'all';
-  // A lock in a row survives a restart. One that ends with its holder's connection does not.
+  // A lock in a row survives a restart. A lock that ends with its holder's connection does not.
   const keepsRows = topology.startsWith('postgresql') && !endsWithHolder(application);
   const expect = keepsRows
     ? holds('PostgreSQL keeps its rows')
@@ -571,7 +555,7 @@ const clockSkew: ForApplication = (application) => {
     };
   }
   const holdTime = safeHoldTimeOf(application);
-  // A rival that backs off must still ask during the rest of the stay.
+  // A rival that backs off must still ask during the rest of the hold.
   const timeBeforeJump = Math.round(Math.max(0, holdTime - (application.backOff ?? 0)) / 3);
   const inject = {
     kind: 'step-contender-clock',

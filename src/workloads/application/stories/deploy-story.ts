@@ -1,8 +1,8 @@
 /**
- * The story (list of steps) of the scenarios `deploy` and `deploy-timeout` for an application. They
- * imitate a rolling deploy: the instance that holds the lock gets SIGTERM, a new instance starts,
- * and SIGKILL follows after a grace period. The holder must keep its lock until its work has ended,
- * and the lock must be free afterwards.
+ * The story of the scenarios `deploy` and `deploy-timeout` for an application. They imitate a
+ * rolling deploy: the instance that holds the lock gets SIGTERM, a new instance starts, and SIGKILL
+ * follows after a grace period. The holder must keep its lock until its work has ended, and the
+ * lock must be free afterwards.
  */
 
 import type { Application } from '../../../model/application.ts';
@@ -20,8 +20,8 @@ import {
 } from './application-steps.ts';
 
 /**
- * After its work, a copy may take this long to exit. SIGKILL could otherwise meet it while it hands
- * a job back.
+ * After its work, an instance may take this long to exit. SIGKILL could otherwise meet it while it
+ * hands a job back.
  */
 const EXIT_LIMIT: Millis = 10_000;
 const DEFAULT_GRACE: Millis = 2_000;
@@ -46,15 +46,13 @@ export const deployStory = (
   if (application.deafness !== undefined) {
     return { why: `needs a service that hears SIGTERM, but ${application.deafness}` };
   }
-  // Without calls to WORK_URL, the test sees only what the application logs.
   if (isLeader && !callsWork) {
     return needsWorkAddress(
       'must see when the work of a leader ends, and a log need not show that',
     );
   }
-  // `takeover` is how soon another instance replaced a killed holder in the preflight, the first
-  // exploring run. It is not measured for work that is due once per `period`. For other work, it is
-  // missing if two instances were inside at once without any fault.
+  // The preflight measures no takeover for periodic work. For other work, `takeover` is missing if
+  // two instances were inside at once without any fault.
   if (period === undefined && takeover === undefined) {
     return { why: 'needs a lock that keeps other instances out without a fault' };
   }
@@ -83,9 +81,8 @@ export const deployStory = (
     copies: 3,
     expect: holds('a holder keeps its lock until its work has ended'),
   });
-  // `grants` is how often the lock must be taken after the steps. However rare the work is, one
-  // grant is needed to show that the lock is free again. Only work that is done once, such as a
-  // migration, needs none: the run waits for that job instead.
+  // However rare the work is, one grant is needed to show that the lock is free again. Only work
+  // that is done once, such as a migration, needs none: the run waits for that job instead.
   const recovery = {
     ...base.recovery,
     grants: application.worksOnce ? 0 : Math.max(1, base.recovery.grants),

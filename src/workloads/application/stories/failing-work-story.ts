@@ -1,9 +1,9 @@
 /**
- * The story (list of steps) of the scenario `work-fails` for an application. It checks that an
- * instance releases its lock when its work fails. The application's work is a call to the work
- * address (WORK_URL), so the test can make it fail: by resetting the connection, then with an error
- * status, and then, if it is known, by failing an SQL statement of the work. The reset comes first,
- * since many clients ignore a status.
+ * The story of the scenario `work-fails` for an application. It checks that an instance releases
+ * its lock when its work fails. The application's work is a call to the work address, so the test
+ * can make it fail: by resetting the connection, then with an error status, and then, if it is
+ * known, by failing an SQL statement of the work. The reset comes first, since many clients ignore
+ * a status.
  */
 
 import { type Application, patienceOf, startsWithStory } from '../../../model/application.ts';
@@ -16,7 +16,6 @@ import { onHolder, RIVAL_ENTERS, SLACK, storyOf } from './application-steps.ts';
 /** The work keeps failing for this long, so that retries fail too. */
 const FAILING_TIME: Millis = 10_000;
 
-/** @returns the reason if the application cannot be tested this way */
 export const failingWorkStory = (application: Application): Story | Objection => {
   const { callsWork, handsOver, workStatement: shape, takeoverLimit, interval } = application;
   if (!callsWork) return needsWorkAddress('needs work that the test can make fail');
@@ -31,7 +30,6 @@ export const failingWorkStory = (application: Application): Story | Objection =>
     when: handsOver ? RIVAL_ENTERS : ({ on: 'event', type: 'enter' } as const),
     limit: takeoverLimit + FAILING_TIME + interval,
   };
-  // `shape` is the text, without values, of an SQL statement that the work was seen to send.
   const statementFailure: Step[] =
     shape && handsOver
       ? [
@@ -42,8 +40,6 @@ export const failingWorkStory = (application: Application): Story | Objection =>
           },
         ]
       : [];
-  // Work that is rare, or is done only once, gets only the first failure. The step `next-holder`
-  // injects nothing (`let: []`), and just waits.
   const isRareOrOnce = startsWithStory(application);
   const sequel: Step[] = isRareOrOnce
     ? [
@@ -63,7 +59,6 @@ export const failingWorkStory = (application: Application): Story | Objection =>
       ];
   const base = storyOf(application, {
     steps: [failWork('reset'), ...sequel],
-    // The run counts only if this step's fault hits while the lock is held.
     meeting: ['reset'],
     expect: holds('failed work frees the lock, as successful work does'),
   });

@@ -1,9 +1,7 @@
 /**
- * Plans a built-in scenario for an application whose lock the preflight has measured by
- * experiments. A scenario's usual story (its list of steps) tells each contender when to take the
- * lock, which an application does not obey. So most scenarios have a story of their own for
- * applications. This file looks that up, and otherwise decides whether to skip the scenario or to
- * adapt its usual story.
+ * Plans a built-in scenario for a measured application. A scenario's usual story tells each
+ * contender when to take the lock, which an application does not obey. So most scenarios have a
+ * separate story for applications. Any other scenario is skipped, or its usual story is adapted.
  */
 
 import { applicationOf } from '../../../model/custom-lock.ts';
@@ -43,7 +41,7 @@ const ownStoryOf = (
   { name }: Scenario,
   lock: LockDefinition,
 ): ApplicationStory | Objection | undefined => {
-  // What the preflight has measured. Undefined if the lock is no such application.
+  // Undefined if the lock is not a measured application.
   const application = applicationOf(lock.customLock?.traits);
   // The usual story of this scenario decides who waits, so no self-driven program can play it.
   const ofReadLock =
@@ -54,7 +52,6 @@ const ownStoryOf = (
         slowCopyStory(name, application) ??
         unansweredWorkStory(name, application))
       : ofReadLock;
-    // An object with `why` is an objection: the reason why the story cannot be run.
     if (story !== undefined) return 'why' in story ? story : { topology, story };
   }
   return undefined;
@@ -125,8 +122,6 @@ export const planOwnStory = (
     topology,
     story,
     expectation: overrides.expect ?? story.expect,
-    // What a correct built-in lock is expected to do here. It tells a bug from a limit of such
-    // locks.
     reference: referenceOf(base, topology, lock),
     lockOptions: {},
   };

@@ -1,11 +1,10 @@
 /**
- * Rewrites a scenario's usual story (its list of steps) for a program that takes its locks by
- * itself. Stories are written for contenders that wait for the test at two gates, before an acquire
- * and before a release, so that a step can let one in or keep ("detain") a holder inside.
+ * Rewrites a scenario's usual story for a program that takes its locks by itself, and so waits at
+ * no gates.
  *
- * How much of that remains depends on the program's "steering". With `gates`, the test imitates the
- * gates by holding back a service's load and requests, and by stopping its process. Otherwise it
- * can only start the copies (instances), and steps must wait for what these do by themselves.
+ * How much of the story remains depends on the program's *steering*. With `gates`, the test
+ * imitates the gates (stage/service-gates.ts). Otherwise it can only start the instances, and steps
+ * must wait for what these do by themselves.
  */
 
 import type { LockProfile } from '../../../model/lock-profile.ts';
@@ -24,7 +23,7 @@ import { holdsAwaited, withLongerLimits } from '../../lock/planning/limits.ts';
 
 /** @param story it must already have the lock's lease */
 export const forSteering = (story: Story, lock: LockProfile): Story => {
-  // Roles give single contenders their own timing or threads. Such a program decides that itself.
+  // Such a program decides its own timing and threads, so it cannot be given behaviours.
   const { roles: _, ...workload } = story.workload;
   const withoutRoles = { ...story, workload };
   return lock.steering === 'gates'
@@ -35,7 +34,7 @@ export const forSteering = (story: Story, lock: LockProfile): Story => {
 /**
  * Lengthens the limits, since the program's own work takes time. The recovery waits for fewer
  * grants, since a few prove as much as many.
- * @param holdsOf how many holds (stays in the critical section) a step may have to wait for
+ * @param holdsOf how many holds a step may have to wait for
  */
 const withTimeForWork = (story: Story, usualHold: Millis, holdsOf: (step: Step) => number): Story =>
   withLongerLimits(story, {
@@ -45,7 +44,7 @@ const withTimeForWork = (story: Story, usualHold: Millis, holdsOf: (step: Step) 
   });
 
 /**
- * A service asks at its own pace, and no request shows while its servers are down. So a step that
+ * A service asks at its own pace, and no query shows while its servers are down. So a step that
  * counts attempts waits only this long.
  */
 const ATTEMPTS_LIMIT: Millis = 1_500;
@@ -55,7 +54,6 @@ const ATTEMPT_EVENTS = ['invoke', 'ok', 'fail', 'info', 'done'] as const;
 const forGates = (story: Story, lock: LockProfile): Story => {
   const { usualHold } = lock;
   const lengthened = withTimeForWork(story, usualHold, (step) => holdsAwaited(step, story));
-  // With `atLatest`, a step begins after that time even if its event has not come.
   const paced = mapSteps(lengthened, (step) =>
     ATTEMPT_EVENTS.some((type) => waitsFor(step, type))
       ? { atLatest: ATTEMPTS_LIMIT + usualHold, ...step }
@@ -65,7 +63,6 @@ const forGates = (story: Story, lock: LockProfile): Story => {
   // time.
   const gathered = lock.fallsIdle ? paced : gatheredFromStart(paced);
   const failoverOutlastsLease = lock.hasLease && story.workload.ttl < FAILOVER_TIME;
-  // `canHandOver`: its servers replace their primary on request.
   return failoverOutlastsLease && lock.canHandOver ? withPromptTakeover(gathered) : gathered;
 };
 
@@ -101,7 +98,7 @@ const withPromptTakeover = (story: Story): Story => {
 };
 
 /**
- * A copy with work of its own can be held back only before its first request. So a story that
+ * An instance with work of its own can be held back only before its first query. So a story that
  * begins by gathering the contenders at their gates has them wait there from the start.
  */
 const gatheredFromStart = (story: Story): Story => {
@@ -109,7 +106,7 @@ const gatheredFromStart = (story: Story): Story => {
   if (first?.when.on !== 'gate') return story;
   const { contenders, waiting = [] } = story.workload;
   const names = contenderNames(contenders);
-  // These were to go on after the gathering, so a new step lets them start.
+  // These contenders were to go on after the gathering, so a new step lets them start.
   const free = names.filter((name) => !waiting.includes(name) && !keptBy(first).includes(name));
   const steps: Step[] = [
     { ...first, when: { on: 'previous' } },
@@ -120,8 +117,8 @@ const gatheredFromStart = (story: Story): Story => {
 };
 
 /**
- * For a program whose attempts cannot be delayed, and whose holders cannot be detained. A copy that
- * should wait is started later instead.
+ * For a program whose attempts cannot be delayed, and whose holders cannot be detained. An instance
+ * that should wait is started later instead.
  */
 const forUnsteered = (story: Story, { usualHold }: LockProfile): Story => {
   const steps = withTimeToStart(withTimeToFinish(story, usualHold), usualHold).map(
@@ -138,7 +135,7 @@ const forUnsteered = (story: Story, { usualHold }: LockProfile): Story => {
 
 /**
  * Adapts a story that sends SIGTERM to a holder. If its work is to end before SIGKILL, it must get
- * that time even if another copy enters. If the work is cut short, the story waits for the next
+ * that time even if another instance enters. If the work is cut short, the story waits for the next
  * holder instead.
  */
 const withTimeToFinish = ({ steps, workload }: Story, usualHold: Millis): readonly Step[] => {
@@ -162,7 +159,6 @@ const withTimeToFinish = ({ steps, workload }: Story, usualHold: Millis): readon
       },
     ];
   }
-  // `exitWithin` is the time between SIGTERM and SIGKILL.
   const exitWithin = Number(sigterm.inject['exitWithin'] ?? 0) + Math.round(2 * usualHold);
   return steps
     .with(steps.indexOf(sigterm), { ...sigterm, inject: { ...sigterm.inject, exitWithin } })
@@ -170,8 +166,8 @@ const withTimeToFinish = ({ steps, workload }: Story, usualHold: Millis): readon
 };
 
 /**
- * Replaces a trigger that needs a gate, or a particular copy. After a fault on a holder, the step
- * waits for whichever copy takes over its lock.
+ * Replaces a trigger that needs a gate, or a particular instance. After a fault on a holder, the
+ * step waits for whichever instance takes over its lock.
  */
 const unsteeredTrigger = (step: Step, hasHolder: boolean): Trigger => {
   const { when } = step;
@@ -181,16 +177,15 @@ const unsteeredTrigger = (step: Step, hasHolder: boolean): Trigger => {
   }
   const waitsForNamedCopy = when.on === 'event' && when.by !== undefined;
   if (waitsForNamedCopy && hasHolder && !onlyAwaitsExit(step)) {
-    // `held`: any other copy enters with the holder's key.
     return { on: 'event', type: 'enter', held: true };
   }
   return when;
 };
 
 /**
- * A story may end with a step that lets a waiting copy start. Normally the detained holder then
- * keeps the story, and its faults, going. Without that, the faults would be healed before the copy
- * has started. So a step is added that only waits (`let: []`) for a holder to leave.
+ * A story may end with a step that lets a waiting instance start. Normally the detained holder then
+ * keeps the story, and its faults, going. Without that, the faults would be healed before the
+ * instance has started. So a step is added that only waits for a holder to leave.
  */
 const withTimeToStart = (steps: readonly Step[], usualHold: Millis): readonly Step[] =>
   letsIn(steps.at(-1)) && steps.some(({ detain }) => detain)

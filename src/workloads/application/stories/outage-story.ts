@@ -1,7 +1,7 @@
 /**
- * The story (list of steps) of the scenario `idle-restart` for the workers of a job queue. The
- * queue's server is killed, and stays down until its clients have used up their retries. After it
- * is back, the workers must take jobs again.
+ * The story of the scenario `idle-restart` for the workers of a job queue. The queue's server is
+ * killed, and stays down until its clients have used up their retries. After it is back, the
+ * workers must take jobs again.
  */
 
 import { type Application, startsWithStory } from '../../../model/application.ts';
@@ -11,7 +11,7 @@ import type { Millis } from '../../../model/time.ts';
 import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
 import { after, onHolder, SLACK, safeHoldTimeOf, storyOf } from './application-steps.ts';
 
-/** ioredis gives up a request after 10.5 s, and most other clients sooner. */
+/** ioredis gives up a query after 10.5 s, and most other clients sooner. */
 const OUTAGE_TIME: Millis = 13_000;
 
 /**
@@ -29,8 +29,8 @@ export const outageStory = (
   // Long enough for two more jobs to begin, but not so long that the job outlasts its lock.
   const holdTime = Math.min(safeHoldTimeOf(application), 2 * interval + 1_000);
   const steps: Step[] = [
-    // First, without a fault (`let: []`), the test keeps one job running by not answering its call.
-    // Other jobs that run meanwhile show that no single job can block the queue.
+    // First, without a fault, the test keeps one job running by not answering its call. Other jobs
+    // that run meanwhile show that no single job can block the queue.
     { ...onHolder(application, 'inside', holdTime), let: [] },
     {
       name: 'restart',

@@ -2,10 +2,9 @@
  * The scenarios `slow-copy-1`, `slow-copy-2` and so on, for an application whose work is due once,
  * or once per period. They find a check that is made before the lock is taken, instead of under it.
  *
- * Two copies (instances), c1 and c2, want to do the work. Each scenario holds back one of the
- * requests that c2 sends on its way to the lock, until c1 has done the work. If c2 has already
- * checked that the work is due, it then does it again. The preflight lists those requests in
- * `approach`.
+ * Two instances, c1 and c2, want to do the work. Each scenario holds back one of the queries that
+ * c2 sends on its way to the lock, until c1 has done the work. If c2 has already checked that the
+ * work is due, it then does it again. The preflight lists those queries in `approach`.
  */
 
 import { type Application, startsWithStory, USUAL_WORK } from '../../../model/application.ts';
@@ -16,14 +15,14 @@ import { after, beforeTimers, LET_OVERLAP_SHOW, NOW, SLACK, storyOf } from './ap
 
 const SCENARIO_NAME = /^slow-copy-(\d+)$/;
 /**
- * How long a step waits for a command to start, work and end. c1 never ends if the slow copy has
- * the lock already.
+ * How long a step waits for a command to start, work and end. c1 never ends if the slow instance
+ * has the lock already.
  */
 const COMMAND_LIMIT: Millis = 15_000;
 
 /**
- * One scenario for each of those requests. They have no `stories` (lists of steps), since
- * `slowCopyStory` builds one from the name.
+ * One scenario for each query of the approach. They have no `stories`, since `slowInstanceStory`
+ * builds the story from the name.
  */
 export const slowCopyScenarios = (application: Application | undefined): Scenario[] =>
   (application?.approach ?? []).map((_, index) => ({
@@ -36,8 +35,8 @@ export const slowCopyScenarios = (application: Application | undefined): Scenari
   }));
 
 /**
- * The steps for periodic work. The slow request must arrive after c1's release, and before the
- * period ends.
+ * The steps for periodic work. The slow query must arrive after c1's release, and before the period
+ * ends.
  */
 const inOnePeriod = (slow: Step, application: Application): Step[] => {
   const { interval } = application;
@@ -47,17 +46,18 @@ const inOnePeriod = (slow: Step, application: Application): Step[] => {
     heal: [slow.name],
   };
   const rest = [late, { ...LET_OVERLAP_SHOW, when: after(2_000) }];
-  // With a long period, the request is held back from just before the timers fire.
+  // With a long period, the query is held back from just before the timers fire.
   const isPeriodLong = startsWithStory(application);
   if (isPeriodLong) return [...beforeTimers(application), slow, ...rest];
-  // With a short one, it is held back after the end of a job, and so in the following period.
+  // With a short period, the query is held back after the end of a job, and so in the following
+  // period.
   const done: Step = { name: 'done', when: { on: 'event', type: 'exit' }, limit: SLACK, let: [] };
   return [done, { ...slow, when: after(USUAL_WORK), limit: 4 * interval }, ...rest];
 };
 
 /**
- * The steps of such a scenario. `slow-copy-1` delays the last request before the work,
- * `slow-copy-2` the one before that. Undefined for any other scenario.
+ * The steps of such a scenario. `slow-copy-1` delays the last query before the work, `slow-copy-2`
+ * the one before that. Undefined for any other scenario.
  */
 export const slowCopyStory = (scenario: string, application: Application): Story | undefined => {
   const number = Number(SCENARIO_NAME.exec(scenario)?.[1]);
@@ -70,18 +70,18 @@ export const slowCopyStory = (scenario: string, application: Application): Story
     inject: { kind: 'hold-request', contender: 'c2', ...request },
   };
   const outline = {
-    // No fault has to hit while the lock is held, since the request comes before the lock.
+    // No fault has to hit while the lock is held, since the query comes before the lock.
     meeting: [],
     expect: holds('an instance checks under its lock whether the work is done'),
   };
   if (!application.worksOnce) {
     return storyOf(application, { steps: inOnePeriod(slow, application), ...outline });
   }
-  // A `rerun` event says that a copy's command has ended.
+  // A `rerun` event says that an instance's command has ended.
   const untilEndOf = (by: string) =>
     ({ when: { on: 'event', type: 'rerun', by }, atLatest: COMMAND_LIMIT }) as const;
-  // Both copies wait at first. c2 starts with the fault, and c1 when c2's request has been caught.
-  // Healing the fault then lets that request through.
+  // Both instances wait at first. c2 starts with the fault, and c1 when c2's query has been caught.
+  // Healing the fault then lets that query through.
   const steps: Step[] = [
     slow,
     { name: 'rival', when: NOW, let: ['c1'] },

@@ -1,7 +1,7 @@
 /**
  * The scenarios `kill-after-work` and `lost-answer`, for an application whose jobs call the work
- * address (WORK_URL), as they would call a payment API. In both, one call takes effect, and the
- * instance never learns that: it is killed, or the connection breaks.
+ * address, as they would call a payment API. In both, one call takes effect, and the instance never
+ * learns that: it is killed, or the connection breaks.
  *
  * For example, a worker charges a card, and dies before it has deleted the job. The queue hands the
  * job out again, and only an idempotency key keeps the second charge from taking effect.
@@ -19,7 +19,9 @@ const LOST_ANSWER = 'lost-answer';
 const hasJobsThatCall = (application: Application | undefined): boolean =>
   application?.jobs !== undefined && application.callsWork;
 
-/** They have no `stories` (lists of steps), since `unansweredWorkStory` builds one from the name. */
+/**
+ * These scenarios have no `stories`, since `unansweredWorkStory` builds the story from the name.
+ */
 export const unansweredWorkScenarios = (application: Application | undefined): Scenario[] => {
   if (!hasJobsThatCall(application)) return [];
   const withoutStories = { sources: [], locks: [], stories: {} };

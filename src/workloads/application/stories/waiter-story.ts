@@ -1,6 +1,6 @@
 /**
- * The story (list of steps) of the scenario `late-turn` for an application. It aims at the
- * instances that wait for the lock, such as the candidates of an election.
+ * The story of the scenario `late-turn` for an application. It aims at the instances that wait for
+ * the lock, such as the candidates of an election.
  *
  * While a holder is kept inside, two waiters are paused until their sessions have expired, and
  * their places in the queue with them. Then the holder is killed. A correct waiter has noticed the
@@ -46,12 +46,11 @@ const hasSessions = (topology: TopologyKind): boolean =>
 
 /**
  * Whether a waiter has something on the servers that it can lose: a session, a place in a queue or
- * a blocked request. That cannot be ruled out on a server of an unknown kind (`other`).
+ * a blocked query. That cannot be ruled out on a server of an unknown kind (`other`).
  */
 const waitersHaveState = ({ waitsOnServer }: Application, topology: TopologyKind): boolean =>
   waitsOnServer === true || topology === 'other' || hasSessions(topology);
 
-/** The reason why the story does not fit how the application works, or undefined if it does. */
 const whyUnfit = (application: Application, topology: TopologyKind): Objection | undefined => {
   const { jobs, period, takeover, callsWork, renews } = application;
   if (jobs || period !== undefined) {

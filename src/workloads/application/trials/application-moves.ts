@@ -1,14 +1,8 @@
 /**
- * Says what happens around the fault of a trial, for an application whose work calls the work
- * address (WORK_URL). A trial injects one fault at one request of the lock, in a phase such as
- * `acquiring`, `waiting`, `holding` or `releasing`. lock/trials/trials.ts injects the fault, and
- * calls the methods here in order: `prepare`, `play`, `trapped`, `duringFault`, `afterFault`,
- * `aftermath`.
+ * The moves of a trial for an application that calls the work address.
  *
- * The test cannot tell a copy (an instance of the application) to take the lock. It can only keep a
- * holder inside, by not answering its call. So each trial begins by keeping the next holder inside.
- * The victim, whose request gets the fault, is that holder or a copy that waits for it. The other
- * copies are its rivals.
+ * The test cannot tell an instance to take the lock, and can only detain a holder. So each trial
+ * begins by detaining the next holder. The victim is that holder, or an instance that waits for it.
  *
  * For example, to test a late release: c1 is kept inside and then let go, and its release is held
  * back for a lease. Then c2 enters and is kept inside, so that it has the lock when the release
@@ -32,13 +26,13 @@ import {
 } from '../../lock/trials/moves.ts';
 import { type ApplicationTrialStage, Copies } from './copies.ts';
 
-/** A copy that gets any work at all gets some within this many holds of all copies. */
+/** An instance that gets any work at all gets some within this many holds of all instances. */
 const MOST_HOLDS_UNTIL_TURN = 8;
-/** A copy that takes turns with the others is suspect after missing this many of its turns. */
+/** An instance that takes turns with the others is suspect after missing this many of its turns. */
 const MOST_MISSED_TURNS = 5;
 
 /**
- * Whether the victim is a copy that waits for the lock, rather than its holder. In the phase
+ * Whether the victim is an instance that waits for the lock, rather than its holder. In the phase
  * `waking`, it waits while the holder releases. In `working`, which stands for an unknown phase, it
  * waits if the trial wants a rival `inside`.
  */
@@ -46,15 +40,13 @@ const victimWaits = ({ phase, rival }: Trial): boolean =>
   phase === 'waiting' || phase === 'waking' || (phase === 'working' && rival === 'inside');
 
 export class ApplicationMoves implements Moves {
-  /** Its `cast` follows what each copy does, and its `detainer` keeps and releases holders. */
   readonly #stage: ApplicationTrialStage;
   readonly #copies: Copies;
-  /** The lock has a lease, and its holder renews it. */
   readonly #renewsLease: boolean;
   #victim = VICTIM;
   /** The victims of all trials so far. */
   readonly #victims = new Set<string>();
-  /** The hold that the trial keeps open. It is named after its copy, as in `c1/1`. */
+  /** The hold that the trial keeps open. It is named after its instance, as in `c1/1`. */
   #hold = '';
 
   constructor(stage: ApplicationTrialStage) {
@@ -85,7 +77,7 @@ export class ApplicationMoves implements Moves {
   }
 
   /**
-   * The waiter that sent the latest request. Another may still be starting, if an earlier trial has
+   * The waiter that sent the latest query. Another may still be starting, if an earlier trial has
    * killed it.
    */
   #mostActiveWaiter(): string | undefined {
@@ -94,7 +86,7 @@ export class ApplicationMoves implements Moves {
     return waiters.toSorted((a, b) => cast.lastRequestOf(b) - cast.lastRequestOf(a))[0];
   }
 
-  /** Lets the victim go through the phase, so that it sends the request under test. */
+  /** Lets the victim go through the phase, so that it sends the query under test. */
   async play(trial: Trial): Promise<void> {
     const { detainer, ttl } = this.#stage;
     const copies = this.#copies;
@@ -112,20 +104,19 @@ export class ApplicationMoves implements Moves {
       );
     }
     if (requestedLength !== undefined) return;
-    // A waiter that blocks has sent its requests already, and repeats them only after its next
-    // hold.
+    // A waiter that blocks has sent its queries already, and repeats them only after its next hold.
     if (phase !== 'acquiring') await detainer.release(this.#hold);
     await this.#awaitHoldsOfVictim(phase === 'releasing' ? 1 : 2);
   }
 
   /**
-   * `working` means that the request's phase is not known, so the victim goes through all of them.
+   * `working` means that the query's phase is not known, so the victim goes through all of them.
    */
   async #playAllPhases(trial: Trial): Promise<void> {
     const { cast, detainer, watch, ttl } = this.#stage;
     const copies = this.#copies;
     const renewals = cast.count('renewals', this.#victim);
-    // A trial without a fault only lists the requests, and two renewals are enough for that.
+    // A trial without a fault only lists the queries, and two renewals are enough for that.
     const hasShownAll = (): boolean =>
       trial.fault === undefined && cast.count('renewals', this.#victim) >= renewals + 2;
     // The holder first works until the waiters have asked. If it is the victim, it works on until
@@ -144,8 +135,8 @@ export class ApplicationMoves implements Moves {
   }
 
   /**
-   * Whether the request under test takes a job from a queue or finishes one. A copy sends it only
-   * between two jobs, so a long hold would not bring it about.
+   * Whether the query under test takes a job from a queue or finishes one. An instance sends it
+   * only between two jobs, so a long hold would not bring it about.
    */
   #takesOrEndsJob({ shape }: Trial): boolean {
     const { names, watch } = this.#stage;
@@ -172,8 +163,7 @@ export class ApplicationMoves implements Moves {
   }
 
   /**
-   * The request has been caught, or did not come. The rivals may ask again, and `play` is cut
-   * short.
+   * The query has been caught, or did not come. The rivals may ask again, and `play` is cut short.
    */
   async trapped({ phase }: Trial): Promise<void> {
     const { cast } = this.#stage;
@@ -187,10 +177,7 @@ export class ApplicationMoves implements Moves {
     }
   }
 
-  /**
-   * Lets the fault last, and gives a rival the chance to enter. `lasts` is `moment` for a fault
-   * that is shorter than usual timeouts. Any other value is a time, or stands for a whole lease.
-   */
+  /** Lets the fault last, and gives a rival the chance to enter. */
   async duringFault(trial: Trial): Promise<void> {
     const { phase, lasts = 'moment', rival, race } = trial;
     const copies = this.#copies;
@@ -240,13 +227,13 @@ export class ApplicationMoves implements Moves {
   }
 
   /**
-   * The fault is healed. Gives the victim time to react, and its delayed requests time to arrive.
+   * The fault is healed. Gives the victim time to react, and its delayed queries time to arrive.
    */
   async afterFault({ phase, lasts = 'moment', fault, race }: Trial): Promise<void> {
     const { cast, aftermath, detainer } = this.#stage;
     const copies = this.#copies;
     const isRenewing = phase === 'holding' && this.#renewsLease && !race;
-    // A fault that is named by a string has hit one request. Others, such as a kill, are objects.
+    // A fault that is named by a string has hit one query. Others, such as a kill, are objects.
     const hitOneRequest = typeof fault === 'string';
     if (isRenewing && lasts !== 'moment') {
       // The holder has lost its lease, and gets two more renewals to notice that.
@@ -265,7 +252,7 @@ export class ApplicationMoves implements Moves {
     await copies.admitRivals();
   }
 
-  /** Checks that a copy can still take the lock, and keep it. */
+  /** Checks that an instance can still take the lock, and keep it. */
   async aftermath({ phase, lasts }: Trial): Promise<void> {
     const { cast, detainer, watch, ttl } = this.#stage;
     const copies = this.#copies;

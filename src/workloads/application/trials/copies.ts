@@ -1,11 +1,6 @@
 /**
- * Directs the copies (instances) of an application during a trial, which tests one fault at one
- * request of its lock. The test cannot make a copy ask for the lock, but it has two means:
- *
- * - It can keep a holder in its critical section, by not answering its call to WORK_URL. A "hold"
- *   is one such stay, and is named after its copy, as in `c1/1`.
- * - It can delay a copy's next attempt with a "trap", which catches one request in the proxy
- *   between the copy and its servers.
+ * Directs the instances of an application during a trial. The test cannot make an instance ask for
+ * the lock. It can only detain a holder, or delay an instance's next attempt with a trap.
  */
 
 import { type Entry, expiryOf, renewalsOf } from '../../../history/entries.ts';
@@ -21,17 +16,11 @@ import type { Watch } from '../../../testbed/watch.ts';
 import { StuckError } from '../../lock/trials/aftermath.ts';
 import { MOMENT, type TrialStage } from '../../lock/trials/moves.ts';
 
-/** From `TrialStage` comes `cast`, which counts what the copies do and waits for conditions. */
 export interface ApplicationTrialStage extends TrialStage {
-  /** Keeps holders inside, and lets them go. */
   readonly detainer: Detainer;
-  /** Without a fault, every copy gets some of the work. A leader's standby does not. */
+  /** Without a fault, every instance gets some of the work. A leader's standby does not. */
   readonly takesTurns: boolean;
-  /** The proxy. */
   readonly proxy: ProxyControl;
-  /**
-   * Its `run` is the present state of the run, and `run.begin` has what the preflight has measured.
-   */
   readonly watch: Watch;
 }
 
@@ -45,7 +34,7 @@ const staysForGood = (entry: Entry): boolean => {
 };
 
 export class Copies {
-  /** Within this time, each waiting copy asks for the lock again. */
+  /** Within this time, each waiting instance asks for the lock again. */
   readonly attemptInterval: Millis;
   /**
    * How long a holder may be kept inside. The test itself must not make it outlast a lease that is
@@ -60,7 +49,6 @@ export class Copies {
 
   constructor(stage: ApplicationTrialStage) {
     const { begin, lock } = stage.watch.run;
-    // The longest pause between two holds, and the longest sleep of a copy after a refusal.
     const { interval = 0, backOff = interval } = begin.application ?? {};
     const measuredLease = begin.session;
     this.#stage = stage;
@@ -91,7 +79,7 @@ export class Copies {
   /**
    * Lets the present holders go, and keeps the next one inside.
    * @returns the name of its hold
-   * @throws StuckError if no copy enters
+   * @throws StuckError if no instance enters
    */
   async keepNext(): Promise<string> {
     const { detainer, aftermath, watch } = this.#stage;
@@ -104,7 +92,8 @@ export class Copies {
     // A key that blocks everyone for longer is proof of a bug.
     const proofTime = aftermath.patience + 2 * this.attemptInterval;
     const promptHold = await this.keepEntering(proofTime);
-    // If such a key will never go, a short margin is enough. Otherwise a copy may still take over.
+    // If such a key will never go, a short margin is enough. Otherwise an instance may still take
+    // over.
     const limit = suspectKeys.some(staysForGood)
       ? proofTime + nanosToMillis(BUSY_DELAY)
       : Math.max(proofTime, this.patience);
@@ -127,13 +116,12 @@ export class Copies {
   }
 
   /**
-   * Lets this holder go, and keeps the lock free for `copy`: the next attempt of each other copy
-   * waits in the proxy, until `admitRivals`.
+   * Lets this holder go, and keeps the lock free for `copy`: the next attempt of each other
+   * instance waits in the proxy, until `admitRivals`.
    */
   async freeFor(copy: string, hold: string): Promise<void> {
     const { proxy, names, watch, detainer, cast, ttl } = this.#stage;
     const { begin, lock } = watch.run;
-    // One trap for each other copy and each command (`shape`) that was seen to take the lock.
     const specs = names
       .filter((name) => name !== copy)
       .flatMap(
@@ -151,13 +139,12 @@ export class Copies {
         }),
       ),
     );
-    // The history records no fault for this delay. So it must end before it can cost a copy a
+    // The history records no fault for this delay. So it must end before it can cost an instance a
     // renewal that waits behind the attempt on the same connection.
     const renewsLease = lock.renews && lock.session !== undefined;
     const harmlessDelay = renewsLease ? renewalInterval(ttl) : this.attemptInterval;
     this.#timer = setTimeout(() => this.admitRivals().catch(() => {}), harmlessDelay).unref();
     await detainer.release(hold);
-    // Waits briefly for the holder's key to leave the servers.
     await cast.until(() => !cast.hasEntry(hold), MOMENT);
   }
 

@@ -1,10 +1,9 @@
 /**
- * Derives an application's holds, the times in which a copy (instance) works under its lock, from
- * the lines that it prints. For example, "acquired order-7" begins a hold and "released order-7"
- * ends it.
+ * Derives an application's holds from the lines that it prints. For example, "acquired order-7"
+ * begins a hold and "released order-7" ends it.
  *
  * A line may be read long after it was logged. So a hold is dated by the times in its lines, or by
- * the request that released its key. A line without a time was logged between two polls. The hold
+ * the query that released its key. A line without a time was logged between two polls. The hold
  * then gets the latest possible start and the earliest possible end, so that no overlap is
  * invented.
  */
@@ -31,23 +30,17 @@ import {
   UNNAMED_LOCK,
 } from './service-log.ts';
 
-/** The owner of a hold that belongs to a whole copy. */
+/** The owner of a hold that belongs to a whole instance. */
 const NO_THREAD = undefined;
 
 export interface LogWitnessOptions {
   readonly copies: readonly string[];
-  /** The folder of their output. */
+  /** The folder of the instances' output. */
   readonly logs: string;
-  /** What the preflight, a first exploring run, has learnt about the log. */
   readonly log: ServiceLog;
-  /** The format and wording of the log. */
   readonly reading: LogReading;
-  /** The lock's keys and requests on Redis. Undefined on other servers. */
+  /** The lock's keys and queries on Redis. Undefined on other servers. */
   readonly locks: ServiceLocks | undefined;
-  /**
-   * Records the holds. `exit` ends one at a known time, and `abandon` at an unknown time. `confirm`
-   * notes that its holder was still inside.
-   */
   readonly holds: ServiceHolds;
   readonly clock: Clock;
 }
@@ -64,9 +57,9 @@ export class LogWitness implements Disposable {
    * by the log alone, which reveals work that goes on after its release.
    */
   readonly #logsEndOfWork: boolean;
-  /** When each copy sent its last request. */
+  /** When each instance sent its last query. */
   readonly #requestedAt = new Map<string, Nanos>();
-  /** Copies whose log has said whether they lead. */
+  /** Instances whose log has said whether they lead. */
   readonly #announced = new Set<string>();
   #polledAt: Nanos = 0;
 
@@ -88,7 +81,6 @@ export class LogWitness implements Disposable {
     this.#logsEndOfWork = log.outlastsRelease ?? exits.every(({ type }) => type === 'releasing');
   }
 
-  /** Reads new lines. */
   poll(): void {
     const { clock } = this.#options;
     const unreadSince = this.#polledAt;
@@ -117,9 +109,9 @@ export class LogWitness implements Disposable {
   }
 
   /**
-   * A whole copy leads, whichever of its threads says so, and not all of its lines name the lock.
-   * The message `holds` says that it still leads, and `outside` that it does not. A term is one
-   * hold of a leader.
+   * A whole instance leads, whichever of its threads says so, and not all of its lines name the
+   * lock. The message `holds` says that it still leads, and `outside` that it does not. A term is
+   * one hold of a leader.
    */
   #applyToLeader(copy: string, { type }: LockMessage, at: Nanos, earliest: Nanos): void {
     const { holds } = this.#options;
@@ -137,8 +129,8 @@ export class LogWitness implements Disposable {
   }
 
   /**
-   * Whether this kind of log says when a copy follows the leader, and this copy has not said yet
-   * whether it leads or follows.
+   * Whether this kind of log says when an instance follows the leader, and this instance has not
+   * said yet whether it leads or follows.
    */
   isUnannounced(copy: string): boolean {
     const { log, reading } = this.#options;
@@ -149,7 +141,7 @@ export class LogWitness implements Disposable {
     );
   }
 
-  /** The copy's command has ended, and with it the holds whose end it did not log. */
+  /** The instance's command has ended, and with it the holds whose end it did not log. */
   ended(copy: string): void {
     const { holds } = this.#options;
     this.poll();
@@ -169,8 +161,8 @@ export class LogWitness implements Disposable {
       if (ownHold) holds.abandon(ownHold);
       holds.enter(copy, key, who, at);
     } else if (ownHold) {
-      // If the lock's requests are not known, the copy's last request is taken for the release. Its
-      // reply, and so this message, may have been delayed.
+      // If the lock's queries are not known, the instance's last query is taken for the release.
+      // Its reply, and so this message, may have been delayed.
       const releasedAt = !locks && type === 'released' ? (this.#requestedAt.get(copy) ?? at) : at;
       const endedAt = releasedAt > ownHold.since ? Math.min(at, releasedAt) : at;
       holds.exit(ownHold, Math.max(ownHold.since, endedAt));
@@ -178,8 +170,8 @@ export class LogWitness implements Disposable {
   }
 
   /**
-   * Must be called with every request. A message that follows the release may be logged only after
-   * the next holder has entered. So such a hold ends with the request that releases it.
+   * Must be called with every query. A message that follows the release may be logged only after
+   * the next holder has entered. So such a hold ends with the query that releases it.
    */
   requested(request: EventOf<'request'>): void {
     const { locks, holds } = this.#options;

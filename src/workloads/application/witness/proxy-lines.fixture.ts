@@ -1,9 +1,9 @@
 /**
- * Builds, for unit tests, the events that the proxy would record. The proxy is the relay between an
- * application and Redis. It records each request, its reply, and the changes of keys that it
- * caused.
+ * Builds, for unit tests, the events that the proxy would record: each query, its reply, and the
+ * changes of keys that it caused.
  *
- * For example: `new ProxyLines().takes('c1', 'order:7').wait(100).releases('c1', 'order:7').events`.
+ * For example: `new ProxyLines().takes('c1', 'order:7').wait(100).releases('c1',
+ * 'order:7').events`.
  */
 
 import type { ChangeLine } from '../../../model/conversation.ts';
@@ -41,7 +41,7 @@ export class ProxyLines {
     return this;
   }
 
-  /** A request and its changes, without its reply. */
+  /** A query and its changes, without its reply. */
   sends(by: string, shape: string, key: string, ...effects: readonly Effect[]): this {
     this.#id += 1;
     this.line({
@@ -61,7 +61,7 @@ export class ProxyLines {
     return this;
   }
 
-  /** The reply to the last request. */
+  /** The reply to the last query. */
   answers(by: string): this {
     return this.line({
       type: 'reply',
@@ -73,7 +73,7 @@ export class ProxyLines {
     });
   }
 
-  /** A request with its changes and its reply. `shape` is its command, such as `SET NX`. */
+  /** A query with its changes and its reply. */
   calls(by: string, shape: string, key: string, ...effects: readonly Effect[]): this {
     return this.sends(by, shape, key, ...effects).answers(by);
   }

@@ -1,12 +1,8 @@
 /**
- * Derives an application's holds, the times in which it has its lock, from its recorded requests to
- * Redis alone. A hold lasts from the reply that grants a key to the request with which its owner
- * releases it: for example, from the OK to `SET order:7 … NX` until the script that deletes
- * `order:7`. This is the weakest evidence, and is used if neither the work address nor the log
- * shows the holds.
- *
- * A copy is one instance of the application. A "vote" is one server's grant of a key, and a Redlock
- * needs a quorum of them. A hold is "abandoned" if it has ended at an unknown time.
+ * Derives an application's holds from its recorded queries to Redis alone. A hold lasts from the
+ * reply that grants a key to the query with which its owner releases it: for example, from the OK
+ * to `SET order:7 … NX` until the script that deletes `order:7`. This is the weakest evidence, and
+ * is used if neither the work address nor the log shows the holds.
  */
 
 import { namesKey } from '../../../model/conversation.ts';
@@ -26,26 +22,25 @@ const RELEASES_REMEMBERED = 200;
  */
 const CLEAN_UP_TIME: Nanos = millisToNanos(20);
 
-/** A key that a server has created for a copy. */
+/** One server's grant of a key to an instance. A Redlock needs a quorum of votes. */
 interface Vote {
   readonly copy: string;
   readonly key: string;
   readonly node: string | undefined;
   readonly value: string | undefined;
-  /** The ID of the request that created it. IDs grow with time. */
+  /** The ID of the query that created it. IDs grow with time. */
   readonly request: number;
   /** When the key expires. */
   readonly end: Nanos;
 }
 
-/** Whether the request has the shape (command) of this lock's releases, and names the key. */
 export const isRelease = (
   { releases }: ServiceLocks,
   request: EventOf<'request'>,
   key: string,
 ): boolean => releases.includes(request.shape) && namesKey(request, key);
 
-/** Without a list of `acquires`, as in runs of older versions, every request may. */
+/** Without a list of `acquires`, as in runs of older versions, every query may acquire the lock. */
 const mayAcquire = ({ acquires }: ServiceLocks, shape: string): boolean =>
   acquires?.includes(shape) ?? true;
 
@@ -54,13 +49,13 @@ export class RequestWitness {
   readonly #quorum: number;
   readonly #holds: ServiceHolds;
   /**
-   * The requests that may acquire a key. A write of another kind, such as that of a cache, begins
-   * no hold.
+   * The queries that may acquire a key. A write of another kind, such as that of a cache, begins no
+   * hold.
    */
   readonly #acquires = new Set<number>();
-  /** When the reply to each request was delivered. */
+  /** When the reply to each query was delivered. */
   readonly #replies = new Map<number, Nanos>();
-  /** Votes whose reply has not been delivered, by request. */
+  /** Votes whose reply has not been delivered, by query. */
   readonly #unanswered = new Map<number, Vote>();
   /**
    * For each key, the votes that were delivered and still stand. It is only used on independent
@@ -70,11 +65,11 @@ export class RequestWitness {
   /** Releases that found no hold. The change that granted their key may be written after them. */
   readonly #earlyReleases: EventOf<'request'>[] = [];
   /**
-   * Holds during which a connection of their copy closed, so that their release may have failed
+   * Holds during which a connection of their instance closed, so that their release may have failed
    * unseen.
    */
   readonly #interrupted = new WeakSet<ServiceHold>();
-  /** When the copy last asked for the key of such a hold again. */
+  /** When the instance last asked for the key of such a hold again. */
   readonly #askedAgainAt = new WeakMap<ServiceHold, Nanos>();
   /** This lock was seen to send a release after failed attempts too. */
   #releasesAfterFailure = false;
@@ -104,8 +99,8 @@ export class RequestWitness {
   }
 
   /**
-   * Handles a change of a key on the server `node`, caused by the copy `by`. A change that grants
-   * the key becomes a vote. It may be recorded before or after the reply to its request.
+   * A change that grants the key becomes a vote. It may be recorded before or after the reply to
+   * its query.
    */
   #changed({ what, node, key, value, by, request, replicated, ttl, at }: EventOf<'change'>): void {
     if (what === 'deleted' || what === 'expired' || what === 'dropped') {
@@ -113,7 +108,7 @@ export class RequestWitness {
     }
     if (by === undefined || request === undefined || replicated) return;
     if (!this.#acquires.has(request) || !isLockKey(this.#locks, key)) return;
-    // Overwriting a key that the copy does not hold takes it from its previous owner.
+    // Overwriting a key that the instance does not hold takes it from its previous owner.
     const isTakeover =
       what === 'overwritten' && !this.#holds.of(by).some((hold) => hold.key === key);
     const vote = this.#unanswered.get(request);
@@ -129,18 +124,18 @@ export class RequestWitness {
     }
   }
 
-  /** The copy has received the reply that grants it the key. */
+  /** The instance has received the reply that grants it the key. */
   #delivered(vote: Vote, at: Nanos): void {
     const { copy, key, request, end } = vote;
     this.#unanswered.delete(request);
-    // A careful lock rejects a grant that comes after its lease. The requests do not show whether
+    // A careful lock rejects a grant that comes after its lease. The queries do not show whether
     // this one does.
     if (at >= end || !this.#completesQuorum(vote, at)) return;
-    // If the copy has this key already, the next release could belong to either hold.
+    // If the instance has this key already, the next release could belong to either hold.
     for (const hold of this.#holds.of(copy)) {
       if (hold.key === key) this.#holds.abandon(hold);
     }
-    // Requests do not show which thread owns the hold.
+    // Queries do not show which thread owns the hold.
     const thread = undefined;
     this.#holds.enter(copy, key, thread, at);
     // If the grant was recorded late, its release may have come already.
@@ -183,7 +178,7 @@ export class RequestWitness {
     }
   }
 
-  /** Handles every request that is no release. */
+  /** Handles every query that is no release. */
   #asked(request: EventOf<'request'>): void {
     const { id, by, shape, at } = request;
     if (mayAcquire(this.#locks, shape)) this.#acquires.add(id);
@@ -205,8 +200,8 @@ export class RequestWitness {
       if (this.#earlyReleases.push(request) > RELEASES_REMEMBERED) this.#earlyReleases.shift();
       return;
     }
-    // If the copy has asked again after losing a connection, the hold's real release may have been
-    // lost, and this one may belong to the new attempt.
+    // If the instance has asked again after losing a connection, the hold's real release may have
+    // been lost, and this one may belong to the new attempt.
     const askedAt = this.#askedAgainAt.get(hold);
     const mayBelongToNewAttempt =
       askedAt !== undefined && (this.#releasesAfterFailure || request.at - askedAt < CLEAN_UP_TIME);

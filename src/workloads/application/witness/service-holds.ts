@@ -1,8 +1,6 @@
 /**
  * Keeps track of an application's open holds, and writes an `enter` and an `exit` into the history
- * for each. A hold is the time in which one copy (instance) works under its lock on one key. A
- * witness, which observes the application's calls, log or requests, tells this class when holds
- * begin and end.
+ * for each.
  *
  * The end of a hold may be seen late, so two open holds of one key do not prove an overlap yet.
  * They do once a hold is "confirmed": known to have still been open at a later time.
@@ -15,20 +13,20 @@ import { processOf } from '../../../model/life.ts';
 import { millisToNanos, type Nanos } from '../../../model/time.ts';
 
 /**
- * The end of a hold by a hang-up or a death is seen at most this late, perhaps after another copy
- * has entered.
+ * The end of a hold by a hang-up or a death is seen at most this late, perhaps after another
+ * instance has entered.
  */
 export const LATE_END: Nanos = millisToNanos(250);
 
 export interface ServiceHold {
   readonly copy: string;
   readonly key: string;
-  /** Tells holds of one key in one copy apart: the thread that a log names. */
+  /** Tells holds of one key in one instance apart: the thread that a log names. */
   readonly owner: string | undefined;
   readonly since: Nanos;
   /**
-   * The lowest number that no other open hold of its copy had. With lane 2 of c1, the history calls
-   * the holder `c1/2`.
+   * The lowest number that no other open hold of its instance had. With lane 2 of c1, the history
+   * calls the holder `c1/2`.
    */
   readonly lane: number;
 }
@@ -37,7 +35,7 @@ const nameOf = ({ copy, lane }: ServiceHold): string => `${copy}/${lane}`;
 
 export class ServiceHolds {
   readonly #workLog: Pick<WorkLog, 'record' | 'note'>;
-  /** The open holds of each copy, the latest last. */
+  /** The open holds of each instance, the latest last. */
   readonly #open = new Map<string, Set<ServiceHold>>();
   /**
    * The holds that seem to overlap another hold of their key, and have yet to be confirmed. `at` is
@@ -63,7 +61,6 @@ export class ServiceHolds {
     return this.of(copy).find((hold) => nameOf(hold) === writer);
   }
 
-  /** `safeguards` are what the work carries to protect itself, such as a fencing token. */
   enter(
     copy: string,
     key: string,
@@ -134,7 +131,7 @@ export class ServiceHolds {
     }
   }
 
-  /** Forgets the holds of a dead copy. The work log writes their `death` lines itself. */
+  /** Forgets the holds of a dead instance. The work log writes their `death` lines itself. */
   died(copy: string): void {
     this.#open.delete(copy);
   }

@@ -14,7 +14,6 @@ import { LogTimes } from '../../../logs/time/log-times.ts';
 import type { ServiceOptions } from '../../../model/service.ts';
 import { type Millis, millisToNanos, type Nanos } from '../../../model/time.ts';
 
-/** What a line says about the lock. */
 export interface LockMessage {
   /**
    * - `enter`: the application has got the lock.
@@ -94,8 +93,8 @@ export const recogniseLog = async (
     ...(enter && { enter }),
     ...(exit && { exit }),
   });
-  // `records` is the format of ordinary logs. `roles` says which field of a line has the worker,
-  // the key and so on, and is empty if no line about a lock was recognised.
+  // `records` is the format of ordinary logs. There is no field map if no line about a lock was
+  // recognised.
   return reading?.format === 'records' && reading.roles.length > 0 ? reading : undefined;
 };
 

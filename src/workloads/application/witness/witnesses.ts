@@ -1,15 +1,7 @@
 /**
- * Opens the witness of an application. The judge needs an `enter` and an `exit` in the history for
- * each hold, the time in which a copy (instance) works under its lock. An unmodified application
- * does not write those, so a witness derives them from what can be observed:
- *
- * - its calls to the work address, WORK_URL, an HTTP server of the test that stands for its real
- *   work;
- * - its log;
- * - its requests to Redis.
- *
- * A first, exploring run (the preflight) has chosen one of the three. This file connects that
- * witness to the history, the run's file of events, and polls it.
+ * Opens the witness that the preflight has chosen, connects it to the history, and polls it. The
+ * judge needs an `enter` and an `exit` for each hold, and an unmodified application does not write
+ * those itself.
  */
 
 import type { FailWork } from '../../../faults/fault.ts';
@@ -35,7 +27,7 @@ export interface WitnessOptions {
   readonly history: LiveHistory;
   readonly copies: readonly string[];
   readonly addresses: WorkAddresses;
-  /** The folder that has the output of the copies. */
+  /** The folder that has the output of the instances. */
   readonly logs: string;
   /** How many servers must grant a key. */
   readonly quorum: number;
@@ -56,9 +48,8 @@ export interface ServiceWitness extends Disposable {
   finish(enter: EventOf<'enter'>): void;
   /** Answers this hold's call to the work address only after the given time. */
   prolong(enter: Pick<HistoryEvent, 'writer'>, time: Millis): void;
-  /** Makes a copy's calls to the work address fail. */
   readonly failWork: FailWork;
-  /** Whether the copy's log has yet to say that it follows a leader. */
+  /** Whether the instance's log has yet to say that it follows a leader. */
   isUnannounced(copy: string): boolean;
 }
 
@@ -71,9 +62,8 @@ export const openWitness = async ({
   logs,
   quorum,
 }: WitnessOptions): Promise<ServiceWitness> => {
-  // `log` is set only if the log is the witness. `locks` describes the service's locks on Redis.
+  // `log` is set only if the log is the witness.
   const { log, locks } = service;
-  // `watch.look()` reads the new lines of the history, and passes them to the `onEvent` listeners.
   const { watch, clock } = history;
   const witnessKind = witnessOf(service);
   const reading = log && (await recogniseLog(log.sample, options));
@@ -94,7 +84,7 @@ export const openWitness = async ({
   const stopListening = watch.onEvent((event) => {
     if (event.type === 'death') holds.died(event.contender);
     if (event.type === 'request') logWitness?.requested(event);
-    // `rerun`: the copy's command has ended, and is started again.
+    // `rerun`: the instance's command has ended, and is started again.
     if (event.type === 'rerun') logWitness?.ended(event.writer);
     // The work address reports each change at once, so it is not polled. Only an overlap needs a
     // later look. The end of a hold is seen at most `LATE_END` late, so two holds that are both
@@ -156,7 +146,7 @@ export const openWitness = async ({
       stopListening();
       logWitness?.[Symbol.dispose]();
       workWitness?.[Symbol.dispose]();
-      // The copies work on for a moment, and nothing will show when these holds end.
+      // The instances work on for a moment, and nothing will show when these holds end.
       for (const hold of holds.all) holds.abandon(hold);
     },
   };

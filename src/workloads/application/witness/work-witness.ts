@@ -1,8 +1,6 @@
 /**
- * Turns an application's calls to the work address into holds, the times in which a copy (instance)
- * works under its lock. The work address, WORK_URL, is an HTTP server of the test that stands for
- * the real work: `GET $WORK_URL/order-7` means "I am working on order-7". The hold lasts until the
- * test answers, or the caller hangs up.
+ * Turns an application's calls to the work address into holds. For example, `GET $WORK_URL/order-7`
+ * means "I am working on order-7". The hold lasts until the test answers, or the caller hangs up.
  *
  * The test thus decides how long the work takes, and whether it fails. It also acts as a resource
  * that checks fencing tokens: it rejects a call if it has seen a higher token for that key.
@@ -46,7 +44,7 @@ export class WorkWitness implements Disposable {
   readonly #highestTokens = new Map<string, bigint>();
   /** The hold that the test has last prolonged with `keep`. A failure is aimed at it first. */
   #lastKept: ServiceHold | undefined;
-  /** The calls of this copy for this key fail. */
+  /** The calls of this instance for this key fail. */
   #failing:
     | { readonly copy: string; readonly key: string; readonly how: 'status' | 'reset' }
     | undefined;
@@ -67,8 +65,8 @@ export class WorkWitness implements Disposable {
       return;
     }
     const safeguards = safeguardsOf(call);
-    // The safeguards are headers such as Fencing-Token. If one cannot be read, we get a description
-    // of the mistake instead. The first such mistake is kept, to be reported to the user.
+    // A string describes a header that cannot be read, such as a wrong Fencing-Token. The first
+    // such mistake is reported to the user.
     if (typeof safeguards === 'string') {
       this.#options.addresses.wrongHeader ??= safeguards;
       call.answer(errorBody(safeguards), 400);
@@ -76,7 +74,7 @@ export class WorkWitness implements Disposable {
     }
     const token = safeguards.fencing === undefined ? undefined : BigInt(safeguards.fencing);
     if (token !== undefined && !this.#isStale(key, token)) this.#highestTokens.set(key, token);
-    // Another copy has taken this work over, which ends the failure.
+    // Another instance has taken this work over, which ends the failure.
     if (this.#failing?.key === key && this.#failing.copy !== call.copy) this.#failing = undefined;
     // With `--call`, one holder may make several calls at once, and they share a hold. Otherwise
     // each call is a hold of its own.
@@ -108,8 +106,8 @@ export class WorkWitness implements Disposable {
   }
 
   /**
-   * Fails the copy's present work, or keeps its answer from it. Returns undefined if the copy is not
-   * working.
+   * Fails the instance's present work, or keeps its answer from it. Returns undefined if the
+   * instance is not working.
    */
   readonly fail: FailWork = (copy, how) => {
     const open = this.#options.holds.of(copy);
