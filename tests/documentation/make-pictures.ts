@@ -1,7 +1,8 @@
 /**
  * `npm run pictures`: makes the pictures in docs/pictures from runs of its own. `failover` gives
- * the terminal's report and the page of one run, and the starter `checkout` gives the page of a
- * test. Needs `script`, chromium, PostgreSQL, and a `python` with the packages redis and psycopg.
+ * the terminal's report and the page of one run, the starter `checkout` gives the page of a test,
+ * and the guide for a web service gives the finding of a race. Needs `script`, chromium, curl,
+ * PostgreSQL, and a `python` with the packages redis, psycopg and flask.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
@@ -11,6 +12,7 @@ import { pathToFileURL } from 'node:url';
 import { type Browser, chromium } from 'playwright-core';
 import { html } from '../../src/report/html/text.ts';
 import { findProgram } from '../../src/servers/runtime/programs.ts';
+import { stepsOf, WALKTHROUGHS } from './walkthrough.fixture.ts';
 
 const COMMAND = resolve('dist/bin/redlock-chaos.js');
 const PICTURES = resolve('docs/pictures');
@@ -49,9 +51,10 @@ const colored = (text: string, shade: Shade): string => {
 };
 
 /** What `report` prints for a terminal of that width. */
-const printed = (run: string, columns: number): string => {
-  const command = `stty cols ${columns}; ${process.execPath} ${COMMAND} report ${run}`;
+const printed = (runOrFinding: string, columns: number, cwd = '.'): string => {
+  const command = `stty cols ${columns}; ${process.execPath} ${COMMAND} report ${runOrFinding}`;
   return execFileSync('script', ['--quiet', '--return', '--command', command, '/dev/null'], {
+    cwd,
     encoding: 'utf8',
   });
 };
@@ -91,12 +94,31 @@ const writeScorecard = (cwd: string, file: string): void => {
   if (!existsSync(file)) throw new Error('the starter `checkout` did not run');
 };
 
+/** Tests the guide's service as it is before its fix, and returns the report of its race. */
+const reportOfRace = (cwd: string): string => {
+  mkdirSync(cwd);
+  for (const { command } of stepsOf(WALKTHROUGHS.webService)) {
+    if (command.startsWith('npx redlock-chaos test')) break;
+    if (command.startsWith('cat >')) execFileSync('sh', ['-c', command], { cwd });
+  }
+  const words = ['test', '--infra', 'local', '--races-only'];
+  const { stdout } = spawnSync(process.execPath, [COMMAND, ...words], {
+    cwd,
+    encoding: 'utf8',
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  const id = /\brace-[\da-f]{4,}/.exec(stdout)?.[0];
+  if (id === undefined) throw new Error(`the guide's service showed no race:\n${stdout}`);
+  return printed(id, 110, cwd);
+};
+
 const folder = mkdtempSync(join(tmpdir(), 'redlock-chaos-pictures-'));
 const page = join(folder, 'page.html');
 const scorecard = join(folder, 'scorecard.html');
 let run = '';
 try {
   mkdirSync(PICTURES, { recursive: true });
+  const race = reportOfRace(join(folder, 'web-guide'));
   // Made here, so that the pictures name docs/ and the run by relative paths.
   const words = [
     'run',
@@ -122,6 +144,8 @@ try {
   await terminal(browser, printed(run, 110), 'dark', 'terminal-dark');
   await terminal(browser, printed(run, 110), 'light', 'terminal-light');
   await terminal(browser, printed(run, 80), 'dark', 'terminal-80-columns');
+  await terminal(browser, race, 'dark', 'finding-dark');
+  await terminal(browser, race, 'light', 'finding-light');
   await pageOf(browser, page, 'page', 1_100);
   await pageOf(browser, scorecard, 'scorecard', 1_760);
   await browser.close();
