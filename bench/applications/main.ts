@@ -1,6 +1,6 @@
 /**
  * `npm run bench:applications`: tests each application, and writes the results into
- * `docs/applications.md`.
+ * `docs/results.md`.
  */
 import { execFileSync } from 'node:child_process';
 import {
@@ -11,7 +11,7 @@ import {
   programFor,
   type SharedFlags,
 } from '../harness/benchmark.ts';
-import { writePage } from '../harness/markdown.ts';
+import { writeSection } from '../harness/markdown.ts';
 import { install, readApplications, subjectOf } from './applications.ts';
 import { renderResults } from './page.ts';
 
@@ -46,7 +46,7 @@ const main = async (names: readonly string[], flags: Flags): Promise<void> => {
       );
     }
   });
-  writePage('applications', renderResults(applications, benchmark.results()), flags.out);
+  writeSection('applications', renderResults(applications, benchmark.results()), flags.out);
 };
 
 await exitOnError(

@@ -27,5 +27,5 @@ it('shows the stored results: else `npm run bench:applications -- --page-only`',
     storedIn(`${import.meta.dirname}/results.jsonl`),
   );
   expect(results).toContain('| BullMQ');
-  expect(page).toBe(withResults(page, results));
+  expect(page).toBe(withResults(page, 'applications', results));
 });

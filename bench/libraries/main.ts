@@ -1,5 +1,5 @@
 /**
- * `npm run bench:libraries`: tests each library, and writes the results into `docs/libraries.md`.
+ * `npm run bench:libraries`: tests each library, and writes the results into `docs/results.md`.
  */
 import {
   Benchmark,
@@ -10,7 +10,7 @@ import {
   type SharedFlags,
 } from '../harness/benchmark.ts';
 import { buildWorker } from '../harness/build-worker.ts';
-import { writePage } from '../harness/markdown.ts';
+import { writeSection } from '../harness/markdown.ts';
 import { show } from '../harness/product.ts';
 import { readRows, subjectOf } from './libraries.ts';
 import { PAGE_ROWS, renderPage, unexaminedIn } from './page.ts';
@@ -56,7 +56,7 @@ const main = async (names: readonly string[], flags: Flags): Promise<void> => {
       );
     }
   });
-  writePage('libraries', renderPage(rows, benchmark.results()), flags.out);
+  writeSection('libraries', renderPage(rows, benchmark.results()), flags.out);
 };
 
 await exitOnError(

@@ -35,17 +35,22 @@ it('names an examined find as a bug only if it is one, and says when the test mi
 
 it('shows no unfinished test as a clean one', () => {
   expect(pageWith([], {}, { exitCode: 3 })).toContain('4 of 9; no full answer');
+  expect(pageWith([], {}, { exitCode: 4 })).toContain('4 of 9; no full answer');
   expect(pageWith([], {}, { error: 'the program ended' })).not.toContain('none found');
 });
 
 it('shows the stored results: else `npm run bench:libraries -- --page-only`', () => {
   const page = readPage('libraries');
   expect(page).toBe(
-    withResults(page, renderPage(rows, storedIn(`${import.meta.dirname}/results.jsonl`))),
+    withResults(
+      page,
+      'libraries',
+      renderPage(rows, storedIn(`${import.meta.dirname}/results.jsonl`)),
+    ),
   );
 });
 
-it('has a section in libraries.md for each examined find', () => {
+it('has a section in results.md for each examined find', () => {
   const anchors = [...readPage('libraries').matchAll(/^#+ (.*)/gm)].map(([, title = '']) =>
     title
       .toLowerCase()

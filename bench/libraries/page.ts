@@ -1,5 +1,5 @@
 /**
- * Renders the results for `docs/libraries.md`. It names only those bugs that were traced to the
+ * Renders the results for `docs/results.md`. It names only those bugs that were traced to the
  * library's source.
  */
 import { isDeepStrictEqual } from 'node:util';
@@ -57,7 +57,7 @@ const resultCells = (row: Row, result: Result): string[] => {
   const { error, finds, sweep, exitCode, took } = result;
   if (error !== undefined || !sweep) return ['no answer', '', '', ''];
   const precautions = code(finds.map(({ cause }) => cause).filter((cause) => cause in PRECAUTIONS));
-  const tried = `${sweep.tried} of ${sweep.trials}${exitCode === 3 ? '; no full answer' : ''}`;
+  const tried = `${sweep.tried} of ${sweep.trials}${exitCode >= 3 ? '; no full answer' : ''}`;
   return [
     bugsCell(row, result),
     precautions || 'none found',
@@ -92,7 +92,7 @@ export const renderResults = (rows: readonly Row[], stored: FindResult): string 
   );
 };
 
-/** Rows that were measured again get a second table, so that the first keeps its one commit. */
+/** A row that was measured again with the same options shows its newest result. */
 export const renderPage = (rows: readonly Row[], results: readonly Result[]): string => {
   const shown = rows.filter(({ name }) => PAGE_ROWS.includes(name));
   const ofSeries = newestWholeSeries(results, shown.map(subjectOf));
@@ -101,14 +101,5 @@ export const renderPage = (rows: readonly Row[], results: readonly Result[]): st
       (result) =>
         result.subject === subject && isDeepStrictEqual(result.options, ofSeries(subject)?.options),
     );
-  const repeated = shown.filter((row) => newest(subjectOf(row)) !== ofSeries(subjectOf(row)));
-  return paragraphs(
-    renderResults(
-      shown.filter((row) => !repeated.includes(row)),
-      ofSeries,
-    ),
-    ...(repeated.length > 0
-      ? ['These libraries were tested again with a later commit.', renderResults(repeated, newest)]
-      : []),
-  );
+  return renderResults(shown, newest);
 };

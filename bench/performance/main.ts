@@ -6,7 +6,7 @@
 import { join } from 'node:path';
 import { Command } from 'commander';
 import { choose, each, exitOnError, interruption } from '../harness/benchmark.ts';
-import { writePage } from '../harness/markdown.ts';
+import { writeSection } from '../harness/markdown.ts';
 import { announcedIn } from '../harness/observation.ts';
 import { identifyBuild, invoke, isSameBuild, ROOT } from '../harness/product.ts';
 import { conditionsSince, storedIn, storeResult } from '../harness/results.ts';
@@ -57,7 +57,7 @@ const main = async (
     storeResult(RESULTS, timing);
     console.log(`${subject.name}, ${Math.round(timing.took / 1_000)} s: exit ${timing.exitCode}`);
   });
-  writePage('performance', renderResults(SUBJECTS, storedIn(RESULTS)), undefined);
+  writeSection('performance', renderResults(SUBJECTS, storedIn(RESULTS)));
 };
 
 await exitOnError(

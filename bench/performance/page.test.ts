@@ -8,5 +8,5 @@ it('shows the stored results: else `npm run bench:performance -- --page-only`', 
   const page = readPage('performance');
   const results = renderResults(SUBJECTS, storedIn(RESULTS));
   expect(results).toContain(' rounds');
-  expect(page).toBe(withResults(page, results));
+  expect(page).toBe(withResults(page, 'performance', results));
 });

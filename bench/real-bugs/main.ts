@@ -1,6 +1,6 @@
 /**
  * `npm run bench:real-bugs`: tests the buggy version and the control of each bug, and
- * writes the table of `docs/real-bugs.md`.
+ * writes its part of `docs/results.md`.
  */
 import { join } from 'node:path';
 import {
@@ -12,7 +12,7 @@ import {
   type SharedFlags,
 } from '../harness/benchmark.ts';
 import { buildWorker } from '../harness/build-worker.ts';
-import { writePage } from '../harness/markdown.ts';
+import { writeSection } from '../harness/markdown.ts';
 import { resultsAmong } from '../harness/results.ts';
 import { serverArguments } from '../harness/servers.ts';
 import { type Bug, readBugs } from './bugs.ts';
@@ -69,7 +69,7 @@ const main = async (names: readonly string[], flags: Flags): Promise<void> => {
     if (control) await measure(control);
     console.log(`${bug.name}: ${outcomeOf(bug, resultsAmong(benchmark.results()))?.status}`);
   });
-  writePage('real-bugs', renderPage(bugs, benchmark.results()), flags.out);
+  writeSection('real-bugs', renderPage(bugs, benchmark.results()), flags.out);
 };
 
 await exitOnError(

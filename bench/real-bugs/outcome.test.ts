@@ -66,7 +66,7 @@ it('counts a bug only if its control is free of it, or if it has no fix', () => 
 it('shows the stored results: else `npm run bench:real-bugs -- --page-only`', () => {
   const page = readPage('real-bugs');
   const results = storedIn<Result>(`${import.meta.dirname}/results.jsonl`);
-  expect(page).toBe(withResults(page, renderPage(readBugs(), results)));
+  expect(page).toBe(withResults(page, 'real-bugs', renderPage(readBugs(), results)));
   for (const name of PAGE_ROWS) expect(page).toContain(`| \`${name}\` |`);
 });
 

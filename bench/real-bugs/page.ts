@@ -1,4 +1,4 @@
-/** Renders the results for `docs/real-bugs.md`. */
+/** Renders the results for `docs/results.md`. */
 import { median } from '../../src/model/median.ts';
 import { plural } from '../../src/model/phrases.ts';
 import { code, methodOf, paragraphs, table } from '../harness/markdown.ts';

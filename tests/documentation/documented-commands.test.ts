@@ -233,7 +233,7 @@ it.each(COMMANDS)('%s', async (documented) => {
   await expectAccepted(words);
 });
 
-const CONFIGURATIONS = ['requests', 'find-races', 'invariants', 'workers', 'recipes'].flatMap(
+const CONFIGURATIONS = ['requests', 'find-races', 'invariants', 'jobs', 'recipes'].flatMap(
   (page) => examplesIn(`docs/${page}.md`, 'yaml'),
 );
 

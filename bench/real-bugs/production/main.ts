@@ -1,6 +1,6 @@
 /**
  * `npm run bench:production`: runs `test` on each report of `reports.yaml` and on its control, says
- * which of them fail with the reported symptom, and writes the table of `docs/unseen-bugs.md`.
+ * which of them fail with the reported symptom, and writes its part of `docs/results.md`.
  * A command that was interrupted goes on where it stopped.
  */
 import { join } from 'node:path';
@@ -8,11 +8,11 @@ import { Command } from 'commander';
 import { shellWords } from '../../../src/model/shell-words.ts';
 import { choose, each, exitOnError, interruption } from '../../harness/benchmark.ts';
 import { buildWorker } from '../../harness/build-worker.ts';
-import { writePage } from '../../harness/markdown.ts';
+import { writeSection } from '../../harness/markdown.ts';
 import { testSchema } from '../../harness/observation.ts';
 import { identifyBuild, invoke, isSameBuild, ROOT } from '../../harness/product.ts';
 import { conditionsSince, storedIn, storeResult } from '../../harness/results.ts';
-import { PAGE, RESULTS, type ReportResult, renderResults, sharedOptions } from './page.ts';
+import { RESULTS, type ReportResult, renderSections, sharedOptions } from './page.ts';
 import { type Report, readReports, SIDES, type Side, subjectOf } from './reports.ts';
 
 interface Flags {
@@ -85,7 +85,9 @@ const main = async (names: readonly string[], flags: Flags): Promise<void> => {
       `${subject}: exit code ${exitCode}, ${hasSymptom ? 'with' : 'without'} the symptom`,
     );
   });
-  writePage(PAGE, renderResults(reports, storedIn(RESULTS)), undefined);
+  for (const { section, text } of renderSections(reports, storedIn(RESULTS))) {
+    writeSection(section, text);
+  }
 };
 
 await exitOnError(

@@ -1,14 +1,18 @@
 import { expect, it } from 'vitest';
 import { readPage, withResults } from '../../harness/markdown.ts';
-import { resultOf } from '../../harness/results.fixture.ts';
 import { storedIn } from '../../harness/results.ts';
-import { PAGE, RESULTS, type ReportResult, renderResults } from './page.ts';
+import { RESULTS, type ReportResult, renderList, renderSections } from './page.ts';
 import { readReports, type Side } from './reports.ts';
 
 const reports = readReports();
 
 const result = (side: Side, hasSymptom: boolean, more = {}): ReportResult => ({
-  ...resultOf(`bullmq-stops.${side}`, []),
+  subject: `bullmq-stops.${side}`,
+  exitCode: hasSymptom ? 2 : 0,
+  build: 'abc',
+  date: '2026-12-31',
+  cores: 2,
+  took: 1_000,
   hasSymptom,
   bugs: hasSymptom ? [{ name: 'liveness', scenarios: [] }] : [],
   precautions: [],
@@ -20,28 +24,44 @@ const result = (side: Side, hasSymptom: boolean, more = {}): ReportResult => ({
 it.each([
   ['counts a bug whose control lacks it', [result('buggy', true), result('control', false)], 1],
   ['does not count a symptom of both', [result('buggy', true), result('control', true)], 0],
+  ['does not count a bug without its control', [result('buggy', true)], 0],
+  [
+    'does not count another failure of the same name',
+    [
+      result('buggy', true, { subject: 'ioredis-silent-primary.buggy', build: 'f92f4bfa' }),
+      result('control', false, { subject: 'ioredis-silent-primary.control' }),
+    ],
+    0,
+  ],
   [
     'keeps a first miss',
     [result('buggy', false), result('control', false), result('buggy', true)],
     0,
   ],
 ])('%s', (_, results, found) => {
-  expect(renderResults(reports, results)).toContain(`first test, **${found} of 1**`);
+  expect(renderList(reports, results)).toContain(`first test, **${found} of 1**`);
 });
 
 it('says that a bug is no longer unseen when a later test finds it', () => {
   const results = [result('buggy', false), result('control', false), result('buggy', true)];
-  expect(renderResults(reports, results)).toMatch(
-    /no longer unseen.* repeated 1 of the 2 tests.* \*\*1 of 1\*\*.*yes, but not at first/s,
+  expect(renderList(reports, results)).toMatch(
+    /\| no \|.*no longer unseen.* repeated 1 of the 2 tests.* \*\*1 of 1\*\*.*\*\*yes\*\*/s,
   );
 });
 
 it('does not show a test without a full answer as a pass', () => {
   const results = [result('buggy', true), result('control', false, { exitCode: 3 })];
-  expect(renderResults(reports, results)).toContain('| 5.7.14: no full answer |');
+  expect(renderList(reports, results)).toContain('| 5.7.14: no full answer |');
+});
+
+it('states the load, since it does not know how many tests ran at once', () => {
+  const results = [result('buggy', true, { load: 4.4 }), result('control', false, { load: 23 })];
+  expect(renderList(reports, results)).toMatch(/2 cores, and a load average of 4 to 23\.$/);
 });
 
 it('shows the stored results: else `npm run bench:production -- --page-only`', () => {
-  const page = readPage(PAGE);
-  expect(page).toBe(withResults(page, renderResults(reports, storedIn(RESULTS))));
+  for (const { section, text } of renderSections(reports, storedIn(RESULTS))) {
+    const page = readPage(section);
+    expect(page).toBe(withResults(page, section, text));
+  }
 });

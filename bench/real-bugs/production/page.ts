@@ -1,5 +1,5 @@
 /**
- * Renders the results for `docs/unseen-bugs.md`. The score of a list's first tests always stays on
+ * Renders the results for `docs/results.md`. The table of a list's first tests always stays on
  * the page, because a later test is of a bug that has been seen.
  */
 import { join } from 'node:path';
@@ -7,7 +7,6 @@ import { code, methodOf, paragraphs, table } from '../../harness/markdown.ts';
 import type { Result, RunConditions } from '../../harness/results.ts';
 import { type Report, SIDES, type Side, subjectOf } from './reports.ts';
 
-export const PAGE = 'unseen-bugs';
 export const RESULTS = join(import.meta.dirname, 'results.jsonl');
 
 /** The options that every report's test gets. */
@@ -50,69 +49,80 @@ const versionOf = (report: Report, side: Side): string => {
 interface Row {
   readonly report: Report;
   readonly buggy: ReportResult;
-  readonly control: ReportResult;
+  readonly control: ReportResult | undefined;
 }
 
-const isFound = ({ buggy, control }: Row): boolean => buggy.hasSymptom && !control.hasSymptom;
+/** Tests whose finding has the name of the reported symptom, but is another failure. */
+const OTHER_FAILURES = [
+  // The client hung after a restart of the primary, and the report is about a frozen primary.
+  { subject: 'ioredis-silent-primary.buggy', build: 'f92f4bfa' },
+];
 
-/** Takes the first of `results` for each side, and leaves out a report that lacks a side. */
+const isFound = ({ buggy, control }: Row): boolean =>
+  buggy.hasSymptom &&
+  control?.hasSymptom === false &&
+  !OTHER_FAILURES.some(({ subject, build }) => subject === buggy.subject && build === buggy.build);
+
+/** Takes the first of `results` for each side, and leaves out a bug that was not tested. */
 const rowsOf = (reports: readonly Report[], results: readonly ReportResult[]): Row[] =>
   reports.flatMap((report) => {
     const [buggy, control] = SIDES.map((side) =>
       results.find(({ subject }) => subject === subjectOf(report, side)),
     );
-    return buggy && control ? { report, buggy, control } : [];
+    return buggy ? { report, buggy, control } : [];
   });
 
 const scoreOf = (rows: readonly Row[]): string =>
   `**${rows.filter(isFound).length} of ${rows.length}**`;
 
-const renderList = (reports: readonly Report[], results: readonly ReportResult[]): string => {
-  const first = rowsOf(reports, results);
-  const newest = rowsOf(reports, results.toReversed());
-  const shown = newest.flatMap(({ buggy, control }) => [buggy, control]);
-  const repeated = shown.filter(
-    (result) => !first.some(({ buggy, control }) => result === buggy || result === control),
-  );
-  const foundCell = (row: Row): string => {
-    if (!isFound(row)) return 'no';
-    const wasMissed = first.some((early) => early.report === row.report && !isFound(early));
-    return wasMissed ? 'yes, but not at first' : '**yes**';
-  };
-  const score = `In their first test, ${scoreOf(first)} bugs failed with their reported symptom, while their control did not have that symptom.`;
-  return paragraphs(
-    repeated.length === 0
-      ? score
-      : `${score} These bugs are no longer unseen, because they have guided the work on redlock-chaos since. We have repeated ${repeated.length} of the ${shown.length} tests. The table has the newest result of each, in which ${scoreOf(newest)} are found.`,
+const testsIn = (rows: readonly Row[]): ReportResult[] =>
+  rows.flatMap(({ buggy, control }) => (control ? [buggy, control] : [buggy]));
+
+const tableOf = (rows: readonly Row[]): string =>
+  paragraphs(
     table(
       ['library', 'reported symptom', 'found', 'answer for the bug', 'answer for its control'],
-      newest.map((row) => [
+      rows.map((row) => [
         `[${row.report.worker.package}](${row.report.report})`,
         row.report.summary ?? '',
-        foundCell(row),
-        `${versionOf(row.report, 'buggy')}: ${findingsIn(row.buggy)}`,
-        `${versionOf(row.report, 'control')}: ${findingsIn(row.control)}`,
+        isFound(row) ? '**yes**' : 'no',
+        ...SIDES.map((side) => {
+          const result = row[side];
+          return `${versionOf(row.report, side)}: ${result ? findingsIn(result) : 'not tested'}`;
+        }),
       ]),
     ),
-    methodOf(
-      shown.map((result) => ({ ...result, options: sharedOptions(result.for), parallel: 1 })),
-    ),
+    methodOf(testsIn(rows).map((result) => ({ ...result, options: sharedOptions(result.for) }))),
+  );
+
+export const renderList = (
+  reports: readonly Report[],
+  results: readonly ReportResult[],
+): string => {
+  const first = rowsOf(reports, results);
+  const firstResults = paragraphs(
+    `In their first test, ${scoreOf(first)} bugs failed with their reported symptom, while their control did not have that symptom.`,
+    tableOf(first),
+  );
+  const newest = rowsOf(reports, results.toReversed());
+  const tests = testsIn(newest);
+  const repeated = tests.filter((result) => !testsIn(first).includes(result));
+  if (repeated.length === 0) return firstResults;
+  const share = repeated.length === tests.length ? 'all' : `${repeated.length} of the`;
+  return paragraphs(
+    firstResults,
+    `These bugs are no longer unseen, because they have guided the work on redlock-chaos since. We have repeated ${share} ${tests.length} tests. The next table has the newest result of each, in which ${scoreOf(newest)} are found.`,
+    tableOf(newest),
   );
 };
 
-const SHOWN_LISTS = [
-  { list: 2, title: 'Locks, queues and schedulers' },
-  { list: 3, title: 'Sentinel and Cluster' },
-];
+const SHOWN_LISTS = [2, 3];
 
-export const renderResults = (
+export const renderSections = (
   reports: readonly Report[],
   results: readonly ReportResult[],
-): string =>
-  paragraphs(
-    ...SHOWN_LISTS.flatMap(({ list, title }) => {
-      const listed = reports.filter((report) => report.list === list);
-      const isMeasured = rowsOf(listed, results).length > 0;
-      return isMeasured ? [`## ${title}`, renderList(listed, results)] : [];
-    }),
-  );
+): { section: string; text: string }[] =>
+  SHOWN_LISTS.map((list) => {
+    const listed = reports.filter((report) => report.list === list);
+    return { section: `production -- list-${list}`, text: renderList(listed, results) };
+  });
