@@ -1,14 +1,12 @@
 /**
- * Runs one run's private instance of the user's stack, which is the part of their compose project
- * that `--stack` selects. A stack has servers, which faults hit; setups, which run to their end to
- * prepare the servers, such as a migration; and support services, which just run.
- *
- * Docker Compose creates and starts the containers, from a rewritten file that shares nothing with
- * the user's own containers. They carry the run's labels, and so are removed with the run.
+ * Runs one run's private copy of the stack. Docker Compose creates and starts the containers, from
+ * a rewritten file that shares nothing with the user's own containers. They carry the run's labels,
+ * and so are removed with the run.
  */
 
 import type Docker from 'dockerode';
 import type { Container, ContainerInspectInfo } from 'dockerode';
+import pLimit from 'p-limit';
 import { abortedAfter, pause } from '../../../model/deadline.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
 import { showWait } from '../../../model/long-wait.ts';
@@ -38,7 +36,6 @@ import { StackCopier } from './stack-copies.ts';
 const READY_LIMIT: Millis = 100_000;
 const POLL_INTERVAL: Millis = 200;
 
-/** Why a service is not ready. */
 interface NotReady {
   readonly service: string;
   /** The reason, worded to follow the service's name. */
@@ -69,7 +66,8 @@ export class RunningStack implements AsyncDisposable {
   readonly #copier: StackCopier;
   /** The containers and volumes that have their copies of the user's files. */
   readonly #filled = { services: new Set<string>(), volumes: new Set<string>() };
-  #lastChange: Promise<unknown> = Promise.resolve();
+  /** Compose does not lock a project against concurrent commands, so changes run one at a time. */
+  readonly #enqueue = pLimit(1);
   readonly #doing: SetupWait['doing'];
   /**
    * How long the services may take to get ready. Setups and health checks wait for each other, so
@@ -100,7 +98,7 @@ export class RunningStack implements AsyncDisposable {
 
   /**
    * Resolves when all setups have ended, and all other services are ready.
-   * @throws InfrastructureError that names one that is not
+   * @throws InfrastructureError that names a service that is not ready
    */
   up(signal: AbortSignal): Promise<void> {
     return this.#enqueue(() => this.#bringUp(Object.keys(this.#file.services), signal));
@@ -120,8 +118,7 @@ export class RunningStack implements AsyncDisposable {
    * reach.
    */
   async ipAddressOf(server: string): Promise<string | undefined> {
-    // An idle container owns the server's network namespace, and so has its addresses. The closed
-    // network, which has no way out, is the fallback.
+    // The idle container of the server's namespace has its addresses.
     const { Networks } = (await this.#inspect(namespaceOwnerOf(server))).NetworkSettings;
     return (Networks[this.#file.name] ?? Networks[closedNetworkOf(this.#file.name)])?.IPAddress;
   }
@@ -129,7 +126,6 @@ export class RunningStack implements AsyncDisposable {
   /** Removes the container and the volumes of a dead server, which `start` creates anew. */
   emptyDisk(server: string): Promise<void> {
     return this.#enqueue(async () => {
-      // The volumes to which the server can write, and the setups that mount one of them too.
       const { volumes, setups } = diskOf(this.#stack, this.#file, server);
       await Promise.all(
         [server, ...setups].map((service) =>
@@ -191,20 +187,9 @@ export class RunningStack implements AsyncDisposable {
   }
 
   /**
-   * Runs changes one after the other, since Compose does not lock a project against concurrent
-   * commands.
-   */
-  #enqueue(change: () => Promise<void>): Promise<void> {
-    const done = this.#lastChange.then(change);
-    this.#lastChange = done.catch(() => {});
-    return done;
-  }
-
-  /**
    * Starts these services. Compose heeds `depends_on` among them, and leaves all others alone.
    * Containers that need copies of the user's files are created first, and filled before they
-   * start. The container of a role, such as `web`, is created and never started: the test copies
-   * its instances from it.
+   * start. The container of a role, such as `web`, is only a template, and is never started.
    */
   async #composeUp(services: readonly string[], signal: AbortSignal): Promise<void> {
     const up = (option: string, names: readonly string[]): Promise<void> =>
@@ -341,7 +326,8 @@ export class RunningStack implements AsyncDisposable {
   /**
    * `docker compose up` ignores a health check on which no service depends, so that of a support
    * service may never pass. The application may still need a broker that is slow to start, so we
-   * wait for the result. Not so for a scheduler, which inherits the check of the web service's image.
+   * wait for the result. We do not wait for a scheduler, which inherits the check of the web
+   * service's image.
    */
   #whyNotHealthy(
     service: string,
@@ -367,6 +353,7 @@ export class RunningStack implements AsyncDisposable {
   /** Ends Compose, so that it creates nothing more. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.#ended.abort(new InfrastructureError('the run is over'));
-    await this.#lastChange;
+    // An empty change waits for all earlier changes.
+    await this.#enqueue(() => {});
   }
 }

@@ -6,6 +6,7 @@
 
 import { appendFileSync } from 'node:fs';
 import type { Container } from 'dockerode';
+import pLimit from 'p-limit';
 import { pause } from '../../../../model/deadline.ts';
 import type { Millis } from '../../../../model/time.ts';
 import type { InstanceContainer, InstanceOptions, Variables } from '../../application.ts';
@@ -19,7 +20,10 @@ import type { RelayContainer } from './relay-container.ts';
 import type { ServiceTemplate } from './service-template.ts';
 import { mayPretendIn, statusOfFirstProcess, whyDeafIn } from './stop-signal.ts';
 
-/** A handler from `process.once` is gone after the signal too, but an idle instance ends by then. */
+/**
+ * How long an idle instance may take to end after its stop signal. A handler from `process.once` is
+ * gone after the signal, so an earlier look would take that instance for deaf.
+ */
 const IDLE_EXIT_LIMIT: Millis = 2_000;
 
 export class Instance implements InstanceContainer {
@@ -32,10 +36,10 @@ export class Instance implements InstanceContainer {
   readonly #name: string;
   /** Undefined before the first start. */
   #container: Container | undefined;
-  /** The present start of the container. Its signal aborts when that has ended. */
+  /** Undefined unless the container runs. The signal aborts when it ends. */
   #life: { readonly meter: ProcessorMeter; readonly signal: AbortSignal } | undefined;
   #isPaused = false;
-  #lastAction: Promise<unknown> = Promise.resolve();
+  readonly #enqueue = pLimit(1);
   #lastEnd: Promise<unknown> = Promise.resolve();
 
   constructor(
@@ -59,12 +63,6 @@ export class Instance implements InstanceContainer {
   get portInWords(): string {
     const inside = this.#options.entrance?.inside;
     return `${inside === undefined ? 'any port' : `port ${inside}`} of its container`;
-  }
-
-  #enqueue<T>(action: () => Promise<T>): Promise<T> {
-    const done = this.#lastAction.then(action);
-    this.#lastAction = done.catch(() => {});
-    return done;
   }
 
   /** Does nothing if the container does not run when its turn comes. */
@@ -136,7 +134,7 @@ export class Instance implements InstanceContainer {
     });
   }
 
-  /** Docker thaws a paused container after the signal, so that it does nothing more. */
+  /** Docker thaws a paused container only after the signal, so the instance does no more work. */
   kill(): Promise<void> {
     return this.#send('SIGKILL');
   }
@@ -166,7 +164,7 @@ export class Instance implements InstanceContainer {
       await pause(IDLE_EXIT_LIMIT, signal);
       const reason = whyDeafIn(await readStatus(), stopSignal);
       if (reason !== undefined) return reason;
-      // It is in the middle of its shutdown, and of no further use.
+      // The instance is in the middle of its shutdown, and of no further use.
       await this.kill();
       await this.#lastEnd;
       return undefined;
