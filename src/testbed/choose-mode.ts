@@ -1,7 +1,6 @@
 /**
- * Decides whether the servers of a test, such as Redis and Toxiproxy, run in Docker or as local
- * processes. That is the option `--infra`. It also opens the *runtime*, which is the object that
- * starts and stops servers in the chosen way.
+ * Decides whether the servers of a test run in Docker or as local processes (`--infra`), and opens
+ * the runtime of that mode.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -35,10 +34,7 @@ export interface ModeContext {
   readonly composeFile?: string | undefined;
 }
 
-/**
- * Every run needs the images of these two servers. The *ledger* is a Redis with the test's own
- * data.
- */
+/** Every run needs the images of these two servers. */
 const BASIC_ROLES = ['toxiproxy', 'ledger'];
 
 /**

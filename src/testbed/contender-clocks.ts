@@ -1,6 +1,6 @@
 /**
- * Lets a fault move the wall clock of a single contender, one of the processes that compete for the
- * lock. That shows whether a lock trusts its client's clock.
+ * Lets a fault move the wall clock of a single contender. That shows whether a lock trusts its
+ * client's clock.
  *
  * Each contender has a small file with the offset of its clock. A program of the user reads that
  * file through our `LD_PRELOAD` library (native/preload.c), which adds the offset to every reading
@@ -82,8 +82,8 @@ export class ContenderClocks implements Disposable {
   }
 
   /**
-   * Adds the library to the environment in a contender's start-up settings, if the lock is a
-   * program of the user. Also notes that for `checkProgram`.
+   * Adds the library to the environment in a contender's assignment, if the lock is a program of
+   * the user. Also notes that for `checkProgram`.
    */
   assign(assignment: Assignment): Assignment {
     const { customLock, name } = assignment;
@@ -109,8 +109,7 @@ export class ContenderClocks implements Disposable {
     if (process.platform !== 'linux') {
       throw new UsageError('a program can get another clock only on Linux');
     }
-    // `until` polls as long as it gets undefined. The group's leader is a shell of ours, and is
-    // skipped.
+    // The group's leader is a shell of ours, and is skipped.
     const allFollow = async () =>
       [...membersOf([group]).keys()].every(
         (pid) => pid === group || followsClock(pid, this.fileOf(name)),

@@ -1,11 +1,4 @@
-/**
- * What the fault injector may do to contenders. A
- * contender is a process that competes for the lock, such as `c1`. contenders.ts implements this.
- *
- * An *asker* is one thread or job of a contender that asks for the lock, such as `c1/2`. A *gate*
- * is a point at which the test can make an asker wait: before it acquires the lock (`acquire`), or
- * before it leaves the critical section (`exit`).
- */
+/** What faults may do to contenders. contenders.ts implements this. */
 
 import type { ClientTraffic } from '../model/client-traffic.ts';
 import type { ReportedTraits } from '../model/custom-lock.ts';
@@ -17,9 +10,8 @@ import type { FirstProcess } from './first-process.ts';
 export type GateState = 'open' | 'closed';
 
 /**
- * What is known of a contender that runs the user's program. The contender itself is no process. It
- * is an object in the supervisor, a Node.js process of ours that starts the program and may start
- * it again.
+ * The state of a contender that runs in the supervisor. Such a contender is no process itself, and
+ * may start its program several times.
  */
 export interface Supervision {
   /** The supervisor has confirmed a stop. It starts no program until the contender is resumed. */
@@ -58,9 +50,8 @@ export interface ContenderControl {
   /** Undefined if the contender has ended, or has a process of its own and so no supervisor. */
   supervisionOf?(contender: string): Supervision | undefined;
   /**
-   * Counts its traffic to the servers, and to the test's HTTP server behind `WORK_URL`. It
-   * is defined only for programs. Traffic after a stop or a kill shows that the signal has missed
-   * the program.
+   * Counts its traffic to the servers, and to the work address. It is defined only for programs.
+   * Traffic after a stop or a kill shows that the signal has missed the program.
    */
   readonly trafficOf?: ((contender: string) => Promise<ClientTraffic>) | undefined;
   /** The process that the user's command or image has started. Undefined if none runs. */

@@ -1,8 +1,6 @@
 /**
- * The interface to the place in which a contender, one competitor for the lock, runs. A contender
- * with a built-in lock or a JavaScript module has a Node.js process of its own (own-process.ts).
- * Contenders that run a program of the user share one Node.js process, the supervisor
- * (supervisor.ts).
+ * The interface to the process in which a contender runs: either its own (own-process.ts), or the
+ * supervisor (supervisor.ts).
  */
 
 import type { InstanceContainer } from '../servers/runtime/application.ts';

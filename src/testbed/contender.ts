@@ -1,10 +1,7 @@
 /**
- * The main process's handle on one contender, a competitor for the lock such as `c1`. It sends
- * messages to the contender, matches the replies, and works out how the contender ended: as asked,
- * by our kill, with an error, or because the user's program ended.
- *
- * An object stands for one *incarnation*. After a kill, `c1` starts again as incarnation 2, with a
- * new object. contenders.ts manages them all.
+ * The conductor's handle on one incarnation of a contender. It sends messages to the contender,
+ * matches the replies, and works out how the contender ended: as asked, by our kill, with an error,
+ * or because the user's program ended.
  */
 
 import { CrashError, InfrastructureError } from '../model/errors.ts';
@@ -14,7 +11,6 @@ import type { ContenderHost, HostListener } from './contender-host.ts';
 export interface ContenderOptions {
   readonly name: string;
   readonly incarnation: number;
-  /** Provides the process in which the contender runs: one of its own, or a shared one. */
   readonly openHost: (listener: HostListener) => ContenderHost;
   /** Called after each line that it has written into the history. */
   readonly onWrite: () => void;
@@ -30,7 +26,8 @@ export interface ContenderOptions {
 type ContenderReply = Extract<FromContender, { readonly id: number }>;
 
 /**
- * Shared by all contenders, since a late reply may reach the next contender of the same process.
+ * All contenders share this counter, since a late reply may reach the next contender of the same
+ * process.
  */
 let lastRequestId = 0;
 
@@ -48,7 +45,6 @@ export class Contender {
   #rejectReady = (_: Error): void => {};
   #resolveEnded = (): void => {};
   #alive = true;
-  /** We killed it: that is not a failure. */
   #killed = false;
   /**
    * The number of lines that it has written into the history, from its `done` or `failed` message.
@@ -102,7 +98,6 @@ export class Contender {
     return this.#lineCount;
   }
 
-  /** The error that it reported, if any. */
   get failure(): string | undefined {
     return this.#failure;
   }

@@ -1,12 +1,6 @@
 /**
- * Manages the *contenders* of a run: the processes `c1`, `c2`, … that compete for the lock. It
- * starts them, pauses, kills and restarts them for faults, and records their deaths in the history.
- * Each restart is a new *incarnation* under the same name.
- *
- * An *asker* is one thread or job of a contender, such as `c1/2`. A *gate* is a point at which the
- * test can make an asker wait, before it acquires the lock or before it leaves the critical
- * section. An *assignment* is the message that tells a contender its lock, its servers and its
- * workload.
+ * Manages the contenders of a run. It starts them, pauses, kills and restarts them for faults, and
+ * records their deaths in the history.
  */
 
 import { appendFileSync } from 'node:fs';
@@ -44,8 +38,8 @@ import { checkDeath } from './unreached-copy.ts';
 /** How long a contender may take to connect. It is generous, for busy machines. */
 const READY_LIMIT: Millis = 60_000;
 /**
- * Only a few programs start at once. One that takes longer than this may be waiting rather than
- * working, so it gives up its slot.
+ * Only a few programs start at once. A program that takes longer than this may be waiting rather
+ * than working, so it gives up its slot.
  */
 const START_SLOT_LIMIT: Millis = 750;
 /** The wait for a last report before a kill. A stopped or blocked contender does not answer. */
@@ -70,7 +64,7 @@ export interface ContendersOptions {
   readonly clock: Clock;
   /** Folder of their logs. */
   readonly logs: string;
-  /** A fault steps a contender's wall clock. */
+  /** Whether a fault will step a contender's wall clock. */
   readonly clockSteps: boolean;
   /** Environment variables beside `PATH`. No secrets. */
   readonly environment: NodeJS.ProcessEnv;
@@ -93,8 +87,8 @@ export interface ContendersOptions {
 
 export class Contenders implements ContenderControl, AsyncDisposable {
   readonly #options: ContendersOptions;
-  /** Every incarnation so far, including dead ones. */
   readonly #connected = new WeakSet<Contender>();
+  /** Every incarnation so far, including dead ones. */
   readonly #members: Contender[] = [];
   readonly #clocks: ContenderClocks | undefined;
   readonly #pool: TestbedPool;
@@ -110,13 +104,10 @@ export class Contenders implements ContenderControl, AsyncDisposable {
   readonly #closedExitGates = new Map<string, Millis | undefined>();
   /** Contenders that a fault has stopped. */
   readonly #stopped = new Set<string>();
-  /**
-   * The last phase of the run has begun, in which all gates are open and attempts are not limited.
-   */
   #recovering = false;
   /** The contenders have been told to stop. */
   #finishing = false;
-  /** Counts a program's connections and requests. testbed.ts sets it once the proxies listen. */
+  /** Counts a program's connections and queries. testbed.ts sets it once the proxies listen. */
   trafficOf: ((name: string) => Promise<ClientTraffic>) | undefined;
 
   constructor(options: ContendersOptions) {
@@ -205,7 +196,6 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     {
       using _ = assignment.customLock && (await this.#options.pool?.programStarts.take());
       signal.throwIfAborted();
-      // If a fault will step its clock, the assignment gets the variables that make that possible.
       member.tell(this.#clocks?.assign(assignment) ?? assignment);
       await within(START_SLOT_LIMIT, what, member.ready, signal).catch(() => {});
     }
@@ -238,12 +228,10 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     return this.alive.flatMap((name) => this.#askersOf(name));
   }
 
-  /** Such as `c1` and `c1/2`. */
   #askersOf(contender: string): readonly string[] {
     return askersOf(this.#workload, contender);
   }
 
-  /** Errors that contenders reported. */
   get failures(): readonly string[] {
     return this.#members.flatMap(({ name, failure }) =>
       failure === undefined ? [] : [`${name}: ${failure}`],
@@ -449,7 +437,6 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     return pid === undefined ? undefined : localProcess(pid);
   }
 
-  /** What the user's lock reports about its own abilities. */
   async traits(name: string): Promise<ReportedTraits> {
     const answer = this.#living(name)?.ask((id) => ({ type: 'traits', id }));
     const reply = answer && (await within(REPLY_LIMIT, `the traits of ${name}`, answer));
@@ -480,7 +467,7 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     await this.#end(limit, async () => {});
   }
 
-  /** Lets all contenders finish, and kills those that take longer than `limit`. */
+  /** Lets all contenders finish, and kills every contender that takes longer than `limit`. */
   async finish(limit: Millis): Promise<void> {
     await this.#end(limit, (member) => this.#kill(member, `did not end within ${limit} ms`));
   }
@@ -509,7 +496,7 @@ export class Contenders implements ContenderControl, AsyncDisposable {
   }
 
   /**
-   * How many history lines each incarnation reports to have written. Those that died are missing.
+   * How many history lines each incarnation reports to have written. Dead incarnations are missing.
    */
   get counts(): ReadonlyMap<string, number> {
     return new Map(

@@ -13,7 +13,7 @@ const resourcesOf = (...command: string[]) =>
     'redlock-chaos-test',
   );
 
-it('gives each copy its own ports and an empty folder, and removes the folder', async () => {
+it('gives each instance its own ports and an empty folder, and removes the folder', async () => {
   const resources = resourcesOf('app', '{listen}', '{folder}');
   const [{ values: first }, { values: second }] = await Promise.all([
     resources.create('c1'),

@@ -1,7 +1,7 @@
 /**
- * Gives each instance (*copy*) of the user's program a folder and free ports of its own. They are
- * the values of the placeholders `{folder}` and `{listen}`, as in `--env 'PORT={listen}'`. They
- * last for one run, so an instance that restarts finds them again.
+ * Gives each instance of the user's program a folder and free ports of its own. They are the values
+ * of the placeholders `{folder}` and `{listen}`, as in `--env 'PORT={listen}'`. They last for one
+ * run, so an instance that restarts finds them again.
  */
 
 import { randomInt, randomUUID } from 'node:crypto';

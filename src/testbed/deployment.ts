@@ -23,7 +23,7 @@ import { externalServersOf, type UsersServers } from './users-servers.ts';
 export interface Deployment {
   /**
    * Whether our servers run in Docker or as local processes. With external servers, ours are only
-   * Toxiproxy and the ledger, a Redis with the test's own data.
+   * Toxiproxy and the ledger.
    */
   readonly mode: Runtime['mode'];
   /** The user's own servers, which keep the lock's keys. Default: ours do. */
@@ -78,8 +78,8 @@ export const keyPrefixOf = (deployment: Deployment, project: string): string => 
 };
 
 /**
- * Environment variables for the processes that compete for the lock. Certificate authorities are
- * passed for external servers only: loading them costs each process 0.2 s on a slow machine.
+ * Environment variables for the contenders. Certificate authorities are passed for external servers
+ * only: loading them costs each process 0.2 s on a slow machine.
  */
 export const contenderEnvironment = ({ usersServers }: Deployment): NodeJS.ProcessEnv => {
   const { NODE_EXTRA_CA_CERTS } = process.env;

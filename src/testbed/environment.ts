@@ -1,8 +1,7 @@
 /**
- * Builds what the user's lock (a *custom lock*) needs to run: its environment variables, the name
- * of its lock, and the servers on which the test can look that lock up. A program inherits only a
- * fixed list of variables, plus those of `--env`, so that no secret or production address reaches
- * it by accident.
+ * Builds what a custom lock needs to run: its environment variables, the name of its lock, and the
+ * servers on which the test can look that lock up. A program inherits only a fixed list of
+ * variables, plus those of `--env`, so that no secret or production address reaches it by accident.
  */
 
 import { grantsNeeded } from '../history/quorum.ts';
@@ -80,8 +79,7 @@ const directServersOf = (cluster: Cluster): OpenServer[] =>
   });
 
 /**
- * Adapts the lock's *traits*, which a first exploring run has found, to this run's lock name. That
- * name may differ from the first run's.
+ * Adapts the lock's traits to this run's lock name, which may differ from that of the preflight.
  */
 const traitsFor = (traits: LockTraits, on: CustomLock['on'], lockName: string): LockTraits => {
   // A `confined` lock uses exactly the key that it is given. On an unknown kind of server (`other`)
@@ -102,8 +100,8 @@ export interface ProgramContext {
 }
 
 /**
- * What a competing process needs to run the user's lock. `on` is the arrangement of servers, such
- * as `sentinel`. The caller adds `copy`, the folders and ports of each instance.
+ * What all contenders need to run the user's lock. The caller adds the folders and ports of each
+ * instance.
  */
 export const assignCustomLock = (
   { source, on, traits }: Omit<CustomLock, 'traits'> & { readonly traits?: LockTraits },

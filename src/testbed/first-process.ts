@@ -13,8 +13,8 @@ export interface FirstProcess {
   readonly name: string;
   /**
    * Why SIGTERM would not reach the application, as a clause. Undefined if it would, or if the
-   * system does not tell. Some programs show it only when they get the signal, so `mayEnd` allows to
-   * try that on an idle instance.
+   * system does not tell. Some programs show it only when they get the signal, so `mayEnd` allows
+   * trying that on an idle instance.
    */
   whyDeaf(options?: { readonly mayEnd?: boolean }): Promise<string | undefined>;
   /** What to change if it is deaf, as a sentence. */
@@ -38,7 +38,6 @@ const deafShellAt = (pid: number): string | undefined => {
   }
 };
 
-/** A first process that runs on this machine. */
 export const localProcess = (pid: number): FirstProcess => ({
   name: `process ${pid}`,
   async whyDeaf() {

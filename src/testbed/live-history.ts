@@ -1,10 +1,9 @@
 /**
- * The *history*, the file with every event of a run, while that run goes on. Several processes
- * append to it. The main process (the conductor) uses this class to write its own lines, and to
- * follow those of all writers.
+ * The history of a run that is still going on. Several processes append to it. The conductor uses
+ * this class to write its own lines, and to follow those of all writers.
  *
- * A program of the user may report its critical sections (*holds*) in a second file, the *work
- * log*. Those reports are copied into the history.
+ * A program of the user may report its holds in a second file, the *work log*. Those reports are
+ * copied into the history.
  */
 
 import { Tail } from '../history/tail.ts';
@@ -27,14 +26,11 @@ export interface LiveHistoryOptions {
 export class LiveHistory implements Disposable {
   readonly file: string;
   readonly clock: Clock;
-  /** Writes the lines of the main process. */
   readonly writer: HistoryWriter;
-  /** Passes new events to listeners. `look` makes it read the file. */
   readonly watch: Watch;
   readonly #tail: Tail;
   readonly #work: WorkLog | undefined;
 
-  /** `begin` is the history's first line, which describes the run. */
   constructor({ file, clock, workLog, isReentrant }: LiveHistoryOptions, begin?: Begin) {
     this.file = file;
     this.clock = clock;
@@ -42,8 +38,8 @@ export class LiveHistory implements Disposable {
     this.#tail = new Tail(file);
     this.watch = new Watch(() => this.#tail.read(), begin);
     if (workLog === undefined) return;
-    // `witness` names the evidence of holds. `events` is the work log. With any other, such as the
-    // program's log, holds arrive through `workLog.record`, and the file is not polled.
+    // The witness `events` is the work log. With any other witness, holds arrive through
+    // `workLog.record`, and the file is not polled.
     const hasOtherWitness = (begin?.witness ?? 'events') !== 'events';
     const work = new WorkLog({
       file: workLog,
@@ -77,7 +73,7 @@ export class LiveHistory implements Disposable {
     });
   }
 
-  /** Records holds that the test has seen in another way, such as in the program's requests. */
+  /** Records holds that the test has seen in another way, such as in the program's queries. */
   get workLog(): Pick<WorkLog, 'record' | 'note' | 'inside'> {
     if (!this.#work) throw new Error('this history has no work log');
     return this.#work;
@@ -93,7 +89,7 @@ export class LiveHistory implements Disposable {
    * proves that it has lasted until now.
    */
   async workDone(limit: Millis, signal: AbortSignal): Promise<void> {
-    // `inside` is a snapshot of the numbers of the open holds.
+    // `inside` returns a copy of the numbers of the open holds.
     const openAtStart = this.#work?.inside ?? new Set();
     const isDone = (): boolean =>
       ![...(this.#work?.inside ?? [])].some((hold) => openAtStart.has(hold));

@@ -1,7 +1,7 @@
 /**
- * A pool of the Node.js processes in which contenders, the competitors for the lock, run. Starting
- * such a process takes longer than most of what it does, so the runs of one command reuse them. A
- * process is kept only if it reports that nothing is left of its last run.
+ * A pool of the Node.js processes in which contenders run. Starting such a process takes longer
+ * than most of what it does, so the runs of one command reuse them. A process is kept only if it
+ * reports that nothing is left of its last run.
  */
 
 import { type ChildProcess, fork } from 'node:child_process';
@@ -20,10 +20,7 @@ export interface NodeStart extends HostOptions {
   readonly environment: NodeJS.ProcessEnv;
 }
 
-/**
- * The *mark* of each process: a number that all its descendants inherit, by which they can be found
- * and ended. A process keeps its mark between runs.
- */
+/** A process keeps its family mark between runs. */
 const marks = new WeakMap<ChildProcess, string>();
 
 export const markOf = (child: ChildProcess): string | undefined => marks.get(child);
@@ -40,8 +37,8 @@ export class NodeProcesses implements AsyncDisposable {
 
   /**
    * Returns a waiting process, or else a new one. The most recently used one has most of its code
-   * compiled. `controls` is the file with a clock offset, and is set if a fault will move the
-   * contender's clock. That needs a new process, which replaces `Date` at its start.
+   * compiled. A contender whose clock a fault will move (`controls`) needs a new process, which
+   * replaces `Date` at its start.
    */
   take(start: NodeStart): ChildProcess {
     const latest = start.controls === undefined ? [...this.#idle].at(-1) : undefined;
@@ -74,7 +71,7 @@ export class NodeProcesses implements AsyncDisposable {
 
   /**
    * Starts up to `count` processes for later runs, one at a time, until the result is disposed of.
-   * The preflight, the first run of a command, leaves a CPU free for that.
+   * The preflight leaves a CPU free for that.
    */
   startSpares(project: string, count: number): Disposable {
     let remaining = count;
@@ -107,7 +104,7 @@ export class NodeProcesses implements AsyncDisposable {
     const output = openSync(log, 'a');
     const mark = newMark();
     try {
-      // `detached` gives it a process group: Ctrl-C then reaches only the main process, and a fault
+      // `detached` gives it a process group: Ctrl-C then reaches only the conductor, and a fault
       // can signal the whole group. The argument only labels the process with its run, so that
       // leftovers can be found.
       const runLabel = markFor(project);

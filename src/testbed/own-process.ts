@@ -1,11 +1,9 @@
 /**
- * Hosts a contender, one competitor for the lock, in a Node.js process of its own. That is needed
- * when the lock runs inside the contender, as a built-in lock or a JavaScript module does, because
- * a pause or a kill must hit that lock and no other.
+ * Hosts a contender in a Node.js process of its own. That is needed when the lock runs inside the
+ * contender, as a built-in lock or a JavaScript module does, because a pause or a kill must hit
+ * that lock and no other.
  *
- * A module may start further processes. Together they are the contender's *family*, and those that
- * have left its process group are *strays*. Strays are found by a *mark*, a number that they
- * inherit. Signals go to the whole family.
+ * A module may start further processes, so signals go to its whole process family.
  */
 
 import type { ChildProcess } from 'node:child_process';
@@ -20,7 +18,6 @@ export class OwnProcess implements ContenderHost {
   /** The contender runs a module of the user, which may start processes outside its group. */
   #hasFamily = false;
   #isKilled = false;
-  /** The processes outside its group that a fault has stopped. */
   #stoppedStrays: readonly number[] = [];
 
   constructor(start: NodeStart, processes: NodeProcesses, listener: HostListener) {
@@ -73,7 +70,7 @@ export class OwnProcess implements ContenderHost {
     if (group === undefined) return;
     if (signal === 'SIGKILL') this.#isKilled = true;
     // The search stops each stray that it finds, so that none can fork meanwhile. Its result has
-    // the group as a negative id. SIGCONT needs no search: it goes to those that were stopped.
+    // the group as a negative id. SIGCONT needs no search: it goes to the strays that were stopped.
     const searchesForStrays = this.#hasFamily && signal !== 'SIGCONT';
     const strays = searchesForStrays
       ? stopFamily({ mark: markOf(this.#child), group }).filter((pid) => pid > 0)

@@ -1,6 +1,5 @@
 /**
- * Finds mistakes in the placeholders of the user's command and options before anything starts. A
- * placeholder such as `{host}` or `{listen}` stands for a value that only the test knows. For
+ * Finds mistakes in the placeholders of the user's command and options before anything starts. For
  * example, this warns that `{lisen}` is probably `{listen}`, and refuses a program that is never
  * told the address of its server.
  */
@@ -111,7 +110,6 @@ export const nearMisses = (
 ): string[] => {
   const hasUsersServers = on === 'other';
   const hasDefaultServer = !hasUsersServers || servers.length === 1;
-  // The `--env` values, split into plain variables and the files that `@path` names.
   const templates = templatesOf(environment, hasUsersServers);
   const known = [
     'listen',

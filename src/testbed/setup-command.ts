@@ -1,7 +1,7 @@
 /**
  * Runs the user's `--setup` command, which prepares fresh servers, for example by creating tables.
  * It gets the same variables as the user's program. It reaches the servers directly, and not
- * through the proxy that records requests, so the run's history has none of its requests.
+ * through the proxy, so the run's history has none of its queries.
  */
 
 import { appendFileSync } from 'node:fs';
@@ -82,11 +82,11 @@ export const setupOf = (script: string, program: UsersProgram, context: SetupCon
   limit: context.limit,
   async run() {
     const { cluster, servers, copy, dump, emptinessTo } = context;
-    // `withoutLinks` gives addresses that bypass the proxies in which faults act.
     const shellWith = (tlsSigns?: Map<string, ReadonlySet<TlsSign>>): Promise<Shell> =>
       openShell(program, copy, '--setup', (open) => withoutLinks(cluster, servers, open, tlsSigns));
     const command = async (): Promise<void> => {
-      // It has a shell of its own, so that the connections of the stores are not taken for its own.
+      // The command gets a separate shell, so that the connections of the stores are not taken for
+      // its connections.
       const tlsSigns = new Map<string, ReadonlySet<TlsSign>>();
       await using shell = await shellWith(tlsSigns);
       await runCommand(script, shell, context).catch((error: unknown) => {
@@ -99,7 +99,6 @@ export const setupOf = (script: string, program: UsersProgram, context: SetupCon
     const watching =
       emptinessTo && stores.sql && noteWhileEmpty(emptinessTo, stores.sql, end.signal);
     try {
-      // `fill` loads an earlier dump through these database clients, or else runs the command.
       await (dump ? dump.fill(stores, command) : command());
     } finally {
       end.abort();

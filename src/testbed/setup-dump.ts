@@ -1,7 +1,7 @@
 /**
- * Saves time on a slow `--setup`, the user's command that creates the tables and rows. The
- * migrations of an application may take longer than its test, and every run has fresh servers. So a
- * slow setup runs only once, and later runs load a dump of the database that it has made.
+ * Saves time on a slow `--setup`. The migrations of an application may take longer than its test,
+ * and every run has fresh servers. So a slow setup runs only once, and later runs load a dump of
+ * the database that it has made.
  */
 
 import { type Clock, clockFrom, type Millis, nanosToMillis } from '../model/time.ts';
@@ -38,7 +38,7 @@ export class SetupDump {
    * instead. That costs only time, so such a failure is not reported.
    */
   async fill(stores: Stores, setup: () => Promise<void>): Promise<void> {
-    const { sql } = stores; // the client of the SQL database, if the run has one
+    const { sql } = stores;
     if (sql && this.#statements) return await sql.load(this.#statements).catch(setup);
     // Only the first run tries to make a dump.
     if (!sql || !this.#isFirst) return await setup();

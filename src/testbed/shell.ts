@@ -1,7 +1,7 @@
 /**
- * Runs the user's shell commands, such as `--setup`, `--load` and `--verify`, from the main
- * process. A command gets the same variables and placeholders (`{host}`, `{listen}`) as one
- * instance (*copy*) of the user's program. Whatever it has started is ended with it.
+ * Runs the user's shell commands, such as `--setup`, `--load` and `--verify`, from the conductor. A
+ * command gets the same variables and placeholders (`{host}`, `{listen}`) as one instance of the
+ * user's program. Whatever it has started is ended with it.
  */
 
 import { spawn } from 'node:child_process';
@@ -49,7 +49,7 @@ interface ScriptOptions {
   readonly startsWhen?: (() => Promise<void>) | undefined;
   /** How many characters are kept from the end of its output. Default: 65,536. */
   readonly keptOutput?: number;
-  /** They are added to the instance's variables, or replace some of them. */
+  /** These variables are added to the instance's variables, or replace some of them. */
   readonly variables?: Readonly<Record<string, string>> | undefined;
 }
 
@@ -109,8 +109,8 @@ const runScript = async (
 };
 
 /**
- * Addresses that reach the servers without any fault. Plain relays on 127.0.0.1 take the place of
- * the *links*, the proxies in which network faults act.
+ * Addresses that reach the servers without any fault. Plain forwarders on 127.0.0.1 take the place
+ * of the links.
  * @param tlsSigns gets what the latest connection to each server has shown of TLS
  */
 export const withoutLinks = async (
@@ -157,7 +157,6 @@ export const openShell = (
 ): Promise<Shell> =>
   openTogether(async (open, close) => {
     const servers = await serversOf(open);
-    // How programs address this kind of server: its URLs, and variables such as REDIS_URL.
     const clients = clientsOf(on);
     if (!clients) throw new Error(`${on} has no clients`);
     const addresses = await clients.addresses(servers, open);

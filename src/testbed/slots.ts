@@ -1,6 +1,7 @@
 /**
  * A counting semaphore. It lets a limited number of tasks go on at once, in the order in which they
  * asked. For example, it keeps parallel runs from starting more programs than the CPUs can serve.
+ * Unlike `p-limit`, it hands out slots that `using` frees, and lets urgent tasks go first.
  */
 
 export class Slots {
@@ -16,10 +17,7 @@ export class Slots {
     return this.#urgent.length + this.#waiting.length > 0;
   }
 
-  /**
-   * Waits for a slot. Disposing of the result frees it. An urgent task goes before all that are
-   * not.
-   */
+  /** Waits for a slot. Disposing of the result frees it. */
   async take(isUrgent = false): Promise<Disposable> {
     if (this.#free > 0) {
       this.#free -= 1;

@@ -1,10 +1,9 @@
 /**
  * Reads and resets the data on a run's servers, for the test of an application's data. That test
- * saves the data that `--setup` has left, restores it before each experiment, and compares
- * fingerprints (checksums) to tell whether a request has changed anything.
+ * saves the data that `--setup` has left, restores it before each trial, and compares fingerprints
+ * (checksums) to tell whether a request has changed anything.
  *
- * A *store* is the client that does this for one PostgreSQL, MySQL or Redis server. Whatever cannot
- * be done ends in a StoreError with the reason, such as a denied permission.
+ * Whatever cannot be done ends in a StoreError with the reason, such as a denied permission.
  */
 
 import { plainName } from '../history/queries/sql-names.ts';
@@ -34,7 +33,7 @@ export class StoreError extends InfrastructureError {}
 
 /** A fault may have frozen the server, and a trial must not wait long for its list of locks. */
 const BLOCKED_LIMIT: Millis = 2_000;
-/** One of several Redis counts as down if it is silent for this long. */
+/** One of several Redis servers counts as down if it is silent for this long. */
 const SILENCE_LIMIT: Millis = 2_000;
 
 /** Runs an action on a server's store, and names the action and the server if it fails. */

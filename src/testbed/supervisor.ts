@@ -1,9 +1,6 @@
 /**
- * Talks to a run's *supervisor*: the one Node.js process that runs all contenders of a run whose
- * lock is a program of the user. Each contender, such as `c1`, is an object in that process, and
- * starts the program as a child. That saves one Node.js process for each contender.
- *
- * This file runs in the main process (the conductor). contender/supervisor.ts is the other end.
+ * The conductor's end of a run's supervisor, whose other end is contender/supervisor.ts. Sharing
+ * one supervisor saves a Node.js process for each contender.
  */
 
 import type { ChildProcess } from 'node:child_process';
@@ -114,7 +111,6 @@ export class Supervisor implements AsyncDisposable {
 
 interface SupervisedOptions extends Pick<HostOptions, 'container'> {
   readonly pid: number | undefined;
-  /** The mark that all processes of its program inherit, by which they can be found. */
   readonly mark: string;
   readonly send: (message: Extract<ToSupervisor, { readonly type: 'to' }>['said']) => void;
   readonly listener: HostListener;
@@ -158,7 +154,6 @@ class Supervised implements ContenderHost {
 
   get supervision(): Supervision {
     return {
-      // Together these tell a fault whether it is normal to find no running process.
       isSuspended: this.#stoppedStrays !== undefined,
       mayAwaitStart: (this.group === undefined && !this.container) || this.#runsOnce,
     };

@@ -1,7 +1,7 @@
 /**
  * What all runs of one command share, to save time: idle Node.js processes, limits on how much
- * starts at once, and the dump of a slow `--setup`. Each run has a *test bed* of its own, with
- * fresh servers. Programs and modules of the user never outlive their run.
+ * starts at once, and the dump of a slow `--setup`. Each run has a test bed of its own, with fresh
+ * servers. Programs and modules of the user never outlive their run.
  */
 
 import { OtherDatabases } from './database-guard/other-databases.ts';
@@ -10,9 +10,7 @@ import { SetupDump } from './setup-dump.ts';
 import { Slots } from './slots.ts';
 
 export class TestbedPool implements AsyncDisposable {
-  /** Processes that each run one competitor for a built-in lock or a module. */
   readonly contenders = new NodeProcesses('main');
-  /** Processes that each start and watch all instances of the user's program in one run. */
   readonly supervisors = new NodeProcesses('supervisor');
   /**
    * Limits how many test beds start at once. A start needs a CPU most of the time, while a run that

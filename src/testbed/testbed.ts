@@ -1,11 +1,7 @@
 /**
- * A *test bed* is everything that one run needs to be running: the servers, and the *contenders*,
- * the processes that compete for the lock. Each contender reaches a server through the *proxy*, a
- * proxy that records requests, and then through a *link*, a Toxiproxy proxy in which network faults
- * act.
- *
- * `open` starts all of it, `assign` tells the contenders what to do, and disposing ends it. A
- * *copy* is an instance of the user's program. See README.md in this folder.
+ * The test bed of one run. Each contender reaches a server through the proxy, and then through a
+ * link. `open` starts everything, `assign` tells the contenders what to do, and disposing ends it
+ * all.
  */
 
 import { join } from 'node:path';
@@ -138,7 +134,6 @@ export class Testbed implements AsyncDisposable {
   readonly cluster: Cluster;
   readonly contenders: Contenders;
   readonly proxy: QueryProxy;
-  /** The HTTP servers behind `WORK_URL`, which a program calls in place of its real work. */
   readonly work = new WorkAddresses();
   readonly #options: TestbedOptions;
   /** The folders and ports of each contender's instance. Undefined for a built-in lock. */
@@ -191,9 +186,7 @@ export class Testbed implements AsyncDisposable {
   static async open(options: TestbedOptions): Promise<Testbed> {
     const { runtime, servers, history, origin, signal, doing, program } = options;
     const plan = withDataServer(servers, program?.source.data);
-    // `watch.look` reads the history's new lines, and is called whenever somebody has written one.
     const { writer, clock, watch } = history;
-    // Hands out a folder and free ports to each instance of the user's program.
     const resources = program && new CopyResources(program, runtime.project);
     let containers: Containers | undefined;
     let databaseGuard: DatabaseGuard | undefined;
@@ -275,8 +268,8 @@ export class Testbed implements AsyncDisposable {
   }: LockTask): Promise<void> {
     const { history, origin, signal, pool, clockSteps } = this.#options;
     const serversFor = (name: string): LockServers => this.proxy.proxied(name, linksFor(name));
-    // Whether a contender's process may be reused by the next run. Not with a replaced clock, and
-    // not with a user's lock: a module would stay loaded, with all that it remembers.
+    // The next run may reuse a contender's process, unless its clock was replaced or it has run a
+    // user's lock. A module would stay loaded, with all that it remembers.
     const mayStay = pool !== undefined && !clockSteps && !customLock;
     const copies = this.#copies;
     for (const name of this.#options.proxy.contenders) {

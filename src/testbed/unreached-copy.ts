@@ -1,8 +1,8 @@
 /**
- * Checks that signals reach an instance (*copy*) of the user's program. With a command such as
- * `docker run`, a daemon starts the real program, and our signals reach only the client. Every pause
- * and kill would then test nothing, so such a program is refused. Docker's own client shows that at
- * the instance's first request, and any other daemon at the first kill.
+ * Checks that signals reach an instance of the user's program. With a command such as `docker run`,
+ * a daemon starts the real program, and our signals reach only the client. Every pause and kill
+ * would then test nothing, so such a program is refused. Docker's own client shows that at the
+ * instance's first query, and any other daemon at the first kill.
  */
 
 import { pause, until } from '../model/deadline.ts';
@@ -42,9 +42,9 @@ const containerClientsIn = (groups: readonly number[]): number[] => {
 };
 
 /**
- * Call this when an instance has sent a request. If none of its processes has a connection, and one
- * of them runs a container, that container has sent the request. The containers of all instances
- * are then asked to end, which a kill of their clients would not achieve.
+ * Call this when an instance has sent a query. If none of its processes has a connection, and one
+ * of them runs a container, that container has sent the query. The containers of all instances are
+ * then asked to end, which a kill of their clients would not achieve.
  * @throws BypassError
  */
 export const checkNoContainer = async (copy: string, instances: Instances): Promise<void> => {

@@ -36,9 +36,8 @@ export const serverNamesOf = (usersServers: UsersServers | undefined): readonly 
     : (usersServers?.servers.map(({ name }) => name) ?? []);
 
 /**
- * A *link* is a proxy in front of a server, in which network faults act. Usually each client has
- * its own. But a command with the placeholder `{announce}` gives its server the address of one
- * link. The server passes that on to all clients, so they share the link.
+ * Usually each client has its own link. But a command with the placeholder `{announce}` gives its
+ * server the address of one link. The server passes that on to all clients, so they share the link.
  */
 export const sharesLinks = (usersServers: UsersServers | undefined): boolean =>
   usersServers?.kind === 'commands' &&

@@ -1,8 +1,8 @@
 /**
- * Follows a run's *history*, the file with all its events, while several processes append to it. It
- * keeps a summary of the run (`RunState`) up to date, tells listeners of each event, and lets a
- * step of a scenario wait for one, such as "c1 enters the critical section". Events are always
- * handled in the order of the file.
+ * Follows a run's history while several processes append to it. It keeps a summary of the run
+ * (`RunState`) up to date, tells listeners of each event, and lets a step of a scenario wait for
+ * one, such as "c1 enters the critical section". Events are always handled in the order of the
+ * file.
  */
 
 import { RunState } from '../history/run-state.ts';
@@ -14,9 +14,8 @@ import type { Millis } from '../model/time.ts';
 type Listener = (event: HistoryEvent) => void;
 
 /**
- * Bounds the memory of a long run that never calls `mark`. At twice this number of events, those of
- * the recording proxy (the writer `PROXY`) and the oldest are dropped, so `next` no longer finds
- * them.
+ * Bounds the memory of a long run that never calls `mark`. At twice this number of events, the
+ * proxy's events and the oldest events are dropped, so `next` no longer finds them.
  */
 const KEPT_EVENTS = 50_000;
 
@@ -39,10 +38,7 @@ export class Watch {
    */
   #sinceMark: HistoryEvent[] = [];
 
-  /**
-   * `read` returns the events that were written since its last call. `begin` is the history's first
-   * line, which describes the run.
-   */
+  /** `read` returns the events that were written since its last call. */
   constructor(read: () => HistoryEvent[], begin?: Begin) {
     this.#read = read;
     this.run = new RunState(begin);

@@ -7,7 +7,10 @@
 import { type ProjectFiles, packageSectionIn } from '../../testbed/project-files.ts';
 import { dependenciesIn, isNodeService, isSpringBoot } from './dependencies.ts';
 
-/** A step that creates tables. Making a migration file, or seeding, is none. */
+/**
+ * Matches a step that creates tables. Unlike `SETUP_COMMAND` in `stack/purposes.ts`, it matches
+ * neither seeding nor making a migration file, since those leave the database without tables.
+ */
 const MIGRATES =
   /(?<!make|[\w/]-)\b(migrate\b(?!:(make|create|generate|rollback|undo|down))|migrations?:(run|up|latest)\b|db:(prepare|setup|push|schema:load)\b|db (push|upgrade)\b|alembic\b.* upgrade\b|create[-_](db|tables)\b|ecto\.setup\b|(flyway|liquibase|dbmate)\b|goose\b.* up\b)/;
 
@@ -99,7 +102,8 @@ const ownMigration = (files: ProjectFiles, python: Python): string | undefined =
 /** The command that creates the tables, by the conventions of the project's framework. */
 export const migrationIn = (files: ProjectFiles, python: Python): string | undefined => {
   const managePy = managePyIn(files);
-  // Below the application of another framework, it belongs to a tool or to a second service.
+  // In a subfolder of another framework's project, `manage.py` belongs to a tool or to a second
+  // service.
   const isOtherFramework = files.has('bin/rails') || isNodeService(files) || isSpringBoot(files);
   const isDjango = managePy === 'manage.py' || (managePy !== undefined && !isOtherFramework);
   if (isDjango) return `${python.prefix}${python.program} ${managePy} migrate`;
@@ -112,7 +116,10 @@ export const migrationIn = (files: ProjectFiles, python: Python): string | undef
   return nodeMigration(files) ?? ownMigration(files, python);
 };
 
-/** It ends with its line, so that a command with a variable of a Makefile is not cut in two. */
+/**
+ * A match must reach the end of its line, so that a command with a variable of a Makefile is not
+ * cut in two.
+ */
 const COMPOSE_CALL =
   /docker[ -]compose(?: -f \S+)* (run|exec)(?: -[\w-]+)* ([\w.-]+) ([^\n`#|$&;<\\]+)(?=[`#]|$)/gm;
 const UNDOES = /\b(down|zero|reset|fresh|drop|test)\b|--(fake|check|plan)|migrate dev/;
@@ -125,7 +132,7 @@ export interface ComposeCall {
 
 /**
  * The commands that the team has written down for this service, in lines such as
- * `docker compose run --rm web ./shop migrate`. Those that destroy data are left out.
+ * `docker compose run --rm web ./shop migrate`. Commands that destroy data are left out.
  */
 export const documentedCalls = (text: string, service: string): ComposeCall[] =>
   [...text.matchAll(COMPOSE_CALL)]

@@ -1,6 +1,6 @@
 /**
- * The child's side of `ChildProgram` (child-program.ts). The parent sends numbered requests over
- * Node's IPC channel, and this answers each with a result or an error.
+ * The child's side of `ChildProgram`. The parent sends numbered orders over Node's IPC channel, and
+ * the child answers each with a result or an error.
  */
 import { messageOf, RedlockChaosError, UsageError } from '../../model/errors.ts';
 import type { ChildCall, FromChild } from './child-program.ts';
@@ -15,19 +15,14 @@ export const sayToParent = (say: string): void => send({ say });
 
 /**
  * A test runner shows nothing but an error's message, so all advice in our own errors is put into
- * it. `sentence` says what happened and what to try, and `choices` lists the options to which that
- * advice refers.
+ * it.
  */
 const completeMessage = (error: unknown): string =>
   error instanceof RedlockChaosError
     ? [error.sentence, ...error.choices.map((choice) => `  ${choice}`)].join('\n')
     : messageOf(error);
 
-/**
- * Answers every request of the parent with the result of `answerTo`. Its parameter is typed `never`
- * so that a handler for any type of request fits. `isUsage` lets the parent throw the same class of
- * error again.
- */
+/** The parameter of `answerTo` is typed `never`, so that a handler for any type of order fits. */
 export const answerCalls = (answerTo: (request: never) => Promise<unknown>): void => {
   process.on('message', async ({ id, request }: ChildCall) => {
     try {

@@ -1,7 +1,6 @@
 /**
- * The interface through which a run operates the user's application when that runs in the
- * containers of its own compose file, and through which the user's commands reach the services of
- * any `--stack`. `docker/application/` implements it.
+ * The interfaces through which a run operates an application in containers, and through which the
+ * user's commands reach the services of a stack. `docker/application/` implements them.
  */
 
 import type { Readable } from 'node:stream';
@@ -18,8 +17,8 @@ export interface InstanceOptions {
   /** Which instance of that service it is, from 1. */
   readonly number: number;
   /**
-   * By the name of its service, the address on this machine to which the host names of a server
-   * lead. The instance reaches any other service directly.
+   * For each server's service, the address on this machine to which its host names lead. The
+   * instance reaches any other service directly.
    */
   readonly servers: ReadonlyMap<string, Address>;
   /** Ports on this machine's 127.0.0.1, which the instance finds at the same address. */
@@ -30,15 +29,15 @@ export interface InstanceOptions {
    * chosen one.
    */
   readonly entrance?: { readonly port: number; readonly inside?: number | undefined } | undefined;
-  /** They replace the service's own variables of the same names. */
+  /** These variables replace the service's own variables of the same names. */
   readonly variables: Variables;
-  /** The file to which everything that it prints is appended. */
+  /** The file to which everything that the instance prints is appended. */
   readonly output: string;
 }
 
 /** One instance of a service. Its actions take effect in the order in which they are asked for. */
 export interface InstanceContainer {
-  /** As the engine has last confirmed it. */
+  /** The state that the engine has last confirmed. */
   readonly state: 'running' | 'paused' | 'ended';
   /** How often it has been started. */
   readonly starts: number;
@@ -56,7 +55,7 @@ export interface InstanceContainer {
   /** Sends the stop signal of its service or image to its first process. */
   terminate(): Promise<void>;
   /**
-   * Why that process drops the stop signal, as a clause. Undefined if it has a handler.
+   * Why the first process drops the stop signal, as a clause. Undefined if it has a handler.
    * @param mayEnd whether the signal may be sent to find out
    */
   whyDeaf(mayEnd: boolean): Promise<string | undefined>;
@@ -87,7 +86,6 @@ export interface CommandContext {
 }
 
 export interface Application {
-  /** Its compose file. */
   readonly project: Project;
   /** The name and the port of each server, as the application knows them. */
   readonly servers: readonly Address[];

@@ -1,8 +1,7 @@
 /**
  * Runs one of our own programs, such as the host of a test's servers, as a child process to which
- * this process sends requests. The child answers them with `answerCalls` (answer-calls.ts). When
- * this process ends, even by a crash, the channel closes, and the child removes what it has
- * started.
+ * this process sends orders. The child answers them with `answerCalls` (answer-calls.ts). When this
+ * process ends, even by a crash, the channel closes, and the child removes what it has started.
  */
 import { type ChildProcess, fork } from 'node:child_process';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
@@ -30,7 +29,6 @@ const KEPT_OUTPUT_CHARACTERS = 2_000;
 export interface ChildProgramOptions {
   /** If set, the child has no terminal, and may outlive this process (see `release`). */
   readonly detached?: boolean;
-  /** Called with each line that the child wants to show to the user. */
   readonly say?: (line: string) => void;
 }
 
@@ -80,7 +78,7 @@ export class ChildProgram implements AsyncDisposable {
   }
 
   /**
-   * Sends a request, and resolves to the child's answer.
+   * Sends an order, and resolves to the child's answer.
    * @throws UsageError or InfrastructureError, as the child did
    */
   call<Answer>(request: object): Promise<Answer> {
@@ -133,7 +131,7 @@ export class ChildProgram implements AsyncDisposable {
     if (this.#child.connected) this.#child.disconnect();
   }
 
-  /** Resolves when it has removed what it started, and has ended. */
+  /** Resolves when the child has removed what it started, and has ended. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.#keepAlive(true);
     this.release();

@@ -140,7 +140,7 @@ export const connectionsFromProc = (leaders: readonly number[]): GroupConnection
 /** `n127.0.0.1:50000->127.0.0.1:6379`, `n[::1]:50000->[::1]:6379` */
 const REMOTE = /->\[?(?:::ffff:)?(.*?)\]?(:\d+)$/;
 
-/** The same as `connectionsFromProc`, by way of `lsof`. Undefined if that is not installed. */
+/** Asks `lsof` where there is no /proc. Undefined if `lsof` is not installed. */
 export const fromLsof = async (
   leaders: readonly number[],
 ): Promise<GroupConnections | undefined> => {

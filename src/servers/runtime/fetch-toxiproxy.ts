@@ -1,7 +1,7 @@
 /**
- * Installs toxiproxy-server into our cache folder, for `redlock-chaos setup`. Runs without Docker
- * need this proxy to inject network faults, and Linux distributions have no package of it. The
- * released program is downloaded, or built with Go if that fails.
+ * Installs toxiproxy-server into our cache folder, for `redlock-chaos setup`. Local mode needs it,
+ * and Linux distributions have no package of it. The released program is downloaded, or built with
+ * Go if that fails.
  */
 import { execFile } from 'node:child_process';
 import { chmodSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';

@@ -59,7 +59,7 @@ const PACKAGES: Readonly<Record<string, Readonly<Partial<Record<Install, string>
   'zookeeper.jar': { 'apt-get install': 'libzookeeper-java' },
 };
 
-/** Pairs of a program and its download page. Each kind of server (a layout) lists its own. */
+/** Pairs of a program and its download page. */
 const DOWNLOADS = LAYOUTS.flatMap(({ downloads = {} }) => Object.entries(downloads));
 
 /** What to do for programs of which no system has a package. */

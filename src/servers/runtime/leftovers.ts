@@ -1,11 +1,7 @@
 /**
- * Finds and removes what test runs have left behind when their process was killed: contenders (the
- * processes that compete for the lock), temporary folders, and Docker's containers, networks and
- * volumes.
- *
- * Each of these carries a mark in its command line, name or labels. The mark names the run (its
- * project) and its owner, which is the process that created it. A leftover is removed only if its
- * owner is certainly dead.
+ * Finds and removes the leftovers of runs: contenders, temporary folders, and Docker's containers,
+ * networks and volumes. Each has a mark in its command line, name or labels, which names the run
+ * and its owner. A leftover is removed only if its owner is certainly dead.
  */
 import { until } from '../../model/deadline.ts';
 import type { Millis } from '../../model/time.ts';
@@ -25,7 +21,6 @@ const GONE_LIMIT: Millis = 5_000;
  * One thing that a run has created. A run may have several: contenders, containers and a folder.
  */
 export interface Leftover extends OwnerMark {
-  /** Left on purpose, by `up` or `--keep`. Only `down` removes it. */
   readonly kept: boolean;
   readonly remove: () => Promise<void>;
 }
@@ -47,7 +42,6 @@ const serverHostPidOf = (owner: string): number | undefined => {
   return isHost ? pid : undefined;
 };
 
-/** Ends the process that `up --on` has left beside the servers, if there is one. */
 export const endHost = async ({ owner }: Leftover): Promise<void> => {
   const pid = serverHostPidOf(owner);
   if (pid === undefined) return;
@@ -60,9 +54,8 @@ export const endHost = async ({ owner }: Leftover): Promise<void> => {
 };
 
 /**
- * Reads the mark from a command line. Three kinds of process have the mark of their run as their
- * last argument: a contender (contender/main), the supervisor that starts the user's programs
- * (contender/supervisor), and the shell around each such program, whose script uses
+ * Three kinds of process have the mark of their run as their last argument: a contender, the
+ * supervisor, and the shell around each of the user's programs, whose script uses
  * REDLOCK_CHAOS_START and ends in `exit $?`.
  */
 const markOfContender = (command: string): OwnerMark | undefined =>
@@ -76,9 +69,8 @@ const contenderLeftovers = (): Leftover[] =>
   [...processTable.commands()].flatMap(([pid, command]) => {
     const mark = markOfContender(command);
     const remove = async (): Promise<void> => {
-      // Kills the process group that this process leads, and all descendants of its members.
       endFamily({ group: pid });
-      // `until` polls while it gets undefined. A process that has ended has no start time.
+      // A process that has ended has no start time.
       await until(
         GONE_LIMIT,
         `the instance with process id ${pid} ending`,
@@ -92,7 +84,7 @@ const folderLeftovers = (): Leftover[] =>
   listTempFolders().map(({ path, ...found }) => ({
     ...found,
     remove: () => {
-      removeShortPath(path); // a link to the folder in /tmp, if there is one
+      removeShortPath(path);
       return removeFolder(path);
     },
   }));
@@ -125,9 +117,8 @@ export const cleanUp = async (mode: Runtime['mode']): Promise<string[]> => {
   const dead = (await findLeftovers(mode)).filter(
     ({ kept, owner }) => !kept && ownerState(owner) === 'dead',
   );
-  // First kill the user's programs that these owners started, which have inherited a number derived
-  // from their owner (`marksOf`). No owner is missed, because a run keeps its folder for as long as
-  // its programs may run.
+  // First kill the user's programs that these owners started, which have inherited a family mark.
+  // No owner is missed, because a run keeps its folder for as long as its programs may run.
   const startedSinceBoot = 0; // by default, only processes younger than this one are searched
   for (const owner of new Set(dead.map(({ owner }) => owner))) {
     endFamily({ mark: marksOf(owner) }, startedSinceBoot);

@@ -1,8 +1,8 @@
 /**
- * Identifies the process that created a resource, such as a container or a temporary folder. That
- * process is the resource's owner, and is written into its name or labels as
- * `<host>-<namespace>-<pid>-<start>`. Any later command can then tell whether the owner is still
- * alive, and remove the leftovers of dead runs without touching those of live ones.
+ * Identifies the owner of a resource, such as a container or a temporary folder. The owner is
+ * written into the resource's name or labels as `<host>-<namespace>-<pid>-<start>`. Any later
+ * command can then tell whether the owner is still alive, and remove the leftovers of dead runs
+ * without touching those of live ones.
  */
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -77,10 +77,7 @@ export const ownerInWords = (owner: string): string => {
   return pid === undefined ? 'a process unknown' : `process ${pid} on ${host}`;
 };
 
-/**
- * What the name of a folder, or the command line of a process, says: the run (project) that it
- * belongs to, and its owner.
- */
+/** What the name of a folder, or the command line of a process, says about its run. */
 export interface OwnerMark {
   readonly project: string;
   readonly owner: string;
@@ -88,7 +85,7 @@ export interface OwnerMark {
 
 export const markFor = (project: string): string => `${project}-${thisOwner()}`;
 
-/** Parses a mark that `markFor` made. Undefined if the word is none. */
+/** Parses a mark that `markFor` made. Undefined if the word is not a mark. */
 export const readMark = (word: string): OwnerMark | undefined => {
   const [, project, owner] = /^(redlock-chaos-[0-9a-z]+)-(.+)$/.exec(word) ?? [];
   return project !== undefined && owner !== undefined && OWNER.test(owner)

@@ -21,7 +21,6 @@ const packageRoot = (): string => {
   }
 };
 
-/** How Node starts one of our programs. */
 export interface NodeProgram {
   readonly file: string;
   /** Options for Node. */
@@ -52,14 +51,11 @@ export const packageVersion = (): string =>
   (JSON.parse(readFileSync(join(packageRoot(), 'package.json'), 'utf8')) as { version: string })
     .version;
 
-/**
- * Where the library that steps a server's clock (native/preload.c) is for an architecture. The file
- * may not exist.
- */
+/** The path of the preload library, which may not exist for this architecture. */
 export const preloadPath = (architecture: string): string =>
   join(packageRoot(), 'native', `preload-${architecture}.so`);
 
-/** Where the program of native/guard.c is for an architecture. The file may not exist. */
+/** The path of the program of native/guard.c, which may not exist for this architecture. */
 export const guardPath = (architecture: string): string =>
   join(packageRoot(), 'native', `guard-${architecture}`);
 
@@ -67,10 +63,9 @@ export const guardPath = (architecture: string): string =>
 export const starterFile = (language: string, file: string): string =>
   join(packageRoot(), 'starters', language, file);
 
-/** The compose file that describes all servers that a run can start. */
 export const composePath = (): string => join(packageRoot(), 'docker-compose.yml');
 
-/** The same, parsed by the build. */
+/** Our compose file, as the build has parsed it. */
 export const builtComposePath = (): string => join(packageRoot(), 'dist', 'docker-compose.json');
 
 /** The program of a relay container, from the build. */

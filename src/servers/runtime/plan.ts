@@ -1,23 +1,15 @@
-/**
- * The types for the plan of one run's infrastructure, which a runtime starts as containers (docker
- * mode) or as plain processes (local mode).
- *
- * A plan has nodes, which are the servers, in network namespaces. Each namespace has a Toxiproxy
- * with links. A link is a proxy to one node, on which network faults act. For example, contenders
- * (the processes that compete for the lock) reach redis-1 through the link `contenders>redis-1`.
- */
+/** The types of the plan that a runtime starts for one run. */
 
 import type { Servers } from '../../model/scenario.ts';
 import type { Credentials, Endpoint, NodeRole } from '../../model/topology.ts';
 import type { SetupWait, Stack } from './stack/stack.ts';
 
 /**
- * The port of every Toxiproxy's control API. Not the usual 8474: another program may listen there
- * on all addresses, and so on the loopback addresses of local mode.
+ * The port of every Toxiproxy's control API. It is not the usual 8474, because another program may
+ * listen there on all addresses, and so on the loopback addresses of local mode.
  */
 export const CONTROL_PORT = 18474;
 
-/** A network namespace with its own Toxiproxy. In local mode it is a loopback address. */
 export interface NamespacePlan {
   /**
    * The name of the compose service that owns it. If several namespaces were merged, it is that of
@@ -36,15 +28,11 @@ export interface NamespacePlan {
    * compose file.
    */
   readonly forwards?: readonly Pick<LinkPlan, 'name' | 'port' | 'upstream'>[];
-  /**
-   * The idle container that keeps the namespace alive while its servers are killed. Local mode
-   * needs none.
-   */
+  /** The namespace's idle container. Local mode needs none. */
   readonly owner: ServicePlan;
   readonly toxiproxy: ServicePlan;
 }
 
-/** A link: a proxy of Toxiproxy from one namespace, or from contenders, to one node. */
 export interface LinkPlan {
   /**
    * The source and the target with `>` between them, such as `contenders>redis-1` or
@@ -93,26 +81,20 @@ export interface ServicePlan {
   readonly userCommand?: 'server' | 'task';
 }
 
-/** A server of the run. */
 export interface NodePlan {
   readonly name: string;
   readonly role: NodeRole;
-  /** The name of its network namespace. */
   readonly namespace: string;
   /** The port on which the server itself listens. */
   readonly port: number;
   readonly service: ServicePlan;
-  /**
-   * Whether it runs with native/preload.c: its wall clock can be stepped, its disk slowed, and its
-   * connections redirected through links.
-   */
+  /** Whether the server runs with the preload library. */
   readonly processControls: boolean;
-  /** A program that must be installed, if the node's role does not say which. */
+  /** A program that must be installed, if `role` does not say which. */
   readonly program?: string;
   /**
-   * Set if the node is a service of the user's own compose file (`--stack`), which Docker Compose
-   * starts. Then `port` is that of a proxy to the server. Of `service` only the image is used, for
-   * the idle containers that own the network namespaces of the user's servers.
+   * Set if the node is a service of the stack. Then `port` is that of a forward to the server, and
+   * `service` only provides the image for the idle containers.
    */
   readonly stack?: Stack;
   /** The name of its service in that stack. */
@@ -123,10 +105,7 @@ export interface NodePlan {
   readonly setupWait?: SetupWait;
 }
 
-/**
- * An external server: one that the user already has. Faults act on the links to it, never on the
- * server.
- */
+/** A server that the user already runs. Faults act on the links to it, never on the server. */
 export interface ExternalNode {
   readonly name: string;
   readonly role: NodeRole;
@@ -135,7 +114,6 @@ export interface ExternalNode {
 
 export interface ClusterPlan {
   readonly namespaces: readonly NamespacePlan[];
-  /** The servers to start. */
   readonly nodes: readonly NodePlan[];
   /** The server of `--data`. */
   readonly dataNode?: NodePlan;

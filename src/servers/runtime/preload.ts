@@ -1,20 +1,14 @@
 /**
- * The interface to our preload library (native/preload.c), which is loaded into a process with
- * LD_PRELOAD. It can step that process's wall clock, slow its disk and redirect its connections.
- *
- * The clock's offset and the disk's delay are called process controls. The library reads them from
- * a small file that it maps into memory, with one 64-bit number of nanoseconds for each. So writing
- * to that file changes them while the process runs.
+ * The interface to the preload library. It reads the process controls from a small file that it
+ * maps into memory, with one 64-bit number of nanoseconds for each. So writing to that file changes
+ * them while the process runs.
  */
 import { closeSync, existsSync, openSync, writeFileSync, writeSync } from 'node:fs';
 import { UsageError } from '../../model/errors.ts';
 import { type Millis, millisToNanos } from '../../model/time.ts';
 import { preloadPath } from './package-root.ts';
 
-/**
- * What can be changed while a process runs. The order is that of the file that native/preload.c
- * reads.
- */
+/** The order is that of the file that native/preload.c reads. */
 export const PROCESS_CONTROLS = ['clock', 'fdatasync'] as const;
 export type ProcessControl = (typeof PROCESS_CONTROLS)[number];
 
@@ -78,7 +72,7 @@ export const preloadLibrary = (architecture: string, program: string): string =>
   );
 };
 
-/** As container images name it. */
+/** This machine's architecture, as container images name it. */
 export const OWN_ARCHITECTURE: string = process.arch === 'x64' ? 'amd64' : process.arch;
 
 /**

@@ -1,7 +1,6 @@
 /**
  * Parses Linux's /proc/<pid>/stat, which has a process's state, parent, group, start time and CPU
- * time. Runs use it to see whether a process is running, stopped or dead. The indexes of the fields
- * here are the numbers in proc(5) minus 3.
+ * time. The indexes of the fields here are the numbers in proc(5) minus 3.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { constants } from 'node:os';

@@ -1,10 +1,9 @@
 /**
- * Finds, stops and ends a process family: everything that a program under test has started,
- * including a daemon that has left its process group and lost its parent. A pause or a kill of the
- * program must reach all of them.
+ * Finds, stops and ends a process family, including a daemon that has left its process group and
+ * lost its parent. A pause or a kill of the program must reach every member.
  *
- * Such a process is recognised by a mark, a number of 19 digits that it inherits in two forms,
- * since either may be lost:
+ * A member is recognised by a mark, a number of 19 digits that it inherits in two forms, since
+ * either may be lost:
  * - An environment variable. A daemon may overwrite its environment, and root in a container may
  *   not read that of another user.
  * - The soft limit on file locks, which everybody can read and Linux does not enforce
@@ -32,9 +31,8 @@ export interface Family {
 }
 
 /**
- * The twelve digits with which all marks of one owner begin. The owner is the redlock-chaos process
- * that started the families. The digits come from a hash, and begin with 1 to 8, so that a whole
- * mark has 19 digits and stays below 2^63.
+ * The twelve digits with which all marks of one owner begin. The digits come from a hash, and begin
+ * with 1 to 8, so that a whole mark has 19 digits and stays below 2^63.
  */
 export const marksOf = (owner: string): string =>
   String(
@@ -44,9 +42,7 @@ export const marksOf = (owner: string): string =>
 let ownMarks: string | undefined;
 let lastMark = 0;
 
-/**
- * The mark for a new family: this process's prefix, and a counter. It fits into a limit of 63 bits.
- */
+/** The mark for a new family: this process's prefix, and a counter. */
 export const newMark = (): string => {
   ownMarks ??= marksOf(thisOwner());
   lastMark += 1;
@@ -80,7 +76,7 @@ const hasMark = (pid: number, mark: string): boolean =>
 
 /**
  * The strays of a family: its members that a signal to its process group does not reach. Members
- * are the processes of the group, those with the mark, and all their descendants.
+ * are the processes of the group, the processes with the mark, and all their descendants.
  * @param since Processes that started before this time, in ticks since boot, are not checked for
  *   the mark.
  */

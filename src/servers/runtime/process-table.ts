@@ -1,7 +1,6 @@
 /**
  * Answers questions about the processes of this machine, such as their state, parent and CPU time.
- * Runs use it to confirm that a program is paused or dead, and to find leftovers. There are two
- * implementations: one reads /proc, and the other runs `ps` if there is none (macOS).
+ * There are two implementations: one reads /proc, and the other runs `ps` if there is none (macOS).
  */
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';

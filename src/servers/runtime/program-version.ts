@@ -1,6 +1,6 @@
 /**
  * Finds out the version of a server program that is installed on this machine, by running it with
- * `--version`. The version is checked against what a run needs, and tags the images that we build.
+ * `--version`.
  */
 import { execFile } from 'node:child_process';
 import { readdirSync } from 'node:fs';

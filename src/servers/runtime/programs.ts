@@ -1,7 +1,7 @@
 /**
  * Finds the programs on this machine that a run needs, such as redis-server, and checks that local
- * mode works here. Local mode runs the servers as plain processes instead of containers. The checks
- * come before anything starts, and each error says how to install what is missing.
+ * mode works here. The checks come before anything starts, and each error says how to install what
+ * is missing.
  */
 import { execFile } from 'node:child_process';
 import { accessSync, constants, existsSync, readdirSync, realpathSync } from 'node:fs';
@@ -19,7 +19,6 @@ import { versionOf } from './program-version.ts';
 export const cacheFolder = (part: 'bin' | 'data' | 'own-locks'): string =>
   join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'redlock-chaos', part);
 
-/** Every run without Docker needs these. */
 export const LOCAL_MODE = ['redis-server', 'toxiproxy-server', 'unshare', 'setpriv'] as const;
 
 const pathFolders = (): string[] => (process.env['PATH'] ?? '').split(delimiter);

@@ -1,10 +1,6 @@
 /**
- * The interface through which a test run starts its servers, and kills, pauses or throttles them.
- * It has two implementations: docker mode runs containers, and local mode runs plain processes.
- *
- * A node is one server, such as redis-1. Nodes live in network namespaces, each of which has a
- * Toxiproxy: the proxy on which network faults act. A stack is a set of servers from the user's own
- * compose file.
+ * The interface through which a run starts its servers, and kills, pauses or throttles them.
+ * `docker/runtime.ts` and `local/runtime.ts` implement it.
  */
 import type { Millis } from '../../model/time.ts';
 import type { Address } from '../../model/topology.ts';
@@ -45,7 +41,6 @@ export interface Setup {
 
 export interface Runtime extends AsyncDisposable {
   readonly mode: 'docker' | 'local';
-  /** The name of the run, which is its compose project. */
   readonly project: string;
 
   /**
@@ -77,9 +72,9 @@ export interface Runtime extends AsyncDisposable {
   /** Stops all processes of the server. Local mode uses SIGSTOP for both kinds. */
   pause(node: string, how: PauseKind): Promise<void>;
   resume(node: string, how: PauseKind): Promise<void>;
-  /** Limits it to this share of one CPU; 1 removes the limit. */
+  /** Limits the node to this share of one CPU; 1 removes the limit. */
   throttle(node: string, share: number): Promise<void>;
-  /** The number of periods in which it was throttled. */
+  /** The number of periods in which the node was throttled. */
   throttled(node: string): Promise<number>;
   /**
    * Sets the offset of the node's wall clock, or the delay of its disk. The node must have been
@@ -100,8 +95,8 @@ export interface Runtime extends AsyncDisposable {
   /** The id of the server's process, which changes when it restarts. */
   processId(node: string): Promise<number | undefined>;
   /**
-   * Repeats the stack's setup services, such as migrations, after all its servers have lost their
-   * data. Undefined without a stack.
+   * Repeats the stack's setups after all its servers have lost their data. Undefined without a
+   * stack.
    */
   readonly stackSetup?: Setup | undefined;
   /** The services of the stack, once it has started. */

@@ -1,7 +1,6 @@
 /**
- * Creates and lists the temporary folders of runs. A folder's name says which run it belongs to and
- * which process created it (its owner), so that a later command can remove it if that process was
- * killed.
+ * Creates and lists the temporary folders of runs. A folder's name has the run and its owner, so
+ * that a later command can remove it if the owner was killed.
  */
 import { lstatSync, mkdtempSync, readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,7 +9,6 @@ import { markFor, type OwnerMark, readMark } from './owner.ts';
 
 export interface TempFolder extends OwnerMark {
   readonly path: string;
-  /** Whether the run was left running on purpose, so that only `down` removes the folder. */
   readonly kept: boolean;
 }
 

@@ -21,13 +21,13 @@ const spawnWatchdog = (): ChildProcess => {
     ['-c', SCRIPT, 'redlock-chaos-watchdog', process.execPath, ...options, file, 'clean'],
     {
       cwd: dirname(file),
-      // A session of its own, so that Ctrl-C, a closed terminal or a signal to our process group
-      // does not reach it.
+      // The watchdog gets its own session, so that Ctrl-C, a closed terminal or a signal to our
+      // process group does not reach it.
       detached: true,
       stdio: ['pipe', 'ignore', 'ignore'],
     },
   );
-  child.once('error', () => {}); // no shell, no watchdog: the next run cleans up
+  child.once('error', () => {}); // without a shell, the next run cleans up
   child.unref();
   (child.stdin as Socket).unref();
   return child;

@@ -1,7 +1,4 @@
-/**
- * Carries out the orders of the supervisor, the process that starts and ends the instances of a
- * run, on the container of one instance.
- */
+/** Carries out the supervisor's orders on the container of one instance. */
 
 import { messageOf } from '../../model/errors.ts';
 import type { InstanceContainer } from '../../servers/runtime/application.ts';

@@ -32,7 +32,8 @@ const NEEDS_SHELL = /[;&|<>$`(*\n]|^\s*\w+=/;
 /**
  * A setup needs the application's runtime, so it runs in the first service unless it says where to
  * run. An image may have no shell, so a simple command gets none.
- * @returns the script for this machine, and the advice for a failure if that differs from the user's
+ * @returns the script to run on this machine, and advice for a failure if we have wrapped the
+ * user's command
  */
 export const setupInService = (
   setup: string,

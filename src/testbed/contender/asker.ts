@@ -1,10 +1,6 @@
 /**
- * An *asker* is one thread or job of a contender, a process that competes for the lock. Most
- * contenders have one, which has the contender's name, such as `c1`. A second is called `c1/2`, and
- * shows whether the lock also keeps two threads of one process apart.
- *
- * Each asker writes its own lines into the run's history, and has its own *gates*: the points at
- * which the test can make it wait.
+ * One asker of a contender, with its own gates and its own lines in the history. Most contenders
+ * have a single asker. A second shows whether the lock also keeps two threads of one process apart.
  */
 
 import { HistoryWriter } from '../../history/writer.ts';
@@ -17,9 +13,8 @@ import { Recorder } from './recorder.ts';
 import type { Suspension } from './suspension.ts';
 
 interface AskersRun {
-  /** Tells the main process that the history has a new line. */
+  /** Tells the conductor that the history has a new line. */
   readonly reportLines: () => void;
-  /** Its `over` resolves when no fault pauses the contender. A wait at a gate ends only then. */
   readonly suspension: Suspension;
 }
 
@@ -48,8 +43,7 @@ export class Asker implements Disposable {
   }
 
   /**
-   * Cancels its pending acquire or release. Without `operation`, either one is cancelled. The lock
-   * calls back with the operation that it cancels, which is recorded as `f`.
+   * Cancels its pending acquire or release. Without `operation`, either one is cancelled.
    * @returns whether there was something to cancel
    */
   cancel(operation: Cancellable | undefined): boolean {

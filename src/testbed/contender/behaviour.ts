@@ -1,8 +1,7 @@
 /**
- * How one contender, a process that competes for the lock, behaves in its loop. A scenario has
- * settings for all contenders, and may give single ones a *role* that overrides them. For example,
- * `c1` may hold the lock for longer than its lease. Each `Range` is a span of milliseconds, from
- * which a time is drawn at random.
+ * How one contender behaves in its loop. A story has settings for all contenders, which its `roles`
+ * may override for single contenders. For example, `c1` may hold the lock for longer than its
+ * lease. Each `Range` is a span of milliseconds, from which a time is drawn at random.
  */
 
 import { type Contract, MUTEX } from '../../model/contract.ts';
@@ -12,10 +11,7 @@ import type { Millis } from '../../model/time.ts';
 export interface Behaviour {
   /** How long it stays in the critical section. */
   readonly hold: Range;
-  /**
-   * The same during the *recovery*, the last phase of a run, in which the lock only has to work
-   * again.
-   */
+  /** How long it stays there during the recovery. */
   readonly recoveryHold: Range;
   /** The pause after a release. */
   readonly think: Range;

@@ -1,7 +1,4 @@
-/**
- * The IPC channel from a child process, such as a competitor for the lock, to the main process of
- * redlock-chaos (the *conductor*).
- */
+/** The IPC channel from a child process to the conductor. */
 
 /**
  * Resolves when the message is written. Await that before this process ends, or a message in a full

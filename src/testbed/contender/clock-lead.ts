@@ -1,7 +1,6 @@
 /**
- * A fault can move the wall clock of one contender, a process that competes for the lock. It writes
- * the offset into a small control file, as a signed 64-bit number of nanoseconds in the first eight
- * bytes. This file decodes that.
+ * Decodes the file into which a fault writes the offset of a contender's wall clock. Its first
+ * eight bytes are a signed 64-bit number of nanoseconds.
  */
 
 import type { Millis } from '../../model/time.ts';

@@ -1,7 +1,7 @@
 /**
- * Replaces `Date` in a contender, a Node.js process that competes for the lock, so that a fault can
- * make its wall clock jump. Each reading adds the offset from the file that REDLOCK_CHAOS_KNOBS
- * names, and the fault writes into that file.
+ * Replaces `Date` in a contender's process, so that a fault can make its wall clock jump. Each
+ * reading adds the offset from the file that REDLOCK_CHAOS_KNOBS names, and the fault writes into
+ * that file.
  *
  * Node loads this with `--import`, before everything else, so that all lock libraries find this
  * `Date`.

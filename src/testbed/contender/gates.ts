@@ -1,10 +1,7 @@
 /**
- * *Gates* are the points at which a scenario can make a contender, a process that competes for the
- * lock, wait. The gate `acquire` comes before each attempt, and the gate `exit` before it leaves
- * the critical section.
- *
- * For example, a scenario closes the exit gate of `c1`, so that its fault certainly hits a holder,
- * and then opens the acquire gate of `c2`. Each wait is recorded in the run's history.
+ * The gates of one asker. For example, a scenario closes the exit gate of `c1`, so that its fault
+ * certainly hits a holder, and then opens the acquire gate of `c2`. Each wait is recorded in the
+ * history.
  */
 
 import type { GateLine, GateName } from '../../model/event.ts';
@@ -22,7 +19,6 @@ export class Gates {
   readonly #record: (line: GateLine) => void;
   readonly #running: () => Promise<void>;
 
-  /** `running` resolves when no fault stops the contender. */
   constructor(record: (line: GateLine) => void, running = async (): Promise<void> => {}) {
     this.#record = record;
     this.#running = running;
@@ -47,8 +43,8 @@ export class Gates {
   }
 
   /**
-   * Resolves at once if the gate is open. Else waits until it opens, its time limit is over, or
-   * `signal` aborts.
+   * Resolves at once if the gate is open. Otherwise it waits until it opens, its time limit is
+   * over, or `signal` aborts.
    */
   async pass(gate: GateName, signal?: AbortSignal): Promise<void> {
     const closed = this.#closed.get(gate);

@@ -1,7 +1,6 @@
 /**
- * Records one *hold*, a stay in the critical section, as the lines `enter` and `exit` of the run's
- * history. Two holds that overlap are the failure that the test looks for, so `exit` must say how
- * the hold really ended.
+ * Records one hold as the lines `enter` and `exit` of the run's history. Two holds that overlap are
+ * the failure that the test looks for, so `exit` must say how the hold really ended.
  *
  * With a built-in lock, the test's own loop is the holder, and leaves when its time is up. A user's
  * lock may also report that it is lost, and a user's program may leave by itself.

@@ -1,6 +1,6 @@
 /**
  * Keeps one instance of the user's service running, as systemd would, and does nothing else. It is
- * used when the test checks the service's data, since the main process then sends every request
+ * used when the test checks the service's data, since the conductor then sends every request
  * itself. Each end of the service is recorded in the run's history.
  */
 
@@ -12,8 +12,8 @@ import type { Assignment } from './protocol.ts';
 import { RERUN_PAUSE, type ServiceContext, slowDownRestarts } from './run-service.ts';
 
 /**
- * The instance starts when the test opens its `acquire` gate, a point at which it can be made to
- * wait. Resolves when the run tells it to stop.
+ * The instance starts when the test opens its `acquire` gate. Resolves when the run tells it to
+ * stop.
  */
 export const keepRunning = async (
   assignment: Assignment,

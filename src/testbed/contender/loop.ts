@@ -1,12 +1,10 @@
 /**
- * The loop of a contender, a process that competes for the lock: acquire, enter, read, wait, write,
- * exit, release, pause, and again. Every step goes into the run's history, from which the judge
- * decides later. An operation gets an `invoke` line, and then `ok`, `fail`, or `info` if its
- * outcome is unknown.
+ * The loop of a contender: acquire, enter, read, wait, write, exit, release, pause, and again.
+ * Every step goes into the history. An operation gets an `invoke` line, and then `ok`, `fail`, or
+ * `info` if its outcome is unknown.
  *
  * The read and the write go to a *resource* that the lock protects, so that an overlap of two
- * holders shows as a lost update. That is usually the *ledger*, a Redis of the test. A *gate* is a
- * point at which a scenario can make the loop wait.
+ * holders shows as a lost update. That is usually the ledger.
  */
 
 import { pause } from '../../model/deadline.ts';
@@ -38,7 +36,7 @@ import type { Recorder } from './recorder.ts';
 const LONGEST_WRITE: Millis = 50;
 
 export interface LoopOptions {
-  /** The contender's name and the number of its start, such as `c1#2`. Unique in the run. */
+  /** The contender's name and incarnation, such as `c1#2`. Unique in the run. */
   readonly who: string;
   readonly key: string;
   /** The name of the protected value in the ledger. */
@@ -52,22 +50,18 @@ export interface LoopOptions {
   readonly fenced: boolean;
   readonly random: () => number;
   readonly gates: Gates;
-  /**
-   * Resolves when the *recovery* begins, the last phase of a run, in which the lock must work
-   * again. From then on attempts are not limited.
-   */
+  /** Resolves when the recovery begins. From then on attempts are not limited. */
   readonly recovery: Promise<void>;
   readonly recorder: Recorder;
   /**
-   * Resolves when no fault stops the contender. Every wait is followed by it, so that the loop
-   * stands still during a pause.
+   * Every wait is followed by this, so that the loop stands still while a fault pauses the
+   * contender.
    */
   readonly running: () => Promise<void>;
   /** Aborts when the contender must finish. */
   readonly stop: AbortSignal;
 }
 
-/** A granted lock. */
 interface GrantedLock {
   /** The number of the acquire. */
   readonly op: number;
@@ -84,15 +78,12 @@ interface GrantedLock {
   readonly since: Nanos;
 }
 
-/** What a contender sends to the resource. */
 type ResourceCredentials = Pick<Granted, 'token'> & { readonly fencing?: string | undefined };
 
-/** The answer of the resource. */
 type ResourceAnswer = Stored | Refused | Unanswered;
 
 export class Loop {
   readonly #options: LoopOptions;
-  /** The number of the latest operation. */
   #op = 0;
   #hasAwaitedRecovery = false;
   #isRecovering = false;
@@ -171,7 +162,7 @@ export class Loop {
     return answer.outcome === 'done';
   }
 
-  /** All attempts are used up: waits until the recovery begins. */
+  /** Waits for the recovery, once all attempts are used up. */
   async #awaitRecovery(): Promise<void> {
     const { recorder, recovery } = this.#options;
     if (this.#hasAwaitedRecovery) return;
@@ -407,8 +398,8 @@ export class Loop {
   }
 
   /**
-   * Follows the lease on the servers. Undefined for a lock that reports its renewals, and for one
-   * whose lease was not seen there.
+   * Follows the lease on the servers. Undefined for a lock that reports its renewals, and for a
+   * lock whose lease was not seen there.
    */
   #observedLease({ token, latestEnd }: GrantedLock): ObservedLease | undefined {
     const { lock, recorder, running, key, clock } = this.#options;

@@ -1,11 +1,9 @@
 /**
- * The entry point of a *contender*, a Node.js process that competes for the lock. It is used when
- * the lock runs inside it: a built-in lock, or a user's module. For a user's program, see
- * supervisor.ts.
+ * The entry point of a contender's own process, in which a built-in lock or a user's module runs.
+ * For a user's program, see supervisor.ts.
  *
- * The main process (the *conductor*) forks it, and sends it an assignment and further messages. It
- * ends on request, or when the conductor is gone. If nothing is left of a run in it, it stays for
- * another one.
+ * The process ends on the conductor's order, or when the conductor is gone. If nothing is left of a
+ * run in it, it stays for another run.
  */
 
 import { messageOf, RedlockChaosError } from '../../model/errors.ts';
@@ -75,7 +73,6 @@ const serve = async (assignment: Assignment): Promise<void> => {
   if (assignment.customLock) markOwnProcess();
   await runContender(assignment, run);
   run.closeHistory();
-  // `isClean`: no timer, connection or child process is left. `idle` offers this process for reuse.
   if (assignment.mayStay && (await isClean())) return tell({ type: 'idle' });
   process.exitCode = 0;
   process.disconnect();
@@ -92,7 +89,6 @@ process.on('disconnect', () => {
 process.on('message', (message: ToContender) => {
   switch (message.type) {
     case 'assignment':
-      // An EndedError means that the user's lock has ended by itself.
       return void serve(message).catch((error: unknown) =>
         error instanceof EndedError ? reportEnd(error, run).then(killGroup) : fail(error),
       );

@@ -10,7 +10,6 @@ import { type Clock, type Millis, millisToNanos, type Nanos } from '../../model/
 
 /** Servers report whole milliseconds, so a smaller change is no renewal. */
 const ROUNDING: Nanos = millisToNanos(5);
-/** How often the lease is checked, within one ttl. */
 const CHECKS_PER_LEASE = 4;
 
 interface ObservedLeaseOptions {

@@ -1,8 +1,7 @@
 /**
- * A scenario can check that locks with different names are independent. It gives one contender, a
- * process that competes for the lock, the role `otherName`. This file changes that contender's
- * assignment, so that it locks `order` while the others lock `orders`, and works on data of its
- * own.
+ * A scenario can check that locks with different names are independent, by giving one contender the
+ * behaviour `otherName`. This file changes that contender's assignment, so that it locks `order`
+ * while the others lock `orders`, and works on data of its own.
  */
 
 import type { Assignment } from './protocol.ts';

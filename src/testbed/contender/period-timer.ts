@@ -1,8 +1,7 @@
 /**
- * The timer of a contender, a process that competes for the lock, whose job is due once in each
- * period. It fires as cron does, at the start of each period plus an offset. For example, with a
- * period of 1 s and an offset of 200 ms, it fires at 0.2 s, 1.2 s and so on. Different offsets
- * imitate machines whose timers fire late.
+ * The timer of a contender whose job is due once in each period. It fires as cron does, at the
+ * start of each period plus an offset. For example, with a period of 1 s and an offset of 200 ms,
+ * it fires at 0.2 s, 1.2 s and so on. Different offsets imitate machines whose timers fire late.
  */
 
 import {

@@ -22,10 +22,7 @@ export const LOOK_EVERY: Millis = 100;
 const SHORTEST_STOP: Nanos = millisToNanos(50);
 /** The list of its processes is updated once in so many measurements. */
 const SEARCH_EVERY = 10;
-/**
- * The number of measurements kept. The system reports a wait only after its end, so older ones are
- * needed.
- */
+/** The system reports a wait only after its end, so older measurements are needed. */
 const MEASUREMENTS_KEPT = 600;
 
 /** `cpu` is the CPU time that the program got during the stop. */

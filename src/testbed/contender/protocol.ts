@@ -1,11 +1,6 @@
 /**
- * The IPC messages between the main process (the *conductor*) and its child processes. A child is
- * either one *contender*, a competitor for the lock, or a *supervisor*, which runs all contenders
- * of a run whose lock is a user's program. Events are not sent: each process appends them to the
- * history file itself.
- *
- * An *asker* is one thread or job of a contender, and a *gate* is a point at which the test can
- * make it wait. An *incarnation* counts a contender's starts, from 1.
+ * The IPC messages between the conductor and its child processes, each of which is a contender or a
+ * supervisor. Events are not sent: each process appends them to the history file itself.
  */
 
 import type { CustomLockAssignment, ReportedTraits } from '../../model/custom-lock.ts';
@@ -16,7 +11,6 @@ import type { Address, LockServers } from '../../model/topology.ts';
 import type { ContainerOrder } from '../drivers/program-container.ts';
 import type { ProgramEnd } from '../drivers/program-process.ts';
 
-/** What a contender needs to know for a run. */
 export interface Assignment {
   readonly type: 'assignment';
   readonly name: string;
@@ -39,7 +33,6 @@ export interface Assignment {
   /** The askers whose acquire gates are closed at the start. */
   readonly waiting: readonly string[];
   readonly servers: LockServers;
-  /** The Redis with the test's own data, which holders update. */
   readonly ledger: Address;
   /** How to run the user's lock. Undefined for a built-in lock. */
   readonly customLock?: CustomLockAssignment;
@@ -77,10 +70,7 @@ export type RunMessage =
       readonly asker: string;
       readonly operation?: Cancellable;
     }
-  /**
-   * The last phase of the run begins, in which the lock must work again: opens all gates, and
-   * removes the limit on attempts.
-   */
+  /** Begins the recovery: opens all gates, and removes the limit on attempts. */
   | { readonly type: 'recover' }
   /** Blocks the event loop for so long. */
   | { readonly type: 'block'; readonly for: Millis }

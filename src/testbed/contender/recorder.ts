@@ -1,7 +1,7 @@
 /**
- * Writes the events of a contender, a process that competes for the lock, into the run's history.
- * It also records *gaps*: times in which the contender's event loop did not run, because of a fault
- * or a busy machine. A gap shows the judge why a holder has outlasted its lease.
+ * Writes the events of a contender into the run's history. It also records *gaps*: times in which
+ * the contender's event loop did not run, because of a fault or a busy machine. A gap shows the
+ * judge why a holder has outlasted its lease.
  *
  * A timer ticks regularly, and a tick that comes late reveals a gap.
  */

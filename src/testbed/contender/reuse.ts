@@ -1,14 +1,14 @@
 /**
- * Lets a child process of the test, such as a competitor for the lock, serve one run after another,
- * which saves the start of Node.js. Between two runs it must have nothing left of the old one, and
- * must write its output to the log of the new one.
+ * Lets a child process serve one run after another, which saves the start of Node.js. Between two
+ * runs it must have nothing left of the old one, and must write its output to the log of the new
+ * one.
  */
 
 import { closeSync, openSync } from 'node:fs';
 import { pause } from '../../model/deadline.ts';
 import type { Millis } from '../../model/time.ts';
 
-/** Node's names for the IPC channel to the main process, and for file operations. */
+/** Node's names for the IPC channel to the conductor, and for file operations. */
 const HARMLESS_RESOURCES: readonly string[] = ['PipeWrap', 'FSReqCallback'];
 /** How long connections get to finish closing. */
 const CLOSING_LIMIT: Millis = 200;

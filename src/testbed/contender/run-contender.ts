@@ -1,13 +1,9 @@
 /**
- * Runs a *contender*, one competitor for the lock, from its assignment until its end. It works in
- * one of three ways:
+ * Runs a contender from its assignment until its end. It works in one of three ways:
  *
  * - The user's program is a service: the contender keeps it running, and may send it load.
  * - The user's program does its own work under the lock: the contender only starts it.
  * - Otherwise the contender takes the lock itself, in the loop of loop.ts.
- *
- * An *asker* is one thread or job of the contender, and a *gate* is a point at which the test can
- * make it wait. Each restart is a new *incarnation*.
  */
 
 import type { CustomLockAssignment } from '../../model/custom-lock.ts';
@@ -62,7 +58,7 @@ export const runContender = async (original: Assignment, run: Run): Promise<void
     stops?.[Symbol.dispose]();
     return run.tell({ type: 'done', count: run.end({ type: 'stopped', pid: process.pid }) });
   };
-  const { host } = run; // starts the user's program, if the lock is one
+  const { host } = run;
   if (host && customLock?.source.kind === 'program' && customLock.source.service) {
     // When the test sends all requests itself, the service only has to be kept running.
     const serve = customLock.onlyKeepsRunning ? keepRunning : runService;
@@ -109,7 +105,6 @@ const runLoops = async (
   { clock, first, ready, done }: Lifecycle,
 ): Promise<void> => {
   const { name, workload, customLock } = assignment;
-  // The ledger is the test's Redis with the data that holders update.
   await using ledger = new Ledger(assignment.ledger);
   run.death.signal.addEventListener('abort', () => void ledger[Symbol.asyncDispose]());
   await ledger.connected();
@@ -155,12 +150,11 @@ const preparePauseRecording = (
   const { every } = suspension;
   const record = (stop: Stop): void => run.record({ type: 'gap', ...stop, program: true });
   const leader = (): number | undefined => host?.family.program?.leader.pid;
-  // `stops` measures the user's program from the kernel's counters, where the system has them.
   const stops =
     host && hasProcessorTime() ? new ProgramStops({ clock, every, record, leader }) : undefined;
-  // A timer's late ticks reveal pauses, and frequent ticks cost CPU time. Rare ones will do for a
-  // service, and for a run that only injects single faults at single requests (`mayBackOff`). Those
-  // need not know exactly when a pause began.
+  // A timer's late ticks reveal pauses, but frequent ticks cost CPU time. Rare ticks will do for a
+  // service, and for a sweep (`mayBackOff`), since neither needs to know exactly when a pause
+  // began.
   const ticksRarely =
     stops &&
     (customLock?.traits?.service || customLock?.onlyKeepsRunning || customLock?.mayBackOff);
@@ -261,7 +255,7 @@ const runOwnWork = async (
   await Promise.race([work.ended, pause(LONGEST_TIMER, stop.signal).catch(() => {})]);
 };
 
-/** Reports that the custom lock's program has ended. The main process starts a new incarnation. */
+/** Reports that the custom lock's program has ended. The conductor starts a new incarnation. */
 export const reportEnd = (
   { message, wasAcquiring, lastLines }: EndedError,
   run: Run,

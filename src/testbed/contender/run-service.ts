@@ -1,11 +1,9 @@
 /**
- * Runs one instance (*copy*) of the user's service: an application that decides for itself when to
- * take its lock. It starts the service, starts it again if it is a command that ends after each
- * job, and runs the user's `--load` command in a loop.
+ * Runs one instance of the user's service. It starts the service, starts it again if it is a
+ * command that ends after each job, and runs the user's `--load` command in a loop.
  *
- * The load pauses while the instance's `acquire` *gate* is closed, which is how a scenario decides
- * who may work. `traits` are what the preflight, a first run, has learned about the service, so
- * they are undefined during that run.
+ * The load pauses while the instance's `acquire` gate is closed, which is how a scenario decides
+ * who may work. `traits` are undefined during the preflight.
  */
 
 import { startsWithStory, USUAL_WORK } from '../../model/application.ts';
@@ -53,7 +51,7 @@ const QUICK_RERUNS = 8;
 const SLOW_RERUN_PAUSE = 2_000;
 /**
  * After this many starts, an instance is started more slowly. The number of starts is limited, and
- * one that keeps ending while its server is down must not use them up.
+ * an instance that keeps ending while its server is down must not use them up.
  */
 const QUICK_STARTS = 20;
 const SLOW_START_PAUSE = 1_000;
@@ -61,7 +59,6 @@ const SLOW_START_PAUSE = 1_000;
 export interface ServiceContext {
   readonly host: ProgramHost;
   readonly gates: Gates;
-  /** Resolves when no fault stops the contender. */
   readonly running: () => Promise<void>;
   /** Reports that the run may begin. */
   readonly ready: () => void;
@@ -127,12 +124,12 @@ const runCommand = async (
   context: ServiceContext,
 ): Promise<void> => {
   const { traits } = customLock;
-  await using running = await (await import('../drivers/connect.ts')).startService(
+  await using instance = await (await import('../drivers/connect.ts')).startService(
     { ...assignment, host: context.host },
     customLock,
     context.onDiscovery,
   );
-  const { service } = running;
+  const { service } = instance;
   const ended = new AbortController();
   const stop = AbortSignal.any([context.stop, ended.signal]);
   const serve = async (): Promise<never> => {
@@ -229,11 +226,11 @@ export const runService = async (
   };
   const worksWithoutLoad = hasOwnWork(customLock);
   const startsLate = assignment.workload.roles?.[assignment.name]?.connects === 'late';
-  // The run does not wait for these to start. Any other service is ready when it listens.
+  // The run does not wait for such a service to start. Any other service is ready when it listens.
   if (worksWithoutLoad || startsLate) ready();
   // Pausing the load does not stop a service's own work. If the test knows the lock's key, its
-  // proxy can hold the service's requests back. Otherwise the service must not start before its
-  // gate opens.
+  // proxy can hold the service's queries back. Otherwise the service must not start before its gate
+  // opens.
   const isHeldBackByProxy = steeringOf(customLock.traits) === 'gates';
   if (startsLate || (worksWithoutLoad && !isHeldBackByProxy)) await gates.pass('acquire');
   // `application` is set for a service that is judged by its work alone. If that work is rare, or

@@ -1,10 +1,7 @@
 /**
- * The state of one contender, a competitor for the lock, during one run, inside the process that
- * runs it. It receives the messages of the main process (the *conductor*), such as `go`, `gate` and
- * `stop`, and turns them into the promises and signals that the contender's loops wait for.
- *
- * An *asker* is one thread or job of the contender. A *gate* is a point at which the test can make
- * it wait. The *recovery* is the last phase of a run, in which the lock must work again.
+ * The state of one contender during one run, inside the process that runs it. It receives the
+ * conductor's messages, such as `go`, `gate` and `stop`, and turns them into the promises and
+ * signals that the contender's loops wait for.
  */
 
 import type { Body } from '../../model/event.ts';
@@ -22,7 +19,6 @@ export interface RunOptions {
   readonly wall: () => Millis;
   /** Starts the user's program. Undefined if the lock runs inside this process. */
   readonly host?: ProgramHost;
-  /** Makes the contender stand still while a fault pauses its program. */
   readonly suspension?: Suspension;
 }
 
@@ -115,7 +111,7 @@ export class Run {
         return {
           type: 'traits',
           id,
-          // A built-in lock reports nothing: no name, no request for the lock, and no extension.
+          // A built-in lock reports no traits.
           traits: this.traits ?? { word: '', asks: false, extends: false },
         };
       case 'program':
@@ -147,7 +143,7 @@ export class Run {
 
   /**
    * Writes the last line of each asker.
-   * @returns the number of the first one's lines
+   * @returns the number of the first asker's lines
    */
   end(body: Body): number {
     return this.askers.map(({ recorder }) => recorder.end(body))[0] ?? 0;

@@ -88,7 +88,6 @@ export class Stage implements AsyncDisposable {
   readonly lock = lockInMemory();
   readonly #ledger = ledgerInMemory() as Ledger;
   readonly #open: Disposable[] = [];
-  /** The running loops. */
   readonly #lives: Promise<void>[] = [];
   readonly #ends: (() => void)[] = [];
 

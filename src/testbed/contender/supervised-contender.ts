@@ -1,7 +1,5 @@
 /**
- * One contender, a competitor for the lock such as `c1`, inside the *supervisor*: the process that
- * runs all contenders of a run whose lock is a user's program. Each contender starts its own
- * instance of that program.
+ * One contender inside the supervisor, with its instance of the user's program.
  *
  * A fault cannot signal the supervisor, since that would hit all contenders. So a signal arrives as
  * a message and goes to the program, and this class imitates it: after SIGSTOP it handles nothing
@@ -22,9 +20,7 @@ const { wall } = clockFrom('0');
 
 export class SupervisedContender {
   readonly #tell: (message: FromSupervised) => Promise<void>;
-  /** Holds back this contender's messages and timers between SIGSTOP and SIGCONT. */
   readonly #suspension = new Suspension();
-  /** The program, and all processes that it starts. */
   readonly #family: ProgramFamily;
   /** The contender's state. It handles all messages except signals and the assignment. */
   readonly #run: Run;
@@ -109,7 +105,6 @@ export class SupervisedContender {
     try {
       await runContender(assignment, this.#run);
     } catch (error) {
-      // An EndedError means that the user's program has ended by itself.
       if (!(error instanceof EndedError)) return this.fail(error);
       await reportEnd(error, this.#run);
     }

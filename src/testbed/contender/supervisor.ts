@@ -1,11 +1,8 @@
 /**
- * The entry point of the *supervisor*: the Node.js process that runs all contenders of one run
- * whose lock is a user's program. A contender, such as `c1`, is an object here, and starts one
- * instance of that program. This file routes the messages of the main process (the *conductor*) to
- * them.
+ * The entry point of the supervisor, which routes the conductor's messages to its contenders.
  *
- * It ends with its programs when the conductor is gone. If nothing is left of a run in it, it stays
- * for another one.
+ * The process ends with its programs when the conductor is gone. If nothing is left of a run in it,
+ * it stays for another run.
  */
 
 import { tellConductor } from './channel.ts';
@@ -25,7 +22,6 @@ const fail = (error: unknown): void => {
 /** The run is over. Offers this process for the next one, or ends it. */
 const finishRun = async (): Promise<void> => {
   contenders.clear();
-  // `isClean`: no timer, connection or child process is left.
   if (await isClean()) await tell({ type: 'idle' });
   else process.exit();
 };

@@ -1,7 +1,6 @@
 /**
- * Imitates SIGSTOP for the test's own code that drives one instance of a user's program (a
- * *contender*). When a fault pauses that program, this code must stand still too. A real signal
- * will not do, because all contenders of a run share one process.
+ * Imitates SIGSTOP for a contender in the supervisor, which must stand still while a fault pauses
+ * its program. A real signal will not do, because all contenders of a run share one process.
  *
  * So a contender awaits `over` after everything that takes time, passes its messages through
  * `defer`, and takes its timers from `every`.

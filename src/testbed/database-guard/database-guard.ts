@@ -175,7 +175,7 @@ export class DatabaseGuard implements Disposable {
     return this.#declaredDatabases.length > 0;
   }
 
-  /** The addresses of those databases to which a command has connected so far. */
+  /** The addresses of the declared databases to which a command has connected so far. */
   get usedDatabases(): string[] {
     return [...this.#usedDatabases];
   }
@@ -200,7 +200,10 @@ export class DatabaseGuard implements Disposable {
     return { ...plan, setupCommand: { ...setupCommand, service: { ...service, entrypoint } } };
   }
 
-  /** In Docker, no process of ours listens at these addresses, so /proc would not show them. */
+  /**
+   * Allows the addresses of the cluster. In Docker, no process of ours listens there, so /proc
+   * would not show that they are ours.
+   */
   addServersOf(cluster: Cluster): void {
     // The other direct addresses are those of a container, and the ports that the user's own
     // containers publish on this machine.
@@ -218,7 +221,10 @@ export class DatabaseGuard implements Disposable {
     );
   }
 
-  /** Spares the instance the search for the owners of these addresses, which takes milliseconds. */
+  /**
+   * Allows the instance's own addresses. That spares it the search for their owners, which takes
+   * milliseconds.
+   */
   addInstance({ values }: CopyAssignment, { nodes, data }: LockServers): void {
     const ports = Object.entries(values).filter(([name]) => isFreePort(name));
     this.#own.push(

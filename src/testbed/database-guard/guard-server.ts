@@ -31,13 +31,13 @@ export interface Trespass {
 export interface GuardServerOptions {
   /** The name of the run. */
   readonly project: string;
-  /** Gets the sockets. Only this user may enter it, and its path is short. */
+  /** The folder for the sockets. Only this user may enter it, and its path is short. */
   readonly folder: string;
   /** Whether it is known to be a server of the test, or one that the user has allowed. */
   readonly isAllowed: (destination: Destination) => Promise<boolean>;
   /** Whether this SQLite file is a database of the user, unless it is allowed. */
   readonly isUsersFile: (path: string) => boolean;
-  /** The process learns of its failure only when these have resolved. */
+  /** The process learns of its failure only when these two callbacks have resolved. */
   readonly onTrespass: (trespass: Trespass) => Promise<void>;
   readonly onUnguardable: (error: UnguardableError) => Promise<void>;
 }

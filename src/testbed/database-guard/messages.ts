@@ -21,7 +21,7 @@ const KINDS = [
   'withdrawn',
   // To the guard. The call goes on.
   'allow',
-  // The same, and the guard does not ask about this address again.
+  // The call goes on, and the guard does not ask about this address again.
   'trust',
   // The call fails with `number` as its errno.
   'fail',

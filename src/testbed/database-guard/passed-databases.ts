@@ -18,7 +18,7 @@ export interface Passed {
   readonly hasSqlServer: boolean;
 }
 
-/** As written, so either may be a placeholder. */
+/** Both are as the user wrote them, so either may be a placeholder. */
 interface HostAndPort {
   readonly host: string | undefined;
   readonly port: string | undefined;
@@ -73,7 +73,7 @@ const inVariables = (variables: Passed['variables']): HostAndPort[] => {
     .filter(({ prefix, port }) => port !== undefined || DATABASE_VARIABLE.test(prefix));
 };
 
-/** Those of a command, such as `PGPORT=5433 psql`, or the lines of a file. */
+/** The variables that a command sets, as in `PGPORT=5433 psql`, or that the lines of a file set. */
 const assignmentsIn = (text: string): Passed['variables'] =>
   Object.fromEntries(
     [...text.matchAll(/(?<![\w-])([A-Z]\w*)=["']?([^\s"']+)/g)].map(([, name, value]) => [

@@ -47,7 +47,10 @@ const writtenLinesOf = (text: string): string =>
     .map((line) => (line.length > LONGEST_LINE || /^\s*(#|\/\/|\*)/.test(line) ? '' : line))
     .join('\n');
 
-/** Of `os.getenv('DB_HOST', 'localhost')`, that is `localhost`. Undefined if it is only a variable. */
+/**
+ * The literal in a value, such as `localhost` in `os.getenv('DB_HOST', 'localhost')`. Undefined if
+ * the value is only a variable.
+ */
 const literalIn = (value: string): string | undefined => {
   const [, plain] = /^([\w./-]+)\s*,?\s*(?:#.*)?$/.exec(value) ?? [];
   if (plain !== undefined) return /^(process\.env|env|config)\./.test(plain) ? undefined : plain;

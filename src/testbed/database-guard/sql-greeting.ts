@@ -11,7 +11,7 @@ export interface Opening {
   readonly server: Buffer;
 }
 
-/** No protocol needs more of them to be recognised. */
+/** No protocol needs more bytes to be recognised. */
 export const OPENING_SIZE = 4_096;
 
 const startsWith = (bytes: Buffer, hex: string): boolean =>
@@ -21,12 +21,15 @@ const startsWith = (bytes: Buffer, hex: string): boolean =>
 const offersInTls = (client: Buffer, protocol: string): boolean =>
   startsWith(client, '1603') && client.includes(String.fromCharCode(protocol.length) + protocol);
 
-/** A request for TLS or GSSAPI, or a startup message of version 3. The server takes no longer one. */
+/**
+ * The client asks for TLS or GSSAPI, or sends a startup message of version 3. The server accepts no
+ * such message of more than 10,000 bytes.
+ */
 const isPostgres = ({ client }: Opening): boolean => {
   if (offersInTls(client, 'postgresql')) return true;
   if (startsWith(client, '0000000804d2162f') || startsWith(client, '0000000804d21630')) return true;
   if (client.length < 10 || client.readUInt32BE(0) > 10_000) return false;
-  // Kafka's requests begin alike, but with no name of a parameter.
+  // Kafka's messages begin alike, but with no name of a parameter.
   return client.readUInt16BE(4) === 3 && /^[a-z_]{2}/i.test(client.toString('latin1', 8, 10));
 };
 

@@ -13,7 +13,9 @@ import type { StandInCall } from './stand-in-protocol.ts';
 export interface Surroundings {
   /** Undefined without `--stack`. */
   readonly services: Pick<StackServices, 'serviceNamed'> | undefined;
-  /** Whether this program, unless an option says otherwise, sends its requests to our proxy. */
+  /**
+   * Whether this program, unless an option says otherwise, sends its requests to the engine proxy.
+   */
   readonly usesProxy: (program: string) => boolean;
 }
 
@@ -53,7 +55,7 @@ const SKIPPED_OPTION =
 
 /** What Compose may do with the user's own project. */
 const HARMLESS_COMPOSE = /^(?:|help|version|config|ls|ps|images|build|pull)$/;
-/** With `--stack`, the proxy leads these to the copy. */
+/** With `--stack`, the engine proxy leads these verbs to the copy. */
 const COMPOSE_FOR_PROXY = /^(?:logs|top|cp)$/;
 /** What cannot enter or change an existing container or volume. */
 const HARMLESS_VERB = /^(?:|help|version|info|ps|inspect|images?|build|buildx|pull|tag|login)$/;
@@ -139,7 +141,7 @@ interface CommandLine {
   readonly program: string;
   readonly verb: string;
   readonly rest: readonly string[];
-  /** Whether the proxy would see its requests. */
+  /** Whether the engine proxy would see its requests. */
   readonly isProxied: boolean;
 }
 
@@ -167,7 +169,7 @@ const commandLineOf = (typed: readonly string[], { usesProxy }: Surroundings): C
   };
 };
 
-/** Where the proxy cannot tell whose containers a command uses, only its words can. */
+/** Where the engine proxy cannot tell whose containers a command uses, only its words can. */
 const isHarmless = ({ verb, rest }: CommandLine): boolean =>
   HARMLESS_VERB.test(verb) || (verb === 'run' && !SHARING_OPTION.test(` ${rest.join(' ')} `));
 
@@ -190,7 +192,7 @@ export const commandInCopyFor = (
     throw refused();
   }
   if (hasStack && (verb === 'run' || verb === 'exec')) return composeCommand(verb, rest, call);
-  // A one-off container may need nothing of the user's, and the proxy sees whether it does.
+  // A one-off container may need nothing of the user's, and the engine proxy sees whether it does.
   const isForProxy = hasStack ? COMPOSE_FOR_PROXY.test(verb) : verb === 'run';
   if (HARMLESS_COMPOSE.test(verb) || (isProxied && isForProxy)) return undefined;
   throw refused();

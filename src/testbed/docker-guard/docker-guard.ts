@@ -6,7 +6,7 @@
  *
  * A stand-in, which is first on their PATH, passes its arguments to this class, and so that command
  * runs in the test's copy of `db`. Whatever goes to the real `docker`, or around the stand-in,
- * passes a proxy in front of the engine. A refusal ends the test, since a script may hide it.
+ * passes the engine proxy. A refusal ends the test, since a script may hide it.
  */
 
 import { once } from 'node:events';
@@ -35,7 +35,9 @@ import { NOT_RUN, type StandInAnswer, type StandInCall } from './stand-in-protoc
 const BESIDE_VARIABLE = 'REDLOCK_CHAOS_BESIDE';
 const DOCKER = ['docker', 'docker-compose'];
 const CLIENTS = [...DOCKER, 'podman', 'podman-compose', 'nerdctl'];
-/** They describe the real engine, and would keep a client from reaching the proxy. */
+/**
+ * These variables describe the real engine, and would keep a client from reaching the engine proxy.
+ */
 const ENGINE_VARIABLE = /^DOCKER_(?:CONTEXT|TLS|TLS_VERIFY|CERT_PATH)$/;
 /** Bytes. A larger `docker` is no shell script. */
 const LARGEST_WRAPPER = 4_096;
@@ -121,7 +123,8 @@ export class DockerGuard implements Disposable {
     this.#dockerHost = `unix://${proxySocket}`;
     this.#proxy = new EngineProxy({
       ...options,
-      // The copy is on the test's engine. Without one, `--env` may choose another.
+      // The copy of a stack is on the test's engine. Without a stack, `--env` may choose another
+      // engine.
       endpoint: () =>
         findEndpoint({ ...process.env, ...(!options.services && options.environment) }),
     });
@@ -145,8 +148,8 @@ export class DockerGuard implements Disposable {
   }
 
   /**
-   * Adds the variables that lead a process to the stand-ins and to the proxy. They replace those of
-   * `--env`.
+   * Adds the variables that lead a process to the stand-ins and to the engine proxy. They replace
+   * those of `--env`.
    * @param beside the instance whose network a new container shares. Without it, that container
    *   reaches the servers directly.
    */

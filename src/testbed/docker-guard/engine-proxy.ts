@@ -30,7 +30,9 @@ export interface EngineProxyOptions {
   readonly onRefusal: (error: BypassError) => void;
 }
 
-/** Half-open, since `docker run -i` ends its input and still reads the output. */
+/**
+ * The connection may be half-open, since `docker run -i` ends its input and still reads the output.
+ */
 const dial = (endpoint: EngineEndpoint): Duplex => {
   if (endpoint.kind === 'socket') return connect({ path: endpoint.path, allowHalfOpen: true });
   if (endpoint.kind === 'ssh') {

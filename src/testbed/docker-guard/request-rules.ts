@@ -1,5 +1,5 @@
 /**
- * Decides which requests of the user's commands reach the Docker engine. A command may create
+ * Decides which HTTP requests of the user's commands reach the Docker engine. A command may create
  * containers, volumes and networks, which get a label, and may use whatever has that label. A
  * request for the container of a service goes to the test's copy of it. Everything else in the
  * engine is the user's own, and can only be listed and inspected.

@@ -1,7 +1,7 @@
 /**
- * What a stand-in (stand-in.ts) and the main process say to each other. The stand-in sends one line
- * with a `StandInCall`, and then its standard input as it is, if it is asked for that. The main
- * process sends one line for each `StandInAnswer`.
+ * What a stand-in (stand-in.ts) and the conductor say to each other. The stand-in sends one line
+ * with a `StandInCall`, and then its standard input as it is, if it is asked for that. The
+ * conductor sends one line for each `StandInAnswer`.
  */
 
 export interface StandInCall {

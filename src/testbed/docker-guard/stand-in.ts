@@ -1,6 +1,6 @@
 /**
  * The program that runs in place of `docker` and its like in the user's commands. It hands its
- * arguments to the main process (docker-guard.ts), and does what that answers.
+ * arguments to the conductor (docker-guard.ts), and does what that answers.
  */
 
 import { spawn } from 'node:child_process';

@@ -1,8 +1,8 @@
 /**
- * Checks that a server of an unknown kind still answers one contender, a process that competes for
- * the lock. The test cannot read the lock on such a server. But if a contender waits while the
- * server answers over its connection, only the lock can be keeping it out, and the attempt counts
- * as refused. Otherwise it counts as a timeout.
+ * Checks that a server of an unknown kind still answers one contender. The test cannot read the
+ * lock on such a server. But if a contender waits while the server answers over its connection,
+ * only the lock can be keeping it out, and the attempt counts as refused. Otherwise it counts as a
+ * timeout.
  */
 
 import type { NodeAnswer } from '../../model/event.ts';
@@ -12,7 +12,7 @@ import { KnockedServer } from '../../servers/kinds/other/server.ts';
 
 const ANSWER_LIMIT: Millis = 400;
 /**
- * The server is asked this seldom, since some servers block a client after many requests that they
+ * The server is asked this seldom, since some servers block a client after many queries that they
  * do not understand. MySQL does so after a hundred.
  */
 const INTERVAL: Millis = 500;
@@ -25,9 +25,7 @@ export class AnsweringServer {
   #askedAt: Nanos = Number.NEGATIVE_INFINITY;
   #latest: Promise<readonly NodeAnswer[]> = Promise.resolve([]);
 
-  /**
-   * `address` is that of the contender's own proxy to the server, so that its network faults apply.
-   */
+  /** `address` is that of the contender's link to the server, so that its network faults apply. */
   constructor(name: string, address: Address, clock: Clock) {
     this.#name = name;
     this.#server = new KnockedServer(name, address);

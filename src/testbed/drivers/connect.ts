@@ -1,15 +1,12 @@
 /**
- * Connects a *contender*, one competitor for the lock, to the user's lock (a *custom lock*). It
- * starts the user's program or loads their module, with the addresses of the test's servers. There
- * is one entry for each kind:
+ * Connects a contender to a custom lock. It starts the user's program or loads their module, with
+ * the addresses of the test's servers. There is one entry for each kind:
  *
- * - `connectCustomLock`: the test tells the lock when to acquire and release, through a *driver*.
+ * - `connectCustomLock`: the test tells the lock when to acquire and release, through a driver.
  * - `startWork`: a program that takes its locks by itself, and reports that in a file.
  * - `startService`: an unchanged application.
  *
- * An *asker* is one thread or job of a contender. `traits` are what the preflight, a first run, has
- * learned about the lock, so they are undefined during that run. A *link* is the contender's own
- * proxy to a server, in which faults act.
+ * `traits` are undefined during the preflight.
  */
 
 import { dirname, join } from 'node:path';
@@ -78,7 +75,6 @@ const WARM_UP_RETRY: Millis = 100;
 const COOLDOWN_LIMIT: Millis = 5_000;
 const COOLDOWN_INTERVAL: Millis = 20;
 
-/** Whether the test can read on the servers who has the lock. */
 const isVisibleOnServers = ({ on, traits }: CustomLockAssignment): boolean =>
   isOnRecord(on, traits);
 
@@ -140,7 +136,7 @@ type Connection = Pick<
   readonly driver: LockDriver;
 };
 
-/** The address of each server's link, without the proxy that records requests. */
+/** The address of each server's link, which bypasses the proxy. */
 const linksOf = ({ servers }: ContenderContext): ReadonlyMap<string, Address> =>
   new Map(servers.nodes.map(({ name, address, unproxied }) => [name, unproxied ?? address]));
 
@@ -178,7 +174,7 @@ const openLookups = async (
   return { lookup, linkedLookup };
 };
 
-/** A *warm-up* takes the lock once before the run. It is skipped where it would change that run. */
+/** The warm-up is skipped where it would change the run. */
 const skipsWarmUp = ({ name, workload }: ContenderContext, lock: CustomLockAssignment): boolean => {
   const { oncePer, leader } = workload.contract ?? MUTEX;
   return Boolean(
@@ -280,7 +276,6 @@ const clientsFor = (on: TopologyKind): ClientSupport => {
 /** No message has this key, so that everything the program prints is its own output. */
 const NO_WORD = '';
 
-/** Starts a program with work of its own. */
 export const startWork = (contender: ContenderContext, lock: CustomLockAssignment): Promise<Work> =>
   openTogether(async (open, close) => {
     const addresses = await clientsFor(lock.on).addresses(contender.servers, open);

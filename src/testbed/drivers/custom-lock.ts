@@ -1,11 +1,11 @@
 /**
- * Adapts the user's lock (a *custom lock*) to the `Lock` interface of the built-in locks, so that
- * one loop can test both. A *driver* talks to the user's program or module, but often learns only
- * "granted" or "refused". So this class reads the rest from the lock's key on the servers: the
- * value (its *token*), the end of the lease, and which servers have it.
+ * Adapts a custom lock to the `Lock` interface of the built-in locks, so that one loop can test
+ * both. The driver often learns only "granted" or "refused". So this class reads the rest from the
+ * lock's key on the servers: the value (its *token*), the end of the lease, and which servers have
+ * it.
  *
- * A *contender* is one of the processes that compete for the lock. The servers show only bounds for
- * the end of a lease: `until` is the earliest, and `latestEnd` the latest.
+ * The servers show only bounds for the end of a lease: `until` is the earliest, and `latestEnd` the
+ * latest.
  */
 
 import type { ReportedTraits } from '../../model/custom-lock.ts';
@@ -61,18 +61,17 @@ export interface CustomLockOptions {
   readonly driver: AskerDriver;
   /** What the driver has reported so far. */
   readonly traits: () => LockDriver['traits'];
-  /** The locks of the contender's other threads, which share its driver. */
+  /** The locks of the contender's other askers, which share its driver. */
   readonly siblings?: readonly Lock[];
   /** Reads the key directly from the servers. */
   readonly lookup: KeyLookup;
   /**
    * What the servers answer to this contender while another has the lock. The driver does not
-   * report that, so they are asked through the contender's own proxies, in which its network faults
-   * act.
+   * report that, so they are asked through the contender's links.
    */
   readonly refusals: () => Promise<readonly NodeAnswer[]>;
   /**
-   * The lock's key on the servers. Undefined in the first run, which has yet to find it, and where
+   * The lock's key on the servers. Undefined in the preflight, which has yet to find it, and where
    * no server shows it.
    */
   readonly key: string | undefined;
@@ -186,7 +185,7 @@ export class ObservedCustomLock implements Lock {
     );
     // Most attempts are over at once, and need no lookup, so the servers are asked only halfway
     // through. Servers that do not show the key are asked at the very end, since they may block a
-    // client that sends many requests that they do not understand.
+    // client that sends many queries that they do not understand.
     const answering = pause(key === undefined ? attemptLength : attemptLength / 2, signal).then(
       refusals,
     );
@@ -310,7 +309,7 @@ export class ObservedCustomLock implements Lock {
     // Where all holders write the same value, the key may be another holder's.
     if (!found || otherHolders.knows(token)) return undefined;
     const own = found.held.find((heldKey) => heldKey.token === token);
-    // A late request or a failed renewal leaves younger keys on a minority. They outlive the lease,
+    // A late query or a failed renewal leaves younger keys on a minority. They outlive the lease,
     // and do not renew it.
     const hasLostQuorum = this.#hadQuorum && own?.isMinority === true;
     if (own && !hasLostQuorum) return own;

@@ -1,9 +1,6 @@
 /**
- * The interface through which the test operates the user's lock. A *driver* hides whether that lock
- * is a program, which prints what it does (program-driver.ts), or a JavaScript module, whose
- * functions are called (module-driver.ts).
- *
- * One driver has one or more *askers*: the threads or tasks that each take the lock in a loop.
+ * The interface of a driver. It hides whether the user's lock is a program, which prints what it
+ * does (program-driver.ts), or a JavaScript module, whose functions are called (module-driver.ts).
  */
 
 import type { StatedClaim } from '../../model/contract.ts';
@@ -31,7 +28,7 @@ export interface DriverRefusal {
   readonly refused: string;
 }
 
-/** One thread or task that takes the lock in a loop. `cancel` asks it to cancel the operation. */
+/** Drives one asker. `cancel` asks it to cancel the operation. */
 export interface AskerDriver {
   /** Resolves when it asks for the lock. Rejects when the program has ended. */
   wantsLock(signal: AbortSignal): Promise<void>;

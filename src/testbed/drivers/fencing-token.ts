@@ -1,7 +1,6 @@
 /**
- * Reads the fencing token that the user's lock reports with a grant. That is a number that grows
- * with each grant, so that the protected data can refuse a late holder. It may be written in
- * decimal, or in hexadecimal as ZooKeeper's `0x2a`.
+ * Reads the fencing token that the user's lock reports with a grant. It may be written in decimal,
+ * or in hexadecimal as ZooKeeper's `0x2a`.
  */
 
 const WHOLE_NUMBER = /^(\d+|0x[\da-f]+)$/i;

@@ -1,11 +1,10 @@
 /**
  * Keeps network faults effective for clients that dial the addresses which servers announce, such
- * as `mongo-1:27017`. Such a client would bypass its *link*, the proxy in which the test injects
- * those faults.
+ * as `mongo-1:27017`. Such a client would bypass its link.
  *
- * So each contender, a process that competes for the lock, resolves such a name to a loopback
- * address of its own. A relay listens there on the announced port, and leads to the contender's
- * link. A program gets a private /etc/hosts for this, and a module gets a patched `dns.lookup`.
+ * So each contender resolves such a name to a loopback address of its own. A forwarder listens
+ * there on the announced port, and leads to the contender's link. A program gets a private
+ * /etc/hosts for this, and a module gets a patched `dns.lookup`.
  */
 
 import dns from 'node:dns';
@@ -23,8 +22,8 @@ import {
 import { LoopbackNetwork } from '../../servers/runtime/local/loopback.ts';
 
 /**
- * The address of a name whose relay could not be opened. The kernel refuses TCP to it. Left alone,
- * the name might lead to the user's real server, through the machine's own hosts file.
+ * The address of a name whose forwarder could not be opened. The kernel refuses TCP to it. Left
+ * alone, the name might lead to the user's real server, through the machine's own hosts file.
  */
 const NOWHERE = '255.255.255.255';
 
@@ -49,8 +48,8 @@ const listenErrorInWords = ({
 };
 
 /**
- * Opens a relay for each server that announces a name. `kind` says whether the user's lock is a
- * program or a module. `open` registers what must be closed with the contender.
+ * Opens a forwarder for each server that announces a name. `open` registers what must be closed
+ * with the contender.
  */
 export const openHostNames = async (
   servers: readonly AnnouncedAddress[],
@@ -93,7 +92,10 @@ export const commandWithHosts = (hosts: Hosts, command: readonly string[]): read
     ? command
     : withHostsFile(hostsFileWith(readFileSync('/etc/hosts', 'utf8'), hosts), command);
 
-/** For a module, which runs in this process. Such a process serves only one run. */
+/**
+ * Makes a module resolve these names. The patch is never undone, since a module's process serves
+ * only one run.
+ */
 export const resolveInThisProcess = (hosts: Hosts): void => {
   if (hosts.size === 0) return;
   dns.lookup = new Proxy(dns.lookup, {

@@ -33,8 +33,8 @@ interface NodeState {
 export interface HeldKey {
   readonly token: string;
   /**
-   * What each server presumably answered to the acquire. One that has this value counts as having
-   * granted it.
+   * What each server presumably answered to the acquire. A server that has this value counts as
+   * having granted it.
    */
   readonly inferredAnswers: readonly NodeAnswer[];
   /** Fewer servers have it than a lock needs. */
@@ -49,8 +49,8 @@ export interface HeldKey {
 
 export interface LookupResult {
   /**
-   * One entry for each value: first the one on most servers, and of several the one with the latest
-   * end.
+   * One entry for each value. The value on most servers comes first, and the later end breaks a
+   * tie.
    */
   readonly held: readonly HeldKey[];
   /** Every server answered. A silent one may have another value. */
@@ -159,7 +159,7 @@ export class KeyLookup implements AsyncDisposable {
       const observed = server.observe(key);
       // Only a server that can be either primary or replica is asked which it is now.
       const follows = roleDefinition(role).canLead ? server.follows?.() : false;
-      // Both requests are sent at once. A replica's answer about the key does not matter, and
+      // Both queries are sent at once. A replica's answer about the key does not matter, and
       // neither does its error.
       const [isReplica] = await Promise.all([follows, observed.catch(() => null)]);
       return isReplica ? 'follows' : observed;

@@ -1,7 +1,7 @@
 /**
  * Calls `acquire`, `extend` and `release` of a lock that the user has written as a JavaScript
- * module, and translates their results for the test. One object serves one *asker*, a task that
- * takes the lock in a loop. All askers of a process share the module's lock object.
+ * module, and translates their results for the test. One object serves one asker. All askers of a
+ * process share the module's lock object.
  */
 
 import { messageOf } from '../../model/errors.ts';

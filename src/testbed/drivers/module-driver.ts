@@ -2,9 +2,6 @@
  * Loads a lock that the user has written as a JavaScript or TypeScript module, checks its exports,
  * and lets the test operate it. The module's default export gets the servers' addresses, and
  * returns an object with `acquire` and `release`.
- *
- * An *asker* is one task that takes the lock in a loop. A *contract* is what the lock promises,
- * such as one holder or three permits. `traits` are the abilities that the test has seen in it.
  */
 
 import { extname } from 'node:path';
@@ -83,7 +80,6 @@ const unloadable = (file: string, error: unknown): UsageError => {
   return new UsageError(`${file}${line === undefined ? '' : `, line ${line}`}: ${first}`);
 };
 
-/** How this process uses the lock. */
 interface ModuleUse {
   /** It is a reader. */
   readonly shared?: boolean;
@@ -113,8 +109,6 @@ export class ModuleDriver implements LockDriver {
   get traits(): LockDriver['traits'] {
     // The lock object may limit how many callers use it at once.
     const { askers = MOST_ASKERS, acquire, release } = this.#lock;
-    // What the first asker has seen: an invalid detail of a grant, and whether `acquire` has read
-    // the option `shared`, as only a read-write lock does.
     const unreadable = this.#askers.get(1)?.unreadable;
     const readWrite = this.#askers.get(1)?.hasReadShared || undefined;
     const contract = { ...this.#contract, ...(readWrite && { readWrite }) };

@@ -1,8 +1,7 @@
 /**
- * A simple mutex between the processes of a run, made of a directory. Before a run, each competitor
- * for the user's lock takes that lock once, to open its connections. This *warm-up* is not
- * recorded. So they do it one at a time, or a bug that needs contention might strike where nobody
- * sees it.
+ * A simple mutex between the processes of a run, made of a directory. Contenders warm up one at a
+ * time. A warm-up is not recorded, so a bug that needs contention might otherwise strike where
+ * nobody sees it.
  */
 
 import { mkdirSync, rmSync } from 'node:fs';
@@ -12,7 +11,7 @@ import type { Millis } from '../../model/time.ts';
 const RETRY_INTERVAL: Millis = 10;
 /**
  * After this time the work goes ahead anyway. A lock that is slow to change hands must not delay
- * the start by that time for each competitor.
+ * the start by that time for each contender.
  */
 const LONGEST_WAIT: Millis = 5_000;
 

@@ -1,8 +1,8 @@
 /**
- * Keeps a contender, a process that competes for the user's lock, from taking another's key for its
- * own. After a grant, it reads the lock's key from the servers to learn its value (the *token*) and
- * its lease. If it was paused in between, the key may already be the next holder's. So this class
- * follows the run's history file, and remembers the tokens that were granted to others.
+ * Keeps a contender from taking another's key for its own. After a grant, it reads the lock's key
+ * from the servers to learn its token and its lease. If it was paused in between, the key may
+ * already be the next holder's. So this class follows the run's history file, and remembers the
+ * tokens that were granted to others.
  */
 
 import { Tail } from '../../history/tail.ts';
@@ -67,10 +67,6 @@ export class OtherHolders implements AsyncDisposable {
     return this.#grants.has(token);
   }
 
-  /**
-   * Reads the new events, except those of the recording proxy. `invoke` is the start of the
-   * operation `f`, and `ok` its success. `observed` is a reading of the key on all servers.
-   */
   #read(): void {
     for (const event of this.#tail.readWithoutProxy()) {
       if (event.type === 'invoke' && event.f === 'release') this.#noteRelease(event);

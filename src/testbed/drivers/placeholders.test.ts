@@ -43,7 +43,7 @@ const filledIn = (environment: Record<string, string>, servers: Servers = {}) =>
   );
 };
 
-it('fills in the link and the ports of a copy', () => {
+it('fills in the link and the ports of an instance', () => {
   const { environment, fill } = filledIn({
     URL: 'redis://{server}',
     JSON: '{"a":{"host":"{host}","port":{port}}}',

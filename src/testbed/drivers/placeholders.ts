@@ -1,11 +1,11 @@
 /**
  * Fills in the placeholders that the user may write in their program's command, in `--load`, in the
- * values of `--env`, and in the files that `--env NAME=@file` names. For example, `--env
- * 'URL=redis://{host}:{port}'` gets the address of the test's server, and `{listen}` becomes a free
- * port. All other braces stay as they are.
+ * values of `--env`, and in the files that `--env NAME=@file` names. For example,
+ * `--env 'URL=redis://{host}:{port}'` gets the address of the test's server, and `{listen}` becomes
+ * a free port. All other braces stay as they are.
  *
- * Each instance (*copy*) of the program gets its own values. A *template* is a variable or a file
- * before it is filled in.
+ * Each instance of the program gets its own values. A *template* is a variable or a file before it
+ * is filled in.
  */
 
 import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -175,8 +175,8 @@ export interface FilledIn {
 }
 
 /**
- * Writes the files of one copy. It may be called for each start, since the address of a relay
- * changes.
+ * Writes the files of one instance. It may be called for each start, since the address of a
+ * forwarder changes.
  */
 export const fillPlaceholders = (
   lock: Pick<CustomLockAssignment, 'on' | 'environment' | 'copy'>,
@@ -184,7 +184,7 @@ export const fillPlaceholders = (
 ): FilledIn => {
   const { environment, copy } = lock;
   const serverValueOf = serverValues(lock.on, serverAddresses);
-  // `copy.values` has `{folder}` and the free ports. `{work}` is the URL of the test's HTTP server.
+  // The instance's own values are `{folder}` and its free ports.
   const values = new Map([...Object.entries(copy.values), ['work', environment['WORK_URL']]]);
   const fill = (text: string): string =>
     withPlaceholders(text, (name) => serverValueOf(name) ?? values.get(name));

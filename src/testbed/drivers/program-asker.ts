@@ -1,12 +1,10 @@
 /**
- * Talks to one *asker* of the user's lock program: a thread or task that takes the lock in a loop.
- * Most programs have only one. program-driver.ts reads the program's output, and passes this
- * asker's messages to `receive`.
+ * Talks to one asker of the user's lock program. Most programs have only one.
  *
  * A usual round: the program prints `try`, and waits. The test answers `go`. The program prints
  * `enter` and waits again, or prints `refused`. The test answers `leave`, and the program releases
- * the lock. Its next message shows that the release is over. During a *hold*, while it has the
- * lock, it may also print `renewed` or `lost`.
+ * the lock. Its next message shows that the release is over. During a hold, it may also print
+ * `renewed` or `lost`.
  *
  * The test may cancel an operation with `cancel`. After a cancelled release, the program may print
  * `unreleased`, and is then told to `leave` again.
@@ -17,7 +15,6 @@ import type { HolderStatus } from '../../model/lock.ts';
 import { type AskerDriver, type DriverGrant, type DriverRefusal, EndedError } from './driver.ts';
 import type { ProgramMessage } from './program-message.ts';
 
-/** What an asker needs from its program. */
 export interface AskersProgram {
   send(line: string): void;
   /** Undefined until the program's output has ended. */
@@ -33,7 +30,6 @@ export class ProgramAsker implements AskerDriver {
   readonly #messages: QueuedMessage[] = [];
   /** Emits `change` for each message, and when the program ends. */
   readonly #changes = new EventEmitter();
-  /** Its latest `try`. */
   #request: Extract<ProgramMessage, { readonly type: 'try' }> | undefined;
   /** It has printed `try`, and waits for a line. */
   #waitsForGo = false;

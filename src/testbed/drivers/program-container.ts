@@ -1,7 +1,6 @@
 /**
- * An instance of the user's program that runs in a container, as the *supervisor* sees it. The
- * supervisor is the process that starts and ends all instances of a run. Only the main process talks
- * to Docker, so this class sends it orders, and hears from it when the container has ended.
+ * An instance in a container, as the supervisor sees it. Only the conductor talks to Docker, so
+ * this class sends it orders, and hears from it when the container has ended.
  */
 
 import type { ProgramEnd } from './program-process.ts';
@@ -29,7 +28,6 @@ export class ProgramContainer {
     if (!this.#hasEnded) this.#send({ action });
   }
 
-  /** Takes the report of the main process. */
   onEnd(end: ProgramEnd): void {
     this.#hasEnded = true;
     this.#resolveEnded(end);

@@ -4,9 +4,8 @@
  * waits for a line on standard input, which lets it acquire or release the lock.
  * docs/lock-interface.md has the whole protocol.
  *
- * This file tells those messages from other output, and passes each to its *asker*: the thread of
- * the program that it is about. The program's *word* is its name for the lock, here `orders`. The
- * *preflight*, a first run, finds that word out.
+ * This file tells those messages from other output, and passes each to its asker. A message is
+ * recognised by its key, here `orders`, which the preflight finds out.
  */
 
 import { type Contract, contractOfClaim, isMutex, MUTEX } from '../../model/contract.ts';
@@ -31,12 +30,9 @@ const SILENCE: Millis = 300;
 const TERMINATION_LIMIT: Millis = 300;
 
 export interface ProgramOptions {
-  /**
-   * The program's word for its lock, as in `enter orders`. Undefined in a preflight, which finds it
-   * out.
-   */
+  /** Undefined in the preflight. */
   readonly word: string | undefined;
-  /** `LOCK_KEY` in the program's environment: most programs use it as their word. */
+  /** `LOCK_KEY` in the program's environment: most programs use it as the key of their messages. */
   readonly lockName: string;
   /** The run does not expect a read-write lock, so an `enter` as a reader is an error. */
   readonly hasNoReaders?: boolean;
@@ -99,7 +95,7 @@ export class ProgramDriver implements LockDriver {
   }
 
   get traits(): LockDriver['traits'] {
-    // Counts the askers 1, 2, … that have printed `try`, which is what `asks` means.
+    // Counts the askers 1, 2, … that have printed `try`.
     let askers = 0;
     while (askers < MOST_ASKERS && this.#askers.get(askers + 1)?.asks) askers += 1;
     return {
@@ -153,15 +149,15 @@ export class ProgramDriver implements LockDriver {
   #handleLine(line: string): void {
     const message = parseMessage(line);
     clearTimeout(this.#silenceTimer);
-    // While the word is unknown, a log line such as `try again` looks like a message. So the line
-    // is accepted only if silence follows, unless it cannot be a log line.
+    // While the key is unknown, a log line such as `try again` looks like a message. So the line is
+    // accepted only if silence follows, unless it cannot be a log line.
     if (this.#word === undefined && (message?.type === 'try' || message?.type === 'enter')) {
       const accept = (): void => {
         this.#word = message.key;
         this.#receive(message, line);
       };
-      // No log line has the name in LOCK_KEY as its word, or `as=2`. Several askers also print
-      // their messages in a row, so no silence would follow.
+      // No log line has the name in LOCK_KEY as its key, or `as=2`. Several askers also print their
+      // messages in a row, so no silence would follow.
       if (
         message.key === this.#options.lockName ||
         (message.type === 'try' && message.asker !== undefined)
@@ -227,7 +223,7 @@ export class ProgramDriver implements LockDriver {
 
   /**
    * The program does not wait for a line while it holds the lock, so it took `leave` for the next
-   * `go`. The preflight, in which no word is given, reports that itself. Any other run ends.
+   * `go`. The preflight, in which no key is given, reports that itself. Any other run ends.
    */
   #enteredUnasked(word: string): void {
     this.#entersUnasked = true;

@@ -1,11 +1,9 @@
 /**
- * Starts one instance of the user's program, and pauses, resumes or kills it together with its
- * *family*: every process that it has started, and the `--load` commands that run beside it. A
- * fault must hit them all, as it would hit a whole container.
+ * Starts the instance of one contender, and pauses, resumes or kills it together with its process
+ * family and the `--load` commands that run beside it. A fault must hit them all, as it would hit a
+ * whole container.
  *
- * A daemon may leave its process group, so members are also found by a *mark*, a number that they
- * inherit. An instance may also be a container, which the engine pauses and kills as a whole. One
- * object belongs to one contender, a competitor for the lock such as `c1`.
+ * An instance may also be a container, which the engine pauses and kills as a whole.
  */
 
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
@@ -20,11 +18,10 @@ export interface ProgramFamilyOptions {
   readonly mark: string;
   /** Names the run in the table of processes. */
   readonly label: string;
-  /** Resolves when no fault stops the contender. */
   readonly running: () => Promise<void>;
   /** Gets the process group of each program that starts. */
   readonly onStart: (group: number) => void;
-  /** Passes an order for the instance's container to the main process. */
+  /** Passes an order for the instance's container to the conductor. */
   readonly orderContainer?: (order: ContainerOrder) => void;
 }
 
@@ -121,7 +118,6 @@ export class ProgramFamily {
   #stopProcesses(): readonly number[] {
     const groups = [...this.#commands].map((pid) => -pid);
     signalAll(groups, 'SIGSTOP');
-    // `stopFamily` stops the group and all other processes with the mark, and returns their ids.
     const members = this.#program
       ? stopFamily({ mark: this.#options.mark, group: this.#program.leader.pid }, this.#firstStart)
       : [];
@@ -147,7 +143,7 @@ export class ProgramFamily {
     this.#program = undefined;
   }
 
-  /** Ends all, and starts no more. Resolves when the program has ended. */
+  /** Ends all members, and starts no more. Resolves when the program has ended. */
   async close(): Promise<void> {
     const program = this.#program ?? this.#container;
     this.#isClosed = true;

@@ -3,8 +3,8 @@
  * `try orders` or `enter orders fencing=12`. Any other line is ordinary output.
  * docs/lock-interface.md describes the protocol.
  *
- * A program with several threads (*askers*) numbers them, as in `try orders as=2`. A *claim* is
- * what an `enter` says about the kind of lock, such as `permits=3`.
+ * A program with several askers numbers them, as in `try orders as=2`. A *claim* is what an `enter`
+ * says about the kind of lock, such as `permits=3`.
  */
 
 import { type StatedClaim, statedClaim } from '../../model/contract.ts';

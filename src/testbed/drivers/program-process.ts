@@ -78,7 +78,6 @@ const startScript = ({ command, environment }: ProgramStart): string => {
   return [
     `unset ${START_VARIABLE}`,
     `command -v -- ${shellWords([program])} >/dev/null || { echo ${MISSING} >&4; exit; }`,
-    // Stores a mark that all descendants inherit, so that a fault can find them.
     markingCommand('$$'),
     'echo $$ >&4',
     'exec 4>&-',

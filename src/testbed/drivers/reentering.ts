@@ -9,8 +9,8 @@ import type { AskerDriver, DriverGrant, DriverRefusal } from './driver.ts';
 
 /**
  * When the inner hold is released: before the holder enters the critical section, or after it has
- * left. The preflight, a first run that looks for the lock's key, releases late. Otherwise it would
- * miss the key of a lock whose inner release wrongly frees it.
+ * left. The preflight releases late. Otherwise it would miss the key of a lock whose inner release
+ * wrongly frees it.
  */
 export type InnerRelease = 'before-enter' | 'after-exit';
 

@@ -1,7 +1,6 @@
 /**
- * Runs one instance of the user's service, an application that takes its lock by itself. It waits
- * until the service listens on its port, runs the user's `--load` command against it, and explains
- * its end with the last lines of its output.
+ * Runs one instance of the user's service. It waits until the service listens on its port, runs the
+ * user's `--load` command against it, and explains its end with the last lines of its output.
  */
 
 import { randomInt } from 'node:crypto';
@@ -64,7 +63,6 @@ export class ServiceProcess implements AsyncDisposable {
   readonly #options: ServiceProcessOptions;
   /** The descriptor of the output file. */
   readonly #output: number;
-  /** Starts processes so that a fault can pause or kill them all together. */
   readonly #family: ProgramFamily;
   /** Rejects when the service ends. */
   readonly ended: Promise<never>;
@@ -155,8 +153,8 @@ export class ServiceProcess implements AsyncDisposable {
   }
 
   /**
-   * No SIGTERM: a graceful shutdown would cut critical sections short, and the test is over. All
-   * that it has started ends too, as in a container.
+   * The service gets no SIGTERM, since a graceful shutdown would cut critical sections short, and
+   * the test is over. All that it has started ends too, as in a container.
    */
   async [Symbol.asyncDispose](): Promise<void> {
     this.#family.end();

@@ -1,8 +1,7 @@
 /**
- * Reads the idempotency key and the `Fencing-Token` of a call to the *work address*. That is the
- * test's HTTP server (`WORK_URL`), which an application calls in place of its real work. The two
- * values are recorded with the call, so that the judge can tell whether a real API would have
- * ignored a repeated or stale call.
+ * Reads the idempotency key and the `Fencing-Token` of a call to the work address. The two values
+ * are recorded with the call, so that the judge can tell whether a real API would have ignored a
+ * repeated or stale call.
  */
 
 import { createHmac, randomBytes } from 'node:crypto';

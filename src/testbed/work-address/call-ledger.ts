@@ -11,7 +11,6 @@ import { idempotencyKeyOf } from './call-headers.ts';
 import { type ApiRequest, routeOf } from './call-route.ts';
 
 export interface WorkCall extends WorkRoute {
-  /** The instance that has made it. */
   readonly copy: string;
   readonly at: Nanos;
   /**

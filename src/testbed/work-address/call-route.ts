@@ -1,7 +1,6 @@
 /**
- * Decides which HTTP calls of an application stand for work under a lock, and under which lock. The
- * calls go to the *work address*, the test's HTTP server behind `WORK_URL`. An open call counts as
- * a *hold*, a stay in the critical section, so two open calls with the same *key* are an overlap.
+ * Decides which calls to the work address stand for work under a lock, and under which lock. An
+ * open call counts as a hold, so two open calls with the same key are an overlap.
  *
  * For example, with `--call 'POST /orders/{key}/charge'`, a POST to /orders/7/charge is a hold of
  * the key `7`. `--call-key body.order.id` takes the key from a field instead.
@@ -14,7 +13,7 @@ import { isRecord } from '../../model/is-record.ts';
 import type { ServiceOptions } from '../../model/service.ts';
 import { callPatternOf, KEY, withoutOuterSlashes } from '../../model/work-route.ts';
 
-/** A request that has arrived whole. */
+/** An HTTP request that has arrived whole. */
 export interface ApiRequest {
   readonly method: string;
   /** Decoded, and without its query. */

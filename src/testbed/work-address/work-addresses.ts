@@ -1,10 +1,9 @@
 /**
- * The *work address* is an HTTP server of the test, which the user's application finds in
- * `WORK_URL` and calls in place of its real work, such as charging a card. While a call is open,
- * the test knows that the caller is at work, and it can keep it there by delaying the answer.
+ * Serves the work address. While a call is open, the test knows that the caller is at work, and it
+ * can keep it there by delaying the answer.
  *
- * Each instance (*copy*) gets a server of its own on loopback, which tells the callers apart. This
- * class hands each call to `onCall`, and stores none of its values.
+ * Each instance gets a server of its own on loopback, which tells the callers apart. This class
+ * hands each call to `onCall`, and stores none of its values.
  */
 
 import { once } from 'node:events';

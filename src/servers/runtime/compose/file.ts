@@ -1,7 +1,7 @@
 /**
  * Reads and validates this package's docker-compose.yml, which describes every server that a run
- * can start. Both runtimes follow it: docker mode starts containers, and local mode starts plain
- * processes. So only the part of the Compose specification that both support is accepted.
+ * can start. Both runtimes follow it, so only the part of the Compose specification that both
+ * support is accepted.
  *
  * The label `redlock-chaos.role` says what a service is: a server, a Toxiproxy, or a `pod`, which
  * is an idle container that owns a network namespace.
@@ -73,7 +73,6 @@ export type ComposeProxy = z.infer<typeof proxies>[number];
 
 export interface ComposeFile {
   readonly path: string;
-  /** The content of the file. */
   readonly text: string;
   readonly services: Readonly<Record<string, ComposeService>>;
   /** The content of an entry under `configs`. */

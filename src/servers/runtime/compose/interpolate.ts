@@ -2,8 +2,8 @@
  * Fills in the variables in a value from our docker-compose.yml, as Docker Compose would. The forms
  * are `${NAME}`, `${NAME:-default}`, and `$$` for a plain dollar sign.
  *
- * Local mode, which runs servers as plain processes, sets three variables of its own. In docker
- * mode they are unset, so that their defaults apply.
+ * Local mode sets three variables of its own. In docker mode they are unset, so that their defaults
+ * apply.
  */
 import { UsageError } from '../../../model/errors.ts';
 

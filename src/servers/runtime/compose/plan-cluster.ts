@@ -1,7 +1,6 @@
 /**
- * Plans the servers of one run from our docker-compose.yml. It selects the servers (nodes) of the
- * run's topology, and their links. A link is a Toxiproxy proxy to one node, on which network faults
- * act; `contenders>redis-1` leads from the processes that compete for the lock to redis-1.
+ * Plans the servers of one run from our docker-compose.yml. It selects the nodes of the run's
+ * topology, and their links, such as `contenders>redis-1`.
  *
  * In the file, each source of traffic has its own network namespace with its own Toxiproxy, so that
  * its links can be cut separately. Since namespaces are slow to start, those that the run's faults
@@ -26,9 +25,7 @@ import {
 } from '../plan.ts';
 import type { ComposeFile, ComposeProxy, ComposeService } from './file.ts';
 
-/** What a run needs. */
 export interface ClusterRequirements {
-  /** The arrangements of servers, such as `single` for one Redis. */
   readonly topologies: readonly TopologyKind[];
   /** Nodes that need a network namespace of their own, and so links of their own. */
   readonly apart: readonly string[];
@@ -41,10 +38,7 @@ export interface ClusterRequirements {
   readonly servers?: Servers;
   /** Whether contenders' links can be taken down. Default: they can. */
   readonly outages?: boolean;
-  /**
-   * Whether nodes that store keys run with native/preload.c, which can step their clock and slow
-   * their disk.
-   */
+  /** Whether nodes that store keys run with the preload library. */
   readonly processControls?: boolean;
 }
 
@@ -53,7 +47,6 @@ const PORTS_PER_CONTENDER = 100;
 
 const BYTES_PER_UNIT: Readonly<Record<string, number>> = { k: 2 ** 10, m: 2 ** 20, g: 2 ** 30 };
 
-/** Converts a service of the compose file into the form that both runtimes start. */
 export const servicePlan = (
   name: string,
   service: ComposeService,
@@ -215,15 +208,11 @@ const withOnlyNeededPorts = (
   return { ...namespace, ports: namespace.ports.filter((port) => needed.has(port)) };
 };
 
-/**
- * The servers of these topologies, and the ledger, which is the server with the test's own data.
- */
+/** The servers of these topologies, and the ledger's server. */
 export const servicesFor = (
   file: ComposeFile,
   requirements: Pick<ClusterRequirements, 'topologies' | 'servers'>,
 ): [string, ComposeService][] => {
-  // `ARRANGEMENTS` describes each topology. Its `roles` are the kinds of server that it consists
-  // of.
   const wanted = new Set<NodeRole>([
     'ledger',
     ...requirements.topologies.flatMap((kind) => ARRANGEMENTS[kind].roles),
@@ -267,7 +256,7 @@ const groupNamespaces = (
     .map(([name, service]) => namespaceOf(name, service));
   const groupOf = (namespace: string): string => {
     if (separateNamespaces.includes(namespace)) return namespace;
-    // The shared group is called `replicas`, whatever the roles of its servers.
+    // The shared group is called `replicas`, even if it has other servers.
     return sentinelNamespaces.includes(namespace) ? 'sentinels' : 'replicas';
   };
   const groups = new Map<string, string[]>();
@@ -312,8 +301,8 @@ export const planCluster = (file: ComposeFile, requirements: ClusterRequirements
           content: file.config(source),
         })),
       },
-      // native/preload.c is also needed by servers that tell each other their real addresses
-      // (`isRedirected`), to redirect their connections through links.
+      // Servers that tell each other their real addresses need the preload library too, which
+      // redirects their connections through links.
       processControls:
         roleDefinition(role).isRedirected === true ||
         (requirements.processControls === true && KEY_STORING_ROLES.includes(role)),

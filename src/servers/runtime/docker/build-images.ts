@@ -37,7 +37,6 @@ const ARCHITECTURES: Readonly<Record<string, readonly string[]>> = {
   arm64: ['aarch64', 'arm64'],
 };
 
-/** What goes into the image of one server. */
 export interface ImageRecipe {
   /** The public image's name without registry and tag. */
   readonly name: string;
@@ -64,7 +63,7 @@ const TOXIPROXY: ImageRecipe = {
   paths: { 'toxiproxy-server': '/toxiproxy' },
 };
 
-/** For the relays of an application that runs in its own containers. */
+/** The image for relays. */
 const NODE: ImageRecipe = { name: 'node', program: 'node', paths: { node: '/usr/bin/node' } };
 
 /** @throws UsageError where programs of this machine cannot run in that engine's containers. */
@@ -118,7 +117,6 @@ const copyInto = (root: string, from: string, to: string): void => {
   cpSync(realpathSync(from), join(root, to), { dereference: true });
 };
 
-/** Copies into the folder `root` all that the image needs. */
 const fillRoot = async (
   root: string,
   { program, paths, folders, loads }: ImageRecipe,
@@ -210,7 +208,7 @@ const build = async (docker: Docker, recipe: ImageRecipe): Promise<string> => {
 };
 
 /**
- * The recipes of these names, or all if there are none.
+ * The recipes of these names, or all recipes if no name is given.
  * @throws UsageError for an unknown name
  */
 const recipesNamed = (

@@ -38,7 +38,6 @@ const adviceOn = (words: string): { readonly hint?: string } => {
   return hint === undefined ? {} : { hint };
 };
 
-/** The HTTP status in an error of dockerode, if it has one. */
 export const statusOf = (cause: unknown): number | undefined =>
   (cause as { statusCode?: number }).statusCode;
 
@@ -63,7 +62,7 @@ export const call = async <T>(
   }
 };
 
-/** The same, but no error if the object is gone already. */
+/** Like `call`, but an object that is already gone is no error. */
 export const callUnlessGone = async (
   what: string,
   request: (abortSignal: AbortSignal) => Promise<unknown>,

@@ -1,24 +1,19 @@
 /**
  * Turns a service of a run's plan into the options with which the Docker API creates its container.
- * There are two kinds of container. An idle one owns each network namespace, with its host names
- * and published ports. Servers and Toxiproxy are members that join such a namespace, so that it
- * survives when they are killed.
  */
 import type { ContainerCreateOptions } from 'dockerode';
 import { interpolate, userValue } from '../compose/interpolate.ts';
 import type { NamespacePlan, ServicePlan } from '../plan.ts';
 import { containerLabels, type LabelOptions } from './labels.ts';
 
-/** Fills in `${NAME:-default}` from the user's environment, as Docker Compose would. */
 const withVariables = (text: string): string => interpolate(text, userValue);
 
-/** Options of every container. `image` is the one chosen for the service. */
 const commonOptions = (
   service: ServicePlan,
   image: string,
   labels: LabelOptions,
 ): ContainerCreateOptions => ({
-  // `project` is the name of the run. Compose would name the container the same way.
+  // Compose would name the container the same way.
   name: `${labels.project}-${service.name}-1`,
   Image: image,
   Cmd: service.command.map(withVariables),
@@ -40,7 +35,6 @@ const limitOptions = (service: ServicePlan): ContainerCreateOptions['HostConfig'
   ...(service.memLimit && { Memory: service.memLimit }),
 });
 
-/** The container that owns a network namespace, with its names and published ports. */
 export const namespaceOptions = (
   namespace: NamespacePlan,
   image: string,
@@ -68,7 +62,6 @@ export const namespaceOptions = (
   };
 };
 
-/** A container that joins the network namespace of another. */
 export const memberOptions = (
   service: ServicePlan,
   namespaceContainer: string,

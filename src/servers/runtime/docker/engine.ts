@@ -123,7 +123,6 @@ export const despiteRestart = async (docker: Docker, work: () => Promise<void>):
         () => true,
         () => undefined,
       );
-    // `until` polls while it gets undefined. If the engine stays away, the first error is reported.
     const noAbortSignal = undefined;
     await until(RESTART_LIMIT, 'the engine', answers, noAbortSignal, POLL_INTERVAL).catch(() => {
       throw cause;

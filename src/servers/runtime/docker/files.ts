@@ -12,7 +12,7 @@ import type { ServicePlan } from '../plan.ts';
 import { call, statusOf } from './call.ts';
 
 export interface ContainerFile {
-  /** Absolute. */
+  /** An absolute path. */
   readonly path: string;
   readonly content: Buffer;
   readonly mode: number;
@@ -20,9 +20,7 @@ export interface ContainerFile {
   readonly gid: number;
 }
 
-/**
- * `call` adds a deadline to a request, and keeps the engine's HTTP error as the cause of its own.
- */
+/** `call` keeps the engine's HTTP error as the cause of its own error. */
 const isNotFound = (error: unknown): boolean =>
   error instanceof Error && statusOf(error.cause ?? {}) === 404;
 
@@ -101,7 +99,6 @@ export const copyServiceFiles = async (
     container,
     files.map(({ path, content }) => ({
       path,
-      // Variables such as `${NAME:-default}` are filled in from the user's environment.
       content: Buffer.from(interpolate(content, userValue)),
       ...readOnly,
     })),

@@ -1,8 +1,8 @@
 /**
  * Chooses the Docker image for a service of our compose file, where it is written as a template
  * such as `${REDIS_IMAGE:-redis:7.4}`. An image of that name is used if the engine has it.
- * Otherwise, unless the user has set the variable, one that `redlock-chaos images build` made here
- * stands in. As a last resort the image is pulled.
+ * Otherwise, unless the user has set the variable, an image that `redlock-chaos images build` made
+ * here stands in. As a last resort the image is pulled.
  */
 import type { Readable } from 'node:stream';
 import type Docker from 'dockerode';
@@ -116,7 +116,6 @@ const pull = async (
       abortSignal: AbortSignal.any([timeout, signal]),
     });
   const stream = await call(`pulling ${name}`, begin, PULL_SILENCE_LIMIT);
-  // The engine reports progress and failure in this stream, and is done when it ends.
   await followToEnd(`pulling ${name}`, stream as Readable, PULL_SILENCE_LIMIT, signal);
   const id = await imageId(docker, name);
   if (id === undefined) {

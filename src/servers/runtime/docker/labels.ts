@@ -10,11 +10,8 @@ export const KEPT_LABEL = 'redlock-chaos.kept';
 export const OWNER_LABEL = 'redlock-chaos.owner';
 
 export interface LabelOptions {
-  /** The name of the run, which is also the name of its Compose project. */
   readonly project: string;
-  /** Whether the run is left running on purpose, by `up` or `--keep`. */
   readonly kept: boolean;
-  /** Identifies the process that created the run (see `owner.ts`). */
   readonly owner: string;
   /** The path of the compose file. */
   readonly file: string;

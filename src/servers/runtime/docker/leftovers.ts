@@ -1,7 +1,6 @@
 /**
  * Finds the containers, networks and volumes that runs have created in the Docker engine, by their
- * labels, and removes those of one run. It is used at the end of each run, and to clean up after
- * runs whose process was killed. A project is the name of a run.
+ * labels, and removes those of one run.
  */
 import type Docker from 'dockerode';
 import { pause, within } from '../../../model/deadline.ts';
@@ -88,9 +87,7 @@ const LISTERS = [listContainers, listNetworks, listVolumes];
 /** A run that has something in the engine. */
 export interface EngineRun {
   readonly project: string;
-  /** Identifies the process that created the run (see `owner.ts`). */
   readonly owner: string;
-  /** Whether it was left running on purpose. */
   readonly kept: boolean;
 }
 

@@ -18,7 +18,6 @@ const TUNNEL_LIMIT: Millis = 10_000;
 const MOST_TRIES = 5;
 
 export interface PortAccess extends AsyncDisposable {
-  /** The address that containers publish their ports on. */
   readonly publishOn: string;
   /**
    * The addresses by which this machine reaches published ports of a container, in the same order.
@@ -56,10 +55,7 @@ export const freePorts = async (count: number): Promise<number[]> => {
   return ports;
 };
 
-/**
- * Ports stay on the loopback of the engine's machine. An `ssh` process forwards them, and ends with
- * the container.
- */
+/** An `ssh` process forwards the ports of each container, and ends with that container. */
 class TunnelAccess implements PortAccess {
   readonly publishOn = LOOPBACK;
   readonly #endpoint: SshEndpoint;

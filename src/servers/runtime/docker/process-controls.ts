@@ -1,8 +1,6 @@
 /**
- * Lets a run step the wall clock or slow the disk of a server in a container. These two values are
- * called process controls. The server is started with our preload library (native/preload.c), which
- * reads them from a small file that it has mapped into memory. This file copies the library and
- * that file into the container, and changes the values while the server runs.
+ * Copies the preload library into a server's container, and sets the process controls while the
+ * server runs. The library reads them from a small file that it has mapped into memory.
  */
 import { readFileSync } from 'node:fs';
 import type Docker from 'dockerode';

@@ -1,6 +1,6 @@
 /**
  * Finds out from the Docker engine whether a container's server is running, stopped (paused by a
- * signal or by the engine), exited or absent. A run uses this to confirm that a fault took effect.
+ * signal or by the engine), exited or absent.
  */
 import type { Container } from 'dockerode';
 import { until } from '../../../model/deadline.ts';
@@ -60,7 +60,6 @@ const statesOf = async (container: Container, name: string, columns: string): Pr
 /**
  * Whether the container has more than one process. That matters because a signal from the engine
  * reaches only the first.
- * @param columns The `ps` arguments with which this engine lists each process's id and state.
  * @throws InfrastructureError
  */
 export const hasSeveralProcesses = async (
@@ -71,7 +70,6 @@ export const hasSeveralProcesses = async (
 
 /**
  * The server counts as stopped only if all its processes are.
- * @param columns The `ps` arguments with which this engine lists each process's id and state.
  * @throws InfrastructureError
  */
 export const processState = async (
@@ -86,7 +84,7 @@ export const processState = async (
       ? 'stopped'
       : 'running';
   } catch (error) {
-    // It may have ended between the two calls.
+    // The container may have ended between the two calls.
     const laterState = await containerState(container, name);
     if (laterState === 'running') throw error;
     return laterState;

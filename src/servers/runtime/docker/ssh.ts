@@ -13,7 +13,9 @@ export type SshEndpoint = Extract<EngineEndpoint, { readonly kind: 'ssh' }>;
 /** Each connection is a login, and sshd refuses some if more than ten are pending (MaxStartups). */
 const MOST_CONNECTIONS = 4;
 
-/** No terminal, no prompts, and our connection never becomes the master that others share. */
+/**
+ * `ssh` gets no terminal, asks nothing, and never becomes the master connection that others share.
+ */
 const SSH_OPTIONS = [
   '-T',
   '-o',
@@ -39,7 +41,7 @@ export class SshStream extends Duplex {
       '--',
       host,
     ];
-    // A session of its own, so that Ctrl-C does not reach `ssh`, and it cannot prompt in the
+    // `ssh` gets its own session, so that Ctrl-C does not reach it, and it cannot prompt in the
     // terminal.
     const child = spawn('ssh', [...SSH_OPTIONS, ...options, ...destination, command], {
       detached: true,
@@ -79,7 +81,6 @@ export class SshStream extends Duplex {
     done(error);
   }
 
-  /** Sets whether the stream keeps this process alive. */
   hold(held: boolean): void {
     const { stdin, stdout, stderr } = this.#child;
     const handles = [this.#child, stdin, stdout, stderr] as unknown as readonly Pick<

@@ -57,7 +57,8 @@ export class StackCopier {
     signal: AbortSignal,
   ): Promise<void> {
     const opensFiles = isForOwnCode && (await isDesktop(this.#docker));
-    // Two containers, because the engine locks a container while it reads or writes an archive.
+    // Two containers are needed, because the engine locks a container while it reads or writes an
+    // archive.
     await using from = await this.#mount({ Type: 'bind', Source: source, ReadOnly: true });
     await using to = await this.#mount({ Type: 'volume', Source: volume });
     const ended = new AbortController();

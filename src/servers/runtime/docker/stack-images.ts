@@ -1,7 +1,6 @@
 /**
- * Pulls or builds the images of a stack, which is the part of the user's compose project that
- * `--stack` starts for each run. That happens before the first run, so that no run's deadline
- * includes a pull or a build.
+ * Pulls or builds the images of a stack. That happens before the first run, so that no run's
+ * deadline includes a pull or a build.
  */
 import { runCompose } from '../stack/compose-program.ts';
 import { builderOf, imageOf, type Project } from '../stack/project.ts';
@@ -47,8 +46,8 @@ const pull = (project: Project, name: string, { say, signal }: FetchContext): Pr
 /**
  * Gets each image that the engine lacks. If the stack has the application, what the file builds is
  * built in any case, as with `docker compose up --build`. No other image is ever replaced.
- * @returns the stack's servers. One whose port the compose file does not name gets the port that
- *   its image exposes, if there is exactly one.
+ * @returns the stack's servers. If the compose file names no port for a server, it gets the only
+ * port that its image exposes, if any.
  */
 export const fetchStackImages = async (
   stack: Stack,

@@ -1,8 +1,7 @@
 /**
- * Cleans up after a run in local mode, in which servers are plain processes. A run has one
- * temporary folder, with a working folder and a log for each server. No list of process ids is
- * kept, since the run may have been killed. Its servers are found in /proc instead, by the folder
- * that they work in or log to.
+ * Cleans up after a run in local mode. A run has one temporary folder, with a working folder and a
+ * log for each server. No list of process ids is kept, since the run may have been killed. Its
+ * servers are found in /proc instead, by the folder that they work in or log to.
  */
 import { readlinkSync, renameSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
@@ -58,7 +57,7 @@ export const endServersIn = (folder: string): Promise<true> =>
   until(GONE_LIMIT, `the servers in ${folder} ending`, async () => {
     const servers = serversIn(folder);
     for (const pid of servers) kill(pid);
-    return servers.length === 0 || undefined; // `until` polls while it gets undefined
+    return servers.length === 0 || undefined;
   });
 
 /**

@@ -1,7 +1,7 @@
 /**
- * Reserves a loopback /24 network, such as 127.23.5.0, for a run in local mode, where servers are
- * plain processes on this machine. Each run binds its servers to addresses of its own network, so
- * that runs at the same time can all use the same ports.
+ * Reserves a loopback /24 network, such as 127.23.5.0, for a run in local mode. Each run binds its
+ * servers to addresses of its own network, so that runs at the same time can all use the same
+ * ports.
  */
 import { randomInt } from 'node:crypto';
 import { createServer, type Server } from 'node:net';

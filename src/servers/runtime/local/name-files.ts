@@ -1,6 +1,6 @@
 /**
- * Lets servers in local mode, which are plain processes, resolve the names of the other servers.
- * Each runs in a mount namespace in which the files made here are mounted over the machine's own.
+ * Lets servers in local mode resolve the names of the other servers. Each runs in a mount namespace
+ * in which the files made here are mounted over the machine's own.
  *
  * A hosts file alone is not enough, since a resolver of the machine (systemd-resolved, nscd) would
  * answer from the machine's hosts file. So nsswitch.conf is replaced too, and the socket of nscd is

@@ -3,8 +3,7 @@
  * child processes. Our own servers get a mount namespace with their own hosts file. A command that
  * the user has given runs as it would in their shell, and may put its server into the background.
  *
- * The server is killed when this process ends, unless it is `kept`, which means that it is to stay
- * after the command.
+ * The server is killed when this process ends, unless the run is kept.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { chmodSync, closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
@@ -78,8 +77,7 @@ export class LocalProcess {
 
   /**
    * The first process that a user's server command has left in the background, once the command has
-   * exited with 0. Otherwise undefined. `serversIn` finds processes by their working folder or
-   * their log file.
+   * exited with 0. Otherwise undefined.
    */
   get #daemon(): number | undefined {
     return this.#options.userCommand === 'server' && this.#child?.exitCode === 0
@@ -126,10 +124,9 @@ export class LocalProcess {
       ...rest,
     ];
     const log = openSync(this.#logFile, 'a', 0o600);
-    // The extra descriptor lets `serversIn` recognise a process that has redirected its output.
     const isLog = (descriptor: number): boolean => [1, 2, LOG_DESCRIPTOR].includes(descriptor);
     try {
-      // A process group of its own, so that Ctrl-C reaches only us.
+      // The server gets its own process group, so that Ctrl-C reaches only us.
       this.#child = spawn(first, words, {
         cwd,
         env: { PATH: programFolders().join(delimiter), ...environment },
@@ -199,7 +196,6 @@ export class LocalProcess {
     }
   }
 
-  /** Resolves a path in its working folder. */
   path(path: string): string {
     return join(this.#workingFolder, path);
   }

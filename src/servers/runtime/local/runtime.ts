@@ -1,11 +1,9 @@
 /**
- * The runtime of local mode, which needs no Docker. It runs the servers (nodes) of one test run as
- * processes of this machine, and kills, pauses, throttles and restarts them when a fault asks for
- * it. `Runtime` documents the methods.
+ * The runtime of local mode, which runs the nodes of one run as processes of this machine.
+ * `Runtime` documents the methods.
  *
- * The plan puts servers into network namespaces, each with a Toxiproxy on which network faults act.
- * Here each namespace is only a loopback address and a hosts file, which its processes see in place
- * of /etc/hosts.
+ * Here a network namespace of the plan is only a loopback address and a hosts file, which its
+ * processes see in place of /etc/hosts.
  */
 
 import { existsSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -68,10 +66,7 @@ export class LocalRuntime implements Runtime {
   readonly #processes = new Map<string, LocalProcess>();
   readonly #throttles = new Map<string, Throttle>();
   readonly #paused = new Set<string>();
-  /**
-   * The path of the library that lets a run step a server's clock and slow its disk, if any server
-   * needs it.
-   */
+  /** The path of the preload library, if any server needs it. */
   #preload: string | undefined;
   #disposed = false;
 
@@ -84,8 +79,7 @@ export class LocalRuntime implements Runtime {
   }
 
   /**
-   * Checks this machine, and reserves a loopback network and a folder. With `kept`, the servers
-   * stay after this process, until `redlock-chaos down`.
+   * Checks this machine, and reserves a loopback network and a folder.
    * @throws UsageError or InfrastructureError if this machine does not support local mode; nothing
    *   has started then
    */
@@ -112,7 +106,6 @@ export class LocalRuntime implements Runtime {
     const hostLines = namespaces.map(
       (namespace, index) => `${addresses[index]} ${namespace.aliases.join(' ')}`,
     );
-    // These mounts keep the machine's resolver from answering in place of our hosts file.
     const resolverMounts = makeNameMounts(this.#folder);
     for (const [index, plan] of namespaces.entries()) {
       const address = addresses[index] ?? '';
@@ -138,7 +131,6 @@ export class LocalRuntime implements Runtime {
     }
   }
 
-  /** The file from which the preload library reads a server's clock offset and disk delay. */
   #controlsFileOf(node: string): string {
     return join(this.#folder, `${node}.knobs`);
   }
@@ -208,7 +200,6 @@ export class LocalRuntime implements Runtime {
     const process = this.#process(node);
     this.#paused.add(node);
     process.signal('SIGSTOP');
-    // `until` polls while it gets undefined.
     await until(
       STOP_LIMIT,
       `${node} stopping`,

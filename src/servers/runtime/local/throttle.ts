@@ -1,7 +1,7 @@
 /**
- * Limits a server to a share of a CPU in local mode, where servers are plain processes. It stops
- * the process with SIGSTOP for a part of each period: with a share of 0.1, for 90 of every 100 ms.
- * Unlike a cgroup, this needs no privileges.
+ * Limits a server to a share of a CPU in local mode. It stops the process with SIGSTOP for a part
+ * of each period: with a share of 0.1, for 90 of every 100 ms. Unlike a cgroup, this needs no
+ * privileges.
  */
 import { THROTTLE_PERIOD } from '../runtime.ts';
 import type { LocalProcess } from './process.ts';

@@ -1,8 +1,8 @@
 /**
- * The program of a *relay*: the container that owns the network namespace of one instance of the
- * user's application. In that namespace, the host names of the servers lead to loopback addresses,
- * on which this program listens. It carries each connection to this machine, where the test's proxy
- * gets it. In the other direction, it brings the test's requests to the instance.
+ * The program of a relay. In the relay's network namespace, the host names of the servers lead to
+ * loopback addresses, on which this program listens. It carries each connection to this machine,
+ * where the test's proxy gets it. In the other direction, it brings the test's requests to the
+ * instance.
  *
  * It is built as a single script for `node --eval`, and ends with its standard input.
  */

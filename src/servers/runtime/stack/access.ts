@@ -11,7 +11,7 @@ import type { Project, Service } from './project.ts';
 import { type Variables, variablesOf } from './service-program.ts';
 import type { Stack, StackServer } from './stack.ts';
 
-/** It holds a secret, so it must not be stored or shown. */
+/** A login. It holds a secret, so it must not be stored or shown. */
 export interface Access {
   readonly username?: string;
   readonly password?: string;
@@ -174,6 +174,5 @@ export const loginsOf = (stack: Stack, server: StackServer): Access[] => {
   });
 };
 
-/** The login that the test uses for this server. */
 export const accessOf = (stack: Stack, server: StackServer): Access =>
   loginsOf(stack, server)[0] ?? {};

@@ -27,7 +27,7 @@ const FORMS = [
   /(?:^|[\s,;=])(?<host>[a-z][\w.-]*|\d+(?:\.\d+){3}):\d{2,5}(?=$|[\s,;/])/gi,
 ];
 
-/** A variable whose whole value may be a host. `POSTGRES_USER=postgres` is none. */
+/** A variable whose whole value may be a host. `POSTGRES_USER=postgres` does not match. */
 const HOST_VARIABLE = /host(name)?(_|$)|(server|addr|address|endpoint|url|uri|seeds|nodes)$/i;
 
 export const addressesIn = (variables: Variables): Address[] =>

@@ -36,7 +36,6 @@ export interface ApplicationChoice {
   readonly variables?: Variables;
 }
 
-/** What the steps of the choice share. */
 interface Survey {
   readonly project: Project;
   readonly purposes: Purposes;
@@ -96,11 +95,13 @@ const chooseServers = (survey: Survey, named: readonly string[]): string[] => {
 /** The services besides the roles that are started. */
 const chooseCompany = (survey: Survey, servers: readonly string[]): string[] => {
   const { project, roles, available } = survey;
-  // A proxy that reads the Docker socket, as Traefik does, only leads requests to containers.
+  // A reverse proxy that reads the Docker socket, as Traefik does, only leads requests to
+  // containers.
   const isRouter = (name: string): boolean =>
     hasPurpose(survey, name, 'proxy') &&
     (project.services[name] as Service).volumes.some(({ source }) => source?.endsWith('.sock'));
-  // An address of a proxy or of a front end is usually for links, and not for connections.
+  // An address of a reverse proxy or of a front end is usually for hyperlinks, and not for
+  // connections.
   const needs = (name: string): string[] =>
     servicesUsedBy(project, name).filter((other) => {
       if (!available.includes(other) || hasPurpose(survey, other, 'tool')) return false;

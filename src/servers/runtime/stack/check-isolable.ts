@@ -1,9 +1,8 @@
 /**
- * Checks whether a service of the user's compose file can be isolated. With `--stack`, each run
- * starts its own copy of the service, and injects faults into it. That copy must not be able to
- * touch the user's real containers or data, and several copies must be able to run at once. So a
- * service is refused if it has, for example, `network_mode: host`, a fixed IP address, or a mount
- * of the Docker socket.
+ * Checks whether a service of the user's compose file can be isolated. A run's copy of the service
+ * must not be able to touch the user's real containers or data, and several copies must be able to
+ * run at once. So a service is refused if it has, for example, `network_mode: host`, a fixed IP
+ * address, or a mount of the Docker socket.
  */
 import { UsageError } from '../../../model/errors.ts';
 import { kindAt, unescaped } from './host-paths.ts';
@@ -81,7 +80,6 @@ const obstacleIn = (
   needsOwnNetwork: boolean,
 ): string | undefined => {
   const scale = replicasOf(service);
-  // The first setting that is not known to be harmless, such as `pid: host`.
   const setting = unsafeSettingOf(service);
   return [
     networkObstacle(service, needsOwnNetwork),
@@ -95,8 +93,8 @@ const obstacleIn = (
 };
 
 /**
- * Checks one service. `needsOwnNetwork` is true for a server and for a role of the application,
- * since faults act on their connections.
+ * `needsOwnNetwork` is true for a server and for a role of the application, since faults act on
+ * their connections.
  * @throws UsageError with the first obstacle
  */
 export const checkIsolable = (project: Project, name: string, needsOwnNetwork: boolean): void => {

@@ -1,8 +1,4 @@
-/**
- * Runs Docker Compose, as the plugin of `docker` or as the standalone program. `--stack` needs it
- * to resolve the user's compose files, to get their images, and to start each run's copy of their
- * services.
- */
+/** Runs Docker Compose, as the plugin of `docker` or as the standalone program. */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { InfrastructureError } from '../../../model/errors.ts';

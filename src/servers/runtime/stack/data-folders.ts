@@ -27,8 +27,8 @@ const usersOf = (stack: Stack, folder: string): { name: string; mount: Mount }[]
 
 /**
  * The service whose data is in this folder, if any. The application and the setups read their code
- * and their input from folders of any name, so their mounts never count. Nor does that of a support
- * service which shares a folder with the application, as nginx does.
+ * and their input from folders of any name, so their mounts never count. Nor does the mount of a
+ * support service which shares a folder with the application, as nginx does.
  */
 const keeperOf = (stack: Stack, folder: string): string | undefined => {
   const users = usersOf(stack, folder);

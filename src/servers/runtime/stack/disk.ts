@@ -1,8 +1,7 @@
 /**
  * Works out what must be removed, besides its container, when a fault makes a server from the
  * user's compose file lose its disk. That is the volumes to which it can write, and the containers
- * of the setups that mount them. A setup is a service that runs once to prepare the servers, such
- * as a migration.
+ * of the setups that mount them.
  */
 import { UsageError } from '../../../model/errors.ts';
 import type { IsolatedFile } from './isolate.ts';
@@ -10,9 +9,7 @@ import { namedVolumesIn } from './mounts.ts';
 import { type Stack, servicesOf } from './stack.ts';
 
 interface Disk {
-  /** The volumes that the server may write to. */
   readonly volumes: readonly string[];
-  /** The setups that mount one of them. */
   readonly setups: readonly string[];
 }
 

@@ -1,11 +1,9 @@
 /**
- * Rewrites the user's stack as the compose file of one run. The stack is the part of their compose
- * project that `--stack` selects: the lock's servers, and the services that these need. The run's
- * copy shares no name, port, network, namespace, folder or volume with the user's own containers,
- * so that faults cannot harm those.
+ * Rewrites the stack as the compose file of one run. The run's copy shares no name, port, network,
+ * namespace, folder or volume with the user's own containers, so that faults cannot harm those.
  *
- * As for our own servers, an idle container owns each server's network namespace. So a killed
- * server keeps its name and address, and refuses connections at once.
+ * Each server gets an idle container, as our own servers do. So a killed server keeps its name and
+ * address, and refuses connections at once.
  */
 import { withAdminLogin } from './access.ts';
 import { hasOpenNetwork } from './check-isolable.ts';
@@ -39,13 +37,11 @@ export interface IsolatedStack {
   readonly copies: ReadonlyMap<string, readonly Copy[]>;
 }
 
-/** The service that owns a server's network namespace. */
 export const namespaceOwnerOf = (server: string): string => `${server}-netns`;
-/** The `host:port` of a server within Docker. The host is the owner of its network namespace. */
+/** The `host:port` of a server within Docker. */
 export const addressInStack = (stack: Stack, server: StackServer): string =>
   `${namespaceOwnerOf(server.name)}:${portOf(stack, server)}`;
 export const containerName = (run: string, service: string): string => `${run}-${service}-1`;
-/** The network of the stack's services, which has no way out. */
 export const closedNetworkOf = (run: string): string => `${run}-closed`;
 export const volumeName = (run: string, volume: string): string => `${run}_${volume}`;
 
@@ -59,8 +55,6 @@ export const isolateStack = (
   const { project, servers } = stack;
   const startedServices = servicesOf(stack);
   const isServer = (name: string): boolean => servers.some((server) => server.name === name);
-  // Mounts of the user's files and folders become volumes, copies, or read-only mounts of single
-  // files.
   const mounts = new Map(startedServices.map(([name]) => [name, isolateMounts(stack, name)]));
 
   const runSettingsOf = (name: string): Settings => ({
@@ -73,13 +67,12 @@ export const isolateStack = (
    * The service's host name, DNS settings and networks. For a server they go to its idle container.
    */
   const networkSettingsOf = (name: string, service: Service): Settings => {
-    // A role's container is only a template. Each copy of it gets the network of its relay.
+    // A role's container is only a template. Each instance gets the network of its relay.
     if (isRole(stack, name)) return { network_mode: 'none' };
     const { network_mode: mode = 'bridge' } = service;
     const settings = withKeys(service, (key) => NETWORK_KEYS.includes(key));
     const networks = {
       default: { aliases: hostNamesOf(project, name) },
-      // The user can let a service reach this machine and the internet, with a label.
       ...(hasOpenNetwork(service) && { open: {} }),
     };
     if (mode === 'bridge') return { ...settings, networks };
@@ -91,9 +84,6 @@ export const isolateStack = (
     };
   };
 
-  /**
-   * The service as the run starts it. `isCopiedKey` picks the settings that are safe as they are.
-   */
   const isolatedService = (name: string, service: Service) => ({
     ...withKeys(service, isCopiedKey),
     ...(isServer(name)

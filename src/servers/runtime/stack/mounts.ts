@@ -5,8 +5,7 @@
  *
  * A folder becomes a volume. The volume is empty if the folder seems to hold a server's data, and
  * otherwise gets a copy of the folder's files. A regular file is copied into the container, or
- * mounted read-only. A setup is a service that runs once to prepare the servers, such as a
- * migration.
+ * mounted read-only.
  */
 import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
@@ -31,7 +30,7 @@ export type Copy = { readonly source: string } & (
 
 export interface IsolatedMounts {
   readonly volumes: readonly Mount[];
-  /** To be made before the service starts. */
+  /** These copies must be made before the service starts. */
   readonly copies: readonly Copy[];
 }
 
@@ -103,8 +102,8 @@ export const isolateMounts = (stack: Stack, name: string): IsolatedMounts => {
 
   const replaceFile = ({ source = '', target, read_only, bind }: Mount): IsolatedMounts => {
     const stats = statOf(source);
-    // A file that the service may write is copied. So is one with an SELinux option, since mounting
-    // it would change the label of the user's file.
+    // A file that the service may write is copied. So is a file with an SELinux option, since
+    // mounting it would change the label of the user's file.
     const needsCopy = !read_only || bind?.selinux !== undefined;
     if (needsCopy && stats?.isFile() && stats.size <= LARGEST_COPIED_FILE && canHoldFile(target)) {
       return {

@@ -4,7 +4,7 @@
  * save and restore the data.
  *
  * The image alone does not decide. A service that runs `pg_dump` in the image `postgres` is no
- * server, and one that is built `FROM postgres` is.
+ * server, but a service that is built `FROM postgres` is.
  */
 import { isAwaited, type Project, type Service } from './project.ts';
 import { hasWord, type Program, programOf, variablesOf, wordsOf } from './service-program.ts';
@@ -63,7 +63,7 @@ const PRODUCTS = Object.keys(SIGNS) as Product[];
 /** Words that may follow the product's in the name of a server's image: `redis-stack-server`. */
 const EDITION =
   /^(server|stack|db|alpine|ha|rs|ssl|tls|dev|local|custom|community|oss|repmgr|bundle|(pg|v|c|el|centos|rhel)?\d+s?)$/;
-/** Words in the name of an image or a service that serves a server, and is none itself. */
+/** Words in the name of an image or a service that only assists a server. */
 const ACCESSORY =
   /^(backups?|dump|restore|exporter|admin|wait|init|setup|seed(er)?|migrat\w*|cli|client|proxy|php|sentinel)$/;
 /** Programs that pass a client's connection on to a server, or tell the client where to connect. */

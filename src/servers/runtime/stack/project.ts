@@ -98,7 +98,7 @@ export type Service = z.output<typeof service>;
 export interface Project extends z.output<typeof schema> {
   /** The merged files, in their order. */
   readonly files: readonly string[];
-  /** The same, for messages. */
+  /** Their names, joined for messages. */
   readonly file: string;
   readonly folder: string;
   /** The variables that the files use, and that have no value. */
@@ -169,7 +169,9 @@ export const isAwaited = ({ services }: Project, name: string): boolean =>
     ({ depends_on }) => depends_on[name]?.condition === 'service_completed_successfully',
   );
 
-/** Whether one of these services starts only when that one has passed its health check. */
+/**
+ * Whether one of these services starts only when the service `name` has passed its health check.
+ */
 export const needsHealthOf = (services: readonly Service[], name: string): boolean =>
   services.some(({ depends_on }) => depends_on[name]?.condition === 'service_healthy');
 

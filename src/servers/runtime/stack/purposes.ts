@@ -1,7 +1,7 @@
 /**
  * Guesses what each service of a team's compose file is for, from its name, its image and its
  * command. For example, `celery -A shop beat` is a scheduler, and `python manage.py migrate` is a
- * setup. `application-stack.ts` decides from these purposes what a test starts.
+ * setup.
  */
 import { labelledRoleOf } from './labels.ts';
 import { productOf } from './products.ts';
@@ -48,17 +48,15 @@ const IDLE_COMMAND =
 const SETUP_WORD =
   /^(init(db|ializer?)?|\w*(db|app)(init|setup)|setup|bootstrap|(db)?migrat\w*|seed(s|er)?|fixtures|prestart|release|create(buckets?|db|topics?)?|flyway|liquibase|dbmate)$/;
 /** A command that migrates or seeds a database. */
-export const SETUP_COMMAND =
+const SETUP_COMMAND =
   /\b(migrate|migrations?:(run|up|latest)|db:(prepare|setup|create|seed|push|schema:load)|db (push|seed|upgrade)|alembic\b.* upgrade|loaddata|seed|ecto\.setup|flyway|liquibase|goose\b.* up|dbmate)\b/;
 
 export const SCHEDULER_WORD = /^((celery)?beat|cron(tab|jobs?)?|clock(work)?|(rq)?schedul(er|e))$/;
 export const SCHEDULER_COMMAND =
   /\bcelery\b.* beat\b|\b(crond?|supercronic|clockwork|rqscheduler|schedule:work)\b/;
 
-/** A command that serves HTTP. */
 export const WEB_COMMAND =
   /\b(gunicorn|uvicorn|daphne|hypercorn|granian|uwsgi|runserver(_plus)?|puma|unicorn|rails s(erver)?|(flask|fastapi)\b.* (run|dev)|phx\.server|artisan (serve|octane)|(next|nest) (start|dev))\b/;
-/** A command that works off jobs. */
 export const WORKER_COMMAND =
   /worker|\b(sidekiq|resque|good_job|solid_queue|bin\/jobs|jobs:work|queue:work|horizon|dramatiq|huey|qcluster|consumer?)\b/;
 export const WORKER_WORD = /worker|^(celery|sidekiq|resque|jobs?|queue|consumer|tasks?|processor)$/;

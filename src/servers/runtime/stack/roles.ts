@@ -1,8 +1,4 @@
-/**
- * Chooses the roles of an application from its compose file. A role is a service under test, such
- * as `web` or `worker`, of which the test starts its own instances. The first role gets the
- * requests.
- */
+/** Chooses the roles of an application from its compose file. The first role gets the requests. */
 import { UsageError } from '../../../model/errors.ts';
 import { list } from '../../../model/phrases.ts';
 import { servicesDeclaredBy, servicesUsedBy } from './addresses.ts';
@@ -42,7 +38,7 @@ const portsOf = (project: Project, name: string): number[] => {
     ...service.ports.filter(({ protocol }) => protocol === 'tcp').map(({ target }) => target),
     ...tcpPortsIn(service.expose),
     Number(variables['PORT']),
-    // Only the last step, since an earlier one may wait for a database with `-p 5432`.
+    // Only the last step counts, since an earlier one may wait for a database with `-p 5432`.
     ...portsIn(command.split(/&&|;| -- /).at(-1) ?? '', PORT_OPTION),
     ...tcpPortsIn(exposed),
   ];

@@ -1,8 +1,8 @@
 /**
- * Classifies the keys of a service in the user's compose file. With `--stack`, each run starts its
- * own copy of the service, which must not be able to reach the user's real containers or this
- * machine. So each key is either copied, or replaced, or copied only with a safe value. A key that
- * is not listed here, such as `privileged`, is refused.
+ * Classifies the keys of a service in the user's compose file. A run's copy of the service must not
+ * be able to reach the user's real containers or this machine. So each key is either copied, or
+ * replaced, or copied only with a safe value. A key that is not listed here, such as `privileged`,
+ * is refused.
  */
 import type { Service } from './project.ts';
 

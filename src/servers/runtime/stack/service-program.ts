@@ -1,7 +1,6 @@
 /**
  * Says what a service of the user's compose file runs: its image, its command and its variables.
- * What the compose file leaves open is taken from the service's Dockerfile. The files that choose a
- * stack draw their conclusions from this.
+ * What the compose file leaves open is taken from the service's Dockerfile.
  */
 import { readDockerfile } from './dockerfile.ts';
 import { unescaped } from './host-paths.ts';

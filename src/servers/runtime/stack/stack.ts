@@ -1,7 +1,7 @@
 /**
- * Chooses which services of the user's compose project a run starts, for `--stack`. That part is
- * called the stack: the lock's servers, and what they need. For example, of `db`, `migrate` and
- * `app`, faults hit `db`, `migrate` runs once as a setup, and `app` is not started.
+ * Chooses the stack for a program that runs on this machine: the lock's servers, and what they
+ * need. For example, of `db`, `migrate` and `app`, faults hit `db`, `migrate` runs once as a setup,
+ * and `app` is not started.
  *
  * The choice is guessed from `depends_on` and from the names of services. The label
  * `redlock-chaos.role` overrides the guess. `application-stack.ts` makes the choice for a test of
@@ -33,7 +33,6 @@ export interface StackServer {
   readonly product?: Product;
 }
 
-/** A service under test, such as `web` or `worker`. The test starts its own instances of it. */
 export interface StackRole {
   readonly name: string;
   /** The ports in its container on which it may serve HTTP, the likeliest first. May be empty. */
@@ -47,11 +46,8 @@ export interface Stack {
    * is tested.
    */
   readonly application: readonly StackRole[];
-  /** The lock's servers. Our proxies lead to these, and faults hit them. */
   readonly servers: readonly StackServer[];
-  /** Services that run to their end before the processes under test start. */
   readonly setups: readonly string[];
-  /** Services that run beside the servers, without faults. */
   readonly support: readonly string[];
   /** Sentences about what the test cannot honour in the file, such as an address outside it. */
   readonly caveats?: readonly string[];
@@ -84,7 +80,6 @@ export const servicesOf = ({
 export const tcpPortsIn = (exposed: readonly string[]): number[] =>
   exposed.filter((port) => !port.endsWith('/udp')).map((port) => Number.parseInt(port, 10));
 
-/** Whether this service is under test, so that the test starts its instances and Compose does not. */
 export const isRole = ({ application }: Stack, service: string): boolean =>
   application.some(({ name }) => name === service);
 
@@ -129,7 +124,6 @@ export const portOf = ({ project }: Stack, { name, port }: StackServer): number 
  * @throws UsageError if a needed service cannot run apart from the user's own containers
  */
 export const chooseStack = (userProject: Project, servers: readonly string[]): Stack => {
-  // Each `pre_start` hook becomes a service of its own, which runs once.
   const project = withHooksAsServices(userProject);
   const nonServers = Object.keys(project.services).filter((name) => !servers.includes(name));
   const isSetup = (name: string): boolean => {
@@ -150,7 +144,7 @@ export const chooseStack = (userProject: Project, servers: readonly string[]): S
   const isWanted = (name: string): boolean => {
     const role = labelledRoleOf(project, name);
     if (role !== undefined) return role !== 'unused' && role !== 'application';
-    // Without a label, only the setups of our servers are started. One that depends on the
+    // Without a label, only the setups of our servers are started. A setup that depends on the
     // application is left out, since it would start the application too.
     return isSetup(name) && usesServer(name) && !dependenciesOf(project, name).some(isApplication);
   };

@@ -14,7 +14,6 @@ export interface EngineAccess {
 
 /** Only a test of the application's containers needs the image of the relays. */
 export interface RelayAccess extends EngineAccess {
-  /** The name of an image that has Node.js, for our own containers. */
   readonly relayImage: string;
 }
 

@@ -29,7 +29,7 @@ export class ProcessorMeter {
     const earlier = this.#sample;
     if (earlier) this.#share = Math.max(0, used - earlier.used) / (at - earlier.at);
     this.#sample = { at, used };
-    // What it had used before its speed was known.
+    // The reading catches up with what the container had used before its speed was known.
     if (this.#reading.used < (earlier?.used ?? 0)) this.#reading.used = earlier?.used ?? 0;
   }
 

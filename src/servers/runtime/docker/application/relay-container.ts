@@ -1,6 +1,5 @@
 /**
- * Starts the *relay* of one instance, and is this machine's end of its tunnel. The relay is a small
- * container of ours (`runtime/relay/main.ts`), whose network namespace the instance joins:
+ * Starts the relay of one instance, and is this machine's end of its tunnel:
  *
  *     instance -> postgres:5432, which is 127.0.1.1 -> relay -> tunnel -> the test's proxy
  *     instance <- its own port                      <- relay <- tunnel <- the test's request
@@ -8,8 +7,8 @@
  * So the instance keeps the addresses of its compose file, and its network stays closed. It also
  * keeps its own address when it is killed, and starts again sooner.
  *
- * A port on which the relay listens is lost to the instance. So a server whose port the instance may
- * need, such as DynamoDB on 8000, gets a second relay with a network namespace of its own.
+ * A port on which the relay listens is lost to the instance. So a server whose port the instance
+ * may need, such as DynamoDB on 8000, gets a second relay with a network namespace of its own.
  */
 
 import { readFileSync } from 'node:fs';

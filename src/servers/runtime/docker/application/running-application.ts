@@ -1,7 +1,6 @@
 /**
  * Runs the user's application in the containers of its own compose file. `Application` documents
- * the methods. Compose has created a container for each service by now (`running-stack.ts`), from
- * which the instances are copied.
+ * the methods.
  */
 
 import type { Address } from '../../../../model/topology.ts';

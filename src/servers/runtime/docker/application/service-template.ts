@@ -1,7 +1,7 @@
 /**
- * Makes further containers of a service. Compose creates one container for each service of the run,
- * and so resolves its variables, volumes, secrets and limits. That container is the *template*: each
- * instance, and each one-off command, is a copy of it with a network of its own.
+ * Makes further containers of a service from its template, in which Compose has resolved the
+ * variables, volumes, secrets and limits. Each instance and each one-off command gets a copy of
+ * that container, on another network.
  */
 
 import type { Container, ContainerCreateOptions, ContainerInspectInfo } from 'dockerode';

@@ -12,7 +12,7 @@ import { nodeScriptOptions, type RelayAccess } from './engine-access.ts';
 import { runToEnd } from './one-off.ts';
 
 const PRINT_STATUS = "process.stdout.write(require('fs').readFileSync('/proc/1/status'))";
-/** These wait for signals in sigtimedwait(2), during which /proc shows no sign of that. */
+/** These programs wait for signals in sigtimedwait(2), during which /proc shows no sign of that. */
 const INITS = /^(?:docker-init|dumb-init|tini|catatonit)/;
 
 /** An image may name its signal as `SIGQUIT`, `QUIT` or `3`. */
@@ -36,8 +36,9 @@ export const whyDeafIn = (status: string, stopSignal: string): string | undefine
 };
 
 /**
- * Node.js always has a handler. Unless the application replaces it, that handler only removes itself
- * and raises the signal again, which the kernel then drops. So only a try can tell.
+ * Node.js always has a handler. Unless the application replaces it, that handler only removes
+ * itself and raises the signal again, which the kernel then drops. So only sending the signal can
+ * tell.
  */
 export const mayPretendIn = (status: string): boolean =>
   /^Name:\s*(?:node|MainThread)$/m.test(status);
