@@ -1,12 +1,4 @@
-/**
- * Chooses the *workload*: the code that drives the system under test during a run. There are three.
- * - Lock: the test says when to acquire and when to release.
- * - Application: the user's program takes its locks whenever its own work needs them.
- * - Data: the test sends requests to the user's service, and checks only its data.
- *
- * A *custom lock* is any program or module of the user. Its `traits` are what a first exploring run
- * has found out about it.
- */
+/** Chooses the workload for a lock, or for a stored run that is replayed. */
 
 import { LOCKS } from '../locks/built-in/catalogue.ts';
 import type { CustomLock } from '../model/custom-lock.ts';
@@ -30,7 +22,6 @@ import { withInvariants } from './data/with-invariants.ts';
 import { lockWorkload } from './lock/lock-workload.ts';
 import { customLockDefinition } from './lock/planning/custom-lock-definition.ts';
 
-/** The workload for a built-in or custom lock. */
 export const workloadOf = (lock: LockDefinition): Workload => {
   const { customLock } = lock;
   if (!customLock) return lockWorkload(lock);
@@ -42,7 +33,7 @@ export const workloadOf = (lock: LockDefinition): Workload => {
 };
 
 /**
- * The workload for repeating a stored run. The *recipe* is the content of its `run.json`.
+ * The workload for replaying a stored run from its `run.json`.
  * @param executionOf says how to start further runs, which the serial check may need
  * @throws UsageError if the run names a built-in lock that does not exist
  */
@@ -52,7 +43,6 @@ export const workloadOfRecipe = (
   terminal?: RecordingTerminal,
 ): Workload => {
   if (!customLock) return workloadOf(findByName('lock', lock, LOCKS));
-  // A scenario has one list of steps (a story) for each arrangement of servers.
   const isTestOfData = Object.values(scenario.stories).some(testsData);
   const service = isTestOfData && dataServiceOf(customLock);
   if (!service) return workloadOf(customLockDefinition(customLock));
@@ -68,8 +58,7 @@ export const workloadOfRecipe = (
 
 /**
  * `run.json` stores a service as a custom lock too. The data workload needs only two of its traits:
- * the value of LOCK_TTL_MS, and what its requests send to the servers. Undefined if the run checks
- * no data.
+ * the value of LOCK_TTL_MS, and the profile of its calls. Undefined if the run checks no data.
  */
 const dataServiceOf = ({ source, on, traits }: CustomLock): DataService | undefined =>
   source.kind === 'program' && checksData(source.service ?? {})

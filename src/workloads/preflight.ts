@@ -1,6 +1,5 @@
 /**
- * The entry point of the preflight: a short run without faults that finds out what the user's
- * program or module is, before any scenario runs.
+ * Chooses the preflight for the user's program or module.
  *
  * A program is first tried as a lock that takes orders: it waits for a line on standard input
  * before each acquire and each release. That attempt may find that the program is an application,
@@ -33,7 +32,7 @@ export const preflightOnKnownServers = (
   on: TopologyKind,
   options: PreflightOptions,
 ): Promise<CustomLock> =>
-  // The preflight is repeated on fewer servers if the lock uses only some of those that it is
+  // The preflight is repeated on fewer servers if the lock uses only some of the servers that it is
   // given.
   observeOnUsedServers(source, on, detectingApplications(options), (attemptOptions) =>
     asLockOrApplication(source, on, attemptOptions, () =>
@@ -44,7 +43,7 @@ export const preflightOnKnownServers = (
 const MOST_STARTS = 3;
 
 /**
- * A first request is often slow, and a lock with a short timeout may hang after it. The test can
+ * A first query is often slow, and a lock with a short timeout may hang after it. The test can
  * prove that bug by delaying a reply on purpose, but only once it has seen the lock work.
  */
 const observePatiently = async (

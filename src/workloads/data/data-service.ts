@@ -1,8 +1,4 @@
-/**
- * Describes the user's service for a test of its data. That test calls the service, injects faults,
- * and checks invariants such as "the stock is not negative". It assumes nothing about a lock in the
- * service.
- */
+/** Describes the user's service for a test of its data. */
 
 import type { Source } from '../../model/custom-lock.ts';
 import { type CallProfile, profilesIn } from '../../model/data.ts';
@@ -20,7 +16,7 @@ export interface DataService {
   readonly on: TopologyKind;
   /** The value of LOCK_TTL_MS, from which the service may take the lease of its lock. */
   readonly ttl: Millis;
-  /** What its calls send to the servers. It is undefined until the first run has learned that. */
+  /** Undefined until the first run has learned the profile. */
   readonly calls?: CallProfile | undefined;
 }
 

@@ -1,11 +1,8 @@
 /**
- * Prepares one run of a test of the data, and returns its *stage*: the part of a run that starts
- * the instances and plays the trials. A *trial* is one experiment, such as holding back a request
- * of one call while another call runs.
+ * The stage of a run that tests the data. It starts the instances, and plays the trials.
  *
  * A replay has its trial as a step of the run. A run of `test` has a single step, in which it first
- * learns what a call does, unless an earlier run has. Then it hands over to a *director*, which
- * chooses each trial when it knows how the previous ones came out.
+ * learns what a call does, unless an earlier run has. Then it hands over to its director.
  */
 
 import { type CallProfile, type CallRequest, profilesIn } from '../../model/data.ts';
@@ -94,10 +91,7 @@ class Instances implements AsyncDisposable {
     this.#bed = bed;
   }
 
-  /**
-   * A caller makes an instance do one call: it sends a request, or else allows one round of the
-   * service's own loop, which begins with the request `loop`.
-   */
+  /** @param loop the query with which a self-driven application begins each round */
   async #start(loop?: CallRequest): Promise<Caller> {
     if (this.#caller) return this.#caller;
     const bed = this.#bed;
@@ -138,7 +132,10 @@ class Instances implements AsyncDisposable {
     return { learned, deaf: await learnDeafRoles(this.#bed, { mayEnd: false }) };
   }
 
-  /** The instances are tried with SIGTERM first, so that those which then learn stay warm. */
+  /**
+   * The instances are tried with SIGTERM first, so that no restart follows the calls that warm them
+   * up.
+   */
   async #learnRequests(step: string, index: number | undefined) {
     const bed = this.#bed;
     const caller = await this.#start();
@@ -179,7 +176,6 @@ interface RunParts extends RunCompany {
   readonly known: CallProfile | undefined;
 }
 
-/** The nemesis injects the faults, and passes each step of the run to this runner. */
 const runnerOf = (
   { bed, instances, known, director }: RunParts,
   nemesis: TrialsOptions,
@@ -233,22 +229,18 @@ const runnerOf = (
   };
 };
 
-/**
- * Call this once the contenders, the test's processes that keep the instances running, know which
- * command to start.
- */
+/** Call this once the supervising processes know which command to start. */
 export const openDataStage = (
   { source, on, calls: known }: DataService,
   context: WorkloadContext,
   company: RunCompany,
 ): Promise<Stage & AsyncDisposable> =>
   openTogether(async (open, close) => {
-    // The bed gives access to the servers' data, the user's invariants and the recorded requests.
     const bed = open(
       await DataBed.open({ ...context, source, on, onWarning: company.director?.onWarning }),
     );
     const instances = open(new Instances(bed, company));
-    // The service's own calls to the test's HTTP server, `WORK_URL`, are answered at once.
+    // Calls to the work address are answered at once.
     context.bed.work.onCall = (call) => {
       bed.workCalls.add(call.copy, call, bed.now);
       call.answer(bed.options.callAnswer ?? '{}');

@@ -1,11 +1,4 @@
-/**
- * The test of the data as a *workload*, the interface by which a run knows what it tests (see
- * run/workload.ts). The test calls a service, and checks the data that
- * those calls leave. README.md in this folder describes the whole flow.
- *
- * The *proxy* is the proxy that records the service's requests. A *story* is the list of steps that a
- * scenario has for one kind of servers.
- */
+/** The workload that calls a service, and checks the data that those calls leave. */
 
 import { askedBy } from '../../model/asked-by.ts';
 import { sourceInWords } from '../../model/custom-lock.ts';
@@ -36,7 +29,7 @@ import { openDataStage, type RunCompany } from './data-stage.ts';
 const TRIAL_LIMIT: Millis = 4 * LONGEST_SETTLE;
 
 /**
- * Any request may matter to the data, so the proxy records all. `isPreflight` makes it store keys,
+ * Any query may matter to the data, so the proxy records all. `isPreflight` makes it store keys,
  * but no values. No lock is known, so the other lists are empty.
  */
 const KEYS: WorkloadKeys = {
@@ -54,9 +47,7 @@ export const dataWorkload = (service: DataService, company: RunCompany = {}): Wo
     program: { source, on, traits: { askedTtl: ttl, ...(calls && { calls }) } },
     plan: (scenario) => planOf(scenario, service, name),
     keysIn: () => KEYS,
-    // These facts go into the first line of the history, for the judge.
     traitsIn({ topology, story }) {
-      // The question of the report that this run answers, such as what happens if a holder dies.
       const asked = askedBy(story, topology);
       const hasKnownProtocol = hasAbility(topology, 'protocol');
       // On servers such as ZooKeeper, a lock ends with a session and has no time to live of its
@@ -64,7 +55,6 @@ export const dataWorkload = (service: DataService, company: RunCompany = {}): Wo
       const showsTtl = hasKnownProtocol && !clientsOf(topology)?.sessions;
       return {
         ...(asked && { asked }),
-        // `isApart`: with `--data`, the data has a server of its own.
         data: {
           trials: true,
           ...(source.data && { isApart: true }),
@@ -96,7 +86,6 @@ export const dataWorkload = (service: DataService, company: RunCompany = {}): Wo
 
 /** The stories of the data are written for this service, so they need no adapting. */
 const planOf = (scenario: Scenario, { on }: DataService, name: string): StoryPlan => {
-  // `on` is the kind of servers that the user has named. One server of that kind is the fallback.
   const topology = topologiesLike(on).find((kind) => scenario.stories[kind]);
   const story = topology && scenario.stories[topology];
   if (!story) throw new UsageError(`scenario "${scenario.name}" has no steps for --on ${on}`);
@@ -111,9 +100,8 @@ const runOf = (
 ): WorkloadRun => {
   const onTopology = { ...service, on: context.plan.topology };
   let stage: (Stage & AsyncDisposable) | undefined;
-  // The assignment tells the test's supervising processes how to run the service. They only keep it
-  // running. The stage, which plays the trials, sends the requests itself. So those processes get
-  // none of the service's options.
+  // The stage sends the requests itself. The supervising processes only keep the service running,
+  // so they get none of its options.
   const source = { ...service.source, service: {} };
   // A call to the work address is recorded, and can be held back, like a query.
   const { work, proxy } = context.bed;

@@ -9,7 +9,7 @@ export const SERVICE: DataService = {
   ttl: 2_000,
 };
 
-/** A request at which a trial can hold a call back. Its shape is its role, unless one is given. */
+/** Its shape is its purpose, unless `details` has a shape. */
 export const place = (role: RequestRole, details: Partial<CallRequest> = {}): CallRequest => ({
   node: 'data',
   shape: role,

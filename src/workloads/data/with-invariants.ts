@@ -1,7 +1,6 @@
 /**
- * Adds a check of the user's invariants to the end of each run of another workload. A *workload* is
- * the thing that a run tests, such as a service's lock. For example, after the scenario `failover`
- * has tested that lock, this checks that the stock is not negative.
+ * Adds a check of the user's invariants to the end of each run of another workload. For example,
+ * after the scenario `failover` has tested that lock, this checks that the stock is not negative.
  */
 
 import type { CallProfile } from '../../model/data.ts';
@@ -12,18 +11,13 @@ import type { Workload, WorkloadContext, WorkloadProgram } from '../../run/workl
 import { DataBed } from './calls/data-bed.ts';
 import { failureAmong, type InvariantAnswer } from './calls/invariants.ts';
 
-/**
- * Runs with *trials*, which inject a fault at a single request, get no check. The test of the data
- * has such trials of its own. A plan's `story` is the list of steps that its run plays.
- */
+/** A run with trials gets no check, because the test of the data has trials of its own. */
 export const withInvariants = (
   workload: Workload,
   { source }: WorkloadProgram,
   calls: CallProfile,
 ): Workload => ({
   ...workload,
-  // `data` tells the judge that the run checks invariants, and `isApart` that the data has its
-  // own server.
   traitsIn: (plan) => ({
     ...workload.traitsIn(plan),
     ...(!hasTrials(plan.story) && { data: source.data ? { isApart: true } : {} }),
@@ -46,8 +40,7 @@ export const withInvariants = (
  */
 const instancesAtWork = ({ run }: DataBed, at: Nanos): string[] => {
   const shortlyBefore = at - BUSY_DELAY / 4;
-  // A turn is one use of the lock, from asking for it until leaving or dying. An open turn counts
-  // too.
+  // A turn that is still open counts too.
   const unfinished = run.turns.all.filter(
     ({ exited, died }) => ((exited ?? died)?.at ?? at) >= shortlyBefore,
   );

@@ -1,10 +1,6 @@
 /**
- * The two ways in which a test of the data makes an instance of the application do one unit of
- * work, which is a *call*. `requestCaller` sends a `--request`, or runs a `--load` command once.
- * `loopCaller` is for an application that works by itself in a loop, and lets it do one round.
- *
- * In the names here, a *copy* is an instance, such as `c1`. The `bed` has the servers and the
- * running instances of one run.
+ * The two ways to make a call. `requestCaller` sends a `--request`, or runs a `--load` command
+ * once. `loopCaller` lets a self-driven application do one round of its loop.
  */
 
 import type { Pair } from '../../../model/app-request.ts';
@@ -27,8 +23,7 @@ import {
 import { UNPREPARED } from '../clients/preparation.ts';
 import type { CallReply } from '../clients/reply.ts';
 import type { DataBed } from './data-bed.ts';
-import { endOfStart, isServing } from './readiness.ts';
-import { endOfWorkerStart } from './worker-readiness.ts';
+import { endOfStart, endOfWorkerStart, isServing } from './readiness.ts';
 
 const ROUND = 'one round of its loop';
 
@@ -43,7 +38,7 @@ export interface Caller extends AsyncDisposable {
    * @throws PreparationError
    */
   prepare(pair: Pair, homes: Homes): Promise<Sessions>;
-  /** The same, with the results of an earlier preparation. */
+  /** Gives each side its request, with the results of an earlier preparation. */
   assign(pair: Pair, sessions: Sessions): void;
   /**
    * Resolves when the call has returned.
@@ -51,8 +46,8 @@ export interface Caller extends AsyncDisposable {
    */
   call(copy: string, options: SendOptions): Promise<CallReply>;
   /**
-   * The id of the request at which the instance is held between two rounds of its loop. That
-   * request belongs to the next call. Undefined during a round, and always for a service.
+   * The id of the query at which the instance is held between two rounds of its loop. That query
+   * belongs to the next call. Undefined during a round, and always for a service.
    */
   restsAt(copy: string): number | undefined;
   /** Drops what was held for an instance. Call it between its death and its next start. */
@@ -60,15 +55,13 @@ export interface Caller extends AsyncDisposable {
 }
 
 /**
- * A command runs outside the instance, as a client does. If it talks to the servers itself, it
- * uses the instance's addresses, so its requests are recorded as that instance's.
+ * A command runs outside the instance, as a client does. If it talks to the servers itself, it uses
+ * the instance's addresses, so its queries are recorded as that instance's.
  */
 export const requestCaller = (bed: DataBed): Promise<Caller> =>
   openTogether(async (open, close) => {
     const { testbed } = bed;
     const shells = new Map<string, Shell>();
-    // `proxied`: the shell reaches the servers through the proxy that records the instance's
-    // requests.
     for (const copy of WEB_INSTANCES)
       shells.set(copy, open(await testbed.shellOf(copy, 'proxied')));
     const shellOf = (copy: string): Shell => shells.get(copy) as Shell;
@@ -122,14 +115,13 @@ export const requestCaller = (bed: DataBed): Promise<Caller> =>
 /** The place at which an instance waits for its next round. */
 interface LoopStop {
   readonly trap: Trap;
-  /** The id of the request that the trap holds. Undefined until that has come. */
-  request?: number | undefined;
+  /** The id of the query that the trap holds. Undefined until that has come. */
+  query?: number | undefined;
 }
 
 /**
- * Each instance waits at `first`, the first request of its loop. A *trap*, which is a rule in the
- * test's proxy, holds that request back. A call sets the next trap, and then lifts the current one.
- * Open this before the instances start.
+ * Each instance waits at `first`, the first query of its loop. A call sets the next trap, and then
+ * lifts the current one. Open this before the instances start.
  */
 export const loopCaller = async (
   bed: DataBed,
@@ -142,11 +134,10 @@ export const loopCaller = async (
     const earlier = stops.get(copy)?.trap;
     const stop: LoopStop = { trap: await bed.setTrap(copy, first) };
     stops.set(copy, stop);
-    // `sprung` resolves when the trap has caught its request.
-    void stop.trap.sprung.then((request) => Object.assign(stop, { request: request?.id }));
+    void stop.trap.sprung.then((request) => Object.assign(stop, { query: request?.id }));
     return earlier;
   };
-  const restsAt = (copy: string): number | undefined => stops.get(copy)?.request;
+  const restsAt = (copy: string): number | undefined => stops.get(copy)?.query;
   await Promise.all(WEB_INSTANCES.map(setStop));
   return {
     async ready(copy) {
@@ -170,7 +161,7 @@ export const loopCaller = async (
     restsAt,
     async forget(copy) {
       const earlier = await setStop(copy);
-      // Closing drops the dead instance's request, which lifting alone would pass on to the server.
+      // Closing drops the dead instance's query, which lifting alone would pass on to the server.
       await earlier?.close();
       await earlier?.lift();
     },

@@ -1,11 +1,8 @@
 /**
- * Makes *calls* of the user's application, such as the handling of one `--request`, and follows
- * each by the requests that it sends to the servers. A test of the data needs to know which
- * requests belong to a call, and when the call is over.
+ * Makes calls, and decides which queries belong to each call and when it is over.
  *
  * A call is over when it has returned and its work has come to rest. For example, a web process may
- * reply at once, while a worker does the job a second later. A *copy* is an instance of the
- * application.
+ * reply at once, while a worker does the job a second later.
  */
 
 import { backgroundBeside, withoutBackground } from '../../../history/background.ts';
@@ -25,29 +22,25 @@ import type { PlannedCall } from '../serial/observation.ts';
 import type { Caller } from './callers.ts';
 import type { DataBed } from './data-bed.ts';
 import { Endings } from './endings.ts';
-import { areJobsDone, isJobDue, isJobUnacknowledged } from './job-progress.ts';
+import { jobStateIn } from './job-progress.ts';
 
 /** How long a call may take. It may have to wait for the lease of a dead lock holder. */
 export const CALL_LIMIT: Millis = WORK_LIMIT;
 /**
- * Work after the reply is over when no request has come for this long, on top of the usual gap
- * between requests.
+ * Work after the reply is over when no query has come for this long, on top of the usual gap
+ * between queries.
  */
 const QUIET: Millis = 250;
-/** The same, if earlier calls have ended after exactly the same queries. */
+/** Replaces `QUIET` if earlier calls have ended after exactly the same queries. */
 const QUIET_AT_KNOWN_END: Millis = 30;
-/** The same, if the workers have visibly done every job that was enqueued. */
+/** This much silence is enough if the workers have visibly done every job that was enqueued. */
 const QUIET_AFTER_JOB: Millis = 120;
 /** If the instances never come to rest, the call counts as over after this time. */
 const QUIET_LIMIT: Millis = 5_000;
 
 /**
- * What tells the requests of a call from background traffic, and its pauses from its end.
- * - `background` and `idleKeys` describe the requests that idle instances send, such as polls,
- *   and `writesEvery` says how often those write.
- * - `gap` is the longest usual time between two requests of a call.
- * - `isAsync`: the work goes on after the call has returned, perhaps in another instance.
- * - `requests` says which of the background's requests a call sends too, once that is known.
+ * The part of a profile that tells a call's queries from the background, and its pauses from its
+ * end.
  */
 export type Rhythm = Pick<
   CallProfile,
@@ -66,11 +59,10 @@ export interface AppCall {
   readonly returned: () => { readonly at: Nanos; readonly reply: CallReply } | undefined;
   /** Everything that its instances have sent since it began, until the next preparation. */
   readonly sent: () => Exchange[];
-  /** Its requests so far, without those that idle instances send too. */
+  /** `sent` without the background. */
   readonly requests: () => Exchange[];
-  /** `requests`, plus the requests that could belong to either this call or a background job. */
+  /** `queries`, plus the queries that could belong to either this call or a background job. */
   readonly possibleRequests: () => Exchange[];
-  /** For each request, a text that stands for its form and its kind of reply. */
   readonly signatures: () => string[];
   readonly isOver: () => boolean;
   /** It counts as over only because its work after the reply has gone on for too long. */
@@ -85,7 +77,7 @@ export interface FinishedCall {
   readonly reply: CallReply;
   /** Everything from its start until it was over, with the background. */
   readonly sent: readonly Exchange[];
-  /** The first request with which its own instance began a transaction, if any. */
+  /** The first query with which its own instance began a transaction, if any. */
   readonly begin: Exchange | undefined;
   /** `sent` without the background. */
   readonly requests: readonly Exchange[];
@@ -115,9 +107,7 @@ const meetingOf = (count: number): (() => Promise<void>) => {
 };
 
 export class Calls implements Disposable {
-  /**
-   * The rhythm of each `--request`. While those are learned, the first stands for a missing one.
-   */
+  /** The rhythm of each `--request`. The first also stands in for any that is not learned yet. */
   readonly rhythms: Rhythm[];
   readonly caller: Caller;
   readonly #bed: DataBed;
@@ -131,7 +121,7 @@ export class Calls implements Disposable {
   #round: { readonly from: Nanos; endedAt?: Nanos } = { from: 0 };
   /** A call could not be sent, since it lacks a value from its preparation. */
   #unprepared: PreparationError | undefined;
-  /** When the test last let the application go on, after a held request or a fault. */
+  /** When the test last let the application go on, after a held query or a fault. */
   #resumedAt: Nanos = 0;
 
   constructor(bed: DataBed, caller: Caller, rhythms: readonly Rhythm[]) {
@@ -144,10 +134,11 @@ export class Calls implements Disposable {
     return this.rhythms[index] ?? (this.rhythms[0] as Rhythm);
   }
 
-  /** Whether the latest pair of requests has any preparation. */
   get hasPreparation(): boolean {
-    const { prepare, requests = [] } = this.#bed.options;
-    return this.#pair.some((index) => (requests[index]?.prepare ?? prepare) !== undefined);
+    const { options } = this.#bed;
+    return this.#pair.some(
+      (index) => (options.requests?.[index]?.prepare ?? options.prepare) !== undefined,
+    );
   }
 
   /** The name of the request that this side sends. Undefined with a single `--load`. */
@@ -203,7 +194,7 @@ export class Calls implements Disposable {
     this.#busyTimes.push({ from, to: this.#bed.now });
   }
 
-  /** The instance that gets a call of the latest pair, if it was planned for this one. */
+  /** A pair with a sticky request sends all its calls to the first instance. */
   instanceFor(planned: string): string {
     return this.#pair.some((index) => this.#rhythmOf(index).recorded?.isSticky)
       ? HOMES[1]
@@ -220,15 +211,13 @@ export class Calls implements Disposable {
     return this.#busyTimes.find(({ from }) => from >= at)?.from ?? this.#bed.now;
   }
 
-  /** Whether a client was waiting for the application at this moment. */
   wasBusyAt(at: Nanos): boolean {
     return this.#busyTimes.some(({ from, to }) => from <= at && at <= to);
   }
 
   /**
-   * Begins a call. If work goes on after the reply, any instance may do it, so the requests of all
-   * count, except those of the instance `ignored`. `step` labels the call's lines in the run's
-   * history.
+   * If work goes on after the reply, any instance may do it, so the queries of all count, except
+   * those of the instance `ignored`. `step` labels the call's lines in the run's history.
    */
   async begin(step: string, call: PlannedCall, ignored?: string): Promise<AppCall> {
     const instance = this.instanceFor(call.instance);
@@ -262,19 +251,17 @@ export class Calls implements Disposable {
 
   #launch(
     step: string,
-    { instance, side }: PlannedCall,
+    { instance: planned, side }: PlannedCall,
     { ignored, onReturn, ...sending }: LaunchOptions,
   ): AppCall {
     const bed = this.#bed;
     const { caller } = this;
-    const copy = this.instanceFor(instance);
+    const copy = this.instanceFor(planned);
     const from = bed.now;
     // A rhythm that is learned while the call goes on applies to it too.
     const index = this.#pair[side - 1] as number;
     const rhythm = (): Rhythm => this.#rhythmOf(index);
-    // For an application that works in a loop, a call is one round. Between rounds, the test holds
-    // back the first request of the next one, and `restsAt` is its id. The call begins with that
-    // request.
+    // A round of a loop begins with the query at which its instance has been held.
     const heldRequest = bed.run.traffic.exchange(caller.restsAt(copy));
     const abandoned = new AbortController();
     let returned: ReturnType<AppCall['returned']>;
@@ -292,7 +279,7 @@ export class Calls implements Disposable {
         returned = { at: bed.now, reply };
         this.#busyTimes.push({ from, to: returned.at });
         onReturn?.();
-        // After disposal the set is empty, and nothing more is written.
+        // After disposal the map is empty, and nothing more is written.
         if (this.#underWay.delete(abandoned)) {
           bed.write({ type: 'call', step, copy, state: 'ends' });
         }
@@ -300,7 +287,7 @@ export class Calls implements Disposable {
     const sent = (): Exchange[] => {
       const candidates = rhythm().isAsyncInWorkers ? bed.workers : bed.instances;
       const helpers = rhythm().isAsync ? candidates.filter((other) => other !== ignored) : [];
-      // A request that is held back by now belongs to the next round.
+      // A query that is held back by now belongs to the next round.
       return bed
         .requestsOf([...new Set([copy, ...helpers])], heldRequest?.at ?? from)
         .filter(({ id, at }) => id !== caller.restsAt(copy) && at <= (round.endedAt ?? at));
@@ -333,8 +320,8 @@ export class Calls implements Disposable {
     const bed = this.#bed;
     const quiet = quietTimeOf(rhythm);
     const requests = call.requests();
-    // Several jobs may be under way, so the last request alone does not tell.
-    const isWaiting = (): boolean => requests.some((request) => bed.isPending(request));
+    // Several jobs may be under way, so the last query alone does not tell.
+    const isWaiting = (): boolean => requests.some((query) => bed.isPending(query));
     if (bed.workers.length === 0) {
       const silence = this.#silenceAfter(requests.at(-1), returnedAt);
       const mayBeOver = silence > quiet - QUIET + QUIET_AT_KNOWN_END;
@@ -346,13 +333,13 @@ export class Calls implements Disposable {
     if (silence <= QUIET_AFTER_JOB) return false;
     const { requests: places = [] } = rhythm;
     const ofRound = withoutBackground(bed.requestsOf(bed.instances, this.#round.from), rhythm);
-    if (rhythm.isAsyncInWorkers && areJobsDone(ofRound, places)) return true;
+    if (rhythm.isAsyncInWorkers && jobStateIn(ofRound, places) === 'done') return true;
     // A worker that is slow, as on a busy machine, gets all the time of `--settle`.
-    const isAwaited = isJobDue(requests, places) || isJobUnacknowledged(requests, places);
+    const isAwaited = jobStateIn(requests, places) === 'awaited';
     return silence > (isAwaited ? Math.max(quiet, bed.invariants.settle) : quiet);
   }
 
-  /** For how long nothing has happened. It is negative while the last request lacks its reply. */
+  /** For how long nothing has happened. It is negative while the last query lacks its reply. */
   #silenceAfter(last: Exchange | undefined, returnedAt: Nanos): Millis {
     return last && !last.reply ? -1 : this.#bed.since(Math.max(returnedAt, last?.reply?.at ?? 0));
   }
@@ -387,7 +374,7 @@ export class Calls implements Disposable {
 
   /** Call it when the call is over. */
   async summaryOf(call: AppCall): Promise<FinishedCall> {
-    // Waits until the proxy has recorded what the requests have changed on the servers.
+    // Waits until the proxy has recorded what the queries have changed on the servers.
     await this.#bed.testbed.proxy.catchUp();
     const { at: returnedAt = 0, reply = noReply('') } = call.returned() ?? {};
     const begin = this.#bed
@@ -406,10 +393,7 @@ export class Calls implements Disposable {
     };
   }
 
-  /**
-   * Makes a call, and sums it up.
-   * @throws TooLateError
-   */
+  /** @throws TooLateError */
   async observe(step: string, copy: string): Promise<FinishedCall> {
     return this.summaryOf(await this.make(step, copy));
   }

@@ -1,10 +1,6 @@
 /**
- * Gives a test of the data what it needs from a run's *test bed*, that is, from its servers and the
- * running instances of the application: the stores to save and restore, the user's invariants, the
- * requests that each instance has sent, and a way to hold one of them back.
- *
- * A *copy* is an instance. The *proxy* is the proxy that records the requests, and a *trap* is a rule
- * that makes it hold one back.
+ * The test bed as a test of the data needs it: the stores to save and restore, the user's
+ * invariants, the queries that each instance has sent, and a way to hold one of them back.
  */
 
 import { readFileSync } from 'node:fs';
@@ -38,7 +34,7 @@ import { namesIn } from '../learn/data-access.ts';
 import { ComparedData } from '../serial/compared-data.ts';
 import { Invariants } from './invariants.ts';
 
-/** How often a condition is polled. No event says that requests have stopped. */
+/** How often a condition is polled. No event says that queries have stopped. */
 const POLL_INTERVAL: Millis = 10;
 /** One failed start is no error: two instances that migrate at their start may collide. */
 const MAX_FAILED_STARTS = 3;
@@ -47,15 +43,12 @@ const OWN_PORT_HINT =
   'Each instance needs a port of its own. Let it listen on the port in its PORT variable, or write {listen} where your command takes the port.';
 
 interface DataBedOptions {
-  /** The user's command, with its options. */
   readonly source: Source;
-  /** The kind of servers, as in `--on sentinel`. */
   readonly on: TopologyKind;
   readonly bed: Testbed;
   readonly history: LiveHistory;
   /** The folder that has the output of the instances. */
   readonly logs: string;
-  /** Shows a line of progress. */
   readonly progress: (text: string) => void;
   /** Gets a remark that the user should read, perhaps more than once. */
   readonly onWarning?: ((warning: string) => void) | undefined;
@@ -70,7 +63,7 @@ export class DataBed implements AsyncDisposable {
   readonly hasSetup: boolean;
   /** Empty for a single command. */
   readonly roles: RoleNames;
-  /** The instances of all roles, and those of them that get no requests. */
+  /** The instances of all roles, including the `workers`. */
   readonly instances: readonly string[];
   readonly workers: readonly string[];
   readonly testbed: Testbed;
@@ -80,7 +73,6 @@ export class DataBed implements AsyncDisposable {
   readonly comparedData: ComparedData;
   /** Passes a remark on to the user. It fails nothing. */
   readonly warn: (warning: string) => void;
-  /** The calls that have arrived at the test's HTTP server, `WORK_URL`. */
   readonly workCalls: CallLedger;
   readonly #history: LiveHistory;
   readonly #logs: string;
@@ -130,9 +122,8 @@ export class DataBed implements AsyncDisposable {
         const instance = event.type === 'death' ? event.contender : event.writer;
         this.#ends.set(instance, [...(this.#ends.get(instance) ?? []), event.at]);
       }
-      // `rerun`: the program has ended, and the test starts it again. If it gets requests, it is a
-      // service, which should never end. Otherwise it may be a command that ends with 0 after each
-      // job.
+      // A service that gets requests should never end. A self-driven program may be a command that
+      // ends with 0 after each job.
       const hasFailed = event.type === 'rerun' && (event.code !== 0 || !this.isSelfDriven);
       if (hasFailed) {
         this.#failedStarts.set(event.writer, (this.#failedStarts.get(event.writer) ?? 0) + 1);
@@ -142,8 +133,7 @@ export class DataBed implements AsyncDisposable {
 
   /** Call this when the instances have their assignments, which give them their addresses. */
   static open(options: DataBedOptions): Promise<DataBed> {
-    // The shell is for the invariants and the stores. `direct` makes it bypass the proxy and all
-    // faults.
+    // The shell is for the invariants and the stores, so it bypasses the proxy and all faults.
     return openTogether(
       async (open, close) =>
         new DataBed(options, open(await options.bed.shellOf(VICTIM, 'direct')), close),
@@ -211,20 +201,19 @@ export class DataBed implements AsyncDisposable {
     this.#progress(text);
   }
 
-  /** Appends a line to the history. `look` reads new lines back, which brings `run` up to date. */
+  /** Appends a line to the history, and brings `run` up to date. */
   write(line: DataLine): void {
     this.#history.writer.append(line, this.now);
     this.#history.watch.look();
   }
 
-  /** Everything that the instance has sent to the servers since `from`. */
   sentBy(copy: string, from: Nanos): Exchange[] {
     this.#history.watch.look();
     return this.run.traffic.sentBy(copy, from, this.now);
   }
 
   /**
-   * The requests that these instances have sent since `from` and that may read or change data, in
+   * The queries that these instances have sent since `from` and that may read or change data, in
    * order. A worker's wait for its next job, such as BRPOP, is left out: it begins before the call
    * that it serves, and may never end.
    */
@@ -235,14 +224,15 @@ export class DataBed implements AsyncDisposable {
       .toSorted((one, other) => one.line - other.line);
   }
 
-  /** Whether a reply to this request can still come. */
-  isPending({ by, at, connection, reply }: Exchange): boolean {
-    return (
-      reply === undefined &&
-      !this.run.traffic
-        .connectionsOf(by, at, this.now)
-        .some((line) => line.connection === connection && line.state === 'closed')
-    );
+  isConnectionClosed({ by, at, connection }: Exchange): boolean {
+    return this.run.traffic
+      .connectionsOf(by, at, this.now)
+      .some((line) => line.connection === connection && line.state === 'closed');
+  }
+
+  /** Whether a reply to this query can still come. */
+  isPending(query: Exchange): boolean {
+    return query.reply === undefined && !this.isConnectionClosed(query);
   }
 
   /**
@@ -286,10 +276,8 @@ export class DataBed implements AsyncDisposable {
   }
 
   /**
-   * Holds back this request, its commit or its reply when the instance sends it next. `scope` says
-   * what else waits with it, such as the rest of its connection. The request is identified by its
-   * server (`node`), its text without values (`shape`), and its number among such requests
-   * (`count`).
+   * Holds back this query, its commit or its reply when the instance sends it next. `scope` says
+   * what else waits with it, such as the rest of its connection.
    */
   setTrap(
     copy: string,
@@ -299,7 +287,7 @@ export class DataBed implements AsyncDisposable {
     const spec = {
       contender: copy,
       nodes: [node],
-      // Every kind of request counts, and not only those about a lock.
+      // Every kind of query counts, whether or not it is about a lock.
       topics: TOPICS,
       shape,
       count,

@@ -1,8 +1,6 @@
 /**
- * Checks the user's *invariants*, and writes their answers into the run's history. An invariant is
- * a condition that the data must always meet: a query that must return true (`--verify-sql`), or a
- * command that must exit with 0 (`--verify`). Both reach the servers directly, so no fault affects
- * them.
+ * Checks the user's invariants (`--verify-sql` and `--verify`), and writes their answers into the
+ * history. Both kinds reach the servers directly, so no fault affects them.
  */
 
 import { DEFAULT_SETTLE, type InvariantReading, type VerifyLine } from '../../../model/data.ts';
@@ -13,7 +11,6 @@ import type { Millis } from '../../../model/time.ts';
 import type { SqlStore } from '../../../servers/store.ts';
 import type { Shell, ShellResult } from '../../../testbed/shell.ts';
 
-/** How long a command of `--verify` may take. */
 const VERIFIER_LIMIT: Millis = 60_000;
 const RETRY_INTERVAL: Millis = 200;
 const LONGEST_NAME = 80;
@@ -65,9 +62,7 @@ export const warningOn = ([row = []]: Rows): string | undefined => {
   return `The column "${name}" of --verify-sql was false, but only the first column decides. If it is a condition too, join it to the first with AND, or give it its own --verify-sql.`;
 };
 
-/**
- * `end` is the exit code, or words if the command had none. `error` means that it checked nothing.
- */
+/** The result `error` means that the command has checked nothing. */
 const resultOfExit = ({ end, output }: ShellResult): InvariantReading['result'] => {
   if (end === 0) return 'holds';
   const hasRun = typeof end === 'number' && end < FIRST_CODE_OF_SHELL;
@@ -148,8 +143,8 @@ export class Invariants {
   }
 
   /**
-   * Repeats the check until all invariants hold, or one that began after `patience` has failed.
-   * With a `patience` of 0, it checks once.
+   * Repeats the check until all invariants hold, or until a check that began after `patience` has
+   * failed. With a `patience` of 0, it checks once.
    */
   async settled(patience = this.settle): Promise<InvariantAnswer[]> {
     const late = abortedAfter(patience);
@@ -160,10 +155,6 @@ export class Invariants {
     }
   }
 
-  /**
-   * `step` names the part of the run, and `after` says what the check has followed, such as
-   * `setup`.
-   */
   record(step: string, after: VerifyLine['after'], answers: readonly InvariantAnswer[]): void {
     for (const answer of answers) this.#options.write({ type: 'verify', step, after, ...answer });
   }
@@ -179,7 +170,6 @@ export class Invariants {
   }
 }
 
-/** The first false invariant, or else the first one that could not be checked. */
 export const failureAmong = (answers: readonly InvariantAnswer[]): InvariantAnswer | undefined =>
   answers.find(({ result }) => result === 'broken') ??
   answers.find(({ result }) => result === 'error');

@@ -1,5 +1,5 @@
 /**
- * Counts the jobs that web has enqueued, and those that the workers have done. Each shows in the
+ * Counts the jobs that web has enqueued, and the jobs that the workers have done. Each shows in the
  * last write that its role makes in a usual call. For example, web ends with LPUSH and the worker
  * with UPDATE, so after two LPUSHes and one UPDATE a job is still to come.
  *
@@ -22,7 +22,7 @@ export const usualWritesOf = (
     (at) => at.worker === worker && at.writes && at.role !== 'commit' && !at.isFirstOnly,
   );
 
-/** The writes with which a role has come to the end of its usual writes, one for each time. */
+/** The last of a role's usual writes, once for each time that the role has got that far. */
 const endsOf = (
   worker: string | undefined,
   sent: readonly Exchange[],
@@ -41,35 +41,30 @@ const workersIn = (places: readonly CallRequest[]): string[] => [
   ...new Set(places.flatMap(({ worker }) => worker ?? [])),
 ];
 
-/** Whether web has enqueued a job, and no worker has sent anything yet. */
-export const isJobDue = (sent: readonly Exchange[], places: readonly CallRequest[]): boolean =>
-  workersIn(places).length > 0 && sent.every(isByWeb) && endsOf(undefined, sent, places).length > 0;
-
 /**
- * Whether web has enqueued jobs, and every worker has done its part of exactly that many. A worker
- * may also find work that nobody has enqueued, so the last job must have ended after it was enqueued.
+ * - `done`: web has enqueued jobs, and every worker has done its part of exactly that many.
+ * - `awaited`: a worker has yet to begin or to acknowledge a job.
+ * - `unknown`: the queries show neither, as when no job was enqueued.
  */
-export const areJobsDone = (sent: readonly Exchange[], places: readonly CallRequest[]): boolean => {
+export type JobState = 'done' | 'awaited' | 'unknown';
+
+export const jobStateIn = (sent: readonly Exchange[], places: readonly CallRequest[]): JobState => {
+  const workers = workersIn(places);
   const enqueued = endsOf(undefined, sent, places);
-  const last = enqueued.at(-1);
-  const done = workersIn(places).map((worker) => endsOf(worker, sent, places));
-  return (
-    last !== undefined &&
-    done.length > 0 &&
-    done.every((ends) => ends.length === enqueued.length && (ends.at(-1)?.line ?? 0) > last.line)
-  );
-};
+  const lastEnqueued = enqueued.at(-1);
+  if (!lastEnqueued || workers.length === 0) return 'unknown';
 
-/**
- * Whether a worker has yet to acknowledge a job that web has enqueued. A job may leave out any of
- * its own writes, but its last command to the queue comes in any case.
- */
-export const isJobUnacknowledged = (
-  sent: readonly Exchange[],
-  places: readonly CallRequest[],
-): boolean =>
-  workersIn(places).some(
-    (worker) =>
-      usualWritesOf(places, worker).at(-1)?.isQueue &&
-      endsOf(worker, sent, places).length < endsOf(undefined, sent, places).length,
-  );
+  // A worker may also find work that nobody has enqueued, so the last job must have ended after it
+  // was enqueued.
+  const hasDoneAll = (worker: string): boolean => {
+    const ends = endsOf(worker, sent, places);
+    return ends.length === enqueued.length && (ends.at(-1)?.line ?? 0) > lastEnqueued.line;
+  };
+  if (workers.every(hasDoneAll)) return 'done';
+
+  // A job may leave out any of its own writes, but its last command to the queue comes in any case.
+  const owesAcknowledgement = (worker: string): boolean =>
+    usualWritesOf(places, worker).at(-1)?.isQueue === true &&
+    endsOf(worker, sent, places).length < enqueued.length;
+  return sent.every(isByWeb) || workers.some(owesAcknowledgement) ? 'awaited' : 'unknown';
+};

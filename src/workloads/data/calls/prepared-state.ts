@@ -1,6 +1,6 @@
 /**
- * A *prepared state* is the data after the preparations of both sides, together with their cookies
- * and tokens. Restoring it is much quicker than logging in and filling a cart again.
+ * Makes and restores prepared states. Restoring one is much quicker than logging in and filling a
+ * cart again.
  */
 
 import type { Pair } from '../../../model/app-request.ts';

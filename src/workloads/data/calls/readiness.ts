@@ -1,13 +1,14 @@
 /**
  * Observes whether an instance of the user's service has really started. An open port does not show
  * that: gunicorn opens its port first and loads the application afterwards, and many applications
- * run migrations or fill caches while they already listen. A request of that start must not be
- * taken for a part of a call.
+ * run migrations or fill caches while they already listen. A query of that start must not be taken
+ * for a part of a call.
  */
 
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { doneAt } from '../../../history/call-effects.ts';
+import type { Exchange } from '../../../history/traffic.ts';
 import { abortedAfter, pause } from '../../../model/deadline.ts';
 import { startLimitOf } from '../../../model/service.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -19,8 +20,15 @@ const IDLE_TIME: Millis = 300;
 const IDLE_SHARE = 0.1;
 const LOADING_SHARE = 0.3;
 const MIGRATION = /^(?:CREATE|ALTER|DROP)\b/;
-/** The traffic of a start has ended when no new kind of request has come for this long. */
+/** The traffic of a start has ended when no new kind of query has come for this long. */
 const END_OF_START: Millis = 200;
+/** A worker's start is over when no new kind of query has come for this long, and it is idle. */
+const END_OF_WORKER_START: Millis = 300;
+/**
+ * After this time, a worker that polls without a pause counts as started although it is never idle.
+ * So does an idle one that has yet to ask for a job, since it may never talk to a server.
+ */
+const LONGEST_PAUSE_IN_START: Millis = 2_000;
 const HANG_UP_LIMIT: Millis = 1_000;
 /** An instance that computes for longer than this after it has begun to answer is just busy. */
 const LONGEST_LOADING: Millis = 60_000;
@@ -47,7 +55,7 @@ const knock = async (host: string, port: number): Promise<'closed' | 'open' | 's
   }
 };
 
-/** Measures how much of one processor the instance uses during the next moment, from 0. */
+/** The share of one processor that the instance uses during the next moment. */
 const processorShareOf = async (
   { testbed: { contenders }, signal }: DataBed,
   instance: string,
@@ -75,21 +83,46 @@ export const isServing = async (bed: DataBed, instance: string, port: number): P
   return answers.includes('served') || (answers.includes('open') && isIdle(bed, instance));
 };
 
+const firstOfEachShape = (sent: readonly Exchange[]): Exchange[] => {
+  const seen = new Set<string>();
+  return sent.filter(({ shape }) => !seen.has(shape) && seen.add(shape));
+};
+
 /**
- * Resolves when the instance only repeats requests that it has sent before, such as polls. A
+ * Resolves when the instance only repeats queries that it has sent before, such as polls. A
  * statement that changes the schema is always new.
  */
 export const endOfStart = async (bed: DataBed, instance: string, limit: Millis): Promise<void> => {
   await bed.until(() => {
-    const seen = new Set<string>();
-    const lastNew = bed
-      .sentBy(instance, 0)
-      .filter(({ shape }) => MIGRATION.test(shape) || (!seen.has(shape) && seen.add(shape)))
-      .at(-1);
+    const sent = bed.sentBy(instance, 0);
+    const firsts = firstOfEachShape(sent);
+    const lastNew = sent.findLast((query) => MIGRATION.test(query.shape) || firsts.includes(query));
     if (!lastNew) return true;
     const isMigrating = MIGRATION.test(lastNew.shape) && !lastNew.reply;
     return !isMigrating && bed.since(doneAt(lastNew)) > END_OF_START;
   }, limit);
+};
+
+/**
+ * Returns a function to poll, which tells whether the latest start of a worker is over. A worker
+ * has no port, so the evidence is its processor time and its queries. The test must not go on too
+ * early: many workers requeue unfinished jobs when they start, and would do that to a later trial's
+ * job.
+ */
+export const endOfWorkerStart = (bed: DataBed, instance: string): (() => Promise<boolean>) => {
+  let busyAt = bed.now;
+  return async () => {
+    const isResting = await isIdle(bed, instance);
+    if (!isResting) busyAt = bed.now;
+    const sent = bed.sentBy(instance, bed.endOfLastLife(instance));
+    const lastNew = firstOfEachShape(sent).at(-1);
+    if (!lastNew) return bed.since(busyAt) > LONGEST_PAUSE_IN_START;
+    const calmFor = bed.since(doneAt(lastNew));
+    const repeats = sent.filter(({ line }) => line > lastNew.line).length;
+    const asksForJobs = sent.at(-1)?.listens === true || repeats > 1;
+    if (isResting) return calmFor > (asksForJobs ? END_OF_WORKER_START : LONGEST_PAUSE_IN_START);
+    return asksForJobs && calmFor > LONGEST_PAUSE_IN_START;
+  };
 };
 
 /**

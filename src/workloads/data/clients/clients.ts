@@ -1,7 +1,7 @@
 /**
- * The two clients of the user's service, which are called side 1 and side 2. Before each experiment
- * they are given a request each, and prepare for it. Then each can send its request to any
- * instance, also more than once, as a client does that retries.
+ * The two sides, as clients of the user's service. Before each experiment they are given a request
+ * each, and prepare for it. Then each can send its request to any instance, and can repeat it as a
+ * retrying client would.
  */
 
 import { writeFileSync } from 'node:fs';
@@ -111,7 +111,6 @@ export class Clients {
     return sessions;
   }
 
-  /** Gives each side its request, and what an earlier preparation has left it. */
   assign(pair: Pair, sessions: Sessions): void {
     for (const side of SIDES) {
       const request = this.#requests[pair[side - 1] as number] as ReadRequest;
@@ -158,7 +157,9 @@ export class Clients {
     return { ...reply, sentCookies, ...(answer && { looks: looksOf(answer) }) };
   }
 
-  /** Only the serial check needs the HTTP status, so only then does the command get a proxy. */
+  /**
+   * Only the serial check needs the HTTP status, so only then does the command get an HTTP witness.
+   */
   async #runCommand(
     command: string,
     shell: Shell,

@@ -59,7 +59,7 @@ const headerValue = (request: string, header: string, value: string): string => 
 
 /** What the test itself puts into a request. */
 interface RequestContext {
-  /** Those of the environment and of the instance. */
+  /** The variables of the environment and of the instance. */
   readonly variables: Readonly<Record<string, string | undefined>>;
   /** Fills in placeholders such as `{job}`. */
   readonly fillPlaceholders: (text: string) => string;

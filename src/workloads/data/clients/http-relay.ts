@@ -36,7 +36,7 @@ interface Forwarding {
   readonly head: RequestHead;
   readonly body: Readable;
   readonly response: ServerResponse;
-  /** Is asked when the client has hung up. Default: the relay hangs up on the instance too. */
+  /** Is asked when the client has hung up. Default: the forwarder hangs up on the instance too. */
   readonly outlivesClient?: () => boolean;
   /** Is called when the reply begins, and returns its raw headers for the client. */
   readonly headersFor?: (reply: IncomingMessage) => string[];

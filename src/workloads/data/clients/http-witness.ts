@@ -1,7 +1,7 @@
 /**
- * A proxy between one run of a `--load` command and its instance. The command gets the proxy's port
- * as `{listen}`. That shows the status of each HTTP request, which the command's exit code often
- * hides, and lets the test decide in which order the requests of two commands arrive.
+ * Stands between one run of a `--load` command and its instance. The command gets the witness's
+ * port as `{listen}`. That shows the status of each HTTP request, which the command's exit code
+ * often hides, and lets the test decide in which order the requests of two commands arrive.
  */
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
@@ -38,7 +38,7 @@ export const openWitness = async ({
   const step = async (incoming: IncomingMessage, response: ServerResponse): Promise<HttpStep> => {
     using _ = await takeTurn?.();
     const from = now();
-    // The instance sees the headers that it would get without the proxy.
+    // The instance sees the headers that it would get without the witness.
     const head = withPort(withoutFields(headOf(incoming), ASKS_FOR_UNREADABLE), relay.port, port);
     const answer = await relay.forward({ head, body: framedBodyOf(incoming), response });
     return { from, to: now(), answer };

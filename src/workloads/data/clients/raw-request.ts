@@ -108,7 +108,7 @@ export const replyOn = (socket: Socket, method: string): Promise<IncomingMessage
       .end();
   });
 
-/** As `sendHttp`. The request goes to the instance, whichever host its headers name. */
+/** Works like `sendHttp`. The request goes to the instance, whichever host its headers name. */
 export const sendRaw = async (
   port: number,
   { head, body, replacedPort }: RawRequest,

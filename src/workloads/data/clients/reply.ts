@@ -9,7 +9,6 @@ import type { Nanos } from '../../../model/time.ts';
 import type { ShellResult } from '../../../testbed/shell.ts';
 import { readExit } from '../calls/invariants.ts';
 
-/** What the service has answered. */
 export interface HttpAnswer {
   readonly status: number;
   /** The target of a redirect. */
@@ -36,7 +35,7 @@ export interface ReplyLooks extends Pick<HttpAnswer, 'status' | 'location'> {
   readonly isForBrowser: boolean;
   /** Its status, and the words of its redirect. */
   readonly head: ReadonlySet<string>;
-  /** The words of its body. Those with a digit are left out. */
+  /** The words of its body. Words with a digit are left out. */
   readonly words: ReadonlySet<string>;
   readonly cookies: ReadonlySet<string>;
 }

@@ -63,7 +63,6 @@ export const answerIn = (response: IncomingMessage): Promise<HttpAnswer | undefi
     });
   });
 
-/** The value of a header, whatever the letter case in which its name is written. */
 export const headerIn = (headers: HttpMessage['headers'], name: string): string | undefined =>
   Object.entries(headers ?? {}).find(([written]) => written.toLowerCase() === name)?.[1];
 
@@ -95,7 +94,7 @@ const escapedPath = (path: string): string => path.replaceAll(/[^!-~]+/g, encode
 
 /**
  * @param startsWhen is called once the connection is open, and the request goes out when it
- *   resolves
+ * resolves
  * @returns undefined if the connection was refused or broke
  * @throws if a header has a character that HTTP forbids
  */

@@ -1,4 +1,7 @@
-/** Chooses the frames of a finding, by comparing those of the marked query and of the control. */
+/**
+ * Chooses the frames of a finding, by comparing the frames of the marked query with the frames of
+ * the control.
+ */
 
 import type { CodeFrame } from '../../../model/duty.ts';
 

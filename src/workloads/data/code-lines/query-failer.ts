@@ -19,7 +19,7 @@ import { ProjectCode } from './project-code.ts';
 import { locationIn, type Reaction } from './read-location.ts';
 import { holdsAnything, mayBeRetried, mayHaveLeaked } from './recovery.ts';
 
-/** No snapshot is about this step, so no proof has its queries. */
+/** No excerpt is about this step, so no proof has its queries. */
 const STEP = 'line-of-code';
 /** A handler that has lost its error never replies. An error page may be this much slower. */
 const LATE_REPLY: Millis = 5_000;

@@ -8,7 +8,6 @@ import type { ProjectCode } from './project-code.ts';
 import { stacksIn, unmarkedStacksIn } from './stacks.ts';
 
 export interface Reaction {
-  /** The message of the test's error. */
   readonly marker: string;
   /** What the instance has printed since, and the body of its reply. */
   readonly texts: readonly string[];
@@ -18,7 +17,7 @@ export interface Reaction {
   readonly isSwallowed: boolean;
 }
 
-/** It has all the frames, from which choose-frames.ts takes a few. */
+/** The location has all the frames, from which choose-frames.ts takes a few. */
 export const locationIn = (reaction: Reaction, code: ProjectCode): CodeLocation => {
   const { marker, texts, comments, failed, isSwallowed } = reaction;
   const stacks = [

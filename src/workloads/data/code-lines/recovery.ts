@@ -9,11 +9,6 @@ import type { CallProfile } from '../../../model/data.ts';
 import type { AppCall } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 
-const isClosed = (bed: DataBed, { by, at, connection }: Exchange): boolean =>
-  bed.run.traffic
-    .connectionsOf(by, at, bed.now)
-    .some((line) => line.connection === connection && line.state === 'closed');
-
 /**
  * A job may be retried at any later time, from a timer that no restore reaches. If the client has
  * got an error, the query was that of the request itself.
@@ -32,7 +27,8 @@ export const mayBeRetried = (
 export const holdsAnything = (bed: DataBed, sent: readonly Exchange[]): boolean =>
   sent.some((query, index) => {
     const { transaction, takesLock } = query.traits;
-    if ((transaction !== 'begin' && takesLock !== 'session') || isClosed(bed, query)) return false;
+    if ((transaction !== 'begin' && takesLock !== 'session') || bed.isConnectionClosed(query))
+      return false;
     const endsIt = (later: Exchange): boolean =>
       takesLock === 'session'
         ? later.traits.releasesLock === true && !later.reply?.error
@@ -44,7 +40,7 @@ export const holdsAnything = (bed: DataBed, sent: readonly Exchange[]): boolean 
 
 /** A connection that is neither closed nor used again, not even for a rollback, may be lost to its pool. */
 export const mayHaveLeaked = (bed: DataBed, failed: Exchange): boolean =>
-  !isClosed(bed, failed) &&
+  !bed.isConnectionClosed(failed) &&
   !bed
     .sentBy(failed.by, failed.at)
     .some(({ connection, line }) => connection === failed.connection && line > failed.line);

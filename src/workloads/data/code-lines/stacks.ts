@@ -6,7 +6,7 @@ import { plainLinesOf } from './plain-lines.ts';
 /** The innermost frame comes first. */
 export type Stack = readonly Frame[];
 
-/** The frames of one exception, with the lines between them and those of its neighbours. */
+/** The frames of one exception, with the lines that separate them from the neighbouring blocks. */
 interface Block {
   readonly before: readonly string[];
   readonly frames: Frame[];
@@ -81,10 +81,7 @@ const stackAt = (blocks: readonly Block[], index: number): Stack => {
   return [...block.frames, ...(omitted > 0 ? stackAt(blocks, index - 1).slice(-omitted) : [])];
 };
 
-/**
- * @param marker the message of the test's error
- * @returns the stacks of the exceptions that have this message, each cause before its wrappers
- */
+/** The stacks of the exceptions whose message has the marker, each cause before its wrappers. */
 export const stacksIn = (text: string, marker: string): Stack[] => {
   const blocks = blocksIn(plainLinesOf(text, marker), marker);
   const stacks = blocks.flatMap((block, index) =>

@@ -1,4 +1,4 @@
-/** Reduces the effects of some requests to the facts on which repeats agree. See the README. */
+/** Reduces the effects of some requests to the facts on which repeats agree. */
 
 import { createHash } from 'node:crypto';
 import { type TableRow, textOfRow } from '../../../model/table-changes.ts';

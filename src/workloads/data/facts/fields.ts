@@ -11,7 +11,7 @@ import type { Vocabulary } from './vocabulary.ts';
 const INTO = '->';
 /** The column that has the generated parts of a key's name. */
 export const KEY_ID = 'id';
-/** Such a first part is no token, so it also names a key that no repeat has. */
+/** A key's first part that looks like this is no token, so it stays even if no repeat has it. */
 const NAMESPACE = /^[a-z]{3,}(?:[_.-][a-z]+)*$/;
 
 /** What one playing of some requests has done. */
@@ -27,7 +27,10 @@ export interface Leaf {
   readonly value: string | null;
 }
 
-/** The id of a new row varies, while the same column says which old row has changed. */
+/**
+ * Each part has its own places: the id of a new row varies, while in a changed row the same column
+ * says which row that is.
+ */
 type Part = 'id' | 'values' | 'before';
 
 export interface Field {

@@ -16,7 +16,7 @@ export type Origin = 'counter' | 'token';
 
 export const isCountedId = ({ row, column }: Field): boolean => row.change.idColumn === column;
 
-/** Whether others may refer to its row by it. */
+/** Whether other rows may refer to this field's row by its value. */
 export const isRowId = (field: Field): boolean =>
   isCountedId(field) || (field.part === 'before' && field.column in field.row.change.id);
 

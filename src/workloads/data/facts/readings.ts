@@ -103,7 +103,7 @@ const agree = (group: readonly Repeat[], field: Field, reading: Reading, now: Pe
   return new Set(group.map((repeat) => rowCountIn(repeat, field))).size > 1;
 };
 
-/** @param fields those of one place, in all repeats */
+/** @param fields the fields of one place, in all repeats */
 export const readingOf = (fields: readonly Field[], groups: Groups, now: Period): Reading => {
   const examples = [...grouped(fields, ({ row }) => row.kind).values()].map(([first]) => first);
   const hasTimes = (): boolean => valuesIn(fields).some((value) => hasTime(value, now));
@@ -122,8 +122,9 @@ export const readingOf = (fields: readonly Field[], groups: Groups, now: Period)
 const idOf = ({ row }: Field): string => textOfRow(row.change.id);
 
 /**
- * A table of settings may keep a token in one row and a counter in the next. This tells the changed
- * rows in which a place has the same value in all repeats, although it varies in other rows.
+ * A table of settings may keep a token in one row and a counter in the next. The result recognises
+ * the changed rows in which a place has the same value in all repeats, although it varies in other
+ * rows.
  */
 export const steadyRowsAt = (place: string, groups: Groups, now: Period) => {
   const isSteady = new Map<string, boolean>();

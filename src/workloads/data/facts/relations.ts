@@ -1,4 +1,4 @@
-/** Lists the relations of one repeat, and finds those of a sample that a trial lacks. */
+/** Lists the relations of one repeat, and finds the relations of a sample that a trial lacks. */
 
 import { createHash } from 'node:crypto';
 import { grouped } from '../../../model/grouped.ts';

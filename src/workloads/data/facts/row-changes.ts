@@ -27,7 +27,7 @@ export const ID = /id$/i;
 export const columnsOf = (row: TableRow, isKept: (column: string) => boolean): TableRow =>
   Object.fromEntries(Object.entries(row).filter(([column]) => isKept(column)));
 
-/** The rows of a sample are compared with every trial. */
+/** The texts are cached, because the rows of a sample are compared with every trial. */
 const texts = new WeakMap<RowChange, string>();
 
 export const textOfChange = (change: RowChange): string => {

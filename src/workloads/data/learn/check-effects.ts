@@ -2,8 +2,8 @@
  * Refuses a test whose requests do nothing, since it could only pass. A wrong path, a missing login
  * or missing rows are the usual reasons.
  *
- * Among several requests, two kinds may rightly change nothing on the data of `--setup`: one that
- * only reads, and one that needs another request first, as a refund needs a payment.
+ * Among several requests, two kinds may rightly change nothing on the data of `--setup`: a request
+ * that only reads, and a request that needs another one first, as a refund needs a payment.
  */
 
 import type { AppRequest } from '../../../model/app-request.ts';

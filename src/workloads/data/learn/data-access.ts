@@ -10,7 +10,7 @@ import type { DataAccess } from '../../../model/data.ts';
 import { keyFamilyOf } from '../../../model/trap.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
 
-/** Its tables, or its keys with `*` in place of their ids. */
+/** The tables of a query, or its keys with `*` in place of their ids. */
 export const namesIn = (request: Exchange): string[] => {
   const { target = [], writes = [], reads = [] } = request.traits;
   return isSqlWork(request)

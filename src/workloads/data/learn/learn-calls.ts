@@ -1,7 +1,4 @@
-/**
- * Learns what the *calls* of a service do, one `--request` or `--load` after the other
- * (learn-request.ts), and joins the results into the profile from which the trials are planned.
- */
+/** Learns the requests of a service one after the other, and joins the results into one profile. */
 
 import { withoutBackground } from '../../../history/background.ts';
 import { missingFrom } from '../../../history/call-requests.ts';

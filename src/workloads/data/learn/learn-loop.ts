@@ -1,7 +1,6 @@
 /**
- * The first run of a test of the data, for a *self-driven* application: one that works by itself,
- * without `--load`. One instance (`VICTIM`) works alone, and the test looks for a loop in its
- * requests to the servers.
+ * Learns a self-driven application. One instance works alone, and the test looks for a loop in its
+ * queries.
  *
  * For example, a worker repeats BEGIN, SELECT, UPDATE, COMMIT. If the test holds back each BEGIN,
  * it can let the worker do one round at a time, and later trials treat a round as one call. Without
@@ -33,10 +32,9 @@ const WATCH_TIME: Millis = 2_500;
 const SAMPLE_INTERVAL: Millis = 70;
 /** A slower loop would make each trial too long. */
 const ROUND_LIMIT: Millis = 5_000;
-/** How many requests are tried as the start of the loop. */
+/** How many queries are tried as the start of the loop. */
 const MAX_CANDIDATES = 3;
 
-/** The profile, or description of a call, for an application in which no loop was found. */
 const NO_LOOP: CallProfile = {
   requests: [],
   first: [],
@@ -49,12 +47,11 @@ const NO_LOOP: CallProfile = {
 };
 
 /**
- * The requests with which a round may begin: the earliest ones that recur. The start of a
+ * The queries with which a round may begin: the earliest ones that recur. The start of a
  * transaction is among them, so that the instance is not held inside a transaction.
  */
 const candidatesIn = (sent: readonly Exchange[]): CallRequest[] => {
   // Chatter only sets up or tests a connection, and a burst is traffic that the proxy cannot read.
-  // Requests are of one kind if they have the same server and the same text apart from values.
   const kinds = grouped(
     sent.filter((request) => useOf(request) !== 'chatter' && request.topic !== 'burst'),
     ({ node, shape }) => `${node} ${shape}`,
@@ -70,12 +67,12 @@ interface Loop {
   readonly answers: readonly InvariantAnswer[];
 }
 
-/** The application's work does not repeat from a request. The message says why, as a clause. */
+/** The application's work does not repeat from a query. The message says why, as a clause. */
 class NoLoopError extends Error {}
 
 /**
  * The reason for the user, if this error only shows that the application has no loop that the test
- * can use. An application may also time out or crash because its request is held back.
+ * can use. An application may also time out or crash because its query is held back.
  * @throws any other error, such as a bug of ours
  */
 export const whyNoLoopIn = (error: unknown): string => {
@@ -112,7 +109,7 @@ const playRound = async (bed: DataBed, calls: Calls, step: string) => {
 };
 
 /**
- * Checks that the instance stands still while the request `loop` is held back, and that each round
+ * Checks that the instance stands still while the query `loop` is held back, and that each round
  * from there does the same work and leaves the invariants true.
  * @throws an error that `whyNoLoopIn` accepts, if that is not so
  */
@@ -124,7 +121,7 @@ const tryLoop = async (
 ): Promise<Loop> => {
   await using caller = await loopCaller(bed, loop, ROUND_LIMIT);
   using calls = new Calls(bed, caller, [NO_LOOP]);
-  // This waits until the instance has sent the request `loop`, which the caller holds back.
+  // This waits until the instance has sent the query `loop`, which the caller holds back.
   await caller.ready(VICTIM);
   const heldAt = bed.now;
   await pause(WATCH_TIME / 2, bed.signal);
@@ -141,8 +138,8 @@ const tryLoop = async (
     throw new NoLoopError('two rounds on the same data sent different requests');
   }
   const profile = profileOfCall(first.requests);
-  // The request that begins a round is already held back, so no fault is aimed at it later. An
-  // entry with `followedBy` stands for the commit after that request, and stays.
+  // The query that begins a round is already held back, so no fault is aimed at it later. An entry
+  // with `followedBy` stands for the commit after that query, and stays.
   const requests = profile.requests.filter(
     ({ node, shape, followedBy }) => node !== loop.node || shape !== loop.shape || followedBy,
   );
@@ -153,7 +150,7 @@ const tryLoop = async (
       requests,
       second: second.signatures,
       repeats: second.hasChangedData,
-      // No pause between two requests of a round is longer than the round.
+      // No pause between two queries of a round is longer than the round.
       gap: first.took,
       duration: first.took,
       restores: true,
@@ -179,7 +176,7 @@ const findLoop = async (bed: DataBed, step: string, saved: SavedData): Promise<L
 
 /**
  * Starts the instance, and waits until it has changed the data. If the data cannot be compared, a
- * request must do as the sign of work, and `changes` keeps the reason.
+ * query must do as the sign of work, and `changes` keeps the reason.
  * @throws UsageError if it does no work
  */
 const startWork = async (bed: DataBed, changes: DataChanges): Promise<void> => {
@@ -241,7 +238,6 @@ export const learnLoop = async (bed: DataBed, step: string): Promise<Learned | u
   const { whyNoComparison } = changes;
   const workFacts = { ...(isSteady && { isSteady }), ...(whyNoComparison && { whyNoComparison }) };
   if (typeof loop === 'string') {
-    // The string says why there is no loop. `turns` labels a check after work without any race.
     invariants.record(step, 'turns', answers);
     const profile = { ...NO_LOOP, ...workFacts, whyNoLoop: loop };
     return failureAmong(answers) ? undefined : { profile, saved: undefined };

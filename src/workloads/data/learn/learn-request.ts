@@ -1,12 +1,8 @@
 /**
- * Learns what one `--request` or `--load` does. Its handling by an instance is a *call*. Two
- * instances, `VICTIM` and `RIVAL`, make such calls one after the other and without any fault.
+ * Learns the profile of one request, from calls that two instances make one after the other.
  *
- * That shows whether the user's invariants hold without a race, which requests a call sends to the
- * servers, and whether the data can be restored under the running instances. The result is a
- * `CallProfile`, from which the experiments (trials) are planned.
- *
- * A request's *signature* is its server, its text without values, and its kind of reply.
+ * Those calls show whether the user's invariants hold without a race, which queries a call sends,
+ * and whether the data can be restored under the running instances.
  */
 
 import { isPollWithWork, withoutBackground } from '../../../history/background.ts';
@@ -38,13 +34,12 @@ interface FirstCall {
   readonly call: AppCall;
   readonly hasChangedData: () => Promise<boolean | undefined>;
   readonly saved: SavedData | StoreError;
-  /** The tables and keys that a restore must leave alone, as far as that is known. */
   readonly remembered: readonly string[];
   /** Whether to wait for work after the reply. */
   readonly isWatched: boolean;
 }
 
-/** How long a call takes, and the longest time in it without a request. */
+/** How long a call takes, and the longest time in it without a query. */
 const timesOf = ({ from, returnedAt, requests }: FinishedCall, rhythm: Rhythm) => {
   const moments = [from, returnedAt, ...requests.map(({ at }) => at)];
   return {
@@ -122,7 +117,6 @@ const learnAfter = async (
   const hasChangedData = await firstCall.hasChangedData();
   refuseIfOnlyRequest(bed, { index, first, hasChangedData });
   await checkDatabaseIsUsed(bed);
-  // `turns` labels a check that follows calls made one after the other.
   if (await invariants.verify(step, 'turns')) return undefined;
 
   const hasSecondCallChangedData = await changes.watch();
@@ -162,7 +156,6 @@ const learnAfter = async (
 
 const makeFirstCall = async ({ calls, changes, step }: Learning, index: number) => {
   await calls.prepare([index, index]);
-  // `watch` remembers the data, and returns a function that tells whether it has changed since.
   return { index, hasChangedData: await changes.watch(), call: await calls.make(step, VICTIM) };
 };
 

@@ -1,11 +1,10 @@
 /**
- * Finds out whether trials can share their servers and instances. That needs the data of `--setup`
- * to be restored under the running instances, and them to work on it as they did at first. An
+ * Finds out whether trials can share their servers and instances. For that, the data of `--setup`
+ * must be restored under the running instances, and they must work on it as they did at first. An
  * application that keeps its data in a cache does not.
  *
  * The calls that show this are made by warm instances, which have loaded their code and opened
- * their connections. So they also show best which requests a usual call sends. A request's
- * *signature* is its text without values, with its kind of reply.
+ * their connections. So they also show best which queries a usual call sends.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -158,7 +157,7 @@ export const learnRestore = async (test: RestoreTest): Promise<WarmCalls> => {
   }
   states.delete(commands);
   const prepared = await warmCallsOf(test, afterWarmUp);
-  // They may have differed only by the writes that an instance makes once.
+  // The calls may have differed only by the writes that an instance makes once.
   const isReplayable = replayed && areAsPrepared(replayed, prepared.first);
   return isReplayable ? prepared : { ...prepared, needsPreparing: true };
 };

@@ -1,6 +1,6 @@
 /**
- * Learns the *rhythm* of an application's calls from what its instances send after the first reply:
- * which requests are background, such as polls, whether work goes on after the reply, as with a
+ * Learns the rhythm of an application's calls from what its instances send after the first reply:
+ * which queries are background, such as polls, whether work goes on after the reply, as with a
  * queue, and how long the pauses in that work are. Later calls need this to tell when they are
  * over.
  */
@@ -22,12 +22,12 @@ import type { AppCall, Calls, Rhythm } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 
 /**
- * Requests after the reply may be the call's work or a poll. The idle instances are watched for up
+ * Queries after the reply may be the call's work or a poll. The idle instances are watched for up
  * to this long to see whether they come again, which is enough for a poll every five seconds.
  */
 const IDLE_WATCH: Millis = 5_500;
 /**
- * A request that comes this soon after the reply needs no such watch. Waiting for it costs little.
+ * A query that comes this soon after the reply needs no such watch. Waiting for it costs little.
  */
 const PROMPT: Millis = 500;
 /** A frequent poll shows within this time, even if `--settle` is shorter. */
@@ -98,8 +98,8 @@ export const learnRhythm = async (bed: DataBed, calls: Calls, first: AppCall): P
       ].filter(Boolean),
     };
   };
-  // What is not known to be background: requests after the reply, by the other instance, or by a
-  // worker that happened to be quicker than the reply.
+  // The queries that may be work which the call has left behind. They come after the reply, from
+  // the other instance, or from a worker that happened to be quicker than the reply.
   const unexplained = (): Exchange[] => {
     const background = backgroundSoFar();
     return withoutBackground(bed.requestsOf(bed.instances, first.from), background).filter(
@@ -113,10 +113,9 @@ export const learnRhythm = async (bed: DataBed, calls: Calls, first: AppCall): P
     IDLE_WATCH,
   );
 
-  // The work that the call has left behind.
   const later = unexplained().filter(({ at }) => at <= times.settledAt);
-  // The first of those requests may be a poll that found the work. This time it may have come soon,
-  // but next time it may take a whole period of polling, so the gap must cover that period.
+  // The first of those later queries may be a poll that found the work. This time it may have come
+  // soon, but next time it may take a whole period of polling, so the gap must cover that period.
   const polls = bed
     .requestsOf([later[0]?.by ?? first.copy], returnedAt)
     .filter(({ shape }) => shape === later[0]?.shape);

@@ -13,7 +13,6 @@ export interface Learning {
   readonly changes: DataChanges;
   /** The first prepared state of each preparation, by its commands. */
   readonly states: Map<string | undefined, PreparedState>;
-  /** The name under which the calls go into the run's history. */
   readonly step: string;
 }
 

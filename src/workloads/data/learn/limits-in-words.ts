@@ -1,7 +1,7 @@
 /**
  * Tells the user what the first run of a test of the data could not do, why, and what follows from
  * that. For example, a database user without the permission to delete rows cannot restore the data,
- * which makes the test slower. The command prints these sentences right after that run.
+ * which makes the test slower.
  */
 
 import { type CallProfile, profilesIn } from '../../../model/data.ts';

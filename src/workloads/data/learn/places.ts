@@ -1,10 +1,6 @@
 /**
- * Turns the recorded requests of one call into the *places* at which a trial can hold a later call
- * back. A place is described so that the test's proxy can find it again, such as "the second `SET
- * NX` to redis-1", and has a role, such as `commit`, that decides which trials it gets.
- *
- * A request's *shape* is its text without values, and `line` is its position in the run's history.
- * Requests that idle instances send too, such as polls, are *background*.
+ * Turns the recorded queries of one call into places. Each is described so that the proxy can find
+ * it again in a later call, such as "the second `SET NX` to redis-1".
  */
 
 import { type Background, isPollWithWork, withoutBackground } from '../../../history/background.ts';
@@ -31,10 +27,7 @@ const roleOfWrite = (write: Exchange, requests: readonly Exchange[]): RequestRol
   return writesCache(write, requests) ? 'cache' : 'command';
 };
 
-/**
- * Returns a function that tells the role of each of these requests.
- * @param others the requests that the application's other processes send for the same call
- */
+/** @param others the queries that the application's other roles send for the same call */
 const rolesIn = (
   requests: readonly Exchange[],
   others: readonly Exchange[],
@@ -61,7 +54,7 @@ const rolesIn = (
   };
 };
 
-/** Finds the request by its server, its shape, and its number among such requests of the call. */
+/** Finds the query by its server, its shape, and its number among such queries of the call. */
 const countedPlaceOf = (
   request: Exchange,
   requests: readonly Exchange[],
@@ -83,8 +76,8 @@ const countedPlaceOf = (
 
 /**
  * Background work commits too, and may send the same writes as a call. A transaction has its
- * connection to itself, so such a request is found by an earlier statement on that connection.
- * @param certain the requests that no background work sends
+ * connection to itself, so such a query is found by an earlier statement on that connection.
+ * @param certain the queries that no background work sends
  */
 const anchorOf = (
   request: Exchange,
@@ -98,8 +91,8 @@ const anchorOf = (
 };
 
 /**
- * Describes each request that web, or the role `worker`, sends for a call.
- * @param requests may include requests that background work sends too
+ * Describes each query that web, or the role `worker`, sends for a call.
+ * @param queries may include queries that background work sends too
  */
 const placesOf = (
   requests: readonly Exchange[],
@@ -138,7 +131,7 @@ const placesOf = (
 };
 
 /**
- * The part of a profile that the requests of one call on the data of `--setup` show. The places of
+ * The part of a profile that the queries of one call on the data of `--setup` show. The places of
  * web come first, and then those of each worker.
  */
 export const profileOfCall = (
@@ -206,11 +199,11 @@ export const beginOf = (
 };
 
 /**
- * The requests that belong to every call. A request that comes only now and then, such as a
- * renewal, cannot be awaited in a trial. One that background work sends too belongs to the call if
- * it came before the reply each time, and may write or shares a connection with the call. If that
- * is a coincidence, it costs only a needless trial. A worker does not wait for the reply, so of its
- * requests only the certain ones belong to the call.
+ * The queries that belong to every call. A query that comes only now and then, such as a renewal,
+ * cannot be awaited in a trial. A query that background work sends too belongs to the call if it
+ * came before the reply each time, and may write or shares a connection with the call. If that is a
+ * coincidence, it costs only a needless trial. A worker does not wait for the reply, so of its
+ * queries only the certain ones belong to the call.
  */
 export const requestsOfEveryCall = (
   call: FinishedCall,

@@ -19,7 +19,7 @@ const TAKES_ENTRY =
   /^(?:B?[LRZ]POP|B?LMOVE|SPOP|[LSZ]REM|HDEL|XACK|XDEL|LTRIM|LRANGE|ZRANGE|script$|function$)/;
 
 export interface QueueEvidence {
-  /** Everything that the instances have sent since they started, and the workers' share of it. */
+  /** Everything that the instances have sent since they started. */
   readonly sent: readonly Exchange[];
   readonly isByWorker: (request: Exchange) => boolean;
   /** When the application got its first request. */
@@ -59,7 +59,7 @@ const tableQueuesIn = ({ sent, isByWorker, busySince }: QueueEvidence, profile: 
     .filter((table) => written.includes(table));
 };
 
-/** The writes that take effect together with this query: those of its transaction, or itself. */
+/** The writes that take effect together with this query, because they share its transaction. */
 const writesWith = (query: Exchange, sent: readonly Exchange[]): Exchange[] => {
   const transaction = transactionOf(query, sent);
   return (transaction.some(({ commits }) => commits) ? transaction : [query]).filter(mayWrite);

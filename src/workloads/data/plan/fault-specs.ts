@@ -1,7 +1,7 @@
 /**
- * Chooses the fault of the catalogue (src/faults) that a trial of the data injects while a request
- * of a call is held back, or says why that fault cannot be tried on these servers. A fault of a
- * server aims at the one that has kept a second call out, and never destroys the data itself.
+ * Chooses the fault of the catalogue (src/faults) that a trial of the data injects, or says why
+ * that fault cannot be tried on these servers. A fault of a server aims at the server that has kept
+ * the rival out, and never destroys the data itself.
  */
 
 import { type CallProfile, DATA_NODE, type DataFault, isServerFault } from '../../../model/data.ts';
@@ -20,19 +20,18 @@ const DEFAULT_GRACE: Millis = 10_000;
 
 export const KILL_HOLDER: FaultSpec = { kind: 'kill-contender', contender: VICTIM };
 
-/** What a fault can hit. */
 export interface FaultTargets {
   readonly service: DataService;
   /** The servers on which every trial but a failover runs. */
   readonly fewestServers: TopologyKind;
   readonly calls: CallProfile;
-  /** The servers at which a second call was kept out, which are those of the lock. */
+  /** The servers at which the rival was kept out, and which therefore have the lock. */
   readonly barriers: readonly string[];
 }
 
 /**
- * What a trial injects while its request is held back.
- * @returns undefined if holding the request is the whole fault, and a string with the reason if the
+ * What a trial injects while its query is held back.
+ * @returns undefined if holding the query is the whole fault, and a string with the reason if the
  *   fault cannot be tried on these servers
  */
 export const faultFor = (

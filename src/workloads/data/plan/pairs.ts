@@ -1,6 +1,6 @@
 /**
  * Chooses the pairs of `--request`s that are raced: each request with itself and with every other
- * one, unless the two cannot affect each other. Everything here is a pure function.
+ * one, unless the two cannot affect each other.
  */
 
 import { ONLY_PAIR, type Pair, type Side } from '../../../model/app-request.ts';

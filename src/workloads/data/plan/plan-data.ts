@@ -1,9 +1,6 @@
 /**
- * What the planners of the data's trials share: the form of a planned trial, here called a *case*,
- * the kinds of place at which trials aim, and the story that plays cases as the steps of a run.
- *
- * A *call* is one unit of the application's work, and a *place* is one of its requests, at which a
- * trial can hold the call back. The *profile* lists the places of a call.
+ * What the planners of the data's trials share: the form of a case, the kinds of place at which
+ * trials aim, and the story that plays cases as the steps of a run.
  */
 
 import {
@@ -26,7 +23,7 @@ export interface DataCase extends PlannedTrial {
   readonly trial: StoredTrial;
 }
 
-/** The step that makes calls one after the other, to learn their requests. */
+/** The step that makes calls one after the other, to learn their queries. */
 export const LEARNING: PlannedTrial = {
   name: 'calls-in-turn',
   trial: { phase: 'working', data: { fault: 'learn' } },
@@ -57,7 +54,6 @@ export const storyOfCases = (
     think: [0, 0],
     retry: [0, 0],
     waiting: instancesOf(source),
-    // A cold run makes no warm-up calls.
     ...(cases.some(({ isCold }) => isCold) && { cold: true }),
   },
   steps: cases.map(({ name, trial }) => ({ name, when: { on: 'previous' }, trial })),
@@ -67,7 +63,7 @@ export const storyOfCases = (
   expect: holds('its invariants hold whatever happens to a request'),
 });
 
-/** Describes a request in a trial's name: the shape `UPDATE stock 0b0b0b` gives `update-stock`. */
+/** Describes a query in a trial's name: the shape `UPDATE stock 0b0b0b` gives `update-stock`. */
 const slugOf = ({ shape, followedBy = shape }: CallRequest): string =>
   followedBy
     .replace(/ [\da-f]{6}$/, '')
@@ -76,7 +72,7 @@ const slugOf = ({ shape, followedBy = shape }: CallRequest): string =>
     .slice(0, 30)
     .replace(/-$/, '');
 
-/** A request's number in its call makes the name unique, as in `race-at-3-update-stock`. */
+/** A query's number in its call makes the name unique, as in `race-at-3-update-stock`. */
 const nameOf = (
   { fault, at, beforeCommit, beforeReply, oneInstance, jobDeadline }: DataTrial,
   { requests }: CallProfile,
@@ -93,7 +89,7 @@ const nameOf = (
     .filter(Boolean)
     .join('-');
 
-/** @param spec the fault that is injected while the request is held back */
+/** @param spec the fault that is injected while the query is held back */
 export const caseOf = (
   data: StoredTrial['data'],
   calls: CallProfile,
@@ -166,7 +162,7 @@ export const ofRole = (calls: CallProfile, worker: string | undefined): CallProf
   requests: calls.requests.filter((at) => at.worker === worker),
 });
 
-/** The places with which a write becomes visible to others, apart from writes to a cache. */
+/** A write to a cache does not count as an effect. */
 export const effectsIn = (places: readonly CallRequest[]): CallRequest[] =>
   places.filter(({ role }) => role === 'commit' || role === 'statement' || role === 'command');
 

@@ -7,7 +7,7 @@ import { type FaultPlanning, injectedFaultsOf, planFault, sharedAmong } from './
 
 const CALLS = profileOf(['read', 'write', 'write', 'commit', 'cache', 'cache', 'command']);
 
-/** A lock in Redis has kept the second call out at every request, and lasts for 4 s. */
+/** A lock in Redis has kept the rival out at every query, and lasts for 4 s. */
 const locked = (calls: CallProfile = CALLS): FaultPlanning => ({
   service: SERVICE,
   fewestServers: 'single',

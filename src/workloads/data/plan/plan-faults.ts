@@ -1,12 +1,9 @@
 /**
- * Plans the trials of the data that inject a fault, from what the races have shown. A race holds
- * back one request of a call for a moment, while a second call runs. Everything here is a pure
- * function.
+ * Plans the trials of the data that inject a fault, from what the races have shown.
  *
- * - A kill and a lost reply are tried at each *effect*: a request with which a write becomes
- *   visible, such as a commit.
- * - Where something kept the second call out, the other faults hold the request until that lock
- *   must have ended.
+ * - A kill and a lost reply are tried at each effect.
+ * - Where something kept the rival out, the other faults hold the query until that lock must have
+ *   ended.
  * - Where nothing did, they hold an effect until the application's own timeouts have passed.
  * - A deploy is tried at the start and at the end of the writes.
  *
@@ -42,12 +39,12 @@ import { jobDeadlineOf, ownWorkFirst } from './plan-jobs.ts';
 export const injectedFaultsOf = ({ source }: DataService): DataFault[] =>
   DATA_FAULT_NAMES.filter((fault) => fault !== 'race' && (fault !== 'deploy' || source.roles));
 
-/** The time that the second call is given to notice that a lock has ended. */
+/** The time that the rival is given to notice that a lock has ended. */
 export const RIVAL_DELAY: Millis = 1_500;
 
 /**
- * How many requests of a call get each fault, at most. Pauses and kills find most bugs. The
- * remaining faults rarely find more, so they get few requests.
+ * How many places of a call get each fault, at most. Pauses and kills find most bugs. The remaining
+ * faults rarely find more, so they get few places.
  */
 const MOST_REQUESTS: Readonly<Record<DataFault, number>> = {
   race: 0,
@@ -64,25 +61,22 @@ const MOST_REQUESTS: Readonly<Record<DataFault, number>> = {
 
 const TAKEOVER_LIMIT: Millis = 35_000;
 
-/** The longest wait for a second call to get in, unless a server shows the lease. */
+/** The longest wait for the rival to get in, unless a server shows the lease. */
 export const longestTakeoverOf = ({ ttl }: DataService): Millis =>
   Math.max(TAKEOVER_LIMIT, 2 * ttl);
 
-/** What the second call met while the request `at` was held back, in a race that proved no bug. */
+/** A place at which a race proved no bug, with what the rival met there. */
 export interface SoundRequest extends Pick<RaceLine, 'barrier' | 'keptOut' | 'foundDone'> {
   readonly at: CallRequest;
 }
 
-/**
- * A row lock of the database is no lease, and neither is a second call that finds the work done.
- */
+/** A row lock of the database is no lease, and neither is a rival that finds the work done. */
 export const isLeased = ({ keptOut, foundDone }: SoundRequest): boolean =>
   keptOut !== undefined && keptOut !== 'blocked' && !foundDone;
 
-/** When a second call gets in after the first instance has died: usually after a `delay`. */
 export type Takeover = (
   | { readonly kind: 'after'; readonly delay: Millis }
-  /** It stays out for longer than the test is willing to wait. */
+  /** The rival stays out for longer than the test is willing to wait. */
   | { readonly kind: 'never' }
   /** The test's own run failed, so nothing is known. */
   | { readonly kind: 'unmeasured'; readonly cause: string }
@@ -96,7 +90,7 @@ export interface FaultPlan {
   readonly cases: readonly DataCase[];
   /** Why the fault is not tried. If it has cases, they count as left without an answer. */
   readonly skipped?: string;
-  /** How many requests do not get the fault, because there are too many. */
+  /** How many places do not get the fault, because there are too many. */
   readonly leftOut?: number;
 }
 
@@ -104,7 +98,7 @@ export interface FaultPlanning extends FaultTargets {
   readonly sound: readonly SoundRequest[];
   /** A race breaks the data, and the user has not ignored that bug. */
   readonly hasRace: boolean;
-  /** Some races broke the data, or were dropped after that, so `sound` is incomplete. */
+  /** Some races broke the data, or were dropped after that, so `safePlaces` is incomplete. */
   readonly areRacesCutShort?: boolean;
   readonly takeover: Takeover;
   /** The role at which the faults aim. Undefined for web. */
@@ -122,7 +116,7 @@ const whyNoTakeover = ({ locks }: CallProfile): string =>
 export const failedMeasurementInWords = (cause: string): string =>
   `the test's own measurement of a takeover failed (it times how soon another instance can do the work of a dead one): ${cause.replace(/\.$/, '')}`;
 
-/** A time with a margin, and with time for a second call. `gap` is the longest pause in a call. */
+/** A time with a margin, and with time for the rival to make its call. */
 const wellPast = (time: Millis, { gap }: CallProfile): Millis =>
   Math.round(1.25 * time + RIVAL_DELAY + 2 * gap);
 
@@ -130,7 +124,7 @@ const wellPast = (time: Millis, { gap }: CallProfile): Millis =>
 export const timeoutsOf = (calls: CallProfile, { ttl }: DataService): Millis =>
   wellPast(ttl, calls);
 
-/** A trial's place, and how long its request is held back. */
+/** A trial's place, and how long its query is held back. */
 type Aim = Pick<
   DataCase['trial']['data'],
   'at' | 'beforeReply' | 'patience' | 'repairTime' | 'holdsFor' | 'jobDeadline'
@@ -210,7 +204,7 @@ const aimsOfHold = (fault: DataFault, planning: FaultPlanning): Aim[] => {
       // The takeover of a worker's lock is not timed, so its faults last for the timeouts too.
       patience: fault === 'delay' || worker ? Math.max(patience, timeouts) : patience,
     }));
-  // With a known race, a fault at an unguarded request could just show that race again.
+  // With a known race, a fault at an unguarded query could just show that race again.
   if (hasRace || isServerFault(fault)) return guarded;
   const unguarded = effectsIn(stalePlaces)
     .filter((at) => sound.some((request) => request.at === at && request.keptOut === undefined))
@@ -238,7 +232,6 @@ export const planFault = (fault: DataFault, planning: FaultPlanning): FaultPlan 
   const skip = (reason: string): FaultPlan => ({ cases: [], skipped: reason });
   if (hasRace && fault !== 'pause' && !interruptsCall(fault)) return skip(RACE_FIRST);
   const spec = faultFor(fault, planning);
-  // A string says why the fault cannot be tried on these servers.
   if (typeof spec === 'string') return skip(spec);
   const aims = aimsOf(fault, planning);
   if (aims.length === 0) return skip(whyNoAim(fault, hasRace));
@@ -257,7 +250,7 @@ export const planFault = (fault: DataFault, planning: FaultPlanning): FaultPlan 
 /**
  * Limits the trials of a fault when several pairs of requests have plans for it. Each gets an equal
  * share of what a single request would get. The faults that mainly take a lease away are slow, so
- * of the pairs that show none (`isLeased`), only the first gets them.
+ * of the pairs that show no lease, only the first gets them.
  */
 export const sharedAmong = (
   fault: DataFault,

@@ -1,7 +1,7 @@
 /**
  * Plans the trials that depend on how a worker's queue recovers a job. The first of them kills the
  * worker in the middle of its job, and times how soon that job is done again. The result decides
- * the others. Everything here is a pure function.
+ * the others.
  */
 
 import { WORK_LIMIT } from '../../../model/application.ts';

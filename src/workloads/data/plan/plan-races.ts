@@ -9,7 +9,7 @@ import type { Millis } from '../../../model/time.ts';
 import { quietTimeOf } from '../calls/calls.ts';
 import { caseOf, type DataCase, effectsIn, ofRole } from './plan-data.ts';
 
-/** Each race at a request that only an instance's first call sends needs fresh instances. */
+/** Each race at a query that only an instance's first call sends needs fresh instances. */
 const MOST_FRESH_RACES = 4;
 const MOST_COMMITS_IN_ONE_INSTANCE = 4;
 
@@ -48,7 +48,7 @@ export const plainRaces = (
 
 /**
  * Calls in one instance can also meet in its memory, or on a connection that they share. That does
- * not depend on each single request, so a few places are enough. On a shared connection, a held
+ * not depend on each single query, so a few places are enough. On a shared connection, a held
  * `begin` makes the two calls send their statements in turn.
  */
 const placesInOneInstance = (

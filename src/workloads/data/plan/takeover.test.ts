@@ -8,8 +8,13 @@ type Met = Omit<SoundRequest, 'at'>;
 
 const LOCK: Met = { keptOut: 'refused' };
 const CLAIM: Met = { keptOut: 'refused', foundDone: true };
-const STAYS_OUT = LOCK as RaceLine;
-const entersAfter = (enteredAfter: number) => ({ ...LOCK, enteredAfter }) as RaceLine;
+const played = (race: Partial<RaceLine>): TimingOutcome => ({
+  kind: 'played',
+  race: race as RaceLine,
+});
+const FAILED: TimingOutcome = { kind: 'failed', cause: 'no server' };
+const STAYS_OUT = played({ keptOut: 'refused' });
+const entersAfter = (enteredAfter: number) => played({ keptOut: 'refused', enteredAfter });
 
 /**
  * @param met what the second call met in the races at a call's two writes
@@ -20,7 +25,7 @@ const measure = (met: Met[], outcomes: TimingOutcome[], details?: Partial<CallPr
   const sound = calls.requests.slice(0, met.length).map((at, index) => ({ at, ...met[index] }));
   const { cases, takeoverFrom } = planTakeover(sound, calls, SERVICE);
   const kills = namesOf(cases);
-  return { ...takeoverFrom(({ name }) => outcomes[kills.indexOf(name)]), kills };
+  return { ...takeoverFrom(({ name }) => outcomes[kills.indexOf(name)] ?? FAILED), kills };
 };
 
 describe('no instance is killed', () => {
@@ -41,9 +46,9 @@ describe('no instance is killed', () => {
 
 it.each<[string, TimingOutcome, object]>([
   ['gets in later', entersAfter(1_000), { kind: 'after', delay: 1_750 }],
-  ['gets in at once', {} as RaceLine, { kind: 'after', delay: 0 }],
+  ['gets in at once', played({}), { kind: 'after', delay: 0 }],
   ['stays out', STAYS_OUT, { kind: 'never' }],
-  ['is never made', 'no server', { kind: 'unmeasured', cause: 'no server' }],
+  ['is never made', FAILED, { kind: 'unmeasured', cause: 'no server' }],
 ])('times a lock with one kill, after which the second call %s', (_, outcome, takeover) => {
   const kills = ['kill-at-1-command'];
   expect(measure([LOCK, LOCK], [outcome])).toEqual({ ...takeover, kills });
@@ -53,7 +58,7 @@ it.each<[string, TimingOutcome, object]>([
   ['ends later', entersAfter(9_000), { kind: 'after', delay: 9_750 }],
   ['ends sooner', entersAfter(10), { kind: 'after', delay: 1_750 }],
   ['stays for good', STAYS_OUT, { kind: 'after', delay: 1_750, claimKeptFor: 35_000 }],
-  ['gets no answer', undefined, { kind: 'unmeasured' }],
+  ['gets no answer', FAILED, { kind: 'unmeasured' }],
 ])('times a lock, and a claim that %s', (_, ofClaim, takeover) => {
   expect(measure([LOCK, CLAIM], [entersAfter(1_000), ofClaim])).toMatchObject(takeover);
 });

@@ -1,11 +1,9 @@
 /**
- * Measures how long a dead instance keeps others from its work. The test of the data needs that
- * time, since a pause shows a stale holder only if it outlasts the holder's lock.
+ * Plans the measurement of a takeover. A pause shows a stale holder only if it outlasts the
+ * holder's lock, so the test must know how long that lasts.
  *
- * A call is one unit of the service's work, and it sends requests to Redis or a database. The
- * measurement kills an instance at a request where a second call was kept out, and waits until that
- * call gets in: the takeover. Two things can keep it out. One is a lock. The other is a claim, such
- * as a row that marks a job as taken, which makes the second call think the work is done.
+ * The measurement kills an instance at a place where a lock or a claim kept the rival out, and
+ * waits until the rival gets in.
  */
 
 import { WORK_LIMIT } from '../../../model/application.ts';
@@ -22,15 +20,13 @@ import {
   timeoutsOf,
 } from './plan-faults.ts';
 
-/**
- * What a trial that times a takeover has given: the record of its two calls, a string with the
- * reason why it failed, or undefined if it failed for no known reason.
- */
-export type TimingOutcome = RaceLine | string | undefined;
+export type TimingOutcome =
+  | { readonly kind: 'played'; readonly race: RaceLine }
+  | { readonly kind: 'failed'; readonly cause: string };
 
 /**
- * Whether a server shows a lease that is too long to wait for. The test waits 65 s (`WORK_LIMIT`),
- * or twice the lease that the user has stated with `--ttl`.
+ * Whether a server shows a lease that is too long to wait for. The user can raise that limit with
+ * `--ttl`.
  */
 export const isLeaseTooLong = ({ lease = 0 }: CallProfile, { ttl }: DataService): boolean =>
   lease > Math.max(WORK_LIMIT, 2 * ttl);
@@ -43,20 +39,21 @@ const placesToTime = (
   // A lock that the database has reported ends with the connection of its holder.
   const guarded = sound
     .filter(({ keptOut }) => keptOut !== undefined && keptOut !== 'blocked')
-    // The next call may leave such a request out. A worker's kills are timed by plan-jobs.ts.
+    // The next call may leave out a read or a shared query. A worker's kills are timed by
+    // plan-jobs.ts.
     .filter(({ at }) => at.role !== 'read' && !at.isShared && !at.worker);
   // A kill is tried at these places anyway.
   const killPlaces = killPlacesIn(calls);
   const placeOf = (fitting: readonly SoundRequest[]) =>
     (fitting.find(({ at }) => killPlaces.includes(at)) ?? fitting[0])?.at;
   return {
-    // A second call that was kept out, and did not find the work done, faces a lock. That needs
-    // timing only if no server shows its lease.
+    // A rival that was kept out, and did not find the work done, faces a lock. That needs timing
+    // only if no server shows its lease.
     locked:
       calls.lease === undefined
         ? placeOf(guarded.filter(({ foundDone }) => !foundDone))
         : undefined,
-    // A second call that finds the work done, although the first has yet to write, faces a claim.
+    // A rival that finds the work done, although the victim has yet to write, faces a claim.
     claimed: placeOf(guarded.filter(({ foundDone, at }) => foundDone && at.writes)),
   };
 };
@@ -75,17 +72,12 @@ const laterOf = (ofLock: Takeover, ofClaim: Takeover, claimPatience: Millis): Ta
   return ofClaim.kind === 'after' ? after(Math.max(ofLock.delay, ofClaim.delay)) : ofClaim;
 };
 
-/**
- * The trials that time a takeover are ordinary kills, in which the second call keeps trying for
- * long.
- * @param sound the requests at which a race proved no bug
- */
+/** The trials that time a takeover are ordinary kills, in which the rival keeps trying for long. */
 export const planTakeover = (
   sound: readonly SoundRequest[],
   calls: CallProfile,
   service: DataService,
 ): TakeoverPlan => {
-  // Defined if the requests of a call show a lock with a time to live.
   const { lease } = calls;
   if (isLeaseTooLong(calls, service)) {
     const hasKeptOut = sound.some(({ keptOut }) => keptOut !== undefined);
@@ -93,7 +85,8 @@ export const planTakeover = (
   }
 
   const patience = Math.max(longestTakeoverOf(service), 1.25 * (lease ?? 0));
-  // Most claims stay for good. Among several `--request`s, each is watched only for `--ttl`.
+  // Most claims stay for good. So with several requests, which `access` shows, each claim is
+  // watched only for `--ttl`.
   const claimPatience = calls.access ? timeoutsOf(calls, service) : patience;
   const { locked, claimed } = placesToTime(sound, calls);
   const timing = (at: CallRequest | undefined, limit: Millis): DataCase | undefined =>
@@ -114,14 +107,11 @@ export const planTakeover = (
 const after = (delay: Millis): Takeover => ({ kind: 'after', delay });
 
 const takeoverIn = (outcome: TimingOutcome): Takeover => {
-  if (typeof outcome !== 'object') {
-    return { kind: 'unmeasured', cause: outcome ?? 'its run gave no answer' };
-  }
-  // `enteredAfter` is for how long the second call was kept out.
-  const { keptOut, enteredAfter } = outcome;
-  // The lock has ended with its holder, so nothing kept the second call out.
+  if (outcome.kind === 'failed') return { kind: 'unmeasured', cause: outcome.cause };
+  const { keptOut, enteredAfter } = outcome.race;
+  // The lock has ended with its holder, so nothing kept the rival out.
   if (keptOut === undefined) return after(0);
-  // The margin is half of the 1.5 s that a second call gets to notice a free lock.
+  // The margin is half of the time that a rival gets to notice a free lock.
   return enteredAfter === undefined ? { kind: 'never' } : after(enteredAfter + RIVAL_DELAY / 2);
 };
 

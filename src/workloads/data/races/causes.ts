@@ -53,8 +53,8 @@ const readsBehindSnapshot = (opening: Exchange, evidence: Evidence): Placed[] =>
 
 /**
  * A transaction's writes all take effect at its commit, so no race can come between them. The write
- * that counts must go otherwise once the read is fresh. One that is merely left out then, like an
- * audit entry, must also concern the rival.
+ * that counts is one whose result changes once the read is fresh. A write that is merely left out
+ * then, like an audit entry, must also concern the rival.
  */
 const writeWithin = (member: Exchange, read: Exchange, evidence: Evidence): number | undefined => {
   const { harmless, harmful, dependentData } = evidence;

@@ -35,7 +35,8 @@ const writesOrLocks = (query: Exchange): boolean => mayWrite(query) || locks(que
 const dataOf = (query: Exchange, { indirectNames }: RaceTrace): readonly string[] | undefined => {
   const { traits, keys = [] } = query;
   if (useOf(query) === 'commit') return [];
-  // Other servers than Redis get no answers, and their requests may cover whole ranges of keys.
+  // The proxy records answers only for Redis and SQL, and a query to another server may cover a
+  // whole range of keys.
   const isOpaque =
     useOf(query) === 'unknown' && query.reply?.answer === undefined && !query.reply?.deferred;
   if (!isSqlWork(query)) return keys.length > 0 && !isOpaque ? keys : undefined;
@@ -97,7 +98,7 @@ const ofWriteOrLock = (query: Exchange, trace: RaceTrace): Dependence => {
 };
 
 /**
- * @param position that of the place in the profile
+ * @param position the place's position in the profile
  * @param trace a race that was held at this place or before it, with no conflict in between
  * @param undisturbed a race that was held after it
  */
@@ -116,7 +117,7 @@ export const dependenceAt = (
   if (usual && signatureOf(usual) !== signatureOf(query)) return 'conflict';
   if (useOf(query) === 'commit') return 'none';
   if (!isPlainRead(query)) return ofWriteOrLock(query, trace);
-  // The answer at a shared place may be that to a background job.
+  // The answer at a shared place may belong to a background job.
   const isUnchanged = !place.isShared && hasSameAnswer(position, trace, undisturbed);
   // An answer may also vary by itself, as the id of a new row does.
   if (!isUnchanged && meets(query, visibleWritesIn(trace), trace)) return 'conflict';

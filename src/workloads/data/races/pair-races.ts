@@ -125,7 +125,6 @@ export class PairRaces {
     return this.#walks.reduce((sum, { walk }) => sum + walk.leftOut, this.#freshLeftOut);
   }
 
-  /** How far the walks are. */
   get headway(): { races: number; placesPassed: number; placesAhead: number } {
     const places = this.#walks.reduce((sum, { walk }) => sum + walk.stops.length, 0);
     const placesAhead = this.#walks.reduce((sum, { walk }) => sum + walk.placesAhead, 0);

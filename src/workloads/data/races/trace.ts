@@ -16,7 +16,7 @@ export interface RaceTrace {
   readonly run: symbol;
   /** What the held role has sent for the held call. */
   readonly own: readonly Exchange[];
-  /** Those of `own` that are places, by their positions in the profile. */
+  /** The queries of `own` that are places, by their positions in the profile. */
   readonly queries: ReadonlyMap<number, Exchange>;
   /**
    * The positions of the later places that were answered during the hold. The call has not waited

@@ -1,7 +1,6 @@
 /**
- * Walks along the places that one role sends for a call, and chooses those at which a race holds
- * it. Each race shows the next query at which the order can matter, and the next race lets the rival
- * in just after that query. README.md in this folder has an example.
+ * Chooses the stops of a walk that need a race. Each race shows the next query at which the order
+ * can matter, and the next race lets the rival in just after that query.
  */
 
 import { lastingWrites } from '../../../history/call-effects.ts';
@@ -10,10 +9,8 @@ import type { DataCase } from '../plan/plan-data.ts';
 import type { TrialOutcome } from '../trials/trial-outcome.ts';
 import { type Dependence, dependenceAt } from './dependence.ts';
 
-/** The most races of one walk. */
 const MOST_RACES = 200;
 
-/** A place, with the race that holds the call just before it. */
 export interface Stop {
   readonly place: CallRequest;
   /** The position of the place in the profile. */
@@ -41,7 +38,7 @@ export class Walk {
    * shows the undisturbed answers of all earlier queries.
    */
   readonly #lastWrite: number;
-  /** The progress display asks for the route many times a second. */
+  /** A cache, because the progress display asks for the route many times a second. */
   readonly #nextStops = new Map<number, { outcome: TrialOutcome; next: number }>();
 
   constructor(options: WalkOptions) {
@@ -106,7 +103,9 @@ export class Walk {
     return end;
   }
 
-  /** The stops that need a race, up to the first that has had none. `reach` is that one. */
+  /**
+   * The stops that need a race, up to `reach`, which is the first whose race has not been played.
+   */
   #route(): { route: number[]; reach: number } {
     const route: number[] = [];
     let reach = 0;
@@ -139,12 +138,12 @@ export class Walk {
     return this.stops.length - this.#route().reach;
   }
 
-  /** How many of them it will never reach, because it has had too many races. */
+  /** How many places the walk will never reach, because it has had too many races. */
   get leftOut(): number {
     return this.#route().route.length < MOST_RACES ? 0 : this.placesAhead;
   }
 
-  /** Each place, with the outcome of its own race or of the one that stands for it. */
+  /** Each place, with the outcome of its own race or of the race that stands for it. */
   get covered(): { stop: number; place: CallRequest; outcome: TrialOutcome }[] {
     const { route, reach } = this.#route();
     return this.stops.slice(0, this.#lastWrite + 1).flatMap(({ place }, stop) => {

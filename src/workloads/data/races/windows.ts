@@ -1,7 +1,7 @@
 /**
- * Finds the windows of a walk: the stretches of a call in which the rival does harm. A window opens
- * with a query if the rival is harmless just before it, and harmful just after it. Each column has
- * its own window, so a call that loses two updates has two.
+ * Finds the windows of a walk. A window opens with a query if the rival is harmless just before it,
+ * and harmful just after it. Each column has its own window, so a call that loses two updates has
+ * two.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -11,7 +11,7 @@ import type { Walk } from './walk.ts';
 
 type Played = Pick<Walk, 'stops' | 'outcomeAt'>;
 
-/** The numbers are those of stops. */
+/** Its numbers are positions among the stops of the walk. */
 export interface HarmWindow {
   readonly opensWith: number;
   /** The first stop at which the rival does this harm. */

@@ -1,4 +1,4 @@
-/** Ranks the pairs of recorded requests that may work on the same data. Everything here is pure. */
+/** Ranks the pairs of recorded requests that may work on the same data. */
 
 import { grouped } from '../../../model/grouped.ts';
 import { canConflict } from '../plan/pairs.ts';
@@ -30,7 +30,7 @@ const ROUTES_OF_ROUTINE = 3;
 
 const isSafe = ({ request }: Variant): boolean => isSafeMethod(request.message.head.method);
 
-/** The shapes of the writes that come with any request, such as the renewal of its session. */
+/** The shapes of the routine writes. */
 export const routineWritesOf = (variants: readonly Variant[]): string[] => {
   const safe = variants.filter(isSafe);
   const routesWith = (shape: string): number =>
@@ -96,7 +96,7 @@ const closestOf = (first: ReplayedGroup, second: ReplayedGroup, count = TRIES): 
       return one.from < other.from ? members : [members[1], members[0]];
     });
 
-/** A table that few requests write says more about two of them than one that all write. */
+/** How promising a pair is. A shared table counts for more if few requests write it. */
 const promiseOf = (one: Variant, other: Variant, all: readonly Variant[]): number => {
   const weightOf = (writer: Variant, { profile: { access } }: Variant): number =>
     writer.profile.recorded.writes

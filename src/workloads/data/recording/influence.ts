@@ -17,7 +17,7 @@ export interface Replays {
   /** The request that may have an influence, and the other one, each alone on the same data. */
   readonly writer: Effects;
   readonly alone: Effects;
-  /** The other one, after the writer. */
+  /** The other request, after the writer. */
   readonly after: Effects;
   /** The shapes of the writes to leave out, such as the update of a last login. */
   readonly routine: readonly string[];

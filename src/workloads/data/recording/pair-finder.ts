@@ -1,7 +1,8 @@
 /**
  * Finds the data on which two recorded requests can meet. A client pays for an order, and later
  * cancels it. The payment is refused on the data of the cancellation, but the cancellation works on
- * the data of the payment, so the two are raced there.
+ * the data of the payment, so the two are raced there. The payment is then the *host*, and the
+ * cancellation is the *guest*.
  */
 
 import { lastingWrites } from '../../../history/call-effects.ts';
@@ -131,7 +132,6 @@ export class PairFinder {
     });
   }
 
-  /** @param ofGuest the other request, on the data that the host has met */
   async #addPair(host: Member, ofGuest: Working): Promise<Fate> {
     const { state } = ofGuest;
     const ofHost = await this.#tryOn(state, host);

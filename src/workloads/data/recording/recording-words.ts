@@ -19,7 +19,7 @@ export const failedWhenRecorded = (status: number | undefined): string =>
   `your client got ${status === undefined ? 'no reply' : `status ${status}`}`;
 
 export const clientFailed = (how: string): string =>
-  `Your client failed (${how}), so it may not have sent all its requests. The test raced those that it sent.`;
+  `Your client failed (${how}), so it may not have sent all its requests. The test raced the requests that it did send.`;
 
 export const strayWrites = (names: readonly string[]): string =>
   `The application wrote ${list(names)} outside any recorded request, and that was not raced. The cause may be a WebSocket, a timer, or a link that leads your client past the recording.`;

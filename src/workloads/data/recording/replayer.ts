@@ -43,7 +43,6 @@ export interface Situation {
 /** What every replay of a request must repeat. */
 export type Expectation = UsualAnswer & Pick<RecordedCall, 'writes'>;
 
-/** One way in which the application handles a route. */
 export interface Variant extends Situation {
   readonly profile: CallProfile & { readonly recorded: RecordedCall };
   readonly writeShapes: readonly string[];
@@ -67,15 +66,13 @@ export const locatorOfState = ({ moment, request }: State): StateLocator => ({
 interface ReplayerOptions {
   readonly bed: DataBed;
   readonly calls: Calls;
-  /** The name of its calls in the run's history. */
   readonly step: string;
-  /** That of this run. The requests that it is given may come from an earlier one. */
+  /** The recording of this run. The requests to replay may come from an earlier recording. */
   readonly recording: Recording;
   readonly afterEach?: () => Promise<void>;
 }
 
 export class Replayer {
-  /** The tables that a restore leaves alone. */
   remembered: readonly string[] = [];
   readonly bed: DataBed;
   readonly #options: ReplayerOptions;
@@ -116,8 +113,8 @@ export class Replayer {
     const request = this.#current(situation.request);
     calls.rhythms[CURRENT] = this.#rhythmOf(situation);
     calls.assign([CURRENT, CURRENT], sessionsOf(request));
-    const sending = { step, request, state: this.#dataOf(situation), instance, afterReply };
-    const replay = await sendAlone(bed, calls, { ...sending, side: 1 });
+    const options = { step, request, state: this.#dataOf(situation), instance, afterReply };
+    const replay = await sendAlone(bed, calls, { ...options, side: 1 });
     await afterEach?.();
     return replay;
   }
@@ -140,7 +137,10 @@ export class Replayer {
     return this.#send(situation, VICTIM);
   }
 
-  /** As `replay`, and waits for `--settle`, to see the background and any work after the reply. */
+  /**
+   * Replays a request, and then waits for `--settle` to see the background and any work after the
+   * reply.
+   */
   async watch(situation: Situation): Promise<{ replay: Replay; rhythm: Rhythm | undefined }> {
     const { rhythms } = this.#options.calls;
     await this.#restore(situation);

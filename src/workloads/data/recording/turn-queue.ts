@@ -1,31 +1,21 @@
-/** Lets one piece of work go on at a time, in the order in which they have asked. */
+import pLimit from 'p-limit';
+
+/** Gives out one turn at a time, in order. A caller can end its turn in the middle of its work. */
 export class TurnQueue {
-  #last: Promise<void> = Promise.resolve();
-  #open = 0;
+  readonly #limit = pLimit(1);
 
   get isTaken(): boolean {
-    return this.#open > 0;
+    return this.#limit.activeCount > 0;
   }
 
   get hasWaiters(): boolean {
-    return this.#open > 1;
+    return this.#limit.pendingCount > 0;
   }
 
   /** The turn ends when the result is disposed of for the first time. */
-  async take(): Promise<Disposable> {
-    const previous = this.#last;
-    let end: (() => void) | undefined;
-    this.#last = new Promise((resolve) => {
-      end = resolve;
+  take(): Promise<Disposable> {
+    return new Promise((begin) => {
+      void this.#limit(() => new Promise<void>((end) => begin({ [Symbol.dispose]: end })));
     });
-    this.#open += 1;
-    await previous;
-    return {
-      [Symbol.dispose]: () => {
-        if (end) this.#open -= 1;
-        end?.();
-        end = undefined;
-      },
-    };
   }
 }

@@ -1,6 +1,6 @@
 /**
  * Recognises the rows that background jobs write, so that the serial check can leave them out. It
- * learns them from *watches*: times in which the instances got no request.
+ * learns them from watches.
  *
  * For example, a job books fees. Each watch then shows new rows of `entries` whose `account` is
  * `fees`, and a change of the row `fees` in `accounts`. Only such rows are left out, so a lost

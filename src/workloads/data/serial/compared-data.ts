@@ -111,8 +111,9 @@ export class ComparedData {
   }
 
   /**
-   * Whether Redis is the only store, so that a difference in its keys is a bug. One who has accepted
-   * a part of `--state` has said there what counts, and must not get the same difference as a key.
+   * Whether Redis is the only store, so that a difference in its keys is a bug. A user who has
+   * accepted a part of `--state` has said there what counts, and must not get the same difference
+   * as a key.
    */
   get areKeysData(): boolean {
     const { options, stores } = this.#options;

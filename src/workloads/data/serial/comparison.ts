@@ -1,10 +1,9 @@
 /**
- * Compares how calls at once have ended with the *samples*, which are the results of the same calls
- * one after the other. Everything here is a pure function.
+ * Compares the result of a trial with the samples.
  *
- * A sample *explains* a trial if it has the same facts, and its replies fit: every call that
- * was accepted in the trial is accepted in the sample too. A call that was refused or has failed
- * may be missing from the sample, since it may have had no effect.
+ * A sample *explains* a trial if it has the same facts, and its replies fit: every call that was
+ * accepted in the trial is accepted in the sample too. A call that was refused or has failed may be
+ * missing from the sample, since it may have had no effect.
  */
 
 import type { RequestOutcome } from '../../../model/app-request.ts';
@@ -21,7 +20,7 @@ export interface Result extends Facts {
   readonly order?: SerialOrder;
 }
 
-/** Is equal for calls that send the same request. */
+/** Gives the same text for calls that send the same request. */
 export type ClientOf = (call: PlannedCall) => string;
 
 export interface Mismatch {
@@ -49,7 +48,7 @@ const repliesFit = (trial: Result, sample: Result, clientOf: ClientOf): boolean 
 /** The result of the order in which no call takes part. */
 const NOTHING: Result = { calls: [], changes: [], relations: [] };
 
-/** The samples whose replies fit those of the trial. */
+/** The samples whose replies fit the trial's replies. */
 export const fittingSamples = (
   trial: Result,
   samples: readonly Result[],

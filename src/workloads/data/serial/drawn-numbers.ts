@@ -1,5 +1,5 @@
 /**
- * Recognises numbers that are drawn from a counter, such as those of orders. At once, two requests
+ * Recognises numbers that are drawn from a counter, such as invoice numbers. At once, two requests
  * may rightly draw them in the other order, and a request that is refused leaves a gap. But no two
  * may get the same number.
  */
@@ -111,20 +111,22 @@ export interface DrawnNumbers {
 export const drawnNumbersIn = (trial: Result, samples: readonly Result[]): DrawnNumbers => {
   const results = [trial, ...samples].map(cellsOf).map((cells) => ({
     counters: cells.filter(isCounter),
-    given: grouped(
+    newCells: grouped(
       cells.filter((cell) => !cell.old && !isCounter(cell)),
       ({ name }) => name,
     ),
   }));
-  const found = [...(results[0]?.given.keys() ?? [])].flatMap((name) => {
-    const having = results.filter(({ given }) => given.has(name));
-    const texts = having.flatMap(({ given }) => given.get(name) ?? []).map(({ value }) => value);
+  const found = [...(results[0]?.newCells.keys() ?? [])].flatMap((name) => {
+    const having = results.filter(({ newCells }) => newCells.has(name));
+    const texts = having
+      .flatMap(({ newCells }) => newCells.get(name) ?? [])
+      .map(({ value }) => value);
     const numberIn = numberReaderOf(texts);
     // Too many things are 1 in a small test, such as a quantity and the id of the only user.
     const isOnlyOne = (text: string): boolean => numberIn?.(text) === 1 && !/001/.test(text);
     if (!numberIn || texts.every(isOnlyOne)) return [];
-    const draws = having.map(({ given, counters }): Draw => {
-      const cells = given.get(name) ?? [];
+    const draws = having.map(({ newCells, counters }): Draw => {
+      const cells = newCells.get(name) ?? [];
       const numbers = [...new Set(cells.map(({ value }) => numberIn(value)))].sort((a, b) => a - b);
       return { cells, numbers, counters: counters.filter((one) => hasGiven(one, numbers)) };
     });

@@ -55,8 +55,9 @@ export interface FreeRows {
 const skippedIn = ({ calls }: Result): string[] => calls.flatMap(({ skipped = [] }) => skipped);
 
 /**
- * A stale read leads to another row too, as when a deposit goes to a closed wallet. A correct request
- * does that only if it passes over a busy row, or over one that the other request gives back.
+ * A stale read leads to another row too, as when a deposit goes to a closed wallet. A correct
+ * request does that only if it passes over a busy row, or over a row that the other request gives
+ * back.
  */
 const mayPassOver = (table: string, trial: Result): boolean =>
   skippedIn(trial).includes(plainName(table)) ||

@@ -1,4 +1,4 @@
-/** Turns the changed keys of Redis into row changes, without those of locks and queues. */
+/** Turns the changed keys of Redis into row changes, without the keys of locks and queues. */
 
 import { mayWrite } from '../../../history/call-effects.ts';
 import { isSqlWork, signatureOf } from '../../../history/call-requests.ts';

@@ -9,7 +9,7 @@ import { type CallProfile, type CallRequest, profilesOfTrial } from '../../../mo
 import { grouped } from '../../../model/grouped.ts';
 import type { SerialOrder } from './observation.ts';
 
-/** The first query of each worker's job, after those that have fetched it. */
+/** The first query of each worker's job, after the queries that have fetched it. */
 const startsOfJobs = ({ requests }: CallProfile): CallRequest[] => {
   const work = requests.filter(({ worker, isQueue }) => worker && !isQueue);
   return [...grouped(work, ({ worker }) => worker).values()].map(([first]) => first);
@@ -22,7 +22,7 @@ const changesPolledRows = ({ requests }: CallProfile, { queues = [] }: CallProfi
       !worker && shape.startsWith('UPDATE') && touches.some((table) => queues.includes(table)),
   );
 
-/** For each of these orders of two calls: the same, but the first job begins after the second call. */
+/** Varies each order of two calls, so that the first call's job begins after the second call. */
 export const ordersWithLateJob = (
   pair: Pair,
   orders: readonly SerialOrder[],

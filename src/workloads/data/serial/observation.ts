@@ -1,7 +1,7 @@
 /**
  * What the serial check compares: how some calls of the user's service have ended, and which rows
- * they have changed. It observes that after two calls at once, and after each call of a *serial
- * order*, in which the same calls run one after the other.
+ * they have changed. It observes that after two calls at once, and after each call of a serial
+ * order.
  */
 
 import type { Pair, Side } from '../../../model/app-request.ts';
@@ -11,7 +11,6 @@ import type { Millis } from '../../../model/time.ts';
 import type { WorkCall } from '../../../testbed/work-address/call-ledger.ts';
 import type { CallReply } from '../clients/reply.ts';
 
-/** One of the two clients sends its request to an instance. */
 export interface PlannedCall {
   readonly side: Side;
   readonly instance: string;
@@ -19,7 +18,6 @@ export interface PlannedCall {
 
 /** A write that has taken effect. */
 export interface ObservedWrite {
-  /** Its text without values. */
   readonly shape: string;
   /** Undefined if the test cannot tell which tables it has changed. */
   readonly table: string | undefined;
@@ -48,7 +46,7 @@ export interface ObservedCall extends PlannedCall, Omit<CallReply, 'inFull'> {
 
 export interface Observation {
   readonly calls: readonly ObservedCall[];
-  /** Since both sides had prepared. */
+  /** What has changed since both sides prepared. */
   readonly changes: readonly TableChanges[];
   /** Undefined if Redis was not read. */
   readonly keys?: readonly KeyChange[] | undefined;
@@ -72,7 +70,9 @@ export interface SerialOrder {
    * The instances get no request for this long after the first call, or at all if there is none.
    */
   readonly idleFor?: Millis;
-  /** That time comes after the last call, and the data is observed before and after it. */
+  /**
+   * The time of `idleFor` comes after the last call, and the data is observed before and after it.
+   */
   readonly isIdleAtEnd?: true;
   /** The first call begins this much later. */
   readonly delay?: Millis;

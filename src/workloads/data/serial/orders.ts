@@ -1,7 +1,4 @@
-/**
- * Lists the serial orders with which the calls of a trial are compared. Everything here is a pure
- * function.
- */
+/** Lists the serial orders with which the calls of a trial are compared. */
 
 import { grouped } from '../../../model/grouped.ts';
 import type { ObservedCall, PlannedCall, SerialOrder } from './observation.ts';

@@ -20,7 +20,9 @@ import { isReplyTable, rowsOfReplies } from './reply-rows.ts';
 /** The name of an `Irregularity` that concerns no table. */
 export const THE_REPLIES = 'the replies';
 
-/** A key that lives no longer, such as that of a rate limit, may expire during any trial. */
+/**
+ * A key that lives at most this long, such as that of a rate limit, may expire during any trial.
+ */
 const BRIEF_LIFE: Millis = 10_000;
 /** A larger table has bulk data, which would only slow every comparison down. */
 const MOST_PREPARED_ROWS = 200;
@@ -53,7 +55,7 @@ interface Setting {
   readonly pair: Pair;
   readonly ignored: readonly string[];
   readonly keys: KeyRules;
-  /** What background jobs have written in each time without requests. */
+  /** What background jobs have written in each watch. */
   readonly watches: readonly (readonly RowChange[])[];
   readonly clientOf: ClientOf;
   period(): Period;
@@ -73,7 +75,9 @@ export interface Reference {
   /** Whether any call has changed any data that the check reads, even if that is not compared. */
   readonly hasChanges: boolean;
   readonly clientOf: ClientOf;
-  /** Whether a difference in this table is a bug. One in a cache or a reply is a warning. */
+  /**
+   * Whether a difference in this table is a bug. A difference in a cache or a reply is a warning.
+   */
   isData(table: string): boolean;
   resultOf(observation: Observation): Result;
 }

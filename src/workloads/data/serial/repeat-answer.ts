@@ -1,8 +1,7 @@
 /**
  * Decides what a repeated call to the work address (see repeat-check.ts) means for its trial. It is
- * a bug if the user has promised with `--delivery` that nothing takes effect twice, or if the serial
- * check is on and two requests only had to overlap. Otherwise it is a warning. Everything here is a
- * pure function.
+ * a bug if the user has promised with `--delivery` that nothing takes effect twice, or if the
+ * serial check is on and two requests only had to overlap. Otherwise it is a warning.
  */
 
 import { type DataFault, interruptsCall } from '../../../model/data.ts';

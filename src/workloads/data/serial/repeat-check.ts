@@ -1,7 +1,7 @@
 /**
- * Finds calls to the work address (`{work}`, the test's stand-in for an API) that a trial has made
- * take effect too often. For example, an instance charges a card and dies, and the retry charges it
- * again. No query and no invariant can see that, so this check is always on.
+ * Finds calls to the work address that a trial has made take effect too often. For example, an
+ * instance charges a card and dies, and the retry charges it again. No query and no invariant can
+ * see that, so this check is always on.
  *
  * How often a call may take effect is up to the application: two payments of one order charge once,
  * and two deposits charge twice. So the check plays the trial's requests one after the other, and

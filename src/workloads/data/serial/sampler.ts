@@ -39,7 +39,7 @@ export interface Effort {
 
 interface SamplerOptions {
   readonly pair: Pair;
-  /** That of side 1, and that of side 2. */
+  /** The requests of side 1 and side 2. */
   readonly requests: readonly AppRequest[];
   readonly samples: Samples;
   readonly profile: CallProfile;
@@ -76,7 +76,7 @@ export class Sampler {
   /**
    * Every second time, HTTP requests go to the other instance. That reveals the columns that name
    * an instance, such as `handled_by`.
-   * @param manner applies to these playings only, and is not kept with their samples
+   * @param variation applies to these playings only, and is not kept with their samples
    */
   async #playUntil(
     count: number,

@@ -17,7 +17,7 @@ export class Samples {
   readonly #now: () => number;
   readonly #began: number;
   #samples: (Sample & { readonly at: number })[] = [];
-  /** What background jobs have written in each time without requests. */
+  /** What background jobs have written in each watch. */
   readonly #watches: RowChange[][] = [];
   /** By the pair. An entry is dropped whenever something is added to its samples. */
   readonly #references = new Map<string, Reference>();
@@ -38,7 +38,6 @@ export class Samples {
     return this.tablesOfJobs.length > tablesOf(this.#watches.slice(0, -1).flat()).length;
   }
 
-  /** The tables that background jobs write. */
   get tablesOfJobs(): string[] {
     return tablesOf(this.#watches.flat());
   }

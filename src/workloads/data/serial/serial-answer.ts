@@ -1,7 +1,7 @@
 /**
  * Decides what the serial check answers for one trial, once its experiments are over. A result that
  * no serial order explains is a bug, unless it only deserves a warning, or the orders themselves
- * are too irregular to judge by. Everything here is a pure function.
+ * are too irregular to judge by.
  */
 
 import type { AppRequest, Side } from '../../../model/app-request.ts';
@@ -40,7 +40,7 @@ export interface SerialAnswer extends InvariantReading {
   readonly difference?: Difference;
   /** Everything that differs. The table of `difference` may show only a part of it. */
   readonly harm?: readonly string[];
-  /** The same, beside each serial order whose replies fit. */
+  /** What differs from each serial order whose replies fit. */
   readonly harmByOrder?: readonly (readonly string[])[];
   /** What ends otherwise if the second call comes first. */
   readonly dependentData?: readonly string[];
@@ -68,7 +68,7 @@ export interface Evidence {
   /** What was held back is a call to the work address, or its answer. */
   readonly hitsWork?: boolean | undefined;
   readonly reference: Reference;
-  /** That of side 1, and that of side 2. */
+  /** The requests of side 1 and side 2. */
   readonly requests: readonly AppRequest[];
   readonly options: ServiceOptions;
   /** The tables in which a worker looks for the jobs of these requests. */

@@ -44,13 +44,16 @@ import {
 } from './serial-answer.ts';
 import { UNFINISHED } from './serial-words.ts';
 
-/** Two repeats may agree by chance, so a fact that a trial lacks must hold in this many. */
+/** Two repeats may agree by chance, so a fact that a trial lacks must hold in this many samples. */
 const SAMPLES_OF_FACT = 6;
 /**
  * A rare background job is unlikely to hit a trial that is shorter than this, and its repeat too.
  */
 const SHORT_TRIAL: Millis = 1_000;
-/** A value that chance gave once in so many rounds of a trial will hardly stay away from these. */
+/**
+ * The samples to take for each round that the difference took to recur. If chance caused it, one of
+ * them will very likely show it too.
+ */
 const SAMPLES_PER_ROUND = 6;
 /** A fault explains most of its warnings by itself, so those need no more repeats. */
 const effortForWarning = (fault: DataFault): Effort =>
@@ -93,7 +96,7 @@ export class SerialCheck {
   readonly #examined = new Set<string>();
   /**
    * For each column of a pair, in how many races no experiment has explained its difference. All
-   * experiments have been made by the second.
+   * experiments have been made by the second such race.
    */
   readonly #harmCounts = new Map<string, number>();
   /** How many rounds have been judged for each pair. */

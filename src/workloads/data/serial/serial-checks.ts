@@ -29,7 +29,7 @@ export class SerialChecks {
     this.playOnFreshServers = playOnFreshServers;
   }
 
-  /** The search for repeated calls that all runs share whose data cannot be restored. */
+  /** All runs whose data cannot be restored share this check. */
   repeatCheckOnFreshServers(profile: CallProfile): RepeatCheck {
     this.#repeatCheck ??= new RepeatCheck(this.#options, profile);
     return this.#repeatCheck;

@@ -1,6 +1,6 @@
 /**
- * The sentences with which the serial check reports what it has seen. `names` are those of a pair
- * of requests, and `what` says what differs, such as `orders.state`.
+ * The sentences with which the serial check reports what it has seen. `names` has the names of a
+ * pair's requests, and `what` says what differs, such as `orders.state`.
  */
 
 import type { DataFault } from '../../../model/data.ts';

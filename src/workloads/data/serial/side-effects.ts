@@ -11,7 +11,9 @@ import { fittingSamples, type Mismatch, mismatchOf, type Result } from './compar
 import type { Reference } from './reference.ts';
 import { isReplyTable } from './reply-rows.ts';
 
-/** A cache may lose any entry. It is harmed by a wrong entry, or by one that should have gone. */
+/**
+ * A cache may lose any entry. It is harmed by a wrong entry, or by an entry that should have gone.
+ */
 const hasOnlyLostKeys = (sample: Result, trial: Result): boolean => {
   const surplus = without(trial.changes, sample.changes, textOfChange);
   const outdated = without(sample.changes, trial.changes, textOfChange).filter(

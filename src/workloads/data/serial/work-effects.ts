@@ -1,7 +1,7 @@
 /**
- * Counts what the calls to the work address (`{work}`, the test's stand-in for an API) have done,
- * as a payment provider would. An *effect* is a call that changes something there, such as a charge,
- * and that has no earlier call with the same idempotency key. Everything here is a pure function.
+ * Counts what the calls to the work address have done, as a payment provider would. Here, an
+ * *effect* is a call that changes something there, such as a charge, and that has no earlier call
+ * with the same idempotency key.
  */
 
 import { grouped } from '../../../model/grouped.ts';
@@ -90,7 +90,8 @@ export const precautionIn = (
     ({ isEffect, route }) => isEffect && !samples.flat().some((call) => call.route === route),
   );
   if (undoing) return { kind: 'undoing', route: undoing.route };
-  // A read that comes just before the repeat. One that follows each effect only checks its result.
+  // A read that comes just before the repeat. A read that follows each effect only checks its
+  // result.
   const previous = later.slice(0, later.indexOf(last)).findLast(({ copy }) => copy === last.copy);
   if (!previous || previous.isEffect) return undefined;
   const isLookup =

@@ -1,6 +1,6 @@
 /**
- * Concludes from the first run's calls to the work address (`{work}`, the test's stand-in for an
- * API) what the application does there. That decides whether the scenarios of a lock can judge it.
+ * Concludes from the first run's calls to the work address what the application does there. That
+ * decides whether the scenarios of a lock can judge it.
  */
 
 import { type CallProfile, profilesIn } from '../../../model/data.ts';

@@ -85,7 +85,7 @@ export class Confirmation {
     );
   }
 
-  /** The failure alone, which is enough for one that the baseline accepts. */
+  /** The failure alone, which is enough if the baseline accepts it. */
   get waived(): Confirmed {
     const { blamed, failure } = this.#suspicion;
     return {

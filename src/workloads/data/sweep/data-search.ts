@@ -1,7 +1,4 @@
-/**
- * Tells the search (src/search) how to play and confirm the trials of the data. The search deals
- * the trials to runs, retries those without an answer, and has each suspected bug confirmed once.
- */
+/** Tells the search how to play and confirm the trials of the data. */
 
 import type { Occurrence } from '../../../model/occurrence.ts';
 import { joinedSerialFacts, NO_SERIAL_FACTS, type SeenOnce } from '../../../model/test-facts.ts';

@@ -1,56 +1,39 @@
 /**
- * Tests whether the data of a service survives races and faults. A call is the handling of one
- * `--request` or `--load`, and its requests are the queries and commands that the service then
- * sends to its servers. Most trials (`DataCase`) hold back one request while a second call, the
- * rival, runs. Then they check the data. `test` takes three steps with this class:
+ * Tests whether the data of a service survives races and faults. `test` takes three steps with this
+ * class:
  *
  * 1. `race` lets two calls overlap. That also shows where something keeps the rival out.
- * 2. `planFaults` measures how long that lasts after the first instance has died, and how soon
- *    the job of a dead worker is done again.
+ * 2. `planFaults` measures how long that lasts after the first instance has died, and how soon the
+ *    job of a dead worker is done again.
  * 3. `injectFaults` kills calls, loses their replies, and holds them for longer than that.
- *
- * Each pair of requests has its own plan (pair-sweep.ts). The search (src/search) runs the trials
- * of all pairs, retries them, and has their bugs confirmed.
  */
 
 import { availableParallelism } from 'node:os';
 import type { Pair } from '../../../model/app-request.ts';
 import { type CallProfile, DATA_FAULTS, type DataFault, profilesIn } from '../../../model/data.ts';
 import type { OnInternalError } from '../../../model/errors.ts';
-import { grouped } from '../../../model/grouped.ts';
-import type { PlannedWork } from '../../../model/planned-work.ts';
 import type { QuestionId } from '../../../model/question.ts';
-import { rolesOf } from '../../../model/roles.ts';
-import { hasInvariant } from '../../../model/service.ts';
-import {
-  type DataFacts,
-  faultsOfAllRoles,
-  joinedFaults,
-  type PairFacts,
-  type RoleFacts,
-} from '../../../model/test-facts.ts';
+import type { DataFacts } from '../../../model/test-facts.ts';
 import type { Millis } from '../../../model/time.ts';
 import { isInShard, type ShardPart } from '../../../search/planned-trial.ts';
 import { type RoundOptions, Search } from '../../../search/search.ts';
-import type { TrialProgress } from '../../../search/trial-queue.ts';
 import { withCalls } from '../data-service.ts';
 import { pairNameOf, pairsOf } from '../plan/pairs.ts';
 import type { DataCase } from '../plan/plan-data.ts';
 import {
   type FaultPlan,
-  failedMeasurementInWords,
   injectedFaultsOf,
   type SoundRequest,
   sharedAmong,
   type Takeover,
-  timeoutsOf,
 } from '../plan/plan-faults.ts';
-import { isLeaseTooLong, planTakeover } from '../plan/takeover.ts';
+import { isLeaseTooLong, planTakeover, type TimingOutcome } from '../plan/takeover.ts';
 import { likelyRacesOf } from '../races/forecast.ts';
 import { type DataSearchOptions, DataSearchRules } from './data-search.ts';
-import type { DataTally } from './data-tally.ts';
-import { PairSweep, type RoleFault } from './pair-sweep.ts';
+import { PairSweep, type RoleFault, talliesOf, workersAmong } from './pair-sweep.ts';
 import type { DataSuspicion, PlayedBatch } from './played-batch.ts';
+import { factsOfSweep, roleFactsOf } from './sweep-facts.ts';
+import { type DataWork, progressOfSweep } from './sweep-progress.ts';
 import { timeOfTrial } from './trial-time.ts';
 
 export interface DataSweepOptions extends Omit<DataSearchOptions, 'currentCalls'> {
@@ -63,12 +46,8 @@ export interface DataSweepOptions extends Omit<DataSearchOptions, 'currentCalls'
   readonly onInternalError: OnInternalError;
 }
 
-/** A trial, for the progress display. */
-export interface DataWork extends PlannedWork, RoleFault {}
-
 export class DataSweep {
   #options: DataSweepOptions;
-  /** Runs the trials for the search, and keeps the latest outcome of each in `outcomes`. */
   readonly #rules: DataSearchRules;
   readonly #search: Search<DataCase, DataSuspicion, PlayedBatch>;
   /** The faults that follow the races. */
@@ -79,10 +58,7 @@ export class DataSweep {
   readonly #doubts = new Map<string, string | undefined>();
   /** Why the latest trial without an answer has none. */
   #doubt: string | undefined;
-  /**
-   * For each request, how soon the rival gets in after the first instance has died. `planFaults`
-   * measures it.
-   */
+  /** By the position of the request. */
   readonly #takeovers = new Map<number, Takeover>();
   /** Whether a run that has finished its trials may get more, and so is worth keeping. */
   #hasMoreTrials = true;
@@ -138,114 +114,28 @@ export class DataSweep {
 
   /** What has been tried so far. It may be read at any time, also after an error. */
   get facts(): DataFacts {
-    const { calls, service } = this.#options;
-    const takeovers = [...this.#takeovers.values()];
-    const unmeasured = takeovers.find((takeover) => takeover.kind === 'unmeasured');
-    // The doubt tells the user why trials have no answer.
-    const doubt = unmeasured
-      ? `Some faults were not tried, since ${failedMeasurementInWords(unmeasured.cause)}.`
-      : this.#doubt;
-    const roles = this.#roleFacts;
-    const faults = faultsOfAllRoles(roles);
-    const leftOut = this.#tallies.reduce((sum, tally) => sum + tally.leftOut, 0);
-    const [claimKeptFor] = takeovers.flatMap((takeover) => takeover.claimKeptFor ?? []);
-    const { seenOnce, serialFacts, occurrences } = this.#rules;
-    const searchedFor = (kind: 'race' | 'fault'): string[] =>
-      [...grouped(this.#pairs, ({ route }) => route)].flatMap(([route, pairs]) =>
-        pairs.every((pair) => pair.isSearchedFor(kind)) ? route : [],
-      );
-    const profiles = profilesIn(calls);
-    return {
-      requests: profiles.reduce((sum, { requests }) => sum + requests.length, 0),
-      faults,
-      ...(rolesOf(service.source).length > 1 && { roles }),
-      ...(calls.others && { pairs: this.#pairFacts }),
-      ...(service.source.service?.verifySerial && { serial: serialFacts }),
-      ...(hasInvariant(service.source.service ?? {}) && { hasInvariant: true }),
-      ...(!this.showsLock && { showsNoLock: true }),
-      ...(leftOut > 0 && { leftOut }),
-      ...(Number(faults['delay']?.held) > 0 && { heldFor: timeoutsOf(calls, service) }),
-      ...(seenOnce.length > 0 && { seenOnce }),
-      ...(occurrences.length > 0 && { occurrences }),
-      ...(this.#options.acceptance && {
-        searched: { race: searchedFor('race'), fault: searchedFor('fault') },
-      }),
-      ...(doubt !== undefined && { doubt }),
-      ...(claimKeptFor !== undefined && { claimKeptFor }),
-    };
+    const { calls, service, acceptance } = this.#options;
+    return factsOfSweep({
+      calls,
+      service,
+      pairs: this.#pairs,
+      rules: this.#rules,
+      takeovers: [...this.#takeovers.values()],
+      doubt: this.#doubt,
+      showsLock: this.showsLock,
+      hasBaseline: acceptance !== undefined,
+    });
   }
 
-  /** How far each trial is that has been planned so far. */
   get progress(): DataWork[] {
-    const faults = this.#faults;
-    const queued = this.#search.progress.filter(({ trial }) => trial.trial.data.fault !== 'race');
-    const queuedNames = new Set(queued.map(({ trial }) => trial.name));
-    const ofLaterRounds = faults
-      .flatMap((fault) => this.#tallies.flatMap((tally) => tally.casesToRun(fault)))
-      .filter((trial) => !queuedNames.has(trial.name) && !this.#search.isNeedless(trial))
-      .map((trial) => ({ trial, usual: this.#timeOf(trial), state: 'waiting' as const }));
-    const work = [...this.#progressOfRaces, ...queued, ...ofLaterRounds].map(
-      ({ trial: { trial }, usual, state }) => ({
-        usual,
-        state,
-        fault: trial.data.fault as DataFault,
-        worker: trial.data.at?.worker,
-      }),
-    );
-    if (this.#areDeploysPlanned || !faults.includes('deploy')) return work;
-    // Deploys are planned last, and aim at the same queries as the kills, which stand in for them.
-    const deploys = work
-      .filter(({ fault }) => fault === 'kill')
-      .map((kill): DataWork => ({ ...kill, fault: 'deploy', state: 'waiting' }));
-    return [...work, ...deploys];
-  }
-
-  get #progressOfRaces(): TrialProgress<DataCase>[] {
-    const stateOf = (race: DataCase): PlannedWork['state'] => {
-      if (this.#rules.outcomes.has(race.name)) return 'done';
-      return this.#search.isNeedless(race) ? 'dropped' : 'waiting';
-    };
-    return likelyRacesOf(this.#pairs.map(({ races }) => races)).map((trial) => ({
-      trial,
-      usual: this.#timeOf(trial),
-      state: stateOf(trial),
-    }));
-  }
-
-  get #tallies(): DataTally[] {
-    return this.#pairs.flatMap(({ tallies }) => [...tallies.values()]);
-  }
-
-  /** `undefined` for web, and then the workers that any request gives a job. */
-  get #workers(): (string | undefined)[] {
-    return [...new Set([undefined, ...this.#pairs.flatMap(({ tallies }) => [...tallies.keys()])])];
-  }
-
-  #nameOfRole(worker: string | undefined): string {
-    return worker ?? rolesOf(this.#options.service.source)[0]?.name ?? '';
-  }
-
-  get #roleFacts(): RoleFacts[] {
-    return this.#workers.map((worker) => ({
-      name: this.#nameOfRole(worker),
-      ...(worker !== undefined && { isWorker: true }),
-      faults: this.#pairs
-        .map(({ tallies }) => tallies.get(worker)?.faults ?? {})
-        .reduce(joinedFaults, {}),
-    }));
-  }
-
-  get #pairFacts(): PairFacts {
-    const { calls } = this.#options;
-    const unfinished = [...this.#selfPairs, ...this.#mixedPairs]
-      .filter(({ isRaced }) => !isRaced)
-      .map(({ inWords }) => inWords);
-    return {
-      requests: profilesIn(calls).length,
-      raced: this.#pairs.length - unfinished.length,
-      skipped: pairsOf(calls).skipped,
-      ...(unfinished.length > 0 && { unfinished }),
-    };
+    return progressOfSweep({
+      pairs: this.#pairs,
+      faults: this.#faults,
+      search: this.#search,
+      outcomes: this.#rules.outcomes,
+      areDeploysPlanned: this.#areDeploysPlanned,
+      timeOf: this.#timeOf,
+    });
   }
 
   /** Whether two calls at once break the data without any fault. Most faults are then not tried. */
@@ -337,7 +227,7 @@ export class DataSweep {
 
   /**
    * Call it after the races.
-   * @returns the questions of the report that the planned trials answer, such as `holder-paused`
+   * @returns the questions that the planned trials answer
    */
   async planFaults(): Promise<QuestionId[]> {
     await this.#measureTakeovers();
@@ -346,10 +236,9 @@ export class DataSweep {
     // Correct data after a kill says nothing about a lock that stays with its dead holder.
     const isTakenOver = [...this.#takeovers.values()].every(({ kind }) => kind === 'after');
     return this.#faultsBeforeDeploys.flatMap((fault) => {
-      const isPlanned = this.#workers
+      const isPlanned = workersAmong(this.#pairs)
         .map((worker) => this.#planFault({ fault, worker }))
         .every(Boolean);
-      // The table has the questions that each fault answers.
       return isPlanned && (fault !== 'kill' || isTakenOver) ? DATA_FAULTS[fault] : [];
     });
   }
@@ -361,11 +250,10 @@ export class DataSweep {
 
   /** Why a deploy of this role could show nothing that a kill does not. */
   #whyNoDeploy(worker: string | undefined): string | undefined {
-    const name = this.#nameOfRole(worker);
+    const { name, faults } = roleFactsOf(worker, this.#pairs, this.#options.service);
     const { deafRoles = {} } = this.#options.calls;
     if (Object.hasOwn(deafRoles, name)) return `it ignores SIGTERM, because ${deafRoles[name]}`;
-    const kills = this.#roleFacts.find((role) => role.name === name)?.faults['kill'];
-    return kills?.isBroken && 'a crash already breaks the data, so fix that first';
+    return faults['kill']?.isBroken && 'a crash already breaks the data, so fix that first';
   }
 
   /** @returns whether the fault has any trial */
@@ -399,18 +287,20 @@ export class DataSweep {
       }));
     const trials = timings.flatMap(({ pair, cases }) => [
       ...cases.map((one) => pair.aimed(one)),
-      ...this.#workers.flatMap((worker) => pair.timingOf(worker) ?? []),
+      ...workersAmong(this.#pairs).flatMap((worker) => pair.timingOf(worker) ?? []),
     ]);
     await this.#tryAll(trials);
     if (signal.aborted) return;
     for (const { pair, takeoverFrom } of timings) {
-      // For each timing trial: the record of its two calls, or else why it has none.
-      const takeover = takeoverFrom((timing) => {
-        const { name } = pair.aimed(timing);
-        return this.#rules.outcomes.get(name)?.race ?? this.#doubts.get(name);
-      });
+      const takeover = takeoverFrom((timing) => this.#timingOutcomeOf(pair.aimed(timing)));
       this.#takeovers.set(pair.pair[0], takeover);
     }
+  }
+
+  #timingOutcomeOf({ name }: DataCase): TimingOutcome {
+    const race = this.#rules.outcomes.get(name)?.race;
+    if (race) return { kind: 'played', race };
+    return { kind: 'failed', cause: this.#doubts.get(name) ?? 'its run gave no answer' };
   }
 
   /** Call it after `planFaults`. */
@@ -420,7 +310,7 @@ export class DataSweep {
       // The kills decide which deploys are needed. With the pauses, they also give the best proofs.
       await this.#inject(['pause', 'kill'], { isLast: false });
       if (this.#options.signal.aborted) return;
-      for (const worker of this.#workers) this.#planFault({ fault: 'deploy', worker });
+      for (const worker of workersAmong(this.#pairs)) this.#planFault({ fault: 'deploy', worker });
       this.#areDeploysPlanned = true;
     }
     const remaining = faults.includes('deploy')
@@ -431,7 +321,7 @@ export class DataSweep {
 
   async #inject(faults: readonly DataFault[], { isLast }: { isLast: boolean }): Promise<void> {
     const cases = faults.flatMap((fault) =>
-      this.#tallies.flatMap((tally) => tally.casesToRun(fault)),
+      talliesOf(this.#pairs).flatMap((tally) => tally.casesToRun(fault)),
     );
     const onProgress = (progress: { readonly waiting: number }): void => {
       this.#hasMoreTrials = progress.waiting > 0 || !isLast;

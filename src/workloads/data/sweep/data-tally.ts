@@ -1,11 +1,6 @@
 /**
  * Keeps count of the trials of one pair of requests and one role: which were planned for each
- * fault, and what the search decided about their failures. The report of `test` is made from the
- * resulting `DataFacts`.
- *
- * A trial (or case) holds back one request while a second instance makes a call too, and then
- * checks the data. The fault `race` does only that. Other faults add a pause, a kill
- * and so on.
+ * fault, and what the search decided about their failures.
  */
 
 import { type DataFault, RACE_FIRST } from '../../../model/data.ts';
@@ -17,7 +12,6 @@ import type { FaultPlan } from '../plan/plan-faults.ts';
 import type { TrialOutcome } from '../trials/trial-outcome.ts';
 import type { DataSuspicion } from './played-batch.ts';
 
-/** The name of the bug that two calls at once break the data. */
 const RACE = 'data:race';
 
 export class DataTally {
@@ -38,7 +32,7 @@ export class DataTally {
 
   /**
    * `outcomes` has the latest outcome of each trial by its name, and grows during the search.
-   * @param ofWeb the tally of web, if this is that of a worker
+   * @param ofWeb the tally of web, if this tally is a worker's
    */
   constructor(
     outcomes: ReadonlyMap<string, TrialOutcome>,
@@ -65,7 +59,7 @@ export class DataTally {
     this.#plans.set(fault, plan);
   }
 
-  /** How many trials were not planned, because a call has too many requests. */
+  /** How many trials were not planned, because a call has too many queries. */
   get leftOut(): number {
     return [...this.#plans]
       .filter(([fault, { skipped }]) => skipped === undefined && !this.#faultsWithBug.has(fault))
@@ -80,11 +74,7 @@ export class DataTally {
     return cases.filter(({ name }) => !this.#outcomes.has(name));
   }
 
-  /**
-   * Records what the search has decided about a suspected `bug`, which showed in the trial
-   * `blamed`.
-   * @param provingTrials the trials whose runs prove the bug, which may be earlier ones
-   */
+  /** @param provingTrials the trials whose runs prove the bug, which may be earlier ones */
   addDecision(
     { bug, blamed }: DataSuspicion,
     decision: Decision,
@@ -115,9 +105,8 @@ export class DataTally {
   }
 
   /**
-   * `held` counts the trials after which every invariant was true, and `left` those without an
-   * answer. `left` is stated only after an ignored bug. Otherwise the report derives it from the
-   * other fields.
+   * `left` is stated only after an ignored bug. Otherwise the report derives it from the other
+   * fields.
    */
   #factsOf(fault: DataFault): DataFaultFacts {
     const plan = this.#plans.get(fault);
@@ -125,8 +114,8 @@ export class DataTally {
     // that the fault does not count as passed.
     if (!plan) return { trials: 1, held: 0 };
     const cases = this.#countedCasesOf(fault, plan);
-    // A request that turned out not to be the call's needs no trial. But some request must have
-    // been held back, or the fault was not tested at all.
+    // A query that turned out not to be the call's needs no trial. But some query must have been
+    // held back, or the fault was not tested at all.
     const isTested = cases.some(({ name, trial }) => trial.data.at && this.#hasHeld(name));
     const [unfinishedJob] = cases.flatMap(({ name }) => this.#whyUnfinished(name) ?? []);
     const names = cases
@@ -181,9 +170,9 @@ export class DataTally {
   }
 
   /**
-   * Each machine of `--shard` runs every race, and plans faults only at requests whose race has
+   * Each machine of `--shard` runs every race, and plans faults only at queries whose race has
    * passed. So a race without an answer counts here even if it belongs to another machine: this one
-   * has left out its faults at that request.
+   * has left out its faults at that query.
    */
   #countedCasesOf(fault: DataFault, plan: FaultPlan): DataCase[] {
     const own = this.#ownCasesOf(plan);
@@ -193,7 +182,7 @@ export class DataTally {
     return plan.cases.filter((race) => own.includes(race) || isOpen(race));
   }
 
-  /** With `--shard`, several machines share the trials. These are the ones of this machine. */
+  /** This machine's share of the cases under `--shard`. */
   #ownCasesOf({ cases }: FaultPlan): DataCase[] {
     return cases.filter(({ name }) => isInShard(name, this.#shard));
   }

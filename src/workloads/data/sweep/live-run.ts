@@ -4,8 +4,7 @@
  * trials, and repeats the trials that fail.
  *
  * The run's own folder is only a workspace, and is removed with it. What the user should see is
- * saved as a *snapshot*: a run folder of its own, with an excerpt of the history (see
- * run/conductor/snapshot.ts). A *case* is a planned trial.
+ * saved as an excerpt.
  */
 
 import { askedBy } from '../../../model/asked-by.ts';
@@ -86,7 +85,7 @@ export class LiveRun {
     const direct = (directed: DirectedRun, runSignal: AbortSignal) =>
       new Promise<void>((resolve, reject) => {
         this.#directed = directed;
-        // From here on, the evidence is in snapshots.
+        // From here on, the evidence is in excerpts.
         this.#handle?.skipJudging();
         const onAbort = (): void => this.#end?.(runSignal.reason);
         this.#end = (error) => {
@@ -217,7 +216,6 @@ export class LiveRun {
       this.#options.seed,
       name,
     );
-    // The situation under which a report lists the run, such as a paused holder.
     const asked = askedBy(story, topology);
     return { ...(await this.#handle.takeSnapshot(plan, subject)), ...(asked && { asked }) };
   }
@@ -231,7 +229,7 @@ export class LiveRun {
     return this.#snapshot(LEARNING, CALLS_IN_TURN, { about: [LEARNING.name] });
   }
 
-  /** Ends the run, and removes its servers. Its folder stays for snapshots. */
+  /** Ends the run, and removes its servers. Its folder stays for excerpts. */
   close(): Promise<RunResult | undefined> {
     this.#end?.();
     return this.#ended;

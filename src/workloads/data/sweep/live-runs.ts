@@ -2,9 +2,9 @@
  * Keeps the runs of the data up between two batches of trials, so that the next batch need not
  * start servers and instances again.
  *
- * A *place* is the scheduler's permission for one run, and `--jobs` sets their number. A batch
- * holds one while it works. An idle run needs one too, so it keeps the place of its last batch, and
- * hands it to the next.
+ * A *slot* is the scheduler's permission for one run, and `--jobs` sets their number. A batch holds
+ * one while it works. An idle run needs one too, so it keeps the slot of its last batch, and hands
+ * it to the next.
  */
 
 import type { CallProfile } from '../../../model/data.ts';
@@ -21,7 +21,7 @@ const ON_ANY_RUN: DataCase = {
 interface LiveRunsOptions {
   /** The run that has learned the calls. It began before the scheduler had any other run. */
   readonly first: LiveRun;
-  /** Waits for a place of the command's scheduler. */
+  /** Waits for a slot of the command's scheduler. */
   readonly admit: Admit;
   /** Starts a run for this trial. `number` counts the runs. */
   readonly start: (dataCase: DataCase, number: number, extended?: CallProfile) => Promise<LiveRun>;
@@ -30,9 +30,9 @@ interface LiveRunsOptions {
 export class LiveRuns implements AsyncDisposable {
   readonly #options: LiveRunsOptions;
   readonly #idle: LiveRun[];
-  /** The places that idle runs keep. */
+  /** The slots that idle runs keep. */
   readonly #keptPlaces: Disposable[] = [];
-  /** The batches that wait for a place. */
+  /** The batches that wait for a slot. */
   readonly #waiting: ((place: Disposable) => void)[] = [];
   readonly #all: LiveRun[];
   readonly #wasFirstIdle: boolean;
@@ -55,7 +55,7 @@ export class LiveRuns implements AsyncDisposable {
     return this.#idle.some(({ isReusable }) => isReusable);
   }
 
-  /** Waits for a place for a batch: that of an idle run, or else a new one. */
+  /** Waits for a slot for a batch: the slot of an idle run, or else a new one. */
   readonly admit: Admit = async () => {
     const place =
       this.#keptPlaces.pop() ??
@@ -74,13 +74,13 @@ export class LiveRuns implements AsyncDisposable {
     else place[Symbol.dispose]();
   }
 
-  /** A run for this trial. The caller must hold a place, and have no other run up. */
+  /** A run for this trial. The caller must hold a slot, and have no other run up. */
   async take(dataCase: DataCase): Promise<LiveRun> {
     const index = this.#idle.findIndex((run) => run.canPlay(dataCase));
     const [idle] = index === -1 ? [] : this.#idle.splice(index, 1);
     if (this.#keptPlaces.length > this.#idle.length) this.#keptPlaces.pop()?.[Symbol.dispose]();
     if (idle) return idle;
-    // The caller's place may be that of an idle run, which must then make room.
+    // The caller's slot may be that of an idle run, which must then make room.
     if (this.#idle.length > this.#keptPlaces.length) await this.#idle.pop()?.discard();
     // The first run may have filled its history before it could become idle.
     if (!this.#wasFirstIdle) await this.#options.first.close();

@@ -153,7 +153,7 @@ export class Occurrences {
     const proof = this.#warnings.get(name) ?? proofIn(await save(), id);
     if (!proof) return;
     const { columns = [], notes = [] } = this.#warnings.get(name) ?? {};
-    // Either of two requests can be the one that fails, and one sentence says enough about that.
+    // Either of two requests can fail, and one sentence says enough about that.
     const isSaid = notes.some(
       (note) => harm.length === 0 || firstSentenceOf(note) === firstSentenceOf(text),
     );

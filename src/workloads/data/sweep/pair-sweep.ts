@@ -50,7 +50,7 @@ export class PairSweep {
   readonly pair: Pair;
   /** It counts the races, and the faults that aim at web. */
   readonly tally: DataTally;
-  /** That tally under `undefined`, and one for each worker that a request of the pair gives a job. */
+  /** The tally of web under `undefined`, and one for each worker that gets a job from the pair. */
   readonly tallies: ReadonlyMap<string | undefined, DataTally>;
   readonly races: PairRaces;
   /** The profile of side 1's request. */
@@ -132,10 +132,9 @@ export class PairSweep {
   }
 
   /**
-   * The requests at which a race with the other instance has proved no bug, each with what the
-   * rival met there. They are in the order of the call.
+   * The places at which a race with the other instance has proved no bug, in the order of the call.
    *
-   * A race that failed only once is among them. A busy machine may have held its request past a
+   * A race that failed only once is among them. A busy machine may have held its query past a
    * timeout of the application, and only a fault that does so on purpose can prove that bug.
    */
   soundRequests(heldSide: Side = 1): SoundRequest[] {
@@ -160,7 +159,7 @@ export class PairSweep {
     return timing ? this.aimed(timing) : undefined;
   }
 
-  /** What that kill has shown. */
+  /** What the kill of `timingOf` has shown. */
   #jobOf(worker: string | undefined): JobFate | undefined {
     const outcome = this.#options.outcomes.get(this.timingOf(worker)?.name ?? '');
     return outcome?.result === 'unfinished-job' ? outcome.job : outcome?.race?.job;
@@ -190,7 +189,7 @@ export class PairSweep {
     return { ...plan, cases: plan.cases.map((dataCase) => this.aimed(dataCase, side)) };
   }
 
-  /** @param takeoverOf how soon a call gets in after an instance has died in this request */
+  /** @param takeoverOf gets the position of a request */
   plan(aim: RoleFault, takeoverOf: (index: number) => Takeover): FaultPlan {
     const { fault, worker } = aim;
     if (this.isSticky) return { cases: [], skipped: NEEDS_OTHER_INSTANCE };
@@ -207,3 +206,11 @@ export class PairSweep {
     return { cases };
   }
 }
+
+export const talliesOf = (pairs: readonly PairSweep[]): DataTally[] =>
+  pairs.flatMap(({ tallies }) => [...tallies.values()]);
+
+/** `undefined` for web, and then each worker that gets a job from any of the requests. */
+export const workersAmong = (pairs: readonly PairSweep[]): (string | undefined)[] => [
+  ...new Set([undefined, ...pairs.flatMap(({ tallies }) => [...tallies.keys()])]),
+];

@@ -16,7 +16,6 @@ import type { DataSuspicion, PlayedBatch, Replayed } from './played-batch.ts';
 import { DetailFinder, type RaceDetails } from './race-details.ts';
 
 export interface ProverOptions {
-  /** The requests that one call sends. */
   /** The profile of a recording grows during the test. */
   readonly currentCalls: () => CallProfile;
   readonly signal: AbortSignal;
@@ -72,7 +71,8 @@ export class Prover {
     const isUnexplained =
       this.proofsOf(suspicion).length === 0 || (!openProof() && newHarmIn(failure).length > 0);
     if (isUnexplained) await this.#report(suspicion, confirmed, failure);
-    // A mistake takes other forms outside its window. Beside accepted ones, they may be a new race.
+    // A mistake takes other forms outside its window. If all known mistakes are accepted, such a
+    // form may be a new race.
     const owner = openProof();
     for (const { race, outcome } of broken) {
       if (owner) this.occurrences.widen(owner.run, newHarmIn(outcome));

@@ -1,7 +1,7 @@
 /**
- * Keeps the failures of a check that were seen, and are not confirmed as a bug. Each is saved
- * as a run folder before anything else is tried, so that not even the time limit can erase it. A
- * sighting that remains at the end is reported as *seen once*, and keeps the test from passing.
+ * Keeps the failures of a check that were seen, and are not confirmed as a bug. Each is saved as a
+ * run folder before anything else is tried, so that not even the time limit can erase it. A
+ * sighting that remains at the end is reported as seen once, and keeps the test from passing.
  */
 
 import { rmSync } from 'node:fs';

@@ -5,11 +5,8 @@
  *
  * The evidence is, in this order:
  * - The database says that the call's statement waits for a lock.
- * - The call repeats a request, or subscribes to a change, and sends nothing new.
+ * - The call repeats a query, or subscribes to a change, and sends nothing new.
  * - It sends nothing for much longer than a usual call ever does, and uses no processor.
- *
- * The *profile* describes a usual call. A request's *signature* is its text without values, with
- * its kind of reply.
  */
 
 import { doneAt } from '../../../history/call-effects.ts';
@@ -37,7 +34,7 @@ export interface Obstacle {
   readonly node: string | undefined;
 }
 
-/** Separates the requests that a usual call also sends from the requests that it does not. */
+/** Separates the queries that a usual call also sends from the queries that it does not. */
 export const compareWithUsual = (
   requests: readonly Exchange[],
   { first }: Pick<CallProfile, 'first'>,
@@ -55,8 +52,8 @@ export const compareWithUsual = (
 };
 
 /**
- * Finds the call's last step forward: a request that a usual call has too, or one that this call
- * has not sent before. `repeats` are the requests since then.
+ * Finds the call's last step forward: a query that a usual call has too, or a query that this call
+ * has not sent before. `repeats` are the queries since then.
  */
 export const lastProgressIn = (
   requests: readonly Exchange[],

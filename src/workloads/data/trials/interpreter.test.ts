@@ -9,7 +9,7 @@ const HOLD = { do: 'start', on: 'c1', side: 1, hold } as const;
 const FIRST = { instance: 'c1', side: 1 } as const;
 const SECOND = { instance: 'c2', side: 2 } as const;
 
-/** Records each action with its arguments. `sender` is the instance whose request gets held. */
+/** Records each action with its arguments. `sender` is the instance whose query gets held. */
 const play = async (script: Script, sender: string | undefined) => {
   const done: unknown[][] = [];
   let isBusy = false;

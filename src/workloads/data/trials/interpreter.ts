@@ -1,7 +1,7 @@
 /**
- * Plays the script of one trial (see script.ts), step by step. It knows no kind of trial, and only
- * keeps track of the calls that have begun and the request that is held back. `Actions` does the
- * real work on the servers and instances.
+ * Plays the script of one trial, step by step. It knows no kind of trial, and only keeps track of
+ * the calls that have begun and the query that is held back. `Actions` does the real work on the
+ * servers and instances.
  */
 
 import type { FaultSpec } from '../../../model/fault-kinds.ts';
@@ -11,17 +11,16 @@ import { WEB_INSTANCES } from '../../../model/workers.ts';
 import type { PlannedCall } from '../serial/observation.ts';
 import type { Hold, InstanceName, Script, ScriptStep } from './script.ts';
 
-/** What a script can do. A *call* is one unit of the application's work. */
+/** `ScriptStep` says what each of these does. */
 export interface Actions {
   /** Begins a call, which becomes the latest one. */
   start(call: PlannedCall): Promise<void>;
   startTogether(calls: readonly PlannedCall[], turns?: readonly number[]): Promise<void>;
   /**
-   * Begins a call, and waits until one of its requests is held back.
+   * Begins a call, and waits until one of its queries is held back.
    * @returns the instance that has sent it, or undefined if the call ended without it
    */
   startHeld(call: PlannedCall, hold: Hold): Promise<string | undefined>;
-  /** Resolves when the latest call is done, or is seen to be kept out. */
   awaitLatest(): Promise<void>;
   /** @returns false if the latest call has got no reply in its usual time */
   awaitReply(): Promise<boolean>;
@@ -78,7 +77,7 @@ const callOf = ({ on, side }: Extract<ScriptStep, { do: 'start' }>, held: string
   side,
 });
 
-/** The calls that a script makes, without its retries, if each call sends its own requests. */
+/** The calls that a script makes, without its retries, if each call sends its own queries. */
 export const plannedCallsOf = (script: Script): PlannedCall[] => {
   const starts = script.filter((step) => step.do === 'start');
   const held = starts.find(({ hold }) => hold)?.on ?? VICTIM;
@@ -98,7 +97,7 @@ const awaitReply = async (actions: Actions): Promise<boolean> => {
   return false;
 };
 
-/** @returns false if the request to hold back or a reply did not come, which ends the script there */
+/** @returns false if the query to hold back or a reply did not come, which ends the script there */
 export const playScript = async (script: Script, actions: Actions): Promise<boolean> => {
   let held: string = VICTIM;
   // Faults hit the held instance, but a call can only go to web, even if a worker is held.

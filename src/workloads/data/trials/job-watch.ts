@@ -79,11 +79,11 @@ export const acknowledgementIn = (
 };
 
 export interface WatchedJob {
-  /** The request that has enqueued the job, and its profile. */
+  /** The call that has enqueued the job, and its profile. */
   readonly call: AppCall;
   readonly profile: CallProfile;
   readonly worker: string;
-  /** What was stored before that request. */
+  /** What was stored before that call. */
   readonly before: StoredParts;
   /** When the worker's query was held back. */
   readonly heldAt: Nanos;

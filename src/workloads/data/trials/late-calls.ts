@@ -1,7 +1,7 @@
 /**
- * Waits for a job to call the work address (`{work}`) again, after a fault has cut it short. This is
- * for an application that runs its jobs in the process that gets the requests, where nothing shows
- * whether its queue will try again. job-watch.ts follows the jobs of separate workers.
+ * Waits for a job to call the work address again, after a fault has cut it short. This is for an
+ * application that runs its jobs in the process that gets the requests, where nothing shows whether
+ * its queue will try again. job-watch.ts follows the jobs of separate workers.
  */
 
 import { type CallProfile, interruptsCall } from '../../../model/data.ts';

@@ -24,14 +24,13 @@ import { HOMES, type Homes } from '../clients/clients.ts';
 import { type RowChange, rowChangesOf } from '../facts/row-changes.ts';
 import type { Lifetimes } from '../serial/lifetimes.ts';
 
-/** The rest of the proven age, and this time, are left for the round itself. */
+/** A state serves for this share of its proven age, less the time that the round itself needs. */
 const USED_SHARE = 2 / 3;
 const ROUND_TIME: Millis = 2_000;
 /** Two fresh preparations show which values vary anyway. */
 const FRESH_SAMPLES = 2;
 
 export interface RoundStart {
-  /** The round's name in the run's history. */
   readonly step: string;
   readonly pair: Pair;
   readonly homes: Homes;

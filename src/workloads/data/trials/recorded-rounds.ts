@@ -42,9 +42,9 @@ interface RecordedRoundsOptions {
 type RecordedProfile = CallProfile & { readonly recorded: RecordedCall };
 
 /** A token is checked by web, so what a worker makes of the job does not count. */
-const hasWorked = (call: AppCall, { requests, recorded }: RecordedProfile): boolean => {
+const hasWorked = (call: AppCall, { requests: places, recorded }: RecordedProfile): boolean => {
   const written = lastingWrites(call.possibleRequests()).map(({ shape }) => shape);
-  const ofWeb = usualWritesOf(requests, undefined);
+  const ofWeb = usualWritesOf(places, undefined);
   const ofData = ofWeb.filter(({ touches }) =>
     touches?.some((name) => recorded.writes.includes(name)),
   );
@@ -111,7 +111,7 @@ export class RecordedRounds {
     return { requests, state };
   }
 
-  /** @returns the signatures of its SQL writes. Those to caches and queues vary anyway. */
+  /** @returns the signatures of its SQL writes. Writes to caches and queues vary anyway. */
   async #replay(step: string, pair: Pair, side: Side, tries = TRIES): Promise<string[]> {
     const { bed, calls } = this.#options;
     const { recorded: usual } = this.#profileAt(pair[side - 1]);

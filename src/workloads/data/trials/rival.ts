@@ -1,12 +1,7 @@
 /**
- * The *rival* in a trial of the data. While the test holds back one request of a call, the rival
- * makes a call too. Something may keep it out, such as a Redis lock or a locked row. The server
- * at which that happens is the *barrier*. The rival can then try again, until it gets past the
- * barrier, for example because the lock has expired.
- *
- * Its progress is measured by comparing its requests with those of its usual call. The *profile*
- * lists those: `first` for a call on fresh data, and `second` for the call after it. Requests are
- * compared by *signature*, which is their text without values, and their kind of reply.
+ * Follows the rival of a trial. If something keeps it out, it can try again until it gets past the
+ * barrier, for example because the lock has expired. Its progress is measured by comparing the
+ * signatures of its queries with the signatures of a usual call.
  */
 
 import { doesWorkOf, hasSucceeded, missingFrom } from '../../../history/call-requests.ts';
@@ -20,11 +15,10 @@ import type { DataBed } from '../calls/data-bed.ts';
 import { compareWithUsual, type Obstacle, obstacleOf } from './call-progress.ts';
 
 /**
- * The `patience` of `keepTrying` is planned so that the lease ends at least this long before it
- * does.
+ * A trial is planned so that the lease ends at least this long before the rival's `patience` does.
  */
 const LAST_CHANCE: Millis = 1_000;
-/** Each look at a call compares all its requests, and may ask the database. */
+/** Each look at a call compares all its queries, and may ask the database. */
 const LOOK_INTERVAL: Millis = 30;
 /** How long to wait beyond the patience for a rival that sleeps between its attempts. */
 const BACK_OFF_LIMIT: Millis = 30_000;
@@ -34,7 +28,6 @@ const BACK_OFF_LIMIT: Millis = 30_000;
 const RETRY_PAUSE_DIVISOR = 12;
 const MIN_RETRY_PAUSE: Millis = 250;
 
-/** These go into the run's history, and model/data.ts explains them. */
 type RivalFacts = Pick<RaceLine, 'barrier' | 'keptOut' | 'foundDone' | 'enteredAfter'>;
 
 export class Rival {
@@ -43,7 +36,7 @@ export class Rival {
   readonly #profile: CallProfile;
   /** The signatures of the writes that the held call had made for good before the rival came. */
   readonly #doneByFirst: readonly string[];
-  /** How many requests of a usual call the first try made before it was kept out. */
+  /** How many queries of a usual call the first try made before it was kept out. */
   #firstProgress = 0;
 
   constructor(bed: DataBed, profile: CallProfile, doneByFirst: readonly string[]) {
@@ -68,7 +61,7 @@ export class Rival {
   }
 
   /**
-   * Where a call that is over has given up: at a request that did not succeed, or else at its last.
+   * Where a call that is over has given up: at a query that did not succeed, or else at its last.
    */
   #refusalOf(call: AppCall): Obstacle {
     const { usual, unusual } = compareWithUsual(call.requests(), this.#profile);
@@ -105,8 +98,8 @@ export class Rival {
 
   /**
    * Whether the call is still kept out after the lease has ended, which it has by the time `since`.
-   * A rival may sleep through that moment. So its last request must have been answered after
-   * `since`, or still be waiting inside a server.
+   * A rival may sleep through that moment. So its last query must have been answered after `since`,
+   * or still be waiting inside a server.
    */
   async #hasHadItsChance(call: AppCall, since: Nanos): Promise<boolean> {
     const hasAskedSince = (call.requests().at(-1)?.reply?.at ?? since) >= since;
@@ -133,7 +126,7 @@ export class Rival {
         BACK_OFF_LIMIT,
         LOOK_INTERVAL,
       );
-      // The first usual request beyond those of the first try shows that the rival has got in.
+      // The first usual query beyond those of the first try shows that the rival has got in.
       const entry = compareWithUsual(call.requests(), this.#profile).usual[this.#firstProgress];
       const enteredAt = entry?.reply?.at ?? (this.#hasDoneWork(call) ? bed.now : undefined);
       if (enteredAt !== undefined) {
@@ -144,7 +137,7 @@ export class Rival {
         };
       }
       // A rival that has got in may find the work done, and write nothing. It needs another call
-      // only if a request of this one gave an error.
+      // only if a query of this one gave an error.
       const hasGotThrough = entry && call.requests().every(({ reply }) => !reply?.error);
       if (this.#hasDoneWork(call) || hasGotThrough || left() <= 0) return;
       await pause(

@@ -1,9 +1,6 @@
 /**
- * Gets a run ready for each *round*, which is one playing of a script: it warms the instances,
- * restores the data of `--setup`, and lets the two clients prepare.
- *
- * An instance is *cold* until it has handled a request, with which it loads that request's code and
- * opens its connections. A cold call is slow and sends other queries.
+ * Gets a run ready for each round: it warms the instances, restores the data of `--setup`, and lets
+ * the two sides prepare.
  */
 
 import { withoutBackground } from '../../../history/background.ts';
@@ -172,14 +169,14 @@ export class RoundStarter {
     const bed = this.#bed;
     if (this.idleSince === undefined || this.#profile.loop) return;
     const idleUntil = this.calls.firstBusyAfter(this.idleSince);
-    const requests = withoutBackground(
+    const queries = withoutBackground(
       bed.requestsOf(bed.instances, this.idleSince).filter(({ at }) => at < idleUntil),
       this.#profile,
     );
     // Idle workers take a lock now and then, as Celery's do to look for overdue jobs.
     const isLockOfWorker = ({ by, traits }: Exchange): boolean =>
       bed.workers.includes(by) && traits.takesLock === 'key';
-    const writes = requests.filter(
+    const writes = queries.filter(
       (request) => useOf(request) === 'write' && hasSucceeded(request) && !isLockOfWorker(request),
     );
     this.idleSince = undefined;
@@ -199,10 +196,7 @@ export class RoundStarter {
     return async () => ({ changes: await readChanges(), keys: await readKeys?.(), prepared });
   }
 
-  /**
-   * @param step the round's name in the run's history
-   * @throws PreparationError, StateError, StoreError, TooLateError
-   */
+  /** @throws PreparationError, StateError, StoreError, TooLateError */
   async start(step: string, script: Script, trial: RoundTrial): Promise<Round> {
     const bed = this.#bed;
     const { pair = ONLY_PAIR } = trial;

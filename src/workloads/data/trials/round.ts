@@ -1,10 +1,6 @@
 /**
- * One playing of a trial's script on real servers and instances. It carries out the steps that
- * interpreter.ts asks for, and writes what it has seen into the run's history.
- *
- * A *call* is one unit of the application's work. The first call of a script is usually held back
- * at one request, by a *trap*, which is a rule in the test's proxy. Every later call belongs to the
- * *rival*. The *nemesis* injects and heals the faults, and proves that they took effect.
+ * Carries out the steps of one round on real servers and instances, and writes what it has seen
+ * into the history. The first call is usually held back, and every later call belongs to the rival.
  */
 
 import { aimAtRequests, type SprungTrap } from '../../../faults/at-request.ts';
@@ -86,15 +82,14 @@ export class Round implements Actions {
   failure: InvariantAnswer | undefined;
   /** All invariants that were false then. */
   brokenInvariants: string[] = [];
-  /** The trap has caught a request of background work, and the call was not held back. */
+  /** The trap has caught a query of background work, and the call was not held back. */
   hasCaughtBackground = false;
   /** The held worker has taken the rival's job too, and has let it wait. So no jobs overlapped. */
   hasPrefetched = false;
 
   readonly #context: RoundContext;
-  /** The trial's name in the run's history. */
   readonly #step: string;
-  /** The name under which the held request is a fault, and with which other faults' names begin. */
+  /** The name under which the held query is a fault, and with which other faults' names begin. */
   readonly #name: string;
   readonly #trial: RoundTrial;
   /** When the first call began. */
@@ -138,7 +133,7 @@ export class Round implements Actions {
 
   async startHeld(call: PlannedCall, hold: Hold): Promise<string | undefined> {
     const { bed, profile } = this.#context;
-    // If work goes on after the reply, as with a queue, either instance may send the request.
+    // If work goes on after the reply, as with a queue, either instance may send the query.
     const { worker } = hold.at;
     const isOnlyHome = !worker && (!profile.isAsync || profile.isAsyncInWorkers);
     const senders = isOnlyHome
@@ -160,7 +155,7 @@ export class Round implements Actions {
       return undefined;
     }
     this.#held = held;
-    // The request is held already. Making a fault of it records that, and lets `heal` release it.
+    // The query is held already. Making a fault of it records that, and lets `heal` release it.
     const words =
       held.request.hasRun && `hold back the commit of ${held.copy}'s ${held.request.text}`;
     await this.#injectAtHeld(hold.holds === 'reply' ? 'late-reply' : 'late-request', '', { words });
@@ -178,7 +173,7 @@ export class Round implements Actions {
     return [...done].map((write) => signatureOf(write).replace(/pending$/, 'done'));
   }
 
-  /** A call that returns although its request is held back did not send that request. */
+  /** A call that returns although its query is held back did not send that query. */
   async #noticeBackground(): Promise<void> {
     const { bed, profile } = this.#context;
     if (!this.#held?.hold.at.isShared || profile.isAsync) return;
@@ -418,7 +413,7 @@ export class Round implements Actions {
     return readWorkCalls().filter(({ at }) => at <= (until ?? at));
   }
 
-  /** The request whose reply the test has dropped, after the server had carried it out. */
+  /** The query whose reply the test has dropped, after the server had carried it out. */
   get #unanswered(): Exchange | undefined {
     const lostReply = this.#held?.hold.holds === 'reply' ? this.#held.request.id : undefined;
     return this.#context.bed.run.traffic.exchange(lostReply);

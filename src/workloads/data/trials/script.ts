@@ -1,9 +1,6 @@
 /**
- * A trial of the data is a *script*: a list of steps, which interpreter.ts plays. This file has the
- * steps, and turns the stored description of a trial into its script. It is pure.
- *
- * A *call* is one unit of the application's work, such as the handling of one `--request`, and its
- * *requests* are the queries that it sends. A race at an UPDATE is this script:
+ * Defines the steps of a script, and turns the stored description of a trial into its script. A
+ * race at an UPDATE is this script:
  *
  *     start a call on c1, and hold back its UPDATE
  *     start a call on the other instance
@@ -30,7 +27,7 @@ import { HOMES } from '../clients/clients.ts';
 import type { PlannedCall, SerialOrder } from '../serial/observation.ts';
 
 /**
- * Where a call is held back. `holds` says whether that is before the request, its commit or its
+ * Where a call is held back. `holds` says whether that is before the query, its commit or its
  * reply.
  */
 export interface Hold extends Pick<TrapSpec, 'holds' | 'scope'> {
@@ -39,15 +36,15 @@ export interface Hold extends Pick<TrapSpec, 'holds' | 'scope'> {
 
 /**
  * An instance by its name, or by its part in the trial. If work goes on after the reply, as with a
- * queue, either instance may send the request that is held. So `held` is the instance that has sent
- * it, and `other` is the one that has not. If a worker has sent it, `held` is the web instance that
+ * queue, either instance may send the query that is held. So `held` is the instance that has sent
+ * it, and `other` is the other instance. If a worker has sent it, `held` is the web instance that
  * got the call.
  */
 export type InstanceName = 'held' | 'other' | (string & {});
 
 export type ScriptStep =
   /**
-   * Begins a call from one of the two clients. With `hold`, it waits until the request has come, or
+   * Begins a call from one of the two clients. With `hold`, it waits until the query has come, or
    * else ends the script.
    */
   | { readonly do: 'start'; readonly on: InstanceName; readonly side: Side; readonly hold?: Hold }
@@ -63,7 +60,7 @@ export type ScriptStep =
   | { readonly do: 'await-reply' }
   /** Repeats the latest call for as long as it is kept out, but no longer than `for`. */
   | { readonly do: 'retry'; readonly for: Millis }
-  /** The same, but only for as long as an invariant is false. */
+  /** Repeats the latest call for as long as an invariant is false, but no longer than `for`. */
   | { readonly do: 'repair'; readonly for: Millis }
   /** Repeats the latest call a few times, if no call has written anything yet. */
   | { readonly do: 'insist' }
@@ -78,9 +75,9 @@ export type ScriptStep =
   | { readonly do: 'heal'; readonly name: string }
   /** Closes the held instance's other connections to the server that kept the latest call out. */
   | { readonly do: 'disconnect' }
-  /** Closes the connection of the held request, so that it or its reply never arrives. */
+  /** Closes the connection of the held query, so that it or its reply never arrives. */
   | { readonly do: 'drop' }
-  /** Lets the held request go on. */
+  /** Lets the held query go on. */
   | { readonly do: 'release' }
   /** Waits until all calls are over. */
   | { readonly do: 'finish' }
@@ -176,7 +173,7 @@ const recovery = (trial: DataTrial): Script =>
     ? [FINISH, ...clientRetry(trial)]
     : [{ do: 'await-job', for: trial.jobDeadline, isNeeded: true }];
 
-/** The instance dies before its request or its reply arrives, and is started again. */
+/** The instance dies before its query or its reply arrives, and is started again. */
 const kill = (trial: TrialWithSpec, at: CallRequest): Script => {
   const { inject, heal } = faultSteps(trial);
   return [
@@ -190,7 +187,7 @@ const kill = (trial: TrialWithSpec, at: CallRequest): Script => {
   ];
 };
 
-/** The server carries the request out, and the connection breaks before the reply arrives. */
+/** The server carries the query out, and the connection breaks before the reply arrives. */
 const lostReply = (trial: DataTrial, at: CallRequest): Script => [
   firstCall(trial, { at, holds: 'reply', scope: 'connection' }),
   { do: 'drop' },
@@ -230,7 +227,7 @@ const stalledJob = (trial: TrialWithSpec, at: CallRequest, limit: Millis): Scrip
 };
 
 /**
- * A second call runs while the request is held back. Its first try shows whether anything keeps it
+ * A second call runs while the query is held back. Its first try shows whether anything keeps it
  * out, and the fault comes after that. A plain race has no fault.
  */
 const overlap = (trial: TrialWithSpec, at: CallRequest, { lease }: ScriptContext): Script => {
@@ -297,7 +294,6 @@ export const scriptOf = ({ data, fault }: StoredTrial, context: ScriptContext): 
 const waiting = (time: Millis | undefined): Script =>
   time === undefined ? [] : [{ do: 'wait', for: time }];
 
-/** Plays a serial order for the serial check. */
 export const scriptOfOrder = (order: SerialOrder): Script => {
   const { calls, turns, lateJob, idleFor, isIdleAtEnd, delay } = order;
   if (lateJob) {

@@ -7,7 +7,7 @@ import type { PlannedCall } from '../serial/observation.ts';
 import type { TrialWarning } from './trial-warnings.ts';
 
 export type TrialOutcome = {
-  /** What the two calls did. Undefined in a control, and if the held request was never let go. */
+  /** What the two calls did. Undefined in a control, and if the held query was never let go. */
   readonly race?: RaceLine | undefined;
   /** Only a race of two instances with a held query has one. */
   readonly trace?: RaceTrace | undefined;
@@ -17,7 +17,7 @@ export type TrialOutcome = {
   | {
       readonly result: 'holds';
       readonly warnings?: readonly TrialWarning[];
-      /** One of them is a call to the work address which has taken effect again. */
+      /** One of the warnings is about a call to the work address which has taken effect again. */
       readonly hasRepeat?: true;
     }
   | {
@@ -30,7 +30,7 @@ export type TrialOutcome = {
       readonly dependentData?: readonly string[] | undefined;
       /** No invariant has failed, but only the serial check. */
       readonly isSerial?: true;
-      /** What differs beside each serial order. `harm` has only that of the nearest. */
+      /** What differs from each serial order. `harm` is only about the nearest order. */
       readonly harmByOrder?: readonly (readonly string[])[] | undefined;
       /** Two random values may have been equal. */
       readonly mayBeChance?: true | undefined;
@@ -43,7 +43,7 @@ export type TrialOutcome = {
       /** The calls that were made since the data was fresh, in order. */
       readonly calls: readonly PlannedCall[];
     }
-  /** The request is not one that every call sends, so there is nothing to try. */
+  /** Not every call sends this query, so there is nothing to try. */
   | { readonly result: 'absent'; readonly why: string }
   /** The job was still waiting to be done again. Another try would only wait as long. */
   | { readonly result: 'unfinished-job'; readonly why: string; readonly job: JobFate }

@@ -1,8 +1,7 @@
 /**
- * Plays the *trials* of a test of the data, one after the other on the same servers and instances.
- * For each, it has the trial's script played (see script.ts) from the data of `--setup`, lets the
- * invariants and the serial check judge the result, and returns the outcome. A trial may be played
- * for several rounds.
+ * Plays trials one after the other on the same servers and instances. It has each script played on
+ * the data of `--setup`, lets the invariants and the serial check judge the result, and returns the
+ * outcome. A trial may have several rounds.
  */
 
 import { polledTablesOf } from '../../../history/background.ts';
@@ -48,7 +47,7 @@ import type { TrialOutcome } from './trial-outcome.ts';
 import { failuresIn, recordWarning, type TrialWarning } from './trial-warnings.ts';
 
 /**
- * How often a trap may catch a request of background work, before the request counts as none of the
+ * How often a trap may catch a query of background work, before the query counts as none of the
  * call's.
  */
 const MOST_BACKGROUND_CATCHES = 8;
@@ -62,7 +61,6 @@ const PREFETCHED = 'the held worker took the second job too, and let it wait';
 
 /** A trial while it is played. */
 interface Playing {
-  /** Its name in the run's history. */
   readonly step: string;
   readonly data: StoredTrial['data'];
   readonly script: Script;
@@ -76,7 +74,7 @@ interface EndedRound {
   readonly serial: SerialAnswer | undefined;
 }
 
-/** The outcome if the request to hold back did not come. */
+/** The outcome if the query to hold back did not come. */
 const outcomeWithout = (at: CallRequest | undefined): TrialOutcome => {
   // A cache may have saved a read, and the trial at the next write covers that place too.
   const mayBeMissing = at?.isShared || at?.isQueue || at?.role === 'read' || at?.role === 'other';
@@ -229,7 +227,7 @@ export class TrialPlayer {
   }
 
   /**
-   * Plays one round. It is repeated if the held request was not the call's, but a background job's,
+   * Plays one round. It is repeated if the held query was not the call's, but a background job's,
    * or if the held worker has kept the rival's job waiting.
    */
   async #playOnCall(playing: Playing): Promise<TrialOutcome> {
@@ -278,7 +276,7 @@ export class TrialPlayer {
     this.#bed.invariants.record(step, after, [{ ...answer, ...(repeat && { repeat }) }]);
   }
 
-  /** Undefined if the request to hold back did not come. */
+  /** Undefined if the query to hold back did not come. */
   async #playRound(playing: Playing, tries = TRIES_OF_VARIANT): Promise<EndedRound | undefined> {
     const { step, data, script, check } = playing;
     const bed = this.#bed;
