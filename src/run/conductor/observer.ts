@@ -1,11 +1,11 @@
 /**
- * Reads the lock's keys directly from every server, and writes what it finds into the history (the
- * run's event log) as `observed` lines. It does so when a contender (a process that competes for
- * the lock) enters its critical section, when a fault begins or ends, shortly after a release, and
- * at the end of the run. With these lines the checks can say where a key was, even for a lock that
- * reports nothing about itself.
+ * Reads the lock's keys directly from every server, and writes what it finds into the history as
+ * `observed` lines. It does so when a contender enters, when a fault begins or ends, shortly after
+ * a release, and at the end of the run. With these lines the checks can say where a key was, even
+ * for a lock that reports nothing about itself.
  */
 
+import pLimit from 'p-limit';
 import type { HistoryWriter } from '../../history/writer.ts';
 import { pause } from '../../model/deadline.ts';
 import type { HistoryEvent } from '../../model/event.ts';
@@ -39,11 +39,8 @@ export class Observer implements Disposable {
   readonly #writer: HistoryWriter;
   readonly #clock: Clock;
   readonly #wrote: () => void;
-  /**
-   * The end of the chain of observations. They run one at a time, so that the history has them in
-   * order.
-   */
-  #pending: Promise<void> = Promise.resolve();
+  /** Observations run one at a time, so that the history has them in order. */
+  readonly #inOrder = pLimit(1);
   #failure: unknown;
   /** Whether the latest observation found a key, or could not rule one out. */
   #foundKey = false;
@@ -70,12 +67,10 @@ export class Observer implements Disposable {
       this.#residueTimer = setTimeout(() => this.look('release'), RESIDUE_GRACE);
     }
     if (event.type === 'enter') this.look(`enter ${event.writer} ${event.op}`);
-    // A fault is `proved` once the test has seen it take effect.
     if (event.type === 'fault' && (event.phase === 'proved' || event.phase === 'healed')) {
       this.look(`${event.step} ${event.phase}`);
     }
-    // A replica became the primary, an awaited event did not come (`missed`), or the lock is
-    // `stuck`. Look now, because a key that blocks everybody can be seen only while contenders run.
+    // A key that blocks everybody can be seen only while the contenders run.
     if (event.type === 'milestone' && ['promoted', 'missed', 'stuck'].includes(event.what)) {
       this.look(event.what);
     }
@@ -83,16 +78,18 @@ export class Observer implements Disposable {
 
   /** Resolves when every pending observation stands in the history. */
   observationsWritten(): Promise<void> {
-    return this.#pending;
+    return this.#inOrder(() => {});
   }
 
   /** Queues an observation. `on` names its occasion in the history, such as `release`. */
   look(on: string): void {
-    this.#pending = this.#pending
-      .then(() => this.#observe(on))
-      .catch((error: unknown) => {
+    void this.#inOrder(async () => {
+      try {
+        await this.#observe(on);
+      } catch (error) {
         this.#failure ??= error;
-      });
+      }
+    });
   }
 
   async #observe(on: string): Promise<void> {
@@ -132,7 +129,7 @@ export class Observer implements Disposable {
   }
 
   async #finished(): Promise<void> {
-    await this.#pending;
+    await this.observationsWritten();
     if (this.#failure !== undefined) throw this.#failure;
   }
 }
