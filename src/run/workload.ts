@@ -1,11 +1,9 @@
 /**
- * A workload is the thing that a run tests: a lock, an application, or the data behind a service.
- * The code that conducts a run knows it only through this interface. The implementations are in
- * src/workloads.
+ * The interface through which a run knows its workload. The implementations are in src/workloads.
  *
  * A run uses its workload in this order:
  *
- * 1. `plan` picks the scenario's story: its settings and steps for one arrangement of servers.
+ * 1. `plan` picks the scenario's story.
  * 2. `keysIn` says which keys to record, and `traitsIn` what is needed to judge the recording.
  * 3. `open` prepares the workload once the servers are up, and returns a `WorkloadRun`.
  * 4. That `WorkloadRun` supplies the hooks for injecting faults, and finishes the work afterwards.
@@ -30,10 +28,7 @@ import type { Stage } from './stage.ts';
 export interface Workload {
   /** What reports call it: the name of a built-in lock, or the user's command or module. */
   readonly name: string;
-  /**
-   * The user's code, which the contenders (the processes that compete for the lock) run. A built-in
-   * lock has none.
-   */
+  /** The user's code. A built-in lock has none. */
   readonly program?: WorkloadProgram | undefined;
   /**
    * The lock under test, for commands that search it for bugs or give advice on its lease. It is
@@ -50,7 +45,7 @@ export interface Workload {
   keysIn(plan: ScenarioPlan, names: KeyNames): WorkloadKeys;
   /**
    * The facts needed to judge a run, such as the lock's lease. They go into the first line of the
-   * history, the run's event log.
+   * history.
    */
   traitsIn(plan: ScenarioPlan): WorkloadTraits;
   /** Is called when the servers are up, and before the contenders get their assignment. */
@@ -64,7 +59,6 @@ export interface WorkloadProgram {
   readonly source: Source;
   /** The servers that the user has named, as with `--on sentinel`. */
   readonly on: TopologyKind;
-  /** What the test found out by trying the code once before the runs, such as its key and lease. */
   readonly traits: Partial<LockTraits>;
 }
 
@@ -96,7 +90,7 @@ export interface WorkloadKeys {
   readonly contended: readonly string[];
   /** Every key to delete from the user's own servers afterwards, including fencing counters. */
   readonly toRemove: readonly string[];
-  /** Tells the proxy in front of the servers which requests to record. */
+  /** Tells the proxy which queries to record. */
   readonly proxied: LockKeySpec;
   /** Whether to record the entries that waiting contenders have in a queue on the servers. */
   readonly watchesQueue: boolean;
@@ -126,10 +120,8 @@ type RunFields =
 
 export type WorkloadTraits = Omit<Begin, RunFields>;
 
-/** What a workload gets for one run. */
 export interface WorkloadContext extends ProgramContext {
   readonly plan: ScenarioPlan;
-  /** The running servers, contenders and proxy. */
   readonly bed: Testbed;
   readonly history: LiveHistory & { readonly begin: Begin };
   /** The folder that has the output of the user's programs. */

@@ -1,6 +1,6 @@
 /**
- * Builds the first line of a history, the event log of a run. That line has everything that the
- * checks need to know about the run, so a history can be judged without any other file.
+ * Builds the first line of a history. That line has everything that the checks need to know about
+ * the run, so a history can be judged without any other file.
  */
 
 import { type Begin, HISTORY_VERSION } from '../../model/event.ts';
@@ -32,10 +32,7 @@ export const beginLineOf = (
   { plan, deployment, seed, origin, clock }: RunContext,
   { keys, nodes }: Pick<Begin, 'keys' | 'nodes'>,
 ): Begin => {
-  // `workload` is the lock or application under test. `story` has the scenario's settings and steps
-  // for these servers, and `story.workload` those of the competing processes.
   const { scenario, workload, topology, story, expectation, reference } = plan;
-  // How many servers must grant a lock, and which must be up for that.
   const { grants, needs } = ARRANGEMENTS[topology];
   // A program runs in a process of its own, whose pauses show only in its processor time. Not every
   // system lets us read that.
@@ -51,19 +48,14 @@ export const beginLineOf = (
     infra: infraOf(deployment),
     seed,
     keys,
-    // Every process or thread that asks for the lock, such as `c1` and `c1/2`.
     contenders: askerNames(story.workload),
     ...workload.traitsIn(plan),
-    // The history calls a pause a gap.
     ...(recordsAllPauses && { allGaps: true }),
-    // There is no fault, but the work takes longer than the lease.
     ...(isLongWork(story) && { longWork: true }),
     nodes,
     expectation,
-    // What the built-in lock of the same kind is expected to do.
     ...(reference && { reference }),
     thresholds: story.thresholds ?? [],
-    // What the run must have seen in order to count, such as a fault while the lock was held.
     coverage: story.coverage,
     origin,
     startedAt: clock.date().toISOString(),

@@ -1,8 +1,7 @@
 /**
  * Describes the servers of a run for its report, as in
- * `1 primary, 2 replicas, 3 sentinels, 14 links`. A link is a proxied network path, on which the
- * test can inject faults. If the scenario kills and restarts a Redis, the text also says whether
- * that Redis keeps its data on disk.
+ * `1 primary, 2 replicas, 3 sentinels, 14 links`. If the scenario kills and restarts a Redis, the
+ * text also says whether that Redis keeps its data on disk.
  */
 
 import { plural } from '../../model/phrases.ts';
@@ -22,7 +21,6 @@ export const clusterInWords = async (
   { topology, story }: Pick<RunPlan, 'topology' | 'story'>,
 ): Promise<string> => {
   const count = (role: NodeRole): string[] => {
-    // The role's name in the singular and the plural. A role without `words` is not listed.
     const { words } = roleDefinition(role);
     const { length } = cluster.withRole(role);
     return words && length > 0 ? [plural(length, ...words)] : [];

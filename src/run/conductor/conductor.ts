@@ -1,11 +1,9 @@
 /**
- * Conducts one run, from its plan to a finished history, which is the log of all its events.
+ * Conducts one run, from its plan to a finished history.
  *
- * The conductor opens a test bed: the servers, the contenders that compete for the lock, and the
- * proxy, a proxy that records their requests. It lets the workload (the lock, application or data
- * under test) get ready, plays the scenario's story (its steps and faults), stops the contenders,
- * and ends the history. Meanwhile it watches the test's own infrastructure, and aborts the run if
- * that fails. Judging the history is left to execute.ts.
+ * The conductor opens the test bed, lets the workload get ready, plays the story, stops the
+ * contenders, and ends the history. Meanwhile it watches the harness, and aborts the run if that
+ * fails.
  */
 
 import { setMaxListeners } from 'node:events';
@@ -62,7 +60,6 @@ export interface ConductorOptions extends Pick<StoryContext, 'isWanted'> {
   readonly plan: RunPlan;
   readonly compose: ComposeFile;
   readonly deployment: Deployment;
-  /** Prefix of the lock's keys. */
   readonly keyPrefix: string;
   readonly folder: RunFolder;
   readonly seed: string;
@@ -93,9 +90,8 @@ export class Conductor implements Disposable {
   readonly #history: RunHistory;
   readonly #phases: Phase[] = [];
   /**
-   * Aborts when a part of the test itself has failed: Toxiproxy, the proxy, or the ledger (the store
-   * of the test data that holders update). It also aborts when a program connects to a server
-   * directly, where no network fault can reach it.
+   * Aborts when a part of the test itself has failed: Toxiproxy, the proxy, or the ledger. It also
+   * aborts when a program connects to a server directly, where no network fault can reach it.
    */
   readonly #failure = new AbortController();
   #bed: Testbed | undefined;
@@ -104,7 +100,7 @@ export class Conductor implements Disposable {
 
   constructor(options: ConductorOptions) {
     this.#options = { ...options, signal: AbortSignal.any([options.signal, this.#failure.signal]) };
-    // Each contender's start listens to it. Node.js would warn of a leak at eleven.
+    // Each contender's start listens to this signal. Node.js would warn of a leak at eleven.
     setMaxListeners(0, this.#options.signal);
     const { folder, clock, plan, compose, deployment, progress, keyPrefix } = options;
     const { resource = 'orders' } = plan.story.workload;
@@ -137,7 +133,7 @@ export class Conductor implements Disposable {
   async run(runtime: Runtime): Promise<void> {
     this.#history.watch.onEvent((event) => {
       // The proxy reports when it is full, is overloaded or cannot parse the traffic. That ends the
-      // run if the test relies on those requests to tell when the application held its lock.
+      // run if the test relies on those queries to tell when the application held its lock.
       const hasLostHolds = isBlindness(event) && hidesHolds(event, this.#history.begin.witness);
       const hasLostTrials = event.type === 'tap-full' && this.#keys.proxied.recordsAll;
       if (hasLostHolds || hasLostTrials) {
@@ -205,8 +201,7 @@ export class Conductor implements Disposable {
   }
 
   /**
-   * Plays the story. The `stage` has the hooks through which its steps control the workload. There
-   * is none if the workload has already failed.
+   * Plays the story, unless the workload has already failed and gives no stage.
    * @returns the time at which the contenders began
    */
   async #play(workload: WorkloadRun, bed: Testbed, observer: Observer): Promise<Nanos> {
@@ -271,7 +266,6 @@ export class Conductor implements Disposable {
     if (failure !== undefined) throw new CrashError(`instance ${failure}`, contenders.lastLines);
   }
 
-  /** Reads the lock's keys from the servers at important events, and records what it finds. */
   #observeKeys(cluster: Cluster): Observer {
     const { deployment, clock } = this.#options;
     const { begin, writer, watch } = this.#history;
@@ -282,7 +276,6 @@ export class Conductor implements Disposable {
       watchesQueue: this.#keys.watchesQueue && deployment.usersServers?.kind !== 'external',
       writer,
       clock,
-      // Makes the history's listeners read the new line.
       wrote: () => watch.look(),
     });
     watch.onEvent((event) => observer.onEvent(event));
@@ -324,7 +317,7 @@ export class Conductor implements Disposable {
   }
 
   /**
-   * Keeps the lines that the run reads anyway, so that no snapshot has to parse them again. Call it
+   * Keeps the lines that the run reads anyway, so that no excerpt has to parse them again. Call it
    * before `run`.
    * @returns a function that gives the history so far
    */
@@ -338,7 +331,6 @@ export class Conductor implements Disposable {
     };
   }
 
-  /** When each step was triggered, injected, proved and healed. */
   get schedule(): Schedule['entries'] {
     return this.#history.schedule.entries;
   }
@@ -361,9 +353,9 @@ export class Conductor implements Disposable {
     const { story, topology, workload } = plan;
     const contenders = contenderNames(story.workload.contenders);
     // A user's program that exits is restarted, as a supervisor would do, if it had a reason to
-    // exit. It has one while it waits for the lock, and once a fault has begun. It also has one if
-    // the story makes its work outlast the lease, or injects faults at single requests (trials):
-    // the lease may then be over at the release, and redis-py raises an exception.
+    // exit. It has a reason while it waits for the lock, and once a fault has begun. It also has
+    // one if the story makes its work outlast the lease, or has trials: the lease may then be over
+    // at the release, and redis-py raises an exception.
     const mayEnd = (wasAcquiring: boolean): boolean =>
       wasAcquiring || this.#history.tally.faulted || isLongWork(story) || hasTrials(story);
     return Testbed.open({
@@ -423,7 +415,6 @@ export class Conductor implements Disposable {
     this.#history[Symbol.dispose]();
   }
 
-  /** Writes each server's log into the run folder. */
   async keepLogs(runtime: Runtime): Promise<void> {
     const { folder } = this.#options;
     for (const [name, log] of await runtime.logs()) {

@@ -1,5 +1,5 @@
 /**
- * Copies the logs of a run into a snapshot. An application that logs each query writes as much as
+ * Copies the logs of a run into an excerpt. An application that logs each query writes as much as
  * the history, so a long log keeps only its start and its latest part.
  */
 

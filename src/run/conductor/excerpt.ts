@@ -1,6 +1,6 @@
 /**
- * Chooses the lines of a history that a snapshot needs. A run may have played a thousand trials, of
- * which a snapshot is about a few.
+ * Chooses the lines of a history that an excerpt needs. A run may have played a thousand trials, of
+ * which an excerpt is about a few.
  */
 
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
@@ -52,7 +52,7 @@ const partsOf = (events: readonly HistoryEvent[], steps: readonly string[]): Par
   });
 };
 
-/** The requests that await their replies when a part begins, such as a worker's wait for a job. */
+/** The queries that await their replies when a part begins, such as a worker's wait for a job. */
 const waitingRequests = (
   events: readonly HistoryEvent[],
   parts: readonly Part[],

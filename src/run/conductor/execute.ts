@@ -1,10 +1,10 @@
 /**
  * Makes one run from start to end. Every command gets its runs through here.
  *
- * It creates the run's folder, lets the `Conductor` play the scenario's steps (its story) on real
- * servers, and judges the history (the run's event log) from its file alone. Then it removes the
- * servers and writes `result.json`. An error on the way does not lose the run: the history so far
- * is still judged, and the error becomes part of the result.
+ * It creates the run's folder, lets the `Conductor` play the story on real servers, and judges the
+ * history from its file alone. Then it removes the servers and writes `result.json`. An error on
+ * the way does not lose the run: the history so far is still judged, and the error becomes part of
+ * the result.
  */
 
 import { statSync } from 'node:fs';
@@ -123,14 +123,12 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
   using _watchdog = startWatchdog();
   using deadline = withDeadline(deadlineOf(plan.story, plan.workload), options.signal);
   const { signal } = deadline;
-  // The moment from which all times of this run count.
   const origin = newOrigin();
   const clock = clockFrom(origin);
   const newFolder = ({ scenario, workload }: RunPlan): RunFolder =>
     createRunFolder(base, clock, [scenario.name, inFileName(workload.name), seed]);
   const folder = newFolder(plan);
   const infra = infraOf(deployment);
-  // The recipe is the file `run.json`, from which `--replay` repeats the run.
   const recipe = {
     seed,
     infra,
@@ -247,7 +245,7 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
   const removalErrors: unknown[] = [];
   if (runtime && keepsServers) onKept(runtime);
   else if (runtime) await removeServers(runtime, progress).catch(addTo(removalErrors));
-  // The keys go last, because a delayed request may still write one until Toxiproxy has ended.
+  // The keys go last, because a delayed query may still write one until Toxiproxy has ended.
   await removeKeys(redisServersOf(deployment), conductor.allKeys).catch(addTo(removalErrors));
   const isRemoved = removalErrors.length === 0;
   const summary = keepsServers ? 'kept' : removalInWords(isRemoved);

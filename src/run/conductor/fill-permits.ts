@@ -1,8 +1,7 @@
 /**
- * Checks that a semaphore has lost no permit during a run. After the faults, each holder is kept in
- * its critical section for a while, by closing its exit gate, a checkpoint at which it waits for
- * the test. All permits should then be taken at once, and a further contender should be kept out.
- * The outcome goes into the history as a milestone, which the judge reads.
+ * Checks that a semaphore has lost no permit during a run. After the faults, each holder is
+ * detained for a while. All permits should then be taken at once, and a further contender should be
+ * kept out. The outcome goes into the history as a milestone, which the judge reads.
  */
 
 import { ALL_PERMITS } from '../../history/recovery.ts';
@@ -27,8 +26,8 @@ const PATIENCE: Millis = 10_000;
 interface FillOptions {
   readonly story: Story;
   /**
-   * The processes that compete for the semaphore. Undefined for programs that lock on their own
-   * schedule. Their holders cannot be kept inside, so their own work must fill the semaphore.
+   * Undefined for programs that lock on their own schedule. Their holders cannot be kept inside, so
+   * their own work must fill the semaphore.
    */
   readonly contenders: Contenders | undefined;
   readonly watch: Watch;
@@ -44,17 +43,13 @@ export const fillPermits = async ({
   signal,
 }: FillOptions): Promise<void> => {
   const { ttl } = story.workload;
-  // `turns` knows who is in the critical section right now, and `contract` has the number of
-  // permits.
   const { turns, contract } = watch.run;
-  // The askers are all threads that ask for a permit.
   const setExitGates = (state: 'open' | 'closed'): Promise<unknown> =>
     Promise.all(
       contenders?.askers.map((name) =>
         contenders.gate(name, 'exit', state, Math.min(LONGEST_STAY, STAY_SHARE * ttl)),
       ) ?? [],
     );
-  // Resolves to the first wanted event since `watch.mark()`, or to undefined after `limit`.
   const waitFor = (wanted: (event: HistoryEvent) => boolean, limit: Millis) =>
     unlessLate(watch.next(wanted, limit, signal), undefined, signal);
   // An acquire has ended while enough others were inside to keep its caller (`writer`) out.

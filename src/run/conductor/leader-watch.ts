@@ -34,7 +34,7 @@ const letLeadersMeet = async ({ history, stage, signal }: StoryContext): Promise
   await pause(time, signal);
 };
 
-/** Does nothing unless the run has such a leader. */
+/** Does nothing unless a living leader has been deposed. */
 export const watchDeposedLeaders = async (
   context: StoryContext,
   faults: Pick<InjectedFaults, 'heal'>,

@@ -1,8 +1,8 @@
 /**
- * Tells, while a run is still going, whether its processes (contenders) have really competed for
- * the lock. If nobody has asked while another was inside, the run proves nothing. So the run waits
- * a little longer at its end while contention is missing. The final decision is made later, from
- * the recorded events.
+ * Tells, while a run is still going, whether its contenders have really competed for the lock. If
+ * nobody has asked while another was inside, the run proves nothing. So the run waits a little
+ * longer at its end while contention is missing. The final decision is made later, from the
+ * recorded events.
  */
 
 import { RunPeriods } from '../../history/run-periods.ts';
@@ -27,10 +27,6 @@ export class LiveContention {
   /** The modes of a read-write lock that have not been granted yet. */
   readonly #unusedModes: Set<'shared' | 'exclusive'>;
 
-  /**
-   * Takes the first line of the run's event log. `contract` is what the lock promises, such as one
-   * job per period (`oncePer`). `work` is set for programs that lock on their own schedule.
-   */
   constructor({ lockPer, contract, work, startedAt = '' }: Partial<Begin> = {}) {
     this.#lateCopies =
       contract?.oncePer &&
@@ -39,10 +35,7 @@ export class LiveContention {
     this.#handovers = lockPer === 'key' ? new Handovers() : undefined;
   }
 
-  /**
-   * @param turns the run's attempts to get the lock, which must already include this event. `open`
-   *   has those that have not ended, and `inside` those now in the critical section.
-   */
+  /** @param turns must already include this event */
   observe(event: HistoryEvent, turns: Turns): void {
     this.#lateCopies?.see(event);
     if (event.type === 'exit') this.#handovers?.exited(event);

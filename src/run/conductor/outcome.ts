@@ -1,7 +1,7 @@
 /**
- * Builds the verdict and the exit code of a run's result. The checks (`Judged`) have looked only at
- * the history, the run's event log. This adds the errors that the run met, such as a server that
- * did not start, and makes sure that a run which was cut short never counts as a pass.
+ * Builds the verdict and the exit code of a run's result. The checks have looked only at the
+ * history. This adds the errors that the run met, such as a server that did not start, and makes
+ * sure that a run which was cut short never counts as a pass.
  */
 
 import type { Judged } from '../../judge/check-history.ts';
@@ -39,12 +39,10 @@ export const outcomeOf = (
 /** The fields of a result that the history alone decides. */
 export const judgedOutcome = (judged: Judged) =>
   ({
-    // `begin` is the history's first line, and `asked` the situation that the run tests.
     ...(judged.begin?.asked && { asked: judged.begin.asked }),
     ...(judged.subject && { subject: judged.subject }),
-    // `witness` tells a report what showed when an application held its lock. If the lock was not
-    // found on the servers, and the program does its own `work`, that was the program's file of
-    // events. A witness that the history names takes precedence.
+    // If a self-driven program's lock was not found on the servers, its events file was the
+    // witness. A witness that the history names takes precedence.
     ...(judged.begin?.notFound && judged.begin.work && { witness: 'events' as const }),
     ...(judged.begin?.witness && { witness: judged.begin.witness }),
     ...(judged.begin?.notFound && { lockNotFound: true as const }),

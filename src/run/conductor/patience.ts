@@ -31,16 +31,11 @@ export const checkPatiently = async (
   }
 };
 
-/**
- * The names of the test's own servers, which no fault may touch: the ledger, which stores the test
- * data, and the Toxiproxy of each network namespace, which injects network faults.
- */
 export const harnessOf = ({ namespaces }: ClusterPlan): string[] => [
   'ledger',
   ...namespaces.map(({ toxiproxy }) => toxiproxy.name),
 ];
 
-/** The names of all servers: the test's own, and those of the lock. */
 export const serversOf = (plan: ClusterPlan): string[] => [
   ...new Set([...harnessOf(plan), ...plan.nodes.map(({ name }) => name)]),
 ];

@@ -1,7 +1,6 @@
 /**
- * Saves pointless waits at the end of a run. If the events so far (the history) prove a bug that
- * blocks the lock, such as a queue entry that a live session keeps, more waiting would show nothing
- * new.
+ * Saves pointless waits at the end of a run. If the history so far proves a bug that blocks the
+ * lock, such as a queue entry that a live session keeps, more waiting would show nothing new.
  */
 
 import type { HistorySource } from '../../history/read-history.ts';
@@ -21,12 +20,9 @@ export const hasProvedStandstill = async (
   hasWaitedLong: boolean,
 ): Promise<boolean> => {
   const { checks } = await checkHistory(history);
-  // A finding `counts` unless something excuses it. Safety checks are about harm such as two
-  // holders at once, and not about a blocked lock.
   const blockages = checks.flatMap(({ findings }) =>
     findings.filter(({ check, counts }) => counts && !isSafetyCheck(check)),
   );
-  // A `breach` is a proved bug, and its `proof` lists the events that show it.
   return blockages.some(
     ({ breach }) =>
       breach?.proof.some(({ at }) => at >= since) &&

@@ -12,7 +12,7 @@ import type { Millis } from '../../model/time.ts';
 import type { Cluster } from '../../servers/cluster.ts';
 
 const INTERVAL: Millis = 20;
-/** How often the entry of a new waiter is looked for: its first request writes it. */
+/** How often the entry of a new waiter is looked for: its first query writes it. */
 const MOST_SEARCHES = 50;
 
 interface Waiter {

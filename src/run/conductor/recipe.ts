@@ -1,7 +1,7 @@
 /**
  * Writes and reads the recipe of a run, the file `run.json` in its folder. It has everything that
  * `--replay` needs: the scenario's steps as they were played, the seed, the lock with its options,
- * and the traits of the user's code, which the test found by trying it once before the runs.
+ * and the traits of the user's code.
  *
  * Folders of every released version must stay readable. So the stored names differ from today's in
  * places: `brought` is the user's own lock or service, and `manners` are its traits.
@@ -128,10 +128,7 @@ const source = z.union([
   }),
   z.object({ kind: z.literal('module'), file: z.string(), ...optionFields('source') }),
 ]);
-/**
- * Traits of a custom lock. Files of version 1 call them `manners`, and `jobDuration` is their
- * `work`.
- */
+/** The stored name of `jobDuration` is `work`. */
 const manners = z.object({
   word: z.string(),
   extends: z.boolean(),
@@ -241,9 +238,8 @@ const fromStored = ({
   }) as CustomLock;
 
 /**
- * The scenario, reduced to what was run. A scenario has a story (settings and steps) for each
- * arrangement of servers, and only one is kept. The expectations by kind of lock (`expectOf`) give
- * way to the one that applied.
+ * The scenario, reduced to the one story that was run. The expectations by kind of lock
+ * (`expectOf`) give way to the expectation that applied.
  */
 const asRun = ({ scenario, workload, topology, story, expectation }: RunPlan): Scenario => {
   const { name, sentence, story: description, sources } = scenario;

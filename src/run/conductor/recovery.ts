@@ -1,8 +1,7 @@
 /**
  * Waits for the lock to work again at the end of a run. Surviving a fault is not enough: once it is
  * healed, contenders must be granted the lock again, as often and as soon as the scenario's
- * `recovery` says. The outcome is written to the history (the run's event log), from which the
- * verdict is made later.
+ * `recovery` says. The outcome is written to the history, from which the verdict is made later.
  */
 
 import { isGrant } from '../../history/is-grant.ts';
@@ -37,12 +36,9 @@ export const orphanedSessionLimit = (begin: Begin): Millis => {
 };
 
 export interface RecoveryOptions {
-  /** How many `grants` must come `within` what time. `unhealed`: while the faults still last. */
   readonly recovery: Story['recovery'];
-  /** The first line of the history, which describes the lock. */
   readonly begin: Begin;
   readonly contenders: Pick<ContenderControl, 'recover'>;
-  /** Tells whether a contender has yet asked for the lock while another held it. */
   readonly contention: LiveContention;
   readonly overtime: Overtime;
   readonly watch: Watch;

@@ -104,7 +104,7 @@ export const awaitRepeatedStall = async (
     const to = clock.now();
     const knowsStall = [...knownBugs].some((name) => !isSafetyCheck(checkOf(name)));
     if (!knowsStall || run.turns.inside.length > 0 || nanosToMillis(to - from) < patience) continue;
-    // Each look judges the whole history, so they get rarer.
+    // Each look judges the whole history, so the looks get rarer.
     patience = 1.5 * nanosToMillis(to - from);
     const history = readFileSync(file, 'utf8');
     const bug = await knownBugBehind(

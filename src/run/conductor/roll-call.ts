@@ -3,16 +3,16 @@
  * work again. That the lock is granted again is not enough, because one worker may hang for ever
  * while the others hide it.
  *
- * Most instances answer by themselves. One that stays idle may be a standby, or may just have got
- * no job, so it gets an experiment:
+ * Most instances answer by themselves. An instance that stays idle may be a standby, or may just
+ * have got no job, so it gets an experiment:
  *
  * 1. The other instances are killed, and the survivor has the lock and all work to itself.
  * 2. If it stays idle for long, a fresh instance is started, does one piece of work, and is killed.
  *    This shows that there is work. It also restores what instances set up at their start, such as
  *    a schedule that a server has lost. The survivor then gets a second chance.
- * 3. If it is still idle, it is replaced by a fresh instance of the same name. That one must do
- *    more work than the survivor ever did, since jobs that each instance submits at its start would
- *    prove nothing.
+ * 3. If it is still idle, it is replaced by a fresh instance of the same name. The successor must
+ *    do more work than the survivor ever did, since jobs that each instance submits at its start
+ *    would prove nothing.
  *
  * This file only makes things happen. judge/duties/hung-instance.ts decides what they prove.
  */
@@ -76,7 +76,6 @@ export class RollCall {
   readonly #run: RunState;
   /** By instance: when its present process was started. */
   readonly #startedAt = new Map<string, Nanos>();
-  /** The instances that the experiment has killed. */
   readonly #killed: string[] = [];
 
   /** Must be created before the story begins. */

@@ -18,8 +18,8 @@ import type { Workload } from '../workload.ts';
 const START_AND_STOP_LIMIT: Millis = 120_000;
 
 /**
- * A trial is a step that runs a whole experiment, such as one fault at one request. This is less
- * than the sum of its waits' limits, because the first wait that times out ends the steps.
+ * This is less than the sum of the limits of a trial's waits, because the first wait that times out
+ * ends the steps.
  */
 const TRIAL_LIMIT: Millis = 90_000;
 /** How many leases a trial may wait for, in addition to its limit. */
@@ -27,10 +27,7 @@ const TRIAL_LEASES = 20;
 /** A trial that probes the lock's behaviour repeats its experiment up to this often. */
 const PROBE_ROUNDS = 4;
 
-/**
- * The longest deliberate delay of a trigger: a fixed time, a random time, or a pause after the
- * previous step. `inMillis` turns the word `ttl` into the length of the lease.
- */
+/** The longest deliberate delay of a trigger. */
 const delayOf = (when: Trigger, ttl: Millis): Millis => {
   if (when.on === 'time') return when.at;
   if (when.on === 'chance') return when.between[1];
@@ -46,7 +43,6 @@ const longestTrial = ({ lasts, probe }: Trial, ttl: Millis): Millis => {
 
 /** The wait for the trigger and the proof of the fault may each take the step's limit. */
 const longestStep = (step: Step, ttl: Millis): Millis => {
-  // `atLatest`, if set, replaces `limit` as the longest wait for the trigger.
   const { when, limit = DEFAULT_LIMIT, atLatest = limit } = step;
   const faultTime = 'inject' in step && step.for !== undefined ? inMillis(step.for, ttl) : 0;
   const trialTime = 'trial' in step ? longestTrial(step.trial, ttl) : 0;

@@ -1,10 +1,7 @@
 /**
- * The history file (the event log) of one run. Several writers append to it: the contenders, the
- * proxy (`tap`), the fault injector (`nemesis`), and the code that leads the run (`conductor`).
- *
- * This class writes as the conductor. It adds the first line, which describes
- * the run, and the last, which says how many lines each writer wrote. With those counts the judge
- * can tell a complete history from a damaged one.
+ * Writes the conductor's lines of a history. The first line describes the run, and the last says
+ * how many lines each writer wrote. With those counts the judge can tell a complete history from a
+ * damaged one.
  */
 
 import type { HistoryWriter } from '../../history/writer.ts';
@@ -18,9 +15,7 @@ import { Tally } from './tally.ts';
 export class RunHistory extends LiveHistory {
   readonly begin: Begin;
   readonly nemesisWriter: HistoryWriter;
-  /** Counts lines, grants and faults. */
   readonly tally: Tally;
-  /** Notes when each step was triggered, and when its fault was injected and healed. */
   readonly schedule = new Schedule();
 
   constructor(options: LiveHistoryOptions, progress: RunProgress, begin: Begin) {
@@ -34,8 +29,8 @@ export class RunHistory extends LiveHistory {
   }
 
   /**
-   * Writes the last line. `counted`: the number of lines that each contender reports. For one that
-   * has died, the lines in the file count.
+   * Writes the last line. For a contender that has died, the lines in the file are counted.
+   * @param reportedCounts the number of lines that each contender reports
    */
   end(counted: ReadonlyMap<string, number>, proxyLines: number): void {
     this.finish(); // copies the writers' last lines

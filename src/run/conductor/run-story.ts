@@ -1,8 +1,6 @@
 /**
- * Runs the steps of a scenario (its `story` for these servers) while the contenders compete for the
- * lock. The fault injector, `Nemesis`, goes through the steps and injects their faults. Then every
- * fault is healed, even after an error, and the lock must be seen to work again. That last part is
- * called the recovery, and is in recovery-phase.ts.
+ * Lets the nemesis play a story while the contenders compete for the lock. Then every fault is
+ * healed, even after an error, and the recovery follows.
  */
 
 import { randomFrom } from '../../model/random.ts';
@@ -25,7 +23,6 @@ const STOP_ATTEMPTS_LIMIT: Millis = 1_000;
 export const runStory = async (context: StoryContext): Promise<Nanos> => {
   const { story, stage, history, contenders, clock, seed, progress, afterStory } = context;
   const { begin, watch } = history;
-  // `watch` follows the history file, and is told to read each line that is written.
   const log = new NemesisLog(history.nemesisWriter, clock, () => watch.look());
   const injectedFaults = new InjectedFaults(log);
   const recovery = new RecoveryPhase(context, log, injectedFaults);

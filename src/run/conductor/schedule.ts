@@ -20,8 +20,6 @@ export class Schedule {
   readonly #entries = new Map<string, ScheduleEntry>();
 
   observe(event: HistoryEvent): void {
-    // A `milestone` reports a step's progress apart from its fault, such as `triggered` or
-    // `missed`.
     if (event.type !== 'fault' && event.type !== 'milestone') return;
     const entry = this.#entries.get(event.step) ?? { step: event.step, at: {} };
     this.#entries.set(event.step, entry);

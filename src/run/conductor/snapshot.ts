@@ -3,8 +3,8 @@
  * plays many experiments on the same processes. When one of them fails, the user needs a run folder
  * at once, which `report`, `check` and `run --replay` can open.
  *
- * A *snapshot* is such a folder. Its history is an excerpt, whose `end` line says which steps it is
- * about, and how many lines were left out.
+ * An excerpt is such a folder. The `end` line of its history says which steps it is about, and how
+ * many lines were left out.
  */
 
 import type { End, HistoryEvent } from '../../model/event.ts';
@@ -24,7 +24,7 @@ export type TakeSnapshot = (replayPlan: RunPlan, subject: SnapshotSubject) => Pr
 const CONDUCTOR = 'conductor';
 
 /**
- * The text of a snapshot's history. Each `seq` is lowered by the number of its writer's lines that
+ * The text of an excerpt's history. Each `seq` is lowered by the number of its writer's lines that
  * were left out before it, so a line that was really lost still leaves a gap.
  */
 export const endedHistory = (events: readonly HistoryEvent[], subject: SnapshotSubject): string => {

@@ -16,13 +16,9 @@ export interface StoryContext {
   readonly key: string;
   readonly cluster: Cluster;
   readonly contenders: Contenders;
-  /** Controls the proxy that records the contenders' requests, and can hold one back. */
   readonly proxy: ProxyControl;
   readonly history: RunHistory;
-  /**
-   * Overrides and hooks for the kind of program under test, such as a whole application. If it has
-   * a key or contenders, they replace those above.
-   */
+  /** If the stage has a key or contenders, they replace those above. */
   readonly stage: Stage;
   readonly clock: Clock;
   readonly seed: string;

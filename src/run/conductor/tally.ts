@@ -20,10 +20,7 @@ export class Tally {
   readonly lines = new Map<string, number>();
   /** Each step's `inject` line. */
   readonly #injected = new Map<string, EventOf<'fault'>>();
-  /**
-   * A fault is `proved` once a check has shown that it took effect. `nanos` is the sum of the times
-   * from injection to proof.
-   */
+  /** `nanos` is the sum of the times from injection to proof. */
   readonly #faults = { injected: 0, proved: 0, healed: 0, nanos: 0 };
   grants = 0;
 

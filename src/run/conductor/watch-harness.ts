@@ -1,6 +1,5 @@
 /**
- * Checks every second that the test's own infrastructure still works: Toxiproxy, and the ledger,
- * which is the resource that holders write to. Once either has failed, the run says nothing about
+ * Checks every second that the harness still works. Once it has failed, the run says nothing about
  * the lock.
  */
 
@@ -8,7 +7,7 @@ import type { Millis } from '../../model/time.ts';
 
 const LOOK_EVERY: Millis = 1_000;
 
-/** Calls `lost` once, with the error of `check`. Ends when disposed of. */
+/** Calls `onFailure` once, with the error of `check`. Ends when disposed of. */
 export const watchHarness = (
   check: () => Promise<void>,
   lost: (cause: unknown) => void,

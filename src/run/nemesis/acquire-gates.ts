@@ -1,8 +1,7 @@
 /**
- * Decides which contenders may ask for the lock. Each contender passes an acquire gate before every
- * attempt, and waits there while the gate is closed. A scenario closes gates with the step `keep`,
- * and opens them with `let`. This class remembers those choices, and follows the history to know
- * who is waiting at a gate.
+ * Decides which contenders may ask for the lock. A scenario closes acquire gates with the step
+ * `keep`, and opens them with `let`. This class remembers those choices, and follows the history to
+ * know who is waiting at a gate.
  */
 
 import type { HistoryEvent } from '../../model/event.ts';
@@ -13,7 +12,6 @@ export class AcquireGates {
   readonly #closed: Set<string>;
   readonly #waiting = new Set<string>();
 
-  /** @param initiallyClosed the contenders that begin behind a closed gate */
   constructor(contenders: ContenderControl, initiallyClosed: readonly string[]) {
     this.#contenders = contenders;
     this.#closed = new Set(initiallyClosed);

@@ -1,8 +1,7 @@
 /**
  * Finds contenders that escape a network fault. Contenders are meant to reach each server through a
- * link, which is a Toxiproxy proxy, and network faults act on those links. But some clients ask a
- * cluster for its members, and then connect to them directly. The fault does not hit such a client,
- * so no verdict of the run could be trusted.
+ * link, where such faults act. But some clients ask a cluster for its members, and then connect to
+ * them directly. The fault does not hit such a client, so no verdict of the run could be trusted.
  *
  * While a fault on a link is active, this looks at the contenders' open connections. If one leads
  * directly to a server, it records the fault as unproved and ends the run.

@@ -5,9 +5,6 @@
  *
  * For example, with three permits, c1 enters, and two companions fill the semaphore. If c2 then
  * enters too, there are four holders, and the semaphore has failed.
- *
- * Companions are steered by two gates, at which the test can make a contender wait: one before it
- * acquires, and one before it exits the critical section.
  */
 
 import type { HistoryEvent } from '../../model/event.ts';
@@ -62,7 +59,7 @@ export class Companions {
   }
 
   /**
-   * A holder that exits normally is forgotten at once, so one that is known but not inside has
+   * A holder that exits normally is forgotten at once, so a holder that is known but not inside has
    * died.
    */
   get #isHolderDead(): boolean {
@@ -78,7 +75,7 @@ export class Companions {
     const isAnswer = (event: HistoryEvent): boolean =>
       event.type === 'enter' || (event.type === 'fail' && event.f === 'acquire');
     if (this.#isHolderDead) {
-      watch.mark(); // only later events count
+      watch.mark();
       await unlessLate(watch.next(isAnswer, ANSWER_LIMIT, signal), undefined, signal);
     }
     await this.#dismiss();

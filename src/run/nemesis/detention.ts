@@ -1,13 +1,11 @@
 /**
- * Detains a holder, which means keeping it in its critical section, so that a fault hits a lock
- * that is in use. Every holder passes an exit gate before it leaves, and waits while that gate is
- * closed.
+ * Detains a holder at its exit gate, so that a fault hits a lock that is in use.
  *
  * A hold may last only milliseconds, so it would be too late to close the gate once the holder has
  * entered. Instead, the exit gates of all candidates close in advance. When one of them has
  * triggered the step, the gates of the others open again.
  *
- * For each step of a scenario, the fault injector calls `prepare`, then `stopClosingGates` once the
+ * For each step of a scenario, the nemesis calls `prepare`, then `stopClosingGates` once the
  * trigger has come or was missed, and then `detain` if it came.
  */
 
@@ -46,16 +44,14 @@ export interface Detainer
 
 export class Detention {
   readonly #options: DetentionOptions;
-  /** Decides when a detained holder may leave, and whether another contender has challenged it. */
   readonly #holdObserver: HoldObserver;
-  /** Contenders that only fill a semaphore. The class `Companions` controls their exit gates. */
+  /** The class `Companions` controls the exit gates of these contenders. */
   readonly #companions: readonly string[];
   /**
    * Contenders that already held the lock when `prepare` was called for a step that waits for an
    * `enter`. Their present hold cannot trigger the step, so their exit gates close only after it.
    */
   #previousHolders: { readonly names: Set<string>; readonly atMost: Millis } | undefined;
-  /** Resolves when the detained holder has been released. */
   #released: Promise<void> = Promise.resolve();
 
   constructor(options: DetentionOptions, workload: ContenderSettings) {
@@ -97,12 +93,10 @@ export class Detention {
     return this.#open(this.#candidatesOf(step));
   }
 
-  /** All contenders and their threads that ask for the lock, except the companions. */
   get #askers(): readonly string[] {
     return this.#options.contenders.askers.filter((name) => !this.#companions.includes(name));
   }
 
-  /** Who can trigger the step: the contender that it names with `by`, or else anybody. */
   #candidatesOf({ when, detain }: Step): readonly string[] {
     if (!detain || when.on !== 'event') return [];
     return when.by === undefined ? this.#askers : [when.by];
@@ -147,7 +141,7 @@ export class Detention {
   watchHolder(step: string, holder: string): () => void {
     const endedBeforeFault = this.#holdObserver.endedBeforeFault(holder);
     return () => {
-      this.#options.watch.look(); // reads the newest events
+      this.#options.watch.look();
       this.#reportIfUntested(step, endedBeforeFault());
     };
   }

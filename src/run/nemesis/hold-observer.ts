@@ -1,7 +1,5 @@
 /**
- * Decides when a detained holder may leave, and whether its hold (its time in the critical section)
- * has tested the lock. The test detains a holder by closing the gate at the exit of its critical
- * section.
+ * Decides when a detained holder may leave, and whether its hold has tested the lock.
  *
  * A hold has tested the lock if, after the fault, another contender either entered too or got a
  * server's answer to its acquire. If the holder's gate opens before that, nobody has challenged it,
@@ -43,7 +41,7 @@ export class HoldObserver {
   /** For each detained contender, the hold in which it was detained. */
   readonly #detained = new Map<string, ObservedHold | undefined>();
   /**
-   * Contenders that have sent an acquire since the last fault on servers: an earlier request may be
+   * Contenders that have sent an acquire since the last fault on servers: an earlier query may be
    * answered by a server that is now gone. Undefined before the first fault.
    */
   #askedSinceFault: Set<string> | undefined;
@@ -54,7 +52,6 @@ export class HoldObserver {
    */
   readonly #outOfAttempts = new Set<string>();
 
-  /** What the lock promises, such as the number of holders that it admits. */
   readonly #contract: Contract;
   /**
    * The lock is a semaphore or a read-write lock, so others may rightly be inside beside a holder.
@@ -69,8 +66,8 @@ export class HoldObserver {
   }
 
   /**
-   * Must be called with every event of the history, in order. `turns`, the record of who is asking
-   * for the lock and who holds it, must already include that event.
+   * Must be called with every event of the history, in order. `turns` must already include that
+   * event.
    */
   see(event: HistoryEvent, turns: Turns): void {
     switch (event.type) {
@@ -135,7 +132,7 @@ export class HoldObserver {
       if (state === 'passed') this.#end(writer, early ? 'left' : 'released');
       return;
     }
-    // The other gate comes before an acquire. A contender waits there after its last attempt.
+    // A contender waits at its acquire gate after its last attempt.
     const maxAttempts = this.#settings.roles?.[writer]?.attempts ?? Number.POSITIVE_INFINITY;
     if (state === 'waiting' && (this.#attempts.get(writer) ?? 0) >= maxAttempts) {
       this.#outOfAttempts.add(writer);
@@ -205,10 +202,7 @@ export class HoldObserver {
     return hold.end !== undefined || includesAwaited(hold.exits, until) || this.#allOthersFinished;
   }
 
-  /**
-   * Whether all but the holder are out of attempts. Companions, which only fill a semaphore's other
-   * permits, do not count.
-   */
+  /** Whether all askers but the holder and the companions are out of attempts. */
   get #allOthersFinished(): boolean {
     return (
       this.#outOfAttempts.size ===
@@ -226,7 +220,7 @@ export class HoldObserver {
       hold?.end === 'released' ? `${holder} had left before the fault landed` : undefined;
   }
 
-  /** Why the detention tested nothing, in words; undefined if it did. */
+  /** Why the detention tested nothing. Undefined if it tested the lock. */
   whyUntested(holder: string, until: DetainedUntil): string | undefined {
     const hold = this.#holdOf(holder);
     // If all others have used up their attempts, the checks judge what those showed.

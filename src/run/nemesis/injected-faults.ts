@@ -1,7 +1,7 @@
 /**
  * Keeps the list of faults that a run has injected and not yet healed. It heals them in reverse
- * order, checks that each healing has worked (its proof), and records both in the run's history.
- * Each healing has a deadline of its own, so that it still happens after the run was interrupted.
+ * order, proves each healing, and records both in the run's history. Each healing has a deadline of
+ * its own, so that it still happens after the run was interrupted.
  */
 
 import { within } from '../../model/deadline.ts';

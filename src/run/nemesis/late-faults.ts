@@ -12,10 +12,8 @@ import { type Nanos, nanosToMillis } from '../../model/time.ts';
 
 /**
  * The delay counts from the event that triggered the step. If that is an `enter` into the critical
- * section, it counts from the holder's request for the lock instead, because a server may have
+ * section, it counts from the start of the holder's acquire instead, because a server may have
  * granted the lock long before.
- * @param turns every attempt of the run, from its request to its release; `held` has those that got
- *   the lock
  * @returns the explanation for the user, or undefined if the fault was in time
  */
 export const whyLate = (

@@ -1,7 +1,6 @@
 /**
- * Writes the lines of the nemesis, which injects a run's faults, into the history. A fault gets a
- * line for each of its phases: inject, proved, heal and healed. A milestone records the progress of
- * a step, for example that it was triggered, or that its trigger never came.
+ * Writes the lines of the nemesis into the history: the milestones of each step, and a line for
+ * each phase of a fault.
  */
 
 import type { AimedFault, Proof } from '../../faults/fault.ts';
@@ -10,7 +9,6 @@ import type { Body, FaultLine, FaultPhase, Milestone, RollCallLine } from '../..
 import type { Clock, Millis } from '../../model/time.ts';
 import type { RoundKind } from '../../model/trial.ts';
 
-/** A fault with the step that injected it. */
 export interface InjectedFault {
   readonly step: string;
   readonly kind: string;

@@ -1,13 +1,7 @@
 /**
- * The fault injector ("nemesis" is Jepsen's word). It runs the steps of a scenario, which are in
- * `story`, one after the other. Each step waits for its trigger, and then acts: it injects a fault,
- * heals some, waits for a new primary, runs a scripted experiment (a trial), or opens and closes
- * the gates at which contenders wait. A fault must be proved to have taken effect before the next
- * step.
- *
- * For example, a step of `failover` waits until a contender enters, and kills the primary. It also
- * detains that holder, which means keeping it in its critical section, so that the fault hits a
- * lock that is in use.
+ * The nemesis (the word is Jepsen's) plays the steps of a story, one after the other. Each step
+ * waits for its trigger, and then acts: it injects a fault, heals some, waits for a new primary,
+ * runs a trial, or opens and closes gates. A fault must be proved before the next step.
  *
  * A step is armed before it begins. From then on events count towards its trigger, so that none is
  * missed between two steps.
@@ -68,25 +62,19 @@ type HealStep = Extract<Step, { readonly heal: unknown }>;
 
 export interface NemesisOptions {
   readonly story: Story;
-  /** The first line of the run's history, which describes the lock. */
   readonly begin: Begin;
   /** The lock's key. */
   readonly key: string;
   readonly cluster: Cluster;
   readonly contenders: ContenderControl;
-  /** Controls the proxy that records the contenders' requests, and can hold one back. */
   readonly proxy: ProxyControl;
-  /** Follows the events of the history, and waits for them. */
   readonly watch: Watch;
-  /** Keeps holders in their critical section. By default, gates at its exit do that. */
+  /** By default, exit gates detain the holders. */
   readonly detainer?: Detainer;
-  /** Makes a holder's work fail, for the fault `fail-work`. */
   readonly failWork?: FailWork | undefined;
-  /** Creates the object that runs the `trial` steps, which depends on what is under test. */
   readonly trialsOf: (options: TrialsOptions) => TrialRunner;
   readonly log: NemesisLog;
   readonly injectedFaults: InjectedFaults;
-  /** Extends a wait for the lock that has timed out. */
   readonly overtime: Overtime;
   readonly clock: Clock;
   /** Draws from the run's seed. */
@@ -117,7 +105,7 @@ const needsGrant = ({ when, atLatest, refusable, leftOut }: Step): boolean => {
   return followsGrant && !hasOtherOutcome;
 };
 
-/** A failure with `waits` is none, because that acquire goes on waiting inside the lock. */
+/** A `fail` with `waits` is no refusal, because that acquire goes on waiting inside the lock. */
 const isRefusal = (event: HistoryEvent): boolean =>
   event.type === 'fail' && event.f === 'acquire' && !event.waits;
 
@@ -127,7 +115,6 @@ export class Nemesis {
   readonly #promotions: Promotions;
   readonly #detention: Detainer;
   readonly #trials: TrialRunner | undefined;
-  /** Extra contenders that take a semaphore's other permits, so that it behaves like a mutex. */
   readonly #companions: Companions;
   /** The healings of faults with a duration (`for`). */
   readonly #selfHealing: Promise<boolean>[] = [];
@@ -137,7 +124,6 @@ export class Nemesis {
   #heldKey: string | undefined;
   /** The exits of contenders that have left by themselves, and have no further attempt. */
   readonly #earlyExits: HistoryEvent[] = [];
-  /** Lets several faults act on one target at once, and be healed in any order. */
   readonly #activeEffects = new ActiveEffects();
   /** Acquires that failed since the step was armed, or since the last grant. */
   #refusals = 0;
@@ -256,7 +242,6 @@ export class Nemesis {
       signal,
       failWork: this.#options.failWork,
       holder: this.#triggeredBy,
-      // The servers that voted for the contender's latest grant.
       votesOf: (contender) =>
         grantingNodes(
           watch.run.holds.grants.findLast((grant) => grant.contender === contender) ?? {
@@ -314,7 +299,6 @@ export class Nemesis {
       atGate: this.#acquireGates.waiting,
     };
     const entersBefore = this.#enters;
-    // `presentHolder` lets a holder that is already inside trigger the step, without a new event.
     const trigger =
       this.#detention.presentHolder?.(step) ?? (await this.#waitForTrigger(step, context));
     this.#detention.stopClosingGates?.();
@@ -388,7 +372,7 @@ export class Nemesis {
     return { kind: 'missed' };
   }
 
-  /** In words, if the step's trigger has not come because the lock let nobody in. */
+  /** Describes the refusal, if the step's trigger has not come because the lock let nobody in. */
   #refusalIn({ refusable, atLatest }: Step): string | undefined {
     if (!refusable) return undefined;
     if (this.#refusals >= REFUSALS) return `the lock refused everybody ${this.#refusals} times`;
@@ -488,8 +472,8 @@ export class Nemesis {
       meantFor === undefined ? undefined : inMillis(meantFor, story.workload.ttl),
     );
     progress(fault.words);
-    // A fault on servers tests the lock from its first moment, one on the holder only once it has
-    // taken effect.
+    // A fault on servers tests the lock from its first moment. A fault on the holder does so only
+    // once it has taken effect.
     const hitsHolder = this.#triggeredBy !== undefined && fault.targets.includes(this.#triggeredBy);
     if (!hitsHolder) checkHolderIsInside();
     const injecting = fault.inject();

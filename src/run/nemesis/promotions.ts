@@ -35,13 +35,13 @@ export class Promotions {
   }
 
   /**
-   * @returns false if it did not come in time; the history then says why, if the servers show it
+   * @returns false if the change did not come in time; the history then says why, if the servers
+   * show it
    */
   async waitFor(step: string, what: 'promotion' | 'demotion', limit: Millis): Promise<boolean> {
     const { log, signal, progress } = this.#options;
     progress(`waiting for ${what}`);
     const poll = what === 'promotion' ? this.#pollForNewPrimary() : this.#pollForDemotedPrimary();
-    // Polls until a server is named. After `limit`, the result is undefined.
     const node = await unlessLate(
       until(limit, what, poll, signal, SUCCESSION_INTERVAL),
       undefined,
@@ -83,7 +83,7 @@ export class Promotions {
   }
 }
 
-/** By the word that this kind of server uses for the role. */
+/** By the word that this kind of server uses for its primary. */
 const MISSED_TEXT = {
   primary: {
     promotion: 'no replica was promoted',

@@ -1,8 +1,6 @@
 /**
- * A trial is a step of a scenario that directs the competing processes (contenders) through one
- * experiment, such as "delay the second request of an acquire, and let another contender try
- * meanwhile". Tests of a lock, of an application and of its data each implement `TrialRunner`. The
- * fault injector passes such steps to it, and injects the faults that it asks for.
+ * The interface between the nemesis and the trials of a workload. The nemesis passes each `trial`
+ * step to the runner, and injects the faults that the runner asks for.
  */
 
 import type { AimableFault } from '../../faults/fault.ts';
@@ -17,16 +15,12 @@ import type { NemesisLog } from './nemesis-log.ts';
 import type { Overtime } from './overtime.ts';
 
 export interface TrialsOptions {
-  /** The first line of the history (the run's event log), which describes the lock. */
   readonly begin: Begin;
   readonly settings: ContenderSettings;
   readonly contenders: ContenderControl;
-  /** Controls the proxy that records the contenders' requests, and can hold one back. */
   readonly proxy: ProxyControl;
-  /** Follows the events of the history, and waits for them. */
   readonly watch: Watch;
   readonly log: NemesisLog;
-  /** Extends a wait for the lock that has timed out. */
   readonly overtime: Overtime;
   readonly clock: Clock;
   readonly signal: AbortSignal;

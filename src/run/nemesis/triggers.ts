@@ -1,7 +1,7 @@
 /**
- * Waits for the trigger of a step, which is the `when` of a scenario. A trigger is an event in the
- * history (`{ on: 'event', type: 'enter' }`), a state of the lock's key on the servers, a time, or
- * the moment when all contenders are idle.
+ * Waits for the trigger of a step. A trigger is an event in the history
+ * (`{ on: 'event', type: 'enter' }`), a state of the lock's key on the servers, a time, or the
+ * moment when all contenders are idle.
  */
 
 import type { FaultContext } from '../../faults/fault.ts';
@@ -23,20 +23,19 @@ export interface TriggerContext extends FaultContext {
   readonly key: string;
   /** The key of the event that last triggered a step. */
   readonly heldKey: string | undefined;
-  /** Everybody that asks for the lock: contenders, and their threads such as `c1/2`. */
   readonly askers?: readonly string[];
   /** When the workload started. */
   readonly start: Nanos;
   /** Absent unless the work is due once in each period. */
   readonly periods?: RunPeriods | undefined;
-  /** Contenders that wait at their acquire gate, where the test can stop them before an attempt. */
+  /** The contenders that wait at their acquire gate. */
   readonly atGate: ReadonlySet<string>;
   /**
    * The `exit` lines of contenders that have only one attempt, and have already left by themselves.
    * A step that waits for such an exit would otherwise wait in vain.
    */
   readonly earlyExits?: readonly HistoryEvent[];
-  /** Whether the awaited event cannot come after this one, with which the wait then ends. */
+  /** Whether this event shows that the awaited event can no longer come. The wait then ends. */
   readonly rulesOutTrigger?: (event: HistoryEvent) => boolean;
 }
 
@@ -61,8 +60,8 @@ const OUTCOMES: readonly HistoryEvent['type'][] = ['ok', 'fail', 'info'];
 type EventTrigger = Extract<Trigger, { on: 'event' }>;
 
 /**
- * Lines of the recording proxy (`PROXY`) never trigger a step. Nor does a pause (`gap`) of a program
- * that a contender has started, as opposed to a pause of the contender itself.
+ * Lines of the proxy never trigger a step. Nor does a pause (`gap`) of a program that a contender
+ * has started, as opposed to a pause of the contender itself.
  */
 const hasType = (event: HistoryEvent, type: EventTrigger['type']): boolean => {
   if (event.writer === PROXY || (event.type === 'gap' && event.program)) return false;
@@ -78,9 +77,7 @@ const askerOf = (event: HistoryEvent, { askers }: TriggerContext): string => {
   return askers?.includes(name) ? name : processOf(name);
 };
 
-/** Whether the event is one of those that the trigger describes. */
 const isMatch = (event: HistoryEvent, trigger: EventTrigger, context: TriggerContext): boolean => {
-  // `f` is the operation, such as acquire or release. Only some events have one.
   const { type, by, key, held, f = 'acquire' } = trigger;
   if (!hasType(event, type)) return false;
   const asker = askerOf(event, context);
@@ -93,7 +90,7 @@ const isMatch = (event: HistoryEvent, trigger: EventTrigger, context: TriggerCon
 
 /**
  * Closes all acquire gates, and resolves when every contender waits there: then nobody holds the
- * lock, and no request is under way.
+ * lock, and no query is under way.
  */
 const gatherAtAcquireGate = async (
   { contenders, watch, signal, atGate }: TriggerContext,

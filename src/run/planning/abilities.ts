@@ -1,8 +1,8 @@
 /**
- * Checks that the servers can do what the faults of a scenario (its `story` for those servers)
- * need, and explains it to the user if they cannot. For example, cutting replication needs the
- * ability `replication`, which a single Redis lacks. Each fault lists the abilities that it needs,
- * and model/topology.ts says which servers have them.
+ * Checks that the servers can do what the faults of a story need, and explains it to the user if
+ * they cannot. For example, cutting replication needs the ability `replication`, which a single
+ * Redis lacks. Each fault lists the abilities that it needs, and model/topology.ts says which
+ * servers have them.
  */
 
 import { checkFault } from '../../faults/catalogue.ts';

@@ -1,8 +1,7 @@
 /**
- * Derives from the plan of a run which servers and which links it needs from the compose file. A
- * link is a Toxiproxy proxy in front of a server. Contenders share their links, unless a fault must
- * hit only one of them. This file also checks that the scenario's steps name only servers that
- * exist.
+ * Derives from the plan of a run which servers and which links it needs from the compose file.
+ * Contenders share their links, unless a fault must hit only one of them. This file also checks
+ * that the scenario's steps name only servers that exist.
  */
 
 import { UsageError } from '../../model/errors.ts';
@@ -34,12 +33,13 @@ export const clusterRequirements = ({ topology, story, needs }: RunPlan): Cluste
     others: needs.contenders.length < story.workload.contenders,
   },
   ...(story.servers && { servers: story.servers }),
-  outages: needs.outages, // whether a fault takes links down
-  processControls: needs.processControls, // whether one steps a server's clock or slows its disk
+  outages: needs.outages,
+  processControls: needs.processControls,
 });
 
 /**
- * @throws UsageError if the compose file lacks a role, or a step names a server that does not exist
+ * @throws UsageError if the compose file lacks a kind of node, or a step names a server that does
+ * not exist
  *   or does not fit its fault
  */
 export const checkNodes = (plan: RunPlan, compose: ComposeFile): void => {

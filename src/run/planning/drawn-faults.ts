@@ -18,7 +18,6 @@ export const withDrawnFaults = (story: Story, seed: string): Story => {
     const healAfter = Math.round(draw(random, randomFaults.for));
     const name = `random-${index + 1}`;
     return [
-      // Every step needs an action. An empty `let` does nothing, so this step only waits.
       { name: `${name}-wait`, when: { on: 'previous', plus: wait }, let: [] },
       // A fault without a holder tests nothing. So the next holder is kept in its critical section
       // until the fault has taken effect, but for less than its lease.

@@ -1,8 +1,8 @@
 /**
- * Expands a scenario's steps (its `story`) if it has `inTurn: true`, which repeats them for each of
- * the user's servers. With the servers a and b, the step `crash` becomes `crash-a` and `crash-b`.
- * In a fault's `nodes`, the words "this server" and "the others" are replaced by names. The result
- * has only ordinary steps, so it can be printed, stored and replayed.
+ * Expands a story with `inTurn: true`, whose steps are repeated for each of the user's servers.
+ * With the servers a and b, the step `crash` becomes `crash-a` and `crash-b`. In a fault's `nodes`,
+ * the words "this server" and "the others" are replaced by names. The result has only ordinary
+ * steps, so it can be printed, stored and replayed.
  */
 
 import type { NodeSelector, Step, Story } from '../../model/scenario.ts';
@@ -31,8 +31,7 @@ const stepIn = (step: Step, server: string, servers: readonly string[]): Step =>
 
 export const withTurns = ({ inTurn, ...story }: Story, servers: readonly string[]): Story => {
   if (!inTurn) return story;
-  // Says which faults must hit a held lock: all, none, or those of a list of steps. Such a list
-  // must get the new names too.
+  // If the coverage lists steps, that list must get the new names too.
   const { faultsMeetLiveLock: required } = story.coverage;
   return {
     ...story,

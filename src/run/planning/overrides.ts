@@ -1,7 +1,7 @@
 /**
- * Options on the command line, such as `--contenders 5` or `--ttl 3000`, override the settings in a
- * scenario's `story`, its part for one kind of servers. This file has their type, applies some of
- * them, and refuses values with which the story cannot run.
+ * Options on the command line, such as `--contenders 5` or `--ttl 3000`, override the settings of a
+ * story. This file has their type, applies some of them, and refuses values with which the story
+ * cannot run.
  */
 
 import type { Contract } from '../../model/contract.ts';
@@ -26,7 +26,6 @@ export interface Overrides {
   readonly ttl?: Millis;
   /** How long each holder works. */
   readonly holdTime?: Millis;
-  /** What the lock promises if it is not a plain mutex, such as a number of permits. */
   readonly contract?: Contract;
   readonly lockOptions: LockOptions;
   readonly expect?: Expectation;

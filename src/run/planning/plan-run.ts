@@ -1,7 +1,6 @@
 /**
- * Makes the plan of one run before any server starts. The workload (the lock or application under
- * test) adapts the scenario to itself, and this file adds what the faults of the resulting steps
- * need.
+ * Makes the plan of one run before any server starts. The workload adapts the scenario to itself,
+ * and this file adds what the faults of the resulting steps need.
  */
 
 import { checkFault } from '../../faults/catalogue.ts';
@@ -16,15 +15,7 @@ export interface RunPlan extends ScenarioPlan {
   readonly needs: RunNeeds;
 }
 
-/**
- * What the faults need from the machine and from the links, the proxies where network faults act.
- * Each field combines the needs of all faults:
- * - `nodesWithOwnLinks`: servers that must be cut off from other servers individually.
- * - `outages`: links must be able to go down.
- * - `processControls`: a server's clock is stepped, or its disk slowed.
- * - `contenderClocks`: a contender's clock is stepped.
- * - `throttleCounts`: the system must report how often a server's CPU was throttled.
- */
+/** What all faults of the run together need from the machine and from the links. */
 interface RunNeeds
   extends Pick<
     FaultNeeds,

@@ -1,8 +1,4 @@
-/**
- * Small functions that inspect or rewrite the steps of a story, which is what a scenario does on
- * one kind of servers. The planners use them to decide whether a story fits a lock, and to adapt
- * it.
- */
+/** Small functions that inspect or rewrite the steps of a story. */
 
 import { isAboutVotes } from '../../faults/target.ts';
 import { effectsOf, type FaultEffects } from '../../model/fault-kinds.ts';
@@ -30,8 +26,7 @@ export const mapRoles = (story: Story, change: (role: Role) => Role): Story => {
 };
 
 /**
- * Stops all holders from extending their leases, including those with settings (a role) of their
- * own.
+ * Stops all holders from extending their leases, including holders with a behaviour of their own.
  */
 export const withoutExtensions = (story: Story): Story => {
   const { extend: _, ...workload } = story.workload;
@@ -45,11 +40,9 @@ export const faultsOfSteps = ({ steps }: Story): FaultSpec[] =>
 export const aimsAtVotes = (fault: FaultSpec): boolean =>
   [(fault['nodes'] ?? []) as NodeSelector].flat().some(isAboutVotes);
 
-/** Whether the step lets waiting contenders ask for the lock. */
 export const letsIn = (step: Step | undefined): boolean =>
   step !== undefined && 'let' in step && step.let.length > 0;
 
-/** The contenders that the step keeps from asking for the lock. */
 export const keptBy = (step: Step): readonly string[] => ('keep' in step ? step.keep : []);
 
 export const awaitsPromotion = (step: Step): boolean =>
@@ -62,10 +55,7 @@ export const injects = (step: Step, effect: keyof FaultEffects): boolean =>
 export const hasFault = (story: Story, effect: keyof FaultEffects): boolean =>
   faultsOf(story).some(({ kind }) => effect in effectsOf(kind));
 
-/**
- * Whether the lock is granted while replication is cut, and a replica without it is promoted.
- * `faultsMeetLiveLock: false` marks a story whose faults need not hit a held lock.
- */
+/** Whether the lock is granted while replication is cut, and a replica without it is promoted. */
 export const losesLockInFailover = (story: Story): boolean =>
   story.coverage.faultsMeetLiveLock !== false &&
   hasFault(story, 'cutsReplication') &&
@@ -117,6 +107,5 @@ export const nodesNamedIn = ({ steps }: Pick<Story, 'steps'>): string[] =>
     ...(step.when.on === 'key' ? [step.when.nodes].flat() : []),
   ]);
 
-/** Whether the step does nothing but wait for a holder to leave. */
 export const onlyAwaitsExit = (step: Step): boolean =>
   'let' in step && step.let.length === 0 && waitsFor(step, 'exit');

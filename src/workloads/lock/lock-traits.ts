@@ -1,10 +1,6 @@
 /**
- * Describes a lock to the judge. The judge reads nothing but a run's history, so what it must know
- * about the lock goes into the history's first line: what the lock promises, how its lease ends,
- * and which question of the report the run answers. The workloads of a lock and of an application
- * both put that line together from these parts.
- *
- * A `customLock` is the user's own, and its `traits` are what a first, exploring run has found out.
+ * Describes a lock to the judge, in the first line of the history: what the lock promises, how its
+ * lease ends, and which question the run answers.
  */
 
 import { askedBy } from '../../model/asked-by.ts';
@@ -14,14 +10,7 @@ import type { ScenarioPlan, WorkloadTraits } from '../../run/workload.ts';
 import { clientsOf } from '../../servers/kinds.ts';
 import { lockOn } from './planning/plan-lock-run.ts';
 
-/**
- * What the lock promises and stores, apart from its lease:
- * - `contract`: how it differs from a mutex, for example by having three permits.
- * - `lockDelay`: how long it stays blocked after its session has ended.
- * - `fenced`: the protected resource checks fencing tokens.
- * - `stores`: the protected data is in the lock's own database.
- * - `staysWhenFree`: its key remains while nobody holds it, as the record of an election does.
- */
+/** What the lock promises and stores, apart from its lease. */
 export const promisesOf = (lock: LockDefinition, { story }: ScenarioPlan): WorkloadTraits => {
   const { contract, fenced } = story.workload;
   const { otherKeys, delay, staysWhenFree } = lock.customLock?.traits ?? {};
@@ -36,9 +25,8 @@ export const promisesOf = (lock: LockDefinition, { story }: ScenarioPlan): Workl
 };
 
 /**
- * The question that the run answers in a report, such as what happens when a holder is paused. It
- * is taken from the scenario's original story (its steps for these servers), since adapting a story
- * to a lock may remove the steps that show its question.
+ * The question is taken from the scenario's original story, since adapting a story to a lock may
+ * remove the steps that show it.
  */
 export const questionOf = (
   lock: LockDefinition,

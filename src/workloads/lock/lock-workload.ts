@@ -1,10 +1,6 @@
 /**
- * The workload of a lock that takes orders, which means that the test decides when each contender
- * (a competing process) acquires and releases it. That is a built-in lock, the user's module, or a
- * program that prints `try` and `enter` and waits for a line after each.
- *
- * A workload is what a run knows of the thing under test (src/run/workload.ts). This one adapts a
- * scenario to the lock, names its keys, and describes it to the judge. README.md has an overview.
+ * The workload of a lock that takes orders. It adapts a scenario to the lock, names its keys, and
+ * describes it to the judge.
  */
 
 import { hasOneHolder } from '../../model/contract.ts';
@@ -27,11 +23,6 @@ import { planLockRun } from './planning/plan-lock-run.ts';
 import { directedMoves } from './trials/moves.ts';
 import { Trials } from './trials/trials.ts';
 
-/**
- * A stage is a set of optional hooks by which a workload changes how a run is played. This workload
- * needs only one: the runner of trials, which are steps that inject a fault at one exact request.
- * `directedMoves` makes that runner tell each contender when to acquire and release.
- */
 const STAGE: Stage = { trialsOf: (options) => new Trials(options, directedMoves) };
 
 export const lockWorkload = (lock: LockDefinition): Workload => ({

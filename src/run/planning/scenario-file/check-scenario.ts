@@ -1,7 +1,6 @@
 /**
  * Validates a scenario that comes from a user's file or from a stored run, and fills in its
- * defaults. A scenario has one story for each kind of servers, and a story has steps that inject
- * faults. All mistakes are collected, each with its path in the file, so that the user can mend
+ * defaults. All mistakes are collected, each with its path in the file, so that the user can mend
  * them in one go.
  */
 
@@ -19,7 +18,6 @@ import { at, below, entriesOf, storiesIn } from './raw-scenario.ts';
 import { defaultStepName, impossiblePromotions, unknownReferences } from './references.ts';
 import { keyLocationOf, type ParsedScenario, type ParsedStory, scenarioSchema } from './schema.ts';
 
-/** The schema of a fault, which is chosen by its `kind`. */
 export const faultSchema = z.discriminatedUnion(
   'kind',
   FAULTS.map(({ parameters }) => parameters) as unknown as [
@@ -29,7 +27,7 @@ export const faultSchema = z.discriminatedUnion(
 
 /**
  * Checks the faults in all three places where a story can have them. The story is not validated
- * yet: `at` and `entriesOf` read any value safely, and `below` prefixes the paths of mistakes.
+ * yet.
  */
 const mistakesOfFaults = (story: Readonly<Record<string, unknown>>): FileMistake[] => {
   const check = (path: FileMistake['path'], fault: unknown): FileMistake[] =>
@@ -93,7 +91,6 @@ const firstMoment = ({
   roles = {},
   waiting = [],
 }: ParsedStory['workload']): Trigger => {
-  // `askers` is the number of a contender's threads that ask for the lock.
   const extraThreads = Object.values(roles).reduce((sum, { askers = 1 }) => sum + askers - 1, 0);
   const doAllWait = new Set(waiting).size >= contenders + extraThreads;
   return doAllWait ? { on: 'previous' } : { on: 'event', type: 'enter' };

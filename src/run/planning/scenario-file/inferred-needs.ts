@@ -1,8 +1,7 @@
 /**
- * A scenario has one story (a list of steps) for each kind of servers. A story's `needs` list the
- * features that a lock must have, and the story is skipped for a lock that lacks one. Built-in
- * stories state their needs. A user's story may leave them out, so the most common one, `renewal`,
- * is inferred from its steps.
+ * A story's `needs` list the features that a lock must have, and the story is skipped for a lock
+ * that lacks one. Built-in stories state their needs. A user's story may leave them out, so the
+ * most common one, `renewal`, is inferred from its steps.
  */
 
 import type { Scenario, Story } from '../../../model/scenario.ts';
@@ -16,8 +15,6 @@ import { expectsOverrun, injects, isExtended, waitsFor } from '../story-steps.ts
 const withRenewal = (story: Story): Story => {
   const { needs = [], steps } = story;
   const [first] = steps;
-  // The first step keeps a new holder in its critical section (`detain`) and cuts the network, and
-  // the story expects that holder to outlast its lease (an overrun).
   const cutsOffHolder =
     first?.detain &&
     waitsFor(first, 'enter') &&

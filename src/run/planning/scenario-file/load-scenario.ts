@@ -54,7 +54,6 @@ interface LoadedFile {
 /** How many mistakes are listed. More would hide the first ones, which often cause the others. */
 const MOST_MISTAKES = 20;
 
-/** The error for a file with these mistakes, which prints one line for each. */
 const refusal = (path: string, mistakes: readonly string[]): UsageError => {
   const hint = `See ${join(docsFrom(process.cwd()), 'scenario-file.md')} for all fields.`;
   const [only = '', ...others] = mistakes;

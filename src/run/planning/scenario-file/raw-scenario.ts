@@ -31,7 +31,6 @@ export const textsIn = (
     ? [[path, value]]
     : entriesOf(value).flatMap(([key, inner]) => textsIn(inner, [...path, key]));
 
-/** The scenario's parts under `stories`, one for each known arrangement of servers (topology). */
 export const storiesIn = (
   value: unknown,
 ): (readonly [topology: TopologyKind, story: unknown])[] => {

@@ -1,7 +1,7 @@
 /**
- * Finds references in a story (one list of steps in a user's scenario file) that lead nowhere: a
- * contender `c4` where there are only three, or a `heal` of a step that does not exist. The story
- * has not been validated yet, so nothing is assumed about its shape.
+ * Finds references in a story that lead nowhere: a contender `c4` where there are only three, or a
+ * `heal` of a step that does not exist. The story has not been validated yet, so nothing is assumed
+ * about its shape.
  */
 
 import { isRecord } from '../../../model/is-record.ts';
@@ -30,7 +30,6 @@ const unknownContenders = (story: Readonly<Record<string, unknown>>): FileMistak
   if (typeof contenders !== 'number') return [];
   const mistakeAt = (path: FileMistake['path'], name: string | undefined): FileMistake[] => {
     if (name === undefined || !ASKER_NAME.test(name)) return [];
-    // `c1/2` is the second thread of c1. A contender's role says how many it has (`askers`).
     const [contender = '', number = '1'] = name.split('/');
     if (Number(contender.slice(1)) > contenders) {
       return [
@@ -48,7 +47,7 @@ const unknownContenders = (story: Readonly<Record<string, unknown>>): FileMistak
         ]
       : [];
   };
-  // `textsIn` yields every string with its path. The last key on that path is the string's field.
+  // The last key on a string's path is its field.
   const named = textsIn(story).flatMap(([path, text]) =>
     NAMING_CONTENDERS.includes(path.findLast((one) => typeof one === 'string') ?? '')
       ? mistakeAt(path, contenderIn(text))
@@ -62,7 +61,6 @@ const unknownContenders = (story: Readonly<Record<string, unknown>>): FileMistak
   ];
 };
 
-/** Events that have no key. */
 const WITHOUT_KEY: readonly unknown[] = ['gap', 'started', 'death'];
 
 const suggestionFor = (name: string, known: readonly string[]): string => {
@@ -70,7 +68,6 @@ const suggestionFor = (name: string, known: readonly string[]): string => {
   return similar === undefined ? '' : `. Did you mean ${similar}?`;
 };
 
-/** The default name of a step. */
 export const defaultStepName = (index: number): string => `step-${index + 1}`;
 
 /** `earlier`: the names of the steps before this one. */
@@ -133,7 +130,6 @@ const unknownStepNames = ({
   return mistakes;
 };
 
-/** Names in a story that refer to nothing. */
 export const unknownReferences = (story: unknown): FileMistake[] =>
   isRecord(story) ? [...unknownContenders(story), ...unknownStepNames(story)] : [];
 

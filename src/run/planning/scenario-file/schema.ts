@@ -1,8 +1,6 @@
 /**
- * The zod schema of a scenario file. A scenario has one story for each kind of servers. A story has
- * the settings of its contenders (`workload`), the steps that inject faults, and the expected
- * result. The descriptions here are what editors show to users, because docs/scenario.schema.json
- * is generated from this file.
+ * The zod schema of a scenario file. The descriptions here are what editors show to users, because
+ * docs/scenario.schema.json is generated from this file.
  */
 
 import { z } from 'zod';
@@ -47,7 +45,7 @@ const redisSettings = z.record(
 
 /**
  * The short forms of `expect`. `violated` may be narrowed to a check, to a class of overlap between
- * holders, or to one broken safety rule (a breach).
+ * holders, or to a breach of safety.
  */
 const EXPECTATIONS = [
   'holds',
@@ -73,7 +71,6 @@ const extend = z.strictObject({
     .enum(['leave', 'stay'])
     .describe('What the holder does when an extension is refused: leave, or keep working.'),
 });
-/** What one contender does differently from the others. */
 const role = z.strictObject({
   hold: range.optional(),
   think: range.optional(),
@@ -205,7 +202,6 @@ const trigger = z
   ])
   .meta({ id: 'when' });
 
-/** Keeps the holder that triggered a step waiting at the exit of its critical section. */
 const detain = z.strictObject({
   gate: z.literal('exit'),
   until: z

@@ -1,8 +1,5 @@
 /**
- * The zod schema of a `trial` step in a scenario file. A trial injects a fault at one request of
- * one contender, the victim, while another, the rival, asks for the lock. The proxy, a proxy in front
- * of the servers, holds that request back. Afterwards the trial checks that the lock still works.
- * Editors show these descriptions to users.
+ * The zod schema of a `trial` step in a scenario file. Editors show these descriptions to users.
  */
 
 import { z } from 'zod';
@@ -82,7 +79,7 @@ export const trialForm = (fault: z.ZodType<object>) =>
         .describe("A second fault, for a moment, at c1's next request."),
     })
     .refine(
-      // A fault that is a plain word acts on one request, so the trial must say which.
+      // A fault that is a plain word acts on one query, so the trial must say which.
       (trial) =>
         typeof trial.fault !== 'string' || trial.request !== undefined || trial.shape !== undefined,
       'this fault needs a request: add request: 1',

@@ -1,7 +1,7 @@
 /**
- * Finds faults in a story (one list of steps in a user's scenario file) that cannot act on its
- * servers, such as a replication fault on a single Redis, or a clock step aimed at a sentinel. The
- * story has not been validated yet, so nothing is assumed about its shape.
+ * Finds faults in a story that cannot act on its servers, such as a replication fault on a single
+ * Redis, or a clock step aimed at a sentinel. The story has not been validated yet, so nothing is
+ * assumed about its shape.
  */
 
 import { checkFault } from '../../../faults/catalogue.ts';

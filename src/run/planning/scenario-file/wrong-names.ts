@@ -1,8 +1,8 @@
 /**
  * Finds names in a user's scenario that this command does not know: a lock that is not built in, a
  * server that the compose file lacks, or a fault that these servers do not support. They are kept
- * apart from other mistakes, because they do no harm in a story (the steps for one kind of servers)
- * that is not run. The scenario has not been validated yet, so nothing is assumed about its shape.
+ * apart from other mistakes, because they do no harm in a story that is not run. The scenario has
+ * not been validated yet, so nothing is assumed about its shape.
  */
 
 import { isAvailable, nodeNamesIn, nodeWordsFor } from '../../../faults/target.ts';
@@ -79,18 +79,17 @@ export const wrongServers = (
     name,
     role: labels['redlock-chaos.role'] as NodeRole,
   }));
-  // If the compose file lacks a role, the mistake is there, and is reported elsewhere.
+  // If the compose file lacks a kind of node, the mistake is there, and is reported elsewhere.
   if (ARRANGEMENTS[topology].roles.some((wanted) => !nodes.some(({ role }) => role === wanted))) {
     return [];
   }
   const allServers = nodes.map(({ name }) => name);
-  // The ledger stores the test's own data. It may be configured, but no fault may aim at it.
+  // The ledger may be configured, but no fault may aim at it.
   const faultTargets = nodes.filter(({ role }) => role !== 'ledger').map(({ name }) => name);
   const there = `on ${topologyInWords(topology)}`;
   // Server names differ by one digit, so the hint lists them all instead of guessing one.
   const noServer = (name: string, hint = `The servers are ${faultTargets.join(', ')}`): string =>
     `no server is called ${quote(name)} ${there}. ${hint}`;
-  // `inTurn` repeats the steps for each server, and allows "this server" and "the others".
   const turnWords = at(story, 'inTurn') ? TURN_WORDS : [];
   const selectors = valuesOf(story, 'nodes').filter(([, text]) => !turnWords.includes(text));
   const hintFor = (name: string): string | undefined => {

@@ -116,7 +116,7 @@ export class Copies {
   }
 
   /**
-   * Lets this holder go, and keeps the lock free for `copy`: the next attempt of each other
+   * Lets this holder go, and keeps the lock free for `instance`: the next attempt of each other
    * instance waits in the proxy, until `admitRivals`.
    */
   async freeFor(copy: string, hold: string): Promise<void> {

@@ -2,9 +2,7 @@
  * Names the cause of a failed run of a lock, so that a search for bugs, such as `hunt`, reports
  * each bug only once.
  *
- * A cause is either a breach or a symptom. A breach is a broken rule that the history proves, such
- * as `release:foreign-delete`. A symptom, such as `split-brain` or `standstill`, is a failure for
- * which no broken rule was found. Each breach belongs to the group of one symptom, here
+ * Each breach belongs to the group of one symptom, as `release:foreign-delete` belongs to
  * `stolen-key`.
  */
 
@@ -25,7 +23,6 @@ import type { RunFindings } from '../../../search/until-find.ts';
 export interface HuntCause {
   /** The symptom, or the group of the breach. */
   readonly name: HuntCauseName;
-  /** Describes the cause to the user. */
   readonly sentence: string;
   /** Undefined for a symptom. */
   readonly breach?: BreachName;
@@ -39,7 +36,6 @@ export interface HuntCause {
 export const CAUSES: readonly HuntCause[] = [
   ...BREACH_NAMES.map((breach) => {
     const { duty, title } = BREACHES[breach];
-    // A duty is the rule that the breach breaks, and `DUTIES` maps it to its group.
     const name = DUTIES[duty];
     // The evidence for this breach is an overlap after a lock of another name was used, which may
     // be chance.
@@ -69,7 +65,6 @@ const failuresIn = (
 ): readonly string[] => {
   if (verdict !== 'violated' && verdict !== 'unavailable') return [];
   if (scope === 'own') return mistakes;
-  // A finding that does not count is only shown for information.
   const counting = checks.flatMap((check) =>
     check.verdict === 'fail' ? check.findings.filter(({ counts }) => counts) : [],
   );

@@ -1,10 +1,8 @@
 /**
- * The kinds of fault, called hazards, from which `hunt` draws its random schedules. Each says on
- * which servers a correct lock can survive it, and draws its own parameters.
+ * The hazards from which `hunt` draws its random schedules. Each says on which servers a correct
+ * lock can survive it, and draws its own parameters.
  *
- * A contender is a process that competes for the lock. Most hazards hit only one of them, the
- * victim, while the others go on. Voters are independent servers of which a majority must grant the
- * lock, as in Redlock.
+ * Most hazards hit only the victim, while the other contenders go on.
  */
 
 import { draw, drawOne, shuffled } from '../../../model/random.ts';
@@ -39,7 +37,7 @@ export interface Hazard {
 
 const always = (): boolean => true;
 /**
- * Whether the test knows the protocol of these servers, and so can see that a request has arrived.
+ * Whether the test knows the protocol of these servers, and so can see that a query has arrived.
  */
 const hasProtocol = ({ topology }: HuntProfile): boolean => hasAbility(topology, 'protocol');
 
@@ -102,7 +100,7 @@ export const CRASH: Hazard = {
   fits: always,
   draw: () => ({ kind: 'kill-contender', contender: VICTIM }),
 };
-/** It widens the gap between two requests of every contender, and so brings out races. */
+/** It widens the gap between two queries of every contender, and so brings out races. */
 export const SLOW_NETWORK: Hazard = {
   name: 'slow-network',
   target: 'links',

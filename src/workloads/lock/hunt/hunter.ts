@@ -1,7 +1,6 @@
 /**
  * The random part of `hunt`. It runs one randomly drawn schedule of faults after another, and
- * investigates each failure of the lock: it repeats the failure, and shrinks its story, the list of
- * its steps. The outcome of that is called a find.
+ * investigates each failure of the lock: it repeats the failure, and shrinks its story.
  *
  * A violation, such as two holders at once, ends the hunt if it can be repeated. After a
  * standstill, in which the lock only keeps contenders waiting, the hunt goes on, since a violation
@@ -56,10 +55,7 @@ const rankOf = ({ count, runs, isShrunk }: Find): number => Number(isShrunk) + c
 const bestOf = (finds: readonly Find[]): Find =>
   finds.reduce((best, find) => (rankOf(find) > rankOf(best) ? find : best));
 
-/**
- * Whether to stop looking for a better story of the same cause. `RELIABLE` is a number of failures
- * in ten runs.
- */
+/** Whether to stop looking for a better story of the same cause. */
 const isGoodEnough = (latest: Find, finds: readonly Find[]): boolean =>
   latest.count >= RELIABLE || finds.filter(({ isShrunk }) => isShrunk).length >= MAX_SHRUNK_STORIES;
 
@@ -130,7 +126,7 @@ class RandomSearch {
   constructor(options: HuntOptions) {
     this.#options = options;
     this.#ignored = new Set(options.ignored);
-    // The sweep, the systematic first part of the hunt, may have reported bugs already.
+    // The sweep may have reported bugs already.
     this.#reported = new Set(options.tally.sweep?.found);
     this.#tally = options.tally;
   }
@@ -162,7 +158,6 @@ class RandomSearch {
     this.#failures = this.#failures.filter((failure) => failure.cause !== cause);
   }
 
-  /** Counts a failure that is no find: the built-in lock shares it, or it did not repeat. */
   dismiss(reason: 'shared' | 'unconfirmed'): void {
     this.#update({ ...this.#tally, [reason]: this.#tally[reason] + 1 });
   }
@@ -202,7 +197,6 @@ class RandomSearch {
     const result = await runner.run({ story, seed: `${seed}-${index}`, signal });
     // The run was cut short.
     if (!result) return;
-    // For a run that passed: how close it came to two holders at once.
     const nearest =
       result.verdict === 'holds' ? await nearestCallIn(join(result.folder, 'history.jsonl')) : {};
     const tally = withRun(this.#tally, schedule, result, nearest);

@@ -1,8 +1,7 @@
 /**
- * Turns a failed run into a find, which is a failure that is ready to be reported with a small
- * scenario. `hunt` and `shrink` both use it. It takes four steps:
+ * Turns a failed run into a find. It takes four steps:
  *
- * 1. Run the story, the list of the run's steps, again. Also try it without any fault.
+ * 1. Run the story again. Also try it without any fault.
  * 2. Run the built-in lock of the same kind as a control. That must not fail.
  * 3. Shrink the story, for as long as it still fails for the same cause.
  * 4. Count how often the smallest story fails.
@@ -26,7 +25,6 @@ import { shrink } from './shrink.ts';
 
 export interface InvestigationOptions {
   readonly runner: Pick<StoryRunner, 'subject' | 'canRun' | 'run' | 'discard'>;
-  /** With `own`, a failure counts only if the built-in lock of the same kind avoids it. */
   readonly scope: Scope;
   /** How many runs may go on at once. */
   readonly jobs: number;
@@ -88,8 +86,6 @@ export const investigate = async (
   const name = nameOfFind(cause, failure.result.seed);
   const run = runsFor(failure, name, runner);
   const shows = (result: RunResult): boolean => huntCauseOf(result, scope) === cause;
-  // `repeats.fails(story, n)` tells whether the story fails in each of n more runs, and keeps its
-  // score.
   const repeats = new Repeats(failure.result, [failure.story], { ...options, run, shows });
   const findOf = (story: Story): Find => {
     const score = repeats.scoreOf(story);

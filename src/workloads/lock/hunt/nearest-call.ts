@@ -1,7 +1,6 @@
 /**
  * Measures how close a safe run came to having two holders of the lock at once. `hunt` shows the
- * result as its "closest call", so that a user can see how hard the lock was pressed. A hold is one
- * stay of a contender in the critical section.
+ * result as its "closest call", so that a user can see how hard the lock was pressed.
  */
 
 import type { Hold } from '../../../history/holds.ts';
@@ -35,8 +34,7 @@ const CONFIRMATION: Millis = 100;
 
 /** Undefined for an orderly handover, in which the first holder's release was confirmed in time. */
 const timeApart = ([first, second]: readonly [Hold, Hold]): Millis | undefined =>
-  // `grant` is the acquire behind the hold. Its `releaseConfirmedAt` is Infinity if no release
-  // succeeded.
+  // `releaseConfirmedAt` is Infinity if no release succeeded.
   first.grant && nanosToMillis(first.grant.releaseConfirmedAt - second.enterAt) > CONFIRMATION
     ? nanosToMillis(second.enterAt - first.endAt)
     : undefined;
@@ -66,7 +64,6 @@ export const nearestCallIn = async (history: HistorySource): Promise<NearestCall
   const handovers: (readonly [Hold, Hold])[] = [];
   await new HistoryReader(history).read((event, line) => {
     if (event.type === 'begin') run = new RunState(event);
-    // The holds that this event has begun and ended.
     const { opened, closed = [] } = run.observe(event, line) ?? {};
     for (const hold of closed) lastHolds.set(hold.key, hold);
     const last = opened && lastHolds.get(opened.key);

@@ -1,11 +1,6 @@
 /**
- * Gathers what the searches for bugs (`hunt`, and the test of each fault at each request) must know
- * of a lock and its servers. They try only faults that a correct lock survives, so this profile
- * decides which ones apply. For a user's lock, most of it comes from the preflight, a first run
- * without faults.
- *
- * A contender is a process that competes for the lock. An application is a program that decides for
- * itself when to lock.
+ * Gathers what the hunt and the sweep must know of a lock and its servers. They try only faults
+ * that a correct lock survives, so this profile decides which faults apply.
  */
 
 import type { Contract } from '../../../model/contract.ts';
@@ -19,18 +14,15 @@ import { ARRANGEMENTS, hasAbility, type TopologyKind } from '../../../model/topo
 export interface HuntProfile {
   readonly topology: TopologyKind;
   /**
-   * The servers for faults of the proxy, the proxy that delays or fails single requests. Those faults
-   * touch no server, so one server will do if the lock runs on one, and it starts sooner.
+   * The servers for faults of the proxy. Those faults touch no server, so one server will do if the
+   * lock runs on one, and it starts sooner.
    */
   readonly proxyTopology: TopologyKind;
   /** The lease that contenders ask for. */
   readonly ttl: Millis;
   /** Neither the lock nor the user has fixed the lease. */
   readonly mayChangeTtl: boolean;
-  /**
-   * Names of independent servers that vote on the lock. Empty where one server, or all together,
-   * decide.
-   */
+  /** Empty where one server, or all together, decide. */
   readonly voters: readonly string[];
   /** A minority of the servers may be down, since the others decide without it. */
   readonly canSpareMinority: boolean;
@@ -44,13 +36,12 @@ export interface HuntProfile {
   readonly isInProcess: boolean;
   /** Waiters stand in a queue on the servers. */
   readonly queues: boolean;
-  /** What the lock promises beyond a plain mutex, such as several permits. */
   readonly contract?: Contract | undefined;
   /** It enters only when replicas have its key. */
   readonly waitsForReplicas?: boolean;
   /** In the preflight, a second contender stayed blocked after the first had released the lock. */
   readonly keepsLock?: boolean;
-  /** Several threads or jobs of one process, called siblings, share the lock's client or object. */
+  /** Several threads or jobs of one process share the lock's client or object. */
   readonly hasSiblings?: boolean;
   /** An acquire or a release can be cancelled. */
   readonly cancels?: boolean;
@@ -63,13 +54,15 @@ export interface HuntProfile {
   /** Its work calls WORK_URL, through which the test sees and prolongs each hold. */
   readonly isApplication?: boolean;
   /**
-   * The test has recognised this application's lock in its requests, so no third instance is needed
+   * The test has recognised this application's lock in its queries, so no third instance is needed
    * to show that a holder has lost it.
    */
   readonly isLockFound?: boolean;
   /** No instance took over from a killed holder, and another run of this command shows that. */
   readonly lacksTakeover?: boolean;
 }
+
+export const takesOrders = ({ ownWork }: HuntProfile): boolean => ownWork === undefined;
 
 /** Short enough for many runs, and long enough for a busy machine. */
 const REDIS_TTL: Millis = 1_000;
@@ -97,7 +90,7 @@ const ownTtlOf = ({ customLock }: LockDefinition): Millis | undefined => {
  * @throws UsageError if the contenders cannot have network links of their own
  */
 export const huntProfileOf = (lock: LockDefinition, requested: Millis | undefined): HuntProfile => {
-  // All three are undefined for a built-in lock. `traits` are the findings of the preflight.
+  // All three are undefined for a built-in lock.
   const { on, source, traits } = lock.customLock ?? {};
   if (traits?.sharesLinks) {
     throw new UsageError(
@@ -106,7 +99,6 @@ export const huntProfileOf = (lock: LockDefinition, requested: Millis | undefine
     );
   }
   const topology = on ?? (lock.topologies[0] as TopologyKind);
-  // How many servers must grant the lock, and how many must be up for it to work.
   const { grants, needs } = ARRANGEMENTS[topology];
   const servers = traits?.servers ?? VOTERS;
   const fixedTtl = ownTtlOf(lock) ?? requested;

@@ -1,11 +1,8 @@
 /**
- * Lists smaller versions of a story, which is the list of steps that a run plays. shrink.ts tries
- * them in this order, to find the smallest story in which a lock still fails. A version has fewer
- * steps, fewer contenders (the processes that compete for the lock), or shorter times.
+ * Lists smaller versions of a story, with fewer steps, fewer contenders or shorter times.
  *
  * What belongs together is removed together: a fault with the step that heals it, and a contender
- * with its gates. A gate is a step that lets a contender ask for the lock (`let`), or keeps it from
- * asking (`keep`). A role holds the settings in which one contender differs from the others.
+ * with the steps that open and close its gate.
  */
 
 import type { Role, Step, Story } from '../../../model/scenario.ts';
@@ -50,7 +47,6 @@ export const contentionAlone = (story: Story): Story => {
       think: [0, 2],
       retry: [0, 2],
     },
-    // After its steps, a run goes on until the lock has been granted this often.
     recovery: { grants: GRANTS_FOR_RACE, within: story.recovery.within + GRANTS_FOR_RACE * 1_000 },
   };
 };
@@ -84,10 +80,7 @@ function* fewerSteps(story: Story): Generator<Reduction> {
 const followsAtOnce = ({ when }: Step): boolean =>
   when.on === 'previous' && when.plus === undefined;
 
-/**
- * The fields that say when a step begins: its trigger, whether the holder that triggers it is kept
- * inside (`detain`), and two time limits.
- */
+/** The fields that say when a step begins. */
 type Moment = Partial<Pick<Step, 'when' | 'detain' | 'atLatest' | 'limit'>>;
 
 /** A `gate` trigger brings all contenders to a halt for its own step, and is not passed on. */
@@ -108,8 +101,7 @@ const withoutSteps = (story: Story, removed: readonly Step[]): Story => {
     inheritedMoment = stays ? {} : momentOf(step);
     if (stays) steps.push('heal' in step ? { ...step, heal: step.heal.filter(remains) } : step);
   }
-  // This demands that faults come while the lock is held: all, none, or those of the listed steps.
-  // The list must lose the removed steps, and becomes false if it is then empty.
+  // If the coverage lists steps, it must lose the removed steps. It becomes false if none is left.
   const { faultsMeetLiveLock: demanded } = story.coverage;
   const coverage = {
     faultsMeetLiveLock:
@@ -120,7 +112,7 @@ const withoutSteps = (story: Story, removed: readonly Step[]): Story => {
 
 /**
  * Recomputes `waiting`, the contenders that are held back at the start. A contender is one of them
- * if the first gate that names it is a `let`.
+ * if the first step that names it is a `let`.
  */
 const withWaiting = (story: Story): Story => {
   const { waiting: _, ...workload } = story.workload;
@@ -146,7 +138,7 @@ const withoutUnusedDisk = (story: Story, before: Story): Story => {
   return Object.keys(servers).length > 0 ? { servers, ...rest } : rest;
 };
 
-/** Replaces all roles of the story. Empty roles are left out. */
+/** Replaces all behaviours of the story. Empty behaviours are left out. */
 const withRoles = (story: Story, all: Readonly<Record<string, Role>>): Story => {
   const { roles: _, ...workload } = story.workload;
   const roles = Object.entries(all).filter(([, role]) => Object.keys(role).length > 0);
@@ -160,7 +152,6 @@ function* fewerContenders(story: Story): Generator<Reduction> {
   const { workload } = story;
   for (const contenders of [2, Math.ceil(workload.contenders / 2), workload.contenders - 1]) {
     if (contenders < 2 || contenders >= workload.contenders) continue;
-    // Contenders are called c1, c2, …, and the last ones go.
     const remains = (name: string): boolean => Number(name.slice(1)) <= contenders;
     const needless = story.steps.filter(
       (step) => 'let' in step && step.let.length > 0 && !step.let.some(remains),

@@ -1,14 +1,9 @@
 /**
- * Turns a random schedule of `hunt` into a story, the settings and steps that a run plays.
+ * Turns a random schedule of `hunt` into a story.
  *
- * One contender, the victim, gets to the schedule's moment alone, such as acquiring or releasing.
- * Then the faults begin, and only then do the other contenders ask for the lock. With this order, a
- * delayed reply to the victim says "granted", and a delayed request of the victim meets the next
- * holder.
- *
- * In a step, `let` allows contenders to ask for the lock, and `keep` stops them. A warm schedule
- * uses the lock a few times before the faults. `voters` are Redlock's independent servers, and are
- * empty for other locks.
+ * The victim gets to the schedule's moment alone, such as acquiring or releasing. Then the faults
+ * begin, and only then do the other contenders ask for the lock. With this order, a delayed reply
+ * to the victim says "granted", and a delayed query of the victim meets the next holder.
  */
 
 import { type Expectation, holds, mayViolate } from '../../../model/expectation.ts';
@@ -35,9 +30,9 @@ const NEXT_HOLDER = 'c2';
 /** Holds the lock while the victim waits for it. */
 const FIRST_HOLDER = 'c3';
 
-/** The timeouts of a built-in lock's requests, in milliseconds. */
+/** The timeouts of a built-in lock's queries, in milliseconds. */
 const TIMEOUTS = { patient: '20000', impatient: '200' } as const;
-/** Long enough for a request to be on its way. */
+/** Long enough for a query to be on its way. */
 const SENT: Millis = nanosToMillis(ROUND_TRIP);
 /** Longer than clients usually wait for a connection. */
 const CONNECTED: Millis = 2_500;
@@ -104,7 +99,6 @@ const exactly = (time: Millis): Range => [Math.round(time), Math.round(time)];
 /** How long the victim holds the lock, at the moments that need more than a short hold. */
 const HOLD_IN_LEASES: Partial<Record<FaultMoment, number>> = { extending: 2, holding: 0.6 };
 
-/** The victim's own settings. `hold` is its time in the critical section. */
 const victimOf = ({ moment, retries, worksBriefly }: DrawnSchedule, profile: HuntProfile): Role => {
   const { ttl } = profile;
   const leases = HOLD_IN_LEASES[moment] ?? 0.25;
@@ -130,8 +124,8 @@ const workloadOf = (schedule: DrawnSchedule, profile: HuntProfile): ContenderSet
   const starters = startersOf(schedule);
   const roles: Record<string, Role> = {
     [VICTIM]: victimOf(schedule, profile),
-    // If a fault ends when the next holder exits, the victim's delayed request should find the lock
-    // free, so that holder pauses (`think`) before it asks again. Otherwise the request should find
+    // If a fault ends when the next holder exits, the victim's delayed query should find the lock
+    // free, so that holder pauses (`think`) before it asks again. Otherwise the query should find
     // the lock taken, so that holder stays inside (`hold`).
     [NEXT_HOLDER]: {
       [faults.some(({ duration }) => duration === 'next-exit') ? 'think' : 'hold']: exactly(
@@ -260,8 +254,8 @@ const endingOf = ({ faults }: DrawnSchedule, { ttl, ownWork = 0 }: HuntProfile):
   // Faults with a `length` heal by themselves.
   const lasting = faults.filter(({ length }) => length === undefined);
   if (lasting.length === 0) return [];
-  // The next holder is kept inside during the healing, so that the victim's delayed requests meet
-  // it. A killed victim has no such requests, and takes too long to restart.
+  // The next holder is kept inside during the healing, so that the victim's delayed queries meet
+  // it. A killed victim has no such queries, and takes too long to restart.
   const entered = lasting.some(({ hazard }) => hazard === CRASH)
     ? onEnter(NEXT_HOLDER)
     : whileInside(NEXT_HOLDER, ttl);

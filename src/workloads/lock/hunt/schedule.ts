@@ -1,13 +1,10 @@
 /**
- * Draws the random schedules of `hunt`. A schedule says which faults hit one contender, the victim,
- * at which moment of its use of the lock, and for how long. An example: "delay its replies while it
- * is acquiring, until the next holder enters". schedule-story.ts turns that into the steps of a
- * run.
+ * Draws the random schedules of `hunt`. An example is: "delay the victim's replies while it is
+ * acquiring, until the next holder enters". schedule-story.ts turns that into the steps of a run.
  *
- * The pairs of a moment and a kind of fault (a hazard) are shuffled like a deck of cards, so that
- * each has its turn before any comes again. Everything else is drawn freely, including further
- * faults: a correct lock survives any mix, and shrinking later removes what a failure does not
- * need.
+ * The pairs of a moment and a hazard are shuffled like a deck of cards, so that each has its turn
+ * before any comes again. Everything else is drawn freely, including further faults: a correct lock
+ * survives any mix, and shrinking later removes what a failure does not need.
  */
 
 import { draw, drawOne, randomFrom, shuffled } from '../../../model/random.ts';
@@ -158,9 +155,8 @@ export const drawSchedule = (profile: HuntProfile, seed: string, index: number):
       : undefined;
     return { hazard, fault: hazard.draw(profile, random), duration, length };
   });
-  // Under these faults every request still arrives. So a Redlock, whose independent servers are the
-  // `voters`, can always delete the keys of a failed attempt. A long lease exposes one that does
-  // not.
+  // Under these faults every query still arrives. So a Redlock can always delete the keys of a
+  // failed attempt. A long lease exposes a lock that does not.
   const canCleanUp =
     profile.voters.length > 0 &&
     faults.every(({ hazard }) => hazard === LATE_REPLIES || hazard.target === 'clock');

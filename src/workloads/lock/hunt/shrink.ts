@@ -1,8 +1,6 @@
 /**
- * Finds the smallest story in which a lock still fails three times out of three. A story is the
- * list of steps that a run plays, and a reduction is one way to make it smaller, such as leaving
- * out a fault (see reductions.ts). The search is greedy: it keeps each reduction that still fails,
- * and goes on from there.
+ * Finds the smallest story in which a lock still fails three times out of three. The search is
+ * greedy: it keeps each reduction that still fails, and goes on from there.
  */
 
 import type { Story } from '../../../model/scenario.ts';

@@ -1,9 +1,6 @@
 /**
- * The tally counts what a hunt has done so far. It is stored after every change, so that `hunt
- * --resume` can go on from there, and the final summary is made from it.
- *
- * A hunt has two parts. The sweep tries each fault at each request of the lock, and each such
- * experiment is a trial. After that come runs of random schedules of faults, which are numbered.
+ * The tally counts what a hunt has done so far. It is stored after every change, so that
+ * `hunt --resume` can go on from there, and the final summary is made from it.
  */
 
 import { z } from 'zod';
@@ -19,15 +16,15 @@ const scheduleNumbers = z.array(z.number().int().nonnegative()).default([]);
 const stageSchema = z.object({ trials: count, tried: count, took: count });
 
 const sweepSchema = z.object({
-  /** The requests of the lock, in all its phases. */
+  /** The queries of the lock, in all its phases. */
   requests: count,
-  /** Further requests, which get no faults. */
+  /** Further queries, which get no faults. */
   leftOut: z.exactOptional(z.number().int().positive()),
-  /** One fault at one request. */
+  /** One fault at one query. */
   single: stageSchema,
   /** Pairs of faults, long waits, and faults of the servers. */
   further: stageSchema,
-  /** The names of the trials that were judged, or that do not fit their request. */
+  /** The names of the trials that were judged, or that do not fit their query. */
   done: z.array(z.string()).default([]),
   /** The slowest recovery of a lock that missed a deadline and then came back. */
   slowest: z.exactOptional(z.object({ millis: z.number(), text: z.string() })),
@@ -38,7 +35,7 @@ const sweepSchema = z.object({
 export type SweepTally = Readonly<z.output<typeof sweepSchema>>;
 
 export const tallySchema = z.object({
-  /** Absent until the lock's requests are known. */
+  /** Absent until the lock's queries are known. */
   sweep: sweepSchema.optional(),
   /** The number of the next schedule. */
   next: count,
@@ -77,8 +74,7 @@ export const withRun = (
   const { verdict, failure, doubts } = result;
   const runs = tally.runs + 1;
   // `failure` is a problem of the test's own, such as a server that did not start. A violation of
-  // safety counts even then. A pass (`holds`) or a stuck lock (`unavailable`) counts only without
-  // one.
+  // safety counts even then.
   const isJudged =
     verdict === 'violated' ||
     (failure === undefined && (verdict === 'holds' || verdict === 'unavailable'));

@@ -1,7 +1,7 @@
 /**
  * Writes the YAML of a scenario file, with which a user can repeat a bug that `hunt` has found. The
  * file should read as if a person had written it: short values are on one line, and no field only
- * repeats a default. A scenario has one story, or list of steps, for each topology of servers.
+ * repeats a default.
  */
 
 import { Document, isCollection, isScalar, visit } from 'yaml';

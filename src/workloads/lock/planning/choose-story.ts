@@ -1,8 +1,7 @@
 /**
- * Chooses the story that a lock will run. A scenario has one story (contenders, steps and expected
- * outcome) for each topology, which is an arrangement of servers such as one Redis or Sentinel.
- * This file picks the first of the lock's topologies that the scenario has a story for. If there is
- * none, the error tells the user which lock or servers would fit.
+ * Chooses the story that a lock will run. It picks the first of the lock's topologies that the
+ * scenario has a story for. If there is none, the error tells the user which lock or servers would
+ * fit.
  */
 
 import { SOUND_LOCKS } from '../../../locks/built-in/catalogue.ts';
@@ -43,8 +42,7 @@ const alternativesFor = ({ stories }: Scenario, { customLock }: LockDefinition):
 
 /**
  * For a built-in lock, the built-in locks that fit the scenario. For a custom lock, what its
- * servers lack, and which to use instead. A custom lock is the user's own, and `on` names its
- * servers.
+ * servers lack, and which to use instead.
  * @param nearest the simplest topology of the same kind that the scenario supports
  */
 const hintFor = (
@@ -59,8 +57,6 @@ const hintFor = (
   if (!topology) {
     return `Locks that fit ${name}: ${fitting.map((builtIn) => builtIn.name).join(', ')}.`;
   }
-  // What the scenario needs that these servers cannot do. `supportedByServers` returns undefined if
-  // nothing is missing.
   const [objection] = Object.values(stories).flatMap(
     (story) => supportedByServers({ story, topology }) ?? [],
   );
@@ -99,7 +95,6 @@ const onExternalServers = (
   lock: LockDefinition,
   servers: number,
 ): ChosenStory => {
-  // The topology `other` stands for servers whose protocol the test does not know.
   const isOther = lock.customLock?.on === 'other';
   const topology = isOther ? 'other' : externalTopology(servers);
   const story = scenario.stories[topology];
@@ -112,7 +107,6 @@ const onExternalServers = (
   if (!lock.topologies.includes(topology)) {
     throw new UsageError(`lock "${lock.name}" needs ${anyOf(lock.topologies)}, and ${named}`);
   }
-  // A lock is `confined` if a first, exploring run saw it write only the key that the test gave it.
   if (lock.customLock && !isOther && !lock.customLock.traits.confined) {
     throw new UsageError(
       `${lock.name} may write other keys than its own, and your servers may hold other data`,

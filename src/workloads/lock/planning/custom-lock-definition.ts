@@ -1,7 +1,6 @@
 /**
  * Describes the user's own lock as a `LockDefinition`, the form that the built-in locks have, so
- * that planning and reports can treat both alike. The facts come from the traits that its
- * preflight, a first exploring run, has found. `on` is the kind of servers that the user has named.
+ * that planning and reports can treat both alike.
  */
 
 import {
@@ -34,9 +33,7 @@ export const customLockDefinition = (customLock: CustomLock): LockDefinition => 
     // application, whose lease is measured and never asked for.
     ...(countsInSeconds && !applicationOf(traits) && { wholeSeconds: true }),
     options: {},
-    // The key is known in advance only if the test decides when the lock is taken (`orders`), and
-    // can see the lock on its servers (`isOnRecord`). A confined lock uses exactly the name that
-    // the test gives it. Any other has the key that the preflight saw.
+    // The key is known in advance only if the lock takes orders, and its servers show it.
     keys: (resource) =>
       steeringOf(traits) === 'orders' && isOnRecord(on, traits)
         ? [traits.confined ? resource : traits.key]

@@ -2,9 +2,6 @@
  * Chooses the outcome that a run is expected to have. Some faults defeat every lock of a kind, such
  * as a pause that outlasts a lease, so a scenario may expect violations. The judge compares its
  * findings with that expectation.
- *
- * A run also stores a reference: the expectation for the built-in lock of the same kind, against
- * which a custom lock's result is explained. A story is a scenario's plan for one kind of servers.
  */
 
 import { SOUND_LOCKS } from '../../../locks/built-in/catalogue.ts';
@@ -21,8 +18,8 @@ import type { TopologyKind } from '../../../model/topology.ts';
 import { losesLockInFailover } from '../../../run/planning/story-steps.ts';
 
 /**
- * The expectation for a custom lock, the user's own, was set when the story was adapted to that
- * lock. A built-in lock gets the first of these that exists:
+ * The expectation for a custom lock was set when the story was adapted to that lock. A built-in
+ * lock gets the first of these that exists:
  *
  * 1. the scenario's entry in `broken`, for a lock that has a bug on purpose;
  * 2. the scenario's expectation for the lock's name;
@@ -50,7 +47,6 @@ export const expectationOf = (
 const withRepeatedWork = (story: Story, lock: LockDefinition): Expectation => {
   const expectation = expectationOfKind(story, lock);
   if (!lock.contract?.oncePer || expectation.kind !== 'violations') return expectation;
-  // The `required` violations must appear in the run, and the `allowed` ones may.
   const overlaps = [...expectation.required, ...expectation.allowed];
   if (overlaps.length === 0) return expectation;
   const repeat = { check: 'once-per' } as const;

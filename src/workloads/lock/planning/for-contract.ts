@@ -1,11 +1,8 @@
 /**
- * Adapts a story (a scenario's contenders and steps), which is written for a mutex, to the lock's
- * contract. The contract is what a lock promises instead: a semaphore with several permits, a
- * read-write lock, a leader that keeps its lock, or work that runs once per period.
+ * Adapts a story, which is written for a mutex, to the lock's contract.
  *
  * For example, a story in which c2 must wait for c1 would prove nothing about a semaphore with
- * three permits. So two more contenders, the "companions", take the other permits. A "hold" is one
- * stay in the critical section, and a "role" holds the settings of one contender.
+ * three permits. So two companions take the other permits.
  */
 
 import { type Contract, contractInWords, isMutex, MUTEX } from '../../../model/contract.ts';
@@ -70,7 +67,6 @@ export const withDeathAtEntry = (
   const killsRenewingHolder = injects(kill, 'killsContender') && isExtended(story);
   if (!killsRenewingHolder) return story;
   const { steering, renewal } = profileOf(customLock);
-  // `orders`: the test decides when each contender acquires and releases.
   const canPlayOriginal =
     steering === 'orders' && (renewal === 'on-demand' || renewal === 'by-itself');
   if (canPlayOriginal) return story;
@@ -116,7 +112,7 @@ const TAKEOVER_TIME: Millis = 3_000;
 /** Whether the step waits for another contender to get the key that the present holder has. */
 const awaitsTakeover = ({ when }: Step): boolean => when.on === 'event' && when.held === true;
 
-/** Merges `change` into the role of each of these contenders. */
+/** Merges `change` into the behaviour of each of these contenders. */
 const withRoles = (
   story: Story,
   names: readonly string[],
@@ -134,8 +130,7 @@ const withRoles = (
  * Adds a contender for each further permit. Where a step waits for a holder, they fill the
  * semaphore while that holder is inside, so that the story's own contenders compete for one permit.
  * Elsewhere they simply contend.
- * @param takesOrders the test decides when each contender acquires. Only then can it fill the
- *   semaphore.
+ * @param takesOrders only then can the test fill the semaphore
  */
 const withCompanions = (story: Story, permits: number, takesOrders: boolean): Story => {
   const { contenders, waiting = [], roles } = story.workload;
@@ -147,7 +142,7 @@ const withCompanions = (story: Story, permits: number, takesOrders: boolean): St
     ...story,
     workload: { ...workload, companions, waiting: [...waiting, ...companions] },
   };
-  // A trial is a step that directs every contender itself, including the companions.
+  // A trial directs every contender itself, including the companions.
   if (takesOrders && hasTrials(story)) return accompanied;
   if (!takesOrders || firstEntry?.when.on !== 'event') return { ...story, workload };
   // The companions copy two settings of the awaited holder. With `connects` they connect as late as
@@ -187,7 +182,7 @@ const withWholeLeases = (story: Story): Story =>
 
 /**
  * Adds `perHold` to the time limit of a step for each hold that it waits for. The same goes for the
- * recovery, the end of a run, in which the lock must be granted `grants` times.
+ * recovery, in which the lock must be granted `grants` times.
  */
 const withTimeForHolds = (story: Story, perHold: Millis, grants: number): Story =>
   withLongerLimits(story, {

@@ -1,11 +1,7 @@
 /**
- * Adapts a story (a scenario's steps for one kind of servers) to the user's own lock. Stories are
- * written for a built-in lock, whose lease and renewal the test controls. A custom lock may have a
- * fixed lease, may renew by itself or never, and may send requests that the story did not foresee.
- * Its profile, which comes from the preflight (a first, exploring run), says which.
- *
- * To "detain" a holder means to keep it in its critical section. A "role" holds the settings in
- * which one contender differs from the others.
+ * Adapts a story to the user's own lock. Stories are written for a built-in lock, whose lease and
+ * renewal the test controls. A custom lock may have a fixed lease, may renew by itself or never,
+ * and may send queries that the story did not foresee. Its profile says which.
  */
 
 import { type CustomLock, hasHiddenLease, PREFLIGHT_TTL } from '../../../model/custom-lock.ts';
@@ -53,8 +49,7 @@ export type StepAdapter = (story: Story, lock: LockProfile) => Story;
  * 2. `withTolerantSteps` loosens each step. It adds and removes no step.
  * 3. `adaptSteps` rewrites the steps for how the test can direct the lock. It needs the final
  *    triggers and limits.
- * 4. The expected outcome and the recovery (the final check that the lock works again) come last,
- *    since the other passes read or lengthen them.
+ * 4. The expected outcome and the recovery come last, since the other passes read or lengthen them.
  * @param requested the lease of `--ttl`
  * @throws UsageError if the lease is too short to be observed
  */
@@ -111,8 +106,8 @@ const leaseOf = (
 ): Millis => {
   const { on, traits } = customLock;
   const shortestLease = MIN_LEASE_UNITS * (clientsOf(on)?.leaseStep ?? 1);
-  // `ownTtl` is a lease that the lock has fixed. A lease that may be hidden in the key's value
-  // could be fixed too, so it stays what the preflight asked for.
+  // A lease that may be hidden in the key's value could be fixed, so it stays what the preflight
+  // asked for.
   const lease =
     traits.ownTtl ?? requested ?? (hasHiddenLease(customLock) ? PREFLIGHT_TTL : undefined);
   if (lease !== undefined && lease < shortestLease) {
@@ -136,7 +131,7 @@ const withLease = (story: Story, ttl: Millis, delay: Millis = 0): Story => {
   const scale = (limit: Millis): Millis => Math.round(limit * Math.max(1, ratio)) + delay;
   // A holder that is to outlast its lease also has to wait out the delay.
   const extraDetention = expectsOverrun(story) ? delay : 0;
-  // A role that works for longer than its lease still does.
+  // A contender that works for longer than its lease must still do so afterwards.
   const scaledRole = (role: Role): Role => {
     if (isLongWork(story)) return scaleRoleToLease(role, originalTtl, ttl);
     const { hold } = role;
@@ -167,7 +162,6 @@ const forRenewal = (
   story: Story,
   { steering, renewal, hasLease, isObserved }: LockProfile,
 ): Story => {
-  // `orders`: the test decides how long a holder stays. `isObserved`: the servers show the lock.
   const isUnrenewed = steering === 'orders' && renewal !== 'by-itself' && (isObserved || hasLease);
   // If the servers do not show the lease, it was measured by the time that a takeover took. That
   // includes the wait for the waiter's next attempt, so the real lease may be half as long.
@@ -191,7 +185,7 @@ const forRenewal = (
 
 /** After a lease has ended, the next contender enters within this time. */
 const TAKEOVER_LIMIT: Millis = 3_000;
-/** Requests that a lock may send before the one that writes its key. */
+/** Queries that a lock may send before the one that writes its key. */
 const EARLIER_REQUESTS = 3;
 
 /**
@@ -211,8 +205,8 @@ const withTolerantSteps = (story: Story, lock: LockProfile, scenario: string): S
     const follows = (earlierIndex: number): boolean => earlierIndex >= 0 && index > earlierIndex;
     return {
       ...step,
-      // If replies were withheld for good, a lock that sends another request first would never
-      // write its key. So each reply does arrive, but too late for the lease.
+      // If replies were withheld for good, a lock that sends another query first would never write
+      // its key. So each reply does arrive, but too late for the lease.
       ...(index === withholdsRepliesAt &&
         'inject' in step && { inject: { ...step.inject, atMost } }),
       ...(follows(withholdsRepliesAt) &&
@@ -227,7 +221,7 @@ const withTolerantSteps = (story: Story, lock: LockProfile, scenario: string): S
       // Some locks refuse every contender while no replica has their key. `refusable` lets the
       // story go on then, and the primary dies without a holder.
       ...(follows(cutsReplicationAt) && waitsFor(step, 'enter') && { refusable: true }),
-      // `landsWithin` demands that the fault comes soon after the request. A lock that waits until
+      // `landsWithin` demands that the fault comes soon after the query. A lock that waits until
       // its key is durable may take longer, and that wait is how it survives the fault.
       ...(landsWithin !== undefined && !lock.waitsUntilDurable && { landsWithin }),
       // `losesKey` demands that a restart loses the key. A durable or permanent key may still be
@@ -250,7 +244,7 @@ const NEXT_ATTEMPT: Millis = nanosToMillis(BACKOFF) + 1_000;
 const recoveryOf = (story: Story, { isObserved }: LockProfile): Recovery => {
   const { recovery, expect } = story;
   // No waiter is awaited if the lock is expected to stay blocked, or if the story consists of
-  // trials (faults at single requests).
+  // trials.
   const shortestLimit = expect.kind === 'unavailable' || hasTrials(story) ? 0 : NEXT_ATTEMPT;
   // A server of an unknown kind counts as restarted when it answers a probe, and may serve its
   // clients only later. With `unhealed`, the recovery comes before any restart.
@@ -261,9 +255,8 @@ const recoveryOf = (story: Story, { isObserved }: LockProfile): Recovery => {
 
 /**
  * A custom lock is expected to survive the story, unless no lock could work in it. With fencing
- * tokens, the story's violations are allowed but not required. A story of trials (faults at single
- * requests) keeps its own expectation. `expectOf` and `options` are dropped, since they are for
- * built-in locks.
+ * tokens, the story's violations are allowed but not required. A story of trials keeps its own
+ * expectation. `expectOf` and `options` are dropped, since they are for built-in locks.
  */
 const expectedToHold = ({ expectOf: _, options: __, ...story }: Story): Story => {
   const { workload, expect } = story;

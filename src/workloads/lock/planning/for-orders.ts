@@ -1,6 +1,5 @@
 /**
- * Rewrites the steps of a story (a scenario's plan of faults) for a custom lock that takes orders,
- * so that the test decides when each contender acquires and releases. Such a lock needs only one
+ * Rewrites the steps of a story for a custom lock that takes orders. Such a lock needs only one
  * change: if it has no lease, a story about a lost connection repeats its fault.
  */
 
@@ -31,12 +30,10 @@ const withRepeatedLoss = (story: Story): Story => {
   const { steps, workload } = story;
   const [loss, last] = steps.slice(-2);
   if (!loss || !last || !('inject' in loss)) return story;
-  // `for` is the time after which a fault heals by itself.
   const isBriefLoss = loss.for !== undefined && injects(loss, 'closesConnections');
   if (!isBriefLoss) return story;
   const holder = last.when.on === 'event' && onlyAwaitsExit(last) ? last.when.by : undefined;
-  // `from` names the contender whose connection is closed. It must be the holder that the story
-  // waits for.
+  // The connection that is closed must belong to the holder that the story waits for.
   if (holder === undefined || loss.inject['from'] !== holder) return story;
   // The holder must enter several times, so its limit on attempts is removed.
   const { attempts: _, ...role } = workload.roles?.[holder] ?? {};
@@ -48,7 +45,6 @@ const withRepeatedLoss = (story: Story): Story => {
       atLatest: REPETITION_LIMIT,
     }),
   );
-  // This step lets nobody in. It only waits until any holder has left.
   const end: Step = {
     name: last.name,
     when: { on: 'event', type: 'exit' },

@@ -1,7 +1,7 @@
 /**
- * Adapts a story (a scenario's steps) that is written for five independent Redis servers to a
- * Redlock that uses another number. For three servers it also renames those that the steps name, so
- * that a fault on redis-1 and redis-2, a minority of five, hits only redis-1, a minority of three.
+ * Adapts a story that is written for five independent Redis servers to a Redlock that uses another
+ * number. For three servers it also renames the servers that the steps name, so that a fault on
+ * redis-1 and redis-2, a minority of five, hits only redis-1, a minority of three.
  */
 
 import type { FaultSpec, NodeSelector, Step, Story, Trigger } from '../../../model/scenario.ts';

@@ -1,6 +1,5 @@
 /**
- * Changes the hold time in a story, which is how long each contender works in its critical section.
- * A story is a scenario's contenders and steps, and a role holds the settings of one contender.
+ * Changes how long the holders of a story work.
  *
  * There are two reasons for a change. `--work` sets the time directly. And a story about work that
  * outlasts the lease needs longer work if the lease is longer, as with `--ttl`.
@@ -27,8 +26,8 @@ import { withLongerLimits } from './limits.ts';
 const LONGEST_PAST_LEASE: Millis = 15_000;
 
 /**
- * Scales a role to another lease: it still works for longer than the lease, and renews it in time.
- * `hold` is the range of its hold times, and `extend.every` is the interval of its renewals.
+ * Scales a behaviour to another lease: the contender still works for longer than the lease, and
+ * renews it in time.
  *
  * For example, a hold of 3 s with a lease of 1 s becomes 15 s with a lease of 5 s. Holds never get
  * shorter, and renewals never get rarer.
@@ -68,15 +67,13 @@ export const withHoldTime = (story: Story, holdTime: Millis, renewable: boolean)
   const renewal: Extension | undefined = renewable
     ? { every: Math.round(workload.ttl / 3), onRefusal: 'stay' }
     : undefined;
-  // An asker is a contender, or a further thread of one.
   const roles = askerNames(workload).map((name): [string, Role] => {
     const role = workload.roles?.[name];
     const extend = role?.extend ?? workload.extend ?? renewal;
     return [name, { ...role, hold: [holdTime, holdTime], ...(extend && { extend }) }];
   });
-  // A run ends with the recovery, which waits for some grants, and each now takes long. After
-  // faults, one grant shows that the lock works again. A story without steps gets one for each
-  // contender.
+  // The recovery waits for some grants, and each now takes long. After faults, one grant shows that
+  // the lock works again. A story without steps gets one for each contender.
   const grants = Math.min(recovery.grants, steps.length > 0 ? 1 : workload.contenders);
   return {
     ...withLongerLimits(story, {

@@ -1,8 +1,8 @@
 /**
- * Replaces a scenario's story (its contenders and steps) if the preflight, a first exploring run,
- * has found that the user's lock stays taken after its release. Such a lock would fail every
- * scenario for that one reason. So it gets a single short story that proves the bug: one contender
- * acquires and releases the lock, and a second one then asks for it.
+ * Replaces a scenario's story if the preflight has found that the user's lock stays taken after its
+ * release. Such a lock would fail every scenario for that one reason. So it gets a single short
+ * story that proves the bug: one contender acquires and releases the lock, and a second one then
+ * asks for it.
  */
 
 import { UsageError } from '../../../model/errors.ts';

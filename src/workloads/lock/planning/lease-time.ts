@@ -2,10 +2,6 @@
  * Estimates how long planned runs will wait for a custom lock's lease to end. The scheduler uses
  * that to recognise runs that are mostly idle. The command uses the messages here to warn of long
  * waits, and to say when `--ttl` or `--work` will not do what the user may expect.
- *
- * A lease is "fixed" (`ownTtl` is a number) if the lock ignores the one that the test passes in
- * LOCK_TTL_MS. `ownTtl` is null for a lock without a lease, and undefined if the lock uses
- * LOCK_TTL_MS. A plan's `story` has the steps and settings of its run.
  */
 
 import { patienceOf } from '../../../model/application.ts';

@@ -1,8 +1,6 @@
 /**
- * Lengthens the time limits of a story, which is a scenario's list of steps for one kind of
- * servers. Each step has a limit for its trigger, and so has the recovery, in which the lock must
- * be seen to work after the faults. The adapters in this folder lengthen them when a lock's lease,
- * or its time in the critical section (a hold), is longer than the story was written for.
+ * Lengthens the time limits of a story's steps and of its recovery, for a lock whose lease or holds
+ * are longer than the story was written for.
  */
 
 import { DEFAULT_LIMIT, type Step, type Story } from '../../../model/scenario.ts';
@@ -17,10 +15,7 @@ export const holdsAwaited = ({ when }: Step, { workload }: Story): number => {
 };
 
 interface LongerLimits {
-  /**
-   * Is applied first, to every limit and to each step's `atLatest`, the time after which it begins
-   * without its trigger.
-   */
+  /** This is applied first, to every limit and to each step's `atLatest`. */
   readonly scale?: (limit: Millis) => Millis;
   /** The time to add to this step's limit. */
   readonly forStep?: (step: Step) => Millis;

@@ -1,10 +1,8 @@
 /**
- * Plans one run of a scenario with a lock. A scenario has a story for each kind of servers: its
- * contenders, its steps and its expected outcome, all written for a built-in mutex. This file picks
- * the story, checks that it fits the lock, and passes it through a series of adapters. Each
+ * Plans one run of a scenario with a lock. Stories are written for a built-in mutex. This file
+ * picks the story, checks that it fits the lock, and passes it through a series of adapters. Each
  * accounts for one difference, such as a fixed lease, three servers instead of five, or an option
- * on the command line. A lock's "contract" is what it promises beyond a mutex, such as three
- * permits.
+ * on the command line.
  */
 
 import { UsageError } from '../../../model/errors.ts';
@@ -40,7 +38,6 @@ export interface LockRunRequest {
   readonly scenario: Scenario;
   readonly overrides: Overrides;
   readonly seed: string;
-  /** Rewrites the steps for the way in which the test can direct the lock's contenders. */
   readonly adaptSteps: StepAdapter;
 }
 
@@ -75,9 +72,7 @@ export const planLockRun = (namedLock: LockDefinition, request: LockRunRequest):
   // These two adapters come first, because they decide whether the story fits.
   let original = chosen;
   if (!isReplay(overrides)) {
-    // Simplifies the kill of a holder, for a lock that the test cannot direct precisely.
     original = withDeathAtEntry(original, contract, definition);
-    // Replaces the story, for a lock that is known to stay taken after its release.
     original = forKeptLock(original, scenario.name, definition, overrides.chosen);
   }
   checkFit(scenario.name, {
@@ -96,10 +91,9 @@ export const planLockRun = (namedLock: LockDefinition, request: LockRunRequest):
   const lockOptions = lockOptionsOf(story, lock, overrides.lockOptions);
   story = withDrawnFaults(story, seed);
   story = withContenders(story, overrides.contenders);
-  // A custom lock, the user's own, has already got its lease in `forServersAndTraits`.
+  // A custom lock has already got its lease in `forServersAndTraits`.
   if (!customLock && ttl !== undefined) story = withTtl(story, ttl);
   checkLease(story.workload.ttl, original.workload.ttl, lock, lockOptions);
-  // Adds a contender that first asks for the lock after a failover.
   if (customLock && !isReplay(overrides)) story = withNewcomer(story);
   if (holdTime !== undefined) {
     const renewsOnDemand = customLock?.traits.extends ?? true;
@@ -110,18 +104,12 @@ export const planLockRun = (namedLock: LockDefinition, request: LockRunRequest):
   story = withThresholds(story, overrides.thresholds);
 
   const expectation = overrides.expect ?? expectationOf(scenario, story, lock);
-  // What is expected of the built-in lock of the same kind, against which reports explain the
-  // result.
   const reference = isReplay(overrides)
     ? overrides.reference
     : referenceOf(original, topology, lock);
   return { topology, story, expectation, ...(reference && { reference }), lockOptions };
 };
 
-/**
- * Adapts a story to the number of servers, and to a custom lock's traits, which a first, exploring
- * run has found.
- */
 const forServersAndTraits = (
   original: Story,
   topology: TopologyKind,
@@ -136,6 +124,5 @@ const forServersAndTraits = (
   if (!customLock) return story;
   if (isReplay(overrides)) return withRequestedLease(story, customLock, overrides.ttl);
   const adapted = forCustomLock(story, customLock, overrides.ttl, scenario.name, adaptSteps);
-  // Some stories repeat their steps for each of the user's servers.
   return withTurns(adapted, customLock.traits.serverNames ?? []);
 };

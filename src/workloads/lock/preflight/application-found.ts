@@ -1,9 +1,7 @@
 /**
- * How the lock's preflight, a first run without faults, gives way to that of an application. The
- * lock's preflight expects a program that takes orders: one that waits for a line on standard input
- * before each acquire and each release. An application takes locks on its own instead. When the
- * preflight meets one, it throws `ApplicationFound`, and src/workloads/preflight.ts starts the
- * program again as an application.
+ * How the lock's preflight gives way to that of an application. When it meets a program that takes
+ * no orders, it throws `ApplicationFound`, and src/workloads/preflight.ts starts the program again
+ * as an application.
  *
  * The hints here appear in the errors of both preflights.
  */

@@ -1,8 +1,6 @@
 /**
- * Two checks by which a preflight, the first run without faults, refuses a lock that bypasses its
- * links. A link is the proxy between a copy (an instance of the user's program) and a server.
- * Network faults act on links, so a lock that connects to a server directly would pass without
- * having been tested.
+ * Two checks by which a preflight refuses a lock that bypasses its links. Network faults act on
+ * links, so a lock that connects to a server directly would pass without having been tested.
  */
 
 import { BypassError } from '../../../model/errors.ts';
@@ -10,7 +8,7 @@ import { list } from '../../../model/phrases.ts';
 import { FIRST_COPY, type PreflightBed, type PreflightOptions } from './preflight-bed.ts';
 
 /**
- * Looks at the sockets that the first copy has open.
+ * Looks at the sockets that the first instance has open.
  * @throws BypassError if one of them leads directly to a server
  */
 export const checkLinksAreUsed = async (
@@ -44,7 +42,6 @@ export const checkBytesWereSent = (
   { environment }: PreflightOptions,
 ): void => {
   if (usedServers.size > 0) return;
-  // `blocked` lists the servers whose links the preflight has closed on purpose.
   const closed =
     blocked.size === 0 ? '' : ` while its routes to ${list([...blocked])} were closed, and`;
   throw new BypassError(

@@ -1,13 +1,7 @@
 /**
- * A lock's preflight is a first run without faults. These are the basic steps by which it directs
- * the first copy (running instance) of the user's code: wait for its first grant, read what it
- * reports, let it release, and let it acquire again. A step that fails tells the user what the
- * program did wrong.
- *
- * A copy has two gates at which the test can make it wait: `acquire` before each attempt, and
- * `exit` at the end of a hold, which is its stay in the critical section. A program prints
- * `try KEY` and `enter KEY` at these points, and waits for a line. The code calls that KEY the
- * `word`.
+ * The basic steps by which a preflight directs the first instance: wait for its first grant, read
+ * what it reports, let it release, and let it acquire again. A step that fails tells the user what
+ * the program did wrong.
  */
 
 import { type Contract, isMutex } from '../../../model/contract.ts';
@@ -75,14 +69,13 @@ export const reportedTraits = async (
       hint: 'Print `try` before each attempt, and then read a line from standard input.',
     });
   }
-  // A contract lists promises such as several permits. The user's take precedence, and a plain
-  // mutex needs none.
+  // The user's promises take precedence, and a plain mutex needs no contract.
   const contract = { ...reported.contract, ...stated };
   return { ...reported, ...(!isMutex(contract) && { contract }) };
 };
 
 /**
- * Waits until the first copy has the lock.
+ * Waits until the first instance has the lock.
  * @throws UsageError or InfrastructureError that says why it did not get it, ApplicationFound if
  *   the program takes no orders
  */
@@ -92,7 +85,6 @@ export const firstEnter = async (
   source: Source,
   { say, actsAsApplication }: LockPreflightOptions,
 ): Promise<EventOf<'enter'>> => {
-  // An application takes locks on its own, and has a preflight of its own. A module is never one.
   const mayBeApplication = source.kind === 'program';
   let hasWarned = false;
   // Runs about once a second during the wait, and ends the wait by throwing.
@@ -116,7 +108,8 @@ export const firstEnter = async (
 };
 
 /**
- * Explains why the first copy never entered, with the most specific reason that the events show.
+ * Explains why the first instance never entered, with the most specific reason that the events
+ * show.
  */
 const noGrantError = (
   bed: PreflightBed,
@@ -161,8 +154,8 @@ const noGrantError = (
 };
 
 /**
- * Lets the first copy release the lock. It may not make another attempt, so that the servers show
- * its key going away.
+ * Lets the first instance release the lock. It may not make another attempt, so that the servers
+ * show its key going away.
  * @throws UsageError if it has left its critical section without waiting for the order
  */
 export const endHold = async (bed: PreflightBed, name: string, word: string): Promise<void> => {
@@ -178,10 +171,7 @@ export const didNotWait = (name: string, word: string): UsageError =>
     hint: 'Read a line from standard input before the release: it ends the critical section.',
   });
 
-/**
- * A lock that is to run on the user's own Redis is confined: it may use only the key in LOCK_KEY.
- * @throws UsageError if it has tried to use anything else
- */
+/** @throws UsageError if a confined lock has tried to use any other key than its own */
 export const checkConfined = async (bed: PreflightBed, name: string): Promise<void> => {
   const refused = await bed.refusedAccess();
   if (refused.length === 0) return;
@@ -194,7 +184,7 @@ export const checkConfined = async (bed: PreflightBed, name: string): Promise<vo
 };
 
 /**
- * Lets the first copy take the lock again and stay inside.
+ * Lets the first instance take the lock again and stay inside.
  * @returns the keys on the servers then
  */
 export const holdAgain = async (bed: PreflightBed, limit = RELEASE_LIMIT): Promise<Keys> => {

@@ -1,11 +1,10 @@
 /**
- * Finds the key of a custom lock, in the first part of its preflight, a run without faults. One
- * copy (an instance of the user's code) takes the lock and releases it. The lock's key is one that
- * changed on the servers with the acquire, and again with the release.
+ * Finds the key of a custom lock, in the first part of its preflight. One instance takes the lock
+ * and releases it. The lock's key is one that changed on the servers with the acquire, and again
+ * with the release.
  *
  * For example, a program sets `lock:orders` and increments `stats`, and deletes only the former
- * when it releases. Its key is `lock:orders`. In this file, `word` is the program's own name for
- * its lock, which it prints as in `enter orders`.
+ * when it releases. Its key is `lock:orders`.
  */
 
 import { UsageError } from '../../../model/errors.ts';
@@ -46,21 +45,18 @@ import { shortLeaseOn } from './seen-lease.ts';
 import type { EventsByNode, Keys } from './server-inspector.ts';
 
 export interface FirstHold {
-  /** What the program and the user state about the lock. */
   readonly reported: StatedTraits;
   /** The lock's key on the servers. */
   readonly key: string;
-  /** All keys during the hold. */
   readonly keysDuringHold: Keys;
-  /** How long the copy took to get the lock. */
+  /** How long the instance took to get the lock. */
   readonly acquireTime: Millis;
   /** The lock stayed taken after its release. */
   readonly keepsLock?: true;
 }
 
-/** The keys on the servers while the first copy has the lock. */
+/** The keys on the servers while the first instance has the lock. */
 interface HeldKeys {
-  /** A snapshot of all keys. */
   readonly held: Keys;
   /** The keys that may be the lock. */
   readonly candidates: readonly string[];
@@ -69,7 +65,7 @@ interface HeldKeys {
 }
 
 /**
- * Inspects the hold that began with `enter`, and ends it. It also starts the second copy, and
+ * Inspects the hold that began with `enter`, and ends it. It also starts the second instance, and
  * checks that the program waits for its orders.
  * @throws UsageError for a mistake in the lock, UnseenLock if no single key shows its holder
  */
@@ -110,8 +106,8 @@ export const inspectFirstHold = async (
       const key = keyOfLock(word, held, candidates);
       return { reported, key, keysDuringHold: held, acquireTime, keepsLock: true };
     }
-    // The second copy got the lock although the keys have stayed, so they are other data, such as a
-    // counter. In a database, the real lock may also be some other row.
+    // The second instance got the lock although the keys have stayed, so they are other data, such
+    // as a counter. In a database, the real lock may also be some other row.
     if (servers.hasRecords || (!hasElections && hasReleased(bed))) throw new UnseenLock();
     if (!hasElections) throw keyStays(name, candidates[0]);
     say(`${name} does not release its record, so it is tested as an election (--leader).`);
@@ -131,7 +127,7 @@ interface HoldWithoutKey {
 }
 
 /**
- * The first copy has the lock, and no key shows that. A lock need not be a key: it can be a
+ * The first instance has the lock, and no key shows that. A lock need not be a key: it can be a
  * subscription, for example. So this returns UnseenLock, unless the program has a mistake that
  * explains the missing key.
  */
@@ -151,7 +147,7 @@ const whyNoKey = async (
   return isElsewhere ? noKeyFound(name, on) : new UnseenLock();
 };
 
-/** Starts the second copy, and tells whether it enters while the first one is inside. */
+/** Starts the second instance, and tells whether it enters while the first one is inside. */
 const admitsSecondCopy = async (
   bed: PreflightBed,
   name: string,
@@ -168,7 +164,7 @@ const admitsSecondCopy = async (
 
 /**
  * A lock that takes its lease from LOCK_TTL_MS, and has no session, gets a short lease, so that it
- * renews sooner. Undefined means the same as for the first copy.
+ * renews sooner. Undefined means the same as for the first instance.
  */
 const leaseOfSecondCopy = (
   on: TopologyKind,
@@ -176,7 +172,6 @@ const leaseOfSecondCopy = (
   { held, candidates }: HeldKeys,
   requested: Millis | undefined,
 ): Millis | undefined => {
-  // `ownTtl` is absent if the key's lease is the one that the first copy was asked for.
   const readsTtl =
     observedLeaseOf([held], keyOfLock(word, held, candidates)).ownTtl === undefined &&
     !clientsOf(on)?.sessions;
@@ -193,8 +188,8 @@ const mayKeepKey = ({ contract }: StatedTraits): boolean =>
 const MOST_HOLDS = 3;
 
 /**
- * Finds the keys that may be the lock, which are those that the acquire has changed. The first copy
- * must hold the lock.
+ * Finds the keys that may be the lock, which are the keys that the acquire has changed. The first
+ * instance must hold the lock.
  * @throws UnseenLock if only ordinary rows are left to look at, and they cannot show the lock
  */
 const findCandidates = async (
@@ -269,11 +264,11 @@ const checkWaitsForOrders = async (
 const hasReleased = ({ events }: PreflightBed): boolean =>
   events.some((event) => event.type === 'ok' && event.f === 'release');
 
-/** A copy gets a free lock within this time. */
+/** An instance gets a free lock within this time. */
 const FREE_GRANT: Millis = 1_000;
 
 /**
- * Whether the first copy has finished its release, and the second one stays out until the key
+ * Whether the first instance has finished its release, and the second one stays out until the key
  * expires.
  */
 const blocksSecondCopy = async (

@@ -1,12 +1,12 @@
 /**
- * Experiments on the lease of a custom lock, for the preflight (a first run that explores the
- * lock). They use two copies (instances) of the user's code, and work on any server:
+ * Experiments on the lease of a custom lock. They use two instances, and work on any server:
  *
- * 1. The holder is killed. The time until the other copy, its rival, gets the lock shows the lease.
+ * 1. The holder is killed. The time until the other instance, its rival, gets the lock shows the
+ *    lease.
  * 2. A holder works for longer than that. If the rival stays out, the lease is renewed.
  *
  * If the servers show the lease, `isLeaseRenewed` is quicker: it only watches whether the expiry
- * moves. Copies are directed by two gates, `acquire` before an attempt and `exit` before a release.
+ * moves.
  */
 
 import { UsageError } from '../../../model/errors.ts';
@@ -33,8 +33,8 @@ import type { Keys } from './server-inspector.ts';
 /** A closed exit gate keeps a holder in its critical section for at most this long. */
 const HOLD_LIMIT: Millis = 300_000;
 /**
- * If the lock does not keep the second copy out, that copy enters within this time, plus twice the
- * time that the first one took.
+ * If the lock does not keep the second instance out, that instance enters within this time, plus
+ * twice the time that the first one took.
  */
 const INTRUSION_LIMIT: Millis = 1_000;
 /**
@@ -58,7 +58,7 @@ const LOOK_INTERVAL: Millis = 100;
 const otherCopy = (copy: string): string => (copy === FIRST_COPY ? SECOND_COPY : FIRST_COPY);
 
 /**
- * Lets the copy ask for the lock, and keeps it in its critical section once it has it.
+ * Lets the instance ask for the lock, and keeps it in its critical section once it has it.
  * @param what completes the progress message "waiting for"
  * @returns when it entered, or undefined if it did not within the limit
  */
@@ -68,11 +68,10 @@ export const awaitEntry = async (
   copy: string,
   limit: Millis,
 ): Promise<Nanos | undefined> => {
-  // Undefined unless the copy is in its critical section now.
+  // Undefined unless the instance is in its critical section now.
   const enteredAt = () =>
     bed.history.watch.run.turns.inside.find(({ asker }) => asker === copy)?.entered?.at;
   await bed.contenders.gate(copy, 'exit', 'closed', HOLD_LIMIT);
-  // `next` finds only events after the mark, so an earlier entry does not count.
   bed.mark();
   await bed.contenders.gate(copy, 'acquire', 'open');
   return (
@@ -81,10 +80,9 @@ export const awaitEntry = async (
   );
 };
 
-/** Lets the copy release the lock, if it has it, and keeps it from another attempt. */
+/** Lets the instance release the lock, if it has it, and keeps it from another attempt. */
 export const release = async (bed: PreflightBed, copy: string): Promise<void> => {
-  // A turn is one attempt to take the lock. If it succeeds, it stays open until the release is
-  // over.
+  // A successful turn stays open until its release is over.
   const hasReleased = (): boolean =>
     !bed.history.watch.run.turns.open.some(({ asker, entered }) => asker === copy && entered);
   await bed.contenders.gate(copy, 'acquire', 'closed');
@@ -96,7 +94,7 @@ export const release = async (bed: PreflightBed, copy: string): Promise<void> =>
 };
 
 /**
- * Lets the other copy release the lock, and this one take it.
+ * Lets the other instance release the lock, and this one take it.
  * @returns when it entered, or undefined if it did not within the limit
  */
 export const handTo = async (
@@ -111,8 +109,8 @@ export const handTo = async (
 /** How a lock ends without its holder. */
 export type LockEnd =
   /**
-   * `unexclusive`: it let both copies in, so nothing could be measured. `nothing`: it stayed taken.
-   * `connection`: it ends when its holder dies.
+   * `unexclusive`: it let both instances in, so nothing could be measured. `nothing`: it stayed
+   * taken. `connection`: it ends when its holder dies.
    */
   | { readonly by: 'unexclusive' | 'nothing' | 'connection' }
   /**
@@ -143,7 +141,7 @@ interface Experiment {
 
 /**
  * The bounds of a lease that began at `from`, if the rival got the lock at `to`. The rival's
- * requests just before `to` belong to its successful attempt. Its last request before those was
+ * queries just before `to` belong to its successful attempt. Its last query before those was
  * refused, so the lease was still running then.
  */
 const leaseBetween = ({ events }: PreflightBed, rival: string, from: Nanos, to: Nanos) => {
@@ -175,8 +173,8 @@ const outlivesHolder = async (bed: PreflightBed, key: string): Promise<boolean> 
 };
 
 /**
- * Finds out how the lock ends without its holder. Both copies must be running, and neither may be
- * waiting for the lock.
+ * Finds out how the lock ends without its holder. Both instances must be running, and neither may
+ * be waiting for the lock.
  * @throws UsageError if a free lock is not granted
  */
 export const measureEnd = async (
@@ -199,7 +197,7 @@ export const measureEnd = async (
   };
   const askedAt = bed.now;
   const enteredAt = await freshHold(FIRST_COPY);
-  // The experiments mean something only if the lock keeps the second copy out.
+  // The experiments mean something only if the lock keeps the second instance out.
   const intrusionLimit = Math.min(
     askedTtl / 2,
     INTRUSION_LIMIT + 2 * nanosToMillis(enteredAt - askedAt),
@@ -271,7 +269,7 @@ export const measureEnd = async (
 /**
  * The third experiment, for a lock that ends with its holder's connection. A connection that is
  * silent for too long may be closed too, which acts like a lease. Stopping the holder shows that.
- * The second copy must have had the lock since `workedFrom`, while the first one waits.
+ * The second instance must have had the lock since `workedFrom`, while the first one waits.
  * @param afterKill how soon the lock of a killed holder was taken over
  */
 const measureWithStoppedHolder = async (
@@ -280,7 +278,7 @@ const measureWithStoppedHolder = async (
   afterKill: Millis,
 ): Promise<LockEnd> => {
   const stoppedAt = bed.now;
-  // A holder that sent requests during its work has kept its lock alive, until it was stopped.
+  // A holder that sent queries during its work has kept its lock alive, until it was stopped.
   const renews = bed.events.some(
     (event) =>
       event.type === 'request' && event.by === SECOND_COPY && event.at > workedFrom + BUSY_DELAY,
@@ -313,8 +311,8 @@ interface ShownLease {
 }
 
 /**
- * Whether the present holder postpones the end of its lease before that comes. No other copy may be
- * asking for the lock.
+ * Whether the present holder postpones the end of its lease before that comes. No other instance
+ * may be asking for the lock.
  */
 export const isLeaseRenewed = async (
   bed: PreflightBed,
@@ -351,9 +349,7 @@ export const keepsLockInWords = (name: string): string =>
 
 /**
  * Whether any scenario that will be run depends on when the lock ends without its holder. If none
- * does, the slow experiments are skipped. A scenario depends on it if its work outlasts the lease,
- * if it has faults at single requests (trials), if its holders renew, or if it has any fault other
- * than latency. `stories` is undefined while the scenarios are not known.
+ * does, the slow experiments are skipped. `stories` is undefined while the scenarios are not known.
  */
 export const isLeaseNeeded = ({ stories }: PreflightOptions): boolean =>
   stories?.some(

@@ -1,7 +1,7 @@
 /**
- * Recognises, in the first run without faults, a Redis lock that keeps its lease in the value of
- * its key. The old recipe with SETNX and GETSET does that: the value is the time at which the lock
- * ends, and a waiter that reads a time in the past takes the key over.
+ * Recognises a Redis lock that keeps its lease in the value of its key. The old recipe with SETNX
+ * and GETSET does that: the value is the time at which the lock ends, and a waiter that reads a
+ * time in the past takes the key over.
  */
 
 import { decodeLock, fieldsOf, isLease } from '../../../history/stored-lock.ts';
@@ -38,8 +38,8 @@ export const leaseInValue = (
 };
 
 /**
- * Whether this copy (an instance of the user's code) may have read the value while it waited. If
- * not, a time in the value is only information, and no lease.
+ * Whether this instance may have read the value while it waited. If not, a time in the value is
+ * only information, and no lease.
  */
 export const mayReadValue = (events: readonly HistoryEvent[], copy: string): boolean => {
   const enteredAt =

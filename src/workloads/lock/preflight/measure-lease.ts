@@ -1,9 +1,8 @@
 /**
- * The preflight (a first run that explores the lock) of a custom lock that the test cannot see on
- * its servers, because their protocol is unknown or because no key there shows the holder. The
- * lock's traits then come only from what the program reports, and from experiments on two copies
- * (instances) of it. For example, one copy is killed while it has the lock, and the time until the
- * other gets it is the lease.
+ * The preflight of a custom lock that the test cannot see on its servers, because their protocol is
+ * unknown or because no key there shows the holder. The lock's traits then come only from what the
+ * program reports, and from experiments on two instances. For example, one instance is killed while
+ * it has the lock, and the time until the other gets it is the lease.
  */
 
 import { MUTEX } from '../../../model/contract.ts';
@@ -157,7 +156,6 @@ const findTraits = async (
   const name = sourceInWords(source);
   const { contract, say } = options;
   const { usersServers } = options.deployment;
-  // False if no planned scenario depends on the lease, which then need not be measured.
   const needsLease = isLeaseNeeded(options);
   const askedTtl = chooseLease(name, needsLease, options);
   if (
@@ -182,7 +180,6 @@ const findTraits = async (
   );
   await bed.prepare(source, on, workload);
   const { contenders } = bed;
-  // The closed exit gate keeps the copy in its critical section once it has the lock.
   await contenders.gate(FIRST_COPY, 'exit', 'closed', HOLD_LIMIT);
   const began = bed.now;
   contenders.go();
@@ -192,8 +189,8 @@ const findTraits = async (
     }
     return firstEnter(bed, name, source, options);
   };
-  // A program that has called the work address (WORK_URL) is an application. It may well have ended
-  // as soon as that call was answered.
+  // A program that has called the work address is an application. It may well have ended as soon as
+  // that call was answered.
   const enter = await firstHold().catch((error: unknown) => {
     throw bed.hasCalls && !options.signal.aborted ? new ApplicationFound() : error;
   });
@@ -205,11 +202,10 @@ const findTraits = async (
   await bed.rest(UNGATED_HOLD);
   const reported = await reportedTraits(contenders, name, options.contract);
   const { word } = reported;
-  // Whether a grant came with a fencing token.
   const fenced = bed.events.some((event) => event.type === 'ok' && event.fencing !== undefined);
   const lease = await measureLease(bed, name, reported, { askedTtl, needsLease, say });
-  // `word` is the program's name for its lock. It is stored only if it is the one in LOCK_KEY, a
-  // name that changes with each run.
+  // The printed name is stored as the key only if it is the name in LOCK_KEY, which changes with
+  // each run.
   const key = word === bed.lockName ? word : '';
   const servers = {
     serverNames: serverNamesOf(usersServers),
@@ -232,8 +228,8 @@ interface MeasureOptions {
 }
 
 /**
- * Runs the experiments on the lease, and tells the user their result. The first copy must have the
- * lock.
+ * Runs the experiments on the lease, and tells the user their result. The first instance must have
+ * the lock.
  */
 const measureLease = async (
   bed: PreflightBed,
@@ -256,13 +252,11 @@ const measureLease = async (
   bed.startSecondCopy();
   await checkSecondCopyAsks(bed, name, word);
   const limit = Math.max(LONGEST_LEASE, 1.5 * askedTtl);
-  // `handTo` gives undefined if the second copy does not get the released lock. Only a leader may
-  // keep its lock like that.
+  // Only a leader may keep its lock after the release.
   if (!contract.leader && (await handTo(bed, SECOND_COPY, limit)) === undefined) {
     return announce(keepsLockInWords(name), { ...NO_LEASE, keepsLock: true });
   }
   if (!needsLease) return NO_LEASE;
-  // `end.by` says what ends the lock of a killed holder, or that the lock let both copies in.
   const end = await bed.restartingPrograms(() => measureEnd(bed, { name, askedTtl, limit }));
   switch (end.by) {
     case 'unexclusive':

@@ -1,11 +1,8 @@
 /**
- * The preflight of a custom lock on servers that the test can read. It runs the user's program or
- * module without faults, to find the lock's traits: its key, its lease, and what it supports.
- * Planning then uses these to choose and adapt the scenarios.
+ * The preflight of a custom lock on servers that the test can read.
  *
- * Two copies (running instances of the user's code) take part. The first takes the lock twice. Its
- * first hold, or stay in the critical section, shows the key. During its second hold, the second
- * copy asks for the lock too, and experiments on the lease follow.
+ * Two instances take part. The first takes the lock twice. Its first hold shows the key. During its
+ * second hold, the second instance asks for the lock too, and experiments on the lease follow.
  */
 
 import {
@@ -38,8 +35,8 @@ import { inspectSecondHold } from './second-hold.ts';
 import type { Keys, ServersInUse } from './server-inspector.ts';
 
 /**
- * The preflight itself decides when a copy acquires and releases, so `hold` and `think` take no
- * time.
+ * The preflight itself decides when an instance acquires and releases, so `hold` and `think` take
+ * no time.
  */
 const CONTENDER_SETTINGS: ContenderSettings = {
   contenders: 1,
@@ -51,7 +48,6 @@ const CONTENDER_SETTINGS: ContenderSettings = {
 
 export interface ObservedLock {
   readonly customLock: CustomLock;
-  /** All servers, and those that have had the lock's key. */
   readonly servers: ServersInUse;
 }
 
@@ -71,11 +67,9 @@ export const observeLock = async (
     await bed.prepare(source, on, CONTENDER_SETTINGS);
     const { contenders, servers } = bed;
     const keysBefore = await servers.keys();
-    // The closed exit gate keeps the copy in its critical section once it has the lock.
     await contenders.gate(FIRST_COPY, 'exit', 'closed', HOLD_LIMIT);
     contenders.go();
     const enter = await firstEnter(bed, name, source, options);
-    // A lock that connects to a server past the test's proxies would meet no network fault.
     await checkLinksAreUsed(bed, name, options.say);
     // Only a program that writes the events file names its holds after jobs, as in `c1/job-7`.
     if (processOf(enter.writer) !== enter.writer) throw new EventsFound();
@@ -92,9 +86,8 @@ export const observeLock = async (
     const traits = await completeTraits(bed, name, on, hold, options);
     return { customLock: { source, on, traits }, servers: await servers.serversInUse(hold.key) };
   } catch (error) {
-    // Adds a hint if the program has crashed without reaching any server.
     const cause = bed.withTlsCause(bed.explained(error));
-    // A program that calls the work address (WORK_URL) is an application, whatever went wrong.
+    // A program that calls the work address is an application, whatever went wrong.
     if (bed.hasCalls && !options.signal.aborted) throw new ApplicationFound();
     // The real cause may be that the server refused the lock access to a key.
     if (!options.signal.aborted) await checkConfined(bed, name);
@@ -115,8 +108,7 @@ const withLockName = (cause: unknown, name: string): unknown => {
 
 /**
  * Finds the remaining traits. Only a lock that can be taken again gets a second hold. Without that
- * hold, two traits stay false: `sameValue` (all holders write the same value) and `fenced` (grants
- * have fencing tokens).
+ * hold, `sameValue` and `fenced` stay false.
  */
 const completeTraits = async (
   bed: PreflightBed,
@@ -131,7 +123,7 @@ const completeTraits = async (
 };
 
 /**
- * A reentrant lock is acquired twice and released once before the copy enters. If that inner
+ * A reentrant lock is acquired twice and released once before the instance enters. If that inner
  * release has removed the key, the lock has broken the very promise under test. A run must then
  * judge it, so the preflight must not refuse it.
  * @returns the traits of such a lock, or undefined if nothing shows that it has removed its key

@@ -1,10 +1,6 @@
 /**
- * Helpers with which a preflight (a first run without faults) reads snapshots of the servers, to
- * find out which key belongs to the user's lock and how long its lease is.
- *
- * Two terms recur. `word` is the program's own name for its lock, which it prints as in
- * `enter orders`. `ownTtl` is the lease as the traits store it: absent if the lock uses the one
- * that it was asked for, a number if it has a fixed one, and `null` if it has none.
+ * Compares readings of the servers, to find out which key belongs to the user's lock and how long
+ * its lease is.
  */
 
 import { type LockTraits, PREFLIGHT_TTL } from '../../../model/custom-lock.ts';
@@ -23,7 +19,7 @@ export const RELEASE_LIMIT: Millis = 5_000;
 const KEY_POLL_INTERVAL: Millis = 20;
 
 /**
- * A snapshot has a key's state on each server that stores it. These four functions read the first.
+ * A reading has a key's state on each server that stores it. These four functions read the first.
  */
 export const valueIn = (keys: Keys, key: string): string | undefined => keys.get(key)?.[0]?.value;
 
@@ -40,8 +36,8 @@ export const remainingTtl = (keys: Keys, key: string): Millis => {
 export const expires = (keys: Keys, key: string): boolean => (keys.get(key)?.[0]?.pttl ?? -1) >= 0;
 
 /**
- * Is thrown if the lock uses its servers, but no single key there shows its holder. The preflight
- * then starts again, and measures the lock by its behaviour alone.
+ * The lock uses its servers, but no single key there shows its holder. The preflight then starts
+ * again, and measures the lock by its behaviour alone.
  */
 export class UnseenLock extends Error {}
 
@@ -58,8 +54,8 @@ export const noKeyFound = (name: string, on: TopologyKind): UsageError => {
 
 /**
  * Picks the lock's key from those that the release has changed, since a program may store other
- * things too. It prefers the key named `word`, then one that expires, and then one that contains
- * `word`.
+ * things too. It prefers the key with the printed name, then a key that expires, and then a key
+ * that contains that name.
  */
 export const keyOfLock = (word: string, held: Keys, released: readonly string[]): string => {
   const score = (key: string): number =>
@@ -75,7 +71,7 @@ export const keyOfLock = (word: string, held: Keys, released: readonly string[])
 /** The servers' events that remove a key, each with the words that complete "the key had". */
 const REMOVAL_WORDS: Readonly<Record<string, string>> = { del: 'been deleted', expired: 'expired' };
 
-/** The latest removal of a key: one that contains the lock's word, or else any. */
+/** The latest removal of a key that contains the printed name, or else of any key. */
 const lastRemovalIn = (word: string, events: EventsByNode) => {
   const removals = [...events].flatMap(([node, all]) =>
     all.flatMap(({ key, what }) =>
@@ -119,7 +115,7 @@ export const releasedBeforeEnter = (
   events: readonly HistoryEvent[],
   enter: EventOf<'enter'>,
 ): Pick<LockTraits, 'key' | 'ownTtl'> | undefined => {
-  // A change of a key may be recorded late, so it is dated by the request that caused it.
+  // A change of a key may be recorded late, so it is dated by the query that caused it.
   const requestsBeforeEnter = new Set(
     events.flatMap((event) => (event.type === 'request' && event.at <= enter.at ? event.id : [])),
   );
@@ -184,8 +180,8 @@ export const roundedLease = (
 };
 
 /**
- * The lease that these snapshots show. Some servers report its full length (`lease`), and the
- * others only what is left of it (`pttl`).
+ * The lease that these readings show. Some servers report its full length (`lease`), and the others
+ * only what is left of it (`pttl`).
  */
 export const observedLeaseOf = (
   snapshots: readonly Keys[],
@@ -213,7 +209,6 @@ export const leaseOfSession = async (
   key: string,
   { ttl, delay, renewals }: LockSession,
 ): Promise<Pick<LockTraits, 'ownTtl' | 'delay' | 'renews'>> => {
-  // `delay` is how long the servers block the lock after its session has ended.
   const lockDelay = delay > 0 ? { delay } : {};
   if (ttl === undefined) return { ownTtl: null, ...lockDelay };
   let renews = renewals === undefined;

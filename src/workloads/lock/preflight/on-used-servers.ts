@@ -1,6 +1,5 @@
 /**
- * Runs the preflight of a custom lock, which is a first run without faults, and works out how many
- * servers to test it on.
+ * Runs the preflight of a custom lock, and works out how many servers to test it on.
  *
  * A Redlock may use fewer independent servers than it is given, such as three of five. It is then
  * tested on only those. Otherwise faults would hit servers that do not matter to it, and a majority

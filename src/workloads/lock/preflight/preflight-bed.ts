@@ -1,10 +1,6 @@
 /**
- * The test bed of a preflight, which is the short run without faults that finds out how the user's
- * lock or application behaves. This class starts the servers and up to two copies (instances) of
- * the user's code, collects every event in memory, and lets the preflight wait for the next one.
- *
- * Each copy reaches its servers through the proxy, a relay that records its requests. The test can
- * make a copy wait at two gates: `acquire` before an attempt, and `exit` before a release.
+ * The test bed of a preflight. It starts the servers and up to two instances of the user's code,
+ * collects every event in memory, and lets the preflight wait for the next event.
  *
  * Call `open`, then `prepare`, then `contenders.go()`. Disposing of the bed removes everything.
  */
@@ -47,7 +43,6 @@ import { withAddressHint } from './wrong-address.ts';
 
 export interface PreflightOptions {
   readonly compose: ComposeFile;
-  /** How the servers are run, and which of them the user supplies. */
   readonly deployment: Deployment;
   /** Variables that the user passes to the program. */
   readonly environment: Readonly<Record<string, string>>;
@@ -67,7 +62,6 @@ export interface PreflightOptions {
    * changes it. Runs can then start early.
    */
   readonly onForecast?: ((lock: CustomLock) => void) | undefined;
-  /** Supplies processes for the copies. */
   readonly pool?: TestbedPool | undefined;
   readonly otherDatabases?: OtherDatabases;
   /**
@@ -84,8 +78,8 @@ const FAILURE_POLL_INTERVAL: Millis = 100;
 const IDLE_LIMIT: Millis = 10_000;
 const LONGEST_WAIT: Millis = 120_000;
 /**
- * A program that uses this share of a processor counts as active. One that is starting on a busy
- * machine may get no more.
+ * A program that uses this share of a processor counts as active. A program that is starting on a
+ * busy machine may get no more.
  */
 const WORKING_SHARE = 0.01;
 /** The thing that the lock guards. Its name ends the lock's name. */
@@ -93,7 +87,7 @@ const RESOURCE = 'orders';
 
 export const FIRST_COPY = 'c1';
 /**
- * Competes with the first copy for the lock. It starts later, and its acquire gate is closed at
+ * Competes with the first instance for the lock. It starts later, and its acquire gate is closed at
  * first.
  */
 export const SECOND_COPY = 'c2';
@@ -104,13 +98,12 @@ export class PreflightBed implements AsyncDisposable {
   readonly #folder: string;
   /** The file in REDLOCK_CHAOS_EVENTS, in which a program may report its holds. */
   readonly #workLog: string;
-  /** The moment from which the times of all events are counted. */
   readonly #origin: Origin;
   readonly #history: LiveHistory;
   #testbed: Testbed | undefined;
   #inspector: ServerInspector | undefined;
   /**
-   * The first copy has had the lock. From then on a program may end when it is refused: it is
+   * The first instance has had the lock. From then on a program may end when it is refused: it is
    * started again.
    */
   #wasAcquired = false;
@@ -119,7 +112,7 @@ export class PreflightBed implements AsyncDisposable {
   #hasKeptLogs = false;
   #ttlOfSecondCopy: Millis | undefined;
   #testbedFailure: RedlockChaosError | undefined;
-  /** The links (proxies) to these servers refuse connections. Must be set before `prepare`. */
+  /** The links to these servers refuse connections. Must be set before `prepare`. */
   blocked: ReadonlySet<string> = new Set();
   /**
    * All events so far, including those of the proxy, which treats every key as a key of the lock
@@ -158,8 +151,8 @@ export class PreflightBed implements AsyncDisposable {
   }
 
   /**
-   * `LOCK_KEY` of the copies. A confined lock gets a unique name, so that a lock with a fixed name
-   * is noticed.
+   * `LOCK_KEY` of the instances. A confined lock gets a unique name, so that a lock with a fixed
+   * name is noticed.
    */
   get lockName(): string {
     const { confinedOn, deployment } = this.#options;
@@ -173,24 +166,23 @@ export class PreflightBed implements AsyncDisposable {
     return this.#testbed.contenders;
   }
 
-  /** The HTTP addresses (WORK_URL) that an application calls to stand for its work. */
   get work(): WorkAddresses {
     if (!this.#testbed) throw new Error('not prepared');
     return this.#testbed.work;
   }
 
-  /** Whether a copy has called its work address. */
+  /** Whether an instance has called its work address. */
   get hasCalls(): boolean {
     return (this.#testbed?.work.seen.size ?? 0) > 0;
   }
 
-  /** The temporary folder that has the output of the copies. */
+  /** The temporary folder that has the output of the instances. */
   get logs(): string {
     return this.#folder;
   }
 
   /**
-   * Copies the output of the copies to a folder that outlives the preflight.
+   * Saves the output of the instances in a folder that outlives the preflight.
    * @returns that folder
    */
   keepLogs(destination = join(RUNS, 'preflight')): string {
@@ -209,11 +201,10 @@ export class PreflightBed implements AsyncDisposable {
   }
 
   /**
-   * The servers to which a copy has sent a byte. Toxiproxy cannot tell: it counts only closed
+   * The servers to which an instance has sent a byte. Toxiproxy cannot tell: it counts only closed
    * connections, and our probes too.
    */
   get usedServers(): ReadonlySet<string> {
-    // `look` reads the newest lines of the history, which adds them to `events`.
     this.#history.watch.look();
     return new Set(this.events.flatMap((event) => (event.type === 'request' ? [event.node] : [])));
   }
@@ -235,7 +226,7 @@ export class PreflightBed implements AsyncDisposable {
   }
 
   /**
-   * Starts the servers, calls `beforeCopy`, and then starts the first copy, which waits for
+   * Starts the servers, calls `beforeInstance`, and then starts the first instance, which waits for
    * `contenders.go()`.
    */
   async prepare(
@@ -319,7 +310,7 @@ export class PreflightBed implements AsyncDisposable {
       lockOptions: {},
       resource: RESOURCE,
       key: lockName,
-      // The first copy asks as a reader, which is how a read-write lock gets to show that it is
+      // The first instance asks as a reader, which is how a read-write lock gets to show that it is
       // one.
       workload: {
         ...workload,
@@ -357,14 +348,14 @@ export class PreflightBed implements AsyncDisposable {
     });
   }
 
-  /** @param ttl the lease that it asks for. Default: that of the first copy. */
+  /** @param ttl the lease that it asks for. Default: that of the first instance. */
   startSecondCopy(ttl?: Millis): void {
     this.#ttlOfSecondCopy = ttl;
     this.#wasAcquired = true;
     void this.contenders.restart(SECOND_COPY);
   }
 
-  /** Starts a copy of a service, with its load. */
+  /** Starts an instance of a service, with its load. */
   async startCopy(copy: string): Promise<void> {
     await this.contenders.gate(copy, 'acquire', 'open');
     if (!this.contenders.alive.includes(copy)) void this.contenders.restart(copy);
@@ -378,7 +369,7 @@ export class PreflightBed implements AsyncDisposable {
     return this.#history;
   }
 
-  /** The file with the output of the first copy, if it is a service. */
+  /** The file with the output of the first instance, if it is a service. */
   get serviceOutput(): string {
     return join(this.#folder, serviceOutputOf(FIRST_COPY));
   }
@@ -437,7 +428,7 @@ export class PreflightBed implements AsyncDisposable {
   }
 
   /**
-   * Like `next`, but it waits for as long as the copy prints or uses processor time, up to two
+   * Like `next`, but it waits for as long as the instance prints or uses processor time, up to two
    * minutes. `check` is called about once a second, and may throw to end the wait.
    */
   async nextWhileActive(
@@ -464,7 +455,7 @@ export class PreflightBed implements AsyncDisposable {
     return undefined;
   }
 
-  /** Rejects as soon as the test bed has failed or a copy has crashed. */
+  /** Rejects as soon as the test bed has failed or an instance has crashed. */
   async #failure(signal: AbortSignal): Promise<never> {
     for (;;) {
       if (this.#testbedFailure) throw this.#testbedFailure;
@@ -479,7 +470,6 @@ export class PreflightBed implements AsyncDisposable {
     }
   }
 
-  /** The last line that the copy's program has printed, if any. */
   lastLineOf(copy: string): string | undefined {
     return this.linesOf(copy).at(-1) || undefined;
   }
@@ -488,12 +478,12 @@ export class PreflightBed implements AsyncDisposable {
     return readFileSync(this.#logOf(copy), 'utf8').trimEnd().split('\n');
   }
 
-  /** A line that could not be parsed in the events file, where a program may report its holds. */
+  /** A line of the events file that could not be parsed. */
   get unreadableWorkLine(): string | undefined {
     return this.#history.unreadableLine;
   }
 
-  /** A number that grows while the copy's program prints or uses processor time. */
+  /** A number that grows while the instance's program prints or uses processor time. */
   #activityOf(copy: string): number {
     return statSync(this.#logOf(copy)).size + this.contenders.cpu(copy);
   }

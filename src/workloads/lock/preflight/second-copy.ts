@@ -1,13 +1,7 @@
 /**
- * The checks of a preflight (a first run that explores a lock) with a second copy (instance) of the
- * user's code. That copy asks for the lock while the first copy holds it, without any fault. That
- * shows whether both ask for the same lock, whether the second is kept out, and whether it gives up
- * or joins a queue.
- *
- * The test directs a copy by two gates: `acquire` before each attempt, and `exit` before a release.
- * A copy prints `try KEY` before an attempt, and `enter KEY` when it has the lock. `bed` is the
- * preflight's servers and copies; its waits resolve to undefined when their time is up. `name` is
- * the user's command, for messages.
+ * The checks of a preflight in which the second instance asks for the lock while the first holds
+ * it. They show whether both ask for the same lock, whether the second is kept out, and whether it
+ * gives up or joins a queue.
  */
 
 import { type Contract, hasOneHolder } from '../../../model/contract.ts';
@@ -22,11 +16,11 @@ import { valueIn } from './observed-keys.ts';
 import { FIRST_COPY, type PreflightBed, SECOND_COPY } from './preflight-bed.ts';
 import { entriesOfHolders, type LockEntries } from './shared-lock.ts';
 
-/** The longest time for which the second copy is kept inside, or is awaited after a release. */
+/** The longest time for which the second instance is kept inside, or is awaited after a release. */
 const HOLD_LIMIT: Millis = 120_000;
 /**
- * A lock that does not keep the second copy out lets it in within this time, plus twice the time
- * that the first copy took.
+ * A lock that does not keep the second instance out lets it in within this time, plus twice the
+ * time that the first instance took.
  */
 const GRANT_MARGIN: Millis = 300;
 /** The upper limit for that sum. */
@@ -38,8 +32,8 @@ export const isRefusedAcquire = (event: HistoryEvent): boolean =>
   event.type === 'fail' && event.f === 'acquire' && !event.waits;
 
 /**
- * Waits until the second copy prints `try`, and checks that it names the same lock as the first,
- * which is `word`. Its acquire gate is closed, so it makes no attempt yet.
+ * Waits until the second instance prints `try`, and checks that it names the same lock as the
+ * first. Its acquire gate is closed, so it makes no attempt yet.
  */
 export const checkSecondCopyAsks = async (
   bed: PreflightBed,
@@ -69,12 +63,11 @@ export const checkSecondCopyAsks = async (
 
 export const SEMAPHORE_QUESTION = 'Is this a semaphore? Give its number of permits: --permits 2.';
 
-/** What each server stores for locks: keys, and members or fields of keys, with their values. */
 type EntriesByNode = ReadonlyMap<string, LockEntries>;
 
 /**
- * Is called when both copies hold the lock, and lets them release it one after the other.
- * @param first the entries on the servers while only the first copy held it
+ * Lets two instances that both hold the lock release it one after the other.
+ * @param first the entries on the servers while only the first instance held it
  * @throws UsageError if the servers knew of both holders, as for a semaphore
  */
 const checkOneHolder = async (
@@ -90,7 +83,7 @@ const checkOneHolder = async (
   for (const [node, entries] of both) {
     const entriesIn = (snapshot: EntriesByNode): LockEntries => snapshot.get(node) ?? new Map();
     // A semaphore's server knows of both holders: one entry counts 1, 2, 1 and 0 in these four
-    // snapshots, or each holder has an entry of its own. A mutex that has failed shows neither, and
+    // readings, or each holder has an entry of its own. A mutex that has failed shows neither, and
     // its bug is left for the runs to prove.
     const shared = entriesOfHolders({
       first: entriesIn(first),
@@ -116,24 +109,23 @@ const shorten = (entry: string): string =>
   entry.length > LONGEST_NAME ? `${entry.slice(0, LONGEST_NAME)}…` : entry;
 
 interface Competition {
-  /** How long the first copy took to get the lock. */
+  /** How long the first instance took to get the lock. */
   readonly acquireTime: Millis;
   readonly key: string;
-  /** The second copy gets the lock after the first one, so that its value is seen. */
+  /** The second instance gets the lock after the first one, so that its value is seen. */
   readonly handOver: boolean;
-  /** The least time for which the preflight watches whether the second copy gives up. */
+  /** The least time for which the preflight watches whether the second instance gives up. */
   readonly patience: Millis;
-  /** What the lock promises, such as several permits. */
   readonly contract: Contract;
   readonly say: (line: string) => void;
 }
 
 export interface SecondCopyTraits extends Pick<LockTraits, 'givesUp' | 'queues'> {
-  /** The key's value while the second copy held the lock, after a hand-over. */
+  /** The key's value while the second instance held the lock, after a hand-over. */
   readonly value?: string | undefined;
 }
 
-/** Whether the second copy gets an entry on a server while it waits, as in a queue. */
+/** Whether the second instance gets an entry on a server while it waits, as in a queue. */
 const joinsQueue = async (
   bed: PreflightBed,
   before: EntriesByNode,
@@ -150,7 +142,7 @@ const joinsQueue = async (
   return false;
 };
 
-/** Lets the second copy ask for the lock while the first one holds it. */
+/** Lets the second instance ask for the lock while the first one holds it. */
 export const competeForLock = async (
   bed: PreflightBed,
   name: string,
@@ -158,7 +150,6 @@ export const competeForLock = async (
 ): Promise<SecondCopyTraits> => {
   const { contenders } = bed;
   const entriesOfFirstHolder = await bed.servers.entries();
-  // The mark makes `next` ignore all earlier events.
   bed.mark();
   await contenders.gate(SECOND_COPY, 'exit', 'closed', HOLD_LIMIT);
   const answered = new AbortController();
@@ -181,7 +172,7 @@ export const competeForLock = async (
     say(`${name} let two instances in at once without a fault. ${SEMAPHORE_QUESTION}`);
     return {};
   }
-  // An answer is now a refusal. Without one, the second copy is still waiting.
+  // An answer is now a refusal. Without one, the second instance is still waiting.
   const traits = { ...(answer && { givesUp: true as const }), ...(queues && { queues }) };
   if (!handOver) return traits;
   const secondEnteredAt = await handTo(bed, SECOND_COPY, HOLD_LIMIT);

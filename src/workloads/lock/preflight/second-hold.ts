@@ -1,8 +1,7 @@
 /**
- * The second part of a custom lock's preflight (a first run that explores the lock), when its key
- * is known. The first copy (an instance of the user's code) takes the lock again, and a second copy
- * asks for it meanwhile. That shows the lease, whether a waiter gives up or queues, and whether
- * each holder writes a value of its own.
+ * The second part of a custom lock's preflight, when its key is known. The first instance takes the
+ * lock again, and a second instance asks for it meanwhile. That shows the lease, whether a waiter
+ * gives up or queues, and whether each holder writes a value of its own.
  */
 
 import { type Contract, hasOneHolder, MUTEX } from '../../../model/contract.ts';
@@ -49,17 +48,15 @@ export const inspectSecondHold = async (
 ): Promise<LockTraits> => {
   const { confinedOn, say } = options;
   const { servers } = bed;
-  // The contract says what the lock promises, such as several permits or a leader.
   const { contract = MUTEX } = reported;
-  // A lock that will run on the user's own Redis is confined: it may use no key but its own.
   const isConfined = confinedOn !== undefined;
   await checkSecondCopyAsks(bed, name, reported.word);
   const keysWhenFree = await servers.keys();
   // A leader may have to wait for its own lease.
   const keysInSecondHold = await holdAgain(bed, contract.leader ? HOLD_LIMIT : RELEASE_LIMIT);
   const value = valueIn(keysInSecondHold, key);
-  // A row is only the lock if it is written again. Otherwise each hold, or each copy, has a row of
-  // its own.
+  // A row is only the lock if it is written again. Otherwise each hold, or each instance, has a row
+  // of its own.
   const isRow = isExclusiveRow(key, contract);
   if (isRow && !isTakenAgain(value, valueIn(keysWhenFree, key), contract)) throw new UnseenLock();
   const repeatsValue = value === valueIn(keysInFirstHold, key);
@@ -68,7 +65,7 @@ export const inspectSecondHold = async (
   const leaseOfServer = session
     ? await leaseOfSession(bed, key, session)
     : observedLeaseOf([keysInFirstHold, keysInSecondHold], key);
-  // After a hand-over the second copy holds the lock too. This shows whether it writes the same
+  // After a hand-over the second instance holds the lock too. This shows whether it writes the same
   // value, and which keys it uses.
   const competition = {
     acquireTime,
@@ -79,8 +76,8 @@ export const inspectSecondHold = async (
     say,
   };
   const { value: secondValue, ...waiterTraits } = await competeForLock(bed, name, competition);
-  // The first copy wrote the same value twice, and the second was not seen to write this row. So
-  // the row belongs to one copy, and is not the lock.
+  // The first instance wrote the same value twice, and the second was not seen to write this row.
+  // So the row belongs to one instance, and is not the lock.
   if (isRow && repeatsValue && secondValue === undefined && !contract.leader) {
     throw new UnseenLock();
   }
@@ -112,7 +109,6 @@ export const inspectSecondHold = async (
     sameValue: repeatsValue && (secondValue === undefined || secondValue === value),
     ...waiterTraits,
     ...durability,
-    // Whether a grant came with a fencing token.
     fenced: bed.events.some((event) => event.type === 'ok' && event.fencing !== undefined),
     ...(isConfined && { confined: true }),
   };

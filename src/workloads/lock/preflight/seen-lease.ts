@@ -1,11 +1,10 @@
 /**
- * The last step of the preflight (a first run that explores the lock) of a lock whose key the
- * servers show. A snapshot of the key gives its time to live. This file finds out the rest by
- * experiments: whether the holder renews its lease, and when the lock ends if the key's time to
- * live does not say.
+ * The last step of the preflight of a lock whose key the servers show. A reading of the key gives
+ * its time to live. This file finds out the rest by experiments: whether the holder renews its
+ * lease, and when the lock ends if the key's time to live does not say.
  *
  * Such a "hidden" lease exists, for example, if the key never expires but stores a deadline, after
- * which the next client takes it over. A copy is one running instance of the user's code.
+ * which the next client takes it over.
  */
 
 import { type Contract, hasOneHolder } from '../../../model/contract.ts';
@@ -22,18 +21,14 @@ import { changedKeys, keyOfLock } from './observed-keys.ts';
 import { type PreflightBed, SECOND_COPY } from './preflight-bed.ts';
 import type { Keys } from './server-inspector.ts';
 
-/**
- * `ownTtl` is the length of a fixed lease. It is absent if the lock uses the lease that it was
- * asked for (`PREFLIGHT_TTL`), and `null` if the lock has none. `leaseInValue` marks a hidden
- * lease.
- */
+/** `leaseInValue` marks a hidden lease. */
 type Lease = Pick<LockTraits, 'ownTtl' | 'leaseInValue' | 'renews' | 'delay'>;
 
 /** How long the preflight waits for a hidden lease to end. */
 const HIDDEN_LEASE_LIMIT: Millis = 2 * PREFLIGHT_TTL + 1_000;
 
 /**
- * The lease for the second copy. A lock that reads LOCK_TTL_MS shows its renewal sooner with a
+ * The lease for the second instance. A lock that reads LOCK_TTL_MS shows its renewal sooner with a
  * short lease. It is at least three of the units in which the servers count (`leaseStep`, in
  * milliseconds), since they round down.
  */
@@ -43,10 +38,8 @@ export const shortLeaseOn = (on: TopologyKind, requested: Millis = 0): Millis =>
 interface SeenLock {
   readonly name: string;
   readonly on: TopologyKind;
-  /** The program's own name for its lock. */
   readonly word: string;
   readonly key: string;
-  /** What the lock promises, such as several permits. */
   readonly contract: Contract;
   /** The keys on the servers while nobody has the lock. */
   readonly free: Keys;
@@ -54,7 +47,7 @@ interface SeenLock {
 }
 
 /**
- * A lock with several holders may use another key for a writer or a second permit. One that is
+ * A lock with several holders may use another key for a writer or a second permit. A lock that is
  * built on sessions may also keep its queue in another key.
  * @returns the key of the present holder, and all keys besides the one that is already known
  */
@@ -62,7 +55,6 @@ const otherKeysOf = async (bed: PreflightBed, { word, key, free }: SeenLock) => 
   const held = await bed.servers.keys();
   const changed = changedKeys(free, held);
   const holderKey = changed.includes(key) ? key : keyOfLock(word, held, changed) || key;
-  // An ephemeral key ends with its owner's session.
   const sessionKeys = bed.events.flatMap((event) =>
     event.type === 'change' && event.ephemeral ? event.key : [],
   );
@@ -74,7 +66,7 @@ const otherKeysOf = async (bed: PreflightBed, { word, key, free }: SeenLock) => 
 
 /**
  * Measures a hidden lease by killing a holder. An estimate that is too short cannot get a correct
- * lock accused, so the lease is taken to end when the waiting copy was last refused.
+ * lock accused, so the lease is taken to end when the waiting instance was last refused.
  */
 const hiddenLeaseOf = async (
   bed: PreflightBed,
@@ -82,7 +74,7 @@ const hiddenLeaseOf = async (
   limit = HIDDEN_LEASE_LIMIT,
 ): Promise<Lease> => {
   const end = await measureEnd(bed, { name, askedTtl: PREFLIGHT_TTL, limit, key });
-  // Otherwise the lock ended with its connection, stayed taken, or let both copies in.
+  // Otherwise the lock ended with its connection, stayed taken, or let both instances in.
   if (end.by !== 'lease') return {};
   // The lease lies between the last refusal (`minLease`) and the next grant (`maxLease`).
   const isAsAsked = end.minLease <= PREFLIGHT_TTL && end.maxLease >= nearlyAll(PREFLIGHT_TTL);
@@ -94,7 +86,7 @@ const hiddenLeaseOf = async (
 };
 
 /**
- * This must come last in a preflight, since it may kill a copy or outlast its lease.
+ * This must come last in a preflight, since it may kill an instance or outlast its lease.
  * @param shown the lease that the servers have shown so far
  */
 export const completeLease = async (
@@ -123,7 +115,6 @@ export const completeLease = async (
     key: holderKey,
     quorum: await quorumOf(bed, on, holderKey),
     inValue: leaseInValue && ownTtl,
-    // The servers round the remaining time down to a multiple of this many milliseconds.
     step: clientsOf(on)?.leaseStep ?? 1,
   });
   // A time to live that is longer than the requested lease may only be there to clean up. If

@@ -1,7 +1,7 @@
 /**
- * Lets a preflight (a first run without faults) read the servers directly, to see what the user's
- * lock stores there: its keys, their values and leases, its sessions, and which servers it uses. It
- * works for every kind of server that the test knows. What a kind cannot show comes back empty.
+ * Lets a preflight read the servers directly, to see what the user's lock stores there: its keys,
+ * their values and leases, its sessions, and which servers it uses. It works for every kind of
+ * server that the test knows. What a kind cannot show comes back empty.
  *
  * A "key" is whatever may be a lock on that kind of server, such as a Redis key, a znode, or a row
  * or advisory lock of PostgreSQL.
@@ -40,15 +40,12 @@ export class ServerInspector implements AsyncDisposable {
   readonly #cluster: Cluster;
   readonly #keyEvents = new Map<string, KeyEvents>();
   readonly #onlyKey: string | undefined;
-  /** The method of each server that lists names for a snapshot. See `turnToRecords`. */
+  /** The method of each server that lists names for a reading. See `turnToRecords`. */
   #listing: 'keys' | 'records' = 'keys';
   /** How many WAIT and WAITAOF commands the servers had counted before the lock was used. */
   #earlierWaits = { replicas: 0, disk: 0 };
 
-  /**
-   * @param onlyKey if set, Redis refuses the lock access to every other key. The lock is then
-   *   "confined".
-   */
+  /** @param onlyKey the key to which the lock is confined, if any */
   constructor(cluster: Cluster, onlyKey: string | undefined) {
     this.#cluster = cluster;
     this.#onlyKey = onlyKey;
@@ -91,7 +88,7 @@ export class ServerInspector implements AsyncDisposable {
     this.#listing = 'records';
   }
 
-  /** A snapshot of the keys on all servers. */
+  /** A reading of the keys on all servers. */
   async keys(): Promise<Keys> {
     const names = await this.#names(this.#listing);
     const keys = new Map<string, readonly StoredKey[]>();
@@ -121,10 +118,6 @@ export class ServerInspector implements AsyncDisposable {
     return [...new Set(namesByServer.flat())];
   }
 
-  /**
-   * Everything that each server stores for locks: keys, and members or fields of keys, with their
-   * values.
-   */
   async entries(): Promise<ReadonlyMap<string, LockEntries>> {
     const entries = this.#cluster.lockNodes.map(
       async ({ name, server }) =>

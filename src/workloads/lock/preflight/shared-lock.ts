@@ -1,7 +1,7 @@
 /**
- * When the first run without faults sees two holders at once, this tells a lock that is meant to
- * have several, such as a semaphore, from a mutex that has failed. It compares snapshots of a
- * server, taken as two copies (instances) of the user's code acquire and release the lock.
+ * When the preflight sees two holders at once, this tells a lock that is meant to have several,
+ * such as a semaphore, from a mutex that has failed. It compares readings of a server, taken as two
+ * instances acquire and release the lock.
  *
  * For a semaphore, the server stores an entry for each holder, or a count of them. For a mutex it
  * stores one value, which the second holder has overwritten or never written.
@@ -15,11 +15,11 @@ export type LockEntries = ReadonlyMap<string, string>;
 
 /** The entries of one server at four moments. */
 export interface EntrySnapshots {
-  /** Only the first copy holds the lock. */
+  /** Only the first instance holds the lock. */
   readonly first: LockEntries;
-  /** Both copies hold it. */
+  /** Both instances hold it. */
   readonly both: LockEntries;
-  /** Only the second copy holds it. */
+  /** Only the second instance holds it. */
   readonly second: LockEntries;
   readonly nobody: LockEntries;
 }

@@ -1,9 +1,7 @@
 /**
- * Catches a lock that bypasses its links. A link is the proxy between an instance of the user's
- * program and one server, where network faults act, so a server that is reached directly is never
- * disturbed. This check is for servers whose protocol is unknown. It goes by the bytes that the
- * links have carried, and so, unlike a look at the program's sockets, it misses no short
- * connection.
+ * Catches a lock that bypasses its links, and so would escape every network fault. This check is
+ * for servers whose protocol is unknown. It goes by the bytes that the links have carried, and so,
+ * unlike a look at the program's sockets, it misses no short connection.
  */
 
 import type { Source } from '../../../model/custom-lock.ts';
@@ -21,7 +19,7 @@ const GRANT_MARGIN: Millis = 2_000;
 /** The test keeps the holder in its critical section for at most this long. */
 const HOLD_LIMIT: Millis = 60_000;
 
-/** What the preflight, the first run without faults, has seen with all links open. */
+/** What the preflight has seen with all links open. */
 export interface LinkUse {
   readonly usedServers: ReadonlySet<string>;
   readonly workload: ContenderSettings;
@@ -42,14 +40,13 @@ export const checkUnusedLinks = async (
   const { usersServers } = options.deployment;
   const unused = serverNamesOf(usersServers).filter((server) => !usedServers.has(server));
   // With shared links or a Compose stack, clients learn the addresses of their links from the
-  // servers. They then go past the proxy, the relay that counts their bytes.
+  // servers. They then go past the proxy, which counts their bytes.
   if (unused.length === 0 || sharesLinks(usersServers) || usersServers?.kind === 'compose') return;
   const name = sourceInWords(source);
   await using bed = await PreflightBed.open(options);
   // This closes the links to those servers. A program that ends because of that is restarted.
   bed.blocked = usedServers;
   await bed.restartingPrograms(async () => {
-    // `other` stands for the user's own kind of servers.
     await bed.prepare(source, 'other', workload);
     await bed.contenders.gate(FIRST_COPY, 'exit', 'closed', HOLD_LIMIT);
     bed.contenders.go();

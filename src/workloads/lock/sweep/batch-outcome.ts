@@ -1,11 +1,10 @@
 /**
  * Reads from the history of a finished run what became of each of its trials, and which trial is to
- * blame for each failure of the lock. A trial is one fault at one request, and the trials of one
- * run are its batch.
+ * blame for each failure of the lock.
  *
- * Each trial writes milestones into the history. It is `triggered`, enters its phase (such as
- * acquiring), and ends as `settled` if the lock works again, as `stuck` if it does not, or as
- * `missed` if its request never came.
+ * Each trial writes milestones into the history. It is `triggered`, enters its phase, and ends as
+ * `settled` if the lock works again, as `stuck` if it does not, or as `missed` if its query never
+ * came.
  */
 
 import { join } from 'node:path';
@@ -35,9 +34,7 @@ interface LockBatchOutcome extends BatchOutcome<PlannedTrial, LockSuspicion> {
 }
 
 /**
- * The causes of failure that count as suspected bugs. A cause is a breach if the history proves
- * that the lock broke a rule, such as by deleting another holder's key. Otherwise it is a mere
- * symptom, such as two holders at once.
+ * The causes of failure that count as suspected bugs.
  * @param isStuck a trial has ended with a lock that did not work again
  */
 export const causesIn = (
@@ -67,11 +64,11 @@ export const outcomeOfBatch = async (
   /** The latest milestone of each trial. */
   const ends = new Map<string, Milestone['what']>();
   /**
-   * How often each trial began its phase. It begins again, at an earlier request, if its own does
-   * not come.
+   * How often each trial began its phase. It begins again, at an earlier query, if its own does not
+   * come.
    */
   const starts = new Map<string, number>();
-  /** The trials that ran a probe, an experiment that needs no fault and may enter no phase. */
+  /** The trials that ran a probe, which may enter no phase. */
   const probed = new Set<string>();
   const faultLines: number[] = [];
   await new HistoryReader(join(result.folder, 'history.jsonl')).read((event, line) => {
@@ -111,7 +108,7 @@ export const outcomeOfBatch = async (
   const stuck = suspicions.length > 0 ? endedAs('stuck') : [];
   const stalledByKnownBug = hasRepeatedStall(result) ? reached.slice(-1) : [];
   const ended = [...new Set([...endedAs('settled'), ...stuck, ...stalledByKnownBug])];
-  // A trial does not apply if its request never came, even if it then went on with an earlier one.
+  // A trial does not apply if its query never came, even if it then went on with an earlier one.
   const absent = [...endedAs('missed'), ...ended.filter(({ name }) => (starts.get(name) ?? 0) > 1)];
   // These trials were really played, and have an answer.
   const judged = ended.filter(

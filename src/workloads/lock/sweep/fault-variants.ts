@@ -1,16 +1,10 @@
 /**
- * The faults that are tried at each request of a lock, as lists in the order of their use. In each
- * trial, the fault hits one contender, the victim, while another, the rival, asks for the lock. A
- * phase is what the victim is doing, such as acquiring, or `waking` when the lock that it waits for
- * is released.
+ * The faults that are tried at each query of a lock, as lists in the order of their use.
  *
- * - `fault`: `late-request` and `late-reply` delay the request or its reply. `close-before` and
- *   `close-after` close the connection before or after the server gets the request. Other strings
- *   are errors of Redis or PostgreSQL.
- * - `lasts`: a moment by default. With `lease`, until the victim's lease is over. With `timeouts`,
- *   until its call has given up. A number is in milliseconds.
- * - `rival: 'gone'`: the rival has released the lock again when the fault ends.
- * - `sibling`: the rival is another thread of the victim's own process.
+ * `late-request` and `late-reply` delay the query or its reply. `close-before` and `close-after`
+ * close the connection before or after the server gets the query. Other strings are errors of Redis
+ * or PostgreSQL. A fault lasts for a moment by default. With `rival: 'gone'`, the rival has
+ * released the lock again when the fault ends.
  */
 
 import type { Cancellable } from '../../../model/event.ts';
@@ -29,10 +23,9 @@ export const STOP: FaultSpec = { kind: 'stop-contender', contender: VICTIM };
 export const KILL: FaultSpec = { kind: 'kill-contender', contender: VICTIM };
 /** The phases that are a single call of the lock. */
 const CALLS = ['acquiring', 'releasing'] as const;
-/** `working` is the only phase of a program that decides for itself when to lock. */
 const NOT_WAITING = ['acquiring', 'waking', 'holding', 'releasing', 'working'] as const;
 
-/** These find most bugs, and most often at a request that changes the lock. */
+/** These find most bugs, and most often at a query that changes the lock. */
 export const LIKELIEST_FAULTS: readonly Variant[] = [
   { fault: 'late-request', lasts: 'lease' },
   { fault: 'close-after' },
@@ -72,7 +65,7 @@ export const OTHER_FAULTS: readonly Variant[] = [
 ];
 
 /**
- * A renewal and a release overtake each other. Only a lock that renews has two requests under way.
+ * A renewal and a release overtake each other. Only a lock that renews has two queries under way.
  */
 export const RACES: readonly Variant[] = [
   { fault: 'late-request', race: true, rival: 'gone', phases: ['holding', 'releasing'] },
@@ -99,7 +92,7 @@ export const CANCEL_BETWEEN_REQUESTS: readonly Trial[] = [
   { phase: 'releasing', ...cancel('release') },
 ];
 
-/** Only the `hunt` command tries these. `next` adds a second fault at the following request. */
+/** Only the `hunt` command tries these. `next` adds a second fault at the following query. */
 export const FURTHER_FAULTS: readonly Variant[] = [
   { fault: 'late-reply', lasts: 'timeouts', rival: 'gone', phases: CALLS },
   { fault: 'late-request', lasts: 'timeouts', rival: 'gone', phases: CALLS },

@@ -4,8 +4,7 @@ import type { LockPhase } from '../../../model/trial.ts';
 import { learnFrom } from './learn.ts';
 
 /**
- * The reply to a request with a `+` is deferred. A `?` marks a script that the server does not
- * know.
+ * The reply to a query with a `+` is deferred. A `?` marks a script that the server does not know.
  */
 const learn = async (phase: LockPhase, conversation: string) => {
   const history = new HistoryBuilder();

@@ -1,13 +1,7 @@
 /**
- * Reads from a run without faults which requests a lock sends, so that a fault can be planned at
- * each of them. That run takes one contender, the victim, through each phase of using the lock:
- * starting, acquiring, waiting, waking, holding and releasing. A program that decides for itself
- * when to lock has only the phase `working`.
- *
- * The requests come from the proxy, the proxy that records them. A request's shape is its text
- * without the values, such as `SET NX`. Its topic is `lock`, `heartbeat`, `other` (such as the
- * set-up of a connection) or `burst` (a protocol that the proxy cannot read). Later runs find a
- * request again by its shape or its number.
+ * Reads from a run without faults which queries a lock sends, so that a fault can be planned at
+ * each of them. That run takes the victim through each phase. Later runs find a query again by its
+ * shape or its number.
  */
 
 import { type HistorySource, readEvents } from '../../../history/read-history.ts';
@@ -29,15 +23,15 @@ export interface LearnedRequest {
   /** The proxy cannot read it, so only its number identifies it. */
   readonly isBurst?: true;
   /**
-   * Its number in the phase, among the heartbeats or among the other requests. On independent
+   * Its number in the phase, among the heartbeats or among the other queries. On independent
    * servers, among those to one server.
    */
   readonly number: number;
   readonly isHeartbeat: boolean;
   readonly shape: string;
-  /** What requests of its shape were seen to do to the lock's key. */
+  /** What queries of its shape were seen to do to the lock's key. */
   readonly effects: ReadonlySet<ChangeKind>;
-  /** The errors with which the real server could answer a request of its shape. */
+  /** The errors with which the real server could answer a query of its shape. */
   readonly errors?: readonly string[];
   /**
    * For an application without phases: whether an instance sends it as the holder, as a waiter, or
@@ -48,11 +42,11 @@ export interface LearnedRequest {
 
 export interface LearnedLock {
   readonly requests: readonly LearnedRequest[];
-  /** How many further requests get no faults, because their phase has more than `MOST_IN_PHASE`. */
+  /** How many further queries get no faults, because their phase has more than `MOST_IN_PHASE`. */
   readonly leftOut: number;
   /** A holder can keep it for longer than a lease. */
   readonly renews: boolean;
-  /** How many requests its first acquire on new servers has, if that differs from later ones. */
+  /** How many queries its first acquire on new servers has, if that differs from later ones. */
   readonly firstUse?: number;
   /** It has a lease or a session. */
   readonly expires: boolean;
@@ -71,12 +65,12 @@ export interface LearnedLock {
   readonly warmUp: Millis;
 }
 
-/** The most requests of one phase that get faults. A waiter that polls would have no last one. */
+/** The most queries of one phase that get faults. A waiter that polls would have no last one. */
 const MOST_IN_PHASE = 8;
 
 type Request = EventOf<'request'>;
 
-/** One step of the learning run. Its trial names the phase and the victim. */
+/** One step of the learning run. */
 interface LearningStep {
   readonly name: string;
   readonly trial: Trial;
@@ -84,22 +78,19 @@ interface LearningStep {
   readonly isCold?: true;
 }
 
-/**
- * Whether the program is an application, which shows its holds only by calling WORK_URL. `begin` is
- * the first line of the history.
- */
+/** An application shows its holds only by calling the work address. */
 const isApplication = (begin: Begin | undefined): boolean => begin?.witness === 'work';
 
 /**
- * Redis runs a transaction as a whole, so two requests stand for it: its first command, which tells
+ * Redis runs a transaction as a whole, so two queries stand for it: its first command, which tells
  * it from other transactions, and its EXEC.
- * @returns the other requests of the transactions, which get no faults
+ * @returns the other queries of the transactions, which get no faults
  */
 const restOfTransactions = (
   events: readonly HistoryEvent[],
   sent: readonly Request[],
 ): ReadonlySet<Request> => {
-  // The ids of requests that take effect only when their transaction commits.
+  // The ids of queries that take effect only when their transaction commits.
   const deferred = new Set(
     events.flatMap((event) => (event.type === 'reply' && event.deferred ? [event.request] : [])),
   );
@@ -118,7 +109,7 @@ const restOfTransactions = (
 };
 
 /**
- * The requests with which a client loads a script, right after Redis has answered that it does not
+ * The queries with which a client loads a script, right after Redis has answered that it does not
  * know that script. They come only once, and the fault NOSCRIPT covers them.
  */
 const scriptLoads = (
@@ -142,7 +133,7 @@ const lineOf = (events: readonly HistoryEvent[], step: string, what: Milestone['
     (event) => event.type === 'milestone' && event.step === step && event.what === what,
   );
 
-/** The victim's requests in this step. */
+/** The victim's queries in this step. */
 const requestsIn = (
   events: readonly HistoryEvent[],
   { name, trial }: LearningStep,
@@ -160,9 +151,8 @@ const requestsIn = (
         (event.by === victimOf(trial) || phase === 'working') &&
         topics.includes(event.topic),
     );
-  // A job queue with a backlog may fetch each job in the request that finishes the previous one. It
-  // has then sent its plain acquire only before this step, so that request is added here.
-  // `foundLock` is the lock that an earlier run has detected in the application.
+  // A job queue with a backlog may fetch each job in the query that finishes the previous one. It
+  // has then sent its plain acquire only before this step, so that query is added here.
   const queueAcquires =
     begin?.foundLock?.isQueue && isApplication(begin) ? begin.foundLock.acquires : [];
   for (const shape of queueAcquires) {
@@ -171,11 +161,11 @@ const requestsIn = (
       sent.push({ ...acquire, topic: 'lock' });
     }
   }
-  // In the other phases a request is found again by its number, so none can be left out.
+  // In the other phases a query is found again by its number, so none can be left out.
   const leftOut = new Set(
     phase === 'working' ? [...restOfTransactions(events, sent), ...scriptLoads(events, sent)] : [],
   );
-  // A Redlock sends each request to all its servers, so those to one server are enough.
+  // A Redlock sends each query to all its servers, so those to one server are enough.
   const isToFirstServer = ({ node }: Request): boolean =>
     begin?.deciding?.grants !== 'majority' || node === sent[0]?.node;
   return sent.filter((request) => isToFirstServer(request) && !leftOut.has(request));
@@ -208,7 +198,7 @@ const distinct = (requests: readonly Request[], phase: LockPhase): NumberedReque
   return numbered.filter(isNew);
 };
 
-/** What the requests of each shape did to the lock's key, such as creating or deleting it. */
+/** What the queries of each shape did to the lock's key, such as creating or deleting it. */
 const effectsByShape = (
   events: readonly HistoryEvent[],
 ): ReadonlyMap<string, ReadonlySet<ChangeKind>> => {
@@ -226,8 +216,8 @@ const effectsByShape = (
 };
 
 /**
- * Learns the requests of one victim from the steps of its phases. A read-write lock has two
- * victims: a reader and a writer.
+ * Learns the queries of one victim from the steps of its phases. A read-write lock has two victims:
+ * a reader and a writer.
  */
 const learnVictim = (
   events: readonly HistoryEvent[],
@@ -243,7 +233,7 @@ const learnVictim = (
   const victim = steps[0]?.trial.victim;
   const played = new Map(steps.map((step) => [step.trial.phase, requestsIn(events, step, begin)]));
   // An application is only watched while `working`. If it acquires and releases its lock for each
-  // piece of work (`hasPhases`), its requests can be sorted into those phases afterwards.
+  // piece of work (`hasPhases`), its queries can be sorted into those phases afterwards.
   const sent =
     begin && isApplication(begin) && hasPhases(begin.foundLock)
       ? byPhase(played.get('working') ?? [], events, begin)
@@ -263,7 +253,7 @@ const learnVictim = (
   if (!listens && sent.get('waking')?.every(({ shape }) => acquireShapes.has(shape))) {
     sent.delete('waking');
   }
-  // If a phase has too many requests, the weightiest are kept. A request gets a point each for
+  // If a phase has too many queries, the weightiest are kept. A query gets a point each for
   // changing the lock's key, for not being mere set-up, and for concerning the lock or the job.
   const weightOf = ({ request: { shape, topic } }: NumberedRequest): number =>
     Number(effects.has(shape)) +
@@ -282,10 +272,9 @@ const learnVictim = (
       ? [...all, ...(sent.get('holding') ?? [])].find(({ topic }) => topic === 'heartbeat')
       : undefined;
     const others = all.filter(({ topic }) => topic !== 'heartbeat');
-    // `begin.work` marks a program that decides for itself when to lock. Each of its shapes counts
-    // only once in a phase.
+    // Each shape of a self-driven program counts only once in a phase.
     const kinds = distinct(others, begin?.work ? 'working' : phase);
-    // The lock's own requests come at the end of a start.
+    // The lock's own queries come at the end of a start.
     const kept =
       phase === 'starting' ? kinds.slice(-MOST_IN_PHASE) : byWeight(kinds).slice(0, MOST_IN_PHASE);
     leftOut += kinds.length - kept.length;
@@ -365,7 +354,7 @@ export const learnFrom = async (
   return {
     requests,
     leftOut: victims.reduce((sum, victim) => sum + victim.leftOut, 0),
-    // A holder that waits for the test's orders does nothing else, so its requests are taken for
+    // A holder that waits for the test's orders does nothing else, so its queries are taken for
     // renewals.
     renews:
       begin?.renewed === true ||

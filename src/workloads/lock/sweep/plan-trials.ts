@@ -1,13 +1,11 @@
 /**
  * Lists the trials that a lock is put through, beginning with those that are most likely to find a
- * bug. A trial is one experiment: a contender, the victim, meets a fault in one phase of using the
- * lock, while another, the rival, competes with it.
+ * bug.
  *
- * Most trials are a fault at one request, and come from trials-at-requests.ts. This file adds those
- * that need no particular request, such as long waits, outages of servers, and probes. A probe
- * judges the lock only by its behaviour, for example by how long a takeover lasts.
+ * Most trials are a fault at one query, and come from trials-at-queries.ts. This file adds the
+ * trials that need no particular query, such as long waits, outages of servers, and probes.
  *
- * `lock` is what a run without faults has shown, and `profile` is what was known before that run.
+ * `lock` is what the learning run has shown, and `profile` is what was known before that run.
  */
 
 import { isPostgres } from '../../../history/quorum.ts';
@@ -26,7 +24,7 @@ import {
 } from '../../../model/trial.ts';
 import type { PlannedTrial } from '../../../search/planned-trial.ts';
 import { clientsOf } from '../../../servers/kinds.ts';
-import type { HuntProfile } from '../hunt/profile.ts';
+import { type HuntProfile, takesOrders } from '../hunt/profile.ts';
 import {
   AT_START,
   CANCEL_AT_REQUESTS,
@@ -42,12 +40,6 @@ import type { LearnedLock, LearnedRequest } from './learn.ts';
 import { COPY_ROLES } from './request-roles.ts';
 import { nameOf, planned } from './trial-names.ts';
 import { atEachRequest, LISTENERS_TTL } from './trials-at-requests.ts';
-
-/**
- * Whether the contenders wait for the test before each acquire and release. Otherwise the program
- * decides for itself when to lock, and `ownWork` is the length of its work.
- */
-const takesOrders = ({ ownWork }: HuntProfile): boolean => ownWork === undefined;
 
 /**
  * A trial that must be the first of its run. Only trials of the same `series` may precede a trial
@@ -121,7 +113,7 @@ const NAMES_TTL: Millis = 5_000;
 /**
  * Which trials may share a probe's run. A probe must meet processes that no earlier fault has
  * changed. So probes without a fault share a series, and a probe with a fault has its own. A probe
- * that gives a third contender a special role, such as another lock name, runs alone.
+ * that gives a third contender a special behaviour, such as another lock name, runs alone.
  */
 const companyOf = (trial: Trial): Pick<PlannedTrial, 'series' | 'isAlone'> =>
   thirdRoleOf(trial)
@@ -225,8 +217,8 @@ const unreplicated = (profile: HuntProfile): PlannedTrial[] =>
     : [];
 
 /**
- * Faults at the requests of a process that is starting. A request that only sets up a connection
- * gets one only if it is the very first.
+ * Faults at the queries of a process that is starting. A query that only sets up a connection gets
+ * a fault only if it is the very first.
  */
 const atProcessStart = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] => {
   const requests = lock.requests
@@ -237,7 +229,7 @@ const atProcessStart = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[]
 
 /**
  * The first use of a lock may create a row, a node or its permits. A rival then does the same,
- * between two of these requests. `isCold` asks for servers that nothing has used yet.
+ * between two of these queries. `isCold` asks for servers that nothing has used yet.
  */
 const firstUse = ({ firstUse: requests = 0 }: LearnedLock, fault: RequestFault): PlannedTrial[] =>
   Array.from({ length: requests }, (_, index) => ({
@@ -248,7 +240,7 @@ const firstUse = ({ firstUse: requests = 0 }: LearnedLock, fault: RequestFault):
   }));
 
 /**
- * A trial's name may contain the text of its request, without punctuation. So two different trials
+ * A trial's name may contain the text of its query, without punctuation. So two different trials
  * can have the same name.
  */
 const withUniqueNames = (trials: readonly PlannedTrial[]): PlannedTrial[] => {
@@ -277,7 +269,7 @@ export const singleFaults = (lock: LearnedLock, profile: HuntProfile): PlannedTr
     ...(profile.waitsForReplicas ? unreplicated(profile) : []),
     ...(profile.hasPhases ? stops : []),
     ...(profile.cancels ? cancellations(lock, profile) : []),
-    // Requests that change the lock's key come first.
+    // Queries that change the lock's key come first.
     ...likeliestAt(({ effects }) => effects.size > 0),
     ...likeliestAt(({ effects }) => effects.size === 0),
     ...atEachRequest(OTHER_FAULTS, lock, profile),
@@ -301,8 +293,8 @@ const serverFaults = ({ topology, voters, canRestartAll }: HuntProfile): FaultSp
 ];
 
 /**
- * In an application without phases, the single faults hit a request only in the roles (holder or
- * waiter) in which it was seen. This gives each request the remaining roles instead.
+ * In an application without phases, the single faults hit a query only at the senders (holder or
+ * waiter) at which it was seen. This gives each query the remaining senders instead.
  */
 const inOtherRoles = (lock: LearnedLock): LearnedLock => ({
   ...lock,

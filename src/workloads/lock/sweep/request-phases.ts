@@ -1,8 +1,7 @@
 /**
- * Sorts the requests of an application into the phases of its lock: acquiring, waiting, holding and
+ * Sorts the queries of an application into the phases of its lock: acquiring, waiting, holding and
  * releasing. An application decides for itself when to lock, and does not tell the test. So the
- * phase is inferred from its turns, as the history reconstructs them. A turn is one attempt of an
- * instance to get the lock, with its work and its release if it succeeds.
+ * phase is inferred from its turns, as the history reconstructs them.
  */
 
 import { RunState } from '../../../history/run-state.ts';
@@ -13,22 +12,20 @@ import type { LockPhase } from '../../../model/trial.ts';
 
 type Request = EventOf<'request'>;
 
-/** Undefined if the request belongs to no turn. */
+/** Undefined if the query belongs to no turn. */
 const phaseOf = ({ by, at }: Request, { turns, entries }: RunState): LockPhase | undefined => {
-  // The latest turn of the sender that was under way at the time of the request.
+  // The latest turn of the sender that was under way at the time of the query.
   const turn = turns.ofProcess(by, at, at).at(-1);
   if (!turn) return undefined;
   if (turn.entered && at > turn.entered.at) {
     const isStillWorking = at < (turn.exited?.at ?? NEVER);
     return isStillWorking ? 'holding' : 'releasing';
   }
-  // The entries are what the servers stored for the lock's key at that time. A turn that never
-  // entered its critical section was only waiting.
+  // A turn that never entered its critical section was only waiting.
   const isTakenByOther = entries.ofKey(turn.key, at).some(({ owner }) => owner !== by);
   return isTakenByOther || !turn.entered ? 'waiting' : 'acquiring';
 };
 
-/** @param begin the first line of the history, which has the settings of the run */
 export const byPhase = (
   requests: readonly Request[],
   events: readonly HistoryEvent[],
@@ -38,12 +35,11 @@ export const byPhase = (
   const run = new RunState(begin);
   for (const [index, event] of events.entries()) run.observe(event, index + 1);
   run.finish(events.at(-1)?.at ?? 0);
-  // A request with the topic `other` does not concern the lock, and gets no phase.
   const phases = grouped(requests, (request) =>
     request.topic === 'other' ? undefined : phaseOf(request, run),
   );
-  // An earlier run has found the shapes (texts without values) of the requests that take the lock.
-  // These always count as acquiring too, since instances that queue may never find the lock free.
+  // The queries that take the lock always count as acquiring too, since instances that queue may
+  // never find the lock free.
   const acquires = requests.filter(({ shape }) => begin.foundLock?.acquires.includes(shape));
   return new Map(
     (['holding', 'releasing', 'acquiring', 'waiting'] as const).map((phase) => [

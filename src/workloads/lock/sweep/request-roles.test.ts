@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { HistoryEvent } from '../../../model/event.ts';
 import { rolesByShape } from './request-roles.ts';
 
-/** Each word is `copy:line`. A request in capitals concerns the lock. */
+/** Each word is `instance:line`. A query in capitals concerns the lock. */
 const rolesIn = (story: string, isLockKnown = true) => {
   const events = story.split(' ').map((word, at) => {
     const [by = '', shape = ''] = word.split(':');

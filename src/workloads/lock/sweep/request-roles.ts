@@ -1,11 +1,11 @@
 /**
  * For some applications, such as job queues, the test cannot tell acquiring from holding or
- * releasing. This file finds out which of their requests are still worth a fault: those that belong
- * to the lock or to a job. It also finds the role in which an instance (a copy) sends each, so that
- * a later run can put the instance into that role again.
+ * releasing. This file finds out which of their queries are still worth a fault: those that belong
+ * to the lock or to a job. It also finds whether a holder or a waiter sends each query, so that a
+ * later run can put an instance into that state again.
  *
- * Requests are compared by their shape, which is their text without the values. In the history,
- * `enter` and `exit` mark a piece of work, and `kept` says that the test has prolonged it.
+ * In the history, `enter` and `exit` mark a piece of work, and `kept` says that the test has
+ * prolonged it.
  */
 
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
@@ -13,13 +13,15 @@ import { processOf } from '../../../model/life.ts';
 
 type Request = EventOf<'request'>;
 
-/** A `holder` goes through a whole piece of work. A `waiter` is kept out by another copy's hold. */
+/**
+ * A `holder` goes through a whole piece of work. A `waiter` is kept out by another instance's hold.
+ */
 export const COPY_ROLES = ['holder', 'waiter'] as const;
 export type CopyRole = (typeof COPY_ROLES)[number];
 
 /**
- * The shapes that come directly before, or directly after, at least half of the pieces of work. A
- * copy takes a job right before its work, and settles it right afterwards. A request of a timer
+ * The shapes that come directly before, or directly after, at least half of the pieces of work. An
+ * instance takes a job right before its work, and settles it right afterwards. A query of a timer
  * stands there only by chance.
  */
 const shapesOfJob = (events: readonly HistoryEvent[], requests: readonly Request[]): string[] =>
@@ -27,7 +29,6 @@ const shapesOfJob = (events: readonly HistoryEvent[], requests: readonly Request
     const neighbours = events
       .filter((event) => event.type === type)
       .flatMap(({ writer, at }) => {
-        // `writer` names the job, as in `c1/7`, and `by` only its process, `c1`.
         const own = requests.filter(({ by }) => by === processOf(writer));
         const neighbour =
           type === 'enter'
@@ -41,7 +42,7 @@ const shapesOfJob = (events: readonly HistoryEvent[], requests: readonly Request
     );
   });
 
-/** The requests of copies that got no work while another one was kept inside. */
+/** The queries of instances that got no work while another one was kept inside. */
 const requestsOfWaiters = (
   events: readonly HistoryEvent[],
   requests: readonly Request[],
@@ -60,11 +61,11 @@ const requestsOfWaiters = (
   });
 
 /**
- * The roles for each shape. A request has no role if it concerns neither the lock nor the job, such
- * as one that adds a job.
+ * The senders of each shape. A query gets none if it concerns neither the lock nor the job, such as
+ * one that adds a job.
  * @param events a part of the history in which the test has prolonged a piece of work
- * @param isLockKnown the test knows the lock's key, so the topic `other` marks the requests that do
- *   not concern it. Otherwise any request may be the lock's.
+ * @param isLockKnown the test knows the lock's key, so the topic `other` marks the queries that do
+ *   not concern it. Otherwise any query may be the lock's.
  */
 export const rolesByShape = (
   events: readonly HistoryEvent[],

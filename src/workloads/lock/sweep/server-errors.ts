@@ -1,7 +1,7 @@
 /**
- * Decides whether a server could really answer a request with a given error, such as READONLY. The
+ * Decides whether a server could really answer a query with a given error, such as READONLY. The
  * test injects errors only where that is so. For example, Redis never answers a read with OOM. This
- * only prunes the plan: the proxy, the proxy that injects the error, checks each request again.
+ * only prunes the plan: the proxy checks each query again.
  */
 
 import { hasAbility } from '../../../model/topology.ts';
@@ -11,13 +11,13 @@ import type { LearnedRequest } from './learn.ts';
 
 /**
  * Redis refuses a script only when that gets as far as a write. A waiter's script finds the lock
- * taken, and never does. A request's `shape` is its text without the values.
+ * taken, and never does.
  */
 const reachesWrite = ({ shape, phase }: LearnedRequest): boolean =>
   phase !== 'waiting' || !/^(?:script|function) /.test(shape);
 
 /**
- * The test cannot read what a script does, so it goes by a request's `effects`: the changes of the
+ * The test cannot read what a script does, so it goes by a query's `effects`: the changes of the
  * lock's key that it was seen to make.
  */
 const ON_REDIS: Readonly<Record<RedisError, (request: LearnedRequest) => boolean>> = {
@@ -29,7 +29,7 @@ const ON_REDIS: Readonly<Record<RedisError, (request: LearnedRequest) => boolean
 
 /**
  * For other servers than Redis, the proxy has listed the possible errors when it recorded the
- * request.
+ * query.
  */
 export const canFail = (
   request: LearnedRequest,

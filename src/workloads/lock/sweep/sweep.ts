@@ -1,7 +1,7 @@
 /**
- * The sweep of a lock. It first learns which requests the lock sends to its servers, from one run
- * without faults. It then plans a trial for each fault at each request, such as "hold back the
- * release until the lease has ended". `test` and `hunt` both use it.
+ * The sweep of a lock. It first learns which queries the lock sends to its servers, from one run
+ * without faults. It then plans a trial for each fault at each query, such as "hold back the
+ * release until the lease has ended".
  *
  * The search (src/search) runs those trials and retries them. This file tells it how a lock's runs
  * are made and judged, and how a suspected bug is repeated. It also keeps the tally: the counts of
@@ -30,7 +30,7 @@ import { type LearnedLock, learnFrom } from './learn.ts';
 import { furtherTrials, singleFaults, timeOf } from './plan-trials.ts';
 import { learningTrials, storyOfTrials, topologyFor } from './trial-story.ts';
 
-/** `single`: one fault at one request. `further`: pairs of faults, long waits, server faults. */
+/** `single`: one fault at one query. `further`: pairs of faults, long waits, server faults. */
 export type SweepStage = 'single' | 'further';
 
 export interface SweepProgress {
@@ -85,10 +85,7 @@ const triesPerRepeat = ({ ownWork, hasPhases }: SweepOptions['profile']): number
   return hasPhases ? PHASED_TRIES : SELF_DRIVEN_TRIES;
 };
 
-/**
- * Tells the user why the lock's requests are not all known. `doubts` are a run's reasons for having
- * no verdict.
- */
+/** Tells the user why the lock's queries are not all known. */
 const whyUnlearned = (
   { failure, doubts }: RunResult,
   phasesLeft: number,
@@ -148,7 +145,7 @@ export class Sweep {
     });
   }
 
-  /** How far each trial is. Empty while the lock's requests are being learned. */
+  /** How far each trial is. Empty while the lock's queries are being learned. */
   get progress(): PlannedWork[] {
     return this.#search.progress;
   }
@@ -173,14 +170,14 @@ export class Sweep {
       stage,
       trials: PLANS[stage](lock, profile).filter(isInThisShard),
     }));
-    // Counts the requests that get faults. An application's request has an empty list of `roles` if
+    // Counts the queries that get faults. An application's query has an empty list of `senders` if
     // it concerns neither the lock nor the job, and then only the stage `further` aims at it.
     const requests = lock.requests.filter(
       ({ roles }) => roles?.length !== 0 || stages.includes('further'),
     ).length;
     const leftOut = lock.leftOut + lock.requests.length - requests;
     this.#updateSweepTally({ requests, ...(leftOut > 0 && { leftOut }) });
-    // Each phase whose requests are not known counts as one more trial that was not tried.
+    // Each phase whose queries are not known counts as one more trial that was not tried.
     for (const { stage, trials } of plans) {
       this.#updateStage(stage, () => ({
         trials: trials.length + phasesLeft,
@@ -242,7 +239,7 @@ export class Sweep {
       startTime: lock.startTime,
       warmUp: lock.warmUp,
       onProgress: ({ waiting, timeLeft }) => {
-        // As in the summary, a trial whose request never came does not count.
+        // As in the summary, a trial whose query never came does not count.
         const { trials: total } = this.#sweepTally[stage];
         onProgress?.({ stage, begun: total - waiting, trials: total, timeLeft });
       },
@@ -266,20 +263,17 @@ export class Sweep {
   ): Promise<BatchOutcome<PlannedTrial, LockSuspicion>> {
     const { isWarm, suspicions, ...outcome } = await outcomeOfBatch(result, trials);
     this.#noteSlowRecovery(result);
-    // Each run begins with a warm-up without a fault, and `isWarm` says that the lock has passed
-    // it. If not, later runs go back to Sentinel: the program may need Sentinel's variables,
-    // although it asks no sentinel.
+    // If the lock has failed its warm-up, later runs go back to Sentinel: the program may need
+    // Sentinel's variables, although it asks no sentinel.
     if (!isWarm) this.#isOnOneRedis = false;
     // The lock has passed the same warm-up in the learning run. If it is too slow here, the cause
-    // is probably the load of many runs at once. A breach, which is a broken rule that the history
-    // proves, counts all the same: no timeout excuses a hang.
+    // is probably the load of many runs at once. A breach counts all the same: no timeout excuses a
+    // hang.
     const isCredible = ({ dependsOnTime, breach }: HuntCause): boolean =>
       isWarm || !dependsOnTime || breach !== undefined;
     return {
       ...outcome,
       suspicions: suspicions.filter(({ cause }) => isCredible(cause) && this.#isSought(cause)),
-      // The reason is an infrastructure error, or else the first thing that made the run
-      // inconclusive.
       whyNoAnswer: result.failure ?? result.doubts[0],
       isOverloaded: !isWarm,
     };
@@ -301,8 +295,7 @@ export class Sweep {
 
   /**
    * Reports the bug if it shows again: first in a run of the blamed trial alone, or else in a run
-   * of all trials up to the one in which it showed. A `Story` holds the settings and steps of such
-   * a run.
+   * of all trials up to the one in which it showed.
    * @returns whether it was reported
    */
   async #confirm({ cause, trials, blamed }: LockSuspicion, first: RunResult): Promise<boolean> {
@@ -364,7 +357,6 @@ export class Sweep {
     more: Partial<Pick<StoryRun, 'name' | 'onStep' | 'isWanted'>> = {},
   ): Promise<RunResult | undefined> {
     const { runner, seed, signal, profile } = this.#options;
-    // `proxyTopology` names the servers for trials whose faults hit only requests, and no server.
     const topology = topologyFor(
       trials,
       this.#isOnOneRedis ? { ...profile, proxyTopology: 'single' } : profile,

@@ -1,8 +1,8 @@
 /**
- * Names the trials of a lock after their content. A trial is one fault at one request: in
- * `releasing-1-close-after`, the connection is closed after the first request of a release. Users
- * see these names in reports. They also identify a trial when a hunt is resumed or split with
- * `--shard`, so the same trial must always get the same name.
+ * Names the trials of a lock after their content. In `releasing-1-close-after`, the connection is
+ * closed after the first query of a release. Users see these names in reports. They also identify a
+ * trial when a hunt is resumed or split with `--shard`, so the same trial must always get the same
+ * name.
  */
 
 import type { Trial } from '../../../model/trial.ts';
@@ -32,7 +32,6 @@ export const nameOf = (
     victim,
     phase,
     heartbeat && 'heartbeat',
-    // The request is identified by its text without values, or by its number in the phase.
     shape ?? request,
     typeof fault === 'object' ? fault.kind : fault,
     lasts,

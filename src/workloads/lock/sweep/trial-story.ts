@@ -1,10 +1,6 @@
 /**
- * Turns trials of a lock into a story, the settings and steps that one run plays. A trial is one
- * fault at one request, and the trials of a story run one after the other on the same servers and
- * processes.
- *
- * Those processes are the contenders. The victim (c1) meets the fault, the rival (c2) competes with
- * it, and some trials need a third.
+ * Turns trials of a lock into the story of one run. They are played one after the other, on the
+ * same servers and contenders.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -22,7 +18,7 @@ import {
   VICTIM,
 } from '../../../model/trial.ts';
 import type { PlannedTrial } from '../../../search/planned-trial.ts';
-import type { HuntProfile } from '../hunt/profile.ts';
+import { type HuntProfile, takesOrders } from '../hunt/profile.ts';
 import { RELEASE_TRIAL } from '../planning/kept-lock.ts';
 
 /**
@@ -38,13 +34,7 @@ const HELD_UP = [
 ] as const;
 
 /**
- * Whether the contenders wait for the test before each acquire and release. Otherwise the program
- * decides for itself when to lock, and `ownWork` is the length of its work.
- */
-const takesOrders = ({ ownWork }: HuntProfile): boolean => ownWork === undefined;
-
-/**
- * The phases of the run that learns the lock's requests. The first shows whether the lock renews,
+ * The phases of the run that learns the lock's queries. The first shows whether the lock renews,
  * which decides how long a rival can hold it in the others.
  */
 const phasesOn = (profile: HuntProfile): readonly LockPhase[] =>
@@ -56,7 +46,7 @@ const phasesOn = (profile: HuntProfile): readonly LockPhase[] =>
  * Whether the trial's fault acts on the servers, and not just on a contender or its connections.
  */
 export const hitsServers = ({ trial: { fault } }: PlannedTrial): boolean => {
-  // A string names a fault of a single request, such as `late-reply`.
+  // A string names a fault of a single query, such as `late-reply`.
   if (typeof fault !== 'object') return false;
   const { hitsContender, cancels, delaysLinks, closesConnections } = effectsOf(fault.kind);
   return !(hitsContender || cancels || delaysLinks || closesConnections);
@@ -76,20 +66,19 @@ export const topologyFor = (
     ? topology
     : proxyTopology;
 
-/** How many contenders the trials need, and the special roles among them. */
+/** How many contenders the trials need, and the special behaviours among them. */
 const contendersFor = (trials: readonly PlannedTrial[], profile: HuntProfile) => {
   const { topology, queues, isApplication, isLockFound } = profile;
   // A trial may name the third contender itself. A lock with a queue also needs it as a second
   // waiter.
   const needsThird = ({ trial }: PlannedTrial): boolean =>
     castOf(trial).includes(THIRD) || (queues && (!takesOrders(profile) || hasSecondWaiter(trial)));
-  // If the test has not recognised an application's lock in its requests, it takes a third instance
+  // If the test has not recognised an application's lock in its queries, it takes a third instance
   // to show that a holder has lost the lock.
   const needsThirdInstance = isApplication && (!isLockFound || hasAbility(topology, 'queues'));
   // In some trials the third contender is a reader, or uses another lock name.
   const [thirdRole] = trials.flatMap(({ trial }) => thirdRoleOf(trial) ?? []);
   const roles = {
-    // A sibling is a second thread of the victim that asks for the lock.
     ...(trials.some(({ trial }) => trial.sibling) && { [VICTIM]: { askers: 2 } }),
     ...(thirdRole && { [THIRD]: { [thirdRole.field]: true } }),
   };
@@ -136,7 +125,6 @@ export const storyOfTrials = (
     ({ name, trial }): Step => ({ name, when: { on: 'previous' }, trial }),
   );
   return {
-    // The voters are the independent servers of a Redlock.
     ...(voters.length > 0 && { servers: { independent: voters.length } }),
     // A built-in Redis lock waits this many milliseconds for a reply.
     ...(hasAbility(topology, 'redis') && {
@@ -156,9 +144,7 @@ export const storyOfTrials = (
       ...(takesOrders(profile) && { waiting: askerNames(contenderSettings) }),
     },
     steps,
-    // After the last trial, one more grant must show that the lock works.
     recovery: { grants: 1, within: Math.min(ttl, profile.ttl) + 2_000, mayBeLate: true },
-    // The run counts even if a fault comes while nobody holds the lock.
     coverage: { faultsMeetLiveLock: false },
     // A fault on the servers may also lose a lease that is still running (`split-brain`).
     expect: mayViolate(
@@ -169,13 +155,13 @@ export const storyOfTrials = (
 };
 
 /**
- * The trials of the run that learns the lock's requests: each phase of each role, without a fault.
+ * The trials of the run that learns the lock's queries: each phase of each victim, without a fault.
  */
 export const learningTrials = (profile: HuntProfile): PlannedTrial[] => {
   // A lock that stays taken after its release gets only the trial that proves this.
   if (profile.keepsLock) return [RELEASE_TRIAL];
   const phases = phasesOn(profile);
-  // In a read-write lock the usual victim reads. The rival writes, and so sends other requests.
+  // In a read-write lock the usual victim reads. The rival writes, and so sends other queries.
   const ofWriter = profile.contract?.readWrite
     ? phases.filter((phase) => phase !== 'starting' && phase !== 'working')
     : [];

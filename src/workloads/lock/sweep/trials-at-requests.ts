@@ -1,12 +1,7 @@
 /**
- * Combines the faults of fault-variants.ts with the requests that a lock was seen to send. Each
- * pair that makes sense becomes a trial, in which one contender, the victim, meets that fault at
- * that request. A pair becomes several trials if the fault can hit different numbers of servers, or
- * the victim can have different roles.
- *
- * A request's shape is its text without the values, and its phase is what the victim was doing,
- * such as acquiring or releasing. A self-driven program decides for itself when to lock, and has
- * only the phase `working`.
+ * Combines the faults of fault-variants.ts with the queries that a lock was seen to send. Each pair
+ * that makes sense becomes a trial. It becomes several trials if the fault can hit different
+ * numbers of servers, or if both holders and waiters send the query.
  */
 
 import { isServerError } from '../../../faults/at-request.ts';
@@ -21,7 +16,7 @@ import { COPY_ROLES } from './request-roles.ts';
 import { canFail } from './server-errors.ts';
 import { planned } from './trial-names.ts';
 
-/** Whether the fault makes sense at this request. */
+/** Whether the fault makes sense at this query. */
 const fits = (
   { fault, phases, sibling }: Variant,
   request: LearnedRequest,
@@ -29,17 +24,16 @@ const fits = (
 ): boolean => {
   // Another run has already shown that nobody takes over from a killed holder.
   if (fault === KILL && profile.lacksTakeover && request.phase !== 'waiting') return false;
-  // A sibling is a second thread in the victim's process. Not every lock has one, and the writer of
-  // a read-write lock (the only named `victim`) never does.
+  // Not every lock has siblings, and the writer of a read-write lock (the only named `victim`)
+  // never does.
   if (sibling && (!profile.hasSiblings || request.victim !== undefined)) return false;
   const isInPhase = phases?.includes(request.phase) ?? request.phase !== 'starting';
-  // An error such as READONLY is injected only where the real server could give it.
   return isInPhase && (!isServerError(fault) || canFail(request, fault, profile));
 };
 
 /**
- * On the independent servers of a Redlock (`voters`), a fault of a request hits all of them, or
- * one. If it lasts for a lease, it may also hit just enough to lose the quorum. Other locks have a
+ * On the independent servers of a Redlock (`voters`), a fault of a query hits all of them, or one.
+ * If it lasts for a lease, it may also hit just enough to lose the quorum. Other locks have a
  * single choice, which names no servers.
  */
 const nodeChoices = (
@@ -47,7 +41,7 @@ const nodeChoices = (
   { voters }: HuntProfile,
 ): readonly Pick<Trial, 'nodes'>[] => {
   if (voters.length === 0) return [{}];
-  // A fault that is no string, such as a kill of the victim, does not act on the request itself.
+  // A fault that is no string, such as a kill of the victim, does not act on the query itself.
   const counts =
     typeof fault !== 'string'
       ? [voters.length]
@@ -63,19 +57,19 @@ export const LISTENERS_TTL: Millis = 4_000;
 /** The test cannot choose which job of a self-driven program comes next, so it tries more often. */
 const SELF_DRIVEN_REPEATS = 4;
 
-/** How a trial finds its request again: by its shape, or by its number in the phase. */
+/** How a trial finds its query again: by its shape, or by its number in the phase. */
 const locatorOf = (
   { phase, number, isHeartbeat, isBurst, shape }: LearnedRequest,
   { ownWork }: HuntProfile,
 ): Pick<Trial, 'shape' | 'request' | 'heartbeat'> => {
   const isSelfDriven = ownWork !== undefined;
-  // A burst is traffic in an unknown protocol, which has no shape to go by.
+  // A burst has no shape to go by.
   const goesByShape = !isBurst && !isHeartbeat && (isSelfDriven || phase === 'starting');
   return goesByShape ? { shape } : { request: number, ...(isHeartbeat && { heartbeat: true }) };
 };
 
 /**
- * The choices of victim and competitor, where `{}` stands for the usual pair. A request names its
+ * The choices of victim and competitor, where `{}` stands for the usual pair. A query names its
  * victim only if that is the writer of a read-write lock. The writer competes with a reader. If the
  * fault outlasts its lease, a further trial lets it compete with another writer, the third
  * contender.
@@ -95,11 +89,11 @@ const trialsAt = (
   profile: HuntProfile,
 ): PlannedTrial[] => {
   const { phase, roles = COPY_ROLES } = request;
-  // `phases` only selects requests. All other fields of the variant go into the trial.
+  // `phases` only selects queries. All other fields of the variant go into the trial.
   const { phases: _, ...faultFields } = variant;
   const locator = locatorOf(request, profile);
-  // An application's request gets a trial for each role in which an instance sends it: as the
-  // holder, or as a waiter while its rival is inside the critical section.
+  // An application's query gets a trial for each of its senders: the holder, or a waiter while its
+  // rival is inside the critical section.
   if (profile.isApplication && phase === 'working') {
     return nodeChoices(variant, profile).flatMap((nodes) =>
       roles.map((role) =>
@@ -142,8 +136,7 @@ const trialsAt = (
 };
 
 /**
- * The trials of the first variant at all requests that it fits, then those of the second, and so
- * on.
+ * The trials of the first variant at all queries that it fits, then those of the second, and so on.
  */
 export const atEachRequest = (
   variants: readonly Variant[],

@@ -1,15 +1,10 @@
 /**
- * The last part of a trial, which tests one fault at one request of a contender, the victim. Most
- * real bugs are state that a fault leaves behind, such as a key that nobody releases. So after the
- * fault is healed, `run` lets another contender (the rival) and then the victim take the lock, to
- * make such state show.
+ * The last part of a trial. Most real bugs are state that a fault leaves behind, such as a key that
+ * nobody releases. So after the fault is healed, `run` lets the rival and then the victim take the
+ * lock, to make such state show.
  *
  * The class also has what trials need between their steps: resetting all contenders, and the limits
  * of how long a correct lock may keep them waiting.
- *
- * `Cast` directs single contenders, and knows whether each is `idle` (waiting for an order),
- * `asking` for the lock, `inside` its critical section, or `busy` (starting, releasing, or between
- * two attempts). `cast.until` tells whether a condition came true within a time limit.
  */
 
 import { lockModelOf } from '../../../history/lock-model.ts';
@@ -26,7 +21,7 @@ import type { Cast } from './cast.ts';
 const LONGEST_SLEEP: Millis = nanosToMillis(BACKOFF + BUSY_DELAY);
 /** A program may be started again in this time, on a busy machine. */
 export const START_LIMIT: Millis = 30_000;
-/** Long enough for a rival's request to be on its way. */
+/** Long enough for a rival's query to be on its way. */
 export const SEND_TIME: Millis = nanosToMillis(ROUND_TRIP);
 /**
  * The victim's last hold outlasts a lease up to this length. With a longer lease, it ends after the
@@ -41,14 +36,8 @@ const COMPANION_LEASE_SHARE = 0.7;
 export class StuckError extends Error {}
 
 export interface TrialSettings {
-  /**
-   * The contenders, and their further threads, that trials direct. Companions are not among them.
-   */
+  /** The askers that trials direct. Companions are not among them. */
   readonly names: readonly string[];
-  /**
-   * Extra contenders that hold all permits of a semaphore but one, so that the others compete for
-   * it.
-   */
   readonly companions: readonly string[];
   readonly ttl: Millis;
   readonly signal: AbortSignal;
@@ -61,7 +50,6 @@ export class Aftermath {
   readonly expiry: Millis;
   /** The lock has a lease or a session. */
   readonly expires: boolean;
-  /** Extends a wait for the lock that has timed out. */
   readonly overtime: Overtime;
   readonly #cast: Cast;
   readonly #names: readonly string[];
@@ -149,8 +137,8 @@ export class Aftermath {
   }
 
   /**
-   * Lets the companions take their permits. One that does not renew gets a new lease, and leaves
-   * before that ends.
+   * Lets the companions take their permits. A companion that does not renew gets a new lease, and
+   * leaves before that ends.
    */
   async #fillOtherPermits(): Promise<void> {
     const cast = this.#cast;
@@ -189,8 +177,8 @@ export class Aftermath {
    */
   async run(trial: Trial): Promise<void> {
     const victim = victimOf(trial);
-    // The trial's rival may be a sibling: a second thread of the victim's process. Another process,
-    // `RIVAL`, then takes the lock first, and the sibling after it.
+    // If the trial's rival is a sibling, another process takes the lock first, and the sibling
+    // after it.
     const rival = trial.sibling ? RIVAL : rivalOf(trial);
     await this.drain();
     await this.#fillOtherPermits();
@@ -206,7 +194,7 @@ export class Aftermath {
 
   /**
    * The victim works while the rival asks. It stays long enough to renew its lease, unless the
-   * trial merely listed the requests of another phase.
+   * trial merely listed the queries of another phase.
    */
   async #workLong(victim: string, rival: string, { phase, fault, lasts }: Trial): Promise<void> {
     const cast = this.#cast;

@@ -1,15 +1,10 @@
 /**
  * Directs the contenders during trials, one action at a time, and follows the history to know what
- * each is doing. A trial tests one fault at one request, so it needs exact situations, such as "c1
- * has the lock and c2 is waiting". That is `await cast.take('c1', limit)` and
- * `await cast.ask('c2')`.
+ * each is doing. A trial needs exact situations, such as "c1 has the lock and c2 is waiting". That
+ * is `await cast.take('c1', limit)` and `await cast.ask('c2')`.
  *
- * Each contender has two gates at which it waits while they are closed: `acquire` before an
- * attempt, and `exit` at the end of its critical section.
- *
- * Gates and activities belong to threads: `c1` is the first thread of the process c1, and `c1/2` is
- * another thread or job in it. Requests and counts belong to whole processes, since the servers
- * cannot tell threads apart. `processOf('c1/2')` is `c1`.
+ * Gates and activities belong to threads, such as `c1/2`. Queries and counts belong to whole
+ * processes, since the servers cannot tell threads apart.
  */
 
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
@@ -32,10 +27,10 @@ type Activity = 'idle' | 'asking' | 'inside' | 'busy';
  * - `renewals`: signs that a holder has renewed its lock. There are three: the holder reports an
  *   extension, it sends a heartbeat for its session, or a server shows that it has rewritten its
  *   key. One renewal may give several signs, so the count only shows whether there was another.
- * - `requests`: requests about the lock.
+ * - `queries`: queries about the lock.
  * - `heartbeats`: heartbeats of a session that holds the lock.
  */
-type Counted = 'enters' | 'renewals' | 'requests' | 'heartbeats';
+type Counted = 'enters' | 'renewals' | 'queries' | 'heartbeats';
 
 export class Cast {
   /** Who entered last, with its thread or job, as in `c1/2`. */
@@ -48,7 +43,6 @@ export class Cast {
   readonly #activities = new Map<string, Activity>();
   /** Contenders whose acquire gate is open: for one attempt, or until they enter. */
   readonly #openGates = new Map<string, 'once' | 'until-inside'>();
-  /** When each process sent its latest request. */
   readonly #requestedAt = new Map<string, Nanos>();
   /** By process: how many holds there had been in all when it last entered. */
   readonly #holdsAtLastEnter = new Map<string, number>();
@@ -56,7 +50,7 @@ export class Cast {
   readonly #counts: Record<Counted, Map<string, number>> = {
     enters: new Map(),
     renewals: new Map(),
-    requests: new Map(),
+    queries: new Map(),
     heartbeats: new Map(),
   };
 
@@ -94,7 +88,6 @@ export class Cast {
         this.#seeDeath(event.contender);
         return;
       case 'ok':
-        // An operation has succeeded, and `f` says which.
         if (event.f === 'extend') this.#increment('renewals', processOf(writer));
         return;
       case 'request':
@@ -128,7 +121,7 @@ export class Cast {
 
   #seeRequest({ by, at, topic }: EventOf<'request'>): void {
     this.#requestedAt.set(by, at);
-    if (topic === 'lock') this.#increment('requests', by);
+    if (topic === 'lock') this.#increment('queries', by);
     if (topic !== 'heartbeat' || !this.#holdsBySession(by)) return;
     this.#increment('heartbeats', by);
     this.#increment('renewals', by);
@@ -150,7 +143,7 @@ export class Cast {
 
   /**
    * Whether the process holds the lock by an ephemeral entry, which a server keeps only while its
-   * owner's session lives. `entries.open` is what the servers store for the lock now.
+   * owner's session lives.
    */
   #holdsBySession(process: string): boolean {
     return (
@@ -185,12 +178,14 @@ export class Cast {
     this.#contenders.gate(name, 'acquire', 'closed').catch(() => {});
   }
 
-  /** Whether the thread is doing one of these things. One that was not seen yet is starting. */
+  /**
+   * Whether the thread is doing one of these things. A thread that was not seen yet is starting.
+   */
   is(name: string, ...activities: readonly Activity[]): boolean {
     return activities.includes(this.#activities.get(name) ?? 'busy');
   }
 
-  /** The time of this process's latest request, or 0 if it has sent none. */
+  /** The time of this process's latest query, or 0 if it has sent none. */
   lastRequestOf(name: string): Nanos {
     return this.#requestedAt.get(name) ?? 0;
   }
@@ -200,10 +195,6 @@ export class Cast {
     return this.#openGates.has(name) || this.is(name, 'asking');
   }
 
-  /**
-   * Whether a server stores something of this contender's for the lock, such as a key or a place in
-   * a queue.
-   */
   hasEntry(name: string): boolean {
     return this.#watch.run.entries.open.some(({ owner }) => owner === processOf(name));
   }
@@ -260,7 +251,6 @@ export class Cast {
     // This catches up with the history, and makes `next` wait for later events only.
     this.#watch.mark();
     if (condition()) return true;
-    // A timeout gives undefined instead of an error.
     const event = await unlessLate(
       this.#watch.next(condition, limit, signal),
       undefined,

@@ -1,11 +1,8 @@
 /**
- * Says what the contenders do during a trial, if they wait for the test before each acquire and
- * each release. A trial injects one fault at one request of one contender, the victim, in a chosen
- * phase such as acquiring or releasing. Another contender, the rival, tries to take the lock
- * meanwhile. trials.ts injects the fault, and calls these moves before, during and after it.
+ * The moves of a trial, for contenders that take orders.
  *
  * For example, to test a late release: the victim takes the lock (`prepare`) and releases it
- * (`play`). That request is held back until the lease is over and the rival has entered
+ * (`play`). That query is held back until the lease is over and the rival has entered
  * (`duringFault`). It then arrives, and must not remove the rival's lock (`afterFault`).
  */
 
@@ -36,13 +33,13 @@ import type { Cast } from './cast.ts';
  * timeouts of clients.
  */
 export const MOMENT: Millis = 250;
-/** Clients give up a request, with all of its retries, within this time, or never. */
+/** Clients give up a query, with all of its retries, within this time, or never. */
 const CLIENT_TIMEOUT: Millis = 8_000;
 /** A correct lock has told its holder of a loss within this time, and the history shows that. */
 const REACTION_LIMIT: Millis = nanosToMillis(REACTION_TIME + RECORDING_LAG + CLOCK_ERROR);
 /** A lock that renews does so before this share of its lease is over. */
 export const LAST_RENEWAL_SHARE = 0.85;
-/** A waiter has sent each kind of its requests within this time, apart from heartbeats. */
+/** A waiter has sent each kind of its queries within this time, apart from heartbeats. */
 const FIRST_REQUESTS_TIME: Millis = 2_000;
 
 /**
@@ -52,16 +49,16 @@ const FIRST_REQUESTS_TIME: Millis = 2_000;
 export interface Moves {
   /** Brings all contenders to the moment before the phase. */
   prepare(trial: Trial): Promise<void>;
-  /** The contender whose request takes the fault. */
+  /** The contender whose query takes the fault. */
   victim(): string;
-  /** Begins the phase. Resolves when it is over, or has shown all of its requests. */
+  /** Begins the phase. Resolves when it is over, or has shown all of its queries. */
   play(trial: Trial): Promise<void>;
-  /** Is called when the request has been caught, or the phase has passed without it. */
+  /** Is called when the query has been caught, or the phase has passed without it. */
   trapped?(trial: Trial): Promise<void>;
   /** Resolves when the fault is to end. */
   duringFault(trial: Trial): Promise<void>;
   /**
-   * Is called when the fault is healed. It gives delayed requests time to arrive while the rival is
+   * Is called when the fault is healed. It gives delayed queries time to arrive while the rival is
    * inside.
    */
   afterFault(trial: Trial): Promise<void>;
@@ -74,19 +71,8 @@ export interface Moves {
   suspectsHang?(): boolean;
 }
 
-/** What moves work with. `names` lists the contenders, and `ttl` is their lease. */
 export interface TrialStage extends TrialSettings {
-  /**
-   * Directs single contenders. Each is `idle` (waiting for an order), `asking` for the lock,
-   * `inside` its critical section, or `busy` in between. `until` tells whether a condition came
-   * true within a limit.
-   */
   readonly cast: Cast;
-  /**
-   * Resets the contenders, and knows the lock's limits. `patience` is the longest wait for a free
-   * lock, `expiry` is how long a lock may outlast its holder, and `safeHoldTime` shortens a hold to
-   * fit a lease that is not renewed.
-   */
   readonly aftermath: Aftermath;
 }
 
@@ -101,9 +87,9 @@ export const awaitTwoRenewals = async (
   const hasLeft = (): boolean => !cast.is(victim, 'inside');
   for (let round = 0; round < 2; round += 1) {
     await cast.until(hasLeft, 1.5 * SEND_TIME);
-    const requests = cast.count('requests', processOf(victim));
+    const requests = cast.count('queries', processOf(victim));
     const hasLeftOrRenewed = (): boolean =>
-      hasLeft() || cast.count('requests', processOf(victim)) > requests;
+      hasLeft() || cast.count('queries', processOf(victim)) > requests;
     if (!(await cast.until(hasLeftOrRenewed, ttl))) return;
   }
   await cast.until(hasLeft, REACTION_LIMIT);
@@ -119,7 +105,7 @@ export const awaitNextRenewal = async (
   victim: string,
 ): Promise<void> => {
   const sent = (): number =>
-    cast.count('requests', processOf(victim)) + cast.count('heartbeats', processOf(victim));
+    cast.count('queries', processOf(victim)) + cast.count('heartbeats', processOf(victim));
   const before = sent();
   await cast.until(
     () => !cast.is(victim, 'inside') || sent() > before,
@@ -127,7 +113,6 @@ export const awaitNextRenewal = async (
   );
 };
 
-/** The moves for contenders that wait for the test before each acquire and each release. */
 export const directedMoves = (stage: TrialStage): Moves => new DirectedMoves(stage);
 
 /** In a trial without a fault, the time for which it asks the victim to wait or to hold, if any. */
@@ -157,7 +142,6 @@ class DirectedMoves implements Moves {
         phase === 'waiting' || phase === 'waking' ? rivalOf(trial) : this.#victim,
       );
     }
-    // In the phase `waking`, the victim is already waiting when the rival releases the lock.
     if (phase !== 'waking') return;
     await cast.ask(this.#victim);
     await pause(aftermath.safeHoldTime(MOMENT), signal);
@@ -167,7 +151,7 @@ class DirectedMoves implements Moves {
     if (trial.phase === 'holding') await this.#playHolding(trial);
     else if (trial.phase === 'releasing') await this.#playReleasing();
     else await this.#playAsking(trial);
-    // Some requests, such as the end of a subscription, come after the call has returned.
+    // Some queries, such as the end of a subscription, come after the call has returned.
     await pause(SEND_TIME, this.#stage.signal);
   }
 
@@ -175,7 +159,7 @@ class DirectedMoves implements Moves {
     const { cast, ttl } = this.#stage;
     const requestedLength = requestedLengthOf(trial);
     const renewals = cast.count('renewals', this.#victim);
-    // A trial that only lists the lock's requests can end after the first renewal.
+    // A trial that only lists the lock's queries can end after the first renewal.
     const hasShownAll = (): boolean =>
       (trial.fault ?? requestedLength) === undefined &&
       cast.count('renewals', this.#victim) > renewals;
@@ -207,8 +191,6 @@ class DirectedMoves implements Moves {
   }
 
   async duringFault(trial: Trial): Promise<void> {
-    // A fault lasts for a `moment`, until the victim's `lease` is over, until its call has run into
-    // its `timeouts`, or for a number of milliseconds.
     const { lasts = 'moment' } = trial;
     if (trial.race) {
       await this.#raceOwnRequest(trial);
@@ -243,7 +225,7 @@ class DirectedMoves implements Moves {
    */
   async #awaitTimeouts({ phase, fault }: Trial): Promise<void> {
     const hasReturned = await this.#awaitVictim(CLIENT_TIMEOUT);
-    // A fault of a single request is a string, such as `late-reply`.
+    // A fault of a single query is a string, such as `late-reply`.
     const isServerFault = typeof fault === 'object';
     if (!hasReturned || phase !== 'acquiring' || !isServerFault) return;
     await this.#stage.cast.ask(this.#victim, 'once');
@@ -256,7 +238,7 @@ class DirectedMoves implements Moves {
    */
   async #raceOwnRequest(trial: Trial): Promise<void> {
     const { cast, ttl } = this.#stage;
-    const requests = cast.count('requests', this.#victim);
+    const requests = cast.count('queries', this.#victim);
     await cast.leave(this.#victim);
     if (trial.phase === 'holding') {
       // A renewal is held back, and the release overtakes it.
@@ -264,7 +246,7 @@ class DirectedMoves implements Moves {
     } else {
       // The release is held back, and the next renewal is due within half a lease.
       await cast.until(
-        () => cast.count('requests', this.#victim) > requests,
+        () => cast.count('queries', this.#victim) > requests,
         leastRemaining(ttl) + SEND_TIME,
       );
     }
@@ -300,9 +282,9 @@ class DirectedMoves implements Moves {
     const { cast, aftermath } = this.#stage;
     const { phase, lasts = 'moment' } = trial;
     const isRenewing = phase === 'holding' && aftermath.renews;
-    // The victim should go on renewing after a fault of a single request, unless a race has made it
-    // release. That is not awaited if the rival is a sibling (another thread of its process), since
-    // no hold may then outlast its lease.
+    // The victim should go on renewing after a fault of a single query, unless a race has made it
+    // release. That is not awaited if the rival is a sibling, since no hold may then outlast its
+    // lease.
     const mayResume = typeof trial.fault === 'string' && !trial.sibling && !trial.race;
     if (isRenewing && lasts !== 'moment') {
       // A long fault may have cost the victim its lock.

@@ -1,8 +1,4 @@
-/**
- * What the probes share. A probe (probes.ts, takeovers.ts) is an experiment that exposes one kind
- * of bug by a lock's behaviour alone, such as a lease that grows with each renewal. It directs two
- * contenders: the victim, which is under test, and its rival.
- */
+/** What the probes in probes.ts and takeovers.ts share. */
 
 import type { Turns } from '../../../history/turns.ts';
 import { pause } from '../../../model/deadline.ts';
@@ -11,14 +7,9 @@ import { type RoundKind, rivalOf, type Trial, victimOf } from '../../../model/tr
 import type { ContenderControl } from '../../../testbed/contender-control.ts';
 import type { TrialStage } from './moves.ts';
 
-/**
- * From `TrialStage` come `cast`, which gives orders to single contenders, and `aftermath`, which
- * knows how long the lock may take.
- */
 export interface ProbeStage extends TrialStage {
   readonly clock: Clock;
   readonly contenders: ContenderControl;
-  /** Every attempt to take the lock so far, with its outcome. */
   readonly turns: Turns;
   /**
    * Writes into the history that a round of the experiment begins. The rounds are compared when the
@@ -43,7 +34,6 @@ export const enterAfter = async (
   if (trial.phase === 'waiting') {
     await aftermath.take(rival);
     await cast.ask(victim);
-    // The wait is shortened if the rival's lease would end before it.
     await pause(aftermath.safeHoldTime(wait), signal);
     await cast.leave(rival);
     // The rival is `idle` when its release has returned.

@@ -1,15 +1,13 @@
 /**
- * The probes: experiments that expose a bug by the lock's behaviour alone, so that they work on any
- * server. For example, the probe `release` lets one contender release the lock, and checks that
- * another can then take it.
+ * The probes expose a bug by the lock's behaviour alone, so that they work on any server. For
+ * example, the probe `release` lets one contender release the lock, and checks that another can
+ * then take it.
  *
  * A probe only directs the contenders, and `begin` marks each of its rounds in the history, which
- * is judged later. The victim is the contender under test, the rival competes with it, and some
- * probes need a third.
+ * is judged later.
  *
- * Both `cast.take` and `aftermath.take` let a contender enter its critical section (`inside`). The
- * first returns whether it did so in time, and the second throws if not. `aftermath.drain` lets all
- * contenders finish, and `reset` also stops their attempts.
+ * Both `cast.take` and `aftermath.take` let a contender enter. The first returns whether it did so
+ * in time, and the second throws if not.
  */
 
 import { pause } from '../../../model/deadline.ts';
@@ -42,7 +40,7 @@ const probeRelease: Probe = async (trial, { cast, aftermath, begin }) => {
   await cast.until(() => cast.is(victim, 'idle'), aftermath.patience);
   await aftermath.take(rival);
   await cast.ask(victim);
-  // Only waits, so that the victim's request is sent while the rival holds the lock.
+  // Only waits, so that the victim's query is sent while the rival holds the lock.
   await cast.until(() => false, SEND_TIME);
   await cast.leave(rival);
   return undefined;
@@ -98,11 +96,9 @@ const probeNames: Probe = async (trial, stage) => {
   const [victimTraits, thirdTraits] = await Promise.all(
     [victim, THIRD].map((name) => contenders.traits?.(name)),
   );
-  // `word` is the name that a program prints for its lock.
   if (victimTraits?.word && victimTraits.word === thirdTraits?.word) {
     return `the program calls its lock ${victimTraits.word}, whatever LOCK_KEY says`;
   }
-  // `safeHoldTime` shortens a time so that a lease that is not renewed outlasts it.
   const entryLimit = aftermath.safeHoldTime(2 * NEXT_POLL) / 2;
   for (const otherNameComes of [undefined, 'first', 'second'] as const) {
     await aftermath.reset();

@@ -1,7 +1,6 @@
 /**
- * An experiment (a probe) that kills holders, and times how long another contender, the rival,
- * needs to take over. It finds locks that outlive a dead holder by too much, for example because
- * each renewal adds to the lease.
+ * A probe that kills holders, and times how long the rival needs to take over. It finds locks that
+ * outlive a dead holder by too much, for example because each renewal adds to the lease.
  *
  * The rival asks only when the dead holder's lock should be over, so it has not begun to back off.
  * If it enters at once, one round is enough. Otherwise control rounds follow, in which a holder is

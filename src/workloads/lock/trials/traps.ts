@@ -1,10 +1,6 @@
 /**
- * Sets the traps for one fault of a trial, which is a test of one fault at one request of a lock.
- *
- * A trap is a rule in the proxy, the proxy between a contender (a process that competes for the lock)
- * and its servers. It waits for a certain request, such as the second one of an acquire, and then
- * "springs": it holds that request or its reply back until it is lifted. A trial needs one trap for
- * all servers together, or one for each of several independent servers.
+ * Sets the traps for one fault of a trial. A trial needs one trap for all servers together, or one
+ * for each of several independent servers.
  */
 
 import { heldFor, type SprungTrap } from '../../../faults/at-request.ts';
@@ -13,7 +9,7 @@ import type { Millis } from '../../../model/time.ts';
 import type { ProxyControl, Trap, TrapSpec } from '../../../model/trap.ts';
 import type { Trial } from '../../../model/trial.ts';
 
-/** Requests to independent servers that are sent together arrive within this time. */
+/** Queries to independent servers that are sent together arrive within this time. */
 const SIMULTANEOUS_WITHIN: Millis = 30;
 
 export class TrialTraps implements AsyncDisposable {
@@ -28,14 +24,14 @@ export class TrialTraps implements AsyncDisposable {
     this.scope = scope;
     const caught: SprungTrap[] = [];
     const waits = traps.map(async (trap) => {
-      // Undefined if the trap is lifted before its request comes.
+      // Undefined if the trap is lifted before its query comes.
       const request = await trap.sprung;
       if (request) caught.push({ trap, request });
     });
     this.sprung = Promise.race(waits).then(async () => {
       // The other traps get a moment to spring too. It is no error if they do not.
       await within(SIMULTANEOUS_WITHIN, 'the other traps', Promise.all(waits)).catch(() => {});
-      // The rest are lifted. Otherwise they would hold back a later request, although the history
+      // The rest are lifted. Otherwise they would hold back a later query, although the history
       // records no fault for it.
       await Promise.all(
         traps
@@ -47,9 +43,9 @@ export class TrialTraps implements AsyncDisposable {
   }
 
   /**
-   * Aims at the contender's `count`-th request from now on. If the trial has a `shape`, which is a
-   * request's text without its values, only such requests count.
-   * @param topics the kinds of request that count, such as those about the lock. A trial that aims
+   * Aims at the contender's `count`-th query from now on. If the trial has a `shape`, only such
+   * queries count.
+   * @param topics the kinds of query that count, such as those about the lock. A trial that aims
    *   at a heartbeat ignores them.
    */
   static async set(
@@ -58,11 +54,11 @@ export class TrialTraps implements AsyncDisposable {
     { request: count = 1, heartbeat, shape, nodes, fault, lasts = 'moment' }: Trial,
     topics: TrapSpec['topics'],
   ): Promise<TrialTraps> {
-    // A string names a fault of the request itself, such as `late-reply`. Any other fault, such as
+    // A string names a fault of the query itself, such as `late-reply`. Any other fault, such as
     // killing a server, is injected while the reply is held back.
     const isRequestFault = typeof fault === 'string';
-    // A brief fault of a request hits only that request's connection. A longer one cuts the
-    // contender off on all its connections, including new ones.
+    // A brief fault of a query hits only that query's connection. A longer one cuts the contender
+    // off on all its connections, including new ones.
     const isBrief = lasts === 'moment';
     const scope = isRequestFault && !isBrief ? 'contender' : 'connection';
     const spec = {
@@ -70,7 +66,6 @@ export class TrialTraps implements AsyncDisposable {
       topics: heartbeat ? ['heartbeat'] : topics,
       ...(shape !== undefined && { shape }),
       count,
-      // `heldFor` gives `reply` if the server is to execute the request, and otherwise `request`.
       holds: isRequestFault ? heldFor(fault) : 'reply',
       scope,
     } as const satisfies TrapSpec;

@@ -1,13 +1,10 @@
 /**
- * Plays the trials of a run. A trial tests one fault at one request of one contender, the victim.
- * For example: "lose the reply to the second request of c1's acquire".
+ * Plays the trials of a run, such as "lose the reply to the second query of c1's acquire".
  *
  * 1. The contenders are brought to the start of the trial's phase, such as acquiring or releasing.
- * 2. A trap is set in the relay between the victim and its servers. It "springs" when the request
- *    comes, and holds it back.
+ * 2. A trap is set for the victim's query.
  * 3. The fault is injected, another contender tries to take the lock, and the fault is healed.
- * 4. The aftermath checks that the lock still works. Some trials run a probe instead, which is an
- *    experiment for one kind of bug.
+ * 4. The aftermath checks that the lock still works. Some trials run a probe instead.
  *
  * This class only makes things happen. Whether the lock has failed is decided later, from the
  * history.
@@ -33,25 +30,21 @@ import { TrialTraps } from './traps.ts';
 
 /**
  * - `done`: the trial was played.
- * - `absent`: the lock did not send that request, or the server could not give that error.
+ * - `absent`: the lock did not send that query, or the server could not give that error.
  * - `unproved`: the fault could not be shown to have taken effect, or to be healed.
  */
 type Outcome = 'done' | 'absent' | 'unproved';
 
 export class Trials implements TrialRunner {
   readonly #options: TrialsOptions;
-  /** Gives orders to single contenders, and follows what each is doing. */
   readonly #cast: Cast;
-  /** What the contenders do before, during and after a fault. */
   readonly #moves: Moves;
-  /** The settings and tools that the moves and the probes share. */
   readonly #stage: TrialStage;
 
   /** @param movesOf says how the contenders are brought into the phases of a trial */
   constructor(options: TrialsOptions, movesOf: (stage: TrialStage) => Moves) {
     const { settings, contenders, watch, signal } = options;
     const { companions = [], ttl } = settings;
-    // Companions only hold the other permits of a semaphore, and take no part in the trials.
     const trialSettings = {
       names: askerNames(settings).filter((name) => !companions.includes(name)),
       companions,
@@ -85,7 +78,7 @@ export class Trials implements TrialRunner {
     try {
       // A probe without a fault has no phase to play first.
       let outcome = trial.probe && !trial.fault ? 'done' : await this.#play(step, trial);
-      // When a stored trial is replayed, a lock that was fixed since may send fewer requests. Its
+      // When a stored trial is replayed, a lock that was fixed since may send fewer queries. Its
       // last one then takes the fault.
       for (
         let request = (trial.request ?? 1) - 1;
@@ -155,12 +148,11 @@ export class Trials implements TrialRunner {
     await this.#moves.prepare(trial);
     // To play the phase `starting`, the victim is killed now, and restarted once the traps are set.
     const restart = phase === 'starting' ? await this.#kill(step, this.#moves.victim()) : undefined;
-    // A trial picks its request by its number, or by its shape (its text without values).
     const aimsAtRequest = (request ?? shape) !== undefined;
     await using traps =
       fault !== undefined && aimsAtRequest ? await this.#setTraps(trial) : undefined;
     log.milestone(step, 'entered-phase', `${this.#moves.victim()} is ${phase}`);
-    // The restart is awaited only at the end, since it may be waiting for the request that a trap
+    // The restart is awaited only at the end, since it may be waiting for the query that a trap
     // holds back.
     const started = restart?.();
     await using _start = {
@@ -178,8 +170,8 @@ export class Trials implements TrialRunner {
   }
 
   /**
-   * Begins the phase, and injects the fault at the trapped request, or at once if there are no
-   * traps. Resolves when the fault is due to end.
+   * Begins the phase, and injects the fault at the trapped query, or at once if there are no traps.
+   * Resolves when the fault is due to end.
    */
   async #playUnderFault(
     step: string,
@@ -189,13 +181,13 @@ export class Trials implements TrialRunner {
   ): Promise<Outcome> {
     // The end of the trial may cut the phase short, which rejects its waits. That is no error.
     const play = (): Promise<void> => this.#moves.play(trial).catch(() => {});
-    // Empty if the phase ends before a trap has caught its request.
+    // Empty if the phase ends before a trap has caught its query.
     const sprung = traps ? await Promise.race([traps.sprung, play().then(() => [])]) : [];
     await this.#moves.trapped?.(trial);
     if (traps && !canInject(fault, sprung)) return 'absent';
     const cancels = cancelsCall(fault);
     // Without traps, the phase normally begins after the fault. But a wait can only be cancelled
-    // once it has begun, so the victim first gets `SEND_TIME` to send its request.
+    // once it has begun, so the victim first gets `SEND_TIME` to send its query.
     const playsFirst = !traps && cancels && trial.phase === 'waiting';
     if (playsFirst) await Promise.race([play(), this.#cast.until(() => false, SEND_TIME)]);
     if (cancels && (await this.#hasReturned(trial))) return 'absent';
@@ -215,18 +207,18 @@ export class Trials implements TrialRunner {
     traps: TrialTraps | undefined,
   ): Promise<void> {
     // With a fault such as a killed server, the victim gets its reply as soon as the fault is in
-    // place. A cancellation must reach it before the reply. A fault of the request itself, which is
-    // a string, keeps its traps until it is healed.
+    // place. A cancellation must reach it before the reply. A fault of the query itself, which is a
+    // string, keeps its traps until it is healed.
     const cancels = cancelsCall(fault);
     if (typeof fault !== 'string' && !cancels) await traps?.lift();
     await this.#moves.duringFault(trial);
     if (cancels) await traps?.lift();
   }
 
-  /** Heals the fault. If the trial has a second one for the victim's next request, that follows. */
+  /** Heals the fault. If the trial has a second one for the victim's next query, that follows. */
   async #healFault(step: string, trial: Trial): Promise<Outcome> {
     // The traps for the second fault are set before the healing, so that they catch the very next
-    // request.
+    // query.
     const next = trial.next && {
       phase: trial.phase,
       fault: trial.next,
@@ -246,10 +238,9 @@ export class Trials implements TrialRunner {
 
   /**
    * Whether the victim's call is over. A lock may give up at once, or not wait for the reply to its
-   * last request.
+   * last query.
    */
   #hasReturned({ phase }: Trial): Promise<boolean> {
-    // `idle`: the victim waits for its next order. `inside`: it has got the lock.
     const endStates =
       phase === 'releasing' || phase === 'holding'
         ? (['idle'] as const)
@@ -264,7 +255,7 @@ export class Trials implements TrialRunner {
     traps: TrialTraps,
   ): Promise<void> {
     const { settings, heal } = this.#options;
-    // Empty if the victim sends no further request in this time.
+    // Empty if the victim sends no further query in this time.
     const sprung = await Promise.race([
       traps.sprung,
       this.#cast.until(() => false, Math.max(settings.ttl / 2, MOMENT)).then(() => []),
@@ -295,7 +286,7 @@ export class Trials implements TrialRunner {
     }
     const scope = traps?.scope ?? 'connection';
     // Traps that hold back all of the contender's traffic hit every server, unless the trial names
-    // some. Otherwise only the servers of the caught requests are hit.
+    // some. Otherwise only the servers of the caught queries are hit.
     const hitNodes =
       scope === 'contender' && !nodes ? begin.nodes : sprung.map(({ request }) => request.node);
     return inject(step, {
@@ -305,7 +296,7 @@ export class Trials implements TrialRunner {
   }
 }
 
-/** Whether a request was caught, and, for a server error, whether it can get that error. */
+/** Whether a query was caught, and, for a server error, whether it can get that error. */
 const canInject = (fault: RequestFault | FaultSpec, sprung: readonly SprungTrap[]): boolean =>
   sprung.length > 0 &&
   (!isServerError(fault) || sprung.every(({ request }) => request.errors.includes(fault)));

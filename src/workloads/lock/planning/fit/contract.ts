@@ -1,8 +1,6 @@
 /**
- * Decides whether a story (a scenario's contenders and steps) suits a lock's contract, which is
- * what the lock promises instead of a plain mutex: several permits, readers and writers, or work
- * that runs once per period. Stories are written for one holder at a time, and some make no sense
- * otherwise. The rule returns the reason to skip the story, or undefined if it can run.
+ * Decides whether a story suits a lock's contract. Stories are written for one holder at a time,
+ * and some make no sense otherwise.
  */
 
 import { isAboutVotes } from '../../../../faults/target.ts';
@@ -99,12 +97,10 @@ const needsOneHolder = (
     ({ when, losesKey, landsWithin }) => when.on === 'key' || losesKey || landsWithin !== undefined,
   );
   if (watchesKey) return { why: "watches the key of the lock's only holder" };
-  // A step may aim at "votes of c1", the servers that have granted c1 the lock.
   if (lock.customLock && nodesNamedIn(story).some(isAboutVotes)) {
     return { why: "must know which servers have the key of the lock's only holder" };
   }
-  // `orders`: the test decides when each contender acquires. A story with a contract of its own was
-  // written for a semaphore, and needs no filling.
+  // A story with a contract of its own was written for a semaphore, and needs no filling.
   const isDirectedSemaphore =
     permits > 1 && !workload.contract && steeringOf(lock.customLock?.traits) === 'orders';
   if (isDirectedSemaphore && needsFullSemaphore(story) && !canFillSemaphore(story)) {
@@ -123,8 +119,8 @@ const needsFullSemaphore = (story: Story): boolean =>
   (story.coverage.faultsMeetLiveLock !== false || story.needs !== undefined);
 
 /**
- * Extra contenders take the other permits while a step's holder is inside. They can do that for
- * only one holder, so at most one step may keep a holder inside (`detain`).
+ * The companions can fill the semaphore around only one holder, so at most one step may detain a
+ * holder.
  */
 const canFillSemaphore = ({ steps }: Story): boolean =>
   steps.some((step) => waitsFor(step, 'enter')) && steps.filter(({ detain }) => detain).length < 2;

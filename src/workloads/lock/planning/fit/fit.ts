@@ -1,8 +1,8 @@
 /**
- * Decides whether a story (a scenario's contenders and steps) can run with a lock, before it is
- * adapted to that lock. It applies the rules of this folder in order, and throws the first
- * objection, such as "needs a queue, and your lock has none". Whether this machine has what the run
- * needs is a separate question, which `prepareRuns` asks.
+ * Decides whether a story can run with a lock, before it is adapted to that lock. It applies the
+ * rules of this folder in order, and throws the first objection, such as "needs a queue, and your
+ * lock has none". Whether this machine has what the run needs is a separate question, which
+ * `prepareRuns` asks.
  */
 
 import { UnfitError } from '../../../../model/objection.ts';

@@ -1,11 +1,6 @@
 /**
- * Rules that decide whether a story (a scenario's contenders and steps) can run with a lock,
- * whether that is built in or custom. They also apply to the replay of a stored run. Each returns
- * the reason to skip the story, or undefined if it can run.
- *
- * Several are about trials. A trial is a step that injects a fault at one request of one contender,
- * the victim, in a chosen phase such as acquiring. An asker is a thread or task that takes the
- * lock: `c1/2` is the second one in the process c1.
+ * Rules that decide whether a story can run with a lock, whether that is built in or custom. They
+ * also apply to the replay of a stored run.
  */
 
 import { SOUND_LOCKS } from '../../../../locks/built-in/catalogue.ts';
@@ -77,12 +72,9 @@ const trialsHaveContenders: Rule = ({ story }) => {
   if (trials.length > 0 && story.workload.contenders < 2) {
     return { why: 'has a trial, which needs two contenders' };
   }
-  // The sibling is the second asker in the victim's process.
   if (trials.some(({ sibling }) => sibling) && !askerNames(story.workload).includes(SIBLING)) {
     return { why: `has a trial with ${SIBLING}`, hint: `Give ${VICTIM} a role with askers: 2.` };
   }
-  // The cast of a trial lists the contenders that take part: the victim, its rival, and perhaps a
-  // third.
   const absent = trials.flatMap(castOf).find((name) => !askerNames(story.workload).includes(name));
   if (absent !== undefined) {
     return { why: `has a trial with ${absent}`, hint: 'Give its workload more contenders.' };
@@ -93,7 +85,7 @@ const trialsHaveContenders: Rule = ({ story }) => {
       hint: 'Change its `victim` or its `against`.',
     };
   }
-  // Some trials need a setting in the third contender's role, for example that it is a reader.
+  // Some trials need a setting in the third contender's behaviour, for example that it is a reader.
   const role = trials
     .flatMap((trial) => thirdRoleOf(trial) ?? [])
     .find(({ field }) => !story.workload.roles?.[THIRD]?.[field]);
@@ -108,8 +100,6 @@ const trialsHaveContenders: Rule = ({ story }) => {
 
 /** The test must be able to bring the lock into the phase of each trial. */
 const trialsCanBeDirected: Rule = ({ story, lock }) => {
-  // A lock takes orders if the test decides when each contender acquires and releases. Other
-  // programs decide that themselves.
   const takesOrders = steeringOf(lock.customLock?.traits) === 'orders';
   const canPlay = ({ phase, probe }: Trial): boolean => {
     // `working` means any time during a program's own work, and a lock that takes orders has none.

@@ -1,13 +1,8 @@
 /**
- * Decides whether a story (a scenario's contenders and steps) can say anything about a custom lock.
- * It is a table of needs. Each says which stories have the need, which locks meet it, and what to
- * tell the user otherwise. The first unmet need is the reason to skip the story. For example, a
- * story that waits for a lease to end is skipped for a lock that has none.
- *
- * A lock's `steering` says how the test can direct its contenders, the processes that compete for
- * it. With `orders`, each contender waits for the test before it acquires and releases. With
- * `gates`, the test holds back a service's requests and stops its processes. With `work-address`,
- * it can only prolong a hold, by not answering the holder's call to WORK_URL.
+ * Decides whether a story can say anything about a custom lock. It is a table of needs. Each says
+ * which stories have the need, which locks meet it, and what to tell the user otherwise. The first
+ * unmet need is the reason to skip the story. For example, a story that waits for a lease to end is
+ * skipped for a lock that has none.
  */
 
 import { effectsOf } from '../../../../model/fault-kinds.ts';
@@ -72,10 +67,7 @@ const FEATURES: readonly Need[] = [
   },
 ];
 
-/**
- * A service does not report when it holds the lock. `witness` names the evidence that the test uses
- * instead, such as the service's log or its requests to Redis.
- */
+/** Only a service needs a witness, since it does not report its holds. */
 const isService = ({ witness }: LockProfile): boolean => witness !== undefined;
 
 /** Whether a holder must outlast its first lease by working, because no fault stalls it. */
@@ -175,10 +167,7 @@ const LEASE: readonly Need[] = [
 
 const LOG_NAMES_KEY = 'must watch the key of the lock, and only the log of this service names it';
 
-/**
- * Needs about what the test can see on the servers. A fault "aims at votes" if it hits just those
- * servers that have granted the lock.
- */
+/** Needs about what the test can see on the servers. */
 const VIEW_OF_SERVERS: readonly Need[] = [
   {
     appliesTo: (story) => faultsOf(story).some(aimsAtVotes),
@@ -221,21 +210,17 @@ const isAboutAttempts = (when: Trigger): boolean =>
 const UNRECORDED_EVENTS = withRemedy('waits for events that this program does not record');
 
 /**
- * Whether the step needs running contenders to stop asking for the lock. A `keep` step holds the
- * contenders that it names back. A step on `gate` begins only when all contenders have paused
- * before their next attempt.
+ * Whether the step needs running contenders to stop asking for the lock. A step on `gate` begins
+ * only when all contenders have paused before their next attempt.
  */
 const stopsAttempts = (step: Step, index: number, contenders: number): boolean => {
   if (step.when.on !== 'gate') return 'keep' in step;
-  // In the first step, contenders can be held back before their first request instead. That works
+  // In the first step, contenders can be held back before their first query instead. That works
   // only if the step lets at least one of them go on.
   return index > 0 || keptBy(step).length === contenders;
 };
 
-/**
- * Needs about controlling and seeing the attempts. `countsAnswers` is true of a step that waits
- * until a contender has had several answers, and `letsIn` of one that allows contenders to ask.
- */
+/** Needs about controlling and seeing the attempts. */
 const STEERING: readonly Need[] = [
   // If the story also fits locks without a lease, the next entry decides on steps that count
   // answers.
@@ -294,7 +279,7 @@ const MAY_EXIT = 'leaves no server that could grant the lock, and a program may 
  * a program has a process of its own.
  */
 const PROCESS: readonly Need[] = [
-  // The story makes the lock unavailable. A program fits if its requests to a dead server fail at
+  // The story makes the lock unavailable. A program fits if its queries to a dead server fail at
   // once, as on Redis.
   {
     appliesTo: ({ expect }) => expect.kind === 'unavailable',

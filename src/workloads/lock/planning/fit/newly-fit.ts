@@ -1,7 +1,7 @@
 /**
  * Recognises runs that an earlier release skipped as unfit, although it already had their scenario.
- * A baseline is a stored set of results that later tests are compared with. One that such a release
- * wrote cannot have results for these runs, so the comparison must not expect any.
+ * A baseline that such a release wrote cannot have results for these runs, so the comparison must
+ * not expect any.
  *
  * For example, `delayed-release` fits a custom lock on a single PostgreSQL only since the change
  * named `delayed-release-anywhere`.
@@ -13,10 +13,7 @@ import { clientsOf } from '../../../../servers/kinds.ts';
 import { lockOn } from '../plan-lock-run.ts';
 import { extendsInFault } from './needs.ts';
 
-/**
- * Whether the run fits only because the preflight, a first run without faults, measures whether a
- * lock renews its lease.
- */
+/** Whether the run fits only because the preflight measures whether a lock renews its lease. */
 const needsMeasuredRenewal = ({ scenario, topology, workload: { lock } }: RunPlan): boolean => {
   const customLock = lock && lockOn(topology, lock).customLock;
   // Earlier releases did not run `kill-holder` for a custom lock on these servers.
@@ -37,7 +34,6 @@ const needsMeasuredRenewal = ({ scenario, topology, workload: { lock } }: RunPla
     renewal === 'by-itself' &&
     topology !== 'postgresql-single' &&
     ['cut-off-holder', 'late-extend'].includes(scenario.name);
-  // Unlike a service, such a lock waits for the test before each acquire and each release.
   const takesOrders = steering === 'orders';
   return takesOrders && hasLease && !wasKnown && !wasAwaited;
 };

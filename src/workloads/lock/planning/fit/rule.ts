@@ -1,7 +1,6 @@
 /**
- * The form of the rules in this folder. A rule looks at a story (a scenario's contenders and steps)
- * and at a lock, and may object to running them together. The scenario is then skipped or refused,
- * with the objection as the reason.
+ * The form of the rules in this folder. A rule looks at a story and at a lock, and may object to
+ * running them together. The scenario is then skipped or refused, with the objection as the reason.
  */
 
 import type { Contract } from '../../../../model/contract.ts';
@@ -16,7 +15,7 @@ export interface Candidate {
   readonly story: Story;
   readonly topology: TopologyKind;
   readonly lock: LockDefinition;
-  /** What the lock promises, such as three permits. Default: a mutex. */
+  /** Default: a mutex. */
   readonly contract?: Contract;
   /** How many servers the user named with `--own-redis`. */
   readonly externalServers?: number | undefined;

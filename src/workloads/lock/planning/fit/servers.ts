@@ -1,7 +1,6 @@
 /**
- * Rules that decide whether a story (a scenario's steps) can run on the servers at hand. They cover
- * servers that the user runs or supplies, and Redlocks that use fewer servers than the story has.
- * Each returns the reason to skip the story, or undefined if it can run.
+ * Rules that decide whether a story can run on the servers at hand. They cover servers that the
+ * user runs or supplies, and Redlocks that use fewer servers than the story has.
  */
 
 import { checkFault } from '../../../../faults/catalogue.ts';
@@ -19,7 +18,6 @@ import type { Rule } from './rule.ts';
  */
 export const safeOnExternalServers: Rule = ({ story, topology, externalServers }) => {
   if (externalServers === undefined) return undefined;
-  // `other` stands for servers of a kind that the test does not know.
   const forbidden =
     topology === 'other' ? 'not on servers that run already' : 'not with --infra external';
   // The number of independent servers is no setting of a server. The next rule checks it.
@@ -75,7 +73,7 @@ const needsOurServer = (story: Story): boolean => {
 
 /**
  * A story may need several servers, to kill each in turn. Or it may need to disturb the network of
- * one contender alone, which takes links (proxies) that only this contender uses.
+ * one contender alone, which takes links that only this contender uses.
  */
 export const possibleOnUsersServers: Rule = ({ story, lock, topology }) => {
   const { serverNames = [], sharesLinks } = lock.customLock?.traits ?? {};
