@@ -85,7 +85,7 @@ export default [
       single: lostIn(
         story([a, jump(['redis-1']), b], violates('mutual-exclusion:split-brain', forgets)),
       ),
-      // Its clock is only known in whole seconds, so the proof takes longer.
+      // etcd's clock is only known in whole seconds, so the proof takes longer.
       etcd: {
         ...story(
           [a, jump('primary', JUMP, 9_000), b, tried],

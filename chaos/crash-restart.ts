@@ -136,7 +136,7 @@ const keptOnDisk: Story = {
   workload: { ...workload, ttl: 20_000 },
 };
 
-/** Servers of an unknown kind. */
+/** The story for servers whose protocol is unknown. */
 const othersRestart: Story = {
   ...story(
     [

@@ -63,7 +63,7 @@ const connectionLost: Story = {
   expect: holds('the lock survives the loss of a connection'),
 };
 
-/** On servers where some locks belong to a connection. */
+/** The variant for servers on which some locks end with their connection. */
 const lostConnection: Story = {
   ...connectionLost,
   // A holder may watch its connection, and leave within milliseconds. B asks as eagerly as a waiter

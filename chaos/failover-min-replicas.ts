@@ -2,7 +2,7 @@
 import { defineScenario, holds, type Servers, type Story, violates } from '../src/index.ts';
 import { lostWithPrimary } from './failover.ts';
 
-/** `lag`: for how many seconds the primary still counts a silent replica. */
+/** `lag` is the number of seconds for which the primary still counts a silent replica. */
 const minReplicas = (lag: string): Servers => ({
   redis: { 'min-replicas-to-write': '1', 'min-replicas-max-lag': lag },
 });

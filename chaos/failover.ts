@@ -12,7 +12,7 @@ import {
 } from '../src/index.ts';
 
 /**
- * `holdTime`: how long the holder is detained if no other contender gets the lock. It is long
+ * `holdTime` is how long the holder is detained if no other contender gets the lock. It is long
  * enough for a new leader to refuse another contender.
  */
 const leaderKilled = (ttl: number, holdTime: number): Story => ({
@@ -33,8 +33,8 @@ const leaderKilled = (ttl: number, holdTime: number): Story => ({
 });
 
 /**
- * The lock is taken while replication is cut, and then its server dies. `cut`: the direction and
- * the replicas.
+ * The lock is taken while replication is cut, and then its server dies. `cut` gives the direction
+ * and the replicas.
  */
 export const lostWithPrimary = (cut: Omit<FaultSpec, 'kind'>, why: string): Story => ({
   // The lease outlasts the promotion, even on a busy machine.

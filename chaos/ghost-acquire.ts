@@ -4,7 +4,7 @@
  */
 import { defineScenario, holds, type Story, unavailable } from '../src/index.ts';
 
-/** `deaf`: the nodes whose answers do not reach c1. */
+/** `deaf` lists the nodes whose answers do not reach c1. */
 const story = (deaf: readonly string[]): Story => ({
   workload: {
     contenders: 3,

@@ -39,7 +39,7 @@ export default defineScenario({
       coverage: { faultsMeetLiveLock: false },
       expect: holds('a waiter that gives up removes its entry'),
     },
-    // It gives up while it has no connection, so it cannot notify the server.
+    // The waiter gives up while it has no connection, so it cannot notify the server.
     'zookeeper-single': {
       needs: ['gives-up'],
       options: { timeout: '3000', wait: '3000' },

@@ -1,5 +1,5 @@
 /**
- * A release arrives when another contender has the lock: the holder was late, or the request was
+ * A release arrives when another contender has the lock: the holder was late, or the query was
  * delayed. A plain DEL deletes the other's lock.
  */
 import { defineScenario, holds, type Step, type Story, violates, wherever } from '../src/index.ts';

@@ -1,4 +1,4 @@
-/** The simplest question: does the lock last as long as the work? There is no fault. */
+/** Tests, without any fault, whether the lock lasts as long as the work. */
 import { defineScenario, holds, type Story, violates, wherever } from '../src/index.ts';
 
 const story: Story = {

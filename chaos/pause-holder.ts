@@ -4,7 +4,6 @@
  */
 import { defineScenario, holds, type Story, violates, wherever } from '../src/index.ts';
 
-/** The steps are shared with fenced-holder. */
 export const stoppedHolder: Story = {
   workload: {
     contenders: 2,
@@ -34,8 +33,9 @@ export const stoppedHolder: Story = {
 };
 
 /**
- * On PostgreSQL some locks last as long as their connection, others as long as a lease. Three
- * answers after the end of every lease, another contender has entered, or never will.
+ * On PostgreSQL some locks last as long as their connection, others as long as a lease. The pause
+ * lasts until the lease has ended and c2 has had three answers. By then c2 has entered, or it never
+ * will.
  */
 export const stoppedOnPostgresql: Story = {
   ...stoppedHolder,

@@ -12,7 +12,7 @@ import {
   wherever,
 } from '../src/index.ts';
 
-/** `holdTime`: the length of the first hold, during which the lease is extended. */
+/** `holdTime` is the length of the first hold, during which the lease is extended. */
 const story = (ttl: number, holdTime: number, waits: number): Story => ({
   needs: ['queue', ...(holdTime > ttl ? (['renewal'] as const) : [])],
   // The others keep waiting in the queue.

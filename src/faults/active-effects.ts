@@ -1,8 +1,8 @@
 /**
- * Lets several faults act on one target at the same time, and be healed (undone) in any order. For
- * example, two faults step the clock of one server by +3 s and +2 s, so it is 5 s ahead. When the
- * first is healed, it must still be 2 s ahead. Each fault adds or removes only its own value, and
- * the target is then set from all values that remain.
+ * Lets several faults act on one target at the same time, and be healed in any order. For example,
+ * two faults step the clock of one server by +3 s and +2 s, so it is 5 s ahead. When the first is
+ * healed, it must still be 2 s ahead. Each fault adds or removes only its own value, and the target
+ * is then set from all values that remain.
  */
 import pLimit, { type LimitFunction } from 'p-limit';
 
@@ -22,7 +22,6 @@ export class ActiveEffects {
   /** The changes of each target are applied one after the other, so that the last one wins. */
   readonly #queues = new Map<string, LimitFunction>();
 
-  /** The values of all effects on the target. */
   valuesFor(target: string): number[] {
     return [...(this.#effects.get(target) ?? [])].map(({ value }) => value);
   }

@@ -1,9 +1,7 @@
 /**
- * The faults that hit one exact request: delay it or its reply, close its connection, or answer it
- * with an error. A trap is a rule in the test's proxy (the proxy) that waits for a certain request,
- * and has sprung once it holds that request back. This file wraps sprung traps as an ordinary
- * fault, which can be injected, proved (seen to take effect) and healed (undone). The proof needs
- * no measurement, since the trap has reported the request.
+ * The faults that hit one exact query: they delay it or its reply, close its connection, or answer
+ * it with an error. This file wraps sprung traps as an ordinary fault. The proof needs no
+ * measurement, since the trap has reported the query.
  */
 
 import type { FaultKind } from '../model/fault-kinds.ts';
@@ -17,17 +15,14 @@ import {
 import type { RequestFault } from '../model/trial.ts';
 import type { AimedFault } from './fault.ts';
 
-/** A trap, and the request that it has caught. */
 export interface SprungTrap {
   readonly trap: Trap;
   readonly request: TrappedRequest;
 }
 
-/** Whether the fault is the name of an error to answer with, such as `READONLY` or `deadlock`. */
 export const isServerError = (fault: unknown): fault is ServerError =>
   SERVER_ERRORS.some((error) => error === fault);
 
-/** What the trap must hold back for this fault: the request, or its reply. */
 export const heldFor = (fault: RequestFault): TrapSpec['holds'] =>
   fault === 'late-reply' || fault === 'close-after' ? 'reply' : 'request';
 
@@ -47,9 +42,8 @@ const wordsOf = (fault: RequestFault, request: string, hitsAllTraffic: boolean):
 };
 
 /**
- * Makes a fault of the caught requests. `contender` is the process that sent them, and `nodes` are
- * their servers. With the scope `connection`, the fault hits only the request's own connection. Any
- * other scope hits all of the process's traffic to those servers.
+ * With the scope `connection`, the fault hits only the caught query's own connection. Any other
+ * scope hits all of the contender's traffic to `nodes`.
  */
 export const aimAtRequests = (
   fault: RequestFault,
@@ -61,7 +55,7 @@ export const aimAtRequests = (
   };
   const requests = sprung.map(({ request }) => request.id).join(', ');
   return {
-    // `c1>redis-2` names the proxy between that process and that server.
+    // This is the name of a link, such as `c1>redis-2`.
     targets: nodes.map((node) => `${contender}>${node}`),
     nodes,
     words: wordsOf(fault, `${contender}'s ${sprung[0]?.request.text}`, scope !== 'connection'),

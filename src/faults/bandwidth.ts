@@ -1,8 +1,6 @@
 /**
- * The `bandwidth` fault: limits how many bytes a second pass between the contenders (the processes
- * that compete for the lock) and a Redis. Their traffic passes a Toxiproxy proxy (the link), to
- * which the fault adds a toxic, which is Toxiproxy's word for an impairment. To prove that the
- * limit works, a connection of the test (the probe) times a large echo before and during the fault.
+ * The `bandwidth` fault limits how many bytes a second pass between the contenders and a Redis. As
+ * proof, a probe times a large echo before and during the fault.
  */
 
 import { z } from 'zod';
@@ -38,7 +36,6 @@ export const bandwidth = defineFault({
   sentence: "Limit contenders' links to nodes to so many kilobytes a second.",
   parameters,
   needs: (spec) => ({ ...linkNeeds(spec), keyServers: true, abilities: ['redis'] }),
-  // The callback runs for each selected link before the injection, and returns the fault's actions.
   aim: ({ rate, ...spec }, context) =>
     aimAtLinks(context, spec, `allow ${rate} KB/s for`, async ({ link, node, probe, floor }) => {
       const { clock } = context;

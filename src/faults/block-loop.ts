@@ -1,8 +1,7 @@
 /**
- * The `block-loop` fault: keeps the event loop of a contender (a process that competes for the
- * lock) busy. The process runs, but handles no timer and no reply, so it cannot renew its lease.
- * The block ends by itself, and the contender then records a `gap` event: a time in which its event
- * loop did not run. That event is the proof that the fault took effect.
+ * The `block-loop` fault keeps the event loop of a contender busy. The process runs, but handles no
+ * timer and no reply, so it cannot renew its lease. The block ends by itself, and the `gap` event
+ * that the contender then records is the proof.
  */
 
 import { z } from 'zod';
@@ -46,7 +45,7 @@ export const blockLoop = defineFault({
           },
           /**
            * The contender reports every gap of its event loop. This fault's gap is at least as long
-           * as the block, and ends at least that long after the request.
+           * as the block, and ends at least that long after the order.
            */
           async prove(): Promise<Proof> {
             const gap = await context

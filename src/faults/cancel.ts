@@ -1,8 +1,6 @@
 /**
- * The `cancel` fault: cancels a pending acquire or release of a contender (a process that competes
- * for the lock), as a timeout or a shutdown would. Depending on the lock's language, that is an
- * interrupt, a context, a task or an AbortSignal. The target may be one asker, which is a thread or
- * task of the contender, such as `c1/2`.
+ * The `cancel` fault cancels a pending acquire or release, as a timeout or a shutdown would.
+ * Depending on the lock's language, it uses an interrupt, a context, a task or an AbortSignal.
  */
 
 import { z } from 'zod';
@@ -40,7 +38,6 @@ export const cancel = defineFault({
     const aimed = aimAtContenders(context, processName, 'cancel', (name) => {
       mustRun(context, name);
       let isCancelled = false;
-      // `until` repeats this for as long as it gives undefined, that is, while nothing is pending.
       const attempt = async (): Promise<true | undefined> =>
         (await contenders.cancel(asker, operation)) || undefined;
       return {

@@ -1,7 +1,6 @@
 /**
  * The list of all faults that a scenario can name in a step, such as
- * `{ kind: 'kill', nodes: 'primary' }`. Nodes are servers, contenders are the processes that
- * compete for the lock, and links are the proxies between them.
+ * `{ kind: 'kill', nodes: 'primary' }`.
  */
 
 import { UsageError } from '../model/errors.ts';

@@ -23,7 +23,6 @@ const RETRY_LIMIT: Millis = 5_000;
 const ROUNDING: Millis = 2;
 
 interface ClockComparison {
-  /** The clock in words. */
   readonly label: string;
   readonly clock: () => Promise<ClockReading>;
   /** An unstepped clock of the same machine. Only the steps in force make the two differ. */
@@ -43,8 +42,7 @@ export const proveLead = async ({
   by,
 }: ClockComparison): Promise<Proof> => {
   const readingLimit = Math.max(MIN_READING_LIMIT, Math.min(MAX_READING_LIMIT, Math.abs(by) / 4));
-  // `until` repeats the measurement for as long as it gives undefined. Each reading is itself a
-  // range, `from` to `to`, since some clocks have a coarse resolution.
+  // Each reading is itself a range, `from` to `to`, since some clocks have a coarse resolution.
   const { minLead, maxLead } = await until(RETRY_LIMIT, `a quick reading of ${label}`, async () => {
     const before = await reference();
     const reading = await clock();

@@ -1,14 +1,10 @@
-/**
- * Combines several faults into one, for a step that hits several servers or processes. They are
- * injected together and healed (undone) together. The combined fault is proved, which means seen to
- * take effect, if each of them is.
- */
+/** Combines several faults into one, for a step that hits several servers or processes. */
 
 import type { AimedFault, Proof } from './fault.ts';
 
 /**
- * Proved if all of them are. Otherwise the detail describes the first failure and counts the
- * others, since they mostly fail for the same reason.
+ * If several proofs fail, the detail describes the first and counts the others, since they mostly
+ * fail for the same reason.
  */
 export const combineProofs = async (proofs: readonly Promise<Proof>[]): Promise<Proof> => {
   const all = await Promise.all(proofs);
@@ -21,7 +17,6 @@ export const combineProofs = async (proofs: readonly Promise<Proof>[]): Promise<
   };
 };
 
-/** `words` describes the combined fault in reports. */
 export const combineFaults = (faults: readonly AimedFault[], words: string): AimedFault => ({
   targets: faults.flatMap(({ targets }) => targets),
   nodes: [...new Set(faults.flatMap(({ nodes }) => nodes))],

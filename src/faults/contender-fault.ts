@@ -1,7 +1,6 @@
 /**
- * Shared code for the faults that hit contenders, which are the processes that compete for the
- * lock. It finds the contenders that a scenario selects, such as `c1` or `the holder`, and combines
- * the actions on each of them into one fault.
+ * Finds the contenders that a scenario selects, such as `c1` or `the holder`, and combines the
+ * actions on each of them into one fault.
  */
 
 import { InfrastructureError } from '../model/errors.ts';
@@ -12,8 +11,7 @@ import type { AimedFault, FaultActions, FaultContext } from './fault.ts';
 import { findContenders } from './target.ts';
 
 /**
- * `verb` begins the fault's description, as in `kill c1`. `actions` says how to inject, prove and
- * heal it for one contender.
+ * `verb` begins the fault's description, as in `kill c1`.
  * @throws InfrastructureError if one of the contenders is not alive now
  */
 export const aimAtContenders = (
@@ -26,7 +24,6 @@ export const aimAtContenders = (
   const faults = names.map(
     (name): AimedFault => ({
       targets: [name],
-      // It affects no server.
       nodes: [],
       words: `${verb} ${name}`,
       ...actions(name),

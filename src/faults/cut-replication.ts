@@ -1,10 +1,9 @@
 /**
- * The `cut-replication` fault: drops the data that the primary sends to its replicas, and
+ * The `cut-replication` fault drops the data that the primary sends to its replicas, and
  * optionally their acknowledgements too. Connections stay open, and clients notice nothing. A lock
  * that is granted now is missing on the replicas, so a later failover loses it.
  *
- * The data is dropped at the links, which are proxies between the servers. As proof, a marker is
- * written on the primary and must not reach the replicas.
+ * As proof, a marker is written on the primary and must not reach the replicas.
  */
 
 import { z } from 'zod';

@@ -1,8 +1,6 @@
 /**
- * The `cut-sentinels` fault: cuts the Redis sentinels off from healthy servers (nodes), by dropping
- * all traffic on the proxies (links) between them. Clients and replicas stay connected, so the
- * sentinels may replace a primary that still grants locks. The fault is proved if the sentinels
- * hear nothing of the node, while it still answers the test's own connection (the admin link).
+ * The `cut-sentinels` fault cuts the Redis sentinels off from healthy nodes. Clients and replicas
+ * stay connected, so the sentinels may replace a primary that still grants locks.
  */
 
 import { z } from 'zod';
@@ -38,7 +36,6 @@ export const cutSentinels = defineFault({
           });
         }
         const prove = async (): Promise<Proof> => {
-          // Asks the sentinels whether they have lost contact with the node.
           const silent = await successionOf(context).isIsolated(node.name, context.signal);
           const answers = await node.server.answers();
           return {

@@ -1,8 +1,6 @@
 /**
- * The `cut` fault: a network partition between contenders (the processes that compete for the lock)
- * and servers (nodes), in one direction or both. Nothing passes the link, which is the proxy
- * between them, but connections stay open. The data arrives when the fault is healed. The proof
- * uses a probe, which is a connection of the test over the same link.
+ * The `cut` fault is a network partition between contenders and nodes, in one direction or both.
+ * Connections stay open, and the data arrives when the fault is healed.
  */
 
 import { z } from 'zod';
@@ -20,7 +18,6 @@ export const cut = defineFault({
   parameters,
   needs: (spec) => ({
     ...linkNeeds(spec),
-    // The links must be of the kind that can hold all traffic back.
     outages: true,
     // Proving a cut of one direction needs the server's protocol, to see whether a command has
     // arrived.
@@ -29,7 +26,6 @@ export const cut = defineFault({
   aim: async (spec, context) => ({
     direction: spec.direction,
     ...(await aimAtLinks(context, spec, 'cut', async (probed) => {
-      // `seeArrival` sends a command over the probe, and reports what became of it.
       const seeArrival = await prepareArrival(probed);
       /**
        * A command over a connection from before the fault must stay unanswered, and must arrive

@@ -1,6 +1,6 @@
 /**
- * Asserts that a fault was proved (seen to take effect), or that it was not. If the assertion
- * fails, its message says what was seen.
+ * Asserts that a fault was proved, or that it was not. If the assertion fails, its message says
+ * what was seen.
  */
 
 import { expect } from 'vitest';

@@ -1,11 +1,9 @@
 /**
- * The `fail-statement` fault: answers one PostgreSQL statement of a contender (an instance of the
- * program under test) with a statement timeout, which also aborts its transaction. This tests
- * whether the lock is released after failed work.
+ * The `fail-statement` fault answers one PostgreSQL statement of a contender with a statement
+ * timeout, which also aborts its transaction. This tests whether the lock is released after failed
+ * work.
  *
- * The statement is chosen by its shape, which is its text without values. Injecting sets a trap for
- * it in the proxy, the proxy that the contender's queries pass. The error is sent in `prove`, once
- * the trap has caught the statement.
+ * Injecting only sets a trap. The error is sent in `prove`, once the trap has caught the statement.
  */
 
 import { z } from 'zod';
@@ -32,20 +30,17 @@ export const failStatement = defineFault({
         async inject() {
           trap = await context.proxy.setTrap({
             contender: name,
-            // Any statement, whether or not it is about the lock.
             topics: ['lock', 'other'],
             shape,
             count: 1,
-            // Hold it back before it reaches the server, and leave other connections alone.
             holds: 'request',
             scope: 'connection',
           });
         },
         async prove(): Promise<Proof> {
-          // Waits until the trap has caught the statement.
           const request = await trap?.sprung;
-          // `errors` lists those that the real server could give to this statement. If a timeout is
-          // not among them, `lift` lets the statement pass.
+          // `errors` lists the errors that the real server could give to this statement. If a
+          // timeout is not among them, `lift` lets the statement pass.
           const proved = request?.errors.includes('statement-timeout') === true;
           await (proved ? trap?.fail('statement-timeout') : trap?.lift());
           return {

@@ -1,9 +1,9 @@
 /**
- * The `fail-work` fault: makes the work of a lock's holder fail, to test whether the lock is
- * released afterwards. It is for applications whose work is a call to the work address, an HTTP
- * endpoint of the test. The open call fails, and so do its retries, until another instance
- * (contender) has taken over or `atMost` has passed. With `lost-answer`, only the answer of the
- * open call is lost, which tests whether a retry repeats work that has been done.
+ * The `fail-work` fault makes the work of a lock's holder fail, to test whether the lock is
+ * released afterwards. It is for applications whose work is a call to the work address. The open
+ * call fails, and so do its retries, until another instance has taken over or `atMost` has passed.
+ * With `lost-answer`, only the answer of the open call is lost, which tests whether a retry repeats
+ * work that has been done.
  */
 
 import { z } from 'zod';

@@ -1,14 +1,6 @@
 /**
- * The interface of all faults, and `defineFault`, with which each file of this folder declares one.
- * A fault goes through these stages:
- *
- * 1. `check` validates its parameters from the scenario, before any server starts.
- * 2. `aim` finds its targets when its step is triggered, such as the current primary.
- * 3. `inject` causes the fault, and `prove` checks that it has really taken effect.
- * 4. `heal` undoes it, and `proveHealed` checks that too.
- *
- * The targets are nodes (servers), contenders (the processes that compete for the lock), and links
- * (the proxies between them). The nemesis, which executes a scenario's steps, calls the stages.
+ * The interface of all faults, and `defineFault`, which declares one. The README describes the
+ * stages that a fault goes through.
  */
 
 import type { z } from 'zod';
@@ -25,8 +17,7 @@ import type { ContenderControl } from '../testbed/contender-control.ts';
 import type { ActiveEffects } from './active-effects.ts';
 
 /**
- * Fails an instance's open call to the work address (the test's HTTP endpoint that stands for the
- * protected work). It returns undefined if there is no open call.
+ * Fails an instance's open call to the work address. It returns undefined if there is no open call.
  * - `status` and `reset`: the call takes no effect, and is answered with 500 or has its connection
  *   broken. So are its retries, until the result is disposed of.
  * - `lost-answer`: the call takes effect, and its connection breaks. Retries succeed.
@@ -43,7 +34,6 @@ export type FailWork = (
 export interface FaultContext {
   readonly cluster: Cluster;
   readonly contenders: ContenderControl;
-  /** The proxy that records the contenders' requests, and can catch a single one. */
   readonly proxy: ProxyControl;
   /** Only for an application that calls the work address. */
   readonly failWork?: FailWork | undefined;
@@ -109,13 +99,14 @@ export interface FaultNeeds {
   readonly nodesWithOwnLinks: readonly string[];
   /** Contenders that must have links of their own. */
   readonly contenders: readonly string[] | 'all';
-  /** Contenders' links that can be taken down (src/servers/links/outage.ts). */
+  /** It must be possible to take the contenders' links down (src/servers/links/outage.ts). */
   readonly outages: boolean;
   /**
-   * It ends, stops or slows server processes, which is only allowed for servers that we started.
+   * The fault ends, stops or slows server processes, which is only allowed for servers that we
+   * started.
    */
   readonly processes: boolean;
-  /** It works only on servers that store keys, so not on sentinels. */
+  /** The fault works only on servers that store keys, so not on sentinels. */
   readonly keyServers: boolean;
   /** What the servers must be able to do. */
   readonly abilities: readonly Ability[];
@@ -123,7 +114,9 @@ export interface FaultNeeds {
    * The servers must run with native/preload.c, which can step their clocks and slow their disks.
    */
   readonly processControls: boolean;
-  /** Contenders whose wall clock can be stepped (src/testbed/contender/clock-steps.ts). */
+  /**
+   * It must be possible to step the contenders' wall clocks (src/testbed/contender/clock-steps.ts).
+   */
   readonly contenderClocks: boolean;
   /** The system must report how often a server's CPU was throttled. */
   readonly throttleCounts: boolean;
@@ -154,7 +147,6 @@ interface FaultDefinition<P> {
   aim(parameters: NoInfer<P>, context: FaultContext): Promise<AimedFault>;
 }
 
-/** A fault whose parameters have been checked. */
 export interface CheckedFault {
   readonly kind: FaultKind;
   readonly needs: FaultNeeds;
@@ -163,7 +155,6 @@ export interface CheckedFault {
 
 export type AimableFault = Pick<CheckedFault, 'kind' | 'aim'>;
 
-/** An entry of the catalogue. */
 export interface Fault {
   readonly kind: FaultKind;
   readonly sentence: string;

@@ -1,12 +1,10 @@
 /**
- * The `hold-replies` fault: holds back every reply of a server (node) to the contenders, which are
- * the processes that compete for the lock, until it is healed. Their commands still arrive and are
- * applied. So another fault can be placed in the middle of a lock's operation, such as after the
- * server has set the key and before the client knows it.
+ * The `hold-replies` fault holds back every reply of a node until it is healed. Their commands
+ * still arrive and are applied. So another fault can be placed in the middle of a lock's operation,
+ * such as after the server has set the key and before the client knows it.
  *
- * It works as a very long latency (a toxic, in Toxiproxy's terms) on the proxy between them, the
- * link. As proof, the test sends a command of its own over that link, which must arrive and stay
- * unanswered.
+ * It works as a very long latency on the link. As proof, a probe sends a command, which must arrive
+ * and stay unanswered.
  */
 
 import { z } from 'zod';

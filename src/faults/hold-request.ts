@@ -1,10 +1,6 @@
 /**
- * The `hold-request` fault: holds back one request of a contender (an instance of the program under
- * test) until it is healed. This lets another instance overtake it, for example between checking
- * that a job is due and taking the lock.
- *
- * The request is chosen by its shape, which is its text without values. A trap for it is set in the
- * proxy, the proxy that the contender's requests pass.
+ * The `hold-request` fault holds back one query of a contender until it is healed. This lets
+ * another instance overtake it, for example between checking that a job is due and taking the lock.
  */
 
 import { z } from 'zod';
@@ -37,20 +33,18 @@ export const holdRequest = defineFault({
         async inject() {
           trap = await context.proxy.setTrap({
             contender: name,
-            // Any request but a heartbeat. `burst` stands for bytes that the proxy cannot parse.
+            // Any query but a heartbeat. `burst` stands for bytes that the proxy cannot parse.
             topics: ['lock', 'burst', 'other'],
             shape,
             count,
-            // Hold it back before it reaches the server, and leave other connections alone.
             holds: 'request',
             scope: 'connection',
           });
           // The scenario may have made the contender wait at a gate before its acquire, so that it
-          // could not send the request before the trap was set. Let it go on now.
+          // could not send the query before the trap was set. Let it go on now.
           await context.contenders.gate(name, 'acquire', 'open');
         },
         async prove(): Promise<Proof> {
-          // Waits until the trap has caught the request.
           const request = await trap?.sprung;
           return {
             proved: request !== undefined,

@@ -1,11 +1,7 @@
 /**
- * The `isolate-primary` fault: cuts the primary off from all other servers, but not from its
+ * The `isolate-primary` fault cuts the primary off from all other servers, but not from its
  * clients. Another server replaces it, while clients may go on using the old one, so two primaries
  * may grant the same lock.
- *
- * The traffic is dropped at the links, which are proxies between the servers. The fault is proved
- * if the others hear nothing of the primary, while it still answers the test's own connection (the
- * admin link).
  */
 
 import { z } from 'zod';
@@ -20,7 +16,7 @@ export const isolatePrimary = defineFault({
   kind: 'isolate-primary',
   sentence: 'Cut the primary off from all other servers, both ways, but not from clients.',
   parameters,
-  // The servers must be able to replace their primary, and talk to each other through proxies.
+  // The servers must be able to replace their primary, and talk to each other through links.
   needs: () => ({ abilities: ['succession', 'server-links'] }),
   async aim(_, context) {
     const { cluster } = context;

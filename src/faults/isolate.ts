@@ -1,7 +1,6 @@
 /**
- * The `isolate` fault: cuts all links (proxies) to and from some servers (nodes), in both
- * directions. Such a node keeps running, but only the test can reach it, over its own admin link.
- * As proof, a probe connection over each client link must get no answer and deliver no command.
+ * The `isolate` fault cuts all links to and from some nodes, in both directions. As proof, a probe
+ * over each of the contenders' links must get no answer and deliver no command.
  */
 
 import { z } from 'zod';
@@ -43,7 +42,6 @@ export const isolate = defineFault({
   sentence:
     'Cut all links of nodes, both ways: contenders, sentinels, replicas, and their own to others where they are named.',
   parameters,
-  // A node that is named gets links of its own.
   needs: ({ nodes }) => ({
     nodesWithOwnLinks: nodeNamesIn(nodes),
     outages: true,
@@ -60,17 +58,15 @@ export const isolate = defineFault({
           ({ to, from }) => to === node.name || from === node.name,
         );
         await assertHasOwnLinks(node, links, context);
-        // Opens a probe over each link of the lock's clients (`ofContenders`).
         const probed = await Promise.all(
           links
             .filter(({ ofContenders }) => ofContenders)
             .map((link) => probeLink(context, link, node)),
         );
-        // Each of these functions sends a command over one probe, and reports what became of it.
         const arrivals = await Promise.all(probed.map(prepareArrival));
         const prove = async (): Promise<Proof> => {
           const seen = await Promise.all(arrivals.map((seeArrival) => seeArrival()));
-          // `stood`: the connection is still open. On a closed one, silence would prove nothing.
+          // Silence proves nothing on a connection that was closed.
           const leakingProbes = seen.filter(
             ({ stood, answered, arrived }) => !stood || answered || arrived,
           ).length;
@@ -83,7 +79,6 @@ export const isolate = defineFault({
         return {
           ...blackHole(links, 'isolate', 'both', prove),
           targets: links.map(({ name }) => name),
-          // Each probe must get answers again.
           proveHealed: () => combineProofs(probed.map(proveWhole)),
         };
       },

@@ -1,9 +1,9 @@
 /**
- * The `kill-contender` fault: kills contenders (the processes that compete for the lock) with
- * SIGKILL, including their child processes. Healing restarts each of them. With `unnoticed`, their
- * network links are cut first, as if their machines had lost power, so that the servers do not see
- * their connections close. With `afterWork`, an application's open call to the work address (the
- * test's HTTP endpoint) takes effect first, so the instance dies before it can record that.
+ * The `kill-contender` fault kills contenders with SIGKILL, including their child processes.
+ * Healing restarts each of them. With `unnoticed`, their network links are cut first, as if their
+ * machines had lost power, so that the servers do not see their connections close. With
+ * `afterWork`, an application's open call to the work address takes effect first, so the instance
+ * dies before it can record that.
  */
 
 import { z } from 'zod';
@@ -35,7 +35,6 @@ export const killContender = defineFault({
     'SIGKILL contenders, every process of their group; each starts again as its next incarnation when healed. ' +
     '`unnoticed`: as if their machines had lost power, so that no server hears of it.',
   parameters,
-  // To cut its links, the contender needs proxies of its own that can hold all traffic back.
   needs: ({ contender, unnoticed }) =>
     unnoticed ? { ...linkNeeds({ from: contender }), outages: true } : {},
   async aim({ contender, unnoticed, afterWork }, context) {
@@ -43,8 +42,6 @@ export const killContender = defineFault({
     const death = aimAtContenders(context, contender, 'kill', (name) => {
       const effect = `death of ${name}`;
       // Several faults may kill one contender, which restarts when the last of them is healed.
-      // `add` supplies `inject` and `heal`. Both call back with one value (here 1) for each kill in
-      // force.
       return {
         ...activeEffects.add(effect, 1, (activeKills) =>
           activeKills.length > 0

@@ -1,10 +1,9 @@
 /**
- * The `kill` fault: ends the processes of servers (nodes). Healing starts them again with what they
- * have on disk, optionally after removing some of that, as a power loss would.
+ * The `kill` fault ends the processes of servers. Healing starts them again with what they have on
+ * disk, optionally after removing some of that, as a power loss would.
  *
- * The test checks both steps over its own connection, the admin link. An independent Redis (one
- * without replication) that has no persistence must be empty after its restart. So the contenders
- * (the processes that compete for the lock) are kept away from it until its keys have been counted.
+ * An independent Redis that has no persistence must be empty after its restart. So the contenders
+ * are kept away from it until its keys have been counted.
  */
 
 import { z } from 'zod';
@@ -44,8 +43,8 @@ const parameters = z.strictObject({
 });
 
 /**
- * Closes the contenders' proxies (links) to the node during `work`, if the node is independent. A
- * replica gets its keys from the primary, so counting them would prove nothing.
+ * Closes the contenders' links to the node during `work`, if the node is independent. A replica
+ * gets its keys from the primary, so counting them would prove nothing.
  */
 const behindClosedLinks = async (
   context: FaultContext,
@@ -100,10 +99,6 @@ const awaitRestart = async ({ name, server, role }: Node, runtime: Runtime): Pro
   );
 };
 
-/**
- * The fault for one node. `inject` ends it and `heal` starts it again. `prove` and `proveHealed`
- * check that each has really happened.
- */
 const endNode = async (
   node: Node,
   how: 'kill' | 'stop',
@@ -115,12 +110,10 @@ const endNode = async (
     throw new UsageError(`kill: nothing can be taken from what ${node.name} keeps on its disk`);
   }
   if (lose) await mustPersist(node, 'kill with `lose`');
-  // The ID and the number of keys of the server's process, before the kill and after the restart.
   const before = await node.server.process();
   const mustBeEmpty = await isVolatile(node);
   let after: ServerProcess = before;
   let lossInWords = '';
-  /** The node already ran when it was to be healed. */
   let wasAlreadyRunning = false;
   // `heal` may be called again after a failure, and must not start the node twice.
   let started = false;

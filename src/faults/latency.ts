@@ -1,8 +1,6 @@
 /**
- * The `latency` fault: delays the traffic between contenders (the processes that compete for the
- * lock) and servers, by a fixed time or with jitter. Their traffic passes a Toxiproxy proxy (the
- * link), to which it adds a toxic, Toxiproxy's word for an impairment. As proof, the round trips of
- * a probe connection must be slower than before.
+ * The `latency` fault delays the traffic between contenders and servers, by a fixed time or with
+ * jitter. As proof, the round trips of a probe connection must be slower than before.
  *
  * The jitter does not follow the run's seed. Toxiproxy picks it for each chunk of data, and takes
  * no seed. We cannot pick it ourselves either, because each change of the latency would release the
@@ -78,8 +76,6 @@ const slowDown = (
     direction: stream,
     attributes: { latency, jitter },
   }));
-  // The probe's connection was opened before the fault, and its times are compared with those from
-  // just before it.
   return withToxics([link], toxics, () =>
     proveSlower(clock, `a probe over ${link.name}`, slowing, () =>
       timeAnswer(probed, clock, limit),

@@ -1,8 +1,6 @@
 /**
- * Shared code for the faults on links. A link is the proxy between contenders (the processes that
- * compete for the lock) and one server (node). This file finds the links that a scenario selects,
- * and opens a probe over each: a connection of the test, which shows the fault's effect and later
- * its healing. Each fault supplies only what it does to one link.
+ * Finds the links that a scenario selects, and opens a probe over each. A fault then supplies only
+ * what it does to one link.
  */
 
 import { z } from 'zod';
@@ -16,7 +14,6 @@ import type { AimedFault, FaultActions, FaultContext, FaultNeeds, Proof } from '
 import { type ProbedLink, probeLink, proveWhole } from './probed-link.ts';
 import { contenderSelector, findContenders, findNodes, selector } from './target.ts';
 
-/** Parameters of every fault on links. `from`: all contenders, or some by name. */
 export const linkParameters = {
   nodes: selector,
   from: contenderSelector('contenders', 'its rivals').default('contenders'),
@@ -41,20 +38,17 @@ export const linkNeeds = ({ from }: Pick<LinkParameters, 'from'>): Partial<Fault
   return { contenders: names.every(isContenderName) ? names : 'all' };
 };
 
-/** What one kind of fault does to one link. */
 export interface LinkFaultActions extends Omit<FaultActions, 'proveHealed'> {
   /** More detail for the proof of the healing. */
   healed?(): string;
 }
 
-/** A filter for the links of these contenders. */
 const linksFrom = (context: FaultContext, from: NodeSelector): ((link: Link) => boolean) => {
   if ([from].flat().includes('contenders')) return ({ ofContenders }) => ofContenders;
   const names = findContenders(context, from);
   return (link) => names.includes(link.from);
 };
 
-/** Describes the affected traffic, for each direction. */
 const TRAFFIC = {
   both: (clients: string, servers: string) => `the link from ${clients} to ${servers}`,
   upstream: (clients: string, servers: string) => `requests from ${clients} to ${servers}`,
@@ -100,7 +94,6 @@ export const aimAtLinks = async (
   );
 };
 
-/** The fault on one link. Its healing is proved if the probe gets answers again (`proveWhole`). */
 const linkFault = async (
   context: FaultContext,
   link: Link,

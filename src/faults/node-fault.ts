@@ -1,7 +1,6 @@
 /**
- * Shared code for the faults that hit servers (nodes). It finds the nodes that a scenario selects,
- * such as `redis-1` or `primary`, and combines the actions on each into one fault. The actions
- * inject the fault, prove that it has taken effect, heal (undo) it, and prove that too.
+ * Finds the nodes that a scenario selects, such as `redis-1` or `primary`, and combines the actions
+ * on each into one fault.
  */
 
 import { InfrastructureError, UsageError } from '../model/errors.ts';
@@ -12,7 +11,7 @@ import { combineFaults } from './combine-faults.ts';
 import type { AimedFault, FaultActions, FaultContext, Proof } from './fault.ts';
 import { findNodes } from './target.ts';
 
-/** `targets`: what it acts on, if not the node itself. */
+/** `targets` names what the fault acts on, if that is not the node itself. */
 type NodeFaultActions = FaultActions & Partial<Pick<AimedFault, 'targets'>>;
 
 /**
@@ -47,7 +46,6 @@ export const aimAtNodes = async (
  * @throws UsageError for a Redis that keeps its data in memory only
  */
 export const mustPersist = async ({ name, server }: Node, fault: string): Promise<void> => {
-  // A server without a `persistence` setting has nothing to check.
   if (!server.persistence || (await server.persistence.isEnabled())) return;
   throw new UsageError(`${fault}: ${name} keeps no append-only file`, {
     hint: 'Add `servers: { redis: { appendonly: yes } }` to the story.',

@@ -1,7 +1,6 @@
 /**
- * The `pause` fault: freezes servers (nodes) without ending them. Their connections stay open, and
- * data waits in their sockets until the fault is healed. It is proved if the process is stopped,
- * and does not answer the test's own connection (the admin link).
+ * The `pause` fault freezes nodes without ending them. Their connections stay open, and data waits
+ * in their sockets until the fault is healed.
  */
 
 import { z } from 'zod';

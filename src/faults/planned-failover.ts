@@ -1,7 +1,6 @@
 /**
- * The `planned-failover` fault: promotes another server to primary, as an operator does before
- * maintenance, or when the primary is gone. It is proved once another server is the primary.
- * `Succession` is the interface through which each kind of server reports and replaces its primary.
+ * The `planned-failover` fault promotes another server to primary, as an operator does before
+ * maintenance, or when the primary is gone.
  */
 
 import { z } from 'zod';
@@ -48,7 +47,6 @@ export const plannedFailover = defineFault({
           const primary = await succession.primary();
           return primary === oldPrimary ? undefined : primary;
         };
-        // Polls until there is a name. Undefined if the time runs out first.
         const primary = await until(
           FAILOVER_LIMIT,
           'the planned failover',

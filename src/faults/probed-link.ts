@@ -1,8 +1,6 @@
 /**
- * Measures a link from the outside, to prove that a network fault has taken effect or is healed. A
- * link is the proxy between the contenders (the processes that compete for the lock) and a server
- * (node). The probe is a connection of the test over that link, opened before the fault. It shows
- * how long answers take, and whether commands arrive.
+ * Measures a link with a probe, to prove that a network fault has taken effect or is healed. The
+ * probe is opened before the fault. It shows how long answers take, and whether commands arrive.
  */
 
 import { until } from '../model/deadline.ts';
@@ -43,7 +41,6 @@ const FLOOR_FACTOR = 0.9;
 export interface ProbedLink {
   readonly link: Link;
   readonly node: Node;
-  /** A connection over the link from before the fault. */
   readonly probe: Probe;
   /** How long answers took just before the fault. */
   readonly usual: readonly Millis[];
@@ -83,8 +80,8 @@ const isAnsweredWithin = async (
   );
 
 /**
- * The names of the faults that are on the link now. Most are toxics (Toxiproxy's impairments),
- * while `refuse` closes the link.
+ * The names of the faults that are on the link now. Most are toxics, while `refuse` closes the
+ * link.
  */
 const otherFaultsOn = async (link: Link): Promise<string[]> => [
   ...(await link.toxics()),
@@ -162,7 +159,6 @@ export const prepareArrival = async ({
   };
 };
 
-/** Describes what the probe saw, for the detail of a proof. */
 export const arrivalInWords = ({ link }: ProbedLink, seen: ObservedArrival): string => {
   let words = `a probe over ${link.name} was ${seen.answered ? 'answered' : 'not answered'}`;
   if (seen.arrived !== undefined) {

@@ -1,6 +1,6 @@
 /**
  * A shared test for each kind of server: it injects one fault after the other into a real cluster,
- * and expects each to be proved (seen to take effect) and healed.
+ * and expects each to be proved and healed.
  */
 
 import { expect } from 'vitest';

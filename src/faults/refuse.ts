@@ -1,8 +1,6 @@
 /**
- * The `refuse` fault: turns off the link (the proxy) between contenders, which compete for the
- * lock, and a server. Open connections are closed, and new ones are refused. It is proved if a
- * probe connection over the link fails, while the server still answers the test's direct connection
- * (the admin link).
+ * The `refuse` fault turns off the links between contenders and a node. Open connections are
+ * closed, and new ones are refused.
  */
 
 import { z } from 'zod';
@@ -12,10 +10,7 @@ import { aimAtLinks, linkNeeds, linkParameters } from './link-fault.ts';
 
 const parameters = z.strictObject({ kind: z.literal('refuse'), ...linkParameters });
 
-/**
- * Closes the link until the last fault that closed it is healed. After each injection and healing,
- * the callback gets one value (here 1) for each of those faults that is still in force.
- */
+/** Closes the link until the last fault that closed it is healed. */
 export const closeLink = (
   { activeEffects }: FaultContext,
   link: Link,

@@ -51,7 +51,6 @@ const writeMarker = async (primary: Node, signal: AbortSignal): Promise<string> 
   return ask(primary, (replication) => replication.position(), signal);
 };
 
-/** The names of the replicas that have everything up to that position. */
 const replicasThatReached = async (
   replicas: readonly Node[],
   position: string,

@@ -1,9 +1,7 @@
 /**
- * The `reset` fault: ends connections between contenders (the processes that compete for the lock)
- * and a server as soon as data moves on them. Their traffic passes a Toxiproxy proxy (the link), to
- * which it adds a toxic, Toxiproxy's word for an impairment. Toxiproxy closes the connections from
- * before the fault, and resets new ones. Idle connections stay open, so the proof of the healing
- * says how many the fault has missed. The probe is the test's own connection over the link.
+ * The `reset` fault ends connections between contenders and a server as soon as data moves on
+ * them. Toxiproxy closes the connections from before the fault, and resets new ones. Idle
+ * connections stay open, so the proof of the healing says how many the fault has missed.
  */
 
 import { z } from 'zod';
@@ -67,7 +65,6 @@ export const reset = defineFault({
        * late answer alone proves nothing.
        */
       const actions = withToxics([link], [toxic], async (): Promise<Proof> => {
-        // `probe.connection` identifies its current connection, and changes when that ends.
         const connection = probe.connection;
         const answered = await probe.answers(ANSWER_LIMIT);
         const ended = connection !== undefined && probe.connection !== connection;
@@ -80,7 +77,6 @@ export const reset = defineFault({
           idle = await countIdle().catch(() => undefined);
           await actions.heal();
         },
-        // This text is added to the proof of the healing.
         healed: () =>
           idle === undefined || !server.connections
             ? `${node.name} could not be asked how many connections lay idle`

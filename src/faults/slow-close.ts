@@ -1,8 +1,7 @@
 /**
- * The `slow-close` fault: delays the end of connections, so that clients learn late that Redis has
- * closed them. It adds a toxic (Toxiproxy's word for an impairment) to the link, the proxy between
- * the two. As proof, it times how long a connection takes to end after QUIT, before and during the
- * fault.
+ * The `slow-close` fault delays the end of connections, so that clients learn late that Redis has
+ * closed them. As proof, it times how long a connection takes to end after QUIT, before and during
+ * the fault.
  */
 
 import { once } from 'node:events';
@@ -53,7 +52,6 @@ export const slowClose = defineFault({
       async ({ link, floor }) => {
         const { clock } = context;
         const close = (): Promise<Millis> => timeClose(link.address, clock, spec.delay + SLACK);
-        // The baseline, measured before the fault.
         const usual = await usualTimes(clock, close);
         // `floor` is above 0 if other faults slow the link already. Their delay must not count as
         // this one's.

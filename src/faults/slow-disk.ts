@@ -1,8 +1,7 @@
 /**
- * The `slow-disk` fault: delays each fdatasync of a Redis server (node). With
- * `appendfsync everysec`, Redis then postpones writes that it has already acknowledged, so a crash
- * can lose a granted lock. As proof, the test polls the server until it sees one fdatasync last for
- * half of the delay.
+ * The `slow-disk` fault delays each fdatasync of a Redis server. With `appendfsync everysec`,
+ * Redis then postpones writes that it has already acknowledged, so a crash can lose a granted lock.
+ * As proof, the test polls the server until it sees one fdatasync last for half of the delay.
  */
 
 import { z } from 'zod';
@@ -32,7 +31,7 @@ const persistenceOf = ({ name, server }: Node): Persistence => {
   throw new UsageError(`slow-disk: what ${name} writes to its disk cannot be seen`);
 };
 
-/** The fault for one node. The delays of several faults add up. */
+/** The delays of several faults add up. */
 const slowDiskOf = async (
   node: Node,
   delay: Millis,
@@ -52,7 +51,6 @@ const slowDiskOf = async (
     );
     const began = clock.now();
     let longest: Millis = 0;
-    // When the fdatasync in progress was first seen.
     let syncingSince: number | undefined;
     // An fdatasync in progress is followed even beyond `limit`.
     while (
@@ -70,8 +68,6 @@ const slowDiskOf = async (
     return longest;
   };
   return {
-    // Supplies `inject` and `heal`. Both set the node's delay to the sum of the delays still in
-    // force.
     ...activeEffects.add(disk, delay, (delays) =>
       cluster.runtime.setProcessControl(node.name, 'fdatasync', sum(delays)),
     ),

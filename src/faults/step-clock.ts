@@ -1,7 +1,7 @@
 /**
- * The `step-clock` fault: moves the wall clock of running servers (nodes) forward or back. Keys
- * expire by the wall clock, so leases end early or late. As proof, the node's time is compared with
- * that of the ledger, which is the test's own server and is never hit by a fault.
+ * The `step-clock` fault moves the wall clock of running servers forward or back. Keys expire by
+ * the wall clock, so leases end early or late. As proof, the node's time is compared with that of
+ * the ledger, which is never hit by a fault.
  */
 
 import { z } from 'zod';
@@ -13,7 +13,6 @@ import { defineFault, type FaultActions, type FaultContext, type Proof } from '.
 import { aimAtNodes, provedIfItRuns } from './node-fault.ts';
 import { selector } from './target.ts';
 
-/** Milliseconds; negative: backward. */
 export const clockStep = z
   .number()
   .refine((by) => Math.abs(by) >= LEAST_STEP, `at least ${LEAST_STEP} ms, or it cannot be proved`)
@@ -25,7 +24,7 @@ const parameters = z.strictObject({
   by: clockStep,
 });
 
-/** The fault for one node. The steps of several faults add up. */
+/** The steps of several faults add up. */
 const step = (node: Node, by: Millis, { cluster, activeEffects }: FaultContext): FaultActions => {
   const effectTarget = `clock of ${node.name}`;
   // The clock must be ahead by the sum of the steps in force. That proves the healing too.
@@ -38,8 +37,6 @@ const step = (node: Node, by: Millis, { cluster, activeEffects }: FaultContext):
       by,
     });
   return {
-    // Supplies `inject` and `heal`. Both set the clock's offset to the sum of the steps still in
-    // force.
     ...activeEffects.add(effectTarget, by, (steps) =>
       cluster.runtime.setProcessControl(node.name, 'clock', sum(steps)),
     ),

@@ -1,7 +1,7 @@
 /**
- * The `step-contender-clock` fault: moves the wall clock of contenders (the processes that compete
- * for the lock) forward or back. A lock that measures its lease with the monotonic clock is not
- * affected. As proof, the contender's time is compared with that of this process.
+ * The `step-contender-clock` fault moves the wall clock of contenders forward or back. A lock that
+ * measures its lease with the monotonic clock is not affected. As proof, the contender's time is
+ * compared with that of this process.
  */
 
 import { z } from 'zod';
@@ -15,7 +15,6 @@ import { contenderSelector, findContenders } from './target.ts';
 
 const parameters = z.strictObject({
   kind: z.literal('step-contender-clock'),
-  // Beside the usual selectors, `its rivals` means all contenders but the lock's holder.
   contender: contenderSelector('its rivals'),
   by: clockStep,
 });
@@ -45,7 +44,6 @@ export const stepContenderClock = defineFault({
           by,
         });
       return {
-        // Supplies `inject` and `heal`. Both set the offset to the sum of the steps still in force.
         ...activeEffects.add(effectTarget, by, (steps) => contenders.setClock(name, sum(steps))),
         prove,
         proveHealed: async () =>

@@ -1,10 +1,6 @@
 /**
- * The fault `stop-contender`. It pauses a contender, one of the processes that compete for the
- * lock, as a garbage collection, a suspended machine or swapping would. SIGSTOP goes to every
- * process of the contender, and SIGCONT heals the fault.
- *
- * A fault counts only if it is *proved*, that is, seen to have taken effect. Here the proof is that
- * the system shows each of those processes as stopped.
+ * The `stop-contender` fault pauses every process of a contender with SIGSTOP, as a garbage
+ * collection, a suspended machine or swapping would.
  */
 
 import { z } from 'zod';
@@ -34,8 +30,8 @@ const waitFor = (name: string, isMet: () => boolean): Promise<unknown> =>
   until(STOP_LIMIT, name, async () => isMet() || undefined).catch(() => {});
 
 /**
- * Checks that the contender is stopped. A contender may have a supervisor, which starts the user's
- * program, and starts it again after each job.
+ * A contender may have a supervisor, which starts the user's program, and starts it again after
+ * each job.
  */
 const proofOfStop = ({ contenders, holder }: FaultContext, name: string): Proof => {
   const states = contenders.states(name);
@@ -60,8 +56,8 @@ const proofOfStop = ({ contenders, holder }: FaultContext, name: string): Proof 
 const stopOf = (context: FaultContext, name: string): FaultActions => {
   const { contenders } = context;
   mustRun(context, name);
-  // Requests during the pause show that the real program is not among the stopped processes.
-  // So compare the count of sent traffic shortly after the stop with that just before the healing.
+  // Queries during the pause show that the real program is not among the stopped processes. So
+  // compare the count of sent traffic shortly after the stop with that just before the healing.
   const sentSoFar = async (): Promise<number | undefined> =>
     (await contenders.trafficOf?.(name).catch(() => undefined))?.sent;
   let timer: NodeJS.Timeout | undefined;

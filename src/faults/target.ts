@@ -1,7 +1,7 @@
 /**
- * Finds the targets of a fault. A scenario selects servers (nodes) and contenders (the processes
- * that compete for the lock) by name, or by a word such as `primary` or `the holder`. A word is
- * resolved when the fault is about to be injected, since its meaning changes during a run.
+ * Finds the targets of a fault. A scenario selects nodes and contenders by name, or by a word such
+ * as `primary` or `the holder`. A word is resolved when the fault is about to be injected, since
+ * its meaning changes during a run.
  *
  * The "votes" of a holder are the nodes that granted it the lock, as in Redlock. So `a vote` picks
  * one of those nodes.
@@ -19,7 +19,6 @@ import type { FaultContext } from './fault.ts';
 
 const CONTENDER_WORDS = ['the holder', 'all'];
 
-/** The schema of a parameter that selects one contender or several. */
 export const contenderSelector = (...extraWords: readonly string[]) => {
   const words = [...CONTENDER_WORDS, ...extraWords];
   const message = `a contender such as c1, or one of: ${words.join(', ')}`;
@@ -29,16 +28,12 @@ export const contenderSelector = (...extraWords: readonly string[]) => {
     .describe(`Contenders: names such as c1, or ${words.join(', ')}.`);
 };
 
-/** The nodes that are running now. */
 export const running = async (nodes: readonly Node[]): Promise<Node[]> => {
   const runs = await Promise.all(nodes.map((node) => node.runs()));
   return nodes.filter((_, index) => runs[index]);
 };
 
-/**
- * The interface for finding and replacing the primary.
- * @throws UsageError if these servers have no primary that can be replaced
- */
+/** @throws UsageError if these servers have no primary that can be replaced */
 export const successionOf = ({ cluster }: FaultContext): Succession => {
   if (cluster.succession) return cluster.succession;
   throw new UsageError('there is no primary here that could be replaced', {
@@ -54,9 +49,7 @@ export const findPrimary = async (context: FaultContext): Promise<Node> => {
   return context.cluster.node(name);
 };
 
-/**
- * The running servers beside the primary. `lockNodes` are all servers that store the lock's keys.
- */
+/** The running servers other than the primary. */
 const replicas = async (context: FaultContext): Promise<Node[]> => {
   const { name } = await findPrimary(context);
   return (await running(context.cluster.lockNodes)).filter((node) => node.name !== name);
@@ -71,7 +64,6 @@ const votes = (context: FaultContext, contender: string | undefined): readonly N
     : names.map((name) => context.cluster.node(name));
 };
 
-/** The size of the largest minority among this many nodes. */
 const largestMinority = (nodes: number): number => Math.floor((nodes - 1) / 2);
 /** The first few of `nodes`: two if the lock has five servers in all, and one if it has three. */
 const minorityOf = ({ cluster: { lockNodes } }: FaultContext, nodes: readonly Node[]): Node[] =>
@@ -85,7 +77,7 @@ const runningVotes = async (context: FaultContext): Promise<Node[]> => {
   return alive;
 };
 
-/** One of them at random; empty if there are none. */
+/** Draws one node at random, or none if the list is empty. */
 const drawOneOf = ({ random }: FaultContext, all: readonly Node[]): Node[] =>
   all.length === 0 ? [] : [drawOne(random, all)];
 
@@ -93,7 +85,7 @@ interface TargetWord {
   readonly find: (context: FaultContext) => readonly Node[] | Promise<readonly Node[]>;
   /** What the topology must have for this word. */
   readonly needs?: NodeRole | 'a primary' | 'a minority';
-  /** It picks among the nodes that granted the holder its lock. */
+  /** The word picks among the nodes that granted the holder its lock. */
   readonly ofVotes?: true;
 }
 

@@ -1,7 +1,7 @@
 /**
- * The `terminate-contender` fault: shuts the program of a contender (one instance under test) down
- * as Kubernetes does in a deploy. Injecting sends SIGTERM to its first process. Healing waits for
- * it to exit, and otherwise sends SIGKILL to all its processes and restarts it.
+ * The `terminate-contender` fault shuts the program of a contender down as Kubernetes does in a
+ * deploy. Injecting sends SIGTERM to its first process. Healing waits for it to exit, and otherwise
+ * sends SIGKILL to all its processes and restarts it.
  */
 
 import { z } from 'zod';
@@ -29,7 +29,7 @@ const parameters = z.strictObject({
     .describe('How long the healing waits for the program to exit, before SIGKILL.'),
 });
 
-/** @throws InfrastructureError if none runs, and UsageError if it would not get the signal */
+/** @throws InfrastructureError if no program runs, UsageError if it would not get the signal */
 const firstProcessOf = async (
   contenders: ContenderControl,
   name: string,
@@ -54,7 +54,6 @@ export const terminateContender = defineFault({
     const processes = await Promise.all(names.map((name) => firstProcessOf(contenders, name)));
     return aimAtContenders(context, names, 'send SIGTERM to', (name) => {
       const process = processes[names.indexOf(name)] as FirstProcess;
-      // `until` polls this for as long as it gives undefined.
       const hasExited = async (): Promise<true | undefined> =>
         (await process.hasExited()) || undefined;
       let isKilled = false;

@@ -1,7 +1,7 @@
 /**
- * The `throttle` fault: limits servers (nodes) to a share of one CPU. The kernel only throttles a
- * process that wants to run. So the proof makes the server do some work, and checks that it was
- * throttled meanwhile.
+ * The `throttle` fault limits servers to a share of one CPU. The kernel only throttles a process
+ * that wants to run. So the proof makes the server do some work, and checks that it was throttled
+ * meanwhile.
  */
 
 import { z } from 'zod';
@@ -22,7 +22,7 @@ const parameters = z.strictObject({
   share: z.number().min(0.01).max(0.9).describe('The share of one CPU that is left, such as 0.1.'),
 });
 
-/** The fault for one node. If several faults throttle it, the smallest share applies. */
+/** If several faults throttle one node, the smallest share applies. */
 const throttleNode = (
   node: Node,
   share: number,
@@ -35,8 +35,6 @@ const throttleNode = (
   const doWork = server.doWork.bind(server);
   const cpuTime = server.cpuTime.bind(server);
   const cpu = `CPU of ${node.name}`;
-  // `inject` and `heal` both apply the smallest share still in force, or a whole CPU if there is
-  // none.
   const effect = activeEffects.add(cpu, share, (shares) =>
     runtime.throttle(node.name, Math.min(1, ...shares)),
   );
@@ -68,7 +66,6 @@ const throttleNode = (
     };
     return until(PROOF_LIMIT, what, proved).catch(() => last);
   };
-  // How often the node had been throttled before the fault.
   let periodsBeforeFault = 0;
   return {
     async inject() {

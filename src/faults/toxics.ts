@@ -1,8 +1,6 @@
 /**
- * Builds network faults from toxics. A toxic is Toxiproxy's term for one impairment, such as a
- * latency, on a link (a proxy in front of a server). Injecting adds the toxics to the links, and
- * healing removes them. The proof, which shows that a fault took effect, requires both that the
- * effect is seen and that Toxiproxy still has the toxics.
+ * Builds network faults from toxics. The proof requires both that the effect is seen and that
+ * Toxiproxy still has the toxics.
  */
 
 import { z } from 'zod';
@@ -63,14 +61,13 @@ export const withToxics = (
   };
 };
 
-/** One toxic for each direction. */
 export const eachWay = (way: Direction | 'both', toxic: (stream: Direction) => Toxic): Toxic[] =>
   (way === 'both' ? (['upstream', 'downstream'] as const) : [way]).map(toxic);
 
 /**
- * Lets nothing pass, and keeps connections open. Data between the lock's clients (contenders) and
- * servers arrives after the healing. Data between servers is lost, because otherwise a replica
- * would receive the very key that the fault was meant to keep from it.
+ * Lets nothing pass, and keeps connections open. Data between contenders and servers arrives after
+ * the healing. Data between servers is lost, because otherwise a replica would receive the very key
+ * that the fault was meant to keep from it.
  */
 export const blackHole = (
   links: readonly Link[],

@@ -1,7 +1,6 @@
 /**
- * A `FaultContext` for injecting faults where only servers run, without any contenders (the
- * processes that compete for the lock in a test run). Faults on servers and on their proxies work
- * as usual. Anything that needs a contender throws.
+ * A `FaultContext` for injecting faults where only servers run, without any contenders. Faults on
+ * servers and on their links work as usual. Anything that needs a contender throws.
  */
 
 import { InfrastructureError } from '../model/errors.ts';
@@ -41,8 +40,6 @@ export const withoutContenders = (
 ): FaultContext => ({
   cluster,
   contenders: NO_CONTENDERS,
-  // There is no proxy for single requests, no holder of the lock, and no history of events
-  // (`next`).
   proxy: { setTrap: throwNoContenders },
   clock: clockFrom(newOrigin()),
   random: randomFrom(seed),

@@ -1,13 +1,10 @@
-/**
- * Tells whether a server answered a request in time. Probes (the connections with which the test
- * checks that a network fault works) use it on a request that they send over the faulty link.
- */
+/** Tells whether a server has answered a probe's query in time. */
 import { pause } from '../model/deadline.ts';
 import type { Millis } from '../model/time.ts';
 
 /**
- * Resolves with true if `request` succeeds within `limit`. It always waits the whole `limit`, even
- * if the request fails at once, because the server needs that time to notice a closed connection.
+ * Resolves with true if `query` succeeds within `limit`. It always waits the whole `limit`, even if
+ * the query fails at once, because the server needs that time to notice a closed connection.
  */
 export const answeredWithin = async (
   limit: Millis,

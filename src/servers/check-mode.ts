@@ -14,7 +14,6 @@ import { ownProgram } from './runtime/programs.ts';
 import type { Runtime } from './runtime/runtime.ts';
 
 export interface ModeRequirements {
-  /** The arrangement of servers, such as `single` or `sentinel`. */
   readonly topology: TopologyKind;
   /** Whether a fault needs the engine's counters of how often a server's CPU was throttled. */
   readonly counters: boolean;
@@ -32,11 +31,9 @@ export const checkMode = async (
   mode: Runtime['mode'],
   { topology, counters, compose, say, signal }: ModeRequirements,
 ): Promise<void> => {
-  // A role is a server's job, such as `primary`. A kind is a product, such as Redis or etcd.
   const { roles } = ARRANGEMENTS[topology];
   const kinds = kindsOf(roles);
   if (mode === 'local') {
-    // `ownProgram` finds a program that is installed on this machine.
     await Promise.all(kinds.map((kind) => kind.check?.(roles, ownProgram)));
     return;
   }

@@ -1,6 +1,5 @@
 /**
- * Checks at the start of a run that Toxiproxy can reach an external server, which is one that the
- * user runs. Clients connect through links (proxies of Toxiproxy). If Toxiproxy runs in a
+ * Checks at the start of a run that Toxiproxy can reach an external server. If Toxiproxy runs in a
  * container, it may fail to reach a server that this machine does reach.
  */
 

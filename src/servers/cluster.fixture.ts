@@ -1,4 +1,4 @@
-/** Starts real servers and their proxies for an end-to-end test, and removes them at its end. */
+/** Starts real servers and their links for an end-to-end test, and removes them at its end. */
 import { randomBytes } from 'node:crypto';
 import type { Cluster } from './cluster.ts';
 import { readComposeFile } from './runtime/compose/file.ts';
@@ -16,7 +16,6 @@ export const MODES: readonly Runtime['mode'][] = (await engineAnswers())
   ? ['local', 'docker']
   : ['local'];
 
-/** Opens a runtime, which runs servers as local processes or in containers, under a random name. */
 export const openTestRuntime = async (mode: Runtime['mode']): Promise<Runtime> => {
   const project = `redlock-chaos-${randomBytes(3).toString('hex')}`;
   if (mode === 'local') return LocalRuntime.open(project, { kept: false });

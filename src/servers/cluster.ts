@@ -1,9 +1,4 @@
-/**
- * The interface of a cluster: the running servers of one run, and the links to them. A link is a
- * proxy at which the test injects network faults. The contenders (the processes that compete for
- * the lock) reach the servers only through links, while the test inspects the servers directly.
- * `start-cluster.ts` implements the interface, and faults act through it.
- */
+/** The interface of a running cluster, through which faults act. */
 
 import type { ObservedKey } from '../model/event.ts';
 import type { Millis } from '../model/time.ts';
@@ -12,18 +7,16 @@ import type { Link } from './links/links.ts';
 import type { Runtime, Setup } from './runtime/runtime.ts';
 import type { Probe, Server, Succession } from './server.ts';
 
-/** One server of the cluster. */
 export interface Node {
   readonly name: string;
   readonly role: NodeRole;
-  /** The test's own connection to the server, which no network fault affects. */
+  /** The admin link. */
   readonly server: Server;
-  /** Whether its process runs. A server that the user runs counts as running: we never stop it. */
+  /** Whether its process runs. An external server counts as running, since we never stop it. */
   runs(): Promise<boolean>;
 }
 
 export interface Cluster extends AsyncDisposable {
-  /** Starts, kills and pauses the servers' processes or containers. */
   readonly runtime: Runtime;
   readonly nodes: ReadonlyMap<string, Node>;
   readonly links: readonly Link[];
@@ -33,11 +26,10 @@ export interface Cluster extends AsyncDisposable {
   readonly succession?: Succession;
   /** Prepares the servers again after all have lost their data. Undefined if they need no setup. */
   setup?: Setup | undefined;
-  /** The address of the ledger, the Redis with the test's own data, which lock holders update. */
   readonly ledger: Address;
   /**
-   * The address of each node, without proxies. For a server of the user it may contain credentials,
-   * so it must not be shown.
+   * The direct address of each node. That of an external server may contain credentials, so it must
+   * not be shown.
    */
   readonly addresses: ReadonlyMap<string, Endpoint>;
   /** The servers that keep the lock's keys. */
@@ -65,10 +57,7 @@ export interface Cluster extends AsyncDisposable {
    *   client connected to a server past its link
    */
   checkServers(limit: Millis): Promise<void>;
-  /**
-   * Opens a test connection over a link, to check the effect of a fault on that link. It closes
-   * with the cluster at the latest.
-   */
+  /** Opens a probe, which closes with the cluster at the latest. */
   probe(link: Link): Probe;
   /** Reads a key on every node that may store it. The result is by node name. */
   observe(key: string): Promise<Readonly<Record<string, ObservedKey>>>;

@@ -1,8 +1,7 @@
 /**
- * Adds servers for the application's data to a cluster plan (the list of servers and proxies that a
- * run starts). With `--data postgresql`, for example, a PostgreSQL starts beside the servers of the
- * lock. That server has no links (the proxies where network faults act) and stores no locks, so no
- * fault of a scenario reaches it. The file also puts MariaDB into the plan for `--on mysql`.
+ * Adds servers for the application's data to a cluster plan. With `--data postgresql`, for example,
+ * a PostgreSQL starts beside the servers of the lock. That server has no links and stores no locks,
+ * so no fault of a scenario reaches it. The file also puts MariaDB into the plan for `--on mysql`.
  */
 
 import { DATA_NODE, DATABASES, type Database } from '../model/data.ts';
@@ -30,7 +29,7 @@ const planDatabase = (
   const command = [...service.command, `--port=${place.port}`];
   return {
     ...place,
-    // The role of a server that the test treats as a black box.
+    // The test treats this server as a black box.
     role: 'other',
     processControls: false, // no fault steps its clock or slows its disk
     program: database === 'mysql' ? 'mariadbd' : 'postgres',

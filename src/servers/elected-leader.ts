@@ -1,7 +1,6 @@
 /**
  * Finds the leader among servers that elect one, as etcd and Consul do, by asking each member whom
- * it follows. The result is a `Succession`: the interface through which faults find the leader,
- * request a failover, and prove that a failover has happened.
+ * it follows.
  */
 import { until } from '../model/deadline.ts';
 import { InfrastructureError } from '../model/errors.ts';
@@ -13,7 +12,6 @@ const ELECTION_LIMIT: Millis = 5_000;
 
 /** What one member believes about the leadership. */
 export interface LeaderView {
-  /** The member's id. */
   readonly id: string;
   /** The id of the leader that this member follows; undefined if it knows none. */
   readonly leader: string | undefined;

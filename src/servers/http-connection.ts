@@ -1,8 +1,6 @@
 /**
- * The test's own HTTP client for a server with an HTTP API (etcd, Consul, Kubernetes). It is the
- * base of the classes that inspect those servers, and of their probes: connections that go through
- * a proxy to check that a network fault works there. It keeps its connections alive and numbers
- * them, so that a probe can tell whether a fault has closed one.
+ * The test's own HTTP client for a server with an HTTP API (etcd, Consul, Kubernetes). It keeps its
+ * connections alive and numbers them, so that a probe can tell whether a fault has closed one.
  */
 import { Agent, request } from 'node:http';
 import { Agent as TlsAgent } from 'node:https';
@@ -49,7 +47,6 @@ export class HttpConnection implements Connection {
   readonly #api: HttpApi;
   readonly #agent: Agent;
   #socket: Socket | undefined;
-  /** How many sockets were used so far. */
   #socketCount = 0;
 
   /** With a `maxSockets` of 1, a request waits for the answers to earlier ones. */

@@ -1,10 +1,6 @@
 /**
- * The interfaces that each kind of server (Redis, etcd, PostgreSQL and so on) implements in its
- * folder under `kinds/`: how its servers are started and inspected, and how clients reach them.
- *
- * A node is one server of a run, and its role is its job, such as `primary` or `sentinel`. A link
- * is a proxy in front of a node, where network faults act. A contender is a process that competes
- * for the lock, and a custom lock is one that the user brings, as opposed to a built-in one.
+ * The interfaces that each kind of server implements in its folder under `kinds/`: how its servers
+ * are started and inspected, and how clients reach them.
  */
 
 import type { Open } from '../model/open-together.ts';
@@ -18,7 +14,6 @@ import type { Program } from './runtime/programs.ts';
 import type { Runtime } from './runtime/runtime.ts';
 import type { Probe, Server, Succession } from './server.ts';
 
-/** What a kind needs to start its servers. */
 export interface StartContext {
   readonly runtime: Runtime;
   readonly plan: ClusterPlan;
@@ -37,7 +32,6 @@ export interface StartContext {
   start(nodes: readonly NodePlan[], limit?: Millis): Promise<void>;
 }
 
-/** The servers of one kind, once they are ready. */
 export interface ReadyServers {
   /** The version that the servers report. Undefined if they cannot be asked. */
   readonly version?: string;
@@ -53,7 +47,7 @@ export interface ReadyServers {
 export interface ClientAddresses {
   /** The URLs of all servers that store keys. */
   readonly nodes: readonly string[];
-  /** The URL of the only server, or of a relay that forwards to the current primary. */
+  /** The URL of the only server, or of a forwarder that leads to the current primary. */
   readonly url: string;
   readonly sentinels: readonly Address[];
   /** The name by which the sentinels know the primary and its replicas. */
@@ -85,8 +79,8 @@ export interface ClientSupport {
   /** Turns a lock's name into its key. Only for kinds where the key determines the server. */
   readonly keyName?: (key: string) => string;
   /**
-   * Builds the addresses for one contender. `open` registers relays and connections, so that they
-   * close with the contender. `onDiscovery` is called when the client asks a sentinel itself.
+   * Builds the addresses for one contender. `open` registers forwarders and connections, so that
+   * they close with the contender. `onDiscovery` is called when the client asks a sentinel itself.
    */
   addresses(servers: LockServers, open: Open, onDiscovery?: () => void): Promise<ClientAddresses>;
 }
@@ -94,12 +88,9 @@ export interface ClientSupport {
 /** The part of a kind that connects to servers that are already running. */
 export interface ConnectedKind {
   readonly roles: readonly NodeRole[];
-  /** Opens the test's own connection to a server. `isExternal` is true if the user runs it. */
+  /** Opens the admin link. */
   connect(name: string, endpoint: Endpoint, isExternal?: boolean): Server;
-  /**
-   * Opens a probe: a connection over a link, which shows what a fault does to that link. The probe
-   * asks `server` whether its commands have arrived.
-   */
+  /** The probe asks `server` whether its commands have arrived. */
   probe(name: string, endpoint: Endpoint, server: Server): Probe;
   /** Absent if custom locks are not supported. */
   readonly clients?: ClientSupport;

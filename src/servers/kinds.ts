@@ -1,7 +1,6 @@
 /**
- * The registry of the kinds of server (Redis, etcd, PostgreSQL and so on). Each server of a run has
- * a role, such as `primary` or `sentinel`, and each role belongs to one kind. The functions here
- * find the kind for a role, so that other code can start or inspect any server in the same way.
+ * The registry of the kinds of server. It finds the kind for a `NodeRole`, so that other code can
+ * start or inspect any server in the same way.
  */
 import { ARRANGEMENTS, type NodeRole, type TopologyKind } from '../model/topology.ts';
 import type { ClientSupport, ConnectedKind, ServerKind, StartedKind } from './kind.ts';
@@ -33,7 +32,6 @@ const BY_ROLE: Readonly<Partial<Record<NodeRole, ConnectedKind>>> = Object.fromE
   [...KINDS, other].flatMap((kind) => kind.roles.map((role) => [role, kind] as const)),
 );
 
-/** The kinds in `KINDS` to which these roles belong. */
 export const kindsOf = (roles: readonly NodeRole[]): readonly ServerKind[] =>
   KINDS.filter((kind) => kind.roles.some((role) => roles.includes(role)));
 
@@ -47,8 +45,8 @@ export const startedKindsOf = (roles: readonly NodeRole[]): readonly StartedKind
 export const kindOf = (role: NodeRole): ConnectedKind => BY_ROLE[role] as ConnectedKind;
 
 /**
- * How the user's own clients reach the servers of a topology (an arrangement such as `sentinel`).
- * Undefined if custom locks are not supported there.
+ * How the user's own clients reach the servers of a topology. Undefined if custom locks are not
+ * supported there.
  */
 export const clientsOf = (topology: TopologyKind): ClientSupport | undefined => {
   const [role] = ARRANGEMENTS[topology].roles;

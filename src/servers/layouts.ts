@@ -1,8 +1,6 @@
 /**
- * Lists the layout of each kind of server. A layout is plain data: the roles that its servers can
- * have (`primary`, `replica`), and the arrangements that `--on` can name (`single`, `sentinel`).
- * Planning and reports read it without loading any client library. The order here is the order in
- * which lists and messages show the kinds.
+ * Lists the layout of each kind of server. Planning and reports read the layouts without loading
+ * any client library. The order here is the order in which lists and messages show the kinds.
  */
 
 import { consul } from './kinds/consul/layout.ts';

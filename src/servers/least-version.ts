@@ -1,7 +1,4 @@
-/**
- * Refuses a server program that is too old, before anything starts. Each kind of server calls
- * `checkVersion` with the oldest version that it supports.
- */
+/** Refuses a server program that is too old, before anything starts. */
 
 import { InfrastructureError } from '../model/errors.ts';
 import type { Program } from './runtime/programs.ts';

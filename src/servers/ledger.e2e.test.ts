@@ -1,4 +1,4 @@
-/** A contender that is stopped during a request still gets the ledger's answer. */
+/** A contender that is stopped during a query still gets the ledger's answer. */
 import { expect, it } from 'vitest';
 import { withCluster } from './cluster.fixture.ts';
 import { Ledger } from './ledger.ts';

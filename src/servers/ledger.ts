@@ -1,11 +1,10 @@
 /**
- * The client for the ledger: the test's own data, which stands for the resource that a lock
- * protects. It lives in a Redis that no fault touches.
+ * The client for the ledger, which stands for the resource that a lock protects. It lives in a
+ * Redis that no fault touches.
  *
  * A lock holder reads a value and later writes a new one. Each write returns the value that it
  * replaced. If a holder read A but its write replaces B, somebody else wrote in between, and that
- * update is lost. The ledger can also enforce fencing tokens, which grow with each grant of the
- * lock.
+ * update is lost. The ledger can also enforce fencing tokens.
  */
 import { Redis } from 'ioredis';
 import { within } from '../model/deadline.ts';
@@ -36,14 +35,13 @@ const READ = `${FENCE}return {false, redis.call('get', KEYS[1]) or ''}`;
 /** Atomic, so that the replaced values show the order of all writes. */
 const WRITE = `${FENCE}local old = redis.call('get', KEYS[1]) redis.call('set', KEYS[1], ARGV[2]) return {false, old or ''}`;
 
-/** Adds a user to a set, and returns all members. */
 const JOIN = `redis.call('sadd', KEYS[1], ARGV[1]) return table.concat(redis.call('smembers', KEYS[1]), ' ')`;
 
-/** A value, or the higher fencing token because of which the request was rejected. */
+/** A value, or the higher fencing token because of which the query was rejected. */
 export type LedgerAnswer = { readonly value: string } | { readonly fencedOffBy: string };
 
 /**
- * Awaits a request with a deadline. If a fault has paused this process, the timer may have expired
+ * Awaits a query with a deadline. If a fault has paused this process, the timer may have expired
  * although the answer has arrived. So one more turn of the event loop reads the answer before a
  * timeout is reported.
  * @throws InfrastructureError

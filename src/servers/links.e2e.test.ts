@@ -1,5 +1,5 @@
 /**
- * With all proxies disabled, only admin links reach a node, also after the node was killed and
+ * With all links disabled, only admin links reach a node, also after the node was killed and
  * restarted.
  */
 import { Redis } from 'ioredis';
@@ -10,7 +10,7 @@ import type { Cluster, Node } from './cluster.ts';
 import { redisOf } from './kinds/redis/server.ts';
 
 /**
- * Connections that bypass Toxiproxy: with all proxies disabled there must be none but the admin
+ * Connections that bypass Toxiproxy: with all links disabled there must be none but the admin
  * links.
  */
 const bypassing = async (cluster: Cluster): Promise<string[]> => {
@@ -84,7 +84,7 @@ describe.each(MODES)('links in %s mode', (mode) => {
         const clients = contenders(cluster);
         try {
           await allReady(clients);
-          // with the proxies on there is traffic to be seen
+          // with the links on there is traffic to be seen
           expect((await bypassing(cluster)).length).toBeGreaterThan(clients.length);
           await cluster.runtime.kill('redis-7');
           await cluster.runtime.start('redis-7');
@@ -103,7 +103,7 @@ describe.each(MODES)('links in %s mode', (mode) => {
 
   it('reveal a connection that bypasses its proxy', async () => {
     await withCluster(mode, { topologies: ['sentinel'], apart: [] }, async (cluster) => {
-      // The primary's own port, past the proxy on 6406.
+      // The primary's own port, past the link on 6406.
       const primary = mode === 'local' ? cluster.runtime.address('nodes', 16406).host : '127.0.0.1';
       await redisOf(cluster.node('redis-7')).call('REPLICAOF', primary, '16406');
       await Promise.all(cluster.links.map((link) => link.disable()));

@@ -3,9 +3,8 @@
  * restarts and CPU time, with which the test proves that a fault has worked.
  *
  * Both classes are clients. `MetricsServer` connects to the server directly. `MetricsProbe`
- * connects through a link, the proxy where network faults act, and sends a request that nobody else
- * sends. If the server's counter for that request grows, the request has arrived, even if its reply
- * was lost.
+ * connects through a link, and sends a request that nobody else sends. If the server's counter for
+ * that request grows, the request has arrived, even if its reply was lost.
  */
 import pLimit from 'p-limit';
 import type { Millis } from '../model/time.ts';

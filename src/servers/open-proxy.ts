@@ -1,8 +1,6 @@
 /**
- * Opens the proxy for a running cluster. The proxy is a relay between the contenders (the processes
- * that compete for the lock) and the servers, which records every request and can hold one back. It
- * runs in a worker thread that all runs of this process share. This file starts that thread, and
- * tells the proxy which servers and links (the proxies in front of them) there are.
+ * Opens the proxy for a running cluster. The proxy runs in a worker thread that all runs of this
+ * process share.
  */
 
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads';
@@ -53,7 +51,7 @@ const portToHost = async (): Promise<MessagePort> => {
 };
 
 /**
- * The proxy relays the traffic of all servers that store keys. It also watches their keys over a
+ * The proxy forwards the traffic of all servers that store keys. It also watches their keys over a
  * connection of its own, but only on servers that we start, and whose protocol we know.
  * @throws InfrastructureError
  */
@@ -65,8 +63,8 @@ export const openProxy = async (
   const known = knownServersOf(plan);
   const servers = cluster.lockNodes.map((node): ProxiedServer => {
     const { name, role } = node;
-    // The role `other` is a server of the user, such as the Redis of their compose file. Only a
-    // server with an `admin` address is watched.
+    // A node of the kind `other` is a server of the user, such as the Redis of their compose file.
+    // Only a server with an `admin` address is watched.
     const { product, password } = known[name] ?? {};
     const isOurs = role !== 'other' && plan.nodes.some((planned) => planned.name === name);
     const admin = isOurs || product === 'redis' ? cluster.addresses.get(name) : undefined;
@@ -88,7 +86,7 @@ export const openProxy = async (
     );
   const links: ProxiedLink[] = cluster.links.filter(({ ofContenders }) => ofContenders);
   // The server of `--data` keeps the application's data. It is proxied only in a test of that data
-  // (`recordsAll`). In a test of the lock, its queries would be mistaken for requests of the lock.
+  // (`recordsAll`). In a test of the lock, its queries would be mistaken for queries of the lock.
   // All contenders get the same address for it, so no contender is named.
   const address = options.keys.recordsAll && cluster.serversFor('').data;
   if (address) {

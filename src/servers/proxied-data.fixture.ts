@@ -1,7 +1,7 @@
 /**
- * Sets up end-to-end tests of the proxy (the relay that records clients' statements) as a test of the
- * data uses it. It starts a real database with the proxy in front. The client `c1` is the one whose
- * statements the tests trap, and `c2` looks on.
+ * Sets up end-to-end tests of the proxy as a test of the data uses it. It starts a real database
+ * with the proxy in front. The client `c1` is the one whose statements the tests trap, and `c2`
+ * looks on.
  */
 import assert from 'node:assert';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -25,7 +25,7 @@ export interface ProxiedData {
   addressOf(contender: 'c1' | 'c2'): Address;
   /** Sets a trap for the next statement of `c1`. */
   trap(holds: TrapSpec['holds'], more?: Partial<TrapSpec>): Promise<Trap>;
-  /** The requests and replies of `c1` since the last call, without their envelopes. */
+  /** The queries and replies of `c1` since the last call, without their envelopes. */
   news(): object[];
   /** The `answer` of the latest reply to any client. It uses up the news. */
   lastAnswer(): number | undefined;

@@ -1,6 +1,6 @@
 /**
- * The watches of etcd, ZooKeeper and Consul name the request behind a change, also when a trap
- * holds it back or drops its reply.
+ * The watches of etcd, ZooKeeper and Consul name the query behind a change, also when a trap holds
+ * it back or drops its reply.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

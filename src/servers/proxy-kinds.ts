@@ -1,7 +1,6 @@
 /**
- * Tells the proxy (the relay that records clients' requests) how to read each kind of server: it maps
- * a server's role to the code that parses its protocol and watches its keys. This table is kept
- * apart from `kinds.ts`, so that the proxy's thread has few modules to load.
+ * Tells the proxy how to read each kind of server. This table is kept apart from `kinds.ts`, so
+ * that the proxy's thread has few modules to load.
  */
 
 import { consulProxy } from './kinds/consul/proxy.ts';
@@ -12,7 +11,7 @@ import { zookeeperProxy } from './kinds/zookeeper/proxy.ts';
 import type { KindProxies } from './links/proxy/proxy-host.ts';
 import { openRecognisedProxy } from './recognised-proxy.ts';
 
-/** For a role that is missing here, the proxy records only when bytes were sent, and how many. */
+/** For a server that is missing here, the proxy records only bursts. */
 export const KIND_PROXIES: KindProxies = {
   independent: openRedisProxy,
   primary: openRedisProxy,

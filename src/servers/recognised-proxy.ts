@@ -1,8 +1,8 @@
 /**
- * Chooses how the proxy (the relay that records clients' requests) reads a server of unknown kind,
- * such as one from `--server` or `--data`. In a test of the application's data, the first bytes of
- * each connection show whether it speaks Redis, PostgreSQL or MySQL. For any other protocol, and in
- * tests of a lock, the proxy records only bursts: when bytes were sent, and how many.
+ * Chooses how the proxy reads a server of unknown kind, such as one from `--server` or `--data`. In
+ * a test of the application's data, the first bytes of each connection show whether it speaks
+ * Redis, PostgreSQL or MySQL. For any other protocol, and in tests of a lock, the proxy records
+ * only bursts.
  */
 
 import { mysqlProtocol } from './kinds/mysql/proxy.ts';

@@ -1,7 +1,8 @@
 /**
- * A small TCP proxy on this machine. It chooses the server anew for each connection, and can
- * rewrite the server's replies. The test puts one in front of the user's program, for example to
- * offer one address that always leads to the current primary, or to log in on the program's behalf.
+ * Forwards TCP connections on this machine. It chooses the server anew for each connection, and can
+ * rewrite the server's replies. The test puts a forwarder in front of the user's program, for
+ * example to offer one address that always leads to the current primary, or to log in on the
+ * program's behalf.
  */
 import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
@@ -10,11 +11,10 @@ import type { TlsWatch } from './links/tls-watch.ts';
 
 const LOCALHOST = '127.0.0.1';
 
-/** A relay's connection to a server. */
 export interface ServerConnection {
   /** The client's data is written to it. */
   readonly socket: Socket;
-  /** Filters the server's data, before `RelayOptions.answers` gets it. Default: no change. */
+  /** Filters the server's data, before `ForwarderOptions.answers` gets it. Default: no change. */
   readonly answers?: (chunk: Buffer) => Buffer;
 }
 
@@ -46,7 +46,6 @@ export class Relay implements AsyncDisposable {
         return;
       }
       for (const socket of [client, server]) socket.setNoDelay(true);
-      // When one side closes, the other does too.
       client.once('close', () => server.destroy());
       server.once('close', () => client.destroy());
       const watching = watch?.(client);

@@ -1,9 +1,9 @@
 /**
- * Rewrites a cluster plan (the servers and proxies that a run starts) for servers of the user.
+ * Rewrites a cluster plan for servers of the user.
  *
- * docker-compose.yml defines standalone Redis servers with the role `independent`, and links
- * (proxies) to them. Options such as `--server` reuse their places: the first given server takes
- * over the links of the first Redis, and so on. Links to the remaining places are removed.
+ * docker-compose.yml defines standalone Redis servers with the role `independent`, and links to
+ * them. Options such as `--server` reuse their places: the first given server takes over the links
+ * of the first Redis, and so on. Links to the remaining places are removed.
  */
 import type { ClusterPlan, LinkPlan, NodePlan } from './runtime/plan.ts';
 

@@ -2,9 +2,6 @@
  * The interfaces through which the test inspects a server of any kind: to read who holds a lock,
  * and to prove that a fault has worked. Each folder in `kinds/` implements them. Methods that only
  * some kinds support are optional.
- *
- * A `Server` is a direct connection, which no network fault affects. A `Probe` goes through a link,
- * the proxy that the contenders (the processes that compete for the lock) use and where faults act.
  */
 
 import type { ObservedKey } from '../model/event.ts';
@@ -45,7 +42,6 @@ export const exactReading = (at: Millis): ClockReading => ({ from: at, to: at })
  */
 export type ArrivalTest = (limit: Millis) => Promise<Arrival>;
 
-/** A connection over a contenders' link, which shows what a fault does to that link. */
 export interface Probe extends Connection {
   /** A number that changes with each reconnection. Undefined while there is no connection. */
   readonly connection: number | undefined;
@@ -76,8 +72,8 @@ export interface KeyEvents extends AsyncDisposable {
 }
 
 /**
- * The test's direct connection to a server, without a proxy. Each method has a deadline, and throws
- * an InfrastructureError that names the server.
+ * The admin link to a server. Each method has a deadline, and throws an InfrastructureError that
+ * names the server.
  */
 export interface Server extends Connection {
   process(): Promise<ServerProcess>;
@@ -143,7 +139,6 @@ export interface LockSession {
   readonly renewals?: number;
 }
 
-/** How a server stores its data on disk. */
 export interface Persistence {
   /** Whether it writes to disk at all. */
   isEnabled(): Promise<boolean>;
@@ -153,7 +148,6 @@ export interface Persistence {
   isSyncing(): Promise<boolean>;
 }
 
-/** Replication from a primary to its replicas. */
 export interface Replication {
   /** Sends a marker to the replicas without leaving a key. */
   writeMarker(): Promise<void>;
@@ -165,7 +159,7 @@ export interface Replication {
 
 /** Failover: which server is the primary or leader, and how another one replaces it. */
 export interface Succession {
-  /** What this kind of server calls the role, for messages. */
+  /** The word that this kind of server uses, for messages. */
   readonly title: 'primary' | 'leader';
   /**
    * The current primary, confirmed by itself and by a majority of those that elect it; undefined

@@ -1,10 +1,7 @@
 /**
- * Keeps clients from going around the test's proxies when the servers come from a stack, which is
- * the user's own compose file (`--stack`).
- *
- * Clients must reach each server through its link, the proxy where network faults act. But servers
- * such as a MongoDB replica set announce their own addresses to clients. This file maps those
- * addresses to links, lists the addresses that bypass a link, and detects connections to them.
+ * Keeps clients from bypassing the links when the servers come from a stack. Servers such as a
+ * MongoDB replica set announce their own addresses to clients. This file maps those addresses to
+ * links, lists the addresses that bypass a link, and detects connections to them.
  */
 
 import { BypassError } from '../model/errors.ts';

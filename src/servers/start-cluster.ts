@@ -1,10 +1,6 @@
 /**
- * Starts the cluster of one run from its plan, and returns it as a `Cluster`.
- *
- * First Toxiproxy starts and gets its links: the proxies through which the contenders (the
- * processes that compete for the lock) reach the servers, and where network faults act. Then each
- * kind of server (Redis, etcd and so on) starts its own nodes in the order that it needs. The
- * `runtime` does the actual starting, with local processes or with containers.
+ * Starts the cluster of one run from its plan. First Toxiproxy starts and gets its links. Then each
+ * kind of server starts its own nodes, in the order that it needs.
  */
 
 import { setupLimitOf } from '../model/custom-lock.ts';
@@ -64,8 +60,7 @@ export const startCluster = async ({
   const kinds = startedKindsOf(roles);
   const program = (name: string, wanted: NodeRole): Promise<Program> =>
     runtime.program(name, plan.nodes.find(({ role }) => role === wanted) as NodePlan, signal);
-  // Fail before anything starts if a program is missing or too old. `dataNode` is the extra server
-  // for the application's data (`--data`).
+  // Fail before anything starts if a program is missing or too old.
   await Promise.all(kinds.map((kind) => kind.check?.(roles, program)));
   for (const node of [...plan.nodes, plan.dataNode]) {
     if (node?.program) await runtime.program(node.program, node, signal);
@@ -113,7 +108,6 @@ export const startCluster = async ({
       withRole,
       start,
     };
-    // `other` is a server of unknown kind, which a command of the user starts.
     const describeWait = ({ name }: StartedKind): string =>
       name === 'other'
         ? 'the setup of the servers to succeed'
@@ -217,7 +211,7 @@ const startDataNode = async (
   await waitForAnswer(node, runtime, readyLimitOf(plan), signal);
 };
 
-/** Connects to a server that the user runs. We never stop it, so it always counts as running. */
+/** We never stop an external server, so it always counts as running. */
 const connectExternal = ({ name, role, endpoint }: ExternalNode): Node => ({
   name,
   role,
@@ -262,7 +256,6 @@ interface StartedClusterOptions {
   /** The links of each network namespace, which has its own Toxiproxy. */
   readonly namespaces: readonly NamespaceLinks[];
   readonly ready: readonly (readonly [StartedKind, ReadyServers])[];
-  /** The direct addresses of servers from the user's own compose file (`--stack`). */
   readonly stackAddresses: StackAddresses;
 }
 
@@ -334,7 +327,6 @@ class StartedCluster implements Cluster {
     this.#setup = setup;
   }
 
-  /** The Redis with the test's own data, which lock holders update. */
   get ledger(): Address {
     return this.addresses.get('ledger') as Address;
   }
@@ -367,7 +359,6 @@ class StartedCluster implements Cluster {
     return admin ? [`${admin.host}:${admin.port}`, ...this.#stackAddresses.direct(node)] : [];
   }
 
-  /** Checks the parts that no fault touches: every Toxiproxy, and the ledger. */
   async checkHarness(limit: Millis): Promise<void> {
     await Promise.all([
       ...this.#namespaces.map((namespace) => namespace.check(limit)),
@@ -383,7 +374,6 @@ class StartedCluster implements Cluster {
     ]);
   }
 
-  /** Opens a test connection over a link, to see what a fault does to that link. */
   probe(link: Link): Probe {
     const { role, server } = this.node(link.to);
     const probe = kindOf(role).probe(`the link ${link.name}`, link.address, server);

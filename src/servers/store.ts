@@ -1,8 +1,8 @@
 /**
  * The interfaces for saving and restoring a server's data. A test of the application's data runs
- * many trials (each tries one race or fault), and all must start from the same state. So the test
- * saves the data after `--setup`, compares fingerprints after a trial, and restores the parts
- * (tables or keys) that have changed. Redis, PostgreSQL and MySQL implement this in `kinds/`.
+ * many trials, and all must start from the same state. So the test saves the data after `--setup`,
+ * compares fingerprints after a trial, and restores the parts (tables or keys) that have changed.
+ * Redis, PostgreSQL and MySQL implement this in `kinds/`.
  *
  * Id generators, such as sequences, are not a part of the data, and keep running. An instance may
  * hold a block of ids in memory. If a restore set the generator back, another instance would get

@@ -56,7 +56,8 @@ export const withTlsCause = (error: unknown, who: string, signs: TlsSigns): unkn
 /** A warning for each SQL server whose queries the proxy could not read. */
 export const tlsWarningsOf = (signs: TlsSigns): string[] =>
   [...signs]
-    // Those that begin with a handshake speak other protocols, which the proxy could not read anyway.
+    // Clients that begin with a handshake speak other protocols, which the proxy could not read
+    // anyway.
     .filter(([, seen]) => seen.has('encrypted') && !seen.has('hello'))
     .map(
       ([server]) =>
@@ -65,7 +66,7 @@ export const tlsWarningsOf = (signs: TlsSigns): string[] =>
 
 /**
  * Redis takes a TLS handshake for the beginning of a command, and waits for the rest. Many clients
- * then wait for ever, so a proxy in front of such a server closes the connection.
+ * then wait for ever, so the proxy or forwarder in front of such a server closes the connection.
  * @param product what the user's compose file says that the server is
  */
 export const ignoresHandshakes = ({ server }: Node, product: string | undefined): boolean =>

@@ -1,7 +1,4 @@
-/**
- * Polls a server until it answers, for example after a start or a restart. The test's own
- * connections to all kinds of server share this loop.
- */
+/** Polls a server until it answers, for example after a start or a restart. */
 import { abortedAfter, pause } from '../model/deadline.ts';
 import { InfrastructureError } from '../model/errors.ts';
 import type { Millis } from '../model/time.ts';

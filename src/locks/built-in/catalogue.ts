@@ -1,8 +1,4 @@
-/**
- * Lists the locks that come with redlock-chaos. The sound ones are reference implementations, which
- * show how a correct lock of each kind behaves under faults. The broken ones have one known mistake
- * each, and test whether the scenarios catch it.
- */
+/** Lists the locks that come with redlock-chaos. */
 
 import type { LockDefinition } from '../../model/lock.ts';
 import { alwaysGranted } from './always-granted.ts';
@@ -52,7 +48,6 @@ export const SOUND_LOCKS: readonly LockDefinition[] = [
   election,
   reentrant,
 ];
-/** They test the scenarios: each mistake must be caught. */
 export const BROKEN_LOCKS: readonly LockDefinition[] = [
   alwaysGranted,
   ...BROKEN_REDLOCKS,

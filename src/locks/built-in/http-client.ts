@@ -1,8 +1,8 @@
 /**
- * The base of the clients with which the built-in locks talk to etcd and Consul. It sends requests
- * to one server of the cluster, and moves on to the next when that fails. It never throws for a
- * failed request. A lock must know whether the request may have been applied, so each reply says
- * that.
+ * The base of the clients with which the built-in locks talk to etcd and Consul. It sends HTTP
+ * requests to one server of the cluster, and moves on to the next when that fails. It never throws
+ * for a failed request. A lock must know whether the request may have been applied, so each reply
+ * says that.
  */
 
 import { text } from 'node:stream/consumers';
@@ -49,14 +49,12 @@ export interface HttpClientOptions {
   readonly timeout: Millis;
   /** Whether the servers take turns. Otherwise one server is used until it fails. */
   readonly rotates?: boolean;
-  /** Interprets a response whose status is not 200. */
   refusalIn(body: string, status: number): Refusal;
 }
 
 /**
- * The server's answer as the history of the run records it. `said` is what the reply means to the
- * lock, such as `granted` or `refused`. Without a definite answer, `unsent` or `error` is recorded
- * instead.
+ * The server's answer as the history of the run records it. Without a definite answer, `unsent` or
+ * `error` is recorded instead.
  */
 export const answerOf = (reply: HttpReply<unknown>, said: NodeAnswer['said']): NodeAnswer => {
   if (reply.failure === undefined || reply.failure === 'refused') return { ...reply.source, said };

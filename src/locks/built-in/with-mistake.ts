@@ -1,7 +1,4 @@
-/**
- * Derives a deliberately broken lock from a sound built-in one. Such locks test redlock-chaos
- * itself: a scenario that does not catch their mistake proves nothing.
- */
+/** Derives a broken lock from a sound one. */
 
 import type { LockDefinition } from '../../model/lock.ts';
 

@@ -1,10 +1,9 @@
 /**
- * Works around a deadlock in Toxiproxy 2.12, the proxy with which the test injects network faults.
- * Toxiproxy passes a connection's data through a chain of toxics (filters such as `latency`). We
- * add a toxic that only buffers behind all toxics that are ever updated.
+ * Works around a deadlock in Toxiproxy 2.12. Toxiproxy passes a connection's data through a chain
+ * of toxics. We add a toxic that only buffers behind all toxics that are ever updated.
  *
- * An update holds the proxy's mutex until the toxic has passed its current chunk on. If the
- * receiver has left, the connection's writer takes no more chunks, and waits for that mutex
+ * An update holds Toxiproxy's mutex for the link until the toxic has passed its current chunk on.
+ * If the receiver has left, the connection's writer takes no more chunks, and waits for that mutex
  * (`UpdateToxic` and `write` in its link.go). A `latency` has an input queue of 1,024 chunks, even
  * when it is off, so it takes the chunk in the writer's place. The buffer itself must never be
  * updated or removed.
@@ -16,7 +15,7 @@ import { answerTo } from './toxiproxy.ts';
 const PREFIX = 'buffer-';
 
 /**
- * Appends a buffer to one direction of a proxy. Adding it releases the data that the last toxic
+ * Appends a buffer to one direction of a link. Adding it releases the data that the last toxic
  * holds, so that toxic must still be off.
  */
 export const addBuffer = async (
@@ -30,7 +29,6 @@ export const addBuffer = async (
     toxicity: 0, // the share of connections that it delays
     attributes: {},
   });
-  // `answerTo` adds a deadline, and puts this description into any error.
   await answerTo(`adding a buffer to ${proxy.name}`, added);
 };
 

@@ -1,8 +1,6 @@
 /**
- * Creates and controls links. A link is one proxy of Toxiproxy: from the contenders (the processes
- * that compete for the lock) to a server, or from one server to another. Network faults act on
- * links. They add a toxic, which is Toxiproxy's word for a disturbance such as latency, or they
- * close the link. Several faults may act on one link at once, and each removes only its own toxic.
+ * Creates and controls links, each of which is what Toxiproxy calls a proxy. Several faults may act
+ * on one link at once, and each removes only its own toxic.
  */
 import type {
   ICreateToxicBody,
@@ -252,7 +250,8 @@ export class Link {
   }
 
   /**
-   * Reads the proxy's state from the API, because the client package's `Proxy` omits the toxics.
+   * Reads the link's state from Toxiproxy's API, because the client package's `Proxy` omits the
+   * toxics.
    */
   async #state(): Promise<ProxyState> {
     const { data } = await answerTo(
@@ -331,7 +330,7 @@ export const openLinks = async (
   );
   signal.throwIfAborted();
   const listen = runtime.listenAddress(namespace.name);
-  // Forwards are proxies for our own admin connections. No fault acts on them, so they get no
+  // Forwards carry our own admin links through Toxiproxy. No fault acts on them, so they get no
   // `Link`.
   const bodies = [...namespace.links, ...(namespace.forwards ?? [])].map(
     ({ name, port, upstream }) => ({

@@ -1,6 +1,6 @@
 /**
  * Recognises the packet with which a MySQL server begins each connection, and reads what it offers.
- * A proxy needs that before it knows which protocol a connection speaks.
+ * The proxy needs that before it knows which protocol a connection speaks.
  */
 
 /** Each packet begins with a length of three bytes, and a sequence number. */

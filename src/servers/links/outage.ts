@@ -1,8 +1,8 @@
 /**
- * Takes a link (a proxy of Toxiproxy in front of a server) down like an unplugged cable: nothing
- * passes, connections stay open, and the data arrives when the link is up again. Toxiproxy has no
- * such fault, so we combine three of its toxics (filters on the data): `latency` holds the data,
- * `slow_close` holds the end of a connection, and `limit_data` blocks new connections.
+ * Takes a link down like an unplugged cable: nothing passes, connections stay open, and the data
+ * arrives when the link is up again. Toxiproxy has no such fault, so we combine three of its
+ * toxics: `latency` holds the data, `slow_close` holds the end of a connection, and `limit_data`
+ * blocks new connections.
  *
  * These toxics are always on the link, and faults switch them by their toxicity, the share of
  * connections that they affect. If they were added and deleted instead, Toxiproxy 2.12 could crash:
@@ -25,9 +25,9 @@ const ENDLESS_DELAY: Millis = 3_600_000;
 
 /**
  * The `limit_data` value that blocks connections that begin while the link is down. A real link
- * would not let them connect. Toxiproxy accepts them, and their requests would arrive later, even
- * if the client has left. (The proxy, our relay in front of the link, keeps such connections of the
- * programs under test waiting, so those do not get here.)
+ * would not let them connect. Toxiproxy accepts them, and their queries would arrive later, even if
+ * the client has left. (Our own proxy keeps such connections of the programs under test waiting, so
+ * those do not get here.)
  *
  * `limit_data` allows a connection `bytes` minus the bytes it has sent, in 64 bits that overflow.
  * With the lowest number, a connection that has sent data is not limited. One that has sent nothing

@@ -1,7 +1,7 @@
 /**
- * Follows the first bytes of a connection through a proxy, and tells what became of TLS. A client
- * that insists on TLS fails with an error of its own library, if it prints one at all. What it has
- * exchanged with the server shows the cause in every language.
+ * Follows the first bytes of a connection through the proxy or a forwarder, and tells what became
+ * of TLS. A client that insists on TLS fails with an error of its own library, if it prints one at
+ * all. What it has exchanged with the server shows the cause in every language.
  */
 import { capabilitiesIn, HEADER, isMysqlGreeting, SSL } from './mysql-greeting.ts';
 

@@ -1,8 +1,7 @@
 /**
- * Creates the client for the control API of Toxiproxy, the proxy with which the test injects
- * network faults. We use the package `toxiproxy-node-client`, but replace its HTTP transport. The
- * package's own uses `fetch`, which costs a process a quarter of a second, and it reports a failure
- * by its status code alone.
+ * Creates the client for the control API of Toxiproxy. We use the package `toxiproxy-node-client`,
+ * but replace its HTTP transport. The package's own uses `fetch`, which costs a process a quarter
+ * of a second, and it reports a failure by its status code alone.
  */
 import { text } from 'node:stream/consumers';
 import { Toxiproxy } from 'toxiproxy-node-client';

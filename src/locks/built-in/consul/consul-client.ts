@@ -1,6 +1,6 @@
 /**
  * A client for the parts of Consul's HTTP API that the built-in Consul lock needs: sessions, and
- * keys that a session can lock. It never throws for a failed request. The reply says whether it was
+ * keys that a session can lock. It never throws for a failed query. The reply says whether it was
  * refused, was not sent, or may have been applied.
  */
 
@@ -12,7 +12,7 @@ import { HttpClient, type HttpReply, type HttpRequest, type Refusal } from '../h
 
 /**
  * Status codes that mean "not applied": a missing session or key, or a failed condition. After any
- * other error the request may have been applied.
+ * other error the query may have been applied.
  */
 const NOT_APPLIED_STATUSES = [404, 409];
 
@@ -43,7 +43,6 @@ interface TransactionResult {
   readonly Results: readonly { readonly KV: ConsulKey }[];
 }
 
-/** An operation on a key. */
 export type Verb = 'lock' | 'unlock' | 'delete';
 
 export interface SessionOptions {
@@ -56,7 +55,7 @@ export interface SessionOptions {
 }
 
 /**
- * Requests that are safe to repeat use `sendToAny`, which tries one server after the other. The
+ * Queries that are safe to repeat use `sendToAny`, which tries one server after the other. The
  * others use `send`, which tries once.
  */
 export class ConsulClient extends HttpClient {
@@ -64,12 +63,11 @@ export class ConsulClient extends HttpClient {
     super(context, { timeout, refusalIn });
   }
 
-  /** Reads a key. The request is refused if the key does not exist. */
+  /** Reads a key. The query is refused if the key does not exist. */
   entry(key: string): Promise<HttpReply<readonly ConsulKey[]>> {
     return this.sendToAny({ method: 'GET', path: `/v1/${pathOfKey(key)}` });
   }
 
-  /** Creates a session. */
   begin(session: SessionOptions): Promise<HttpReply<{ readonly ID: string }>> {
     return this.sendToAny(put('session/create', session));
   }

@@ -1,11 +1,8 @@
 /**
- * The built-in lock on Consul, and broken variants that test whether the scenarios catch common
- * mistakes. Each attempt creates a session, and locks the key with it. That happens in a
- * transaction, because its reply has the key's ModifyIndex, which is the fencing token. The
- * session's ID is the token for the release, and renewing the session extends the lease.
- *
- * A reply's `failure` is undefined on success, and `refused` if Consul certainly did not apply the
- * request. `answerOf` turns a reply into an entry for the run's event log.
+ * The built-in lock on Consul, and its broken variants. Each attempt creates a session, and locks
+ * the key with it. That happens in a transaction, because its reply has the key's ModifyIndex,
+ * which is the fencing token. The session's ID is the token for the release, and renewing the
+ * session extends the lease.
  *
  * https://developer.hashicorp.com/consul/docs/automate/session
  */
@@ -72,7 +69,7 @@ class ConsulLock {
     };
   }
 
-  /** Until when the session is certainly valid after this request. */
+  /** Until when the session is certainly valid after this query. */
   #until({ sentAt }: { readonly sentAt: Nanos }): Nanos {
     return sentAt + millisToNanos(this.#ttl);
   }
@@ -153,10 +150,6 @@ class ConsulLock {
   }
 }
 
-/**
- * The outcome of a release or an extension. In the recorded answer, `1` means that it took effect,
- * and `0` that it did not.
- */
 const outcomeOf = (
   reply: HttpReply<unknown>,
   refusal: string,
@@ -170,7 +163,6 @@ const outcomeOf = (
     };
   }
   const answers = [answerOf(reply, '0')];
-  // `uncertain`: a server that was tried earlier did not answer, and may have applied the request.
   if (reply.failure === 'refused' && !reply.uncertain) {
     return { outcome: 'refused', reason: refusal, answers };
   }

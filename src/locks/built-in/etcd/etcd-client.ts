@@ -1,7 +1,6 @@
 /**
  * A client for etcd's JSON API, which the built-in etcd locks share. The `ask` methods send a POST
- * to `/v3/PATH`. They never throw for a failed request: the reply says whether it was refused, was
- * not sent, or may have been applied.
+ * to `/v3/PATH`.
  */
 
 import { sendRequest } from '../../../model/http.ts';
@@ -16,7 +15,7 @@ import {
 } from '../http-client.ts';
 
 /**
- * The gRPC codes that mean "not applied": an invalid request, an unknown lease, or a lease that
+ * The gRPC codes that mean "not applied": an invalid query, an unknown lease, or a lease that
  * exists already.
  */
 const NOT_APPLIED_CODES = [3, 5, 9];
@@ -41,19 +40,17 @@ export class EtcdClient extends HttpClient {
     super(context, { ...options, refusalIn });
   }
 
-  /** Sends the request once, to the current member of the cluster. */
+  /** Sends the query once, to the current member of the cluster. */
   ask<T>(path: string, body: object): Promise<HttpReply<T>> {
     return this.send(post(path, body));
   }
 
-  /** For a request that waits on the server, for up to `limit`. */
+  /** For a query that waits on the server, for up to `limit`. */
   askPatiently<T>(path: string, body: object, limit: Millis): Promise<HttpReply<T>> {
     return this.sendPatiently(post(path, body), limit);
   }
 
-  /**
-   * Tries the other members if one does not answer. Only for requests that may be applied twice.
-   */
+  /** Tries the other members if one does not answer. Only for queries that may be applied twice. */
   askAny<T>(path: string, body: object): Promise<HttpReply<T>> {
     return this.sendToAny(post(path, body));
   }

@@ -2,10 +2,6 @@
  * Creates, renews and ends leases for the built-in etcd locks. A lock's key is attached to a lease,
  * and etcd deletes the key when the lease ends. So renewing the lease extends the lock, and
  * revoking it releases the lock.
- *
- * A reply's `failure` is undefined on success, and `refused` if etcd rejected the request, as it
- * does for an unknown lease. `answerOf` turns a reply into an entry for the run's event log, in
- * which `1` means that the request took effect, and `0` that it did not.
  */
 
 import type { ReleaseOrExtension } from '../../../model/lock.ts';
@@ -23,8 +19,7 @@ export class EtcdLeases {
   }
 
   /**
-   * Creates a lease. etcd chooses the id if none is given. The time counts from before this
-   * request.
+   * Creates a lease. etcd chooses the id if none is given. The time counts from before this query.
    */
   grant(id?: string): Promise<HttpReply<{ readonly ID: string }>> {
     return this.#client.askAny('lease/grant', {
@@ -70,7 +65,6 @@ export class EtcdLeases {
     const reply = await this.#client.askAny('lease/revoke', { ID: lease });
     if (reply.failure === undefined) return { outcome: 'done', answers: [answerOf(reply, '1')] };
     const answers = [answerOf(reply, '0')];
-    // `uncertain`: a member that was tried earlier did not answer, and may have revoked the lease.
     if (reply.failure === 'refused' && !reply.uncertain) {
       return { outcome: 'refused', reason: 'no longer held', answers };
     }

@@ -1,6 +1,5 @@
 /**
- * The built-in queue lock on etcd, and broken variants that test whether the scenarios catch common
- * mistakes. Each contender (a process that competes for the lock) creates its own key
+ * The built-in queue lock on etcd, and its broken variants. Each contender creates its own key
  * `KEY/LEASE_ID`, and the oldest key has the lock. A waiter watches the key just before its own,
  * and looks again when that is deleted. The recipe is that of etcd's Go client:
  *
@@ -56,13 +55,7 @@ interface EtcdLockMistakes {
 /** The time between two renewals of the lease while waiting. */
 const renewEvery = (ttl: Millis): Millis => ttl / 3;
 
-/**
- * The ID of a contender's lease is also its token for the release.
- *
- * A reply's `failure` is undefined on success. `answerOf` turns a reply into an entry for the run's
- * event log. A failed attempt is `refused` if it certainly left no key behind, and `unknown`
- * otherwise.
- */
+/** The ID of a contender's lease is also its token for the release. */
 class Queue {
   readonly #client: EtcdClient;
   readonly #leases: EtcdLeases;
@@ -80,7 +73,6 @@ class Queue {
     this.#mistakes = mistakes;
   }
 
-  /** Enters the queue, and waits for the lock. */
   async acquire(key: string, signal: AbortSignal): Promise<Granted | Refused | Unanswered> {
     const { sharedLease } = this.#mistakes;
     const now = this.#context.clock.now();

@@ -2,10 +2,6 @@
  * The built-in lock that uses etcd's own lock service (`/v3/lock/lock`). The server manages the
  * queue of waiters, and answers when the lock is granted. Each attempt creates a lease, whose ID is
  * the token: renewing the lease extends the lock, and revoking it releases the lock.
- *
- * A reply's `failure` is undefined on success. `answerOf` turns a reply into an entry for the run's
- * event log. A failed attempt is `refused` if it certainly left no key behind, and `unknown`
- * otherwise.
  */
 
 import { toBase64 } from '../../../model/base64.ts';
@@ -28,7 +24,7 @@ const connect = async (context: LockContext): Promise<Lock> => {
         };
       }
       const token = lease.value.ID;
-      // After `maxWait` the connection is closed, which takes the request out of the queue.
+      // After `maxWait` the connection is closed, which takes the query out of the queue.
       const reply = await client.askPatiently(
         'lock/lock',
         { name: toBase64(key), lease: token },

@@ -2,10 +2,6 @@
  * The simplest built-in lock on etcd: a key with a lease, which a transaction creates if it does
  * not exist. The key's create revision is the fencing token. The lease's ID is the token for the
  * other operations: renewing the lease extends the lock, and revoking it releases the lock.
- *
- * A reply's `failure` is undefined on success. `answerOf` turns a reply into an entry for the run's
- * event log. A failed attempt is `refused` if it certainly left no key behind, and `unknown`
- * otherwise.
  */
 
 import { toBase64 } from '../../../model/base64.ts';
@@ -24,8 +20,8 @@ import { EtcdClient } from './etcd-client.ts';
 import { EtcdLeases } from './etcd-lease.ts';
 
 /**
- * The default timeout is longer than an election. It is needed because a request that is pending
- * when the leader dies gets no answer for seven seconds.
+ * The default timeout is longer than an election. It is needed because a query that is pending when
+ * the leader dies gets no answer for seven seconds.
  */
 export const ETCD_OPTIONS = {
   timeout: numberOption(

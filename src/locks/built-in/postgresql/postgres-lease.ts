@@ -32,13 +32,7 @@ const RELEASE =
 const RENEW = `update redlock_chaos.lease set until = ${UNTIL}
 where name = $1 and owner = $2 and until > clock_timestamp() returning 1`;
 
-/**
- * `ttl` is null for the variant without a lease.
- *
- * A reply has no `rows` if its query failed or timed out, and `unanswered` makes the outcome of
- * that. `node.said` makes an entry for the run's event log. `changed` reports success if a
- * statement returned a row.
- */
+/** `ttl` is null for the variant without a lease. */
 const connectWith = async (context: LockContext, ttl: Millis | null): Promise<Lock> => {
   const { clock } = context;
   const node = await PostgresNode.connect(context);

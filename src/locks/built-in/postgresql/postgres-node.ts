@@ -67,7 +67,6 @@ export class PostgresNode implements AsyncDisposable {
     );
     if (!first) throw new UsageError('this lock needs a PostgreSQL');
     const node = new PostgresNode(context, [first, ...others]);
-    // `until` calls this again and again while it resolves to undefined.
     const connected = (): Promise<true | undefined> =>
       node.#ensureConnected().then(
         () => true,
@@ -126,10 +125,7 @@ export class PostgresNode implements AsyncDisposable {
     this.#current.client.drop();
   }
 
-  /**
-   * An answer of the current server, for the run's event log. `said` is `granted` or `refused` for
-   * an acquire. For a release or an extension it is `1` if that took effect, and `0` if not.
-   */
+  /** An answer of the current server, as the history records it. */
   said(said: NodeAnswer['said']): NodeAnswer {
     return { node: this.#current.name, said, at: this.#context.clock.now() };
   }

@@ -38,10 +38,6 @@ const WRITE =
 /**
  * `begin` is empty for the broken variant. It runs in autocommit mode, where each statement is its
  * own transaction.
- *
- * A reply has no `rows` if its query failed or timed out, and `unanswered` makes the outcome of
- * that. `node.said` makes an entry for the run's event log, in which `1` means that the operation
- * took effect, and `0` that it did not.
  */
 const connectWith =
   (begin: 'begin;' | '') =>

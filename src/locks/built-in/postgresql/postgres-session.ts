@@ -24,13 +24,6 @@ from pg_stat_activity where pid = pg_backend_pid()`;
 const IS_STILL_HELD = `select 1 from pg_locks where pid = pg_backend_pid() and ${IS_HELD}`;
 const RELEASE = `select 1 where pg_advisory_unlock(${ADVISORY_NUMBER})`;
 
-/**
- * `detectsReconnect`: whether it notices that the connection has been replaced.
- *
- * A reply has no `rows` if its query failed or timed out, and `unanswered` makes the outcome of
- * that. `node.said` makes an entry for the run's event log, in which `0` means no effect. `changed`
- * reports success if a statement returned a row.
- */
 const connectWith = async (
   context: LockContext,
   { detectsReconnect }: { readonly detectsReconnect: boolean },

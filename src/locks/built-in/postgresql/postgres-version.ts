@@ -24,12 +24,7 @@ const CHANGE =
   'update redlock_chaos.resource set value = $2, replaced = value, version = version + 1 where name = $1';
 const RETURNING = 'returning replaced as value';
 
-/**
- * `compares`: whether a write checks the version.
- *
- * A reply has no `rows` if its query failed or timed out, and `unanswered` makes the outcome of
- * that. `node.said` makes an entry for the run's event log.
- */
+/** `compares` says whether a write checks the version. */
 const connectWith =
   ({ compares }: { readonly compares: boolean }) =>
   async (context: LockContext): Promise<Lock> => {

@@ -1,7 +1,6 @@
 /**
- * Deliberately broken Redlocks, which test whether the scenarios catch their mistakes. Each changes
- * one rule of the published algorithm (see redlock-algorithm.ts). All of these mistakes were found
- * in libraries or in hand-written code.
+ * The broken Redlocks. Each changes one rule of the published algorithm (see redlock-algorithm.ts).
+ * All of these mistakes were found in libraries or in hand-written code.
  */
 
 import type { LockDefinition } from '../../../model/lock.ts';

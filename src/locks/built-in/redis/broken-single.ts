@@ -1,6 +1,6 @@
 /**
- * Deliberately broken locks on one Redis, which test whether the scenarios catch their mistakes.
- * Each is the sound `single` lock (SET NX PX, and compare-and-delete) with one change.
+ * The broken locks on one Redis. Each is the sound `single` lock (SET NX PX, and
+ * compare-and-delete) with one change.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -19,7 +19,6 @@ import { failedOutcome, onePrimaryLock } from './one-primary.ts';
 import type { RedisNode } from './redis-node.ts';
 import { connectSingle, single } from './single.ts';
 
-/** Defines a variant of `single` from its name, its mistake in words, and its own `connect`. */
 const defineVariant = withMistake(single, 'A lock on one Redis');
 
 /** Defines a lock in which `differences` replaces some operations of the sound one. */
@@ -45,7 +44,6 @@ const plainDel = withOperations(
   (node) => ({
     async release(key): Promise<ReleaseOrExtension> {
       const answer = await node.delete(key);
-      // `said` is Redis' reply: `1` if a key was deleted.
       return answer.said === '1' ? { outcome: 'done', answers: [answer] } : failedOutcome(answer);
     },
   }),

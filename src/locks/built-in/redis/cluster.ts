@@ -43,7 +43,7 @@ export const connectCluster = (
     },
   );
   // The name of the current master, for the record of which server answered. `natMap` translates
-  // the addresses that the cluster announces to those of the test's proxies.
+  // the addresses that the cluster announces to those of the proxy.
   const currentServerName = (): string => {
     // After a redirection, ioredis stores the announced address instead of the translated one.
     const [master = ''] = cluster.slots[SLOT] ?? [];

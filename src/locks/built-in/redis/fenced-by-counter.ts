@@ -1,7 +1,7 @@
 /**
- * Variants of the built-in Redis locks that hand out fencing tokens: growing numbers with which a
- * resource can refuse a late holder. The tokens come from a counter on the same Redis, which is
- * incremented in the script that sets the key. If Redis loses the counter, tokens repeat.
+ * Variants of the built-in Redis locks that hand out fencing tokens. The tokens come from a counter
+ * on the same Redis, which is incremented in the script that sets the key. If Redis loses the
+ * counter, tokens repeat.
  */
 
 import type { LockContext, LockDefinition } from '../../../model/lock.ts';
@@ -24,7 +24,6 @@ const fencedByCounter = (
   connect(context) {
     const node = connect(context);
     return onePrimaryLock(node, context, {
-      // Replaces the plain SET NX PX of an acquire.
       ask: (key, token) => node.setAndCount(key, token, context.ttl, counterOf(key)),
     });
   },

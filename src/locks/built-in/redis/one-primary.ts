@@ -2,10 +2,6 @@
  * The classic lock on one Redis primary. It is taken with `SET key token NX PX ttl`, and released
  * or extended by a script that first compares the token. The built-in locks `single`, `sentinel`
  * and `cluster` share this code, and differ in how they find the primary.
- *
- * An answer's `said` is `granted` or `refused` for an acquire, and `1` or `0` for a release or an
- * extension. Any command can also be `refused` with an error reply, be `unsent`, or end in a
- * `timeout` or `error`, after which it may have been applied.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -42,7 +38,7 @@ export const failedOutcome = (answer: NodeAnswer): ReleaseOrExtension => {
 const outcomeOf = (answer: NodeAnswer): ReleaseOrExtension =>
   answer.said === '1' ? { outcome: 'done', answers: [answer] } : failedOutcome(answer);
 
-/** Requests the key, and for some locks a fencing token in the same step. */
+/** Asks for the key, and for some locks a fencing token in the same step. */
 export type AcquireRequest = (
   key: string,
   token: string,

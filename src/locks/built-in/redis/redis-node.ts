@@ -2,9 +2,7 @@
  * The connection of a built-in lock to one Redis, with the commands that these locks need. It never
  * queues or resends a command, and each has a time limit.
  *
- * Most methods do not throw, but return a `NodeAnswer` for the history of the run. Its `said` is
- * `granted` or `refused` for an acquire, and `1` or `0` for a release or an extension. It is
- * `unsent` if the command never left, and `timeout` or `error` if it may have been applied.
+ * Most methods do not throw, but return a `NodeAnswer` for the history.
  */
 
 import { Cluster, type Redis, type RedisOptions } from 'ioredis';
@@ -57,7 +55,7 @@ const RELEASE = `if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call
 /** Compare-and-expire: extends the key only if it belongs to the owner. */
 const EXTEND = `if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('pexpire', KEYS[1], ARGV[2]) else return 0 end`;
 
-/** The same, but it sets the key again if it is missing. */
+/** Extends the key if it belongs to the owner, and sets it again if it is missing. */
 const EXTEND_OR_SET = `local owner = redis.call('get', KEYS[1])
 if owner == ARGV[1] then return redis.call('pexpire', KEYS[1], ARGV[2]) end
 if owner then return 0 end
@@ -67,7 +65,6 @@ return 1`;
 /** SET NX PX, and a fencing token: the next number of a counter that is never deleted. */
 const SET_AND_COUNT = `if redis.call('set', KEYS[1], ARGV[1], 'PX', ARGV[2], 'NX') then return redis.call('incr', KEYS[2]) end return 0`;
 
-/** SET NX PX as a script. */
 const SET = `return redis.call('set', KEYS[1], ARGV[1], 'PX', ARGV[2], 'NX') and 1 or 0`;
 
 export class RedisNode {
@@ -76,7 +73,7 @@ export class RedisNode {
   readonly #timeout: Millis;
   readonly #currentServerName: () => string;
 
-  /** `currentServerName`: the server of the connection, which changes under Sentinel. */
+  /** `currentServerName` is a function, because the server changes under Sentinel. */
   constructor(
     redis: Redis | Cluster,
     options: {
@@ -89,7 +86,7 @@ export class RedisNode {
     this.#clock = options.clock;
     this.#timeout = options.timeout;
     this.#currentServerName = options.currentServerName;
-    redis.on('error', () => {}); // each request reports its own failure
+    redis.on('error', () => {}); // each query reports its own failure
     if (redis instanceof Cluster) redis.on('+node', dropSilentConnections);
     else dropSilentConnections(redis);
   }
@@ -100,7 +97,6 @@ export class RedisNode {
     await within(CONNECT_LIMIT, `connecting to ${this.#currentServerName()}`, ready);
   }
 
-  /** Whether it answers within `limit`. */
   async reachable(limit: Millis): Promise<boolean> {
     const answered = async (): Promise<unknown> => {
       if (this.#redis.status !== 'ready') {
@@ -114,14 +110,13 @@ export class RedisNode {
     );
   }
 
-  /** SET key token NX PX ttl. */
   async set(key: string, token: string, ttl: Millis): Promise<NodeAnswer> {
     return this.#ask(async () =>
       (await this.#redis.set(key, token, 'PX', ttl, 'NX')) === 'OK' ? 'granted' : 'refused',
     );
   }
 
-  /** The same, with a fencing token if it was granted. */
+  /** Sets the key as `set` does, and returns a fencing token if the lock was granted. */
   async setAndCount(
     key: string,
     token: string,
@@ -163,7 +158,6 @@ export class RedisNode {
     return this.#ask(async () => booleanAnswer(await this.#redis.eval(RELEASE, 1, key, token)));
   }
 
-  /** SETNX: a key without a time to live. */
   async setForever(key: string, token: string): Promise<NodeAnswer> {
     return this.#ask(async () =>
       (await this.#redis.setnx(key, token)) === 1 ? 'granted' : 'refused',

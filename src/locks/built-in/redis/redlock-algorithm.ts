@@ -1,10 +1,8 @@
 /**
- * Implements Redlock: a lock is held if a majority of independent Redis servers (nodes) have set
- * its key, and some of the lease is left afterwards. `RedlockRules` has a setting for each point in
- * which known implementations differ. So the same code gives the published algorithm and the
- * deliberately broken variants.
- *
- * In the nodes' answers to a release or an extension, `1` means that it took effect.
+ * Implements Redlock: a lock is held if a majority of independent Redis servers have set its key,
+ * and some of the lease is left afterwards. `RedlockRules` has a setting for each point in which
+ * known implementations differ. So the same code gives the published algorithm and the deliberately
+ * broken variants.
  *
  * https://redis.io/docs/latest/develop/use/patterns/distributed-locks/#the-redlock-algorithm
  */
@@ -115,7 +113,6 @@ const connectNodes = async (
   return found;
 };
 
-/** How many nodes gave this answer. */
 const count = (answers: readonly NodeAnswer[], said: NodeAnswer['said']): number =>
   answers.filter((answer) => answer.said === said).length;
 
@@ -181,8 +178,8 @@ class Redlock implements Lock {
   }
 
   /**
-   * Starts to measure the lease, and must be called before the first request. `left` returns the
-   * time that remains, and `claim` is the end of the lease that the lock reports, if any.
+   * Starts to measure the lease, and must be called before the first query. `left` returns the time
+   * that remains, and `claim` is the end of the lease that the lock reports, if any.
    */
   #startLease(): {
     readonly start: Nanos;
@@ -252,7 +249,7 @@ const failedAnswer = (
     : { outcome: 'refused', reason, answers };
 };
 
-/** Defines a Redlock. `differences`: rules other than the published ones. */
+/** `differences` has the rules that differ from the published algorithm. */
 export const defineRedlock = (
   about: Pick<LockDefinition, 'name' | 'sentence' | 'broken'>,
   differences: Partial<RedlockRules> = {},

@@ -1,6 +1,6 @@
 /**
  * Defines the two sound Redlocks among the built-in locks: the algorithm as it is published, and a
- * variant whose extension sets missing keys again. redlock-algorithm.ts has the implementation.
+ * variant whose extension sets missing keys again.
  */
 
 import { defineRedlock } from './redlock-algorithm.ts';

@@ -59,9 +59,9 @@ export const connectSentinel = (context: LockContext): RedisNode => {
     ...LOCK_CONNECTION,
     sentinels: [...sentinels],
     name: group,
-    // Translates the addresses that the sentinels report to those of the test's proxies.
+    // Translates the addresses that the sentinels report to those of the proxy.
     natMap: { ...natMap },
-    // Sentinels announce each other's direct addresses, which would bypass the test's proxies.
+    // Sentinels announce each other's direct addresses, which would bypass the links.
     updateSentinels: false,
     sentinelRetryStrategy: () => 50,
     sentinelCommandTimeout: SENTINEL_LIMIT,

@@ -1,8 +1,7 @@
 /**
- * A deliberately broken lock on ZooKeeper, which tests whether the scenarios catch its mistake. The
- * lock is one ephemeral node with a fixed name. A release without an answer is repeated over a new
- * connection, and by then the node may be another holder's. The sound lock in zookeeper.ts avoids
- * this, because each holder's node has a unique name.
+ * A broken lock on ZooKeeper. The lock is one ephemeral node with a fixed name. A release without
+ * an answer is repeated over a new connection, and by then the node may be another holder's. The
+ * sound lock in zookeeper.ts avoids this, because each holder's node has a unique name.
  */
 
 import { pause } from '../../../model/deadline.ts';
@@ -33,10 +32,6 @@ import { UnsentError, ZookeeperSession } from './zookeeper-session.ts';
 const EPHEMERAL = 1;
 const RETRY_DELAY: Millis = 50;
 
-/**
- * `queuePathOf` gives the path of a key's node. `session.said` makes an entry for the run's event
- * log, in which `1` means that a release took effect, and `0` that it did not.
- */
 class NodeLock implements Lock {
   readonly #session: ZookeeperSession;
   readonly #stop = new AbortController();
@@ -48,7 +43,7 @@ class NodeLock implements Lock {
   async acquire(key: string): Promise<Granted | Refused | Unanswered> {
     const session = this.#session;
     try {
-      // The fields of the request are the path, empty data, the permissions and the flags.
+      // The fields of the query are the path, empty data, the permissions and the flags.
       await session.ask('create', text(queuePathOf(key)), int(0), ...EVERYBODY, int(EPHEMERAL));
     } catch (error) {
       const reason = messageOf(error);
@@ -64,7 +59,6 @@ class NodeLock implements Lock {
       }
       return { outcome: 'unknown', reason, answers: [session.said('error', reason)] };
     }
-    // The session was valid at `confirmedAt`, and is certain to last until `until`.
     const { confirmedAt, until, alive, id } = session;
     // `alive` aborts when the session may have expired, which tells the holder to stop its work.
     // The holder is this process and no separate program, so it never leaves unnoticed.

@@ -20,17 +20,17 @@ import {
 
 const CONNECT_LIMIT: Millis = 10_000;
 const RETRY_DELAY: Millis = 20;
-/** How many keep-alive requests are sent within one session timeout. */
+/** How many keep-alive queries are sent within one session timeout. */
 const PINGS_PER_TIMEOUT = 6;
 /**
- * Requests that the leader must answer, so they prove that the session is valid. A server without a
+ * Queries that the leader must answer, so they prove that the session is valid. A server without a
  * leader answers others, even pings, for seconds.
  */
 const LEADER_REQUESTS: readonly ZookeeperRequest[0][] = ['create', 'delete', 'sync'];
 /** After this part of the session timeout without an answer, another server is tried. */
 const SILENCE_SHARE = 1 / 3;
 
-/** The request was not sent, since there is no connection. */
+/** The query was not sent, since there is no connection. */
 export class UnsentError extends Error {}
 
 /** The name of the operation, followed by its encoded fields. */
@@ -54,7 +54,7 @@ export class ZookeeperSession implements AsyncDisposable {
   #expiryTimer: NodeJS.Timeout | undefined;
   readonly #maintenance: Promise<void>;
 
-  /** When the last request was sent that the leader has answered. */
+  /** When the last query was sent that the leader has answered. */
   confirmedAt: Nanos = 0;
 
   private constructor(context: LockContext, limit: Millis) {
@@ -65,7 +65,7 @@ export class ZookeeperSession implements AsyncDisposable {
 
   /**
    * Resolves when there is a session. Its timeout is `context.ttl`, and `limit` is the time limit
-   * for each request.
+   * for each query.
    * @throws UsageError or TooLateError
    */
   static async begin(context: LockContext, limit: Millis): Promise<ZookeeperSession> {
@@ -82,7 +82,7 @@ export class ZookeeperSession implements AsyncDisposable {
 
   /**
    * Until when the session is certainly valid. A server reports active sessions to the leader with
-   * a delay, and may die before it does. So we subtract the time between two keep-alive requests.
+   * a delay, and may die before it does. So we subtract the time between two keep-alive queries.
    */
   get until(): Nanos {
     const { timeout = 0 } = this.#session ?? {};
@@ -149,7 +149,7 @@ export class ZookeeperSession implements AsyncDisposable {
     }
   }
 
-  /** Sends requests until the connection ends, or is silent. */
+  /** Sends queries until the connection ends, or is silent. */
   async #keepAlive(connection: ZookeeperConnection): Promise<void> {
     const { timeout } = connection.session;
     const closed = AbortSignal.any([this.#stop.signal, connection.ended]);
@@ -193,7 +193,7 @@ export class ZookeeperSession implements AsyncDisposable {
   }
 
   /**
-   * Sends a request, after waiting for a connection if necessary.
+   * Sends a query, after waiting for a connection if necessary.
    * @throws UnsentError or ZookeeperRefusal if it was not applied. After any other error it may
    *   have been.
    */

@@ -1,8 +1,8 @@
 /**
- * The built-in lock on ZooKeeper, and broken variants that test whether the scenarios catch common
- * mistakes. Each contender (a process that competes for the lock) creates an ephemeral sequential
- * node under the lock's path, and the lowest number has the lock. A waiter watches the node just
- * before its own. The fencing token is the node's czxid, the id of the transaction that created it.
+ * The built-in lock on ZooKeeper, and its broken variants. Each contender creates an ephemeral
+ * sequential node under the lock's path, and the lowest number has the lock. A waiter watches the
+ * node just before its own. The fencing token is the node's czxid, the id of the transaction that
+ * created it.
  *
  * https://zookeeper.apache.org/doc/current/recipes.html#sc_recipes_Locks
  */
@@ -64,7 +64,6 @@ interface SequentialNode {
   readonly fencing: string;
 }
 
-// `int`, `text` and `flag` encode the fields of a request in ZooKeeper's wire format.
 
 /**
  * The permissions of a new node: a list of one entry, which gives all five rights (31) to all
@@ -82,11 +81,7 @@ const RETRY_DELAY: Millis = 50;
 export const isRefusedWith = (error: unknown, code: number): boolean =>
   error instanceof ZookeeperRefusal && error.code === code;
 
-/**
- * The name of a contender's node is also its token for the release. `session.said` makes an entry
- * for the run's event log, in which `1` means that a release or an extension took effect, and `0`
- * that it did not.
- */
+/** The name of a contender's node is also its token for the release. */
 class WaitQueue {
   readonly #session: ZookeeperSession;
   readonly #context: LockContext;
@@ -152,7 +147,6 @@ class WaitQueue {
       : randomUUID();
   }
 
-  /** Enters the queue, and waits for the lock. */
   async acquire(key: string, signal: AbortSignal): Promise<Granted | Refused | Unanswered> {
     const folder = queuePathOf(key);
     const name = `${this.#uniquePrefix()}-`;
@@ -211,7 +205,7 @@ class WaitQueue {
       outcome: 'granted',
       token: own,
       fencing,
-      // The lease counts from the last confirmed request, not from the start of the acquire.
+      // The lease counts from the last confirmed query, not from the start of the acquire.
       start: confirmedAt,
       until,
       latestEnd: until,
@@ -222,7 +216,7 @@ class WaitQueue {
 
   /**
    * Removes a node that may exist, since it would block the queue as long as the session lives.
-   * Tries until the result is known. When `sync` is answered, earlier requests over other
+   * Tries until the result is known. When `sync` is answered, earlier queries over other
    * connections have been handled.
    */
   async #removeEntry(folder: string, name: string): Promise<void> {

@@ -1,15 +1,15 @@
 /**
- * Interprets an HTTP request to Consul for the proxy, the relay that records clients' requests. It
- * yields a text for the run's history, the keys that the request names, and what it may do to their
- * locks. For example, `PUT /v1/kv/orders?acquire=<session>` may acquire `orders`.
+ * Interprets an HTTP request to Consul for the proxy. It yields a text for the run's history, the
+ * keys that the request names, and what it may do to their locks. For example,
+ * `PUT /v1/kv/orders?acquire=<session>` may acquire `orders`.
  *
- * Only the query parameters that locks use are read, since another one may be an access token.
+ * Only the URL parameters that locks use are read, since another one may be an access token.
  */
 import type { Millis } from '../../../model/time.ts';
 import { type HttpMessage, jsonIn } from '../../links/proxy/http-messages.ts';
 import { millisOf } from './duration.ts';
 
-/** What a request may do to the holder of a key. */
+/** What a query may do to the holder of a key. */
 export type ConsulWrite =
   | { readonly kind: 'acquire' | 'release'; readonly key: string; readonly session: string }
   | { readonly kind: 'delete'; readonly key: string; readonly isPrefix: boolean }
@@ -19,7 +19,7 @@ export interface ConsulCall {
   /** The method and the endpoint, such as `PUT kv`. */
   readonly name: string;
   readonly text: string;
-  /** What all repetitions have in common, whatever their key and session: `PUT kv acquire`. */
+  /** For example, `PUT kv acquire`. */
   readonly shape: string;
   readonly keys: readonly string[];
   readonly writes: readonly ConsulWrite[];
@@ -27,7 +27,7 @@ export interface ConsulCall {
   readonly blocks?: boolean;
   /** The session that it renews, destroys or asks about. */
   readonly session?: string;
-  /** The time to live of the session that it creates. Infinite if the request sets none. */
+  /** The time to live of the session that it creates. Infinite if the query sets none. */
   readonly ttl?: Millis;
 }
 

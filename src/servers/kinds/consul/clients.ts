@@ -1,7 +1,7 @@
 /**
  * Builds the Consul address that the user's program gets (`CONSUL_HTTP_ADDR`). With several
- * servers, it is that of a small local relay, which connects each client to a server that answers,
- * as a local Consul agent would. The relay prefers followers: a session depends on the server where
+ * servers, it is that of a forwarder, which connects each client to a server that answers, as a
+ * local Consul agent would. The forwarder prefers followers: a session depends on the server where
  * it was created, and a real agent would survive the death of the leader.
  */
 import { connect } from 'node:net';
@@ -20,10 +20,9 @@ const hostAndPort = ({ host, port }: Address): string => `${host}:${port}`;
 export const consulClients: ClientSupport = {
   defaultAddress: 'localhost:8500',
   variable: 'CONSUL_HTTP_ADDR',
-  leaseStep: 1, // a lease may be any whole number of milliseconds
-  sessions: true, // a lock lasts as long as its owner's session
+  leaseStep: 1,
+  sessions: true,
   answerLimit: ANSWER_LIMIT,
-  // `open` registers a resource, so that it is closed when the client is done.
   async addresses({ nodes }, open) {
     const [first, ...others] = nodes.map(({ address }) => address);
     if (!first) throw new UsageError('there is no Consul for this lock');
@@ -52,7 +51,7 @@ export const consulClients: ClientSupport = {
     return {
       nodes: nodes.map((node) => `http://${hostAndPort(node.address)}`),
       url,
-      sentinels: [], // only Redis has them
+      sentinels: [],
       variables: { CONSUL_HTTP_ADDR: hostAndPort(address) },
     };
   },

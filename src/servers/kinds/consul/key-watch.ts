@@ -1,11 +1,10 @@
 /**
- * Records in the run's history which session holds each of the lock's keys on Consul, and which
- * client request caused each change.
+ * The watch on Consul. It records which session holds each of the lock's keys.
  *
- * It runs a blocking query on every server, and compares successive results. Such a query returns
- * states, not events, so it may skip a lock that was taken and released in between. `ConsulWrites`
- * knows the clients' requests, and tells when that may have happened. The watch then records that
- * it went off and on again, so that nothing is concluded from the gap.
+ * It keeps a blocking read open on every server, and compares successive readings. Such a read
+ * returns states, not events, so it may skip a lock that was taken and released in between.
+ * `ConsulWrites` knows the clients' queries, and tells when that may have happened. The watch then
+ * records that it went off and on again, so that nothing is concluded from the gap.
  */
 import { text } from 'node:stream/consumers';
 import { abortedAfter } from '../../../model/deadline.ts';
@@ -48,7 +47,6 @@ const isSameHold = (holder: Holder, entry: KeyValue | undefined): boolean =>
   holder.LockIndex >= entry.LockIndex;
 
 export class ConsulWatch implements KeyWatch {
-  /** Resolves when the first attempt to query each server has succeeded or failed. */
   readonly attached: Promise<void>;
   readonly #context: KindContext;
   readonly #writes: ConsulWrites;
@@ -69,7 +67,6 @@ export class ConsulWatch implements KeyWatch {
     this.#urls = context.servers.flatMap(({ admin }) =>
       admin ? [`http://${admin.host}:${admin.port}/v1/${path}?recurse`] : [],
     );
-    // `keepAttached` calls `#watch` again whenever it ends, as it does when a server is killed.
     const attempts = this.#urls.map((url) =>
       keepAttached(this.#closed.signal, (onAttached) => this.#watch(url, onAttached)),
     );
@@ -121,7 +118,7 @@ export class ConsulWatch implements KeyWatch {
   #onSnapshot({ index, entries }: Snapshot): void {
     if (index <= (this.#index ?? 0)) return; // another server has reported this state already
     const byKey = new Map(entries.map((entry) => [entry.Key, entry]));
-    // Turning the watch off marks the gap. This snapshot then turns it on again, as a first one.
+    // Turning the watch off marks the gap. This reading then turns it on again, as a first one.
     if (this.#writes.mayHaveMissed(this.#isWatched, (key) => byKey.get(key)?.Session)) {
       this.#turnOff();
     }
@@ -137,7 +134,7 @@ export class ConsulWatch implements KeyWatch {
       if (Session === undefined || this.#holders.has(entry.Key)) continue;
       const holder = { ...entry, Session, since: 0 };
       this.#holders.set(entry.Key, holder);
-      // Nobody knows which request acquired a key that was held before the watch began.
+      // Nobody knows which query acquired a key that was held before the watch began.
       if (isFirst) this.#write(holder, 'created', {});
       else this.#report(holder, 'acquired');
     }
@@ -150,16 +147,12 @@ export class ConsulWatch implements KeyWatch {
     this.#index = undefined;
   }
 
-  /**
-   * Records that a holder has got or lost its key. `attribution` first looks for the request that
-   * caused this (the author), and may wait briefly for replies before it calls back.
-   */
   #report(holder: Holder, event: 'acquired' | 'lost'): void {
     const isRemoval = event === 'lost';
     const { Key: key, Session: session } = holder;
     const change = {
-      subject: `${isRemoval} ${key}`, // one request causes each subject only once
-      after: reportedUpTo(), // requests that were answered before this time are ruled out
+      subject: `${isRemoval} ${key}`,
+      after: reportedUpTo(),
       key,
       session,
       isRemoval,
@@ -170,9 +163,8 @@ export class ConsulWatch implements KeyWatch {
       mayBeExpiry: (at: Millis) => isRemoval && this.#writes.mayHaveExpired(session, at),
     };
     this.#writes.attribution.report(change, ({ author, suspects, isUnprompted }) => {
-      // A certain author is the only suspect. `passedAt` is when its request went to the server.
+      // A certain author is the only suspect.
       if (author.request !== undefined) holder.since = suspects[0]?.request.passedAt ?? 0;
-      // Unprompted means that no request can have caused it.
       const removal = isUnprompted ? 'expired' : 'deleted';
       this.#write(holder, isRemoval ? removal : 'created', author);
     });
@@ -191,12 +183,11 @@ export class ConsulWatch implements KeyWatch {
         what,
         ...author,
         ...(what === 'created' && { value: Session }),
-        ephemeral: true, // it ends with its session
+        ephemeral: true,
       });
     }
   }
 
-  /** Resolves when all changes so far are in the history. */
   async caughtUp(): Promise<void> {
     const snapshot = await Promise.any(this.#urls.map((url) => this.#list(url)));
     if (this.#index !== undefined) this.#onSnapshot(snapshot);

@@ -1,7 +1,4 @@
-/**
- * Registers Consul as a kind of server: how its Docker image is built, which version it needs, and
- * how it is started and inspected. A run has one server (role `lone-peer`), or three (role `peer`).
- */
+/** Registers Consul as a kind of server. A run has one server (`lone-peer`), or three (`peer`). */
 import { until } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
 import { electedLeader } from '../../elected-leader.ts';
@@ -34,7 +31,6 @@ const startConsul = async ({
   const [first] = servers.values();
   return {
     version: (await first?.version()) ?? 'unknown',
-    // `succession` finds the leader, for faults that aim at it.
     ...(servers.size > 1 && { succession: electedLeader(servers) }),
   };
 };
@@ -46,10 +42,9 @@ export const consul: ServerKind = {
     name: 'consul',
     program: 'consul',
     paths: { consul: '/bin/consul', sh: '/bin/sh', rm: '/bin/rm' },
-    optional: true, // `images build` skips it if Consul is not installed
+    optional: true,
   },
   connect: (name, endpoint) => new ConsulServer(name, endpoint),
-  // A probe connects through a proxy, to check that a network fault works there.
   probe: (name, endpoint, server) =>
     new MetricsProbe(name, endpoint, CONSUL_API, server as ConsulServer),
   clients: consulClients,

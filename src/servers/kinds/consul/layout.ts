@@ -1,11 +1,4 @@
-/**
- * Describes Consul for planning and reports: the roles of its servers, and the arrangements that
- * `--on` can select, which are three servers with a leader, or a single one.
- *
- * `words` are the names in messages. `grants` says how many servers must grant a lock, and `needs`
- * how many must be up. `abilities` decide which faults apply: the test can read the servers'
- * `protocol` and erase their data (`erasure`), and a cluster replaces its leader (`succession`).
- */
+/** The layout of Consul, which runs as three servers with a leader, or as a single server. */
 import { defineLayout } from '../../../model/layout.ts';
 
 /** Consul's default, in milliseconds: how long it blocks a lock after its session has ended. */

@@ -1,8 +1,7 @@
 /**
- * Parses one client's HTTP connection to Consul for the proxy, the relay that records clients'
- * requests. It describes each request and its reply for the run's history, with details only if
- * they concern the lock. It also passes them to `ConsulWrites`, which finds the request behind each
- * change of a key.
+ * Parses one client's HTTP connection to Consul for the proxy. It describes each query and its
+ * reply for the run's history, with details only if they concern the lock. It also passes them to
+ * `ConsulWrites`, which finds the query behind each change of a key.
  */
 import type { Topic } from '../../../model/conversation.ts';
 import { type HttpMessage, HttpMessages, jsonIn } from '../../links/proxy/http-messages.ts';
@@ -12,10 +11,7 @@ import type { Reply, Request } from '../../links/proxy/protocol.ts';
 import { type ConsulCall, consulCallOf, shortId } from './calls.ts';
 import type { ConsulWrites } from './writes.ts';
 
-/**
- * Classifies a request: it keeps a session alive, concerns the lock, or is unrelated. Only a
- * request that creates a session has a `ttl`.
- */
+/** Only a query that creates a session has a `ttl`. */
 const topicOf = (call: ConsulCall, keys: LockKeys): Topic => {
   if (call.name === 'PUT session/renew') return 'heartbeat';
   const isAboutSession = call.session !== undefined || call.ttl !== undefined;
@@ -37,11 +33,9 @@ const resultOf = ({ name, ttl }: ConsulCall, body: string): string => {
 
 export const consulReader = (keys: LockKeys, writes: ConsulWrites): MessageReader => {
   const messages = { client: new HttpMessages(), server: new HttpMessages() };
-  // For each request without a reply, oldest first, the function that describes its reply.
+  // For each query without a reply, oldest first, the function that describes its reply.
   const unanswered: ((response: HttpMessage) => Reply)[] = [];
   return {
-    // `described` maps each complete message of the chunk, and drops those that give undefined. A
-    // message that `continues` is a later part of a streamed body, and is skipped.
     requestsIn: (chunk, newRequest) =>
       described(messages.client.read(chunk), (message): Request | undefined => {
         if (message.continues) return undefined;
@@ -54,8 +48,7 @@ export const consulReader = (keys: LockKeys, writes: ConsulWrites): MessageReade
           if (status !== '200') return { request: sent.id, text: status, error: true };
           return { request: sent.id, text: topic === 'lock' ? resultOf(call, body) : status };
         });
-        // Unrelated requests may have the user's data, so only their name is recorded. `shape` is
-        // what all repetitions of a request have in common, whatever their key.
+        // Unrelated queries may have the user's data, so only their name is recorded.
         if (topic === 'other') return { id: sent.id, topic, text: call.name, shape: call.name };
         const named = call.keys.filter((key) => keys.concerns(key));
         return {
@@ -64,7 +57,7 @@ export const consulReader = (keys: LockKeys, writes: ConsulWrites): MessageReade
           text: call.text,
           shape: call.shape,
           keys: named,
-          ...(call.blocks && { listens: true }), // it waits for a change
+          ...(call.blocks && { listens: true }),
         };
       }),
     repliesIn: (chunk) =>

@@ -1,7 +1,7 @@
 /**
- * The test's own connection to one Consul server. It reads which session holds a lock, how long
- * that session lasts, and whom the server takes for the leader. Most requests allow stale answers,
- * so that the server can answer while a fault cuts it off from the others.
+ * The admin link to one Consul server. It reads which session holds a lock, how long that session
+ * lasts, and whom the server takes for the leader. Most requests allow stale answers, so that the
+ * server can answer while a fault cuts it off from the others.
  */
 
 import { FOR_EVER, type ObservedKey } from '../../../model/event.ts';
@@ -25,7 +25,6 @@ const NANOS_PER_MILLI = 1e6;
 export const CONSUL_API: MetricsApi = {
   healthRequest: { method: 'GET', path: '/v1/status/leader' },
   metrics: '/v1/agent/metrics?format=prometheus',
-  // Only the test's checks of network faults send this, so its counter shows whether one arrived.
   probeRequest: { method: 'GET', path: '/v1/status/peers' },
   probeCounters: [
     'consul_api_http_count{method="GET",path="v1_status_peers"}',

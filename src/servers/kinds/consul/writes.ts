@@ -1,8 +1,7 @@
 /**
- * Tracks the writes and sessions that clients have sent to Consul. The watch that records who holds
- * each key (`key-watch.ts`) sees only states, and asks this class two things:
- * - Which request caused a change? Each write is a suspect, which says whether it did, may have, or
- *   did not cause the change. `Attribution` compares these answers.
+ * Tracks the writes and sessions that clients have sent to Consul. The watch sees only states, and
+ * asks this class two things:
+ * - Which query caused a change?
  * - May a key have been acquired and lost again between two states that the watch has seen?
  */
 import type { Millis } from '../../../model/time.ts';
@@ -49,7 +48,6 @@ const ends = (write: ConsulWrite, { key, session }: Holding): boolean => {
   );
 };
 
-/** A request that may have changed the holder of a key. */
 export class ConsulSuspect implements Suspect<HolderChange> {
   readonly request: SentRequest;
   readonly writes: readonly ConsulWrite[];
@@ -64,10 +62,10 @@ export class ConsulSuspect implements Suspect<HolderChange> {
     this.request = request;
   }
 
-  /** The write of this request that may have ended that holding, if there is one. */
+  /** The write of this query that may have ended that holding, if there is one. */
   endOf(holding: Holding): ConsulWrite | undefined {
     const wasAnsweredBeforeHolding = this.position !== undefined && this.position < holding.since;
-    // `passedAt` is when the proxy passed the request on. A fault may still be holding it back.
+    // A trap may still be holding the query back.
     const isUnsent = this.request.passedAt === undefined;
     return wasAnsweredBeforeHolding || isUnsent
       ? undefined
@@ -115,7 +113,7 @@ export class ConsulWrites {
     isWatched: (key: string) => boolean,
     holderOf: (key: string) => string | undefined,
   ): boolean {
-    // If some requests could not be parsed, any of them may have been an acquire.
+    // If some queries could not be parsed, any of them may have been an acquire.
     let isMissed = !this.attribution.knowsAllRequests;
     for (const [suspect, { key, session }] of this.#unseenAcquires) {
       const since = suspect.request.passedAt;
@@ -131,10 +129,7 @@ export class ConsulWrites {
     return isMissed;
   }
 
-  /**
-   * Registers a request.
-   * @returns the function to call with the request's reply
-   */
+  /** @returns the function to call with the query's reply */
   follow(call: ConsulCall, request: SentRequest): (status: number, body: string) => void {
     const suspect = new ConsulSuspect(call.writes, request);
     if (call.writes.length > 0) this.attribution.add(suspect);
@@ -151,7 +146,7 @@ export class ConsulWrites {
       const isRefused =
         status === 200 ? body.trim() === 'false' : status < 500 || body.includes('invalid session');
       if (status === 200) suspect.position = BigInt(Math.ceil(now()));
-      // Either way, changes that were waiting for this reply are decided now. A refused request has
+      // Either way, changes that were waiting for this reply are decided now. A refused query has
       // changed nothing, and is no longer a suspect.
       if (!isRefused) return this.attribution.review();
       this.#unseenAcquires.delete(suspect);

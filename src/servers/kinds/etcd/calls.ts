@@ -1,11 +1,10 @@
 /**
- * Interprets the calls of etcd's API for the proxy, the relay that records clients' requests. For
- * each call that locks use, it says which keys it names, what it may write, and how to summarise
- * its reply. For example, a transaction that creates a lock reads `Txn Put orders`, and its reply
- * `succeeded` or `comparison failed`.
+ * Interprets the calls of etcd's API for the proxy. For each call that locks use, it says which
+ * keys it names, what it may write, and how to summarise its reply. For example, a transaction that
+ * creates a lock reads `Txn Put orders`, and its reply `succeeded` or `comparison failed`.
  *
  * A call may come as gRPC or as JSON, so each field is read by both its name and its number in
- * etcd's protobuf definitions, as in `request.integer('lease', 3)`.
+ * etcd's protobuf definitions, as in `query.integer('lease', 3)`.
  */
 import type { Fields } from './fields.ts';
 
@@ -63,7 +62,7 @@ const range = (request: Fields): EtcdCall => ({
   name: 'Range',
   detail: rangeText(rangeIn(request)),
   ranges: [rangeIn(request)],
-  // The reply's `count` ignores the request's filters, so the returned keys are counted instead.
+  // The reply's `count` ignores the query's filters, so the returned keys are counted instead.
   replyText: (reply) =>
     counted(
       request.integer('count_only', 9)
@@ -262,8 +261,7 @@ const CALLS = new Map<string, (request: Fields) => EtcdCall>(
 
 /**
  * Interprets a call. `path` is gRPC's, such as `/etcdserverpb.Lease/LeaseGrant`, or the gateway's,
- * such as `/v3/lease/grant`. The request of any other call is not read, since it may have a
- * password.
+ * such as `/v3/lease/grant`. The query of any other call is not read, since it may have a password.
  */
 export const etcdCallOf = (path: string, request: () => Fields): EtcdCall => {
   const name = /([^/?]*)(?:\?.*)?$/.exec(path)?.[1] ?? '';

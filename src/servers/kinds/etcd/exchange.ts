@@ -1,8 +1,8 @@
 /**
- * Describes the requests and replies of one exchange with etcd for the run's history, and pairs
- * them. An exchange is one gRPC stream, or one HTTP request to etcd's JSON gateway. Most have one
- * request and one reply, but a watch or a lease's keep-alive has many. Each outcome is also passed
- * to `EtcdWrites`, which finds the request behind each change of a key.
+ * Describes the queries and replies of one gRPC stream for the history, and pairs them. An HTTP
+ * request to etcd's JSON gateway counts as a stream too. Most streams have one query and one reply,
+ * but a watch or a lease's keep-alive has many. Each outcome is also passed to `EtcdWrites`, which
+ * finds the query behind each change of a key.
  */
 import type { Topic } from '../../../model/conversation.ts';
 import type { SentRequest } from '../../links/proxy/attribution.ts';
@@ -40,7 +40,6 @@ interface Pending {
   readonly settle: (outcome: CallOutcome) => void;
 }
 
-/** Classifies a call: it keeps a lease alive, concerns the lock, or is unrelated. */
 const topicOf = ({ name, lease, ranges = [] }: EtcdCall, keys: LockKeys): Topic => {
   if (name === 'LeaseKeepAlive') return 'heartbeat';
   const isAboutLock = ranges.some(
@@ -51,8 +50,7 @@ const topicOf = ({ name, lease, ranges = [] }: EtcdCall, keys: LockKeys): Topic 
 
 /**
  * Whether a message is the reply to this call. On a watch's stream, events come between the
- * replies. On any other, the next message is the reply. Fields are read by JSON name and protobuf
- * number.
+ * replies. On any other, the next message is the reply.
  */
 const isReplyTo = ({ name }: EtcdCall, reply: () => Fields): boolean => {
   if (name === 'Watch') return reply().integer('created', 3) !== 0n;
@@ -77,8 +75,7 @@ export class EtcdExchange {
     const call = etcdCallOf(this.#path, fields);
     const { name, detail, variant, listens } = call;
     const topic = topicOf(call, this.#keys);
-    // Unrelated calls may have the user's data, so only their name is recorded. `shape` is what all
-    // repetitions of a call have in common, whatever their keys, such as `Txn Put`.
+    // Unrelated calls may have the user's data, so only their name is recorded.
     const text = topic === 'other' ? name : `${name} ${detail}`.trim();
     const shape = topic === 'other' ? name : `${name} ${variant ?? ''}`.trim();
     const keys = [...new Set(call.ranges?.map(({ key }) => key))].filter(
@@ -90,9 +87,9 @@ export class EtcdExchange {
       text,
       shape,
       keys,
-      ...(topic === 'lock' && listens && { listens }), // it waits for a change
+      ...(topic === 'lock' && listens && { listens }),
     };
-    // A request for a watch's progress is not paired with a reply.
+    // A query for a watch's progress is not paired with a reply.
     if (name !== 'WatchProgress') {
       this.#pending.push({ call, request, settle: this.#writes.follow(call, sent) });
     }
@@ -103,7 +100,7 @@ export class EtcdExchange {
   reply(fields: () => Fields): Reply {
     const index = this.#pending.findIndex(({ call }) => isReplyTo(call, fields));
     const [pending] = index < 0 ? [] : this.#pending.splice(index, 1);
-    // A message that answers no request, such as an event of a watch.
+    // A message that answers no query, such as an event of a watch.
     if (!pending) {
       return {
         text: this.#lastCall?.name.startsWith('Watch')
@@ -123,8 +120,8 @@ export class EtcdExchange {
   }
 
   /**
-   * Ends the exchange with the server's error. Its message may quote a request, so only etcd's
-   * fixed messages are kept.
+   * Ends the stream with the server's error. Its message may quote a query, so only etcd's fixed
+   * messages are kept.
    */
   failure(code: number, message: string): Reply {
     const [first] = this.#pending;
@@ -134,7 +131,7 @@ export class EtcdExchange {
     return { ...(first && { request: first.request.id }), text, error: true };
   }
 
-  /** Ends the exchange without replies, because it was reset or its connection was closed. */
+  /** Ends the stream without replies, because it was reset or its connection was closed. */
   abandon(): void {
     this.#end('abandoned');
   }

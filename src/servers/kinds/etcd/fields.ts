@@ -1,8 +1,7 @@
 /**
  * Gives one interface to the fields of an etcd message, whether it came as Protocol Buffers over
- * gRPC or as JSON through the gateway. The code that records clients' requests needs only a few
- * fields, so there is no schema: the caller names each field by its JSON name and its protobuf
- * number.
+ * gRPC or as JSON through the gateway. The proxy needs only a few fields, so there is no schema:
+ * the caller names each field by its JSON name and its protobuf number.
  */
 import { fromBase64 } from '../../../model/base64.ts';
 

@@ -1,6 +1,5 @@
 /**
- * Records every change of the lock's keys on etcd in the run's history, with the client request
- * that caused it (which `EtcdWrites` finds).
+ * The watch on etcd.
  *
  * It opens a watch stream on all members at once, and takes each revision from the member that is
  * first to report it. So a member that is dead, paused or cut off leaves no gap. While no member
@@ -78,7 +77,6 @@ const shutdownOf = ({ host, port }: Address): Disposable & { readonly signal: Ab
 };
 
 export class EtcdWatch implements KeyWatch {
-  /** Resolves when the first attempt to watch each member has succeeded or failed. */
   readonly attached: Promise<void>;
   readonly #context: KindContext;
   readonly #writes: EtcdWrites;
@@ -95,7 +93,6 @@ export class EtcdWatch implements KeyWatch {
     this.#context = context;
     this.#writes = writes;
     this.#members = context.servers.flatMap(({ admin }) => admin ?? []);
-    // `keepAttached` calls `#watch` again whenever it ends, as it does when a member is killed.
     const attempts = this.#members.map((member) =>
       keepAttached(this.#closed.signal, (onAttached) => this.#watch(member, onAttached)),
     );
@@ -189,17 +186,14 @@ export class EtcdWatch implements KeyWatch {
     const mayBeExpiry = (at: Millis): boolean =>
       isRemoval && this.#writes.mayHaveExpired(lease, at);
     const change = {
-      subject: `${isRemoval} ${key}`, // one request causes each subject only once
-      after: revision - 1n, // requests that were answered up to this revision are ruled out
+      subject: `${isRemoval} ${key}`,
+      after: revision - 1n,
       key,
       isRemoval,
       revision,
       lease,
       mayBeExpiry,
     };
-    // `report` looks for the client request that caused the change (its author), and may wait
-    // briefly for replies before it calls back. `isUnprompted` means that no request can have
-    // caused it.
     this.#writes.attribution.report(change, ({ author, isUnprompted }) => {
       const isSame = before?.value === entry.value && before?.lease === entry.lease;
       const update = isSame ? 'renewed' : 'overwritten';
@@ -222,7 +216,6 @@ export class EtcdWatch implements KeyWatch {
     const ttl = exists ? this.#writes.ttlOf(leaseOf(entry)) : undefined;
     const lifetime = {
       ...(ttl !== undefined && { ttl }),
-      // An ephemeral key is removed when its lease ends.
       ...(entry.lease !== undefined && { ephemeral: true as const }),
     };
     this.#context.write({
@@ -235,7 +228,6 @@ export class EtcdWatch implements KeyWatch {
     });
   }
 
-  /** Resolves when all changes up to etcd's present revision are in the history. */
   async caughtUp(): Promise<void> {
     const { header } = await Promise.any(this.#members.map((member) => this.#list(member)));
     while (this.#revision !== undefined && this.#revision < BigInt(header.revision)) {

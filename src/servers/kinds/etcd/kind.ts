@@ -1,7 +1,6 @@
 /**
- * Registers etcd as a kind of server: how its Docker image is built, which version it needs, how it
- * is started and inspected, and how the user's clients reach it. A run has one member (role
- * `lone-member`), or a cluster of three (role `member`).
+ * Registers etcd as a kind of server. A run has one member (`lone-member`), or a cluster of three
+ * (`member`).
  */
 import { UsageError } from '../../../model/errors.ts';
 import type { ClientSupport, ServerKind } from '../../kind.ts';
@@ -17,8 +16,8 @@ import { startEtcd } from './start.ts';
 const etcdClients: ClientSupport = {
   defaultAddress: 'localhost:2379',
   variable: 'ETCD_ENDPOINTS',
-  leaseStep: 1_000, // in milliseconds: etcd's leases are whole seconds
-  answerLimit: 1_000, // a member that takes more milliseconds than this counts as silent
+  leaseStep: 1_000, // etcd's leases are whole seconds
+  answerLimit: 1_000,
   async addresses({ nodes: members }) {
     const nodes = members.map(({ address: { host, port } }) => `http://${host}:${port}`);
     const [url] = nodes;
@@ -34,10 +33,9 @@ export const etcd: ServerKind = {
     name: 'etcd',
     program: 'etcd',
     paths: { etcd: '/usr/bin/etcd', sh: '/bin/sh' },
-    optional: true, // `images build` skips it if etcd is not installed
+    optional: true,
   },
   connect: (name, endpoint) => new EtcdServer(name, endpoint),
-  // A probe connects through a proxy, to check that a network fault works there.
   probe: (name, endpoint, server) =>
     new MetricsProbe(name, endpoint, ETCD_API, server as EtcdServer),
   clients: etcdClients,

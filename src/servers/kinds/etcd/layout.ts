@@ -1,11 +1,4 @@
-/**
- * Describes etcd for planning and reports: the roles of its servers, and the arrangements that
- * `--on` can select, which are a cluster of three members, or a single one.
- *
- * `words` are the names in messages. `grants` says how many servers must grant a lock, and `needs`
- * how many must be up. `abilities` decide which faults apply: for example, the cluster replaces a
- * lost leader (`succession`), and changes it on request (`handover`).
- */
+/** The layout of etcd, which runs as a cluster of three members, or as a single member. */
 import { defineLayout } from '../../../model/layout.ts';
 
 export const etcd = defineLayout({
@@ -18,7 +11,7 @@ export const etcd = defineLayout({
       words: 'etcd',
       roles: ['member'],
       abilities: ['protocol', 'succession', 'handover', 'server-links', 'consensus', 'queues'],
-      hasOwnLinks: true, // each member has its own proxies to the others, so any can be cut off
+      hasOwnLinks: true, // so that any member can be cut off
       grants: 'one',
       needs: 'majority',
     },

@@ -1,8 +1,6 @@
 /**
- * Sets up the etcd side of the proxy (the relay that records clients' requests) for one run. Each
- * connection gets a reader, which parses its requests. A watch records how the lock's keys change,
- * but only if the test has started all the servers, and so has their `admin` addresses. The two
- * share `writes`, which matches each change to the request that caused it.
+ * Sets up the proxy for etcd. The readers of the connections and the watch share `writes`, which
+ * matches each change to the query that caused it.
  */
 import { observedProtocol } from '../../links/proxy/observed-protocol.ts';
 import type { OpenKindProxy } from '../../links/proxy/protocol.ts';
@@ -13,8 +11,6 @@ import { EtcdWrites } from './writes.ts';
 export const etcdProxy: OpenKindProxy = (context) => {
   const writes = new EtcdWrites();
   return {
-    // The callback runs if a connection cannot be parsed. Its requests are then unknown, so a
-    // change can no longer be blamed on a request just because no other was seen.
     protocol: (connection) =>
       observedProtocol(connection, etcdReader(context.keys, writes), () =>
         writes.attribution.noteUnknownRequests(),

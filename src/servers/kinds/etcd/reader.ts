@@ -1,8 +1,6 @@
 /**
- * Parses one client's connection to etcd for the proxy, the relay that records clients' requests.
- * etcd serves gRPC and a JSON gateway on the same port, so there is a reader for each, and the
- * client's first bytes choose between them. Both hand their messages to an `EtcdExchange`, which
- * describes the requests and replies of one gRPC stream or one HTTP request.
+ * Parses one client's connection to etcd for the proxy. etcd serves gRPC and a JSON gateway on the
+ * same port, so there is a reader for each, and the client's first bytes choose between them.
  */
 import { parseExactJson } from '../../../model/exact-json.ts';
 import { HttpMessages, jsonIn } from '../../links/proxy/http-messages.ts';
@@ -43,7 +41,6 @@ const grpcReader = (open: OpenExchange): MessageReader => {
       : exchange?.failure(Number(status), event.headers.get('grpc-message') ?? '');
   };
   return {
-    // `described` maps each complete message of the chunk, and drops those that give undefined.
     requestsIn: (chunk, newRequest) =>
       described(frames.client.read(chunk), (event) => {
         if (event.type === 'message') {
@@ -74,8 +71,8 @@ interface GatewayBody {
 const gatewayReader = (open: OpenExchange): MessageReader => {
   const messages = { client: new HttpMessages(), server: new HttpMessages() };
   const unanswered: EtcdExchange[] = [];
-  // The exchanges whose request and reply are being read. A body may be a stream of JSON values,
-  // and all but the first of them have `continues`.
+  // The streams whose query and reply are being read. A body may be a stream of JSON values, and
+  // all but the first of them have `continues`.
   let requesting: EtcdExchange | undefined;
   let answering: EtcdExchange | undefined;
   return {

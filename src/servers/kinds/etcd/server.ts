@@ -1,7 +1,7 @@
 /**
- * The test's own connection to one member of etcd, over its JSON gateway. It reads who holds a
- * lock, how long its lease has left, and whom the member takes for the leader. Most reads are
- * serializable (answered from local data), so that they work while a fault cuts the member off.
+ * The admin link to one member of etcd, over its JSON gateway. It reads who holds a lock, how long
+ * its lease has left, and whom the member takes for the leader. Most reads are serializable
+ * (answered from local data), so that they work while a fault cuts the member off.
  */
 import { fromBase64, toBase64 } from '../../../model/base64.ts';
 import { FOR_EVER, type ObservedKey } from '../../../model/event.ts';
@@ -28,8 +28,7 @@ export const ETCD_API: MetricsApi = {
     body: JSON.stringify({ key: toBase64('\0'), serializable: true, count_only: true }),
   },
   metrics: '/metrics',
-  // Computes a hash of the data. Only the test's checks of network faults (probes) ask for that, so
-  // the metric shows whether their request has arrived.
+  // Computes a hash of the data, which no lock asks for.
   probeRequest: { method: 'POST', path: '/v3/maintenance/hash', body: '{}' },
   probeCounters: [
     'grpc_server_started_total{grpc_method="Hash",grpc_service="etcdserverpb.Maintenance",grpc_type="unary"}',
@@ -38,7 +37,7 @@ export const ETCD_API: MetricsApi = {
 
 /**
  * Matches the suffix of a key that stands for one attempt to lock: a time or a UUID below the
- * lock's name, where a read-write lock also puts its role.
+ * lock's name, where a read-write lock also puts `read` or `write`.
  */
 const ATTEMPT_SUFFIX =
   /(?<=.)(?:\/(?:read|write)\w*)?\/(?:\d{13,}|[\da-f]{8}(?:-?[\da-f]{4}){6})$/i;
@@ -98,11 +97,7 @@ export class EtcdServer extends MetricsServer implements Server, ElectingMember 
     return { id, keys: Number(count) };
   }
 
-  /**
-   * Reads a lock's holder. If the lock is a queue (`key/…`), that is its oldest entry. The result
-   * is null if the lock is free. `pttl` is the rest of the lease and `lease` its full length, in
-   * milliseconds.
-   */
+  /** Reads a lock's holder. If the lock is a queue (`key/…`), that is its oldest entry. */
   async observe(key: string): Promise<ObservedKey> {
     const range = {
       key: toBase64(key),

@@ -13,8 +13,8 @@ const serverOf = ({ server }: Node): EtcdServer => server as EtcdServer;
 
 /**
  * When a member starts, it contacts the others, and waits a second for each that listens but does
- * not serve yet. So the links (our proxies) between members stay closed until each has created its
- * write-ahead log. All are then ready in 0.3 s instead of up to 2.2 s.
+ * not serve yet. So the links between members stay closed until each has created its write-ahead
+ * log. All are then ready in 0.3 s instead of up to 2.2 s.
  */
 export const startEtcd = async (context: StartContext): Promise<ReadyServers> => {
   const { plan, links, runtime, signal } = context;
@@ -24,7 +24,6 @@ export const startEtcd = async (context: StartContext): Promise<ReadyServers> =>
   const peerLinks = links.filter(({ from, to }) => names.includes(from) && names.includes(to));
   await Promise.all(peerLinks.map((link) => link.disable()));
   const started = context.start(planned);
-  // `until` polls such a function for as long as it gives undefined.
   const hasLog = async (name: string): Promise<true | undefined> =>
     // The process may not exist yet.
     (await runtime.has(name, `${name}.data/member/wal`).catch(() => false)) || undefined;

@@ -1,10 +1,9 @@
 /**
  * Tracks the writes and leases that clients have sent to etcd, so that each change of a key can be
- * recorded with the request that caused it. etcd's watch does not name that request.
+ * recorded with the query that caused it. etcd's watch does not name that query.
  *
- * Each write becomes a suspect, which says whether it did, may have, or did not make a given
- * change, and `Attribution` decides among them. A reply that confirms the write and has the
- * change's revision is proof. The leases tell whether a removal may have been an expiry instead.
+ * A reply that confirms the write and has the change's revision is proof. The leases tell whether a
+ * removal may have been an expiry instead.
  */
 import type { Millis } from '../../../model/time.ts';
 import {
@@ -29,7 +28,7 @@ export interface EtcdChange extends ReportedChange {
 export type CallOutcome = Fields | number | 'abandoned';
 
 /**
- * gRPC's codes for a request that was not applied, such as NotFound for a lease that is gone. After
+ * gRPC's codes for a query that was not applied, such as NotFound for a lease that is gone. After
  * others it may have been.
  */
 const REFUSALS = [3, 5, 7, 9, 11, 16];
@@ -74,7 +73,7 @@ class EtcdSuspect implements Suspect<EtcdChange> {
     );
   }
 
-  /** Whether the request made the change through this one write. */
+  /** Whether the query made the change through this one write. */
   #involvementOf(write: EtcdWrite, { isRemoval, revision, lease }: EtcdChange): Involvement {
     // For `Lock` and `Campaign`, the server creates the caller's key in a queue. It removes that
     // key again only if the call is abandoned.
@@ -85,9 +84,9 @@ class EtcdSuspect implements Suspect<EtcdChange> {
     if (isOtherKind || hasOtherLease) return 'did-not';
     if (!this.reply) return 'may';
     if (this.position !== revision) return 'did-not';
-    // The revision alone is no proof: a request that writes nothing is answered with the revision
-    // of another's change. `isDoneBy` reads from the reply whether the write happened, for calls
-    // whose reply tells.
+    // The revision alone is no proof: a query that writes nothing is answered with the revision of
+    // another's change. `isDoneBy` reads from the reply whether the write happened, for calls whose
+    // reply tells.
     if (!write.isDoneBy) return 'may';
     return write.isDoneBy(this.reply) ? 'did' : 'did-not';
   }
@@ -107,10 +106,7 @@ export class EtcdWrites {
     return lease !== 0n && at >= (this.#leases.get(lease)?.lastsUntil ?? at);
   }
 
-  /**
-   * Registers a request.
-   * @returns the function to call with the request's outcome
-   */
+  /** @returns the function to call with the query's outcome */
   follow(call: EtcdCall, request: SentRequest): (outcome: CallOutcome) => void {
     const suspect = new EtcdSuspect(call, request);
     const mayWrite = call.name === 'LeaseRevoke' || (call.writes ?? []).length > 0;
@@ -130,7 +126,7 @@ export class EtcdWrites {
         typeof outcome === 'number' &&
         REFUSALS.includes(outcome) &&
         call.writes?.[0]?.kind !== 'enqueue';
-      // A refused request is no longer a suspect. Either way, changes that were waiting for this
+      // A refused query is no longer a suspect. Either way, changes that were waiting for this
       // outcome are decided now.
       if (isRefused) this.attribution.clear(suspect);
       else this.attribution.review();

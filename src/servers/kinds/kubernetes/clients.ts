@@ -1,7 +1,6 @@
 /**
  * Points the user's program to the test's Kubernetes API server. Kubernetes clients read their
- * server's address from the file that KUBECONFIG names, so this builds such a file. Its address is
- * that of a link, the proxy in front of the server where network faults act.
+ * server's address from the file that KUBECONFIG names, so this builds such a file.
  */
 import { UsageError } from '../../../model/errors.ts';
 import type { ClientSupport } from '../../kind.ts';
@@ -28,17 +27,16 @@ export const kubernetesClients: ClientSupport = {
   defaultAddress: 'the cluster in ~/.kube/config',
   variable: 'KUBECONFIG',
   leaseStep: SECOND, // a Lease lasts whole seconds
-  answerLimit: 1_000, // a server that takes more milliseconds than this counts as silent
-  hasElections: true, // most locks here are leader elections, whose winners never release
+  answerLimit: 1_000,
+  hasElections: true,
   async addresses({ nodes: [node] }) {
     if (!node) throw new UsageError('there is no API server for this lock');
     const url = `https://${node.address.host}:${node.address.port}`;
     return {
       nodes: [url],
       url,
-      sentinels: [], // only Redis has them
+      sentinels: [],
       variables: {},
-      // The caller writes this file, and sets the variable to its path.
       files: { KUBECONFIG: kubeconfigFor(url) },
     };
   },

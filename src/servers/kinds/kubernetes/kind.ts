@@ -1,7 +1,6 @@
 /**
  * Registers the two kinds of server that locks on Kubernetes Leases need: an API server, and an
- * etcd that stores its objects and that only the API server talks to. Each kind says how its Docker
- * image is built, and how it is started and inspected.
+ * etcd that stores its objects and that only the API server talks to.
  */
 import type { Millis } from '../../../model/time.ts';
 import type { ServerKind } from '../../kind.ts';
@@ -14,11 +13,9 @@ const ETCD_READY_LIMIT: Millis = 30_000;
 /** The API server needs 3 s of CPU time to start, and a busy machine may start several at once. */
 const API_READY_LIMIT: Millis = 90_000;
 
-/** The etcd behind the API server. It is an ordinary etcd with a role of its own. */
 const backingEtcd: ServerKind = {
   ...etcd,
   roles: ['api-store'],
-  // Checks that etcd is installed. `program` finds a program for a role, or throws.
   check: async (_, program) => etcd.check?.(etcd.roles, (name) => program(name, 'api-store')),
   async start({ plan, start }) {
     await start(plan.nodes.filter(({ role }) => role === 'api-store'));
@@ -37,10 +34,9 @@ const apiServer: ServerKind = {
     // dynamic loader but no library, so `ldd` calls them static. The shell's libraries include the
     // loader.
     loads: () => ['/bin/sh'],
-    optional: true, // images can be built on a machine without this program
+    optional: true,
   },
   connect: (name, endpoint) => new ApiServer(name, endpoint),
-  // A probe is a connection through the clients' proxy, which shows whether a network fault works.
   probe: (name, endpoint, server) =>
     new MetricsProbe(name, endpoint, KUBERNETES_API, server as ApiServer),
   clients: kubernetesClients,

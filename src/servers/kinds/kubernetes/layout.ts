@@ -1,7 +1,6 @@
 /**
- * Describes Kubernetes for planning and reports: the roles of its servers, and the arrangement that
- * `--on kubernetes` selects. That is one API server and the etcd that stores its objects, since
- * Leases need no other part of Kubernetes. `Layout` explains the fields.
+ * The layout of Kubernetes. It has one API server and the etcd that stores its objects, since
+ * Leases need no other part of Kubernetes.
  */
 import { defineLayout } from '../../../model/layout.ts';
 

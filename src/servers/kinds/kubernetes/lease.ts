@@ -1,7 +1,6 @@
 /**
  * Interprets a Lease object of Kubernetes as a lock: who holds it (`value`), and how many
- * milliseconds it has left (`pttl`). That is the form in which the test observes locks on every
- * kind of server. https://kubernetes.io/docs/concepts/architecture/leases/
+ * milliseconds it has left (`pttl`). https://kubernetes.io/docs/concepts/architecture/leases/
  */
 import { FOR_EVER, type ObservedKey } from '../../../model/event.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -44,9 +43,9 @@ interface Clocks {
 /**
  * The time since the last renewal. There are two estimates, and the smaller one counts.
  *
- * The holder writes `renewTime` before it sends its request. That time is too old if the request
- * was delayed, since waiting clients count from the write. It is also wrong if the holder has
- * confused time zones. So the server's own record of the write gives an upper limit.
+ * The holder writes `renewTime` before it sends its query. That time is too old if the query was
+ * delayed, since waiting clients count from the write. It is also wrong if the holder has confused
+ * time zones. So the server's own record of the write gives an upper limit.
  */
 const ageOf = (
   { metadata: { managedFields = [] }, spec: { renewTime = '' } }: Lease,

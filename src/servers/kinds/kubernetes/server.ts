@@ -1,6 +1,6 @@
 /**
- * The test's own connection to a Kubernetes API server. It reads Lease objects, which are the locks
- * of Kubernetes: which ones exist, who holds each, and for how long.
+ * The admin link to a Kubernetes API server. It reads Lease objects, which are the locks of
+ * Kubernetes: which ones exist, who holds each, and for how long.
  */
 import type { ObservedKey } from '../../../model/event.ts';
 import { clockFrom, newOrigin } from '../../../model/time.ts';
@@ -20,8 +20,6 @@ export const KUBERNETES_API: MetricsApi = {
   headers: { authorization: `Bearer ${TOKEN}` },
   healthRequest: { method: 'GET', path: '/readyz' },
   metrics: '/metrics',
-  // The test sends this request through a network fault. If the server's counter for it grows, the
-  // request has arrived.
   probeRequest: { method: 'GET', path: '/livez' },
   probeCounters: [
     'apiserver_request_total{code="200",component="",dry_run="",group="",resource="",scope="",subresource="/livez",verb="GET",version=""}',
@@ -50,12 +48,10 @@ export class ApiServer extends MetricsServer implements Server {
     return found?.gitVersion.replace(/^v/, '') ?? 'unknown';
   }
 
-  /** Identifies the server's process by its start time, so that a restart can be detected. */
   async process(): Promise<ServerProcess> {
     return { id: await this.startTime() };
   }
 
-  /** Reads who holds a Lease, and for how much longer. Null if it is missing or has no holder. */
   async observe(key: string): Promise<ObservedKey> {
     const { found, date } = await this.#get<Lease>(leasePathOf(key));
     return (
@@ -63,7 +59,6 @@ export class ApiServer extends MetricsServer implements Server {
     );
   }
 
-  /** The names of the Leases that have a holder. */
   async keys(): Promise<readonly string[]> {
     const { found } = await this.#get<{ readonly items: readonly Lease[] }>(ALL_LEASES);
     return (found?.items ?? []).filter(({ spec }) => spec.holderIdentity).map(leaseKeyOf);

@@ -27,7 +27,7 @@ export const mysql: ServerKind = {
           .filter(existsSync)
           .map((share) => [share, share]),
       ),
-    optional: true, // images can be built on a machine without MariaDB
+    optional: true,
   },
   connect: other.connect,
   probe: other.probe,

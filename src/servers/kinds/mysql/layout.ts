@@ -1,7 +1,7 @@
 /**
- * Describes MariaDB for planning and reports. It has a role, but no arrangement of servers of its
- * own: `--data mysql` starts it beside the lock's servers, and `--on mysql` runs it as if it were a
- * server that the user has supplied.
+ * The layout of MariaDB. It has no arrangement of servers of its own: `--data mysql` starts it
+ * beside the lock's servers, and `--on mysql` runs it as if it were a server that the user has
+ * supplied.
  */
 import { defineLayout } from '../../../model/layout.ts';
 

@@ -86,7 +86,7 @@ export class OtherDatabases implements Disposable {
   readonly #kept: KeptConnection<Session>;
   readonly #caches = new Map<string, RowCache>();
 
-  /** It takes over `kept`, whose current database it changes. That does not block a DROP. */
+  /** It takes over `connection`, whose current database it changes. That does not block a DROP. */
   constructor(kept: KeptConnection<Session>) {
     this.#kept = kept;
   }

@@ -1,5 +1,5 @@
 /**
- * Reads the packets of a MySQL connection for the proxy, the relay that records clients' requests.
+ * Reads the packets of a MySQL connection for the proxy.
  *
  * A packet has a length of three bytes, a sequence number, and a body. The response to a command is
  * an OK packet, an error, or a result set: the number of columns, their definitions, the rows, and
@@ -111,7 +111,7 @@ export class Response {
     return this.#next === 'nothing';
   }
 
-  /** @throws if the packet is too short for its role */
+  /** @throws if the packet is too short for its kind */
   read(packet: Buffer): PacketRole {
     const isContinuation = this.#isContinued;
     this.#isContinued = isFull(packet);

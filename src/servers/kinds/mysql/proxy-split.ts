@@ -1,8 +1,8 @@
 /**
- * Separates a MySQL statement from its autocommit, so that the proxy (the relay between client and
- * server) can hold the commit back. The statement is put between a BEGIN and a COMMIT. Their
- * responses are removed, and so are the status flags that would show the transaction. Sequence
- * numbers start again with each command, so those of the statement's response stay right.
+ * Separates a MySQL statement from its autocommit, so that the proxy can hold the commit back. The
+ * statement is put between a BEGIN and a COMMIT. Their responses are removed, and so are the status
+ * flags that would show the transaction. Sequence numbers start again with each command, so those
+ * of the statement's response stay right.
  */
 import type { SplitStatement } from '../../links/proxy/protocol.ts';
 import { MessageBuffer } from '../postgresql/proxy/wire.ts';

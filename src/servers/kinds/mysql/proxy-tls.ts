@@ -33,7 +33,7 @@ const newIdentity = async () => {
 
 let identity: ReturnType<typeof newIdentity> | undefined;
 
-/** `request` is the packet with which a client asks for TLS. */
+/** `sslPacket` is the packet with which a client asks for TLS. */
 const startTls = async (socket: Socket, request: Buffer): Promise<TLSSocket> => {
   await new Promise((resolve) => socket.write(request, resolve));
   // Whoever waits for this socket gets its error too.

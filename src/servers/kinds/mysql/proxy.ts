@@ -1,7 +1,7 @@
 /**
- * Parses one MySQL connection for the proxy, the relay that records clients' requests. It records
- * each statement without its values, and the outcome of each response. On a compressed connection,
- * or one whose TLS it cannot end (`proxy-tls.ts`), it records only the times and sizes of bursts.
+ * Parses one MySQL connection for the proxy. It records each statement without its values, and the
+ * outcome of each response. On a compressed connection, or one whose TLS it cannot end
+ * (`proxy-tls.ts`), it records only bursts.
  *
  * A command is a packet with the sequence number 0, whose body begins with the command's code. Its
  * reply is recorded with the last packet of the response, so a fault that holds the reply back
@@ -101,7 +101,7 @@ export const describeMysql = (sql: string): SqlStatement =>
     'mysql',
   );
 
-/** Classifies a statement for the history. Any real work may be a part of the lock. */
+/** Any real work may be a part of the lock. */
 const topicOf = (kind: SqlStatement['kind']): Request['topic'] => {
   if (kind === 'ping') return 'heartbeat';
   return kind === 'setup' ? 'other' : 'lock';
@@ -111,7 +111,7 @@ const topicOf = (kind: SqlStatement['kind']): Request['topic'] => {
 const sqlIn = (packet: Buffer): string =>
   packet.toString('utf8', HEADER + (packet[HEADER + 1] === 0 ? 3 : 1));
 
-/** A request that awaits the end of its response. */
+/** A query that awaits the end of its response. */
 interface Pending {
   readonly id: number;
   readonly statement: SqlStatement;
@@ -142,7 +142,7 @@ class MysqlProtocol implements Protocol {
   #status = 0;
   /** A BEGIN would release the locks of a LOCK TABLES. */
   #mayHaveTableLocks = false;
-  /** What the client's next packet continues, if it is no request of its own. */
+  /** What the client's next packet continues, if it is no query of its own. */
   #unfinished: 'command' | 'file' | undefined;
 
   constructor(context: ConnectionContext, clock: Clock, tls: MysqlTls) {
@@ -169,7 +169,7 @@ class MysqlProtocol implements Protocol {
     }
   }
 
-  /** It is either the login, or a request for TLS, after which the login follows. */
+  /** The first packet is either the login, or asks for TLS, after which the login follows. */
   #readFirstPacket(): void {
     const [packet] = packetsIn(this.#input.client);
     if (!packet) return;
@@ -217,7 +217,7 @@ class MysqlProtocol implements Protocol {
     else this.#begin(packet, command);
   }
 
-  /** Creates a request. A packet that is no command is taken as part of the login. */
+  /** Creates a query. A packet that is no command is taken as part of the login. */
   #begin(packet: Buffer, command: number | undefined): void {
     const statement = this.#statementIn(packet, command);
     const preparing = command === PREPARE ? withComments(describeMysql, sqlIn(packet)) : undefined;
@@ -290,7 +290,7 @@ class MysqlProtocol implements Protocol {
 
   split({ id }: Request, bytes: Buffer): SplitStatement | undefined {
     const [pending] = this.#queue;
-    // While earlier requests are under way, the state in which this one will run is unknown.
+    // While earlier queries are under way, the state in which this one will run is unknown.
     if (pending?.id !== id || isFull(bytes) || this.#mayHaveTableLocks) return undefined;
     const commitsByItself = (this.#status & (AUTOCOMMIT | IN_TRANSACTION)) === AUTOCOMMIT;
     // Each of several statements has its own commit, and a commit would close a cursor.

@@ -1,6 +1,5 @@
 /**
- * Saves and restores the rows of a MySQL database while the application stays connected. A test of
- * the application's data uses it to start each trial (one race or fault) from the same state. It
+ * Saves and restores the rows of a MySQL database while the application stays connected. It
  * compares a checksum of each table, and writes back only the rows that differ.
  */
 

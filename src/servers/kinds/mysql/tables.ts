@@ -26,7 +26,6 @@ const ROW_ESTIMATE =
 /** In characters. The server closes the connection on a statement of over 16 MB, or 4 MB if old. */
 const LONGEST_INSERT = 500_000;
 
-/** The checksum of a table without rows. */
 export const EMPTY_CHECKSUM = '0';
 
 export interface Table {
@@ -90,7 +89,6 @@ export const inPieces = (rows: readonly string[]): string[] => {
   return piece ? [...pieces, piece] : pieces;
 };
 
-/** The statements that insert these rows. */
 export const insertsOf = (
   table: string,
   { columns, rows }: Pick<TableRows, 'columns' | 'rows'>,

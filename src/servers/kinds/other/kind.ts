@@ -16,8 +16,8 @@ import { runSetup } from './setup.ts';
 const otherClients: ClientSupport = {
   defaultAddress: 'the address in its own settings',
   variable: '--env',
-  leaseStep: 1, // leases are multiples of 1 ms
-  answerLimit: 500, // after this many ms, a client considers the server silent
+  leaseStep: 1,
+  answerLimit: 500,
   async addresses({ nodes: servers }) {
     const nodes = servers.map(({ address: { host, port } }) => `${host}:${port}`);
     const [url] = nodes;
@@ -30,12 +30,10 @@ export const other: StartedKind = {
   name: 'other',
   roles: ['other'],
   connect: (name, endpoint) => new OtherServer(name, endpoint),
-  // A probe is a connection through the clients' proxy, which shows whether a network fault works.
   probe: (name, endpoint, server) => new OtherProbe(name, endpoint, server as OtherServer),
   clients: otherClients,
   async start(context) {
     const { runtime, plan, setupLimit, withRole, start } = context;
-    // The runtime manages the run's processes. A server object asks it whether its process runs.
     for (const { server } of withRole('other')) (server as OtherServer).startedBy(runtime);
     await start(plan.nodes.filter(({ role }) => role === 'other'));
     const { setupCommand } = plan;

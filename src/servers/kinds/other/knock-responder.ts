@@ -1,10 +1,9 @@
 /**
- * Lets the test check network faults on a silent server: one that answers none of its knocks, the
- * generic requests with which it tests whether a server of unknown protocol responds.
+ * Lets the test check network faults on a silent server.
  *
- * The responder is a small proxy between the links (the proxies where faults act) and the server.
- * It answers knocks itself, and forwards everything else. So a knock still crosses the link in both
- * directions, and shows whether a fault on that link works.
+ * The responder stands between the links and the server. It answers knocks itself, and forwards
+ * everything else. So a knock still crosses the link in both directions, and shows whether a fault
+ * on that link works.
  */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';

@@ -1,8 +1,6 @@
 /**
- * Tests whether a server responds, without knowing its protocol. A knock is a request that the
- * server need not understand, such as an HTTP GET: any byte that comes back, even an error, counts
- * as an answer. The test knocks to see that a user's server is up, and that a network fault blocks
- * it.
+ * Tests with knocks whether a server responds, without knowing its protocol. That shows that a
+ * user's server is up, and that a network fault blocks it.
  */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
@@ -12,7 +10,7 @@ import type { Address } from '../../../model/topology.ts';
 import { PROBE_TIMEOUT } from '../../until-answered.ts';
 
 export interface KnockStyle {
-  /** True if the server speaks first. The knock then waits for that greeting before its request. */
+  /** True if the server speaks first. The knock then waits for that greeting before its query. */
   readonly greets: boolean;
   readonly request: Buffer;
 }
@@ -33,7 +31,7 @@ const MONGODB_HELLO = [
 /** An SSLRequest: length and code. The answer is one letter. */
 const POSTGRESQL_SSL_REQUEST = '0000000804d2162f';
 
-/** The usual knock. Its path distinguishes it from the request of a real client. */
+/** The usual knock. Its path distinguishes it from the query of a real client. */
 export const HTTP_KNOCK: KnockStyle = {
   greets: false,
   request: Buffer.from('GET /redlock-chaos HTTP/1.0\r\n\r\n'),
@@ -56,7 +54,6 @@ const GREETING_LIMIT: Millis = 300;
 export class Knock implements Disposable {
   readonly #socket: Socket;
   readonly #greets: boolean;
-  /** What remains to be sent. */
   #request: Buffer;
 
   private constructor(socket: Socket, { greets, request }: KnockStyle) {
@@ -91,8 +88,8 @@ export class Knock implements Disposable {
   }
 
   /**
-   * Sends the first byte ahead of the rest. When a fault takes a link (the proxy in front of the
-   * server) down, only connections that have sent something survive.
+   * Sends the first byte ahead of the rest. When a fault takes a link down, only connections that
+   * have sent something survive.
    */
   begin(): void {
     this.#socket.write(this.#request.subarray(0, 1));
@@ -100,9 +97,9 @@ export class Knock implements Disposable {
   }
 
   /**
-   * Sends the request, and resolves with whether it is answered before the signal aborts. A server
+   * Sends the query, and resolves with whether it is answered before the signal aborts. A server
    * that has sent its greeting may answer by closing the connection. From any other server the end
-   * is no answer: a proxy closes connections to a server that is gone.
+   * is no answer: Toxiproxy closes connections to a server that is gone.
    */
   async isAnswered(signal: AbortSignal): Promise<boolean> {
     const settled = new AbortController();
@@ -157,7 +154,10 @@ export const speaksFirst = async (address: Address): Promise<boolean> => {
   return knock !== undefined;
 };
 
-/** A proxy accepts connections to a server that is gone, and closes them within this time. */
+/**
+ * Toxiproxy, like Docker's port proxy, accepts connections to a server that is gone, and closes
+ * them within this time.
+ */
 const PROXY_CLOSES: Millis = 50;
 
 /** Whether the server accepts a connection and keeps it open. Nothing is sent. */

@@ -1,7 +1,6 @@
 /**
- * Describes, for planning and reports, servers that the user supplies and whose protocol the test
- * does not know (`--server`, `--stack`). Scenarios treat several of them as one server. `Layout`
- * explains the fields.
+ * The layout of servers that the user supplies, and whose protocol the test does not know
+ * (`--server`, `--stack`). Scenarios treat several of them as one server.
  */
 import { defineLayout } from '../../../model/layout.ts';
 

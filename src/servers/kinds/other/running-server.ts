@@ -43,7 +43,6 @@ export const readRunningServers = (
   texts: readonly string[],
   elsewhere: boolean,
 ): readonly ExternalServer[] => {
-  // `namedServers` splits `name=value`, and gives a default name to a bare address.
   const servers = namedServers(texts).map(readAddress);
   const remote = servers
     .filter(({ endpoint }) => !isOnThisMachine(endpoint.host))

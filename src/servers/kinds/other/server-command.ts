@@ -1,8 +1,8 @@
 /**
- * Plans the servers that a command of the user starts, such as `--server 'nats-server -a {host} -p
- * {port} -js -sd {folder}'`. It fills in the placeholders, wraps each command in a shell script,
- * and puts it into the cluster plan (the servers and proxies that a run starts) in the place of one
- * of our standalone Redis servers. It runs as a local process.
+ * Plans the servers that a command of the user starts, such as
+ * `--server 'nats-server -a {host} -p {port} -js -sd {folder}'`. It fills in the placeholders,
+ * wraps each command in a shell script, and puts it into the cluster plan in the place of one of
+ * our standalone Redis servers. It runs as a local process.
  *
  * The scripts are templates as in a compose file: the runtime fills in `${NAME}`, and a literal `$`
  * must be written as `$$`.
@@ -84,8 +84,8 @@ const FOLDER_MODE = process.getuid?.() === 0 ? '1777' : '700';
 const PREPARE_DATA_FOLDER = `[ -s kept ] || { rm -rf data; mkdir -m ${FOLDER_MODE} data; }; echo kept >kept; `;
 
 /**
- * Whether a command uses `{announce}`, which gives a server the address of its link (the proxy in
- * front of it). The server passes that on to all clients, so they must share one link.
+ * Whether a command uses `{announce}`, which gives a server the address of its link. The server
+ * passes that on to all clients, so they must share one link.
  */
 export const announcesLink = (command: string): boolean =>
   placeholderNamesIn([command]).some((name) => /^([a-z][a-z0-9-]*\.)?announce$/.test(name));
@@ -174,12 +174,10 @@ export const useServerCommands = (
   commands: readonly ServerCommand[],
   setup?: string,
 ): ClusterPlan => {
-  // `places` are the Redis servers that were taken out of the plan, and `nodes` those that stay.
   const { places, nodes, namespaces } = replaceServers(
     plan,
     commands.map(({ name }) => name),
   );
-  // The links that all client processes (the contenders) use together.
   const sharedLinks = namespaces
     .flatMap(({ links }) => links)
     .filter(({ from }) => from === 'contenders');

@@ -6,7 +6,7 @@
 import { UsageError } from '../../../model/errors.ts';
 import { isContenderName } from '../../../model/scenario.ts';
 
-/** Each server needs a proxy for network faults, and our docker-compose.yml defines this many. */
+/** Each server needs a link, and our docker-compose.yml defines this many. */
 const MAX_SERVERS = 5;
 const NAMED = /^([a-z][a-z0-9-]*)=(.*)$/s;
 /** The test's own data server, and the placeholders of a server's command. */
@@ -29,7 +29,6 @@ export const checkServerNames = (names: readonly string[], option: string): void
     );
   }
   for (const [index, name] of names.entries()) {
-    // The contenders, the processes that compete for the lock, are called c1, c2 and so on.
     if (RESERVED_NAMES.includes(name) || isContenderName(name)) {
       throw new UsageError(`${option}: ${name} means something else in a run`, {
         hint: 'Choose another name.',

@@ -1,10 +1,8 @@
 /**
  * Checks a server of which nothing is known but its address, such as one from `--server`.
  *
- * The server counts as up when it answers a knock: a generic request to which any byte is an
- * answer. A silent server answers no knock, and counts as up when its process runs and accepts
- * connections. `OtherServer` connects directly. `OtherProbe` knocks through a link, the proxy where
- * network faults act, to check that a fault works.
+ * The server counts as up when it answers a knock. A silent server counts as up when its process
+ * runs and accepts connections.
  */
 
 import { abortedAfter } from '../../../model/deadline.ts';
@@ -50,7 +48,6 @@ const SILENT_AFTER = { local: 2_000, docker: 20_000 } as const satisfies Record<
 
 const { now } = clockFrom('0');
 
-/** A connection that tests by knocking whether an address answers. */
 export class KnockedServer implements Connection {
   protected readonly name: string;
   protected readonly address: Address;
@@ -102,7 +99,7 @@ export class OtherServer extends KnockedServer implements Server {
   #acceptsSince: Nanos | undefined;
   #responder: KnockResponder | undefined;
 
-  /** Notes that the test runs this server. The runtime manages the processes of a run. */
+  /** Notes that the test runs this server. */
   startedBy(runtime: Runtime): void {
     this.#runtime = runtime;
   }
@@ -136,8 +133,8 @@ export class OtherServer extends KnockedServer implements Server {
   }
 
   /**
-   * For a silent server, points the links to a responder: a small proxy in front of the server,
-   * which answers knocks in its place. That is possible only without Docker.
+   * For a silent server, points the links to a `KnockResponder`, which answers knocks in its place.
+   * That is possible only without Docker.
    */
   async prepareLinks(
     links: readonly Link[],
@@ -207,7 +204,7 @@ export class OtherServer extends KnockedServer implements Server {
 
 /**
  * Knocks through a link. Each knock uses a new connection, because a server may close one after a
- * request that it does not know.
+ * query that it does not know.
  */
 export class OtherProbe extends KnockedServer implements Probe {
   readonly #server: OtherServer;

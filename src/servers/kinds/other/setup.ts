@@ -1,7 +1,7 @@
 /**
  * Runs the user's `--setup` command, which prepares empty servers, for example by creating a
- * replica set or running migrations. The runtime (which manages a run's processes) starts it like a
- * server, so that it has a log and never outlives the run. This file also words its errors.
+ * replica set or running migrations. The runtime starts it like a server, so that it has a log and
+ * never outlives the run. This file also words its errors.
  */
 
 import { abortedAfter, pause, until } from '../../../model/deadline.ts';
@@ -67,9 +67,7 @@ export const runSetup = async (
 ): Promise<void> => {
   const readOutput = async (): Promise<string> => (await runtime.logs()).get(setup.name) ?? '';
   using _ = showWait(doing, () => 'the setup of the servers to succeed', readOutput);
-  // READINESS_LIMIT is how long servers may need after their start until they serve clients.
   const retryDeadline = abortedAfter(READINESS_LIMIT);
-  // `until` polls this for as long as it returns undefined.
   const hasEnded = async (): Promise<true | undefined> =>
     (await runtime.state(setup.name)) === 'exited' || undefined;
   for (;;) {

@@ -1,7 +1,6 @@
 /**
- * Rewrites a cluster plan (the servers and proxies that a run starts) for a stack: the servers of
- * the user's own compose file, from `--stack`. Each takes the place of one of our standalone Redis
- * servers, and the links (the proxies where network faults act) are pointed to its container.
+ * Rewrites a cluster plan for a stack. Each of its servers takes the place of one of our standalone
+ * Redis servers, and the links are pointed to its container.
  */
 
 import { replaceServers } from '../../replace-servers.ts';
@@ -11,13 +10,11 @@ import type { Stack } from '../../runtime/stack/stack.ts';
 
 /**
  * A stack's servers publish no port. So that the test can still reach each one directly, the port
- * of the replaced server becomes a forward to it: a proxy that no fault touches.
+ * of the replaced server becomes a forward to it in Toxiproxy, which no fault touches.
  */
 export const useStack = (plan: ClusterPlan, stack: Stack): ClusterPlan => {
   const names = stack.servers.map(({ name }) => name);
   const upstreams = stack.servers.map((server) => addressInStack(stack, server));
-  // `places` are the Redis servers that were taken out of the plan, and `nodes` those that stay.
-  // The callback redirects each link that led to the Redis with the index `place`.
   const { places, nodes, namespaces } = replaceServers(plan, names, (link, place) => ({
     ...link,
     upstream: upstreams[place] as string,
@@ -26,7 +23,7 @@ export const useStack = (plan: ClusterPlan, stack: Stack): ClusterPlan => {
     (name, place): NodePlan => ({
       ...(places[place] as NodePlan),
       name,
-      role: 'other', // its protocol is unknown
+      role: 'other',
       processControls: false, // our library for clock and disk faults is not loaded into it
       stack,
       stackService: name,

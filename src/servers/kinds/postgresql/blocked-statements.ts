@@ -7,8 +7,8 @@ import type { Client } from 'pg';
 import { describeStatement } from './proxy/statement.ts';
 
 /**
- * `pg_blocking_pids` covers rows, tables and advisory locks. The state is null if our role may not
- * see the session, and `disabled` if the server does not track statements.
+ * `pg_blocking_pids` covers rows, tables and advisory locks. The state is null if our account may
+ * not see the session, and `disabled` if the server does not track statements.
  */
 const BLOCKED = `select query, coalesce(state <> 'disabled', false) as "isShown" from pg_stat_activity
   where cardinality(pg_blocking_pids(pid)) > 0 and application_name <> current_setting('application_name')`;

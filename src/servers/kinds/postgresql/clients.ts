@@ -1,7 +1,7 @@
 /**
  * Builds the PostgreSQL addresses that the user's program gets, such as `DATABASE_URL`. With one
- * server, that is the address of its link (the proxy where network faults act). With a standby, it
- * is that of a small local relay, which forwards each new connection to the current primary.
+ * server, that is the address of its link. With a standby, it is that of a forwarder, which leads
+ * each new connection to the current primary.
  */
 import { connect } from 'node:net';
 import { until, within } from '../../../model/deadline.ts';
@@ -33,10 +33,8 @@ export const postgresVariables = (host: string, port: string): Record<string, st
 export const postgresClients: ClientSupport = {
   defaultAddress: 'localhost:5432',
   variable: 'DATABASE_URL',
-  leaseStep: 1, // leases are multiples of 1 ms
-  // After this time, a client considers the server silent.
+  leaseStep: 1,
   answerLimit: ANSWER_LIMIT,
-  /** `open` registers a resource, so that it is closed when the user's program ends. */
   async addresses({ nodes }, open) {
     const [first, ...standbys] = nodes.map(({ address }) => address);
     if (!first) throw new UsageError('there is no PostgreSQL for this lock');
@@ -55,7 +53,6 @@ export const postgresClients: ClientSupport = {
       const isStandby = await Promise.all(answers.map((answer) => answer.catch(() => undefined)));
       return candidates[isStandby.lastIndexOf(false)]?.address;
     };
-    // `until` polls `primary` until it returns an address.
     const toPrimary = async () => {
       const { host, port } = await until(
         PRIMARY_LIMIT,

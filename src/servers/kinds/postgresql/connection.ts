@@ -33,7 +33,6 @@ export class PostgresConnection implements Connection {
     this.#client = new PostgresClient(endpoint);
   }
 
-  /** The number of the current connection; undefined without one. */
   get connection(): number | undefined {
     const { session } = this.#client;
     if (session === undefined) return undefined;
@@ -41,10 +40,7 @@ export class PostgresConnection implements Connection {
     return this.#sessions.length;
   }
 
-  /**
-   * Runs a query, and returns its rows.
-   * @throws InfrastructureError that names the server and the query, after 2 s at the latest
-   */
+  /** @throws InfrastructureError that names the server and the query, after 2 s at the latest */
   async call(text: string, ...values: readonly unknown[]): Promise<readonly Row[]> {
     return namedWithin(
       CALL_LIMIT,

@@ -159,7 +159,6 @@ export const findForeignLocks = async (ask: Query): Promise<ForeignLocks> => {
 
 /** Finds recently written rows, which may be locks although they have no expiry time. */
 export const findRecords = async (ask: Query): Promise<ForeignLocks> => {
-  // `known_by` lists the columns of a unique index. Without one, a row cannot be found again.
   const tables = (await readTables(ask)).filter((table) => table.known_by.length > 0);
   return readLocks(
     ask,

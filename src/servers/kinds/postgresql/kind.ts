@@ -1,7 +1,6 @@
 /**
- * Registers PostgreSQL as a kind of server: how its Docker image is built, which version it needs,
- * and how it is started and inspected. The role `database` is a primary, `standby` is its replica,
- * and `pooled` is a server behind PgBouncer.
+ * Registers PostgreSQL as a kind of server. A `database` is a primary, a `standby` is its replica,
+ * and a `pooled` server is behind PgBouncer.
  */
 
 import { until } from '../../../model/deadline.ts';
@@ -40,7 +39,6 @@ const startPostgresql = async ({
   const hasCaughtUp = async (): Promise<true | undefined> =>
     (await standby.replication.hasReached(written)) || undefined;
   await until(CATCH_UP_LIMIT, 'the standby catching up', hasCaughtUp, signal);
-  // `succession` lets faults find the current primary and promote the standby.
   return { version, succession: promotionOf(servers) };
 };
 
@@ -65,13 +63,11 @@ export const postgresql: ServerKind = {
       const share = program.replace(/lib\/(.*)\/bin\/postgres$/, 'share/$1');
       return { [share]: share, [program.replace(/bin\/postgres$/, 'lib')]: '/usr/lib' };
     },
-    optional: true, // images can be built on a machine without PostgreSQL
+    optional: true,
   },
   connect: (name, endpoint) => new PostgresServer(name, endpoint),
-  // A probe is a connection through the clients' proxy, which shows whether a network fault works.
   probe: (name, endpoint, server) => new PostgresProbe(name, endpoint, server as PostgresServer),
   clients: postgresClients,
-  /** Checks that the programs are installed and new enough, if the run has a PostgreSQL. */
   async check(roles, program) {
     const [ownRole] = roles.filter((role) => postgresql.roles.includes(role));
     if (!ownRole) return;

@@ -1,7 +1,6 @@
 /**
- * Describes PostgreSQL for planning and reports: the roles of its servers, and the arrangements
- * that `--on` can select. These are a primary with a standby that is promoted on request, a single
- * server, and a server behind PgBouncer. `Layout` explains the fields.
+ * The layout of PostgreSQL. It runs as a primary with a standby that must be promoted explicitly,
+ * as a single server, or behind PgBouncer.
  */
 import { defineLayout } from '../../../model/layout.ts';
 

@@ -17,8 +17,8 @@ import type { Table } from './tables.ts';
 
 export interface LockRow {
   /**
-   * What the run's event log (the history) records: the row's key and owner as JSON, with a hash of
-   * the other fields. The times and counters that a renewal changes are left out.
+   * What the history records: the row's key and owner as JSON, with a hash of the other fields. The
+   * times and counters that a renewal changes are left out.
    */
   readonly value: string;
   /** The fields that name its holder, as JSON. It equals `value` if no column is known to do so. */
@@ -73,7 +73,6 @@ const ownerFieldsAmong = (fields: readonly Field[]): Field[] => {
     : fields.filter(([name]) => PROCESS_COLUMN.test(name));
 };
 
-/** The row as the history records it: see `LockRow.value`. */
 const recordedValueOf = (
   fields: readonly Field[],
   ownerFields: readonly Field[],
@@ -100,14 +99,10 @@ const saysFree = ([name, value]: Field): boolean =>
   (FLAG_COLUMN.test(name) && (value === false || value === 0)) ||
   (STATE_COLUMN.test(name) && FREE_STATE.test(String(value)));
 
-/** Whether there are fields, and each is null or the empty string. */
 const areCleared = (fields: readonly Field[]): boolean =>
   fields.length > 0 && fields.every(([, value]) => (value ?? '') === '');
 
-/**
- * Reads a row as a lock. `hasEnd` is true if one of its columns is known to hold the end of a
- * lease. The table gives the SQL type of each column, and the columns of its unique key.
- */
+/** `hasEnd` is true if one of its columns is known to hold the end of a lease. */
 export const readLockRow = (fields: StoredFields, table: Table, hasEnd: boolean): LockRow => {
   const { types, known_by: keyColumns } = table;
   const allFields = Object.entries(fields);

@@ -1,7 +1,7 @@
 /**
- * Registers PgBouncer as a kind of server: how its Docker image is built, and how it is started. It
- * runs in transaction mode in front of PostgreSQL. Clients then share server connections, each for
- * one transaction, which breaks locks that belong to a session.
+ * Registers PgBouncer as a kind of server. It runs in transaction mode in front of PostgreSQL.
+ * Clients then share server connections, each for one transaction, which breaks locks that belong
+ * to a session.
  */
 import type { ServerKind } from '../../kind.ts';
 import { PostgresProbe, PostgresServer } from './server.ts';
@@ -13,7 +13,7 @@ export const pgbouncer: ServerKind = {
     name: 'pgbouncer',
     program: 'pgbouncer',
     paths: { pgbouncer: '/usr/bin/pgbouncer', id: '/usr/bin/id', sh: '/bin/sh' },
-    optional: true, // images can be built on a machine without PgBouncer
+    optional: true,
   },
   // PgBouncer speaks PostgreSQL's protocol, so the test inspects it with the same classes.
   connect: (name, endpoint) => new PostgresServer(name, endpoint),

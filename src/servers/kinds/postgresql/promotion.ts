@@ -1,8 +1,7 @@
 /**
- * Failover for PostgreSQL with a standby. This implements `Succession`: faults use it to find the
- * current primary, to promote the standby, and to word the evidence in reports. A standby is
- * promoted only on request. The old primary is not informed, and goes on accepting writes if it is
- * alive, so the primary is the server with the newest timeline.
+ * Failover for PostgreSQL with a standby. A standby is promoted only on request. The old primary is
+ * not informed, and goes on accepting writes if it is alive, so the primary is the server with the
+ * newest timeline.
  */
 import { InfrastructureError } from '../../../model/errors.ts';
 import type { Succession } from '../../server.ts';
@@ -15,7 +14,6 @@ import type { PostgresServer } from './server.ts';
 const TIMELINE =
   'select case when not pg_is_in_recovery() then left(pg_walfile_name(pg_current_wal_lsn()), 8) end';
 
-/** `servers` has the primary and the standby by name. */
 export const promotionOf = (servers: ReadonlyMap<string, PostgresServer>): Succession => {
   /** The timelines of the servers that answer. */
   const timelines = async (): Promise<(readonly [name: string, timeline: unknown])[]> => {
@@ -33,7 +31,6 @@ export const promotionOf = (servers: ReadonlyMap<string, PostgresServer>): Succe
       );
       return newest?.[0];
     },
-    // `proof` and `followsProof` say in a report how we know that a server is primary or standby.
     proof: (name) => `${name} copies nobody, and was the last to be promoted`,
     follows: async (name) => (await servers.get(name)?.follows()) === true,
     title: 'primary',
@@ -44,8 +41,7 @@ export const promotionOf = (servers: ReadonlyMap<string, PostgresServer>): Succe
       if (standby === undefined) throw new InfrastructureError('there is no standby to promote');
       await servers.get(standby)?.call('select pg_promote(false)');
     },
-    // A fault calls this to wait until the other servers have noticed that the primary is cut off.
-    // Here no server monitors the primary, so there is nothing to wait for.
+    // No server monitors the primary, so there is nothing to wait for.
     isIsolated: async () => true,
   };
 };

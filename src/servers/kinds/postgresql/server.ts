@@ -1,9 +1,4 @@
-/**
- * Inspects one PostgreSQL server on behalf of the test. `PostgresServer` connects directly. It
- * reads who holds a lock, and gathers the evidence that a fault has worked: a restart, a shifted
- * clock, stalled replication. `PostgresProbe` connects through a link, the proxy where network
- * faults act, and checks whether queries still get through.
- */
+/** The admin link to one PostgreSQL server, and its probe. */
 
 import { randomBytes } from 'node:crypto';
 import { FOR_EVER, type ObservedKey } from '../../../model/event.ts';
@@ -52,7 +47,6 @@ export class PostgresServer extends PostgresConnection implements Server {
   readonly #ask: Query = (text) => this.call(text);
   #statQuery: string | undefined;
 
-  /** Identifies the server's process by its start time, and counts its locks (`keys`). */
   async process(): Promise<ServerProcess> {
     const [id, keys] = await Promise.all([
       this.value('select pg_postmaster_start_time()::text'),
@@ -67,7 +61,6 @@ export class PostgresServer extends PostgresConnection implements Server {
     );
   }
 
-  /** Reads who holds a lock (`value`), and for how many more ms (`pttl`). Null if it is free. */
   async observe(key: string): Promise<ObservedKey> {
     // The key of a user's lock says where it is stored, as `advisory lock 42` does, and
     // `lockNameOf` parses that. Any other key belongs to a lock that ships with this tool.
@@ -77,12 +70,11 @@ export class PostgresServer extends PostgresConnection implements Server {
     return found ? { value: String(found['value']), pttl: Number(found['pttl']) } : null;
   }
 
-  /** The keys of the locks that the user's code holds, which `foreign-locks.ts` finds. */
+  /** The keys of the locks that the user's code holds. */
   async keys(): Promise<readonly string[]> {
     return [...(await findForeignLocks(this.#ask)).keys()];
   }
 
-  /** The keys of recently written rows, which may be locks although they have no expiry. */
   async records(): Promise<readonly string[]> {
     return [...(await findRecords(this.#ask)).keys()];
   }
@@ -95,7 +87,6 @@ export class PostgresServer extends PostgresConnection implements Server {
     await this.call(BUSY_QUERY);
   }
 
-  /** Whether it is a standby. */
   async follows(): Promise<boolean> {
     return (await this.value('select pg_is_in_recovery()')) === true;
   }

@@ -1,7 +1,6 @@
 /**
- * Saves and restores the rows of a PostgreSQL database while the application stays connected. A
- * test of the application's data uses it to start each trial (one race or fault) from the same
- * state. It finds the changed rows through a mirror of the tables, and writes back only those.
+ * Saves and restores the rows of a PostgreSQL database while the application stays connected. It
+ * finds the changed rows through a mirror of the tables, and writes back only those.
  */
 
 import type { Client } from 'pg';

@@ -1,7 +1,7 @@
 /**
- * Registers Redis Cluster as a kind of server: how it is started and inspected, and how the user's
- * clients reach it. Each master of the cluster stores a part of the keys. The lock's key always
- * lands on the same master (role `shard`), which has a replica, so that faults know whom to hit.
+ * Registers Redis Cluster as a kind of server. Each master of the cluster stores a part of the
+ * keys. The lock's key always lands on the same master (`shard`), which has a replica, so that
+ * faults know whom to hit.
  */
 import { UsageError } from '../../../model/errors.ts';
 import type { Address } from '../../../model/topology.ts';
@@ -14,25 +14,21 @@ import { ClusterServer } from './server.ts';
 import { startRedisCluster } from './start.ts';
 
 /**
- * The addresses for clients of Redis Cluster. Clients must use links, the proxies where network
- * faults act, but the nodes announce their real addresses in redirections and slot maps. So each
- * node gets a local relay, which rewrites those addresses to the relays' own.
+ * The addresses for clients of Redis Cluster. Clients must use links, but the nodes announce their
+ * real addresses in redirections and slot maps. So each node gets a forwarder, which rewrites those
+ * addresses to the forwarders' own.
  */
 const clusterClients: ClientSupport = {
   defaultAddress: 'localhost:6379',
   variable: 'REDIS_URLS',
-  leaseStep: 1, // leases are multiples of 1 ms
-  answerLimit: 300, // after this many ms, a client considers the server silent
-  // Added to the error message if the test cannot find the user's lock.
+  leaseStep: 1,
+  answerLimit: 300,
   unseenHint: 'Or does it use another key than LOCK_KEY? The key determines the server.',
   // The hash tag in braces determines the server, on which the faults act.
   keyName: (key) => `{lock}:${key}`,
-  /**
-   * `natMap` has the address of each node's link, by the address that the node announces. `open`
-   * registers a relay, so that it is closed with the client.
-   */
+  /** `natMap` has the address of each node's link, by the address that the node announces. */
   async addresses({ natMap }, open) {
-    // The address of each node's relay, by the `host:port` that the node announces.
+    // The address of each node's forwarder, by the `host:port` that the node announces.
     const relays = new Map<string, Address>();
     const rewriteReplies = addressTranslator((host, port) => relays.get(`${host}:${port}`));
     for (const [announced, address] of Object.entries(natMap)) {

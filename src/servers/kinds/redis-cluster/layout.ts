@@ -1,6 +1,5 @@
 /**
- * Describes Redis Cluster for planning and reports: the roles of its servers, and the arrangement
- * that `--on cluster` selects. One primary (`shard`) and its replica store the lock's key. The
+ * The layout of Redis Cluster. One primary (`shard`) and its replica store the lock's key. The
  * other primaries serve the remaining hash slots, and vote in a failover.
  */
 import { defineLayout } from '../../../model/layout.ts';

@@ -1,7 +1,6 @@
 /**
  * Failover in Redis Cluster, where the other masters elect the replica of a master that fails. This
- * implements `Succession` for the shard that stores the lock: faults use it to find the current
- * primary, to request a failover, and to word the evidence in reports.
+ * implements `Succession` for the shard that stores the lock.
  */
 import { InfrastructureError } from '../../../model/errors.ts';
 import type { Succession } from '../../server.ts';
@@ -32,7 +31,6 @@ export const clusterFailover = (
       const name = majorityOf(await Promise.all(answers));
       return name !== undefined && (await isReplica(name)) === false ? name : undefined;
     },
-    // `proof` and `followsProof` say in a report how we know that a node is master or replica.
     proof: (primary) => `most servers of the cluster say ${primary}, and its ROLE is master`,
     follows: async (name) => (await isReplica(name)) === true,
     title: 'primary',
@@ -48,7 +46,7 @@ export const clusterFailover = (
       const hasNoMaster = roles.every((node) => node.isReplica !== false);
       await replica.server.call('CLUSTER', 'FAILOVER', ...(hasNoMaster ? ['FORCE'] : []));
     },
-    // Cluster nodes are connected directly, not through our proxies, so no fault can isolate one.
+    // Cluster nodes are connected directly, not through links, so no fault can isolate one.
     isIsolated: async () => false,
   };
 };

@@ -1,11 +1,10 @@
 /**
- * The test's own connection to one node of a Redis Cluster. In addition to what any Redis can be
- * asked, it reads the node's identity, the cluster's masters, and whether the cluster is ready.
+ * The admin link to one node of a Redis Cluster. In addition to what any Redis can be asked, it
+ * reads the node's identity, the cluster's masters, and whether the cluster is ready.
  */
 import type { ObservedKey } from '../../../model/event.ts';
 import { RedisServer } from '../redis/server.ts';
 
-/** The node's identity in the cluster. */
 export interface Membership {
   readonly id: string;
   /** The `host:port` that is announced to clients. */
@@ -13,7 +12,7 @@ export interface Membership {
 }
 
 export class ClusterServer extends RedisServer {
-  /** Reads a key. Without READONLY, a replica would redirect the request to its master. */
+  /** Reads a key. Without READONLY, a replica would redirect the query to its master. */
   override async observe(key: string): Promise<ObservedKey> {
     await this.call('READONLY');
     return super.observe(key);

@@ -1,7 +1,6 @@
 /**
  * Starts the nodes of a Redis Cluster for a run, and waits until every slot is served and the
- * replica is in sync. The roles `shard` and `shard-replica` store the lock's key, and `other-shard`
- * stands for the other masters.
+ * replica is in sync.
  */
 import { until } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -25,14 +24,12 @@ export const startRedisCluster = async ({
   );
   const names = new Set(servers.map(([name]) => name));
   await start(plan.nodes.filter(({ name }) => names.has(name)));
-  // `until` polls for as long as the result is undefined.
   const ready = (server: ClusterServer) => async () => (await server.isReady()) || undefined;
   await Promise.all(
     servers.map(([name, server]) =>
       until(READY_LIMIT, `${name} being ready in its cluster`, ready(server), signal),
     ),
   );
-  // Each node's id in the cluster, and the `host:port` that it announces to clients.
   const members = new Map(
     await Promise.all(
       servers.map(
@@ -43,11 +40,10 @@ export const startRedisCluster = async ({
   const [first] = members.values();
   return {
     version: first ? versionIn(await first.server.info('server')) : 'unknown',
-    // `succession` lets faults find the current master of the lock's key, and request a failover.
     succession: clusterFailover(members, new Set(shardNodes.map(({ name }) => name))),
     /**
      * Clients find the master of a key themselves. `natMap` translates each address that a node
-     * announces into that of its link, the proxy where network faults act.
+     * announces into that of its link.
      */
     lockServers(links) {
       const memberLinks = links.flatMap(({ to, address }) => {

@@ -55,15 +55,12 @@ export class RedisConnection implements Connection {
     return this.#redis.status === 'ready' ? this.#closeCount : undefined;
   }
 
-  /**
-   * Sends a command.
-   * @throws InfrastructureError that names the server and the command, after 2 s at the latest
-   */
+  /** @throws InfrastructureError that names the server and the command, after 2 s at the latest */
   async call(command: string, ...words: (string | number)[]): Promise<unknown> {
     return namedWithin(CALL_LIMIT, `${this.#name} ${command}`, this.#send(command, words));
   }
 
-  /** Commands of one tick share a packet, so that the server and its proxy wake up once. */
+  /** Commands of one tick share a packet, so that the server and Toxiproxy wake up once. */
   #send(command: string, words: readonly (string | number)[]): Promise<unknown> {
     const { status, stream } = this.#redis;
     // A failure to connect can be ignored here, because the command then fails too.
@@ -75,7 +72,6 @@ export class RedisConnection implements Connection {
     return this.#redis.call(command, ...words);
   }
 
-  /** Whether it answers now. */
   async answers(limit: Millis = PROBE_TIMEOUT, signal?: AbortSignal): Promise<boolean> {
     return within(limit, `${this.#name} PING`, this.#send('PING', []), signal).then(
       () => true,
@@ -83,16 +79,11 @@ export class RedisConnection implements Connection {
     );
   }
 
-  /**
-   * Resolves when the server answers.
-   * @throws InfrastructureError after `limit`
-   */
   async answered(limit: Millis, signal?: AbortSignal): Promise<void> {
     await untilAnswered(
       {
         name: this.#name,
         answers: (attemptLimit, stop) => this.answers(attemptLimit, stop),
-        // `rest` is the pause between two attempts.
         rest: (stop) => this.#connected(stop),
       },
       limit,

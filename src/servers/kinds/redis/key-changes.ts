@@ -17,7 +17,10 @@ export interface PrimaryKeys {
 /** The primaries that have answered, by the name of the server. */
 export type Primaries = ReadonlyMap<string, PrimaryKeys>;
 
-/** For some seconds after a failover, the old primary keeps its role and its outdated keys. */
+/**
+ * For some seconds after a failover, the old primary still calls itself a primary, and keeps its
+ * outdated keys.
+ */
 const withoutReplaced = (primaries: Primaries): Primaries => {
   const replacedIds = [...primaries.values()].map(({ replacedId }) => replacedId);
   return new Map(

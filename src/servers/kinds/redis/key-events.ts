@@ -1,7 +1,7 @@
 /**
  * Records the keyspace notifications of one Redis, such as `set` or `expired` for a key. The
- * preflight (a first run that observes the user's lock) uses them to find the lock's keys. Unlike
- * polling, they also show keys that exist only for a moment.
+ * preflight uses them to find the lock's keys. Unlike polling, they also show keys that exist only
+ * for a moment.
  */
 import { Redis } from 'ioredis';
 import { within } from '../../../model/deadline.ts';

@@ -1,8 +1,6 @@
 /**
- * Registers Redis (or Valkey) as a kind of server: how its Docker image is built, which version it
- * needs, and how it is started and inspected. It covers a single server, several independent ones
- * as for Redlock, and a primary with replicas under Sentinel. The ledger, which stores the test's
- * own data, is a Redis too.
+ * Registers Redis (or Valkey) as a kind of server. It covers a single server, several independent
+ * ones as for Redlock, and a primary with replicas under Sentinel. The ledger is a Redis too.
  */
 import type { ServerKind } from '../../kind.ts';
 import { checkVersion } from '../../least-version.ts';
@@ -25,10 +23,8 @@ export const redis: ServerKind = {
     versionVariable: 'REDIS_VERSION',
   },
   connect: (name, endpoint, isExternal) => new RedisServer(name, endpoint, isExternal),
-  // A probe is a connection through the clients' proxy, which shows whether a network fault works.
   probe: (name, endpoint, server) => new RedisProbe(name, endpoint, server as RedisServer),
   clients: redisClients,
-  /** Checks that Redis is installed and new enough for the roles that the run needs. */
   async check(roles, program) {
     const [role] = roles.filter((candidate) => redis.roles.includes(candidate));
     if (role === undefined) return;

@@ -1,8 +1,6 @@
 /**
- * Describes Redis for planning and reports: the roles of its servers, and the arrangements that
- * `--on` can select. These are one Redis, a primary with replicas under Sentinel, and several Redis
- * that know nothing of each other, as Redlock needs. The ledger, which stores the test's own data,
- * is a Redis too. `Layout` explains the fields.
+ * The layout of Redis. It runs as one server, as a primary with replicas under Sentinel, or as
+ * several servers that know nothing of each other, as Redlock needs.
  */
 import { defineLayout } from '../../../model/layout.ts';
 

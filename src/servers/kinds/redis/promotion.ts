@@ -1,7 +1,6 @@
 /**
  * Failover under Redis Sentinel, where sentinels monitor the primary and promote a replica when it
- * fails. This implements `Succession`: faults use it to find the current primary, to request a
- * failover, and to word the evidence in reports.
+ * fails.
  */
 import { until } from '../../../model/deadline.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
@@ -47,12 +46,10 @@ export const promotionBy = ({ sentinels, servers }: PromotionOptions): Successio
       );
       return (await roleOf(name)) === 'master' ? name : undefined;
     },
-    // `proof` and `followsProof` say in a report how we know that a server is primary or replica.
     proof: (primary) => `a majority of sentinels say ${primary}, and its ROLE is master`,
     follows: async (name) => (await roleOf(name)) === 'slave',
     title: 'primary',
     followsProof: 'its ROLE is slave',
-    /** The end of a sentence that explains a missing failover. Empty if we know no reason. */
     async whyNoPromotion() {
       // A sentinel whose timer was late enters TILT mode, in which it starts no failover.
       const tilted = await Promise.all(
@@ -71,10 +68,7 @@ export const promotionBy = ({ sentinels, servers }: PromotionOptions): Successio
       }
       throw new InfrastructureError('no sentinel is running');
     },
-    /** Waits until every sentinel has lost contact with the node. False if one has not in time. */
     async isIsolated(node, signal) {
-      // `silenceOf` is the time since the node's last answer, or undefined if the sentinel does not
-      // know the node. `until` polls for as long as the result is undefined.
       const hasLostContact = async (sentinel: Sentinel): Promise<true | undefined> =>
         ((await sentinel.silenceOf(node)) ?? Number.POSITIVE_INFINITY) > SILENCE || undefined;
       const waits = sentinels.map(({ sentinel }) =>

@@ -1,7 +1,4 @@
-/**
- * Wraps the `SENTINEL` commands that the test sends to one Redis sentinel: to see whether it is
- * ready, to tune its timers, to ask which server is the primary, and to request a failover.
- */
+/** Wraps the `SENTINEL` commands that the test sends to one Redis sentinel. */
 import { until } from '../../../model/deadline.ts';
 import { messageOf } from '../../../model/errors.ts';
 import type { Millis } from '../../../model/time.ts';

@@ -1,8 +1,6 @@
 /**
- * Inspects one Redis server on behalf of the test. `RedisServer` connects directly. It reads who
- * holds a lock, in whatever data type the lock is stored, and gathers the evidence that a fault has
- * worked: a restart, a shifted clock, stalled replication. `RedisProbe` connects through a link,
- * the proxy where network faults act, and checks whether commands still get through.
+ * The admin link to one Redis server, and its probe. It reads who holds a lock, in whatever data
+ * type the lock is stored.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -76,8 +74,8 @@ export class RedisServer extends RedisConnection implements Server {
   }
 
   /**
-   * Reads a section of INFO. Sentinel closes all connections to a server whose role it changes, so
-   * a request that was lost with its connection is sent once more.
+   * Reads a section of INFO. Sentinel closes all connections to a server that it promotes or
+   * demotes, so a query that was lost with its connection is sent once more.
    */
   async info(section: string): Promise<string> {
     const { connection } = this;
@@ -118,11 +116,7 @@ export class RedisServer extends RedisConnection implements Server {
     return exactReading(Number(seconds) * 1_000 + Number(micros) / 1_000);
   }
 
-  /**
-   * Reads a lock in the first database that has its key, beginning with the connection's own. In
-   * the result, `value` identifies the holder, and `pttl` is the remaining time in milliseconds, or
-   * FOR_EVER. The result is null if the lock is free.
-   */
+  /** Reads a lock in the first database that has its key, beginning with the connection's own. */
   async observe(key: string): Promise<ObservedKey> {
     const own = this.#endpoint.db ?? 0;
     const [inOwn, databases] = await Promise.all([

@@ -1,7 +1,6 @@
 /**
  * Starts the Redis servers of a run, and waits until they are ready for clients. These are the
- * ledger (which stores the test's own data), standalone servers (role `independent`), or a primary
- * with replicas under Sentinel.
+ * ledger, standalone servers, or a primary with replicas under Sentinel.
  */
 
 import { until } from '../../../model/deadline.ts';
@@ -57,7 +56,6 @@ export const startRedis = async (context: StartContext): Promise<ReadyServers> =
   );
   return {
     version,
-    // `succession` lets faults find the current primary and request a failover.
     succession: promotionBy({ sentinels, servers }),
     lockServers: (clientLinks) => lockServers(clientLinks, settings.group, context),
   };
@@ -106,7 +104,7 @@ const waitForSentinels = async (
 
 /**
  * What a client needs for Sentinel: the sentinels' addresses, and for each server address that they
- * announce, the client's link (the proxy where network faults act).
+ * announce, the client's link.
  */
 const lockServers = (
   clientLinks: readonly Link[],

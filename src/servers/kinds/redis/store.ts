@@ -1,7 +1,6 @@
 /**
- * Saves and restores the keys of one Redis, in all its databases, with DUMP and RESTORE. A test of
- * the application's data uses it to start each trial (one race or fault) from the same state. The
- * unit of comparison and restoring is a part: one key, named `database:key`.
+ * Saves and restores the keys of one Redis, in all its databases, with DUMP and RESTORE. The unit
+ * of comparison and restoring is a part: one key, named `database:key`.
  */
 
 import { createHash } from 'node:crypto';

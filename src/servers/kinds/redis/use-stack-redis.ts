@@ -1,7 +1,7 @@
 /**
- * Lets the Redis of the user's compose file (a *stack*) take the place of our single Redis. The test
- * of an application's lock then reads that server as it would with `--on single`, and can name the
- * request behind a bug. An SQL database beside it becomes the server of the data, as with `--data`.
+ * Lets the Redis of a stack take the place of our single Redis. The test of an application's lock
+ * then reads that server as it would with `--on single`, and can name the query behind a bug. An
+ * SQL database beside it becomes the server of the data, as with `--data`.
  */
 
 import { DATA_NODE } from '../../../model/data.ts';
@@ -36,7 +36,7 @@ export const useStackRedis = (plan: ClusterPlan, stack: Stack, redis: StackServe
     stack,
     stackService: database.name,
   };
-  // A stack's servers publish no port, so the test reaches each through a proxy without faults.
+  // A stack's servers publish no port, so the test reaches each through Toxiproxy, without faults.
   const forwardTo = (server: StackServer, { name, port }: NodePlan) => ({
     name: `admin>${name}`,
     port,

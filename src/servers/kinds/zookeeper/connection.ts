@@ -104,7 +104,7 @@ export class FourLetterConnection implements Connection {
   async [Symbol.asyncDispose](): Promise<void> {}
 }
 
-/** Opens a session for the first request, and a new one when it has ended. */
+/** Opens a session for the first query, and a new one when it has ended. */
 export class SessionConnection implements Connection {
   readonly #name: string;
   readonly #address: Address;
@@ -117,7 +117,6 @@ export class SessionConnection implements Connection {
     this.#address = address;
   }
 
-  /** The number of the current connection, from 1; undefined without one. */
   get connection(): number | undefined {
     return this.#current?.ended.aborted === false ? this.#connectionCount : undefined;
   }
@@ -130,7 +129,6 @@ export class SessionConnection implements Connection {
     if (this.#current?.ended.aborted === false) return this.#current;
     this.#opening ??= ZookeeperConnection.open(
       this.#address,
-      // `seen` is the last transaction that this client has seen. With 0, any server accepts it.
       { timeout: SESSION_TIMEOUT, seen: 0n },
       AbortSignal.timeout(CALL_LIMIT),
     );

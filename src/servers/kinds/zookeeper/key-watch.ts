@@ -31,7 +31,6 @@ const SESSION_TIMEOUT: Millis = 3_600_000;
 export class ZookeeperWatch implements KeyWatch {
   readonly attached: Promise<void>;
   readonly #context: KindContext;
-  /** The clients' recent requests, among which the author of each change is found. */
   readonly #writes: ZookeeperWrites;
   readonly #closed = new AbortController();
   #connection: ZookeeperConnection | undefined;
@@ -39,8 +38,6 @@ export class ZookeeperWatch implements KeyWatch {
   constructor(context: KindContext, writes: ZookeeperWrites) {
     this.#context = context;
     this.#writes = writes;
-    // `keepAttached` calls `#watch` again whenever it ends. `attached` resolves when the first
-    // attempt has succeeded or failed.
     this.attached = keepAttached(this.#closed.signal, (onAttached) => this.#watch(onAttached));
   }
 
@@ -63,7 +60,6 @@ export class ZookeeperWatch implements KeyWatch {
     signal.throwIfAborted();
     const connection = await ZookeeperConnection.open(
       leader,
-      // `seen` is the last transaction that this client has seen. With 0, any server accepts it.
       { timeout: SESSION_TIMEOUT, seen: 0n },
       abortedAfter(ATTACH_LIMIT, signal),
     );

@@ -1,7 +1,6 @@
 /**
- * Registers ZooKeeper as a kind of server: how its Docker image is built, which version it needs,
- * how it is started and inspected, and how the user's clients reach it. A run has one server (role
- * `lone-voter`), or an ensemble of three (role `voter`).
+ * Registers ZooKeeper as a kind of server. A run has one server (`lone-voter`), or an ensemble of
+ * three (`voter`).
  */
 
 import { realpathSync } from 'node:fs';
@@ -15,16 +14,13 @@ import { findProgram } from '../../runtime/programs.ts';
 import { leaderOf } from './leader.ts';
 import { ZookeeperProbe, ZookeeperServer } from './server.ts';
 
-/**
- * The addresses for clients of ZooKeeper. Clients know all servers, and switch to another when one
- * fails.
- */
+/** Clients know all servers, and switch to another when one fails. */
 const zookeeperClients: ClientSupport = {
   defaultAddress: 'localhost:2181',
   variable: 'ZOOKEEPER_CONNECT',
-  leaseStep: 1, // leases are multiples of 1 ms
-  sessions: true, // a lock lasts as long as its owner's session
-  answerLimit: 500, // after this many ms, a client considers the server silent
+  leaseStep: 1,
+  sessions: true,
+  answerLimit: 500,
   async addresses({ nodes: servers }) {
     const nodes = servers.map(({ address: { host, port } }) => `${host}:${port}`);
     if (nodes.length === 0) throw new UsageError('there is no ZooKeeper for this lock');
@@ -56,7 +52,6 @@ const startZookeeper = async ({
   const [first] = servers.values();
   return {
     version: (await first?.version()) ?? 'unknown',
-    // `succession` lets faults find the current leader, and wait for a new one.
     ...(servers.size > 1 && { succession: leaderOf(servers) }),
   };
 };
@@ -71,7 +66,6 @@ const JARS = [
   'snappy-java',
 ].map((name) => `${name}.jar`);
 
-/** The folder of the Java runtime. */
 const javaHome = (): string => dirname(dirname(realpathSync(findProgram('java'))));
 
 export const zookeeper: ServerKind = {
@@ -92,7 +86,7 @@ export const zookeeper: ServerKind = {
       [join(javaHome(), 'conf')]: '/usr/conf',
     }),
     loads: () => [join(javaHome(), 'lib/server/libjvm.so')],
-    optional: true, // images can be built on a machine without ZooKeeper
+    optional: true,
   },
   connect: (name, endpoint) => new ZookeeperServer(name, endpoint),
   probe: (name, endpoint, server) => new ZookeeperProbe(name, endpoint, server as ZookeeperServer),

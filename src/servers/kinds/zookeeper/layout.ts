@@ -1,8 +1,4 @@
-/**
- * Describes ZooKeeper for planning and reports: the roles of its servers, and the arrangements that
- * `--on` can select, which are an ensemble of three, or a single server. `Layout` explains the
- * fields.
- */
+/** The layout of ZooKeeper, which runs as an ensemble of three, or as a single server. */
 import { defineLayout } from '../../../model/layout.ts';
 
 export const zookeeper = defineLayout({

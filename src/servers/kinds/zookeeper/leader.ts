@@ -1,7 +1,6 @@
 /**
  * Failover in a ZooKeeper ensemble, which elects a new leader when the old one is silent. This
- * implements `Succession` by asking each server for its mode: faults use it to find the current
- * leader, to wait for a new one, and to word the evidence in reports.
+ * implements `Succession` by asking each server for its mode.
  */
 import { until } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -14,7 +13,6 @@ import type { ServerMode, ZookeeperServer } from './server.ts';
  */
 const ELECTION_LIMIT: Millis = 15_000;
 
-/** `servers` has the members of the ensemble by name. */
 export const leaderOf = (servers: ReadonlyMap<string, ZookeeperServer>): Succession => {
   /** The modes of all servers that serve clients. */
   const modes = async (): Promise<(readonly [name: string, mode: ServerMode])[]> => {
@@ -32,7 +30,6 @@ export const leaderOf = (servers: ReadonlyMap<string, ZookeeperServer>): Success
   };
   return {
     primary,
-    // `proof` and `followsProof` say in a report how we know that a server leads or follows.
     proof: (name) => `${name} says that it leads, and nobody leads in a newer epoch`,
     follows: async (name) => (await servers.get(name)?.mode())?.mode === 'follower',
     title: 'leader',

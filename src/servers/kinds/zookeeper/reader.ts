@@ -1,8 +1,8 @@
 /**
- * Parses one client's connection to ZooKeeper for the proxy, the relay that records clients'
- * requests: first the handshake, and then requests, replies and notifications. It describes each
- * for the run's history, with paths only if they concern the lock. It also passes requests and
- * their results to `ZookeeperWrites`, which finds the request behind each change of a znode.
+ * Parses one client's connection to ZooKeeper for the proxy: first the handshake, and then queries,
+ * replies and notifications. It describes each for the run's history, with paths only if they
+ * concern the lock. It also passes queries and their results to `ZookeeperWrites`, which finds the
+ * query behind each change of a znode.
  */
 import type { Topic } from '../../../model/conversation.ts';
 import type { SentRequest } from '../../links/proxy/attribution.ts';
@@ -55,7 +55,7 @@ class Frames {
 }
 
 interface Pending {
-  /** The request's number, which its reply repeats. */
+  /** The query's number, which its reply repeats. */
   readonly xid: number;
   readonly parsed: ZookeeperRequest;
   readonly request: Request;
@@ -71,11 +71,9 @@ export class ZookeeperReader implements MessageReader {
   readonly #keys: LockKeys;
   readonly #writes: ZookeeperWrites;
   readonly #frames = { client: new Frames(), server: new Frames() };
-  /**
-   * The requests without a reply. This is a list and not a map, because all pings share one xid.
-   */
+  /** The queries without a reply. This is a list and not a map, because all pings share one xid. */
   readonly #pending: Pending[] = [];
-  /** The id of the handshake's request. Undefined until the client has sent it. */
+  /** The id of the handshake's query. Undefined until the client has sent it. */
   #handshake: number | undefined;
   #session: ClientSession | undefined;
   /**
@@ -148,7 +146,6 @@ export class ZookeeperReader implements MessageReader {
       id: sent.id,
       topic,
       text,
-      // The shape is what all repetitions of a request have in common.
       shape: name + watch,
       keys: lockOperations.flatMap(({ path }) => path ?? []),
       ...(listens && { listens }),
@@ -157,8 +154,6 @@ export class ZookeeperReader implements MessageReader {
       xid,
       parsed,
       request,
-      // `follow` registers the request as a possible cause of changes, and returns the callback for
-      // its result.
       onReply: this.#writes.follow(parsed, sent, () => this.#session),
     });
     return request;
@@ -168,7 +163,7 @@ export class ZookeeperReader implements MessageReader {
     if (!this.#session) return this.#handshakeReply(fields);
     const xid = fields.int();
     const zxid = fields.long();
-    // This special xid marks a notification of a watch, which answers no request.
+    // This special xid marks a notification of a watch, which answers no query.
     if (xid === EVENT) {
       fields.int(); // the error code
       const type = fields.int();

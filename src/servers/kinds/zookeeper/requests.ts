@@ -1,8 +1,7 @@
 /**
- * Decodes the bodies of requests and replies in ZooKeeper's client protocol, for the relay that
- * records clients' requests. It keeps operations, paths and result codes, and skips data and
- * credentials. `fields` is a cursor over the fields of any message, so a call such as
- * `fields.int()` whose result is unused skips a field.
+ * Decodes the bodies of queries and replies in ZooKeeper's client protocol. It keeps operations,
+ * paths and result codes, and skips data and credentials. `fields` is a cursor over the fields of
+ * any message, so a call such as `fields.int()` whose result is unused skips a field.
  */
 import type { ZookeeperMessage } from './wire-client.ts';
 
@@ -69,7 +68,7 @@ const ERRORS: Readonly<Record<number, string>> = {
 export const errorName = (code: number): string => ERRORS[code] ?? `error ${code}`;
 
 /**
- * Whether the server refused the request. After a system error (above -100), it may have been
+ * Whether the server refused the query. After a system error (above -100), it may have been
  * applied.
  */
 export const isRefusalCode = (code: number): boolean => code <= -100;
@@ -81,7 +80,7 @@ export const EVENTS: Readonly<Record<number, string>> = {
   4: 'NodeChildrenChanged',
 };
 
-/** A request, or a part of a `multi`. */
+/** A query, or a part of a `multi`. */
 export interface Operation {
   readonly name: string;
   readonly path?: string;
@@ -145,7 +144,7 @@ const partsOf = <T>(fields: ZookeeperMessage, read: (type: number) => T): T[] =>
 };
 
 /**
- * Reads what follows the request's xid.
+ * Reads what follows the query's xid.
  * @throws RangeError if it is malformed
  */
 export const requestIn = (fields: ZookeeperMessage): ZookeeperRequest => {

@@ -1,8 +1,7 @@
 /**
- * Inspects one ZooKeeper server on behalf of the test. `ZookeeperServer` uses the four-letter admin
- * commands (`srvr`, `mntr`, `dump`, `cons`) to read who holds a lock, whether the server leads, and
- * whether it has restarted. `ZookeeperProbe` has a session through a link, the proxy where network
- * faults act, and checks whether its pings still get through.
+ * The admin link to one ZooKeeper server, and its probe. `ZookeeperServer` uses the four-letter
+ * admin commands (`srvr`, `mntr`, `dump`, `cons`) to read who holds a lock, whether the server
+ * leads, and whether it has restarted.
  */
 
 import { until } from '../../../model/deadline.ts';
@@ -24,13 +23,12 @@ import {
 import { FourLetterConnection, SessionConnection } from './connection.ts';
 import { byNumber, isSequential, pathOfLock } from './queue-order.ts';
 
-/** The server's role, and the leader's epoch: the upper half of the id of its last transaction. */
+/** The leader's `epoch` is the upper half of the id of its last transaction. */
 export interface ServerMode {
   readonly mode: 'leader' | 'follower' | 'standalone';
   readonly epoch: number;
 }
 
-/** An ephemeral znode. */
 interface LockNode {
   readonly path: string;
   readonly session: string;
@@ -60,7 +58,7 @@ export class ZookeeperServer extends FourLetterConnection implements Server {
   /** The start times of the processes seen so far. The index serves as a process's id. */
   readonly #starts: Millis[] = [];
 
-  /** The server's role and epoch. Undefined while it serves no clients. */
+  /** Undefined while the server serves no clients. */
   async mode(): Promise<ServerMode | undefined> {
     const answer = await this.word('srvr');
     const [, mode] = /^Mode: (leader|follower|standalone)$/m.exec(answer) ?? [];
@@ -107,7 +105,6 @@ export class ZookeeperServer extends FourLetterConnection implements Server {
     );
   }
 
-  /** All ephemeral znodes with their sessions. */
   async #ephemeralZnodes(): Promise<readonly LockNode[]> {
     // `dump` has a line such as `0x1a2b:` for each session, followed by its indented paths.
     let session = '';

@@ -1,10 +1,10 @@
 /**
  * A minimal ZooKeeper client: one connection with its session, and the part of the binary protocol
- * that locks need. The built-in ZooKeeper lock uses it, and so does the test to watch and check the
- * servers. It never reconnects or sends heartbeats by itself, so its callers control the session.
+ * that locks need. It never reconnects or sends heartbeats by itself, so its callers control the
+ * session.
  *
- * Each message is its length, followed by big-endian fields. A request begins with its number and
- * the code of its operation, and a reply with that number, a transaction id and an error code.
+ * Each message is its length, followed by big-endian fields. A query begins with its number and the
+ * code of its operation, and a reply with that number, a transaction id and an error code.
  */
 import { connect, type Socket } from 'node:net';
 import type { Millis } from '../../../model/time.ts';
@@ -22,7 +22,7 @@ const OPERATION_CODES = {
 } as const;
 type Operation = keyof typeof OPERATION_CODES;
 
-/** Special request numbers: that of pings, and that of notifications. Other requests count up. */
+/** Special query numbers: that of pings, and that of notifications. Other queries count up. */
 const PING = -2;
 export const EVENT = -1;
 const PASSWORD_SIZE = 16;
@@ -30,7 +30,6 @@ const PROTOCOL_VERSION = 0;
 /** The mode of a watch that covers a whole subtree, and stays after it has fired. */
 const PERSISTENT_RECURSIVE = 1;
 
-/** Error codes. */
 export const NO_NODE = -101;
 export const NODE_EXISTS = -110;
 
@@ -49,11 +48,11 @@ export class SessionOverError extends Error {}
 export interface Session {
   readonly id: bigint;
   readonly password: Buffer;
-  /** The session expires after so long without a request. */
+  /** The session expires after so long without a query. */
   readonly timeout: Millis;
 }
 
-// The encoders for the fields of a request.
+// The encoders for the fields of a query.
 export const int = (value: number): Buffer => {
   const bytes = Buffer.alloc(4);
   bytes.writeInt32BE(value);
@@ -187,7 +186,6 @@ export class ZookeeperConnection {
     }
   }
 
-  /** Aborts when the connection has ended. */
   get ended(): AbortSignal {
     return this.#ended.signal;
   }
@@ -196,7 +194,7 @@ export class ZookeeperConnection {
     try {
       for await (const answer of incoming) this.#handle(answer);
     } catch {
-      // end() rejects the pending requests
+      // end() rejects the pending queries
     }
     this.end();
   }
@@ -221,7 +219,7 @@ export class ZookeeperConnection {
   }
 
   /**
-   * Sends a request without a deadline. `body` has its encoded fields.
+   * Sends a query without a deadline. `body` has its encoded fields.
    * @throws ZookeeperRefusal, or an error if the connection has ended
    */
   ask(operation: Operation, ...body: readonly Buffer[]): Promise<ZookeeperMessage> {

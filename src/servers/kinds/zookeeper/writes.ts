@@ -1,11 +1,10 @@
 /**
  * Tracks the writes and sessions that clients have sent to ZooKeeper, so that each change of a
- * znode can be recorded with the request that caused it. A notification does not name that request.
+ * znode can be recorded with the query that caused it. A notification does not name that query.
  *
- * Each write request becomes a suspect, which can say whether it made a given change. `Attribution`
- * collects these answers, and names the author. ZooKeeper numbers all writes in order with a zxid
- * (transaction id). So if a znode was deleted between the zxids 40 and 42, a `delete` of it whose
- * reply has the zxid 41 did that, and one with 43 did not.
+ * ZooKeeper numbers all writes in order with a zxid (transaction id). So if a znode was deleted
+ * between the zxids 40 and 42, a `delete` of it whose reply has the zxid 41 did that, and one with
+ * 43 did not.
  *
  * An ephemeral znode also disappears when its session expires, so the sessions are tracked too.
  */
@@ -64,13 +63,13 @@ export class ZookeeperSuspect implements Suspect<ZnodeChange> {
     this.#session = session;
   }
 
-  /** The operation of this request that fits the change, if any. */
+  /** The operation of this query that fits the change, if any. */
   #operationFor({ name, path }: ZnodeChange): Operation | undefined {
     return this.#operations.find((operation, index) => {
       const createdPath = this.created[index];
       if (operation.name !== name) return false;
       if (createdPath !== undefined) return createdPath === path;
-      // The server appends a number to a sequential path: a request for `/orders/lock-` creates
+      // The server appends a number to a sequential path: a query for `/orders/lock-` creates
       // `/orders/lock-0000000007`.
       return operation.isSequential
         ? isSequential(path) && withoutNumber(path) === operation.path
@@ -79,8 +78,7 @@ export class ZookeeperSuspect implements Suspect<ZnodeChange> {
   }
 
   /**
-   * The owner that the znode has if this request has created it: its session, or 0 if not
-   * ephemeral.
+   * The owner that the znode has if this query has created it: its session, or 0 if not ephemeral.
    */
   ownerOf(change: ZnodeChange): bigint | undefined {
     return this.#operationFor(change)?.isEphemeral ? this.#session() : NO_OWNER;
@@ -98,9 +96,9 @@ export class ZookeeperSuspect implements Suspect<ZnodeChange> {
       return name === 'delete' && mayBeOwner(this.#session()) ? 'may' : 'did-not';
     }
     if (!this.#operationFor(change)) return 'did-not';
-    // This request would have given the znode another owner.
+    // This query would have given the znode another owner.
     if (name === 'create' && !mayBeOwner(this.ownerOf(change))) return 'did-not';
-    // `Attribution` has dropped the requests with a zxid up to `after`. So a known zxid lies in the
+    // `Attribution` has dropped the queries with a zxid up to `after`. So a known zxid lies in the
     // change's range, which has only one such change.
     return this.position !== undefined && upTo !== undefined ? 'did' : 'may';
   }
@@ -132,10 +130,7 @@ export class ZookeeperWrites {
     );
   }
 
-  /**
-   * Registers a request.
-   * @returns the function to call with the request's reply
-   */
+  /** @returns the function to call with the query's reply */
   follow(
     parsed: ZookeeperRequest,
     request: SentRequest,
@@ -151,17 +146,14 @@ export class ZookeeperWrites {
         suspect.position = zxid;
         suspect.created = created;
       }
-      // A refused request has changed nothing, and is no suspect any more. Any other reply may
-      // settle a change that still waits for its author.
+      // A refused query has changed nothing, and is no suspect any more. Any other reply may settle
+      // a change that still waits for its author.
       if (isRefusalCode(code)) this.attribution.clear(suspect);
       else this.attribution.review();
     };
   }
 
-  /**
-   * A successful request renews its session. The timeout counts at the earliest from `passedAt`,
-   * when our proxy forwarded the request.
-   */
+  /** A successful query renews its session. The timeout counts at the earliest from `passedAt`. */
   #noteAnswer(
     session: ClientSession | undefined,
     { passedAt }: SentRequest,

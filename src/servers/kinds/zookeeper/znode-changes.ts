@@ -1,10 +1,10 @@
 /**
  * Turns the notifications of one connection to ZooKeeper into lines of the run's history: which of
- * the lock's znodes was created, overwritten, deleted or has expired, and through whose request.
+ * the lock's znodes was created, overwritten, deleted or has expired, and through whose query.
  *
  * A notification has only a type and a path. So after each one, this class asks the server about
  * the znode (an inquiry). The reply has the owning session and a zxid (transaction id), with which
- * `ZookeeperWrites` can match the change to one of the requests that our proxy has seen. An
+ * `ZookeeperWrites` can match the change to one of the queries that the proxy has seen. An
  * ephemeral znode has an owning session, and is removed when that session ends.
  */
 import type { ChangeKind } from '../../../model/conversation.ts';
@@ -168,8 +168,6 @@ export class ZnodeChanges {
       },
       mayBeExpiry: (at) => name === 'delete' && this.#writes.mayHaveExpired(znode.owner, at, lag),
     };
-    // The callback runs when the author is known, or after a short wait for replies. Changes keep
-    // their order.
     this.#writes.attribution.report(change, (finding) =>
       this.#onAttributed(change, znode, finding),
     );
@@ -180,7 +178,6 @@ export class ZnodeChanges {
    * below the change's. Notifications of all changes up to that zxid precede the reply.
    */
   #inquire(subject: string, path: string, znode: Znode): Inquiry {
-    // `seen` is the highest zxid in the replies on this connection so far.
     const inquiry: Inquiry = { subject, after: this.#connection.seen };
     this.#inquiries = this.#inquiries.filter(({ upTo }) => upTo === undefined);
     for (const earlier of this.#inquiries.filter((candidate) => candidate.subject === subject)) {
@@ -202,10 +199,6 @@ export class ZnodeChanges {
     return inquiry;
   }
 
-  /**
-   * Records a change. `suspects` are the requests that may have made it, and `isUnprompted` means
-   * that certainly no request did.
-   */
   #onAttributed(
     change: ZnodeChange,
     znode: Znode,
@@ -213,7 +206,7 @@ export class ZnodeChanges {
   ): void {
     if (change.name === 'create') {
       // The znode may have been gone before we could read its owner. The owner still follows if all
-      // possible creators agree on it, and the proxy has missed no request.
+      // possible creators agree on it, and the proxy has missed no query.
       const owners = new Set(suspects.map((suspect) => suspect.ownerOf(change)));
       if (owners.size === 1 && this.#writes.attribution.knowsAllRequests) {
         znode.owner ??= [...owners][0];
@@ -226,7 +219,6 @@ export class ZnodeChanges {
   }
 
   #write(path: string, znode: Znode, what: ChangeKind, author: Attributed<never>['author']): void {
-    // The place is the lock's key, and says whether the znode is an entry in its queue of waiters.
     const place = placeOf(this.#context.keys, path);
     // A persistent znode outside a queue is a folder, such as the one that holds the queue.
     if (!place || (znode.owner === NO_OWNER && !place.queued)) return;

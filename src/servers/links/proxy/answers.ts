@@ -9,7 +9,7 @@ import { bounded } from './proxy-log.ts';
 /** The content of one reply, which is hashed as it arrives. */
 export interface ReplyContent {
   add(part: Buffer | string): void;
-  /** May be called only once. `shape` is that of the reply's request. */
+  /** May be called only once. `shape` is that of the reply's query. */
   finish(shape: string): Pick<ReplyLine, 'answer'>;
 }
 

@@ -1,12 +1,11 @@
 /**
- * Works out which client request caused each change of a lock's key. The watches on etcd, Consul
- * and ZooKeeper report that a key has changed, but not who changed it.
+ * Works out which client query caused each change of a lock's key. The watches on etcd, Consul and
+ * ZooKeeper report that a key has changed, but not who changed it.
  *
- * All clients write through the proxy, the relay that records their requests. So a change was made by
- * one of the recorded requests that could have made it (the suspects), or else by an expiry. For
- * example, if `orders` is deleted while only c1 has a delete under way, and its lease cannot have
- * run out, then c1 is the author. An author is named only if nothing else is possible. A change
- * waits briefly for replies that may settle the question.
+ * All clients write through the proxy. So a change was made by one of the suspects, or else by an
+ * expiry. For example, if `orders` is deleted while only c1 has a delete under way, and its lease
+ * cannot have run out, then c1 is the author. An author is named only if nothing else is possible.
+ * A change waits briefly for replies that may settle the question.
  */
 import { clockFrom, type Millis, nanosToMillis } from '../../../model/time.ts';
 
@@ -16,34 +15,33 @@ const clock = clockFrom('0');
 export const now = (): Millis => nanosToMillis(clock.now());
 
 /**
- * How long a change waits for replies that may decide its author. The judge, which reads the
- * recorded history, allows a change to be recorded somewhat later than this.
+ * How long a change waits for replies that may decide its author. The judge allows a change to be
+ * recorded somewhat later than this.
  */
 const MAX_WAIT: Millis = 150;
 /**
- * The reply to a request older than this is probably lost, so a change waits less for it. If a
- * network fault has only delayed the request, its reply comes together with the change.
+ * The reply to a query older than this is probably lost, so a change waits less for it. If a
+ * network fault has only delayed the query, its reply comes together with the change.
  */
 const OVERDUE_AFTER: Millis = 1_000;
 const MAX_WAIT_IF_OVERDUE: Millis = 50;
 /**
- * A request without a reply after this long is considered lost. No network fault delays it so long.
+ * A query without a reply after this long is considered lost. No network fault delays it so long.
  */
 const LOST_AFTER: Millis = 120_000;
 const MAX_SUSPECTS = 1_000;
 
 export interface SentRequest {
-  /** The name of the client process, such as `c1`. */
+  /** The contender's name. */
   readonly by: string;
   readonly id: number;
   /** When the proxy passed it on to the server. Undefined while a fault holds it back in the proxy. */
   readonly passedAt: Millis | undefined;
 }
 
-/** Whether a request made a change: certainly, possibly, or certainly not. */
+/** Whether a query made a change: certainly, possibly, or certainly not. */
 export type Involvement = 'did' | 'may' | 'did-not';
 
-/** A request that can change a key. */
 export interface Suspect<Change> {
   readonly request: SentRequest;
   /** The server's revision or transaction id in the reply. Undefined while the outcome is open. */
@@ -52,7 +50,7 @@ export interface Suspect<Change> {
 }
 
 export interface ReportedChange {
-  /** What happened to which key, such as `delete /orders`. One request does that only once. */
+  /** What happened to which key, such as `delete /orders`. One query does that only once. */
   readonly subject: string;
   /** The position (revision or transaction id) up to which the watch has reported all changes. */
   readonly after: bigint;
@@ -63,11 +61,11 @@ export interface ReportedChange {
 }
 
 export interface Attributed<Found> {
-  /** The client and its request, each only if it is certain. */
+  /** The client and its query, each only if it is certain. */
   readonly author: { readonly by?: string; readonly request?: number };
-  /** The requests that may have made the change. */
+  /** The queries that may have made the change. */
   readonly suspects: readonly Found[];
-  /** It is certain that no request made it. */
+  /** It is certain that no query made it. */
   readonly isUnprompted: boolean;
 }
 
@@ -77,7 +75,7 @@ interface WaitingChange<Change, Found> {
   readonly write: (finding: Attributed<Found>) => void;
 }
 
-/** Names the client if all requests are its own, and the request too if there is only one. */
+/** Names the client if all queries are its own, and the query too if there is only one. */
 const authorAmong = ([first, ...others]: readonly SentRequest[]): Attributed<never>['author'] => {
   if (!first || others.some(({ by }) => by !== first.by)) return {};
   return others.length === 0 ? { by: first.by, request: first.id } : { by: first.by };
@@ -93,7 +91,7 @@ export class Attribution<
   #timer: NodeJS.Timeout | undefined;
   #knowsAllRequests = true;
 
-  /** Whether every request so far could be read, so that the suspects are complete. */
+  /** Whether every query so far could be read, so that the suspects are complete. */
   get knowsAllRequests(): boolean {
     return this.#knowsAllRequests;
   }
@@ -108,7 +106,7 @@ export class Attribution<
     if (this.#suspects.size <= MAX_SUSPECTS) return;
     const all = [...this.#suspects.keys()];
     const answered = all.find(({ position }) => position !== undefined);
-    // An unanswered request may still change a key, and we would no longer know of it.
+    // An unanswered query may still change a key, and we would no longer know of it.
     if (!answered) this.noteUnknownRequests();
     this.#suspects.delete(answered ?? all[0] ?? suspect);
   }
@@ -120,7 +118,7 @@ export class Attribution<
   }
 
   /**
-   * Notes that some requests are unknown, for example because a connection cannot be parsed. From
+   * Notes that some queries are unknown, for example because a connection cannot be parsed. From
    * then on, only a reply can prove an author.
    */
   noteUnknownRequests(): void {
@@ -154,7 +152,7 @@ export class Attribution<
         return;
       }
       this.#waiting.shift();
-      // A request that has made this change cannot also explain a later one of the same subject.
+      // A query that has made this change cannot also explain a later one of the same subject.
       if (finding.author.request !== undefined) {
         for (const suspect of finding.suspects) {
           this.#suspects.get(suspect)?.add(next.change.subject);
@@ -166,7 +164,7 @@ export class Attribution<
 
   /**
    * Sorts the suspects by their part in a change. It also drops those that can explain no more
-   * changes: lost requests, and those whose changes the watch has reported already.
+   * changes: lost queries, and those whose changes the watch has reported already.
    */
   #groupSuspects(change: Change, at: Millis): Record<Involvement, Found[]> {
     const involved: Record<Involvement, Found[]> = { did: [], may: [], 'did-not': [] };
@@ -194,7 +192,7 @@ export class Attribution<
     const involved = this.#groupSuspects(change, at);
     const isProved = involved.did.length > 0;
     const suspects = isProved ? involved.did : involved.may;
-    // Without a proof, the author follows by elimination, if no unseen request and no expiry can be
+    // Without a proof, the author follows by elimination, if no unseen query and no expiry can be
     // the cause.
     const isCertain = isProved || (this.#knowsAllRequests && !change.mayBeExpiry(at));
     const author = isCertain ? authorAmong(suspects.map(({ request }) => request)) : {};
@@ -207,7 +205,7 @@ export class Attribution<
       position === undefined ? [at - (request.passedAt ?? at)] : [],
     );
     if (author.request !== undefined) return { finding, maxWait: 0 };
-    // Details of the change, or the reply to a recent request, should arrive any moment.
+    // Details of the change, or the reply to a recent query, should arrive any moment.
     if (change.isIncomplete || unansweredAges.some((age) => age < OVERDUE_AFTER)) {
       return { finding, maxWait: MAX_WAIT };
     }

@@ -1,8 +1,7 @@
 /**
- * The fallback of the proxy (the relay that records clients' traffic) for connections that it cannot
- * parse, such as encrypted ones. It passes all bytes on, and groups them into bursts by direction
- * and time. A burst from the client is recorded as a request, such as `71 bytes`, and the next
- * burst from the server as its reply.
+ * The fallback of the proxy for connections that it cannot parse, such as encrypted ones. It passes
+ * all bytes on, and groups them into bursts by direction and time. A burst from the client is
+ * recorded as a query, such as `71 bytes`, and the next burst from the server as its reply.
  */
 import { plural } from '../../../model/phrases.ts';
 import { type Clock, millisToNanos, type Nanos } from '../../../model/time.ts';
@@ -12,12 +11,8 @@ import type { ConnectionContext, Protocol } from './protocol.ts';
  * Bytes that follow in the same direction within this time belong to the same burst. The recorded
  * size of a burst is that of its first chunk.
  */
-const BURST_GAP: Nanos = millisToNanos(2); // 2 ms
+const BURST_GAP: Nanos = millisToNanos(2);
 
-/**
- * `toServer` and `toClient` forward a chunk. If they also get a description, they record it as a
- * request or a reply.
- */
 export const bursts = (
   { newId, toServer, toClient }: ConnectionContext,
   clock: Clock,

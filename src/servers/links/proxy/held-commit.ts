@@ -1,9 +1,8 @@
 /**
- * Holds back the implicit commit of one SQL statement, for the proxy (the relay between clients and
- * servers). The statement is rewritten so that the server runs it without committing. The server's
- * bytes are kept until the commit has been sent and answered. The connection's parser then gets
- * them as the server would have sent them without the proxy, so that neither the client nor the
- * history sees anything that the proxy has added.
+ * Holds back the implicit commit of one SQL statement. The statement is rewritten so that the
+ * server runs it without committing. The server's bytes are kept until the commit has been sent and
+ * answered. The connection's parser then gets them as the server would have sent them without the
+ * proxy, so that neither the client nor the history sees anything that the proxy has added.
  */
 import type { Chunk } from './lane.ts';
 import type { Request, SplitStatement } from './protocol.ts';
@@ -27,7 +26,7 @@ export class HeldCommit {
     return this.#state === 'sent' && this.#split.hasEnded;
   }
 
-  /** The client's later requests wait, because they would become part of the open transaction. */
+  /** The client's later queries wait, because they would become part of the open transaction. */
   holds(chunk: Chunk<unknown>): boolean {
     return !this.#passing.has(chunk);
   }

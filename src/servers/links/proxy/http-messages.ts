@@ -1,8 +1,7 @@
 /**
- * An incremental parser for one direction of an HTTP/1.1 connection. The proxy (the relay that
- * records clients' requests) uses it for Consul, etcd's JSON gateway and the work address. It takes
- * the chunks as they arrive, and reports each complete message with the offset at which it ends. It
- * only looks at the bytes, so the caller may pass them on at once.
+ * An incremental parser for one direction of an HTTP/1.1 connection. It takes the chunks as they
+ * arrive, and reports each complete message with the offset at which it ends. It only looks at the
+ * bytes, so the caller may pass them on at once.
  */
 import { gunzipSync } from 'node:zlib';
 import type { Ending } from './observed-protocol.ts';
@@ -25,7 +24,6 @@ const START_LINE = /^(?:([A-Z]+) (\S+) HTTP\/1\.[01]|(HTTP\/1\.[01]) (\d{3})(?: 
 /** The status codes of responses that never have a body. */
 const BODILESS = ['204', '304'];
 
-/** Parses JSON. Returns undefined if the text is not valid JSON. */
 export const jsonIn = (text: string): unknown => {
   try {
     return JSON.parse(text);

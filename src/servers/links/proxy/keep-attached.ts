@@ -1,7 +1,6 @@
 /**
- * The reconnect loop of a watch, which is a connection on which a server reports changes of the
- * lock's keys. Faults kill and restart servers, so a watch must attach again whenever it is cut
- * off.
+ * The reconnect loop of a watch. Faults kill and restart servers, so a watch must attach again
+ * whenever it is cut off.
  */
 import { pause } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';

@@ -1,7 +1,6 @@
 /**
- * A lane is the queue for one direction of a connection through the proxy, the relay between a client
- * and a server. It forwards chunks of bytes, and finally the connection's end, in their order. When
- * a fault holds one chunk back (`isHeld`), everything behind it waits too. The lane also applies
+ * A lane forwards chunks of bytes, and finally the connection's end, in their order. When a fault
+ * holds one chunk back (`isHeld`), everything behind it waits too. The lane also applies
  * backpressure: it stops reading while too much is waiting.
  */
 import type { Socket } from 'node:net';
@@ -12,7 +11,7 @@ const MAX_HELD_BYTES = 1_024 * 1_024;
 
 export interface Chunk<Message> {
   bytes: Buffer;
-  /** The request or reply that these bytes complete, if any. */
+  /** The query or reply that these bytes complete, if any. */
   message: Message | undefined;
   /** Set on the last chunk: the sender has closed its side, or has reset the connection. */
   readonly end?: 'close' | 'reset';
@@ -57,7 +56,6 @@ export class Lane<Message> {
     this.#queue.push(chunk);
   }
 
-  /** Queues a chunk ahead of all that wait. */
   addFirst(chunk: Chunk<Message>): void {
     this.#queue.unshift(chunk);
   }

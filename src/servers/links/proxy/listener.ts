@@ -1,7 +1,7 @@
 /**
- * A TCP listener of the proxy, the relay that records clients' requests. There is one for each pair
- * of a client process and a server. When a fault closes the route to that server, the listener
- * refuses connections, and afterwards accepts them again on the same port.
+ * A TCP listener of the proxy. There is one for each pair of a contender and a server. When a fault
+ * closes the route to that server, the listener refuses connections, and afterwards accepts them
+ * again on the same port.
  */
 import { randomInt } from 'node:crypto';
 import { once } from 'node:events';

@@ -1,14 +1,12 @@
 /**
- * Decides which keys belong to the lock under test. The proxy (the relay that records clients'
- * requests) asks this, so that it records the lock's traffic in full and keeps the user's data out.
+ * Decides which keys belong to the lock under test. The proxy asks this, so that it records the
+ * lock's traffic in full and keeps the user's data out.
  *
  * Keys are given exactly, or by a pattern. A pattern may match the user's data too, as `order:*`
  * matches `order:7:customer`. So a matching key can pass through three levels:
  * 1. It only matches (`has`).
- * 2. A request may have locked it, so its requests and changes are recorded (`follows`).
- * 3. A request has acquired it, so its values are recorded too (`showsValueOf`).
- *
- * Requests are told apart by their shape: the command without key and values, such as `SET NX`.
+ * 2. A query may have locked it, so its queries and changes are recorded (`follows`).
+ * 3. A query has acquired it, so its values are recorded too (`showsValueOf`).
  */
 import { RecentMap } from './recent-map.ts';
 
@@ -17,14 +15,14 @@ export interface LockKeySpec {
   /** `*` stands for any text: `order:*`, or `*` for every key. */
   readonly patterns?: readonly string[];
   /**
-   * The shapes of the requests that an earlier run saw acquire the lock. If absent, a write with a
+   * The shapes of the queries that an earlier run saw acquire the lock. If absent, a write with a
    * condition (such as NX) or a script counts as an acquire when it creates a key that matches a
    * pattern other than `*`.
    */
   readonly acquires?: readonly string[] | undefined;
-  /** True in the preflight, the first run, which has yet to find the lock. No value is recorded. */
+  /** True in the preflight, which has yet to find the lock. No value is recorded. */
   readonly isPreflight?: boolean;
-  /** True in a test of the application's data, where every request to every server is recorded. */
+  /** True in a test of the application's data, where every query to every server is recorded. */
   readonly recordsAll?: boolean;
   /** True if the lock shares its key with the user's data, so that no value may be recorded. */
   readonly hidesValues?: boolean | undefined;
@@ -36,7 +34,7 @@ export interface LockKeySpec {
 }
 
 const EVERY_KEY = '*';
-/** A history has no room for the requests of more keys than this. */
+/** A history has no room for the queries of more keys than this. */
 const KEYS_REMEMBERED = 200_000;
 /** The shapes of writes that have a condition, or may have one because they run a script. */
 const CONDITIONAL = /\b(?:F?NX|IFEQ|IFNE)\b|SETNX|^(?:script|function) /;
@@ -67,7 +65,7 @@ export class LockKeys {
   readonly #stems: readonly string[];
   readonly #acquires: readonly string[] | undefined;
   /**
-   * The keys that a request may have locked (level 2), and whether one has acquired them (level 3).
+   * The keys that a query may have locked (level 2), and whether one has acquired them (level 3).
    */
   readonly #followed = new RecentMap<string, boolean>(KEYS_REMEMBERED);
   readonly #hidesValues: boolean;
@@ -105,12 +103,12 @@ export class LockKeys {
     return this.#narrowPatterns.some((parts) => matches(parts, key));
   }
 
-  /** Whether its requests and changes are recorded. */
+  /** Whether its queries and changes are recorded. */
   follows(key: string): boolean {
-    // If the acquiring requests are neither known nor being looked for, a match is enough.
+    // If the acquiring queries are neither known nor being looked for, a match is enough.
     const followsEveryMatch = !this.isPreflight && !this.#acquires;
     if (followsEveryMatch) return this.has(key);
-    // `patterns.includes` is for a request that names the pattern itself, such as `order:*`.
+    // `patterns.includes` is for a query that names the pattern itself, such as `order:*`.
     return this.#followed.has(key) || this.exact.includes(key) || this.patterns.includes(key);
   }
 
@@ -133,19 +131,19 @@ export class LockKeys {
   }
 
   /**
-   * Whether a request that names this key or channel counts as a request of the lock. In the
-   * preflight all do, since the lock is not known yet.
+   * Whether a query that names this key or channel counts as a query of the lock. In the preflight
+   * all do, since the lock is not known yet.
    */
   concerns(name: string): boolean {
     return this.isPreflight || this.follows(name) || this.isNamedAfterLock(name);
   }
 
-  /** Whether requests of this shape were seen to acquire. */
+  /** Whether queries of this shape were seen to acquire. */
   isAcquire(shape: string): boolean {
     return this.#acquires?.includes(shape) ?? false;
   }
 
-  /** Whether a request of this shape makes its keys followed. */
+  /** Whether a query of this shape makes its keys followed. */
   mayLock(shape: string): boolean {
     return (
       CONDITIONAL.test(shape) || this.isAcquire(shape) || (this.isPreflight && REMOVAL.test(shape))
@@ -153,7 +151,7 @@ export class LockKeys {
   }
 
   /**
-   * Notes that a request names these keys, and begins to follow those that it may lock. If it names
+   * Notes that a query names these keys, and begins to follow those that it may lock. If it names
    * several, only its effects show which of them it acquires.
    */
   requested(shape: string, keys: readonly string[]): void {
@@ -164,7 +162,7 @@ export class LockKeys {
     }
   }
 
-  /** Notes that a request has created this key, which it may not have named. */
+  /** Notes that a query has created this key, which it may not have named. */
   created(shape: string, key: string): void {
     const isAcquire = this.#acquires
       ? this.isAcquire(shape)

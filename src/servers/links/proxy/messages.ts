@@ -1,10 +1,6 @@
 /**
- * The messages between the main thread, which directs a run, and the worker thread of the proxy.
- *
- * The proxy is a relay that records the requests of the contenders (the processes that compete for
- * the lock) and forwards them to links (the proxies where network faults act). A trap tells the proxy
- * to hold back one particular request or its reply, and it springs when that request comes.
- * `proxy.ts` sends these calls, and `proxy-host.ts` answers them.
+ * The messages between the main thread and the proxy's thread. `proxy.ts` sends these calls, and
+ * `proxy-host.ts` answers them.
  */
 
 import type { ClientTraffic } from '../../../model/client-traffic.ts';
@@ -20,7 +16,6 @@ import type { ProxiedServer } from './protocol.ts';
 export interface Route {
   /** The contender's name. */
   readonly by: string;
-  /** The server's name. */
   readonly node: string;
   /** The name of the link, which several contenders may share. */
   readonly link: string;
@@ -30,9 +25,7 @@ export interface Route {
   readonly isEncrypted: boolean;
 }
 
-/** Everything that the proxy needs for one run. */
 export interface ProxyPlan {
-  /** The path of the file to which the proxy appends its records. */
   readonly history: string;
   /** The zero point of the run's clock, which all its processes share. */
   readonly origin: Origin;
@@ -66,9 +59,9 @@ export interface ProxyCalls {
   setTrap(trap: number, spec: TrapSpec): void;
   /** Closes the connections in the trap's scope, and drops what it holds. */
   closeTrap(trap: number): void;
-  /** Answers the held request with an error. */
+  /** Answers the held query with an error. */
   failTrap(trap: number, error: ServerError): void;
-  /** Answers the held request with an error that has this message, if its protocol can. */
+  /** Answers the held query with an error that has this message, if its protocol can. */
   rejectTrap(trap: number, message: string): void;
   /** Passes on what the trap holds, and ends it. */
   liftTrap(trap: number): void;

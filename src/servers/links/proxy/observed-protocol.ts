@@ -1,6 +1,6 @@
 /**
- * Adapts a passive parser (`MessageReader`) to the `Protocol` interface of the proxy, the relay that
- * records clients' requests. etcd, Consul and ZooKeeper use it.
+ * Adapts a passive parser (`MessageReader`) to the `Protocol` interface of the proxy. etcd, Consul
+ * and ZooKeeper use it.
  *
  * The parser only reports where messages end. The adapter cuts each chunk at those offsets, and
  * forwards the parts without waiting for the rest of a message. A fault that holds a message back
@@ -18,7 +18,7 @@ export interface Ending<Message> {
 /** Reads one connection. Its methods throw if the bytes are unreadable. */
 export interface MessageReader {
   /**
-   * Returns the requests that end in this chunk. It calls `newRequest` once for each, to get an id.
+   * Returns the queries that end in this chunk. It calls `newQuery` once for each, to get an id.
    */
   requestsIn(chunk: Buffer, newRequest: () => SentRequest): readonly Ending<Request>[];
   repliesIn(chunk: Buffer): readonly Ending<Reply>[];
@@ -57,11 +57,7 @@ const emitAll = <Message>(
   if (at < chunk.length) emit(chunk.subarray(at));
 };
 
-/**
- * `context.toServer` and `context.toClient` forward bytes, and record the message that these
- * complete. If the reader throws, `onUnreadable` is called, and the proxy stops parsing the
- * connection.
- */
+/** If the reader throws, `onUnreadable` is called, and the proxy stops parsing the connection. */
 export const observedProtocol = (
   context: ConnectionContext,
   reader: MessageReader,
@@ -69,7 +65,7 @@ export const observedProtocol = (
 ): Protocol => {
   // The chunk at which the parser threw, which the proxy must still forward.
   const unread = { client: NO_BYTES, server: NO_BYTES };
-  // The requests that have not left the proxy yet, by id. The reader keeps the same objects, and so
+  // The queries that have not left the proxy yet, by id. The reader keeps the same objects, and so
   // sees the time that `onPassed` writes into them when they are forwarded.
   const held = new Map<number, { passedAt: SentRequest['passedAt'] }>();
   const newRequest = (): SentRequest => {

@@ -1,9 +1,9 @@
 /**
- * Notices when the proxy (the relay that records clients' requests) cannot keep up, typically because
- * the application also uses the lock's Redis as a busy cache. The times at which the lock was taken
- * and released would then be recorded too late to be judged.
+ * Notices when the proxy cannot keep up, typically because the application also uses the lock's
+ * Redis as a busy cache. The times at which the lock was taken and released would then be recorded
+ * too late to be judged.
  *
- * Every five seconds it looks at the rate of unrelated requests, and at two symptoms: the proxy's
+ * Every five seconds it looks at the rate of unrelated queries, and at two symptoms: the proxy's
  * timer fires too seldom, or the server's reports of key changes come long after their replies.
  */
 
@@ -17,14 +17,14 @@ const WINDOW: Nanos = millisToNanos(5_000);
  * fires 250 times.
  */
 const MIN_TICKS = 20;
-/** Reports of key changes are behind if one comes this long after the reply to its request. */
+/** Reports of key changes are behind if one comes this long after the reply to its query. */
 const MAX_LAG: Nanos = millisToNanos(1_000);
-/** With fewer unrelated requests a second than this, the traffic is not the cause of a delay. */
+/** With fewer unrelated queries a second than this, the traffic is not the cause of a delay. */
 const MIN_RATE = 1_000;
 const REPLIES_REMEMBERED = 10_000;
 
 /**
- * The counters of a new window. `omitted` counts the unrelated requests that got no line in the
+ * The counters of a new window. `omitted` counts the unrelated queries that got no line in the
  * history. `lateSince` is the time of the earliest reply whose change came late, and infinite if
  * none did.
  */
@@ -46,11 +46,11 @@ export class Overload {
 
   /** Must be called with each line that the proxy writes. */
   see(line: ConversationLine, now: Nanos): void {
-    // Most unrelated requests get no line. The next request that does says how many were omitted.
+    // Most unrelated queries get no line. The next query that does says how many were omitted.
     if (line.type === 'request') this.#window.omitted += line.omitted ?? 0;
     if (line.type === 'reply' && line.request !== undefined) this.#repliedAt.set(line.request, now);
     if (line.type !== 'change' || line.request === undefined) return;
-    // `line.request` is the id of the request that has made this change of a key.
+    // `line.request` is the id of the query that has made this change of a key.
     const repliedAt = this.#repliedAt.get(line.request);
     if (repliedAt !== undefined && now - repliedAt > MAX_LAG) {
       this.#window.lateSince = Math.min(this.#window.lateSince, repliedAt);
@@ -66,7 +66,7 @@ export class Overload {
     const { from, ticks, omitted, lateSince } = this.#window;
     if (now - from < WINDOW || this.#isReported) return undefined;
     this.#window = windowFrom(now);
-    // Requests a second, rounded to hundreds.
+    // Queries a second, rounded to hundreds.
     const rate = 100 * Math.round((10 * omitted) / nanosToMillis(now - from));
     const isTimerStarved = ticks < MIN_TICKS;
     const hasLateChange = Number.isFinite(lateSince);

@@ -1,11 +1,9 @@
 /**
- * The interfaces that a kind of server implements for the proxy. The proxy is a relay between the
- * contenders (the processes that compete for the lock) and the servers. It records their traffic as
- * lines in the run's history, and a trap in it can hold back a request or a reply.
+ * The interfaces that a kind of server implements for the proxy.
  *
- * A `Protocol` splits the bytes of one connection into requests and replies. A `KeyWatch` connects
+ * A `Protocol` splits the bytes of one connection into queries and replies. A `KeyWatch` connects
  * to the servers itself, and reports how the lock's keys change. Without a protocol, the proxy
- * records only bursts: when bytes were sent, and how many.
+ * records only bursts.
  */
 import type { Socket } from 'node:net';
 import type { ChangeLine, ReplyLine, RequestLine, WatchLine } from '../../../model/conversation.ts';
@@ -18,11 +16,11 @@ import type { LockKeys } from './lock-keys.ts';
 /** The fields that the proxy adds to each message of a connection. */
 type Envelope = 'type' | 'by' | 'node' | 'connection';
 
-/** A request as a protocol describes it. The proxy shortens its texts if they are long. */
+/** A query as a protocol describes it. The proxy shortens its texts if they are long. */
 export type Request = Omit<RequestLine, Envelope>;
 
 /**
- * A reply as a protocol describes it. `request` may be the id of any earlier request of the
+ * A reply as a protocol describes it. `request` may be the id of any earlier query of the
  * connection, so replies may come in any order.
  */
 export type Reply = Omit<ReplyLine, Envelope>;
@@ -46,15 +44,14 @@ export type WrapSockets = (sockets: Sockets, link: Address) => Promise<Sockets |
 export interface ConnectionContext {
   /** The contender's name. */
   readonly by: string;
-  /** The server's name. */
   readonly node: string;
   /** The connection's number, which is unique in the run. */
   readonly connection: number;
-  /** The id for the next request. */
+  /** The id for the next query. */
   newId(): number;
   /** Undefined unless the run records everything. */
   readonly answers?: Answers | undefined;
-  /** A trap holds back the bytes of a request, and all that follow. */
+  /** A trap holds back the bytes of a query, and all that follow. */
   readonly toServer: Emit<Request>;
   readonly toClient: Emit<Reply>;
   /** The protocol must call this when its `awaitsWatch` turns false again. */
@@ -68,7 +65,7 @@ export interface ConnectionContext {
 
 /** An SQL statement outside a transaction, separated from its implicit commit. */
 export interface SplitStatement {
-  /** What the server gets in place of the request. It runs the statement, and does not commit. */
+  /** What the server gets in place of the query. It runs the statement, and does not commit. */
   readonly statement: Buffer;
   /** What the server gets afterwards to commit. */
   readonly commit: Buffer;
@@ -81,7 +78,7 @@ export interface SplitStatement {
   readonly hasRun: boolean;
   /** The server owes no answer to `commit` any more. */
   readonly hasEnded: boolean;
-  /** The bytes that the server would have sent for the original request, and any that followed. */
+  /** The bytes that the server would have sent for the original query, and any that followed. */
   takeReply(): Buffer;
   /** The bytes that the client gets if the server closes the connection before the commit. */
   takeFatalError(): Buffer;
@@ -106,39 +103,39 @@ export interface Protocol {
    */
   unread(side: 'client' | 'server'): Buffer;
   /**
-   * Called when the request leaves the proxy for the server. A trap may delay that, or prevent it.
+   * Called when the query leaves the proxy for the server. A trap may delay that, or prevent it.
    */
   onPassed?(request: Request): void;
   onClosed?(): void;
   /**
-   * Whether the server has yet to answer a request that the protocol itself has inserted, such as
-   * an ECHO that identifies a Redis connection. The client must not get that reply.
+   * Whether the server has yet to answer a query that the protocol itself has inserted, such as an
+   * ECHO that identifies a Redis connection. The client must not get that reply.
    */
   awaitsOwnReply?(): boolean;
   /**
-   * Whether further requests must wait, because the `KeyWatch` has yet to see what an earlier one
+   * Whether further queries must wait, because the `KeyWatch` has yet to see what an earlier one
    * did. A watch that polls, as that of PostgreSQL does, would otherwise miss a lock that is held
    * briefly.
    */
   awaitsWatch?(): boolean;
-  /** The errors that the server could give to this request, which has not been passed on. */
+  /** The errors that the server could give to this query, which has not been passed on. */
   errorsFor?(request: Request): readonly ServerError[];
   /**
-   * Makes a held request fail. The protocol emits the error after the replies to earlier requests.
+   * Makes a held query fail. The protocol emits the error after the replies to earlier queries.
    * @returns the bytes that the server gets in place of `bytes`
    */
   fail?(request: Request, bytes: Buffer, error: ServerError): Buffer;
-  /** The comments in the SQL of a request that awaits its reply, even if it was prepared earlier. */
+  /** The comments in the SQL of a query that awaits its reply, even if it was prepared earlier. */
   commentsOf?(request: Request): readonly string[] | undefined;
   /** Like `fail`, with an error that has this message. It returns `bytes` if that is impossible. */
   reject?(request: Request, bytes: Buffer, message: string): Buffer;
   /**
-   * Separates the request that was just emitted from its implicit commit. Undefined if it has none,
-   * or if the server has yet to answer earlier requests.
+   * Separates the query that was just emitted from its implicit commit. Undefined if it has none,
+   * or if the server has yet to answer earlier queries.
    */
   split?(request: Request, bytes: Buffer): SplitStatement | undefined;
   /**
-   * Whether the request's implicit commit is still to come. PostgreSQL may answer an Execute before
+   * Whether the query's implicit commit is still to come. PostgreSQL may answer an Execute before
    * the Sync that commits it has even been sent.
    */
   awaitsCommit?(request: Request): boolean;
@@ -184,7 +181,7 @@ export interface KindContext {
 
 /**
  * One run's proxy on one kind of server. Its protocols and its watch may share state, such as the
- * recent requests that explain a change.
+ * recent queries that explain a change.
  */
 export interface KindProxy {
   /** Creates the parser for a new connection. If this is missing, the proxy records only bursts. */

@@ -1,11 +1,10 @@
 /**
- * One client connection through the proxy, the relay that records the traffic of the contenders (the
- * processes that compete for the lock).
+ * One client connection through the proxy.
  *
- * Bytes from either socket go to the server's `Protocol`, which splits them into requests and
+ * Bytes from either socket go to the server's `Protocol`, which splits them into queries and
  * replies. These are written to the history and queued in a `Lane`, one for each direction. A lane
- * forwards them unless a trap (a fault that waits for a particular request) holds them back. If the
- * protocol cannot parse the data, the rest is recorded only as bursts of bytes.
+ * forwards them unless a trap holds them back. If the protocol cannot parse the data, the rest is
+ * recorded only as bursts of bytes.
  */
 import { Socket } from 'node:net';
 import type { Clock } from '../../../model/time.ts';
@@ -31,8 +30,8 @@ type ConnectionName = Pick<ConnectionContext, 'by' | 'node' | 'connection'>;
 
 const NO_BYTES = Buffer.alloc(0);
 /**
- * How many bytes the proxy reads on behalf of a contender that is paused. Toxiproxy, the proxy behind
- * the proxy, cannot change a fault while nobody reads its data.
+ * How many bytes the proxy reads on behalf of a contender that is paused. Toxiproxy cannot change a
+ * fault while nobody reads its data.
  */
 const READ_AHEAD = 64 * 1_024 * 1_024;
 
@@ -40,7 +39,7 @@ const READ_AHEAD = 64 * 1_024 * 1_024;
 export interface ConnectionTraps {
   onRequest(connection: ProxiedConnection, queued: Chunk<Request>, request: Request): void;
   onReply(connection: ProxiedConnection, queued: Chunk<Reply>, reply: Reply): void;
-  /** The client has sent bytes that are no request of their own, such as PostgreSQL's Sync. */
+  /** The client has sent bytes that are no query of their own, such as PostgreSQL's Sync. */
   onContinuation(connection: ProxiedConnection, queued: Chunk<Request>): void;
   /** Called after each chunk from the server has been read. */
   onProgress(connection: ProxiedConnection): void;
@@ -50,7 +49,6 @@ export interface ConnectionTraps {
 export interface ProxiedConnectionOptions {
   readonly name: ConnectionName;
   readonly client: Socket;
-  /** The address of the proxy that leads to the server. */
   readonly link: Address;
   readonly protocol: KindProxy['protocol'];
   readonly newId: () => number;
@@ -73,7 +71,7 @@ export class ProxiedConnection {
   /** The queues, by the side that sends. */
   readonly #lanes: { readonly client: Lane<Request>; readonly server: Lane<Reply> };
   readonly #protocol: Protocol;
-  /** The fallback, which parses nothing, and records only the times and sizes of the traffic. */
+  /** The fallback for bytes that the protocol cannot parse. */
   readonly #bursts: Protocol;
   /** For each side, whether the protocol still parses its bytes. */
   readonly #isParsed = { client: true, server: true };
@@ -113,8 +111,8 @@ export class ProxiedConnection {
     this.#lanes = {
       client: new Lane<Request>({
         ...shared,
-        // A request also waits while our watch on the server has yet to see what the previous one
-        // did to the lock.
+        // A query also waits while our watch on the server has yet to see what the previous one did
+        // to the lock.
         isHeld: (queued) =>
           shared.isHeld(queued) ||
           this.#heldCommit?.holds(queued) === true ||
@@ -131,7 +129,7 @@ export class ProxiedConnection {
         onPass: (queued) => this.#passReply(queued),
       }),
     };
-    // The protocol hands the parsed bytes back through these functions. A request is recorded as it
+    // The protocol hands the parsed bytes back through these functions. A query is recorded as it
     // arrives, but a reply only when it is passed on (`#passReply`).
     const context: ConnectionContext = {
       ...name,
@@ -243,13 +241,13 @@ export class ProxiedConnection {
       if (side === 'client') reader.fromClient(chunk);
       else reader.fromServer(chunk);
     } catch {
-      // An error on either side ends the parsing of requests, so `#isParsed.client` is true only at
+      // An error on either side ends the parsing of queries, so `#isParsed.client` is true only at
       // the first error.
       if (this.#isParsed.client) this.#log.add({ type: 'unreadable', ...this.name });
       this.#stopParsing(side);
       this.#stopParsing('client');
     }
-    // The protocol may have inserted requests of its own, whose replies the client must not get. So
+    // The protocol may have inserted queries of its own, whose replies the client must not get. So
     // it goes on parsing the server's side until it has removed those replies.
     if (!this.#isParsed.client && !this.#protocol.awaitsOwnReply?.()) this.#stopParsing('server');
   }
@@ -268,7 +266,7 @@ export class ProxiedConnection {
   }
 
   #end(side: Side, end: 'close' | 'reset'): void {
-    // The requests of a client that gave up before it was connected never reach the server.
+    // The queries of a client that gave up before it was connected never reach the server.
     if (!this.#isConnected) {
       this.close();
       return;
@@ -323,12 +321,12 @@ export class ProxiedConnection {
     this.#lanes.server.pass();
   }
 
-  /** The errors that can be injected as the reply to this request. */
+  /** The errors that can be injected as the reply to this query. */
   errorsFor(request: Request): readonly ServerError[] {
     return (this.#isParsed.client && this.#protocol.errorsFor?.(request)) || [];
   }
 
-  /** Makes a request fail. `queued` must be held back, and `error` must be one of `errorsFor`. */
+  /** Makes a query fail. `queued` must be held back, and `error` must be one of `errorsFor`. */
   fail(queued: Chunk<Request>, error: ServerError): void {
     if (queued.message) {
       queued.bytes = this.#protocol.fail?.(queued.message, queued.bytes, error) ?? queued.bytes;
@@ -339,14 +337,14 @@ export class ProxiedConnection {
     return this.#protocol.commentsOf?.(request);
   }
 
-  /** Makes a held request fail with this message, if its protocol can. */
+  /** Makes a held query fail with this message, if its protocol can. */
   reject(queued: Chunk<Request>, message: string): void {
     if (!queued.message || !this.#isParsed.client) return;
     queued.bytes = this.#protocol.reject?.(queued.message, queued.bytes, message) ?? queued.bytes;
   }
 
   /**
-   * Lets the request that was just queued run without its implicit commit.
+   * Lets the query that was just queued run without its implicit commit.
    * @returns undefined if that is not possible, in which case nothing has changed
    */
   holdCommit(queued: Chunk<Request>): HeldCommit | undefined {
@@ -364,7 +362,7 @@ export class ProxiedConnection {
     this.#advanceCommit();
   }
 
-  /** Whether the request's implicit commit is still to come, even if it has been answered. */
+  /** Whether the query's implicit commit is still to come, even if it has been answered. */
   awaitsCommit(request: Request | undefined): boolean {
     return request !== undefined && this.#protocol.awaitsCommit?.(request) === true;
   }

@@ -1,11 +1,7 @@
 /**
- * The proxy of one run, inside the proxy's worker thread. The proxy is a relay: it listens for the
- * connections of the contenders (the processes that compete for the lock), records their traffic,
- * and forwards it to the links (the proxies in front of the servers).
- *
- * `ProxyHost` owns the listeners, the connections, the watches (which report changes of the lock's
- * keys on the servers) and the traps (which hold back a chosen request). The main thread calls its
- * methods through a message port, and `messages.ts` documents them.
+ * The proxy of one run, inside the proxy's thread. `ProxyHost` owns the listeners, the connections,
+ * the watches and the traps. The main thread calls its methods through a message port, and
+ * `messages.ts` documents them.
  */
 
 import type { Socket } from 'node:net';
@@ -33,7 +29,6 @@ import { workProtocol } from './work-protocol.ts';
 const ATTACH_LIMIT: Millis = 5_000;
 const CATCH_UP_LIMIT: Millis = 500;
 
-/** For each role of a server, how to parse its protocol and watch its keys. */
 export type KindProxies = Readonly<Partial<Record<NodeRole, OpenKindProxy>>>;
 
 class ProxyHost implements ProxyCalls {
@@ -50,7 +45,7 @@ class ProxyHost implements ProxyCalls {
   readonly #lastIds = { connection: 0, request: 0 };
   /** The number of bytes that each contender sent on connections that are gone. */
   readonly #sentEarlier = new Map<string, number>();
-  /** Each server's name with a sign that the main thread has heard of. */
+  /** The TLS signs that the main thread has heard of, each after its server's name. */
   readonly #postedSigns = new Set<string>();
   #servers: readonly ProxiedServer[] = [];
   #answers: Answers | undefined;
@@ -77,8 +72,6 @@ class ProxyHost implements ProxyCalls {
     if (plan.keys.recordsAll) this.#answers = new Answers();
     const protocols = this.#openKinds(plan, log, clock);
     for (const route of plan.routes) {
-      // A route leads from one contender (`by`) to one server (`node`). Without a protocol to parse
-      // it, only the times and sizes of its traffic are recorded.
       const protocol = route.isEncrypted ? undefined : protocols.get(route.node);
       await this.#listen(route, protocol);
     }
@@ -120,8 +113,7 @@ class ProxyHost implements ProxyCalls {
     clock: Clock,
   ): ReadonlyMap<string, KindProxy['protocol']> {
     const protocols = new Map<string, KindProxy['protocol']>();
-    // Several roles, such as a Redis primary and its replicas, may share one function to open their
-    // kind.
+    // A Redis primary and its replicas, for example, share one function to open their kind.
     const openers = new Set(all.flatMap(({ role }) => this.#kinds[role] ?? []));
     for (const open of openers) {
       const servers = all.filter(({ role }) => this.#kinds[role] === open);
@@ -226,13 +218,9 @@ class ProxyHost implements ProxyCalls {
     };
   }
 
-  /**
-   * When the chosen request comes, the main thread is told that the trap with this id has `sprung`.
-   * It then closes the connection, fails the request, or lifts the trap to let the traffic go on.
-   */
   setTrap(trap: number, spec: TrapSpec): void {
     this.#traps.set(trap, spec, (request) => {
-      // The request must be in the history before anything that a fault does about it.
+      // The query must be in the history before anything that a fault does about it.
       this.#log?.flush();
       this.#post({ type: 'sprung', trap, request });
     });

@@ -1,10 +1,9 @@
 /**
- * Appends the records of the proxy (the relay between clients and servers) to the run's history, a
- * file with one JSON event on each line. It shortens long texts, and stops at a size limit. Lines
- * are collected until `flush`, so that several share one write.
+ * Appends the records of the proxy to the run's history. It shortens long texts, and stops at a
+ * size limit. Lines are collected until `flush`, so that several share one write.
  *
- * It also records when the proxy itself has stalled or is overloaded, so that the judge of the
- * history does not blame the lock for that delay.
+ * It also records when the proxy itself has stalled or is overloaded, so that the judge does not
+ * blame the lock for that delay.
  */
 
 import { closeSync, openSync } from 'node:fs';

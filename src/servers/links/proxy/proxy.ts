@@ -1,12 +1,7 @@
 /**
- * The main thread's handle on the proxy of one run. The proxy is a relay between each contender (a
- * process that competes for the lock) and its links (the proxies in front of the servers):
- *
- *     contender -> proxy -> link -> server
- *
- * It records what passes. Faults can set a trap in it, which springs at a chosen request and holds
- * that request or its reply back. The proxy works in a thread of its own, so that a busy main thread
- * delays no traffic. This class only sends calls to that thread, where `proxy-host.ts` runs them.
+ * The main thread's handle on the proxy of one run. The proxy works in a thread of its own, so that
+ * a busy main thread delays no traffic. This class only sends calls to that thread, where
+ * `proxy-host.ts` runs them.
  */
 
 import type { MessagePort } from 'node:worker_threads';
@@ -147,8 +142,8 @@ export class QueryProxy implements ProxyControl, AsyncDisposable {
   }
 
   /**
-   * Resolves a trap's `sprung` promise: with the request that it has caught, or with undefined if
-   * it has ended without one.
+   * Resolves a trap's `sprung` promise: with the query that it has caught, or with undefined if it
+   * has ended without one.
    */
   #settleTrap(trap: number, request: TrappedRequest | undefined): void {
     this.#unsprung.get(trap)?.(request);

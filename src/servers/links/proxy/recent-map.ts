@@ -1,7 +1,6 @@
 /**
- * A map that forgets old entries, so that the proxy (the relay that records clients' requests) needs
- * bounded memory in a long run. It keeps at least the last `size` entries, and at most twice as
- * many.
+ * A map that forgets old entries, so that the proxy needs bounded memory in a long run. It keeps at
+ * least the last `size` entries, and at most twice as many.
  */
 
 export class RecentMap<K, V> {

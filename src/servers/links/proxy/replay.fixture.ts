@@ -1,7 +1,6 @@
 /**
- * A helper for unit tests of the protocol parsers of the proxy, the relay that records clients'
- * requests. It feeds the recorded bytes of a connection to a parser, without a server or a socket,
- * and returns the requests and replies that the parser has found, as text.
+ * Feeds the recorded bytes of a connection to one of the proxy's parsers, without a server or a
+ * socket, and returns the queries and replies that the parser has found, as text.
  */
 import { readFileSync } from 'node:fs';
 import { expect } from 'vitest';

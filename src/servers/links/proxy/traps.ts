@@ -1,13 +1,11 @@
 /**
- * The traps of one run. A trap lets a fault strike at an exact request: it waits in the proxy (the
- * relay between clients and servers) for a matching request of one contender (a process that
- * competes for the lock), and holds back that request, its reply or its commit. For example: "hold
- * the reply to c1's second `SET NX`".
+ * The traps of one run. A trap waits for a matching query of one contender, and holds back that
+ * query, its reply or its commit. For example: "hold the reply to c1's second `SET NX`".
  *
- * The trap then springs, which means that it notifies the fault. The fault ends it with `lift`
- * (forward everything) or `fail` (reply with an error), and may `close` its connections first.
+ * Once it has sprung, the fault ends it with `lift` (forward everything) or `fail` (reply with an
+ * error), and may `close` its connections first.
  *
- * A trap's `scope` says what else waits once it has caught its request:
+ * A trap's `scope` says what else waits once it has caught its query:
  * - `connection`: only what follows on that connection, in the same direction.
  * - `contender`: all traffic between the contender and the trap's servers (`nodes`).
  * - `machine`: all traffic of the contender, to any server.
@@ -27,34 +25,32 @@ import { bounded, boundedKeys } from './proxy-log.ts';
 
 /**
  * A trap that holds a reply or a commit springs after this time even without a reply, because a
- * request may block in the server, or get no reply at all.
+ * query may block in the server, or get no reply at all.
  */
 const REPLY_LIMIT: Millis = 300;
 /**
- * The limit for the COMMIT of SQL. One that takes long is usually waiting for the disk, and a fault
- * at its reply is meant to strike when the transaction is durable.
+ * An SQL COMMIT that takes long is usually waiting for the disk, and a fault at its reply is meant
+ * to strike when the transaction is durable.
  */
 const COMMIT_LIMIT: Millis = 2_000;
 
-/** The request that a trap has caught. */
 interface CaughtRequest {
   readonly connection: ProxiedConnection;
   readonly chunk: Chunk<Request>;
   readonly request: TrappedRequest;
-  /** The chunks that came with the request or before it, and may still pass. */
+  /** The chunks that came with the query or before it, and may still pass. */
   readonly passing: Set<Chunk<unknown>>;
-  /** Set if the request runs, and the trap holds its commit. */
+  /** Set if the query runs, and the trap holds its commit. */
   readonly commit: HeldCommit | undefined;
 }
 
 interface ActiveTrap {
   readonly spec: TrapSpec;
   readonly onSprung: (request: TrappedRequest) => void;
-  /** How many matching requests have come so far. */
   matchCount: number;
   /**
-   * A trap with `spec.followedBy` lets its matching request pass, and catches the next request of
-   * that second shape on the same connection. This is that connection.
+   * A trap with `spec.followedBy` lets its matching query pass, and catches the next query of that
+   * second shape on the same connection. This is that connection.
    */
   followed?: ProxiedConnection;
   caught?: CaughtRequest;
@@ -73,8 +69,8 @@ const covers = (
 ): boolean => by === contender && (nodes?.includes(node) ?? true);
 
 /**
- * Counts a request if it matches the trap's shape (the command without its key and values).
- * @returns whether it is the request that the trap waits for
+ * Counts a query if it matches the trap's shape.
+ * @returns whether it is the query that the trap waits for
  */
 const countAndMatch = (
   trap: ActiveTrap,
@@ -111,8 +107,7 @@ export class Traps implements ConnectionTraps {
   onRequest(connection: ProxiedConnection, chunk: Chunk<Request>, request: Request): void {
     for (const trap of this.#traps.values()) {
       const { spec } = trap;
-      // A trap catches only one request. The topic says what a request is about, such as `lock` or
-      // `heartbeat`.
+      // A trap catches only one query.
       if (trap.caught || !covers(spec, connection.name) || !spec.topics.includes(request.topic)) {
         continue;
       }
@@ -134,7 +129,7 @@ export class Traps implements ConnectionTraps {
       node: connection.name.node,
       text: bounded(request.text),
       keys: boundedKeys(request.keys),
-      // An error can replace only a request that has not reached the server.
+      // An error can replace only a query that has not reached the server.
       errors: goesOn ? [] : connection.errorsFor(request),
       ...(commit && { hasRun: true }),
       ...(comments && { comments }),
@@ -148,7 +143,7 @@ export class Traps implements ConnectionTraps {
     else this.#spring(trap);
   }
 
-  /** A trap that holds a reply lets the server have the rest of the request, up to its commit. */
+  /** A trap that holds a reply lets the server have the rest of the query, up to its commit. */
   onContinuation(connection: ProxiedConnection, chunk: Chunk<Request>): void {
     for (const { spec, caught } of this.#traps.values()) {
       if (spec.holds !== 'reply' || caught?.connection !== connection) continue;
@@ -180,7 +175,6 @@ export class Traps implements ConnectionTraps {
     if (trap.caught) trap.onSprung(trap.caught.request);
   }
 
-  /** Whether any trap holds this chunk back. */
   holds(connection: ProxiedConnection, chunk: Chunk<unknown>): boolean {
     for (const { spec, caught, reply } of this.#traps.values()) {
       if (!caught || caught.passing.has(chunk)) continue;
@@ -205,7 +199,7 @@ export class Traps implements ConnectionTraps {
 
   /**
    * Closes the connections in the trap's scope, except that `machine` spares the one with the
-   * caught request. The trap stays until it is lifted.
+   * caught query. The trap stays until it is lifted.
    */
   close(id: number): void {
     const trap = this.#traps.get(id);
@@ -226,8 +220,8 @@ export class Traps implements ConnectionTraps {
   }
 
   /**
-   * Answers the held request with an error, and lifts the trap so that the error is delivered.
-   * @throws if the trap holds no request that can get this error
+   * Answers the held query with an error, and lifts the trap so that the error is delivered.
+   * @throws if the trap holds no query that can get this error
    */
   fail(id: number, error: ServerError): void {
     const caught = this.#traps.get(id)?.caught;
@@ -238,7 +232,7 @@ export class Traps implements ConnectionTraps {
     this.lift(id);
   }
 
-  /** Answers the held request with an error that has this message, and lifts the trap. */
+  /** Answers the held query with an error that has this message, and lifts the trap. */
   reject(id: number, message: string): void {
     const { spec, caught } = this.#traps.get(id) ?? {};
     if (spec?.holds === 'request') caught?.connection.reject(caught.chunk, message);

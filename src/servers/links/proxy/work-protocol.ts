@@ -1,8 +1,7 @@
 /**
- * Lets the proxy (the relay that records clients' requests) read an application's HTTP calls to the
- * work address, the test's stand-in for an API. A trap can then hold back a call or its answer, as
- * it does a query. Only the method, the route and the status are recorded, since ids, headers and
- * bodies are the user's data.
+ * Lets the proxy read an application's HTTP calls to the work address. A trap can then hold back a
+ * call or its answer, as it does a query. Only the method, the route and the status are recorded,
+ * since ids, headers and bodies are the user's data.
  */
 
 import { callPatternOf, partsOfTarget, workRouteOf } from '../../../model/work-route.ts';

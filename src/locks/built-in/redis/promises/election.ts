@@ -1,8 +1,7 @@
 /**
  * A built-in leader election on Redis, modelled on Kubernetes leases, and two broken variants. One
  * hash stores the leader and the end of its lease. A candidate takes it over when that end has
- * passed, and no leader ever deletes it. The operations are Lua scripts, which get `key`, `token`,
- * `ttl` and `now` from scripted-lock.ts.
+ * passed, and no leader ever deletes it.
  */
 
 import { randomUUID } from 'node:crypto';

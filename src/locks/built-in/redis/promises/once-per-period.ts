@@ -2,8 +2,7 @@
  * A built-in lock on Redis for scheduled work that is due once in each period. Its key stores the
  * number of the last period that was begun, and an acquire succeeds only in a later period. So the
  * lock stays taken until the period ends, whether or not the work is over. The broken variant
- * deletes the key after the work. The operations are Lua scripts, which get `key`, `now` and
- * `setting` from scripted-lock.ts.
+ * deletes the key after the work.
  */
 
 import type { LockDefinition } from '../../../../model/lock.ts';
@@ -14,8 +13,8 @@ import { type LockScripts, ON_ONE_PRIMARY, scriptedLock } from './scripted-lock.
 const PERIOD = parsePeriod('1s');
 
 /**
- * `setting` is the length of the period in milliseconds. A script returns 1 for success and 0 for a
- * refusal. 20 ms are added to the time, because a timer may fire slightly early.
+ * `setting` is the length of the period in milliseconds. 20 ms are added to the time, because a
+ * timer may fire slightly early.
  */
 const SCRIPTS: LockScripts = {
   acquire: `local period = math.floor((now + 20) / setting)
@@ -25,7 +24,6 @@ redis.call('set', key, period) return 1`,
   extend: 'return 1',
 };
 
-/** The period is the one that the run asks for (`contract.oncePer`), or else one second. */
 const connectWith =
   (scripts: LockScripts): LockDefinition['connect'] =>
   (context) =>

@@ -3,8 +3,7 @@
  * member for each holder, scored with the end of its lease. A member is the holder's token after
  * `r` for a reader, or after `w` for a writer.
  *
- * The operations are Lua scripts, which get `key`, `token` and `setting` from scripted-lock.ts.
- * Here `setting` is 1 for a reader, and 0 for a writer.
+ * In the scripts, `setting` is 1 for a reader, and 0 for a writer.
  */
 
 import type { LockDefinition } from '../../../../model/lock.ts';
@@ -20,10 +19,7 @@ const START = `${DROP_EXPIRED}local member, first = (setting == 1 and 'r' or 'w'
 /** A writer is always alone in the set, so it is enough to look at the first member. */
 const HAS_WRITER = `first and first:sub(1, 1) == 'w'`;
 
-/**
- * `isBlocked` is the Lua condition under which an acquire is refused. `leaseFor` is the Lua code
- * that gives a member a new lease and returns 1, which means success.
- */
+/** `isBlocked` is the Lua condition under which an acquire is refused. */
 const connectWith = (isBlocked: string): LockDefinition['connect'] => {
   const scripts: LockScripts = {
     acquire: `${START}if ${isBlocked} then return 0 end ${leaseFor('member')}`,

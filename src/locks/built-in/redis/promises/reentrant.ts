@@ -1,8 +1,7 @@
 /**
  * A built-in reentrant lock on Redis, and a broken variant. The key is a hash from the holder's
  * token to the number of times that it has taken the lock. To exercise that, each acquire takes the
- * lock twice and releases it once, after which it must still be held. The operations are Lua
- * scripts, which get `key`, `token` and `ttl` from scripted-lock.ts.
+ * lock twice and releases it once, after which it must still be held.
  */
 
 import type { LockDefinition } from '../../../../model/lock.ts';

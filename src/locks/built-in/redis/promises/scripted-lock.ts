@@ -1,8 +1,4 @@
-/**
- * Makes a lock on one Redis primary out of three Lua scripts: acquire, release and extend. The
- * built-in semaphore, read-write lock, reentrant lock, election and lock for scheduled work share
- * this code, and supply only their scripts.
- */
+/** Makes a lock on one Redis primary out of three Lua scripts: acquire, release and extend. */
 
 import { randomBytes } from 'node:crypto';
 import type {
@@ -44,7 +40,7 @@ export interface ScriptedLock extends Lock {
   acquireAs(key: string, token: string): Promise<Granted | Refused | Unanswered>;
 }
 
-/** Connects the lock. `setting` is a number that the scripts get, such as the number of permits. */
+/** `setting` is a number that the scripts get, such as the number of permits. */
 export const scriptedLock = async (
   context: LockContext,
   scripts: LockScripts,
@@ -87,7 +83,7 @@ export const scriptedLock = async (
       };
     }
     const reason = answer.detail ?? answer.said;
-    // Redis rejected the script with an error, or the request never left.
+    // Redis rejected the script with an error, or the query never left.
     if (answer.said === 'refused' || answer.said === 'unsent') {
       return { outcome: 'refused', reason, answers: [answer] };
     }

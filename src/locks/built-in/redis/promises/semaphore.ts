@@ -1,7 +1,6 @@
 /**
  * A built-in semaphore on Redis, and two broken variants. The key is a sorted set of holders, each
- * scored with the end of its lease. The operations are Lua scripts, which get `key`, `token`,
- * `ttl`, `now` and `setting` from scripted-lock.ts. Here `setting` is the number of permits.
+ * scored with the end of its lease. In the scripts, `setting` is the number of permits.
  */
 
 import type { LockDefinition } from '../../../../model/lock.ts';
@@ -10,7 +9,6 @@ import { type LockScripts, ON_ONE_PRIMARY, scriptedLock } from './scripted-lock.
 
 const PERMITS = 3;
 
-/** Drops the holders whose leases have ended. */
 export const DROP_EXPIRED = `redis.call('zremrangebyscore', key, '-inf', now)\n`;
 
 /** Adds a holder, or prolongs its lease. The key outlives every lease in it. */

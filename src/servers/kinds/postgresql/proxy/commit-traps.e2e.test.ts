@@ -101,7 +101,7 @@ describe.each([
       await blocked;
       expect(await countOf(other, 'seats')).toBe(3);
 
-      // Inside a transaction, the trap holds the request.
+      // Inside a transaction, the trap holds the query.
       await one.query('begin');
       trap = await data.trap('commit');
       const inside = run(one, BOOK, 'c');

@@ -1,10 +1,10 @@
 /**
  * Names PostgreSQL's errors for the history, and lets a fault inject one, such as a deadlock.
  *
- * The proxy (the relay between client and server) cannot simply fake an error, because the server's
- * transaction would go on. So the server gets a substitute: a statement that really fails, since it
- * names a portal that does not exist. The server then aborts the transaction and skips the rest of
- * a pipeline by itself. The proxy changes only the code and message of the resulting error.
+ * The proxy cannot simply fake an error, because the server's transaction would go on. So the
+ * server gets a substitute: a statement that really fails, since it names a portal that does not
+ * exist. The server then aborts the transaction and skips the rest of a pipeline by itself. The
+ * proxy changes only the code and message of the resulting error.
  */
 import { POSTGRES_ERRORS, type PostgresError } from '../../../../model/trap.ts';
 import type { Reply } from '../../../links/proxy/protocol.ts';

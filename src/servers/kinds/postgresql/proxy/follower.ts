@@ -1,8 +1,4 @@
-/**
- * The types between `server-watch.ts`, which records how locks change on one PostgreSQL, and its
- * followers. A follower tracks one lock: `row-lock.ts` one that is stored as a row, and
- * `session-lock.ts` an advisory lock or a locked row. The watch polls each through its `Look`.
- */
+/** The interface between `server-watch.ts` and its followers. */
 import type { Client } from 'pg';
 import type { ChangeLine } from '../../../../model/conversation.ts';
 import type { Clock } from '../../../../model/time.ts';
@@ -18,7 +14,6 @@ export interface FollowerContext {
   /** The clients' recent statements, among which a follower finds the author of a change. */
   readonly sessions: Sessions;
   readonly clock: Clock;
-  /** Records a change of this lock in the run's history. */
   readonly write: (change: LockChange) => void;
 }
 

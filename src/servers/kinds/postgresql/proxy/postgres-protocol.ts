@@ -1,17 +1,17 @@
 /**
- * Parses one connection to PostgreSQL or PgBouncer for the proxy, the relay that records clients'
- * requests. It also injects errors for faults (see `errors.ts`), and tells `Sessions` which
- * statements are under way, so that changes of the lock can be traced to them.
+ * Parses one connection to PostgreSQL or PgBouncer for the proxy. It also injects errors for faults
+ * (see `errors.ts`), and tells `Sessions` which statements are under way, so that changes of the
+ * lock can be traced to them.
  *
- * A request is a simple query, or an Execute with the messages that prepare it. Its reply is the
- * command's tag, such as `UPDATE 1`, or the error's code. No parameter or row is recorded, except
- * for the boolean result of an advisory lock function.
+ * One query of the history is a Query message, or an Execute with the messages that prepare it. Its
+ * reply is the command's tag, such as `UPDATE 1`, or the error's code. No parameter or row is
+ * recorded, except for the boolean result of an advisory lock function.
  *
  * Each message has a type character:
- * - From the client: P Parse, B Bind, D Describe, E Execute, C Close, S Sync, H Flush, Q Query,
- *   F FunctionCall, X Terminate.
- * - From the server: Z ReadyForQuery, E error, N notice, K BackendKeyData, A notification, D row,
- *   1 ParseComplete, G CopyInResponse, C CommandComplete, I empty query, s PortalSuspended.
+ * - From the client: P Parse, B Bind, D Describe, E Execute, C Close, S Sync, H Flush, Q Query, F
+ *   FunctionCall, X Terminate.
+ * - From the server: Z ReadyForQuery, E error, N notice, K BackendKeyData, A notification, D row, 1
+ *   ParseComplete, G CopyInResponse, C CommandComplete, I empty query, s PortalSuspended.
  */
 import type { Topic } from '../../../../model/conversation.ts';
 import type { PostgresError } from '../../../../model/trap.ts';
@@ -48,20 +48,19 @@ import {
 export interface ProtocolOptions {
   readonly sessions: Sessions;
   readonly describe: (sql: string) => SqlStatement;
-  /** Classifies a statement: does it concern the lock, is it a heartbeat, or something else? */
   readonly topicOf: (statement: SqlStatement) => Topic;
   /**
-   * The shapes (statements without their values) that have been recorded. Only the first request of
-   * each shape lists the errors that a fault could inject into it.
+   * The shapes that have been recorded. Only the first query of each shape lists the errors that a
+   * fault could inject into it.
    */
   readonly listed: Set<string>;
 }
 
-/** A request that awaits its reply. */
+/** A query that awaits its reply. */
 interface Pending extends SentStatement {
-  /** Its Query or Execute message, which a fault can replace. Undefined for other requests. */
+  /** Its Query or Execute message, which a fault can replace. Undefined for other queries. */
   readonly message: Buffer | undefined;
-  /** Where that message begins in the request's bytes. */
+  /** Where that message begins in the query's bytes. */
   readonly offset: number;
   /**
    * True if ReadyForQuery completes its reply. Otherwise its first tag does, unless an implicit
@@ -78,7 +77,7 @@ interface Pending extends SentStatement {
   substitute?: Substitute;
 }
 
-// The values of `endsWhenReady`, which say where the reply to a request ends.
+// The values of `endsWhenReady`, which say where the reply to a query ends.
 const AT_READY = true;
 const AT_FIRST_TAG = false;
 
@@ -90,7 +89,7 @@ const CANCEL_CODE = 80_877_102;
 const SSL_CODE = 80_877_103;
 const GSS_CODE = 80_877_104;
 const PREPARE = 'prepare';
-// Stand-ins for the statement of a request that has no SQL. `mayRelease` means that it may end a
+// Stand-ins for the statement of a query that has no SQL. `mayRelease` means that it may end a
 // lock, and the kind `work` that it may read or write anything.
 const CONNECT = protocolStep('connect');
 const CANCEL = protocolStep('cancel', 'cancel the running statement');
@@ -111,7 +110,7 @@ export class PostgresProtocol implements Protocol {
   readonly #options: ProtocolOptions;
   readonly #session: ProxiedSession;
   readonly #input = { client: new MessageBuffer(), server: new MessageBuffer() };
-  /** Messages that are read, and wait for the rest of their request or reply. */
+  /** Messages that are read, and wait for the rest of their query or reply. */
   readonly #output: Record<'client' | 'server', Buffer[]> = { client: [], server: [] };
   readonly #prepared = new RecentMap<string, SqlStatement>(NAMES_REMEMBERED);
   readonly #portals = new RecentMap<string, SqlStatement>(NAMES_REMEMBERED);
@@ -120,7 +119,7 @@ export class PostgresProtocol implements Protocol {
   /** What the server has yet to answer, in order. */
   readonly #queue: (Pending | typeof READY)[] = [];
   readonly #pendingOf = new WeakMap<Request, Pending>();
-  /** The request that the client's waiting messages make up, if they have one. */
+  /** The query that the client's waiting messages make up, if they have one. */
   #request: Request | undefined;
   /** A statement among those messages that is parsed, but not executed yet. */
   #parsed: SqlStatement | undefined;
@@ -204,7 +203,7 @@ export class PostgresProtocol implements Protocol {
         break;
       case 'S':
       case 'H':
-        // A statement that is only prepared, and not executed, becomes a request of its own.
+        // A statement that is only prepared, and not executed, becomes a query of its own.
         if (this.#parsed) {
           this.#begin(protocolStep(PREPARE, `${PREPARE} ${this.#parsed.sql}`), type === 'S');
         } else if (type === 'S') {
@@ -236,7 +235,7 @@ export class PostgresProtocol implements Protocol {
     if (answers) pending.content = new ResultContent(answers.begin());
   }
 
-  /** Creates the request for a statement, and queues it for its reply. */
+  /** Creates the query for a statement, and queues it for its reply. */
   #begin(statement: SqlStatement, endsWhenReady: boolean, message?: Buffer): Pending {
     const { shape, traits, unlocks, mayRelease } = statement;
     const id = this.#context.newId();
@@ -280,7 +279,8 @@ export class PostgresProtocol implements Protocol {
   fromServer(chunk: Buffer): void {
     const input = this.#input.server;
     input.add(chunk);
-    // The server answers a request for encryption with one byte: S or G for yes, N for no.
+    // If the client asks for encryption, the server answers with one byte: S or G for yes, N for
+    // no.
     const answer = this.#asksForEncryption ? input.peek(1) : undefined;
     if (answer) {
       if ('SG'.includes(typeOf(answer))) throw new Error('the connection is encrypted');
@@ -303,7 +303,7 @@ export class PostgresProtocol implements Protocol {
   }
 
   /**
-   * Whether the server's waiting messages end with the completion of a request whose reply is not
+   * Whether the server's waiting messages end with the completion of a query whose reply is not
    * over. They must travel with that reply, or a fault that drops it would let the client see them.
    * A notification (A), a changed setting (S) or CloseComplete (3) may come in between.
    */
@@ -313,7 +313,7 @@ export class PostgresProtocol implements Protocol {
     return hasTag && last !== undefined && 'CAS3'.includes(typeOf(last));
   }
 
-  /** The request that the server is answering. */
+  /** The query that the server is answering. */
   get #current(): Pending | undefined {
     const [first] = this.#queue;
     return first === READY ? undefined : first;
@@ -369,7 +369,7 @@ export class PostgresProtocol implements Protocol {
     this.#answer(pending, this.#resultOf(pending));
   }
 
-  /** Reads ReadyForQuery, which ends all requests before it that have no reply yet. */
+  /** Reads ReadyForQuery, which ends all queries before it that have no reply yet. */
   #readReady(message: Buffer): void {
     this.#state = STATES[String.fromCharCode(message[HEADER] ?? 0)] ?? 'idle';
     this.#hasUsedTable &&= this.#state === 'open';
@@ -406,7 +406,7 @@ export class PostgresProtocol implements Protocol {
       ...errorReply(reportIn(replaced ?? message).code),
       ...(substitute && { injected: true }),
     };
-    // `unsettled` has a request only once it has left the proxy. If a fault still holds it back, the
+    // `unsettled` has a query only once it has left the proxy. If a fault still holds it back, the
     // error cannot be its reply.
     if (pending && this.#session.unsettled.includes(pending)) this.#answer(pending, reply);
     else this.#emitReply(reply);
@@ -455,12 +455,10 @@ export class PostgresProtocol implements Protocol {
     this.#context.toClient(Buffer.concat(this.#output.server.splice(0)), reply);
   }
 
-  /** Hands over the bytes that were not forwarded yet, for when parsing has failed. */
   unread(side: 'client' | 'server'): Buffer {
     return Buffer.concat([...this.#output[side].splice(0), ...this.#input[side].takeAll()]);
   }
 
-  /** Called when the request leaves the proxy for the server. */
   onPassed(request: Request): void {
     const pending = this.#pendingOf.get(request);
     if (pending) this.#options.sessions.sent(this.#session, pending);
@@ -470,10 +468,6 @@ export class PostgresProtocol implements Protocol {
     this.#options.sessions.closed(this.#session);
   }
 
-  /**
-   * Whether the next request must wait until the test has polled the server for changes of the
-   * lock.
-   */
   awaitsWatch(): boolean {
     return this.#options.sessions.mustWait(this.#session);
   }
@@ -486,7 +480,7 @@ export class PostgresProtocol implements Protocol {
 
   split(request: Request, bytes: Buffer): SplitStatement | undefined {
     const pending = this.#pendingOf.get(request);
-    // While earlier requests are under way, the state in which this one will run is unknown.
+    // While earlier queries are under way, the state in which this one will run is unknown.
     const runsAlone = pending === this.#current && this.#state === 'idle' && !this.#isSkipping;
     // The rest of a message that has come in part, such as a notification, must reach this parser.
     if (this.#input.server.peek(1)) return undefined;
@@ -518,7 +512,7 @@ export class PostgresProtocol implements Protocol {
     return this.#substitute(request, bytes, { message });
   }
 
-  /** Returns the request's bytes with its statement replaced by one that ends in `error`. */
+  /** Returns the query's bytes with its statement replaced by one that ends in `error`. */
   #substitute(request: Request, bytes: Buffer, error: PostgresError | OwnError): Buffer {
     const pending = this.#pendingOf.get(request);
     if (!pending?.message) return bytes;

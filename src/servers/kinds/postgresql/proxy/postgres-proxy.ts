@@ -1,10 +1,9 @@
 /**
- * Sets up the PostgreSQL side of the proxy (the relay that records clients' requests) for one run.
- * Each connection gets a `PostgresProtocol`, which parses its statements. Each server that the test
- * has started gets a `ServerWatch`, which records how the locks change. Those locks were found by
- * the preflight, a first run that observes the user's code, and their keys say where they are
- * stored.
+ * Sets up the proxy for PostgreSQL. Each connection gets a `PostgresProtocol`, which parses its
+ * statements. Each server that the test has started gets a `ServerWatch`, which records how the
+ * locks change. Those locks were found by the preflight, and their keys say where they are stored.
  */
+import pLimit from 'p-limit';
 import type { Topic } from '../../../../model/conversation.ts';
 import { belongsToSession, type LockName, lockNameOf } from '../../../../model/postgres-lock.ts';
 import type { OpenKindProxy, ProxiedServer } from '../../../links/proxy/protocol.ts';
@@ -49,16 +48,13 @@ const canWatch = (lock: LockName, { role }: ProxiedServer): boolean =>
 export const openPostgresProxy: OpenKindProxy = ({ servers, keys, clock, write }) => {
   // `lockNameOf` parses a key such as `advisory lock 42`, and skips those of built-in locks.
   const locks = keys.exact.flatMap((key) => lockNameOf(key) ?? []);
-  // For each server, the clients' recent statements. The parsers add them, and the watch looks
-  // among them for the cause of each change.
   const sessionsOn = new Map(servers.map(({ name }) => [name, new Sessions()]));
   const openWatches = (): ServerWatch[] =>
     servers.flatMap((server) => {
       const { name: node, admin } = server;
       const watchable = locks.filter((lock) => canWatch(lock, server));
-      // `admin` is the direct address, which a server of the user lacks. The history takes a watch
-      // as complete, so it must cover all locks. Only the preflight, which is still searching, may
-      // watch just some.
+      // The history takes a watch as complete, so it must cover all locks. Only the preflight,
+      // which is still searching, may watch just some.
       const isWatched =
         admin && watchable.length > 0 && (keys.isPreflight || watchable.length === locks.length);
       if (!isWatched) return [];
@@ -73,7 +69,7 @@ export const openPostgresProxy: OpenKindProxy = ({ servers, keys, clock, write }
     if (!isClosed) watches = openWatches();
     await Promise.all(watches.map(({ attached }) => attached));
   };
-  let reopened = Promise.resolve();
+  const oneAtATime = pLimit(1);
   const statements = new RecentMap<string, SqlStatement>(STATEMENTS_REMEMBERED);
   const describe = (sql: string): SqlStatement => {
     const statement = statements.get(sql) ?? describeStatement(sql);
@@ -88,16 +84,13 @@ export const openPostgresProxy: OpenKindProxy = ({ servers, keys, clock, write }
         ...shared,
       }),
     watch: {
-      /** Resolves when each watch has made its first attempt to connect. */
       attached: Promise.all(watches.map(({ attached }) => attached)).then(() => {}),
-      /** Resolves when all changes so far are recorded. */
       async caughtUp() {
         await Promise.all(watches.map((watch) => watch.caughtUp()));
       },
       add(names) {
         locks.push(...names.flatMap((name) => lockNameOf(name) ?? []));
-        reopened = reopened.then(reopen);
-        return reopened;
+        return oneAtATime(reopen);
       },
       close() {
         isClosed = true;

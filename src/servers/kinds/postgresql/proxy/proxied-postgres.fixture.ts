@@ -1,7 +1,7 @@
 /**
- * Sets up end-to-end tests of the PostgreSQL proxy, the relay that records clients' statements and
- * the changes of a lock. It starts a real server with the proxy in front, and gives the test an
- * address for each of two clients, and the history lines that the proxy has written.
+ * Sets up end-to-end tests of the PostgreSQL proxy. It starts a real server with the proxy in
+ * front, and gives the test an address for each of two clients, and the history lines that the
+ * proxy has written.
  */
 import assert from 'node:assert';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';

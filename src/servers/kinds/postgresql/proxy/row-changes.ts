@@ -5,16 +5,13 @@
  * The two do not map one to one, because a row may stay when its lease is over. An UPDATE of an
  * expired row is `created`, an UPDATE that clears the owner is `deleted`, and `expired` happens
  * without any write. Where the row alone does not tell, the class uses what the same shape of
- * statement (its SQL without values) was seen to do before.
+ * statement was seen to do before.
  */
 import type { Millis } from '../../../../model/time.ts';
 import type { LockRow } from '../lock-row.ts';
 import type { LockChange } from './follower.ts';
 
-/**
- * One committed state of the row. From `LockRow` it has `holder` (the fields that name the holder),
- * `isFree` (the owner or a flag was cleared), and `value` (the text for the history).
- */
+/** One committed state of the row. */
 export interface RowVersion extends LockRow {
   /** All of its fields, as JSON. */
   readonly content: string;
@@ -22,9 +19,7 @@ export interface RowVersion extends LockRow {
   readonly end: number;
 }
 
-/**
- * Who wrote a version, as far as known: the client, its request's id, and the statement's shape.
- */
+/** Who wrote a version, as far as known: the client, its query's id, and the statement's shape. */
 export interface Author {
   readonly by?: string;
   readonly request?: number;
@@ -130,7 +125,7 @@ export class RowChanges {
    * when a waiter raises a counter.
    */
   #changeOf(row: RowVersion, hasSameHolder: boolean, author: Author): LockChange | undefined {
-    // The history names the client and its request, but not the shape.
+    // The history names the client and its query, but not the shape.
     const { shape: _, ...origin } = author;
     const hasEnd = Number.isFinite(row.end);
     const mayBeOwner =

@@ -5,8 +5,7 @@
  * It installs a trigger on the user's table. For each change, the trigger sends the new row and a
  * random mark with NOTIFY. Notifications come in the order of commits, and only for what was
  * committed. The trigger also sends the mark as a notice down the author's own connection, where
- * the proxy (the relay that records clients' requests) sees it. That identifies the statement even
- * behind PgBouncer.
+ * the proxy sees it. That identifies the statement even behind PgBouncer.
  */
 import type { StoredFields } from '../../../../history/stored-lock.ts';
 import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../../../model/time.ts';
@@ -96,10 +95,7 @@ const authorOf = (
   return mayWait ? undefined : { ...(session && { by: session.by }) };
 };
 
-/**
- * Installs the trigger, reads the row, and returns a function for the caller to poll. Each call
- * records the changes since the last one, and throws if a change may have been missed.
- */
+/** Installs the trigger, and reads the row. */
 export const followRow = async (
   watched: WatchedRow,
   { client, name, sessions, clock, write }: FollowerContext,
@@ -142,7 +138,6 @@ where tgrelid = to_regclass(${quoted(table.name)}) and tgname = '${name}' and tg
   } while (notifications.length > 0);
 
   const { file } = lastStatus;
-  // `RowChanges` turns versions of the row into events such as `created`, `renewed` or `expired`.
   const changes = new RowChanges(write);
   /** Reports the commits that were notified. Returns false if one still waits for its author. */
   const writeCommits = (): boolean => {

@@ -1,9 +1,7 @@
 /**
- * Records how the locks of a run change on one PostgreSQL, as lines in the run's history. It
- * connects directly, and waits until the server is a primary and has the locks' tables. Then it
- * polls one follower for each lock: `row-lock.ts` for a row with an owner or a lease, and
- * `session-lock.ts` for an advisory lock or a locked row. One such poll is called a look. If the
- * connection is lost, the watch records that it is off, and attaches again.
+ * The watch on one PostgreSQL. It waits until the server is a primary and has the locks' tables,
+ * and then polls one follower for each lock. If the connection is lost, the watch records that it
+ * is off, and attaches again.
  */
 import { createHash } from 'node:crypto';
 import type { Client } from 'pg';
@@ -27,10 +25,8 @@ const LOOK_INTERVAL: Millis = 40;
 
 export interface WatchOptions extends Pick<KindContext, 'clock' | 'write'> {
   readonly node: string;
-  /** The server's direct address, where no network fault acts. */
   readonly admin: Endpoint;
   readonly locks: readonly LockName[];
-  /** The clients' recent statements, among which the author of a change is found. */
   readonly sessions: Sessions;
 }
 
@@ -45,9 +41,6 @@ export class ServerWatch implements KeyWatch {
 
   constructor(options: WatchOptions) {
     this.#options = options;
-    // `keepAttached` calls `#watch` again whenever it ends. `attached` resolves at the first call
-    // of `onAttached`, or when the first attempt fails. The run waits for that before clients
-    // connect.
     this.attached = keepAttached(this.#closed.signal, (onAttached) => {
       this.#watching = this.#watch(onAttached);
       return this.#watching;
@@ -94,7 +87,6 @@ export class ServerWatch implements KeyWatch {
       clock,
       write: (change) => write({ type: 'change', node, key, ...change }),
     };
-    // An advisory lock has no table.
     if (lock.form === 'advisory') return followSessionLock(lock.id, undefined, context);
     const table = (await readTables(async (text) => (await client.query(text)).rows)).find(
       (candidate) => candidate.name === lock.table,

@@ -3,8 +3,7 @@
  * a row that a transaction has locked. No trigger sees these, so it polls `pg_locks`.
  *
  * Each client's next statement waits for the next poll (see `sessions.ts`), so even a short hold is
- * seen. A change is attributed to one of the holder's unsettled statements: those whose effects no
- * earlier poll has seen.
+ * seen. A change is attributed to one of the holder's unsettled statements.
  */
 import { ADVISORY_ID, IS_ADVISORY, IS_TRANSACTION } from '../foreign-locks.ts';
 import { idSql, type Table } from '../tables.ts';
@@ -39,7 +38,7 @@ const mayHaveLocked = ({ statement, reply }: SentStatement): boolean =>
 
 /**
  * The change for a session that has got the lock. `session` is undefined if the connection did not
- * pass through our proxy. `ephemeral` says that the lock ends with its session.
+ * pass through the proxy. `ephemeral` says that the lock ends with its session.
  */
 const grantTo = (session: ProxiedSession | undefined): LockChange => {
   const sent = session?.unsettled.findLast(mayHaveLocked);
@@ -70,7 +69,7 @@ const releaseBy = (session: ProxiedSession | undefined): LockChange => {
   };
 };
 
-/** Returns the function that polls the lock. `table` is undefined for an advisory lock. */
+/** `table` is undefined for an advisory lock. */
 export const followSessionLock = (
   id: string,
   table: Table | undefined,

@@ -1,16 +1,13 @@
 /**
- * The state that two parts of the proxy (the proxy that records clients' statements) share for one
- * PostgreSQL server. The protocol parser sees the clients' statements and replies. The watch polls
- * the server and sees the lock change. Through this class, it traces a change to its statement.
- *
- * A statement is unsettled from when it is sent until a poll of the watch (a look) has seen its
- * effects. Only unsettled statements can be the cause of a change that a look finds.
+ * The state that the parsers and the watch share for one PostgreSQL server. The parsers see the
+ * clients' statements and replies, and the watch sees the lock change. Through this class, the
+ * watch traces a change to one of the unsettled statements.
  */
 import type { Reply } from '../../../links/proxy/protocol.ts';
 import { RecentMap } from '../../../links/proxy/recent-map.ts';
 import type { SqlStatement } from './statement.ts';
 
-/** A statement that was forwarded to the server. `by` names the client, `request` is its id. */
+/** A statement that was forwarded to the server. */
 export interface SentStatement {
   readonly by: string;
   readonly request: number;
@@ -21,12 +18,12 @@ export interface SentStatement {
 /** One client connection. */
 export interface ProxiedSession {
   readonly by: string;
-  /** Its statements whose effects the watch may not have seen yet, the oldest first. */
+  /** The oldest statement comes first. */
   unsettled: SentStatement[];
   /** Whether it has the lock, as far as the watch knows. */
   isHolder: boolean;
   isClosed: boolean;
-  /** Passes on the requests that waited for the watch. */
+  /** Passes on the queries that waited for the watch. */
   resume(): void;
 }
 
@@ -50,8 +47,8 @@ export class Sessions {
   #awaitsLooks = false;
 
   /**
-   * While this is on, a session's next request waits until the watch has looked at what its last
-   * one did. So no lock is held too briefly to be seen.
+   * While this is on, a session's next query waits until the watch has looked at what its last one
+   * did. So no lock is held too briefly to be seen.
    */
   awaitLooks(isOn: boolean): void {
     this.#awaitsLooks = isOn;

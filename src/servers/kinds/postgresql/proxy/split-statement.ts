@@ -1,6 +1,6 @@
 /**
- * Separates a PostgreSQL statement outside a transaction from its implicit commit, so that the proxy
- * (the relay between client and server) can hold the commit back.
+ * Separates a PostgreSQL statement outside a transaction from its implicit commit, so that the
+ * proxy can hold the commit back.
  *
  * In the extended protocol, the server commits at Sync. So it gets a Flush, and the Sync later. A
  * simple query has no such step, and is put between a BEGIN and a COMMIT whose replies are removed.

@@ -12,10 +12,7 @@ export interface SqlStatement extends Omit<SqlClass, 'work' | 'subject'> {
   readonly comments?: readonly string[];
   /** Without comments, and with `?` for each literal. */
   readonly sql: string;
-  /**
-   * What all repetitions have in common: the verb, the subject and a hash, as in
-   * `UPDATE leases 3f2a1b`.
-   */
+  /** The verb, the subject and a hash, as in `UPDATE leases 3f2a1b`. */
   readonly shape: string;
 }
 

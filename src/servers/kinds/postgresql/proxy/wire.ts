@@ -1,8 +1,8 @@
 /**
  * Splits the bytes of a PostgreSQL connection into messages (protocol version 3), and reads a few
- * of their fields, for the relay that records clients' statements. A message is a type character, a
- * 32-bit length that includes itself, and a body. The package `pg-protocol` does not serve here: it
- * reads only the server's side, and drops the bytes, which the relay must forward.
+ * of their fields. A message is a type character, a 32-bit length that includes itself, and a body.
+ * The package `pg-protocol` does not serve here: it reads only the server's side, and drops the
+ * bytes, which the proxy must forward.
  */
 
 /** The server's own limit for the size of a message. */
@@ -88,7 +88,6 @@ export const booleanIn = (row: Buffer): boolean | undefined => {
   return { t: true, '\x01': true, f: false, '\0': false }[String.fromCharCode(row[valueAt] ?? 0)];
 };
 
-/** Builds a message from its type character and its body. */
 export const encode = (type: string, body: string): Buffer => {
   const message = Buffer.from(`${type}\0\0\0\0${body}`);
   message.writeInt32BE(message.length - 1, 1);

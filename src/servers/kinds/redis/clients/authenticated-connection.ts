@@ -1,14 +1,12 @@
 /**
- * Opens the server side of a relay (a small local proxy) to a Redis that may require AUTH or TLS,
- * and logs in. The program under test connects to the relay, and so needs neither a password nor a
- * certificate.
+ * Opens the server side of a forwarder to a Redis that may require AUTH or TLS, and logs in. The
+ * program under test connects to the forwarder, and so needs neither a password nor a certificate.
  */
 import { connect } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { Endpoint } from '../../../../model/topology.ts';
 import type { ServerConnection } from '../../../relay.ts';
 
-/** Encodes a command in the protocol of Redis. */
 const encodeCommand = (words: readonly string[]): string =>
   `*${words.length}\r\n${words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join('')}`;
 

@@ -1,10 +1,10 @@
 /**
  * Builds the Redis addresses that the user's program gets, such as `REDIS_URL`. They all lead
- * through the program's links, the proxies where network faults act.
+ * through the program's links.
  *
- * Sentinel needs two kinds of relay (small local proxies) for that. A relay in front of each
- * sentinel rewrites the server addresses in its replies to those of the links. Another relay
- * forwards each connection to the current primary, for clients that know only a single URL.
+ * Sentinel needs two kinds of forwarder for that. A forwarder in front of each sentinel rewrites
+ * the server addresses in its replies to those of the links. Another forwarder leads each
+ * connection to the current primary, for clients that know only a single URL.
  */
 import { isIP } from 'node:net';
 import { until } from '../../../../model/deadline.ts';
@@ -27,18 +27,13 @@ const urlOf = ({ host, port }: Address): string => `redis://${host}:${port}`;
 
 /**
  * Returns the address to hand out for a server. One that requires a login is reached through a
- * relay that logs in, since a program may print its environment.
+ * forwarder that logs in, since a program may print its environment.
  */
 const withoutCredentials = async (address: Endpoint, open: Open): Promise<Address> =>
   needsAuthentication(address)
     ? open(new Relay({ connect: async () => connectAuthenticated(address) })).listening()
     : address;
 
-/**
- * The addresses for one process of the user's program. `open` registers a relay or connection, so
- * that it is closed with that process. `onDiscovery` is called when the program first connects to a
- * sentinel itself.
- */
 const addresses = async (
   servers: LockServers,
   open: Open,
@@ -56,7 +51,8 @@ const addresses = async (
   }
   const sentinelRelays: Address[] = [];
   // Sentinels name a Redis by its host name, and `natMap` has the link for each of those. They name
-  // each other by IP address and port, and such an address becomes that of the sentinel's relay.
+  // each other by IP address and port, and such an address becomes that of the sentinel's
+  // forwarder.
   const mapAddress = (host: string, port: string): Address | undefined =>
     servers.natMap[`${host}:${port}`] ??
     (isIP(host) === 0 ? undefined : sentinelRelays[sentinelPorts.indexOf(Number(port))]);
@@ -100,8 +96,8 @@ const addresses = async (
 export const redisClients: ClientSupport = {
   defaultAddress: 'localhost:6379',
   variable: 'REDIS_URL',
-  leaseStep: 1, // leases are multiples of 1 ms
-  answerLimit: 500, // after this many ms, a client considers the server silent
+  leaseStep: 1,
+  answerLimit: 500,
   addresses,
 };
 

@@ -1,8 +1,8 @@
 /**
  * Rewrites the server addresses in replies of sentinels and Redis Cluster nodes. These announce
- * addresses such as `redis-7:6407`, but the program under test must connect through its links, the
- * proxies where network faults act. Many clients have no option to map addresses, so a relay in
- * front of the server applies this translation to every reply.
+ * addresses such as `redis-7:6407`, but the program under test must connect through its links. Many
+ * clients have no option to map addresses, so a forwarder in front of the server applies this
+ * translation to every reply.
  */
 import type { Address } from '../../../../model/topology.ts';
 import { encodeValue, type RespPiece, RespReader, type RespValue } from '../proxy/resp-reader.ts';

@@ -1,7 +1,6 @@
 /**
- * Parses the URLs of `--own-redis`, such as `rediss://user:password@host:6380/2`. They name
- * external servers: those that the user runs already, and that the test uses instead of starting
- * its own. No error message repeats a URL, because it may contain a password.
+ * Parses the URLs of `--own-redis`, such as `rediss://user:password@host:6380/2`. No error message
+ * repeats a URL, because it may contain a password.
  */
 import { isIP } from 'node:net';
 import { UsageError } from '../../../../model/errors.ts';
@@ -23,10 +22,7 @@ const DEFAULT_PORT = 6379;
 /** The number of independent servers for which docker-compose.yml has links. */
 const MAX_SERVERS = 5;
 
-/**
- * Parses one URL.
- * @throws UsageError that names the address by its position in the list
- */
+/** @throws UsageError that names the address by its position in the list */
 const readAddress = (text: string, index: number): ExternalServer => {
   const refuse = (what: string, hint = FORMAT_HINT): never => {
     throw new UsageError(`--own-redis, address ${index + 1}: ${what}`, { hint });

@@ -44,10 +44,7 @@ export const tryCommands = async (
   await Promise.all(servers.map(tryAll));
 };
 
-/**
- * Deletes these keys on every server.
- * @throws InfrastructureError that names the servers where keys may be left
- */
+/** @throws InfrastructureError that names the servers where keys may be left */
 export const removeKeys = async (
   servers: readonly ExternalServer[],
   keys: readonly string[],

@@ -1,8 +1,6 @@
 /**
- * Rewrites a cluster plan (the servers and proxies that a run starts) for external servers, which
- * the user runs already. They replace the plan's standalone Redis servers (role `independent`),
- * which are then not started. The links, the proxies where network faults act, lead to the external
- * servers instead.
+ * Rewrites a cluster plan for external servers. They replace the plan's standalone Redis servers,
+ * which are then not started, and the links lead to the external servers instead.
  */
 import { isIPv6 } from 'node:net';
 import type { Address } from '../../../../model/topology.ts';
@@ -38,8 +36,7 @@ export const useExternalServers = (
     const name = other?.name ?? plannedServers[place]?.name ?? '';
     return { name, role: other ? 'other' : 'independent', endpoint };
   });
-  // This takes the planned servers out. The callback redirects each link that led to the one with
-  // the index `place`, and `access` has the login and TLS settings for the new target.
+  // `access` has the login and the TLS settings for a link's new target.
   const replaced = replaceServers(
     plan,
     externalNodes.map(({ name }) => name),

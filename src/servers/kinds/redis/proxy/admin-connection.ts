@@ -1,8 +1,7 @@
 /**
- * A minimal Redis client for the watch, the part of the test that records how the lock's keys
- * change on a server. Unlike a client library, it hands over replies, MONITOR's lines and pub/sub
- * messages in the exact order of their arrival. The watch needs that order to match each keyspace
- * event to the command that caused it.
+ * A minimal Redis client for the watch. Unlike a client library, it hands over replies, MONITOR's
+ * lines and pub/sub messages in the exact order of their arrival. The watch needs that order to
+ * match each keyspace event to the command that caused it.
  */
 import { connect, type Socket } from 'node:net';
 import type { Endpoint } from '../../../../model/topology.ts';

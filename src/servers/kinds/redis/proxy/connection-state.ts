@@ -1,9 +1,9 @@
 /**
- * Tracks the state of one Redis connection for the proxy, the relay that records clients' requests:
- * the open transaction, and whether replies are switched off (CLIENT REPLY).
+ * Tracks the state of one Redis connection for the proxy: the open transaction, and whether replies
+ * are switched off (CLIENT REPLY).
  *
  * A command's meaning depends on that state. For example, MULTI, EXEC and WAIT name no key, but
- * they count as requests of the lock when the commands around them use the lock's key.
+ * they count as queries of the lock when the commands around them use the lock's key.
  */
 import type { Command, Disclosure } from './describe-command.ts';
 
@@ -13,11 +13,7 @@ const TRANSACTION_ENDS = ['EXEC', 'DISCARD', 'RESET'];
 /** These commands apply to the next command only, so nothing may be inserted after them. */
 const PREFIXES = ['ASKING', 'CLIENT CACHING'];
 
-/**
- * What a command means at its place in the connection. From `Command` it has a `topic`, which is
- * `lock` if it concerns the lock, and a `disclosure`, which says how much of its reply may be
- * recorded: all `values`, only `numbers`, or `nothing`.
- */
+/** What a command means at its place in the connection. */
 export interface PlacedCommand extends Command {
   readonly getsReply: boolean;
   readonly isInTransaction: boolean;
@@ -63,7 +59,7 @@ export class ConnectionState {
     else queued?.push(command);
     // True for a MULTI, EXEC or WAIT that concerns the lock only through the commands around it.
     const isLockByContext = isAboutLock && command.topic !== 'lock';
-    // The fields are listed one by one, because this runs for every request and a spread is slow.
+    // The fields are listed one by one, because this runs for every query and a spread is slow.
     return {
       name,
       shape: command.shape,

@@ -1,10 +1,10 @@
 /**
- * Describes a Redis command for the history, the file in which a run records its requests. No
- * password, and no value of a key that is not the lock's, gets into the description.
+ * Describes a Redis command for the history. No password, and no value of a key that is not the
+ * lock's, gets into the description.
  *
  * For `SET orders c1-7f3a NX PX 3000` on the lock's key, the topic is `lock`, the text is the whole
- * command, and the shape (what all repetitions have in common) is `SET NX`. The same command on an
- * unrelated key has the topic `other`, and just `SET` as its text.
+ * command, and the shape is `SET NX`. The same command on an unrelated key has the topic `other`,
+ * and just `SET` as its text.
  */
 import { createHash } from 'node:crypto';
 import { MORE_READS_OF_ONE_KEY } from '../../../../history/queries/classify-command.ts';

@@ -1,8 +1,7 @@
 /**
- * Describes a Redis reply for the history, the file in which a run records its requests. The user's
- * data must stay out of that file, so each command has a `Disclosure` that says how much of its
- * reply may be shown. The same reply reads `"c1-7f3a"` with the disclosure `values`, and `a string`
- * with `numbers` or `nothing`.
+ * Describes a Redis reply for the history. The user's data must stay out of the history, so each
+ * command has a `Disclosure` that says how much of its reply may be shown. The same reply reads
+ * `"c1-7f3a"` with the disclosure `values`, and `a string` with `numbers` or `nothing`.
  */
 import type { ErrorKind } from '../../../../model/conversation.ts';
 import type { LockKeys } from '../../../links/proxy/lock-keys.ts';

@@ -2,10 +2,10 @@
  * Works out how the lock's keys change on one Redis, and who changed them, for the `change` lines
  * of the run's history.
  *
- * It starts from a snapshot of the keys, and then gets two streams in the server's order. Keyspace
+ * It starts from a reading of the keys, and then gets two streams in the server's order. Keyspace
  * events say what happened (`del` on `orders`), and MONITOR's lines say by which command and from
  * which client. It pairs each event with its command, applies both to its own copy of the key
- * (`TrackedKey`), and reports what changed for each entry: the whole value, a field, or a member.
+ * (`TrackedKey`), and reports what changed for each entry.
  */
 import { createHash } from 'node:crypto';
 import type { ChangeLine } from '../../../../model/conversation.ts';
@@ -23,31 +23,26 @@ export interface KeyspaceEvent {
   readonly event: string;
 }
 
-/** A command that MONITOR has shown, and the client's request behind it, if that is known. */
+/** A command that MONITOR has shown, and the client's query behind it, if that is known. */
 interface Cause {
   readonly line: MonitorLine;
   readonly sent: SentCommand | undefined;
 }
 
 export interface KeyChangesOptions {
-  /**
-   * Knows which keys may belong to the lock (`has`), which of those are recorded by now
-   * (`follows`), and whose values may be recorded too (`showsValueOf`). The rest may be the user's
-   * data.
-   */
   readonly keys: LockKeys;
   /**
    * Since Redis 6.2, MONITOR shows a command after its events. A script always precedes its
    * commands.
    */
   readonly eventsComeFirst: boolean;
-  /** Finds the client's request behind a line of MONITOR. */
+  /** Finds the client's query behind a line of MONITOR. */
   readonly identify: (line: MonitorLine) => SentCommand | undefined;
   readonly onChange: (
     change: Omit<ChangeLine, 'node' | 'replicated'>,
     sent: SentCommand | undefined,
   ) => void;
-  /** Called when our copy of a key could not follow an event, so that a new snapshot is needed. */
+  /** Called when our copy of a key could not follow an event, so that a new reading is needed. */
   readonly onLost: () => void;
 }
 
@@ -159,7 +154,7 @@ export class KeyChanges {
     const { db, key } = event;
     const cause = candidate && explains(candidate.line, event) ? candidate : undefined;
     const { keys, onLost } = this.#options;
-    // A request that creates a key may have locked it, so `keys` may begin to follow that key.
+    // A query that creates a key may have locked it, so `keys` may begin to follow that key.
     if (cause?.sent && !this.#stored.get(db)?.has(key)) keys.created(cause.sent.request.shape, key);
     const changes = this.#storedKey(db, key).apply(key, event.event, cause?.line);
     // Without `changes`, our copy is out of date. That matters only for a key that is recorded.
@@ -205,8 +200,8 @@ export class KeyChanges {
     const stored = this.#storedKey(db, key);
     const { entries } = stored;
     if (entries.size === 0) this.#stored.get(db)?.delete(key);
-    // The preflight is a first run that looks for the lock. It records a sample of all requests
-    // under the topic `lock`, and needs their effects on any key.
+    // The preflight records a sample of all queries under the topic `lock`, and needs their effects
+    // on any key.
     const isSampled = keys.isPreflight && cause?.sent?.request.topic === 'lock';
     const endsReportedKey = entries.size === 0 && this.#reported.has(stored);
     if (!keys.follows(key) && !isSampled && !endsReportedKey) return;

@@ -1,7 +1,7 @@
 /**
  * Parses the output of Redis's MONITOR, which shows each command that the server runs, such as
  * `1700000000.123456 [0 127.0.0.1:50412] "SET" "orders" "c1"`. The test compares the words with the
- * requests that it has relayed, to find out which client changed the lock's key.
+ * queries that the proxy has forwarded, to find out which client changed the lock's key.
  */
 import type { Millis } from '../../../../model/time.ts';
 import {
@@ -36,7 +36,7 @@ const digitOf = (byte: number): number => (byte & 15) + (byte > 64 ? 9 : 0);
 /**
  * Reads a line byte by byte, since it may be very long, and undoes its quoting. The result has the
  * line's head as `text`, and its words as `items`. It cuts a long word at the same length as the
- * parser of requests does, so that the line can be compared with its request.
+ * parser of queries does, so that the line can be compared with its query.
  */
 export class MonitorReader implements StatusReader {
   readonly #word = Buffer.allocUnsafe(LONGEST_SCRIPT);

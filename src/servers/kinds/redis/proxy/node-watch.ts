@@ -1,11 +1,10 @@
 /**
- * Records every change of the lock's keys on one Redis that the test has started, as lines in the
- * run's history.
+ * The watch on one Redis.
  *
- * To attach, the watch takes a snapshot of the keys, and turns on MONITOR and keyspace events on
- * the same connection, so that each command arrives next to its real effects. `KeyChanges`
- * interprets them. When the connection is lost, for example because a fault has killed the server,
- * the watch records that it is off, and attaches again.
+ * To attach, the watch takes a reading of the keys, and turns on MONITOR and keyspace events on the
+ * same connection, so that each command arrives next to its real effects. `KeyChanges` interprets
+ * them. When the connection is lost, for example because a fault has killed the server, the watch
+ * records that it is off, and attaches again.
  */
 import type { ChangeLine } from '../../../../model/conversation.ts';
 import type { Millis } from '../../../../model/time.ts';
@@ -32,7 +31,7 @@ export interface NodeWatchOptions extends Pick<KindContext, 'keys' | 'write'> {
   readonly node: string;
   readonly address: Endpoint;
   readonly mayReplicate: boolean;
-  /** Called when a client's request is seen to change a key. */
+  /** Called when a client's query is seen to change a key. */
   readonly onEffect: (sent: SentCommand, change: Pick<ChangeLine, 'what'>) => void;
 }
 
@@ -46,9 +45,7 @@ const streamIn = (replication: string): string | undefined =>
     : undefined;
 
 export class NodeWatch implements KeyWatch {
-  /** Matches MONITOR's lines to the clients' requests. */
   readonly senders = new Senders();
-  /** Resolves when the first attempt to attach has ended, with or without success. */
   readonly attached: Promise<void>;
   readonly #options: NodeWatchOptions;
   #onAttempt = (): void => {};
@@ -68,8 +65,8 @@ export class NodeWatch implements KeyWatch {
     this.attached = new Promise((resolve) => {
       this.#onAttempt = resolve;
     });
-    // A key that only matches a pattern is recorded from when a request may have locked it.
-    // `reveal` then reports what the key contains at that moment.
+    // A key that only matches a pattern is recorded from when a query may have locked it. `reveal`
+    // then reports what the key contains at that moment.
     options.keys.onFollow((key) => this.#changes?.reveal(key));
     this.#attach();
   }
@@ -82,7 +79,7 @@ export class NodeWatch implements KeyWatch {
     });
     this.#connection = connection;
     connection.send([encodeCommand('CONFIG', 'GET', NOTIFICATIONS)], ([setting]) => {
-      // MONITOR will not show the requests that have run by now.
+      // MONITOR will not show the queries that have run by now.
       this.senders.forgetAnswered();
       const commands = [
         // A replica in a cluster lets the script read only after this. Other servers answer with an
@@ -117,7 +114,6 @@ export class NodeWatch implements KeyWatch {
       // its reply, then commands come first.
       eventsComeFirst: !this.#earlyLines.some(({ words }) => words[0] === 'PSUBSCRIBE'),
       identify: ({ client, words }) => this.senders.identify(client, words),
-      // `sent` is the client's request that made the change, if there is one.
       onChange: ({ type, ...change }, sent) => {
         if (connection !== this.#connection) return;
         if (sent) onEffect(sent, change);
@@ -125,7 +121,7 @@ export class NodeWatch implements KeyWatch {
         this.#isReplica &&= !sent;
         write({ type, node, ...change, ...(this.#isReplica && { replicated: true }) });
       },
-      // `KeyChanges` has lost track of a key, and needs a new snapshot.
+      // `KeyChanges` has lost track of a key, and needs a new reading.
       onLost: () => this.attachAgain(),
     });
     if (mayReplicate) this.#followRole(streamIn(snapshot.replication));
@@ -150,9 +146,9 @@ export class NodeWatch implements KeyWatch {
   }
 
   /**
-   * Polls the server's role, because MONITOR does not show when it changes. A replica that begins
-   * to follow a new stream may have replaced all its keys without any event, so the watch then
-   * restarts.
+   * Polls whether the server is a replica, because MONITOR does not show when that changes. A
+   * replica that begins to follow a new stream may have replaced all its keys without any event, so
+   * the watch then restarts.
    */
   #followRole(stream: string | undefined): void {
     this.#roleConnection ??= new AdminConnection(this.#options.address, {
@@ -174,7 +170,7 @@ export class NodeWatch implements KeyWatch {
     );
   }
 
-  /** Ends the watch, and begins a new one with a snapshot. */
+  /** Ends the watch, and begins a new one with a reading. */
   attachAgain(): void {
     if (this.#isClosed) return;
     const wasOn = this.#changes !== undefined;

@@ -1,12 +1,9 @@
 /**
- * Parses one Redis connection for the proxy, the relay that records the traffic of the contenders
- * (the processes that compete for the lock). It has three jobs:
- * - It describes each request, and pairs it with its reply. Unrelated traffic is only sampled.
+ * Parses one Redis connection for the proxy. It has three jobs:
+ * - It describes each query, and pairs it with its reply. Unrelated traffic is only sampled.
  * - It inserts a marker, an ECHO with the connection's number. The watch, which reads the server's
  *   MONITOR output, learns from it which contender is behind a client address.
- * - It injects errors such as READONLY, in place of the reply to a request that a fault has held.
- *
- * A request's shape is its command without key and values, such as `SET NX`.
+ * - It injects errors such as READONLY, in place of the reply to a query that a fault has held.
  */
 import { classifyCommand } from '../../../../history/queries/classify-command.ts';
 import type { RedisError } from '../../../../model/trap.ts';
@@ -47,7 +44,7 @@ const ERROR_TEXTS: Readonly<Record<Exclude<RedisError, 'NOSCRIPT'>, string>> = {
 /** Redis gives these errors before it runs a command, so MONITOR does not show that command. */
 const REJECTIONS =
   /^(?:READONLY|LOADING|OOM|MOVED|ASK|TRYAGAIN|CLUSTERDOWN|MASTERDOWN|NOREPLICAS|MISCONF|BUSY|NOAUTH|NOPERM)$/;
-/** After these, the server sends a stream that answers no request. */
+/** After these, the server sends a stream that answers no query. */
 const STREAMS = ['MONITOR', 'SYNC', 'PSYNC'];
 /**
  * The parser keeps this many items of a reply. The history shows only the first, and the lock's
@@ -56,21 +53,13 @@ const STREAMS = ['MONITOR', 'SYNC', 'PSYNC'];
 const MAX_ITEMS = 1_000;
 
 /**
- * What requests of one shape were seen to do. `creates` means that one has created an entry, and
+ * What queries of one shape were seen to do. `creates` means that one has created an entry, and
  * that its first write needs memory, so that Redis could refuse it with OOM.
  */
 export type ShapeEffect = 'writes' | 'creates';
 
 export interface RedisProtocolOptions {
-  /**
-   * Knows which keys belong to the lock. They are given exactly, or by `patterns`. A key that only
-   * matches a pattern is recorded (`follows`) from when a request may have locked it.
-   */
   readonly keys: LockKeys;
-  /**
-   * A rate limiter for recording. `admit` returns undefined for a message that is left out, and
-   * otherwise the number of such messages that were left out before this one.
-   */
   readonly sampler: Pick<Sampler, 'admit'>;
   /** What each shape was seen to do to the lock's keys. */
   readonly effects: ReadonlyMap<string, ShapeEffect>;
@@ -95,7 +84,7 @@ interface AwaitedReply {
   /** How many replies a subscription still awaits. It gets one for each channel. */
   confirmations: number;
   /**
-   * True if the server has the beginning of this long request already, so no error can replace it.
+   * True if the server has the beginning of this long query already, so no error can replace it.
    */
   readonly isUnderWay: boolean;
   /** The error that the proxy gives in place of the server's reply. */
@@ -137,7 +126,7 @@ export class RedisProtocol implements Protocol {
   /** The replies that are due, in the order in which Redis sends them. */
   readonly #awaited: (AwaitedReply | OwnReply)[] = [];
   /**
-   * This connection's requests, which the watch matches with MONITOR's lines. Undefined without a
+   * This connection's queries, which the watch matches with MONITOR's lines. Undefined without a
    * watch.
    */
   readonly #sender: Sender | undefined;
@@ -165,7 +154,6 @@ export class RedisProtocol implements Protocol {
       if (!words?.length) {
         this.#connection.toServer(bytes);
       } else {
-        // `place` adds what the context says about a command, such as that it is in a transaction.
         this.#request(
           this.#state.place(commands[index] as Command, words, () => commands.slice(index + 1)),
           words,
@@ -182,7 +170,7 @@ export class RedisProtocol implements Protocol {
     const { keys, effects } = this.#options;
     const parsed = parseCommand(words);
     const { name, shape, keys: named = [] } = parsed;
-    keys.requested(shape, named); // begins to follow the keys that this request may lock
+    keys.requested(shape, named); // begins to follow the keys that this query may lock
     const isTreatedAsUnrelated = keys.isPreflight && this.#isSurplus(parsed);
     const command = describeCommand(words, isTreatedAsUnrelated ? undefined : keys, parsed);
     // A job queue's script may make up the keys of its locks itself. Then only its effects show
@@ -196,9 +184,9 @@ export class RedisProtocol implements Protocol {
   }
 
   /**
-   * Whether to treat a request as unrelated, to keep the history small. In the preflight (the first
-   * run, which looks for the lock) any key may be the lock. But a sample is enough of reads, and of
-   * writes to keys that no request may have locked.
+   * Whether to treat a query as unrelated, to keep the history small. In the preflight any key may
+   * be the lock. But it is enough to sample the reads, and the writes to keys that no query may
+   * have locked.
    */
   #isSurplus({ name, shape, keys: named = [] }: ParsedCommand): boolean {
     const { keys, sampler } = this.#options;
@@ -225,7 +213,7 @@ export class RedisProtocol implements Protocol {
     const revealedPurpose = purposeIn(command, words);
     if (revealedPurpose) purposes.set(...revealedPurpose);
     const purpose = topic === 'lock' && purposes.get(shape);
-    // Undefined if this request is not recorded. Otherwise the number of skipped ones before it.
+    // Undefined if this query is not recorded. Otherwise the number of skipped ones before it.
     const omitted = topic === 'lock' ? 0 : sampler.admit(`${by} ${shape}`);
     const replicas = name === 'WAIT' && Number(words[1]);
     const request: Request = {
@@ -293,7 +281,7 @@ export class RedisProtocol implements Protocol {
       this.#onAnswered(awaited, value);
       toClient(bytes, awaited.sent.isRecorded ? replyTo(awaited, value, content) : undefined);
     } else if (next === undefined) {
-      // The server has sent this without a request.
+      // The server has sent this without a query.
       toClient(bytes, { text: describeReply(value, 'nothing'), ...error });
     } else if (next === 'marker' && error) {
       // The marker was refused, for example before AUTH, so it must be sent again.
@@ -301,7 +289,7 @@ export class RedisProtocol implements Protocol {
     }
   }
 
-  /** @returns the id of the request that this push confirms, if any */
+  /** @returns the id of the query that this push confirms, if any */
   #confirm(push: RespValue, awaited: AwaitedReply | undefined): number | undefined {
     const confirmed = this.#subscriptions.confirm(push);
     if (!awaited || confirmed?.command !== awaited.command.name) return undefined;
@@ -336,11 +324,11 @@ export class RedisProtocol implements Protocol {
   }
 
   /**
-   * The errors that a real Redis could give to this request, and that a fault may therefore inject.
+   * The errors that a real Redis could give to this query, and that a fault may therefore inject.
    */
   errorsFor(request: Request): readonly RedisError[] {
     const { command, isUnderWay } = this.#awaitedOf(request) ?? {};
-    // The server has the beginning of the request, and would wait for the rest.
+    // The server has the beginning of the query, and would wait for the rest.
     if (isUnderWay) return [];
     if (
       !command?.hasKeys ||
@@ -361,14 +349,11 @@ export class RedisProtocol implements Protocol {
     return errors;
   }
 
-  /**
-   * Makes a held request fail with `error`. Returns the bytes that the server gets in its place.
-   */
   fail(request: Request, bytes: Buffer, error: RedisError): Buffer {
     const awaited = this.#awaitedOf(request);
     if (!awaited) return bytes;
     if (error === 'NOSCRIPT') {
-      // This error is real: the server forgets its scripts just before it gets the request.
+      // This error is real: the server forgets its scripts just before it gets the query.
       this.#awaited.splice(this.#awaited.indexOf(awaited), 0, 'script flush');
       return Buffer.concat([encodeCommand('SCRIPT', 'FLUSH'), bytes]);
     }
@@ -392,7 +377,7 @@ export class RedisProtocol implements Protocol {
     return Buffer.alloc(0);
   }
 
-  /** Sends the injected errors that are due. Each waits for the replies to all earlier requests. */
+  /** Sends the injected errors that are due. Each waits for the replies to all earlier queries. */
   #emitInjected(): void {
     if (this.#isMidway.server) return;
     for (
@@ -412,7 +397,6 @@ export class RedisProtocol implements Protocol {
     }
   }
 
-  /** Whether the server has yet to answer a command that the proxy has inserted. */
   awaitsOwnReply(): boolean {
     return this.#awaited.some((entry) => typeof entry === 'string');
   }

@@ -88,7 +88,7 @@ const written = (): readonly HistoryEvent[] => {
   return lines;
 };
 
-/** Each with the shape of its request. A time to live is rounded to seconds. */
+/** Each with the shape of its query. A time to live is rounded to seconds. */
 const changes = (): string[] =>
   written().flatMap((line) => {
     if (line.type !== 'change') return line.type === 'watch' ? [`watch ${line.state}`] : [];

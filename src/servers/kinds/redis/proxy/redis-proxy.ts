@@ -1,8 +1,7 @@
 /**
- * Sets up the Redis side of the proxy (the relay that records clients' requests) for one run. Each
- * connection gets a `RedisProtocol`, which parses its traffic. Each server that the test has
- * started gets a `NodeWatch`, which records how the lock's keys change. They share what is learnt
- * about each shape of request (a command without key and values), such as whether it writes.
+ * Sets up the proxy for Redis. Each connection gets a `RedisProtocol`, which parses its traffic.
+ * Each server that the test has started gets a `NodeWatch`, which records how the lock's keys
+ * change. They share what is learnt about each shape, such as whether it writes.
  */
 
 import type { OpenKindProxy } from '../../../links/proxy/protocol.ts';
@@ -12,13 +11,12 @@ import { RedisProtocol, type ShapeEffect } from './redis-protocol.ts';
 import { Sampler } from './sampler.ts';
 
 export const openRedisProxy: OpenKindProxy = ({ servers, keys, clock, write }) => {
-  // A test of the application's data records every request. Others sample the unrelated ones.
-  // `admit` returns how many requests were left out before this one, so 0 leaves none out.
+  // A test of the application's data records every query. Others sample the unrelated ones. `admit`
+  // returns how many queries were left out before this one, so 0 leaves none out.
   const sampler = keys.recordsAll ? { admit: () => 0 } : new Sampler(clock);
   const effects = new Map<string, ShapeEffect>();
-  // For each shape, whether it sets an expiry or unlocks. The parsers fill this in.
   const purposes = new Map<string, Purpose>();
-  // Called when a request is seen to change a key. The effects decide which errors a fault may
+  // Called when a query is seen to change a key. The effects decide which errors a fault may
   // inject: READONLY if a shape writes, and OOM (out of memory) if it creates.
   const onEffect: NodeWatchOptions['onEffect'] = ({ request: { shape }, firstWrite }, { what }) => {
     if (effects.get(shape) === 'creates') return;
@@ -40,7 +38,7 @@ export const openRedisProxy: OpenKindProxy = ({ servers, keys, clock, write }) =
     protocol(connection) {
       const watch = watches.get(connection.node);
       const watched = watch && {
-        // The parser adds each request here, so that the watch can find the author of a change.
+        // The parser adds each query here, so that the watch can find the author of a change.
         senders: watch.senders,
         // A client may have turned off the keyspace notifications that the watch needs.
         onNotificationsSet: () => watch.attachAgain(),
@@ -55,9 +53,7 @@ export const openRedisProxy: OpenKindProxy = ({ servers, keys, clock, write }) =
       });
     },
     watch: {
-      /** Resolves when each watch has made its first attempt to connect. */
       attached: Promise.all(allWatches.map(({ attached }) => attached)).then(() => {}),
-      /** Resolves when all changes so far are recorded. */
       async caughtUp() {
         await Promise.all(allWatches.map((watch) => watch.caughtUp()));
       },

@@ -1,7 +1,7 @@
 /**
  * An incremental parser for RESP, the protocol of Redis (RESP2, RESP3 and inline commands). It
  * splits one direction of a connection into messages, and returns each with its original bytes, so
- * that the proxy (the relay that records clients' requests) can forward or hold it.
+ * that the proxy can forward or hold it.
  *
  * For example, `*2\r\n$3\r\nGET\r\n$1\r\na\r\n` is a list (`*`) of two strings (`$`). All traffic
  * passes through here, so the parser reads each byte once, and keeps only the start of a long

@@ -1,27 +1,27 @@
 /**
- * Finds the client process and the request behind a line of Redis's MONITOR output.
+ * Finds the contender and the query behind a line of Redis's MONITOR output.
  *
- * MONITOR names a client by its address, but Redis sees only addresses of Toxiproxy, the proxy in
- * front of it. So the proxy (the relay that records clients' requests) first sends a marker on each
- * connection: `ECHO redlock-chaos:connection:7`. When MONITOR shows it, we know the address of
- * connection 7, and can match later lines from there to the requests that the proxy has relayed.
+ * MONITOR names a client by its address, but Redis sees only addresses of Toxiproxy. So the proxy
+ * first sends a marker on each connection: `ECHO redlock-chaos:connection:7`. When MONITOR shows
+ * it, we know the address of connection 7, and can match later lines from there to the queries that
+ * the proxy has forwarded.
  */
 import type { Request } from '../../../links/proxy/protocol.ts';
 
 const MARKER = 'redlock-chaos:connection:';
 const MAX_UNSEEN_REQUESTS = 10_000;
 /**
- * How many closed connections are remembered. Their requests may still be under way, for example
+ * How many closed connections are remembered. Their queries may still be under way, for example
  * when a network fault delays them.
  */
 const MAX_CLOSED_CONNECTIONS = 1_000;
 
 export interface SentCommand {
-  /** The name of the client process, such as `c1`. */
+  /** The contender's name. */
   readonly by: string;
   readonly request: Request;
   readonly words: readonly string[];
-  /** Whether the request has a line in the run's history. */
+  /** Whether the query has a line in the run's history. */
   readonly isRecorded: boolean;
   isAnswered: boolean;
   /**
@@ -31,12 +31,12 @@ export interface SentCommand {
   firstWrite?: 'needs memory' | 'needs none' | undefined;
 }
 
-/** One client connection, with the requests that it has sent. */
+/** One client connection, with the queries that it has sent. */
 export class Sender {
   readonly marker: string;
   /** The connection's address as the server sees it. Undefined until MONITOR shows the marker. */
   address: string | undefined;
-  /** The requests that MONITOR has not shown, oldest first. */
+  /** The queries that MONITOR has not shown, oldest first. */
   #unseen: SentCommand[] = [];
 
   constructor(connection: number) {
@@ -48,14 +48,14 @@ export class Sender {
   }
 
   /**
-   * Forgets requests that MONITOR will not show, so that a later repetition is not taken for them.
+   * Forgets queries that MONITOR will not show, so that a later repetition is not taken for them.
    */
   forget(isGone: (sent: SentCommand) => boolean): void {
     this.#unseen = this.#unseen.filter((sent) => !isGone(sent));
   }
 
   /**
-   * Removes and returns the oldest request with these words, if any. Earlier requests are dropped:
+   * Removes and returns the oldest query with these words, if any. Earlier queries are dropped:
    * Redis runs a connection's commands in order, so MONITOR has skipped them.
    */
   take(words: readonly string[]): SentCommand | undefined {
@@ -71,8 +71,8 @@ export class Sender {
 /** The connections to one server. */
 export class Senders {
   /**
-   * How often the watch (the connection that runs MONITOR) has attached. A marker that was sent
-   * before the latest time may have been missed.
+   * How often the watch has attached. A marker that was sent before the latest time may have been
+   * missed.
    */
   attachments = 0;
   readonly #byMarker = new Map<string, Sender>();
@@ -95,14 +95,14 @@ export class Senders {
     }
   }
 
-  /** Forgets the requests that have run already. Must be called just before MONITOR starts. */
+  /** Forgets the queries that have run already. Must be called just before MONITOR starts. */
   forgetAnswered(): void {
     for (const sender of this.#byMarker.values()) sender.forget(({ isAnswered }) => isAnswered);
   }
 
   /**
-   * Returns the request behind a line of MONITOR, or undefined if no known client sent it. It must
-   * be called for every line that does not come from a script.
+   * Returns the query behind a line of MONITOR, or undefined if no known client sent it. It must be
+   * called for every line that does not come from a script.
    */
   identify(address: string, words: readonly string[]): SentCommand | undefined {
     const marked = words[0] === 'ECHO' ? this.#byMarker.get(words[1] ?? '') : undefined;

@@ -1,7 +1,6 @@
 /**
- * Takes an atomic snapshot of the lock's keys on one Redis, with a Lua script. The watch that
- * records changes of those keys starts from it, and then follows the server's events. This file
- * builds the command and parses its reply.
+ * Takes an atomic reading of the lock's keys on one Redis, with a Lua script. The watch starts from
+ * it, and then follows the server's events.
  */
 import type { Millis } from '../../../../model/time.ts';
 import type { LockKeys } from '../../../links/proxy/lock-keys.ts';
@@ -62,7 +61,7 @@ end
 return {redis.call('TIME'), redis.call('INFO', 'replication'), found}`;
 
 /**
- * The command that takes the snapshot. The lock's keys are given by exact names, and by patterns
+ * The command that takes the reading. The lock's keys are given by exact names, and by patterns
  * such as `order:*`. The script passes both to KEYS, so their special characters are escaped,
  * except for the `*` of a pattern.
  */

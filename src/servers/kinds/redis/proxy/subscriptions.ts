@@ -1,7 +1,7 @@
 /**
  * Tracks the pub/sub subscriptions of one Redis connection, from the server's confirmations. The
- * proxy (the relay that records clients' requests) pairs replies with requests by their order, so it
- * must recognise pushes: messages and confirmations, which are not ordinary replies.
+ * proxy pairs replies with queries by their order, so it must recognise pushes: messages and
+ * confirmations, which are not ordinary replies.
  */
 import { type RespValue, textsOf } from './resp-reader.ts';
 
